@@ -679,7 +679,7 @@ public sealed partial class PartitionLog
             acks,
             Config,
             DecompressedBytesMax,
-            _context.NowMs,
+            _context.Now,
             origin
         );
         if (append is null)

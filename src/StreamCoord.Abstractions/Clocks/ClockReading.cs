@@ -29,6 +29,39 @@ public readonly struct ClockReading
     /// </summary>
     public long SteadyMs { get; }
 
+    /// <summary>
+    /// How far the wall clock would be ahead of <see cref="NowMs"/> under its highest offset. 0 if it was never set back.
+    /// </summary>
+    public long SetBackMs
+    {
+        get
+        {
+            long latestMs = Math.Max(NowMs, SteadyMs + BehindLastRunMs);
+            foreach (long settingMs in _earlierSettingsMs ?? [])
+            {
+                latestMs = Math.Max(latestMs, SteadyMs + settingMs);
+            }
+            return BeyondDrift(latestMs - NowMs);
+        }
+    }
+
+    /// <summary>How far the wall clock would lag <see cref="NowMs"/> under its lowest offset. 0 if it was never set forward.</summary>
+    public long SetForwardMs
+    {
+        get
+        {
+            long earliestMs = NowMs;
+            foreach (long settingMs in _earlierSettingsMs ?? [])
+            {
+                earliestMs = Math.Min(earliestMs, SteadyMs + settingMs);
+            }
+            return BeyondDrift(NowMs - earliestMs);
+        }
+    }
+
+    /// <summary>How far the wall clock at startup was before the end of the silo's last run; 0 if it was not.</summary>
+    internal long BehindLastRunMs { get; init; }
+
     /// <summary>Creates a reading without clock adjustments.</summary>
     public static implicit operator ClockReading(long nowMs) => FromInt64(nowMs);
 
@@ -55,4 +88,6 @@ public readonly struct ClockReading
 
     /// <summary>Converts steady clock time to a wall clock timestamp, using the current offset.</summary>
     public long ToWallMs(long steadyMs) => NowMs - (SteadyMs - steadyMs);
+
+    private static long BeyondDrift(long differenceMs) => differenceMs > ClockSettings.ToleranceMs ? differenceMs : 0;
 }

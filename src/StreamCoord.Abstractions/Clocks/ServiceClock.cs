@@ -80,7 +80,10 @@ public sealed class ServiceClock(TimeProvider system, Action<TimeSpan> onSet) : 
         long[] earlierMs = UnconfirmedGap is { } gap
             ? [.. after.EarlierMs, -(long)gap.TotalMilliseconds, -(long)(gap - LastRanPrecision).TotalMilliseconds]
             : after.EarlierMs;
-        return new ClockReading(now.ToUnixTimeMilliseconds(), steady.ToUnixTimeMilliseconds(), earlierMs);
+        return new ClockReading(now.ToUnixTimeMilliseconds(), steady.ToUnixTimeMilliseconds(), earlierMs)
+        {
+            BehindLastRunMs = LastRan is { } last ? Math.Max(0, (long)(last - _steady.StartedAt).TotalMilliseconds) : 0,
+        };
     }
 
     private sealed class SteadyClock(TimeProvider system) : TimeProvider

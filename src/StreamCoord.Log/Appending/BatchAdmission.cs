@@ -1,4 +1,5 @@
 using System.Globalization;
+using StreamCoord.Clocks;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
 
@@ -16,7 +17,7 @@ internal static class BatchAdmission
         RequiredAcks acks,
         LogConfig config,
         int decompressedBytesMax,
-        long nowMs,
+        ClockReading now,
         AppendOrigin origin
     )
     {
@@ -24,7 +25,7 @@ internal static class BatchAdmission
         {
             return Refuse(ErrorCode.InvalidRequiredAcks, $"acks must be -1, 0 or 1, not {(short)acks}.");
         }
-        BatchRules rules = RulesOf(config, nowMs) with
+        BatchRules rules = RulesOf(config, now) with
         {
             IsFromCoordinator = origin.IsFromCoordinator,
             DecompressedBytesMax = decompressedBytesMax,
@@ -47,7 +48,7 @@ internal static class BatchAdmission
             {
                 return Refuse(check.Error, check.Message);
             }
-            AdmittedBatch admitted = Stamp(batch, header, check, config, nowMs);
+            AdmittedBatch admitted = Stamp(batch, header, check, config, now.NowMs);
             // max.message.bytes applies to the batch as sent. Recompression may exceed it, but not without bound.
             if (admitted.Bytes.Length > Math.Max(config.MaxMessageBytes, BatchCompression.DecompressedBytesMaxDefault))
             {
@@ -66,7 +67,7 @@ internal static class BatchAdmission
         }
         return batches.Length == 0
             ? Refuse(ErrorCode.InvalidRecord, "The request contains no batch.")
-            : Complete(batches, totalBytes, acks, config, nowMs, origin);
+            : Complete(batches, totalBytes, acks, config, now.NowMs, origin);
     }
 
     private static (PendingAppend?, AppendReply?) Complete(
@@ -141,16 +142,20 @@ internal static class BatchAdmission
         return sequence.Problem;
     }
 
-    private static BatchRules RulesOf(LogConfig config, long nowMs) =>
+    // A clock adjustment widens the accepted range instead of moving it. INVALID_TIMESTAMP is not retriable: librdkafka reacts with a new
+    // producer epoch and resends its other pending batches, which then cannot be recognized as duplicates.
+    private static BatchRules RulesOf(LogConfig config, ClockReading now) =>
         new()
         {
             BatchSizeBytesMax = config.MaxMessageBytes,
             RequiresKey = config.Compacts,
             ChecksTimestamps = !config.UsesLogAppendTime,
-            NowMs = nowMs,
-            TimestampBeforeMaxMs = config.TimestampBeforeMaxMs,
-            TimestampAfterMaxMs = config.TimestampAfterMaxMs,
+            NowMs = now.NowMs,
+            TimestampBeforeMaxMs = Widen(config.TimestampBeforeMaxMs, now.SetForwardMs),
+            TimestampAfterMaxMs = Widen(config.TimestampAfterMaxMs, now.SetBackMs),
         };
+
+    private static long Widen(long limitMs, long byMs) => limitMs + Math.Min(byMs, long.MaxValue - limitMs);
 
     private static (PendingAppend?, AppendReply?) Refuse(ErrorCode error, string message) => (null, AppendReply.Refused(error, message));
 }

@@ -123,6 +123,15 @@ public sealed class ServiceClockTests
     }
 
     [Fact]
+    public void StartBeforeTheLastRun_CountsAsAClockThatWasSetBack()
+    {
+        var clock = new ServiceClock(_machine, _ => { }) { LastRan = _machine.GetUtcNow().AddHours(2) };
+
+        Assert.Equal((7_200_000, 0), (clock.Read().SetBackMs, clock.Read().SetForwardMs));
+        Assert.Equal((0, 0), (_clock.Read().SetBackMs, _clock.Read().SetForwardMs));
+    }
+
+    [Fact]
     public void ManySteps_MakeNothingOlder()
     {
         var random = new Random(7);

@@ -61,6 +61,9 @@ public sealed class ClockStepTests : IAsyncDisposable
         Assert.True((await Silo.RunAsync(new ExistsOperation("/ttl"))).IsOk);
         Assert.True((await Silo.RunAsync(new ExistsOperation("/ephemeral"), session)).IsOk);
 
+        // The producer's clock is still right.
+        await AppendAsync();
+
         // Grains that were not active before.
         await Group("later").FormAsync();
         Assert.Equal(ErrorCode.None, (await CreateAsync("later")).Error);
@@ -97,14 +100,25 @@ public sealed class ClockStepTests : IAsyncDisposable
     private Task<TopicReply> CreateAsync(string topic) =>
         Silo
             .Grains.GetGrain<ITopicGrain>(topic)
-            .Create(new CreateTopicRequest(1, null, new Dictionary<string, string> { [TopicConfigs.RetentionMs] = $"{LifeMs}" }, false));
+            .Create(
+                new CreateTopicRequest(
+                    1,
+                    null,
+                    new Dictionary<string, string>
+                    {
+                        [TopicConfigs.RetentionMs] = $"{LifeMs}",
+                        [TopicConfigs.MessageTimestampBeforeMaxMs] = $"{LifeMs}",
+                    },
+                    false
+                )
+            );
 
     private GroupClient Group(string groupId) => new(Silo.Grains, groupId);
 
     private async Task AppendAsync()
     {
         using var builder = new RecordBatchBuilder();
-        builder.Append(_clock.GetUtcNow().ToUnixTimeMilliseconds(), NullableBytes.Null, "value"u8);
+        builder.Append(TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds(), NullableBytes.Null, "value"u8);
         using RecordData batch = builder.Build();
         Assert.Equal(ErrorCode.None, (await Partition.Append(new AppendRequest(batch, RequiredAcks.All))).Error);
     }
