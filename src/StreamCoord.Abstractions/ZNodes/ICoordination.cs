@@ -13,6 +13,9 @@ public interface ICoordination
     /// <summary>The newest transaction visible to reads on this silo. Never decreases within a process.</summary>
     Zxid AppliedZxid { get; }
 
+    /// <summary>Whether <see cref="Connect"/> follows the protocol of <see cref="IPacedSink"/>. If not, pass it a plain sink.</summary>
+    bool SupportsPacedSinks => false;
+
     /// <summary>Completes when the local replica is loaded and the sequencer has started its term.</summary>
     Task ReadyAsync(CancellationToken cancellationToken);
 

@@ -22,6 +22,9 @@ internal sealed class CoordinationService(
     /// <inheritdoc/>
     public Zxid AppliedZxid => feed.Tree.Applied;
 
+    /// <inheritdoc/>
+    public bool SupportsPacedSinks => true;
+
     /// <summary>The connections that are open on this silo.</summary>
     public ConnectionSet Connections => heartbeats.Connections;
 
