@@ -1,6 +1,6 @@
 using System.Text;
 using StreamCoord.Brokers;
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 using StreamCoord.Topics;
 
 namespace StreamCoord.Abstractions.Tests;

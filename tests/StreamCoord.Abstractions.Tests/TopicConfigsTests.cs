@@ -1,5 +1,5 @@
 using System.Text;
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 using StreamCoord.Topics;
 
 namespace StreamCoord.Abstractions.Tests;

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Cli.Tests;
 

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Cli.Tests;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using StreamCoord.Cli.Tests;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Processes;
 
 [assembly: AssemblyFixture(typeof(OneSilo))]
 

@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Cli.Tests;
 

@@ -1,8 +1,8 @@
 using Microsoft.Extensions.Hosting;
 using StreamCoord.Client.Tests.Clusters;
 using StreamCoord.Client.Tests.Producing;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Processes;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Client.Tests;

@@ -1,9 +1,9 @@
 using System.Formats.Tar;
 using StreamCoord.Cluster.Tests.Running;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Backups;
-using StreamCoord.Testing.Databases;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Backups;
+using StreamCoord.TestSupport.Databases;
+using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Cluster.Tests;
 

@@ -1,8 +1,8 @@
 using System.Net;
 using System.Text.Json;
 using StreamCoord.Cluster.Tests.Faults;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Cluster.Tests;
 

@@ -2,9 +2,9 @@ using System.Net;
 using StreamCoord.Cluster.Tests.Faults;
 using StreamCoord.Cluster.Tests.Load;
 using StreamCoord.Cluster.Tests.Running;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Databases;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Databases;
+using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Cluster.Tests;
 

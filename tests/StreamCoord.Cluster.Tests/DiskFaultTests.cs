@@ -2,7 +2,7 @@ using Confluent.Kafka;
 using StreamCoord.Cluster.Tests.Faults;
 using StreamCoord.Cluster.Tests.Load;
 using StreamCoord.Cluster.Tests.Running;
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Cluster.Tests;
 

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using StreamCoord.Cluster.Tests.Checking;
 using StreamCoord.Cluster.Tests.Load;
 using StreamCoord.Cluster.Tests.Running;
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Cluster.Tests;
 

@@ -2,8 +2,8 @@ using System.Diagnostics;
 using System.Net;
 using StreamCoord.Cluster.Tests.Load;
 using StreamCoord.Cluster.Tests.Running;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Databases;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Databases;
 
 namespace StreamCoord.Cluster.Tests;
 

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using StreamCoord.Cluster.Tests.Load;
 using StreamCoord.Cluster.Tests.Running;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Databases;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Databases;
 
 namespace StreamCoord.Cluster.Tests;
 

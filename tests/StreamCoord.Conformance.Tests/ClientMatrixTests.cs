@@ -5,7 +5,7 @@ using System.Text.RegularExpressions;
 using StreamCoord.Conformance.Tests.Kafka;
 using StreamCoord.Conformance.Tests.Kafka.Librdkafka;
 using StreamCoord.Conformance.Tests.ZooKeeper.Clients;
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Conformance.Tests;
 

@@ -3,8 +3,8 @@ using StreamCoord.Conformance.Tests.Comparison;
 using StreamCoord.Conformance.Tests.Drivers;
 using StreamCoord.Conformance.Tests.Operations;
 using StreamCoord.Conformance.Tests.Reference;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Conformance.Tests;
 

@@ -13,7 +13,7 @@ using StreamCoord.Brokers;
 using StreamCoord.Gateway.Http.Tests.Fakes;
 using StreamCoord.Gateway.Http.Tests.ZNodes;
 using StreamCoord.Security;
-using StreamCoord.Testing.Security;
+using StreamCoord.TestSupport.Security;
 using StreamCoord.Topics;
 using StreamCoord.ZNodes;
 

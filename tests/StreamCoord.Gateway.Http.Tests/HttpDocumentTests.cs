@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using StreamCoord.Gateway.Http.ZNodes;
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Gateway.Http.Tests;

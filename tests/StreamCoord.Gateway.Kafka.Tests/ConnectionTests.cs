@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using StreamCoord.Gateway.Kafka.Tests.Client;
 using StreamCoord.Protocol.Kafka.Messages;
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Gateway.Kafka.Tests;
 

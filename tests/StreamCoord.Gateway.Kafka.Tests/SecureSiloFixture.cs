@@ -1,9 +1,9 @@
 using System.Text.Json;
 using StreamCoord.Gateway.Kafka.Tests;
 using StreamCoord.Gateway.Kafka.Tests.Client;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Processes;
-using StreamCoord.Testing.Security;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Processes;
+using StreamCoord.TestSupport.Security;
 
 [assembly: AssemblyFixture(typeof(SecureSiloFixture))]
 

@@ -1,7 +1,7 @@
 using StreamCoord.Gateway.Kafka.Tests;
 using StreamCoord.Gateway.Kafka.Tests.Client;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Processes;
 
 [assembly: AssemblyFixture(typeof(SiloFixture))]
 

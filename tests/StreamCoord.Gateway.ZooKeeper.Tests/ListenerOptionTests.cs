@@ -3,9 +3,9 @@ using System.Security.Cryptography.X509Certificates;
 using StreamCoord.Gateway.ZooKeeper.Tests.Client;
 using StreamCoord.Protocol.ZooKeeper;
 using StreamCoord.Protocol.ZooKeeper.Messages;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Processes;
-using StreamCoord.Testing.Security;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Processes;
+using StreamCoord.TestSupport.Security;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Gateway.ZooKeeper.Tests;

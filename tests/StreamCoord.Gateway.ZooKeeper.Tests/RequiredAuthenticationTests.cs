@@ -2,9 +2,9 @@ using StreamCoord.Gateway.ZooKeeper.Connections;
 using StreamCoord.Gateway.ZooKeeper.Tests.Client;
 using StreamCoord.Protocol.ZooKeeper;
 using StreamCoord.Protocol.ZooKeeper.Messages;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Processes;
-using StreamCoord.Testing.Sasl;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Processes;
+using StreamCoord.TestSupport.Sasl;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Gateway.ZooKeeper.Tests;

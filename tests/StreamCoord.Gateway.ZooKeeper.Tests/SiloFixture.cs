@@ -1,7 +1,7 @@
 using StreamCoord.Gateway.ZooKeeper.Tests;
 using StreamCoord.Gateway.ZooKeeper.Tests.Client;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Processes;
 
 [assembly: AssemblyFixture(typeof(SiloFixture))]
 

@@ -6,7 +6,7 @@ using StreamCoord.Gateway.ZooKeeper.Commands;
 using StreamCoord.Gateway.ZooKeeper.Dispatch;
 using StreamCoord.Gateway.ZooKeeper.Tests.Client;
 using StreamCoord.Protocol.ZooKeeper;
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Gateway.ZooKeeper.Tests;

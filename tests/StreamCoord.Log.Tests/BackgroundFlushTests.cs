@@ -1,6 +1,6 @@
 using StreamCoord.Partitions;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Disk;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Disk;
 
 namespace StreamCoord.Log.Tests;
 

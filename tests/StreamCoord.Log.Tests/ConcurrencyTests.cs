@@ -1,6 +1,6 @@
 using StreamCoord.Log.Storage;
 using StreamCoord.Partitions;
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Log.Tests;
 

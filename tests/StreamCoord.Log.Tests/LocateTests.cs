@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 using StreamCoord.Log.Storage;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Log.Tests;
 

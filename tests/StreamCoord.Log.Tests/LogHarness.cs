@@ -4,7 +4,7 @@ using StreamCoord.Log.Appending;
 using StreamCoord.Log.Maintenance;
 using StreamCoord.Log.Storage;
 using StreamCoord.Partitions;
-using StreamCoord.Testing.Disk;
+using StreamCoord.TestSupport.Disk;
 using StreamCoord.Topics;
 
 namespace StreamCoord.Log.Tests;

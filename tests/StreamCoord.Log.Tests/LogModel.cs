@@ -1,5 +1,5 @@
 using StreamCoord.Partitions;
-using StreamCoord.Testing.Disk;
+using StreamCoord.TestSupport.Disk;
 
 namespace StreamCoord.Log.Tests;
 

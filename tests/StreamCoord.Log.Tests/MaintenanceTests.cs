@@ -1,7 +1,7 @@
 using StreamCoord.Log.Segments;
 using StreamCoord.Log.Storage;
 using StreamCoord.Partitions;
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Log.Tests;
 

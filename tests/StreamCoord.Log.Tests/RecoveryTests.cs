@@ -1,7 +1,7 @@
 using StreamCoord.Log.Segments;
 using StreamCoord.Partitions;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Disk;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Disk;
 
 namespace StreamCoord.Log.Tests;
 

@@ -2,8 +2,8 @@ using Microsoft.Extensions.Hosting;
 using StreamCoord.Client;
 using StreamCoord.Client.Tests.Clusters;
 using StreamCoord.Processing.Tests.Clusters;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Processing.Tests;
 

@@ -4,8 +4,8 @@ using System.Globalization;
 using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Kafka;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Kafka;
 
 namespace StreamCoord.Protocol.Kafka.Tests;
 

@@ -1,6 +1,6 @@
 using System.Reflection;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Kafka;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Kafka;
 
 namespace StreamCoord.Protocol.Kafka.Tests;
 

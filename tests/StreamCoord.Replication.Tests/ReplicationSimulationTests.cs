@@ -1,6 +1,6 @@
 using System.Globalization;
 using StreamCoord.Replication.Tests.Simulation;
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Replication.Tests;
 

@@ -1,7 +1,7 @@
 using System.Net.Http.Json;
 using StreamCoord.Client.Tests.Clusters;
 using StreamCoord.Samples.Tests.Running;
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Samples.Tests;
 

@@ -2,9 +2,9 @@ using System.Formats.Tar;
 using System.Globalization;
 using System.Net.Http.Json;
 using System.Text.Json;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Backups;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Backups;
+using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Silo.Tests;
 

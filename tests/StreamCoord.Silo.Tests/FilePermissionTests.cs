@@ -1,6 +1,6 @@
 using System.Runtime.Versioning;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Silo.Tests;
 

@@ -2,9 +2,9 @@ using System.Diagnostics;
 using System.Net;
 using Npgsql;
 using StreamCoord.Grains.Storage;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Databases;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Databases;
+using StreamCoord.TestSupport.Processes;
 
 [assembly: AssemblyFixture(typeof(PostgreSqlServer))]
 

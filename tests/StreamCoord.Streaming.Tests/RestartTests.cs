@@ -1,6 +1,6 @@
 using StreamCoord.Streaming.Tests.Clusters;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Streaming.Tests;
 

@@ -2,8 +2,8 @@ using System.Threading.Channels;
 using Orleans.Providers.Streams.Common;
 using Orleans.Streams;
 using StreamCoord.Streaming.Tests.Clusters;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Processes;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Streaming.Tests;

@@ -2,8 +2,8 @@ using System.Diagnostics;
 using Microsoft.Extensions.Hosting;
 using StreamCoord.Client;
 using StreamCoord.Client.Recipes;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Benchmarks.Client;
 

@@ -1,8 +1,8 @@
 using StreamCoord.Benchmarks.Kafka;
 using StreamCoord.Grains.Storage;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Databases;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Databases;
+using StreamCoord.TestSupport.Processes;
 using Partition = StreamCoord.Protocol.Kafka.Messages.MetadataResponse.MetadataResponsePartition;
 
 namespace StreamCoord.Benchmarks.Cluster;

@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Net.Sockets;
 using StreamCoord.Benchmarks.Kafka;
 using StreamCoord.Benchmarks.Measuring;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Benchmarks.Cluster;
 

@@ -1,8 +1,8 @@
 using StreamCoord.Benchmarks.Kafka;
 using StreamCoord.Benchmarks.Machine;
 using StreamCoord.Benchmarks.Measuring;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Benchmarks.Cluster;
 

@@ -5,8 +5,8 @@ using System.Text.Json.Nodes;
 using StreamCoord.Benchmarks.Measuring;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Benchmarks.Kafka;
 

@@ -7,8 +7,8 @@ using StreamCoord.Benchmarks.Client;
 using StreamCoord.Client;
 using StreamCoord.Groups;
 using StreamCoord.Processing;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Benchmarks.Processing;
 

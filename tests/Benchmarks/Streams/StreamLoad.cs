@@ -7,8 +7,8 @@ using StreamCoord.Benchmarks.Client;
 using StreamCoord.Benchmarks.Measuring;
 using StreamCoord.Client;
 using StreamCoord.Streaming;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Processes;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Benchmarks.Streams;

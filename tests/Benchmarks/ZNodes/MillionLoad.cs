@@ -4,8 +4,8 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using StreamCoord.Benchmarks.Client;
 using StreamCoord.Benchmarks.Machine;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Processes;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Benchmarks.ZNodes;

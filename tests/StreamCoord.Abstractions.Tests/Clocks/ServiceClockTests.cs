@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Time.Testing;
 using StreamCoord.Clocks;
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Abstractions.Tests.Clocks;
 

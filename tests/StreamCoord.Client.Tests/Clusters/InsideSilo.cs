@@ -8,7 +8,7 @@ using StreamCoord.Grains.Topics;
 using StreamCoord.Grains.Transactions;
 using StreamCoord.Grains.ZNodes;
 using StreamCoord.Groups;
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 using StreamCoord.Topics;
 using StreamCoord.Transactions;
 using StreamCoord.ZNodes;

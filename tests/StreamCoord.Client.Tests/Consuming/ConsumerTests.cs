@@ -1,6 +1,6 @@
 using StreamCoord.Client.Tests.Clusters;
 using StreamCoord.Groups;
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Client.Tests.Consuming;
 

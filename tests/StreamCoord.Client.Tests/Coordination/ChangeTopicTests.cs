@@ -2,8 +2,8 @@ using System.Globalization;
 using System.Text;
 using Microsoft.Extensions.Hosting;
 using StreamCoord.Client.Tests.Clusters;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Processes;
 using StreamCoord.Topics;
 using StreamCoord.ZNodes;
 

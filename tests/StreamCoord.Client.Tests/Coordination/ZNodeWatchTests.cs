@@ -1,4 +1,4 @@
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Client.Tests.Coordination;

@@ -1,7 +1,7 @@
 using StreamCoord.Client.Discovery;
 using StreamCoord.Client.Tests.Clusters;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Client.Tests.Discovery;
 

@@ -6,9 +6,9 @@ using StreamCoord.Client.Recipes;
 using StreamCoord.Client.Tests.Clusters;
 using StreamCoord.Groups;
 using StreamCoord.Partitions;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Processes;
-using StreamCoord.Testing.Security;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Processes;
+using StreamCoord.TestSupport.Security;
 using StreamCoord.ZNodes;
 
 #pragma warning disable xUnit1051, CA2016 // The examples are app code and have no test cancellation token.

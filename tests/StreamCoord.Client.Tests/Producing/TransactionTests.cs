@@ -1,7 +1,7 @@
 using StreamCoord.Client.Tests.Clusters;
 using StreamCoord.Groups;
 using StreamCoord.Partitions;
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Client.Tests.Producing;

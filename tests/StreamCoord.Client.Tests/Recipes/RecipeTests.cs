@@ -1,6 +1,6 @@
 using StreamCoord.Client.Recipes;
 using StreamCoord.Client.Tests.Clusters;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport.Processes;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Client.Tests.Recipes;

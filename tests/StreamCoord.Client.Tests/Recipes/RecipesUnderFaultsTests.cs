@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Text;
 using StreamCoord.Client.Recipes;
 using StreamCoord.Client.Tests.Clusters;
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Client.Tests.Recipes;

@@ -1,7 +1,7 @@
 using System.Text;
 using StreamCoord.Client.Recipes;
 using StreamCoord.Client.Tests.Clusters;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Client.Tests.Recipes;
 

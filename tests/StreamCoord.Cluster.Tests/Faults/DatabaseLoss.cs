@@ -1,7 +1,7 @@
 using Npgsql;
 using StreamCoord.Cluster.Tests.Running;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Cluster.Tests.Faults;
 

@@ -4,7 +4,7 @@ using System.Globalization;
 using System.Net;
 using System.Text.Json;
 using StreamCoord.Cluster.Tests.Running;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport.Processes;
 using StreamCoord.Topics;
 
 namespace StreamCoord.Cluster.Tests.Load;

@@ -1,5 +1,5 @@
 using System.Net.NetworkInformation;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Cluster.Tests.Running;
 

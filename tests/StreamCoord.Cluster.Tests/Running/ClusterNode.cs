@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using StreamCoord.Cluster.Tests.Faults;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Cluster.Tests.Running;
 

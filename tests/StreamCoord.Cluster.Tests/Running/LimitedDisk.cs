@@ -1,4 +1,4 @@
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Cluster.Tests.Running;
 

@@ -1,4 +1,4 @@
-using StreamCoord.Testing.Databases;
+using StreamCoord.TestSupport.Databases;
 
 namespace StreamCoord.Cluster.Tests.Running;
 

@@ -6,9 +6,9 @@ using System.Text.Json;
 using Npgsql;
 using StreamCoord.Cluster.Tests.Faults;
 using StreamCoord.Grains.Storage;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Databases;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Databases;
+using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Cluster.Tests.Running;
 

@@ -2,8 +2,8 @@ using System.Formats.Tar;
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
 using StreamCoord.Conformance.Tests.Kafka.Librdkafka;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Conformance.Tests.Kafka;
 

@@ -1,6 +1,6 @@
 using System.Diagnostics;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Conformance.Tests.Kafka;
 

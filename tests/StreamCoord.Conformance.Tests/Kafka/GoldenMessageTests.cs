@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text.Json;
 using StreamCoord.Protocol.Kafka;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Kafka;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Kafka;
 
 namespace StreamCoord.Conformance.Tests.Kafka;
 

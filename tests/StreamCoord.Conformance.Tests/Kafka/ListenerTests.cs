@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Confluent.Kafka;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Conformance.Tests.Kafka;
 

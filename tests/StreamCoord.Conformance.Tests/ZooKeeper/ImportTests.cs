@@ -4,8 +4,8 @@ using StreamCoord.Cli;
 using StreamCoord.Cli.Output;
 using StreamCoord.Conformance.Tests.Operations;
 using StreamCoord.Conformance.Tests.Reference;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Conformance.Tests.ZooKeeper;
 

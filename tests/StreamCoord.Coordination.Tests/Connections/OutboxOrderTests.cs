@@ -1,6 +1,6 @@
 using CsCheck;
 using StreamCoord.Coordination.Connections;
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Coordination.Tests.Connections;

@@ -1,6 +1,6 @@
 using System.Text;
 using StreamCoord.Coordination.Tree;
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Coordination.Tests.Tree;

@@ -1,5 +1,5 @@
 using StreamCoord.Gateway.Http.Consumers;
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Gateway.Http.Tests.Consumers;
 

@@ -1,7 +1,7 @@
 using StreamCoord.Gateway.Http.Consumers;
 using StreamCoord.Gateway.Http.Groups;
 using StreamCoord.Groups;
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Gateway.Http.Tests.Consumers;
 

@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Time.Testing;
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Gateway.Http.Tests.ZNodes;

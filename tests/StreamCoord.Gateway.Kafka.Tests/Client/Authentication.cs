@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using StreamCoord.Protocol.Kafka.Messages;
-using StreamCoord.Testing.Sasl;
+using StreamCoord.TestSupport.Sasl;
 
 namespace StreamCoord.Gateway.Kafka.Tests.Client;
 

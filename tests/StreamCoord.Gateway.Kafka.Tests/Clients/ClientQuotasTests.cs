@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Time.Testing;
 using StreamCoord.Gateway.Kafka.Clients;
 using StreamCoord.Security;
-using StreamCoord.Testing.Security;
+using StreamCoord.TestSupport.Security;
 
 namespace StreamCoord.Gateway.Kafka.Tests.Clients;
 

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using StreamCoord.Gateway.Kafka.Clients;
 using StreamCoord.Security;
-using StreamCoord.Testing.Security;
+using StreamCoord.TestSupport.Security;
 
 namespace StreamCoord.Gateway.Kafka.Tests.Clients;
 

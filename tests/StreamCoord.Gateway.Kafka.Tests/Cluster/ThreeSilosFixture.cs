@@ -2,9 +2,9 @@ using System.Diagnostics;
 using StreamCoord.Gateway.Kafka.Tests.Client;
 using StreamCoord.Grains.Storage;
 using StreamCoord.Protocol.Kafka.Messages;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Databases;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Databases;
+using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Gateway.Kafka.Tests.Cluster;
 

@@ -4,7 +4,7 @@ using Confluent.Kafka;
 using Confluent.Kafka.Admin;
 using StreamCoord.Gateway.Kafka.Tests.Client;
 using StreamCoord.Protocol.Kafka.Messages;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport.Processes;
 using KafkaOffset = Confluent.Kafka.Offset;
 using KafkaPartition = Confluent.Kafka.TopicPartition;
 

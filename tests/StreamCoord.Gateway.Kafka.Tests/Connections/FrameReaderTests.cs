@@ -2,7 +2,7 @@ using System.IO.Pipelines;
 using StreamCoord.Gateway.Kafka.Connections;
 using StreamCoord.Memory;
 using StreamCoord.Protocol.Kafka;
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Gateway.Kafka.Tests.Connections;
 

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Time.Testing;
 using StreamCoord.Gateway.Kafka.Fetching;
 using StreamCoord.Protocol.Kafka.Messages;
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Gateway.Kafka.Tests.Fetching;
 

@@ -9,8 +9,8 @@ using StreamCoord.Protocol.Kafka.Messages;
 using StreamCoord.Protocol.ZooKeeper;
 using StreamCoord.Protocol.ZooKeeper.Messages;
 using StreamCoord.Records;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Processes;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Gateway.Kafka.Tests.Memory;

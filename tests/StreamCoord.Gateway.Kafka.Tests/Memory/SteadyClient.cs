@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using StreamCoord.Gateway.Kafka.Tests.Client;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Gateway.Kafka.Tests.Memory;
 

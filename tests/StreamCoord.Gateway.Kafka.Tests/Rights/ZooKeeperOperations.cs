@@ -2,7 +2,7 @@ using StreamCoord.Gateway.ZooKeeper.Tests.Client;
 using StreamCoord.Protocol.ZooKeeper;
 using StreamCoord.Protocol.ZooKeeper.Messages;
 using StreamCoord.Security;
-using StreamCoord.Testing.Sasl;
+using StreamCoord.TestSupport.Sasl;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Gateway.Kafka.Tests.Rights;

@@ -8,7 +8,7 @@ using StreamCoord.Gateway.Kafka.Handlers;
 using StreamCoord.Gateway.Kafka.Tests.Clients;
 using StreamCoord.Memory;
 using StreamCoord.Protocol.Kafka;
-using StreamCoord.Testing.Security;
+using StreamCoord.TestSupport.Security;
 
 namespace StreamCoord.Gateway.Kafka.Tests.Security;
 

@@ -3,8 +3,8 @@ using System.Security.Cryptography;
 using System.Text;
 using StreamCoord.Gateway.Kafka.Tests.Client;
 using StreamCoord.Protocol.Kafka.Messages;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Sasl;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Sasl;
 
 namespace StreamCoord.Gateway.Kafka.Tests.Security;
 

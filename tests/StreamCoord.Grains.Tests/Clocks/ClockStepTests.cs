@@ -9,7 +9,7 @@ using StreamCoord.Grains.Transactions;
 using StreamCoord.Groups;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 using StreamCoord.Topics;
 using StreamCoord.Transactions;
 using StreamCoord.ZNodes;

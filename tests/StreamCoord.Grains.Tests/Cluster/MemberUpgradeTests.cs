@@ -2,7 +2,7 @@ using Microsoft.Data.Sqlite;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Tests.Storage;
 using StreamCoord.Replication;
-using StreamCoord.Testing.Databases;
+using StreamCoord.TestSupport.Databases;
 
 namespace StreamCoord.Grains.Tests.Cluster;
 

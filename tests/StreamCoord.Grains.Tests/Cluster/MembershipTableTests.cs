@@ -5,7 +5,7 @@ using Microsoft.Extensions.Options;
 using Orleans.Configuration;
 using Orleans.Runtime.MembershipService;
 using StreamCoord.Grains.Tests.Storage;
-using StreamCoord.Testing.Databases;
+using StreamCoord.TestSupport.Databases;
 
 namespace StreamCoord.Grains.Tests.Cluster;
 

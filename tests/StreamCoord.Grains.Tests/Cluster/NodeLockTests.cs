@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Tests.Storage;
-using StreamCoord.Testing.Databases;
+using StreamCoord.TestSupport.Databases;
 
 namespace StreamCoord.Grains.Tests.Cluster;
 

@@ -1,7 +1,7 @@
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Tests.Storage;
 using StreamCoord.Replication;
-using StreamCoord.Testing.Databases;
+using StreamCoord.TestSupport.Databases;
 
 namespace StreamCoord.Grains.Tests.Cluster;
 

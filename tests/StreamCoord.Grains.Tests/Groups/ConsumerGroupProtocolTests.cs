@@ -3,7 +3,7 @@ using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Groups;
 using StreamCoord.Grains.Tests.ZNodes;
 using StreamCoord.Groups;
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 using StreamCoord.Topics;
 using StreamCoord.ZNodes;
 

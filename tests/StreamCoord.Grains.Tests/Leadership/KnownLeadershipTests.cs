@@ -1,6 +1,6 @@
 using StreamCoord.Grains.Tests.Storage;
 using StreamCoord.Replication;
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Grains.Tests.Leadership;
 

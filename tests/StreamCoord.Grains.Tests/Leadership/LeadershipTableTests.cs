@@ -1,6 +1,6 @@
 using StreamCoord.Grains.Tests.Storage;
 using StreamCoord.Replication;
-using StreamCoord.Testing.Databases;
+using StreamCoord.TestSupport.Databases;
 
 namespace StreamCoord.Grains.Tests.Leadership;
 

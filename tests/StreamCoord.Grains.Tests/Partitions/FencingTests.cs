@@ -1,7 +1,7 @@
 using System.Text;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 using StreamCoord.Topics;
 using StreamCoord.ZNodes;
 

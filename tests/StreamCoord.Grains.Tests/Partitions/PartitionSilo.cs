@@ -9,7 +9,7 @@ using StreamCoord.Log;
 using StreamCoord.Log.Storage;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
-using StreamCoord.Testing.Disk;
+using StreamCoord.TestSupport.Disk;
 using StreamCoord.Topics;
 using StreamCoord.ZNodes;
 

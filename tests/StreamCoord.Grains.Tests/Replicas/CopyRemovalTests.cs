@@ -4,7 +4,7 @@ using StreamCoord.Grains.Tests.Leadership;
 using StreamCoord.Log;
 using StreamCoord.Partitions;
 using StreamCoord.Replication;
-using StreamCoord.Testing.Disk;
+using StreamCoord.TestSupport.Disk;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Grains.Tests.Replicas;

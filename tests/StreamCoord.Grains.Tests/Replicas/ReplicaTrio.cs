@@ -7,7 +7,7 @@ using StreamCoord.Log;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
 using StreamCoord.Replication;
-using StreamCoord.Testing.Disk;
+using StreamCoord.TestSupport.Disk;
 
 namespace StreamCoord.Grains.Tests.Replicas;
 

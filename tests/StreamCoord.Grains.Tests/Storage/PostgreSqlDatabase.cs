@@ -1,4 +1,4 @@
-using StreamCoord.Testing.Databases;
+using StreamCoord.TestSupport.Databases;
 
 [assembly: AssemblyFixture(typeof(PostgreSqlServer))]
 

@@ -1,5 +1,5 @@
 using Npgsql;
-using StreamCoord.Testing.Databases;
+using StreamCoord.TestSupport.Databases;
 
 namespace StreamCoord.Grains.Tests.Storage;
 

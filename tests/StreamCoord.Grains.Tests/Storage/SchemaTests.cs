@@ -1,5 +1,5 @@
 using Microsoft.Data.Sqlite;
-using StreamCoord.Testing.Databases;
+using StreamCoord.TestSupport.Databases;
 
 namespace StreamCoord.Grains.Tests.Storage;
 

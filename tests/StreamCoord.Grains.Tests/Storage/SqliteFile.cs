@@ -1,4 +1,4 @@
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Grains.Tests.Storage;
 

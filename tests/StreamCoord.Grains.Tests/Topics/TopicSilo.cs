@@ -8,7 +8,7 @@ using StreamCoord.Grains.Tests.Storage;
 using StreamCoord.Grains.ZNodes;
 using StreamCoord.Log;
 using StreamCoord.Log.Storage;
-using StreamCoord.Testing.Disk;
+using StreamCoord.TestSupport.Disk;
 using StreamCoord.Topics;
 using StreamCoord.ZNodes;
 

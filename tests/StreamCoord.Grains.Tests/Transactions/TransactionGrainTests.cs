@@ -4,7 +4,7 @@ using StreamCoord.Grains.Groups;
 using StreamCoord.Grains.Tests.ZNodes;
 using StreamCoord.Grains.Transactions;
 using StreamCoord.Groups;
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 using StreamCoord.Topics;
 using StreamCoord.Transactions;
 using StreamCoord.ZNodes;

@@ -2,7 +2,7 @@ using System.Text;
 using StreamCoord.Grains.ZNodes;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Grains.Tests.ZNodes;
 

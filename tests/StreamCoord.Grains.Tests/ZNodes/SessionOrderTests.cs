@@ -1,5 +1,5 @@
 using StreamCoord.Grains.Tests.ZNodes.Checking;
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Grains.Tests.ZNodes;

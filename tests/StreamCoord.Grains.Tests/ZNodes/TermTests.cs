@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using StreamCoord.Grains.Tests.ZNodes.Checking;
 using StreamCoord.Grains.ZNodes;
 using StreamCoord.Partitions;
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Grains.Tests.ZNodes;

@@ -1,7 +1,7 @@
 using StreamCoord.Grains.Tests.ZNodes.Checking;
 using StreamCoord.Log;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Disk;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Disk;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Grains.Tests.ZNodes;

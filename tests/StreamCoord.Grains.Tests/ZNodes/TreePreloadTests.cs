@@ -1,8 +1,8 @@
 using StreamCoord.Coordination.Tree;
 using StreamCoord.Grains.ZNodes;
 using StreamCoord.Log.Storage;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Disk;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Disk;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Grains.Tests.ZNodes;

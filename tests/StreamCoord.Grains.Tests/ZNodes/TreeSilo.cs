@@ -8,7 +8,7 @@ using StreamCoord.Grains.ZNodes;
 using StreamCoord.Log;
 using StreamCoord.Log.Storage;
 using StreamCoord.Partitions;
-using StreamCoord.Testing.Disk;
+using StreamCoord.TestSupport.Disk;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Grains.Tests.ZNodes;

@@ -1,6 +1,6 @@
 using StreamCoord.Groups.Consumer;
 using StreamCoord.Groups.Consumer.Assignors;
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Groups.Tests.Consumer;
 

@@ -1,5 +1,5 @@
 using StreamCoord.Groups.Consumer;
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Groups.Tests.Conversion;
 

@@ -25,7 +25,7 @@ public sealed class PendingOffsetsTests
     [Fact]
     public void RandomCommits_ComeToWhatTheLogSays_WithoutTheAbortedOnes()
     {
-        int first = Testing.TestSeed.Next();
+        int first = TestSupport.TestSeed.Next();
         for (int seed = first; seed < first + 2_000; seed++)
         {
             Run(seed);

@@ -10,7 +10,7 @@ public sealed class TransactionRecordsTests
     [Fact]
     public void Value_IsReadAsItWasWritten()
     {
-        int seed = Testing.TestSeed.Next();
+        int seed = TestSupport.TestSeed.Next();
         var random = new Random(seed);
         for (int i = 0; i < 500; i++)
         {
@@ -37,7 +37,7 @@ public sealed class TransactionRecordsTests
     [Fact]
     public void Value_OfAnyBytes_IsReadOrRefused()
     {
-        int seed = Testing.TestSeed.Next();
+        int seed = TestSupport.TestSeed.Next();
         var random = new Random(seed);
         byte[] whole = TransactionRecords.Value(RandomImage(random));
         for (int i = 0; i < 20_000; i++)

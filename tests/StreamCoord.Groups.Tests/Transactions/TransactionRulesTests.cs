@@ -243,7 +243,7 @@ public sealed class TransactionRulesTests
     [Fact]
     public void RandomRequests_NeverTurnADecisionRound()
     {
-        int first = Testing.TestSeed.Next();
+        int first = TestSupport.TestSeed.Next();
         for (int seed = first; seed < first + 3_000; seed++)
         {
             var run = new RandomTransactions(new Random(seed));

@@ -4,7 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Orleans.TestingHost;
 using StreamCoord.Client.Tests.Clusters;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Processing.Tests.Clusters;
 

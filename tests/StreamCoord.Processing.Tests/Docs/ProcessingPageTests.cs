@@ -6,7 +6,7 @@ using StreamCoord.Client;
 using StreamCoord.Client.Tests.Clusters;
 using StreamCoord.Partitions;
 using StreamCoord.Processing.Tests.Clusters;
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 
 #pragma warning disable xUnit1051, CA2016 // The examples are app code and have no test cancellation token.
 

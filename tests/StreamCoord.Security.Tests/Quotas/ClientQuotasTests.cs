@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Time.Testing;
-using StreamCoord.Testing.Security;
+using StreamCoord.TestSupport.Security;
 
 namespace StreamCoord.Security.Tests.Quotas;
 

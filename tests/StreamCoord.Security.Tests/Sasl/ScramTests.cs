@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
-using StreamCoord.Testing.Sasl;
+using StreamCoord.TestSupport.Sasl;
 
 namespace StreamCoord.Security.Tests.Sasl;
 

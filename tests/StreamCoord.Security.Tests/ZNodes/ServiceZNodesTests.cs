@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text;
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Security.Tests.ZNodes;

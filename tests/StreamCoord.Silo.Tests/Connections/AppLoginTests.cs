@@ -1,7 +1,7 @@
 using System.Security.Authentication;
 using Microsoft.Extensions.Hosting;
 using StreamCoord.Client;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Silo.Tests.Connections;
 

@@ -4,8 +4,8 @@ using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using StreamCoord.Grains.Storage;
-using StreamCoord.Testing.Databases;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport.Databases;
+using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Silo.Tests.Connections;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using Microsoft.Extensions.Configuration;
 using StreamCoord.Silo.Options;
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Silo.Tests.Deploy;
 

@@ -1,4 +1,4 @@
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 using YamlDotNet.Core;
 using YamlDotNet.Serialization;
 

@@ -9,7 +9,7 @@ using StreamCoord.Gateway.Http;
 using StreamCoord.Grains.Partitions;
 using StreamCoord.Log;
 using StreamCoord.Silo.Options;
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Silo.Tests.Options;

@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Silo.Tests.ZNodes;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Silo.Tests.ZNodes;
 

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Silo.Tests.ZNodes;
 

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Hosting;
 using StreamCoord.Streaming.Tests.Clusters;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Processes;
 
 [assembly: AssemblyFixture(typeof(TopicsFixture))]
 

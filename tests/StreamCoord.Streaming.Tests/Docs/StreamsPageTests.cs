@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using Orleans.TestingHost;
 using StreamCoord.Streaming.Tests.Clusters;
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Streaming.Tests.Docs;
 

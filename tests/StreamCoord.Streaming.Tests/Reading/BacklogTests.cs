@@ -1,5 +1,5 @@
 using StreamCoord.Streaming.Reading;
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Streaming.Tests.Reading;
 

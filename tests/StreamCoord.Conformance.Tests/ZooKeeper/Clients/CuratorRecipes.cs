@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using StreamCoord.Conformance.Tests.Kafka;
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 
 [assembly: AssemblyFixture(typeof(StreamCoord.Conformance.Tests.ZooKeeper.Clients.CuratorRecipes))]
 

@@ -1,5 +1,5 @@
 using StreamCoord.Conformance.Tests.Kafka;
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 
 [assembly: AssemblyFixture(typeof(StreamCoord.Conformance.Tests.ZooKeeper.Clients.NativeClient))]
 

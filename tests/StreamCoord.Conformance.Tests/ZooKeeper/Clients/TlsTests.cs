@@ -1,7 +1,7 @@
 using StreamCoord.Conformance.Tests.Kafka;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Processes;
-using StreamCoord.Testing.Security;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Processes;
+using StreamCoord.TestSupport.Security;
 
 namespace StreamCoord.Conformance.Tests.ZooKeeper.Clients;
 

@@ -1,7 +1,7 @@
 using StreamCoord.Conformance.Tests.Kafka.Librdkafka;
 using StreamCoord.Conformance.Tests.ZooKeeper.Wire;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Conformance.Tests.ZooKeeper.Load;
 

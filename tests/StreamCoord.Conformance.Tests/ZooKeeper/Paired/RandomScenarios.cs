@@ -1,5 +1,5 @@
 using StreamCoord.Conformance.Tests.ZooKeeper.Wire;
-using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Conformance.Tests.ZooKeeper.Paired;
 

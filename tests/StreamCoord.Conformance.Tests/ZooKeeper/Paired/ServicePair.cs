@@ -2,8 +2,8 @@ using System.Globalization;
 using System.Text;
 using StreamCoord.Conformance.Tests.Operations;
 using StreamCoord.Conformance.Tests.Reference;
-using StreamCoord.Testing;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Processes;
 
 [assembly: AssemblyFixture(typeof(StreamCoord.Conformance.Tests.ZooKeeper.Paired.ServicePair))]
 

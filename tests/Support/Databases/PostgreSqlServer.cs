@@ -1,8 +1,8 @@
 using System.Globalization;
 using Npgsql;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport.Processes;
 
-namespace StreamCoord.Testing.Databases;
+namespace StreamCoord.TestSupport.Databases;
 
 /// <summary>
 /// A private PostgreSQL server for this test run, in a temporary directory. It listens on a Unix socket and optionally on TCP. It starts

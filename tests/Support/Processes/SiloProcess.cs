@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 
-namespace StreamCoord.Testing.Processes;
+namespace StreamCoord.TestSupport.Processes;
 
 /// <summary>
 /// A silo in a separate process, on free ports of the loopback address or another address. The data directory outlives the process. Owns

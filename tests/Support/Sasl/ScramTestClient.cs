@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 
-namespace StreamCoord.Testing.Sasl;
+namespace StreamCoord.TestSupport.Sasl;
 
 /// <summary>A SCRAM client written from RFC 5802. It shares no code with the server.</summary>
 /// <param name="hash">SHA256 or SHA512.</param>

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Net.Http.Json;
 using System.Text.Json;
 
-namespace StreamCoord.Testing.Backups;
+namespace StreamCoord.TestSupport.Backups;
 
 /// <summary>
 /// Clients that write in rounds: a record to one topic, then a record to another, then a znode, each after the previous write is

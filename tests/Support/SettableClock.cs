@@ -1,4 +1,4 @@
-namespace StreamCoord.Testing;
+namespace StreamCoord.TestSupport;
 
 /// <summary>
 /// Wraps a time provider so that a test can step the wall clock, as an operator or NTP does. Timers and monotonic timestamps are

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace StreamCoord.Testing;
+namespace StreamCoord.TestSupport;
 
 /// <summary>Provides seeds for randomized tests. Set <c>STREAMCOORD_TEST_SEED</c> to repeat a run. Callers must print the seed.</summary>
 public static class TestSeed

@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Reflection;
 using StreamCoord.Protocol.Kafka;
 
-namespace StreamCoord.Testing.Kafka;
+namespace StreamCoord.TestSupport.Kafka;
 
 /// <summary>Reads and writes any Kafka message type through reflection. Stateless.</summary>
 public static class KafkaMessages

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using Npgsql;
-using StreamCoord.Testing.Processes;
+using StreamCoord.TestSupport.Processes;
 
-namespace StreamCoord.Testing.Databases;
+namespace StreamCoord.TestSupport.Databases;
 
 /// <summary>A PgBouncer in front of a test's database, in session mode, reached through a Unix socket. Owns the process.</summary>
 public sealed class PgBouncer : IAsyncDisposable

@@ -1,4 +1,4 @@
-namespace StreamCoord.Testing;
+namespace StreamCoord.TestSupport;
 
 /// <summary>An empty directory for one test. Disposing it deletes it recursively.</summary>
 public sealed class TemporaryDirectory : IDisposable

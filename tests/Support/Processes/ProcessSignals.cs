@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace StreamCoord.Testing.Processes;
+namespace StreamCoord.TestSupport.Processes;
 
 /// <summary>Sends signals to processes by id. Ignores processes that have already exited.</summary>
 public static partial class ProcessSignals

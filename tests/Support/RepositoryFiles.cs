@@ -1,4 +1,4 @@
-namespace StreamCoord.Testing;
+namespace StreamCoord.TestSupport;
 
 /// <summary>The repository that the tests were built in.</summary>
 public static class RepositoryFiles

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace StreamCoord.Testing.Processes;
+namespace StreamCoord.TestSupport.Processes;
 
 /// <summary>Runs short-lived system commands, such as <c>ip</c> and <c>mount</c>.</summary>
 public static class SystemTool

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.RegularExpressions;
 
-namespace StreamCoord.Testing.Sasl;
+namespace StreamCoord.TestSupport.Sasl;
 
 /// <summary>The client side of DIGEST-MD5, as ZooKeeper clients implement it. Stateless.</summary>
 public static partial class DigestMd5TestClient

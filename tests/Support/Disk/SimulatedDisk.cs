@@ -1,7 +1,7 @@
 using StreamCoord.Log.Storage;
 using StreamCoord.Partitions;
 
-namespace StreamCoord.Testing.Disk;
+namespace StreamCoord.TestSupport.Disk;
 
 /// <summary>
 /// An in-memory file system with fault injection: it can fill up, fail a flush, and lose any unflushed data in a crash. File names are

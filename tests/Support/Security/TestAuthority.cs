@@ -2,7 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
-namespace StreamCoord.Testing.Security;
+namespace StreamCoord.TestSupport.Security;
 
 /// <summary>A certificate authority for tests. Owns its key.</summary>
 public sealed class TestAuthority : IDisposable

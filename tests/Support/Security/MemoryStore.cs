@@ -1,6 +1,6 @@
 using StreamCoord.Security;
 
-namespace StreamCoord.Testing.Security;
+namespace StreamCoord.TestSupport.Security;
 
 /// <summary>An in-memory security store that the test controls.</summary>
 public sealed class MemoryStore : ISecurityStore

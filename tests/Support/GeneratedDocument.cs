@@ -1,4 +1,4 @@
-namespace StreamCoord.Testing;
+namespace StreamCoord.TestSupport;
 
 /// <summary>Checks that a document generated from code is up to date.</summary>
 public static class GeneratedDocument

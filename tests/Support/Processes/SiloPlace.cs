@@ -1,4 +1,4 @@
-namespace StreamCoord.Testing.Processes;
+namespace StreamCoord.TestSupport.Processes;
 
 /// <summary>Where a silo's process runs.</summary>
 /// <param name="Address">The listen address.</param>

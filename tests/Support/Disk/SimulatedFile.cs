@@ -1,4 +1,4 @@
-namespace StreamCoord.Testing.Disk;
+namespace StreamCoord.TestSupport.Disk;
 
 /// <summary>A file of a <see cref="SimulatedDisk"/>: its durable contents and unflushed changes. Guarded by the disk's lock.</summary>
 internal sealed class SimulatedFile
