@@ -47,6 +47,10 @@ internal static class CommandLine
     /// <summary>Runs a command line and returns one of <see cref="ExitCodes"/>.</summary>
     public static async Task<int> RunAsync(IReadOnlyList<string> arguments, Terminal terminal, CancellationToken stop = default)
     {
+        if (arguments is [StartCommand.Name, ..])
+        {
+            return await StartCommand.RunAsync([.. arguments.Skip(1)], terminal);
+        }
         ParseResult parsed = Build(terminal).Parse(arguments);
         int code = await parsed.InvokeAsync(
             new InvocationConfiguration
@@ -62,11 +66,12 @@ internal static class CommandLine
 
     private static RootCommand Build(Terminal terminal)
     {
-        var root = new RootCommand("Manage StreamCoord topics, records, groups, znodes, sessions and the cluster.");
+        var root = new RootCommand("Run StreamCoord, and manage its topics, records, groups, znodes, sessions and cluster.");
         root.Options.Add(Url);
         root.Options.Add(User);
         root.Options.Add(Authorities);
         root.Options.Add(Output);
+        root.Subcommands.Add(StartCommand.Create());
         Add(root, TopicCommands.All(), terminal);
         Add(
             root,
@@ -109,7 +114,7 @@ internal static class CommandLine
         {
             // Not a default value of the option, because --help prints those.
             string? user = parsed.GetValue(User) ?? Environment.GetEnvironmentVariable(UserVariable);
-            using var gateway = new Gateway(parsed.GetValue(Url)!, user, parsed.GetValue(Authorities));
+            using var gateway = new GatewayClient(parsed.GetValue(Url)!, user, parsed.GetValue(Authorities));
             return await action(new Invocation(parsed, gateway, terminal, parsed.GetValue(Output) == "json", stop));
         }
         catch (CliException exception)

@@ -13,7 +13,7 @@ namespace StreamCoord.Cli;
 /// <param name="Terminal">The input and output streams.</param>
 /// <param name="IsJson">Whether results are JSON.</param>
 /// <param name="Stop">Cancelled by Ctrl-C.</param>
-internal sealed record Invocation(ParseResult Arguments, Gateway Gateway, Terminal Terminal, bool IsJson, CancellationToken Stop)
+internal sealed record Invocation(ParseResult Arguments, GatewayClient Gateway, Terminal Terminal, bool IsJson, CancellationToken Stop)
 {
     private static readonly JsonSerializerOptions Readable = new()
     {
@@ -42,7 +42,7 @@ internal sealed record Invocation(ParseResult Arguments, Gateway Gateway, Termin
 
     /// <summary>Sends a request relative to the cluster's path.</summary>
     public async Task<JsonNode?> SendClusterAsync(HttpMethod method, string path, JsonNode? body) =>
-        await Gateway.SendAsync(method, await Gateway.ClusterPathAsync(Stop) + path, body is null ? null : Gateway.Json(body), Stop);
+        await Gateway.SendAsync(method, await Gateway.ClusterPathAsync(Stop) + path, body is null ? null : GatewayClient.Json(body), Stop);
 
     /// <summary>Prints the result as JSON, or calls <paramref name="asText"/> for text output.</summary>
     public void Print(JsonNode result, Action asText)

@@ -8,7 +8,7 @@ public sealed partial class MetricNamesTests
     private const string Page = "docs/operating/monitoring.md";
     private const string Dashboard = "deploy/grafana/streamcoord.json";
     private const string Alerts = "deploy/prometheus/alerts.yaml";
-    private const string SecondNames = "src/StreamCoord.Silo/Hosting/FamiliarMetrics.cs";
+    private const string SecondNames = "src/StreamCoord.Server/Silo/Hosting/FamiliarMetrics.cs";
 
     [Fact]
     public void EveryMetric_IsDocumented_AndIsShownOrAlertedOn()

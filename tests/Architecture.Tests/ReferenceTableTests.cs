@@ -34,8 +34,11 @@ public sealed class ReferenceTableTests
         ["StreamCoord.Gateway.Http"] = ["StreamCoord.Client", "StreamCoord.Records", "StreamCoord.Security"],
         ["StreamCoord.Client"] = ["StreamCoord.Records"],
         ["StreamCoord.Processing"] = ["StreamCoord.Client"],
-        ["StreamCoord.Cli"] = ["StreamCoord.Protocol.ZooKeeper"],
-        ["StreamCoord.Silo"] =
+        ["StreamCoord.Cli"] = ["StreamCoord.Protocol.ZooKeeper", "StreamCoord.Server"],
+        ["StreamCoord.Silo"] = ["StreamCoord.Server"],
+        ["StreamCoord.Testing"] = ["StreamCoord.Server"],
+        ["StreamCoord.Testing.Xunit"] = ["StreamCoord.Testing"],
+        ["StreamCoord.Server"] =
         [
             "StreamCoord.Grains",
             "StreamCoord.Streaming",

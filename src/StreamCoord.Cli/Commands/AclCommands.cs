@@ -69,11 +69,11 @@ internal static class AclCommands
         var query = new List<string>();
         if (ResourcesOf(call) is [var resource, ..])
         {
-            query.Add($"resource_type={resource.Type}&resource_name={Gateway.Escape(resource.Name)}&pattern_type=MATCH");
+            query.Add($"resource_type={resource.Type}&resource_name={GatewayClient.Escape(resource.Name)}&pattern_type=MATCH");
         }
         if (call.Value(Principal) is { } user)
         {
-            query.Add($"principal={Gateway.Escape(NameOf(user))}");
+            query.Add($"principal={GatewayClient.Escape(NameOf(user))}");
         }
         Print(call, await call.ListClusterAsync($"/acls?{string.Join('&', query)}"));
         return ExitCodes.Done;
@@ -92,7 +92,7 @@ internal static class AclCommands
         var removed = new JsonArray();
         foreach (JsonObject rule in RulesOf(call))
         {
-            string query = string.Join('&', rule.Select(member => $"{member.Key}={Gateway.Escape(member.Value!.ToString())}"));
+            string query = string.Join('&', rule.Select(member => $"{member.Key}={GatewayClient.Escape(member.Value!.ToString())}"));
             foreach (JsonNode? one in (await call.SendClusterAsync(HttpMethod.Delete, $"/acls?{query}", null))!["data"]!.AsArray())
             {
                 removed.Add(one!.DeepClone());

@@ -43,7 +43,12 @@ internal static class BenchCommands
         using var content = new RepeatedLineContent(records, sizeBytes);
         content.Headers.ContentType = new MediaTypeHeaderValue("text/plain");
         long started = call.Terminal.Time.GetTimestamp();
-        await call.Gateway.SendAsync(HttpMethod.Post, $"/v1/topics/{Gateway.Escape(call.Value(Topic))}/records:import", content, call.Stop);
+        await call.Gateway.SendAsync(
+            HttpMethod.Post,
+            $"/v1/topics/{GatewayClient.Escape(call.Value(Topic))}/records:import",
+            content,
+            call.Stop
+        );
         Report(call, records, records * sizeBytes, call.Terminal.Time.GetElapsedTime(started));
         return ExitCodes.Done;
     }
@@ -62,7 +67,7 @@ internal static class BenchCommands
                 JsonNode page = await call.Gateway.GetAsync(
                     string.Create(
                         CultureInfo.InvariantCulture,
-                        $"/v1/topics/{Gateway.Escape(topic)}/partitions/{partition}/records?offset={from}&max_bytes=16777216"
+                        $"/v1/topics/{GatewayClient.Escape(topic)}/partitions/{partition}/records?offset={from}&max_bytes=16777216"
                     ),
                     call.Stop
                 );

@@ -90,7 +90,7 @@ internal static class ClusterCommands
         var partitions = new List<PartitionPlacement>();
         foreach (JsonNode? name in (await call.Gateway.GetAsync("/topics", call.Stop)).AsArray())
         {
-            if (await call.Gateway.FindAsync($"/topics/{Gateway.Escape((string)name!)}", call.Stop) is { } topic)
+            if (await call.Gateway.FindAsync($"/topics/{GatewayClient.Escape((string)name!)}", call.Stop) is { } topic)
             {
                 partitions.AddRange(topic["partitions"]!.AsArray().Select(partition => PartitionPlacement.Of((string)name!, partition!)));
             }

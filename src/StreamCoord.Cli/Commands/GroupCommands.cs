@@ -49,7 +49,7 @@ internal static class GroupCommands
             ]
         );
 
-    private static string PathOf(string group) => $"/consumer-groups/{Gateway.Escape(group)}";
+    private static string PathOf(string group) => $"/consumer-groups/{GatewayClient.Escape(group)}";
 
     private static async Task<int> ListAsync(Invocation call)
     {
@@ -120,7 +120,7 @@ internal static class GroupCommands
         {
             foreach (
                 JsonNode? assigned in await call.ListClusterAsync(
-                    $"{PathOf(group)}/consumers/{Gateway.Escape((string)member!["consumer_id"]!)}/assignments"
+                    $"{PathOf(group)}/consumers/{GatewayClient.Escape((string)member!["consumer_id"]!)}/assignments"
                 )
             )
             {
@@ -158,7 +158,9 @@ internal static class GroupCommands
         foreach (JsonNode? member in members)
         {
             string id = (string)member!["consumer_id"]!;
-            member["partition_count"] = (await call.ListClusterAsync($"{PathOf(group)}/consumers/{Gateway.Escape(id)}/assignments")).Count;
+            member["partition_count"] = (
+                await call.ListClusterAsync($"{PathOf(group)}/consumers/{GatewayClient.Escape(id)}/assignments")
+            ).Count;
             columns.Add(group, id, member["instance_id"], member["client_id"], member["partition_count"]);
         }
         call.Print(Pick(members, "consumer_id", "instance_id", "client_id", "partition_count"), () => columns.WriteTo(call.Out));
@@ -202,8 +204,8 @@ internal static class GroupCommands
         {
             await call.Gateway.SendAsync(
                 HttpMethod.Post,
-                $"/v1/groups/{Gateway.Escape(group)}/offsets",
-                Gateway.Json(new JsonObject { ["offsets"] = offsets.DeepClone() }),
+                $"/v1/groups/{GatewayClient.Escape(group)}/offsets",
+                GatewayClient.Json(new JsonObject { ["offsets"] = offsets.DeepClone() }),
                 call.Stop
             );
         }
@@ -294,7 +296,7 @@ internal static class GroupCommands
     private static async Task<int> DeleteAsync(Invocation call)
     {
         string group = call.Value(Group);
-        await call.Gateway.SendAsync(HttpMethod.Delete, $"/v1/groups/{Gateway.Escape(group)}", null, call.Stop);
+        await call.Gateway.SendAsync(HttpMethod.Delete, $"/v1/groups/{GatewayClient.Escape(group)}", null, call.Stop);
         call.Print(new JsonObject { ["deleted"] = group }, $"Deleted group {group}.");
         return ExitCodes.Done;
     }

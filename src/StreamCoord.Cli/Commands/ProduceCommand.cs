@@ -81,15 +81,15 @@ internal static class ProduceCommand
 
     private static async Task<JsonNode> SendAsync(Invocation call, LineContent lines)
     {
-        string keyParameter = call.Value(KeyColumn) is { } key ? $"key={Gateway.Escape(key)}&" : "";
-        string resumeParameter = call.Value(Resume) is { } resume ? $"resume={Gateway.Escape(resume)}" : "";
+        string keyParameter = call.Value(KeyColumn) is { } key ? $"key={GatewayClient.Escape(key)}&" : "";
+        string resumeParameter = call.Value(Resume) is { } resume ? $"resume={GatewayClient.Escape(resume)}" : "";
         string query = $"?{keyParameter}{resumeParameter}";
         try
         {
             return (
                 await call.Gateway.SendAsync(
                     HttpMethod.Post,
-                    $"/v1/topics/{Gateway.Escape(call.Value(Topic))}/records:import{query}",
+                    $"/v1/topics/{GatewayClient.Escape(call.Value(Topic))}/records:import{query}",
                     lines,
                     call.Stop
                 )

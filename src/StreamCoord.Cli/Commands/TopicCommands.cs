@@ -66,7 +66,7 @@ internal static class TopicCommands
         );
 
     /// <summary>A topic's URL path, relative to the cluster's.</summary>
-    public static string PathOf(string topic) => $"/topics/{Gateway.Escape(topic)}";
+    public static string PathOf(string topic) => $"/topics/{GatewayClient.Escape(topic)}";
 
     /// <summary>The numbers of a topic's partitions.</summary>
     public static async Task<IReadOnlyList<int>> ListPartitionsAsync(Invocation call, string topic) =>
@@ -75,7 +75,7 @@ internal static class TopicCommands
     /// <summary>Finds a partition's offset for a time.</summary>
     public static async Task<long> FindOffsetAsync(Invocation call, string topic, int partition, string at) =>
         (long)
-            (await call.Gateway.GetAsync($"/v1/topics/{Gateway.Escape(topic)}/partitions/{partition}/offset?at={at}", call.Stop))[
+            (await call.Gateway.GetAsync($"/v1/topics/{GatewayClient.Escape(topic)}/partitions/{partition}/offset?at={at}", call.Stop))[
                 "offset"
             ]!;
 
@@ -255,7 +255,7 @@ internal static class TopicCommands
                     HttpMethod.Delete,
                     string.Create(
                         CultureInfo.InvariantCulture,
-                        $"/v1/topics/{Gateway.Escape(topic)}/partitions/{partition}/records?before={end}"
+                        $"/v1/topics/{GatewayClient.Escape(topic)}/partitions/{partition}/records?before={end}"
                     ),
                     null,
                     call.Stop
@@ -300,7 +300,7 @@ internal static class TopicCommands
             foreach (int partition in await ListPartitionsAsync(call, topic))
             {
                 JsonNode check = await call.Gateway.GetAsync(
-                    $"/v1/topics/{Gateway.Escape(topic)}/partitions/{partition}/verification",
+                    $"/v1/topics/{GatewayClient.Escape(topic)}/partitions/{partition}/verification",
                     call.Stop
                 );
                 (check["topic"], check["partition"]) = (topic, partition);

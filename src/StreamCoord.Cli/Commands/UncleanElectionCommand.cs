@@ -26,7 +26,7 @@ internal static class UncleanElectionCommand
     public static async Task<int> RunAsync(Invocation call)
     {
         string path =
-            $"/v1/topics/{Gateway.Escape(call.Value(Topic))}/partitions/{call.Value(Partition)}/unclean-election"
+            $"/v1/topics/{GatewayClient.Escape(call.Value(Topic))}/partitions/{call.Value(Partition)}/unclean-election"
             + (call.Value(AcceptLoss) ? "?accept_loss=true" : "");
         JsonNode reply = (await call.Gateway.SendAsync(HttpMethod.Post, path, null, call.Stop))!;
         call.Print(reply, $"{reply["message"]}{(call.Value(AcceptLoss) ? "" : " Repeat the command with --accept-loss to proceed.")}");

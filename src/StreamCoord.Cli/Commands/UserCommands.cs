@@ -40,7 +40,12 @@ internal static class UserCommands
     {
         string password = await call.Terminal.ReadPasswordAsync(call.Stop)
             ?? throw CliException.Usage("There is no password on standard input.");
-        await call.Gateway.SendAsync(HttpMethod.Put, PathOf(call), Gateway.Json(new JsonObject { ["password"] = password }), call.Stop);
+        await call.Gateway.SendAsync(
+            HttpMethod.Put,
+            PathOf(call),
+            GatewayClient.Json(new JsonObject { ["password"] = password }),
+            call.Stop
+        );
         call.Print(new JsonObject { ["user"] = call.Value(User) }, $"User {call.Value(User)} can log in.");
         return ExitCodes.Done;
     }
@@ -52,5 +57,5 @@ internal static class UserCommands
         return ExitCodes.Done;
     }
 
-    private static string PathOf(Invocation call) => $"/v1/users/{Gateway.Escape(call.Value(User))}";
+    private static string PathOf(Invocation call) => $"/v1/users/{GatewayClient.Escape(call.Value(User))}";
 }

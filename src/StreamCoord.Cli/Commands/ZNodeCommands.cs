@@ -75,7 +75,7 @@ internal static class ZNodeCommands
     /// <summary>The URL path of a znode.</summary>
     public static string AddressOf(string path, string query = "") =>
         path is ['/', .. var rest]
-            ? $"/v1/znodes/{string.Join('/', rest.Split('/').Select(Gateway.Escape))}{(query.Length > 0 ? $"?{query}" : "")}"
+            ? $"/v1/znodes/{string.Join('/', rest.Split('/').Select(GatewayClient.Escape))}{(query.Length > 0 ? $"?{query}" : "")}"
             : throw CliException.Usage($"'{path}' is not a valid path: it must start with a slash.");
 
     /// <summary>Appends a child name to a path.</summary>
@@ -199,7 +199,7 @@ internal static class ZNodeCommands
         JsonNode reply = (
             await call.Gateway.SendAsync(
                 HttpMethod.Put,
-                AddressOf(call.Value(Path), $"view=acl&acl={Gateway.Escape(call.Value(Acl))}"),
+                AddressOf(call.Value(Path), $"view=acl&acl={GatewayClient.Escape(call.Value(Acl))}"),
                 null,
                 call.Stop
             )
@@ -231,7 +231,7 @@ internal static class ZNodeCommands
         string query =
             $"mode={ModeOf(call)}"
             + (call.Value(TtlMs) is { } ttlMs ? string.Create(CultureInfo.InvariantCulture, $"&ttl_ms={ttlMs}") : "")
-            + (call.Value(WithAcl) is { } acl ? $"&acl={Gateway.Escape(acl)}" : "");
+            + (call.Value(WithAcl) is { } acl ? $"&acl={GatewayClient.Escape(acl)}" : "");
         if (call.Value(Parents))
         {
             await CreateParentsAsync(call, path);
@@ -246,7 +246,7 @@ internal static class ZNodeCommands
             await call.Gateway.SendAsync(
                 HttpMethod.Post,
                 "/v1/sessions",
-                Gateway.Json(new JsonObject { ["timeout_ms"] = SessionTimeoutMs }),
+                GatewayClient.Json(new JsonObject { ["timeout_ms"] = SessionTimeoutMs }),
                 call.Stop
             )
         )!;

@@ -25,7 +25,7 @@ internal static class GroupRecordSource
         JsonNode instance = await SendAsync(
             call,
             HttpMethod.Post,
-            $"/consumers/{Gateway.Escape(group)}",
+            $"/consumers/{GatewayClient.Escape(group)}",
             new JsonObject
             {
                 ["format"] = "binary",
@@ -114,5 +114,5 @@ internal static class GroupRecordSource
         string path,
         JsonNode? body,
         CancellationToken stop
-    ) => await call.Gateway.SendAsync(method, path, body is null ? null : Gateway.Json(body, Version2), stop) ?? new JsonObject();
+    ) => await call.Gateway.SendAsync(method, path, body is null ? null : GatewayClient.Json(body, Version2), stop) ?? new JsonObject();
 }

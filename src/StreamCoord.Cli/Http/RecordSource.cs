@@ -38,7 +38,7 @@ internal static class RecordSource
         [EnumeratorCancellation] CancellationToken stop
     )
     {
-        string path = $"/v1/topics/{Gateway.Escape(topic)}/records:stream";
+        string path = $"/v1/topics/{GatewayClient.Escape(topic)}/records:stream";
         using var request = new HttpRequestMessage(HttpMethod.Get, $"{path}?from={options.From}");
         if (options.From is not ("earliest" or "latest"))
         {
@@ -133,7 +133,7 @@ internal static class RecordSource
         call.Gateway.GetAsync(
             string.Create(
                 CultureInfo.InvariantCulture,
-                $"/v1/topics/{Gateway.Escape(topic)}/partitions/{partition}/records?offset={from}&max_wait_ms={waitMs}"
+                $"/v1/topics/{GatewayClient.Escape(topic)}/partitions/{partition}/records?offset={from}&max_wait_ms={waitMs}"
             ),
             stop
         );

@@ -41,7 +41,7 @@ internal sealed class ZNodeBatch(Invocation call)
             await call.Gateway.SendAsync(
                 HttpMethod.Post,
                 "/v1/znodes:multi",
-                Gateway.Json(new JsonObject { ["ops"] = new JsonArray([.. _operations]) }),
+                GatewayClient.Json(new JsonObject { ["ops"] = new JsonArray([.. _operations]) }),
                 call.Stop
             );
         }

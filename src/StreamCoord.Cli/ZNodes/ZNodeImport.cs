@@ -87,7 +87,7 @@ internal sealed class ZNodeImport(Invocation call, string target, bool overwrite
         {
             await call.Gateway.SendAsync(
                 HttpMethod.Put,
-                ZNodeCommands.AddressOf(path, $"view=acl&acl={Gateway.Escape(string.Join(',', znode.Acl))}"),
+                ZNodeCommands.AddressOf(path, $"view=acl&acl={GatewayClient.Escape(string.Join(',', znode.Acl))}"),
                 null,
                 call.Stop
             );

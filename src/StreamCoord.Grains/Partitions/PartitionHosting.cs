@@ -19,7 +19,11 @@ public static class PartitionHosting
     /// Registers this silo's logs, stored under <paramref name="dataDirectory"/>, and their maintenance. The caller binds
     /// <see cref="LogOptions"/>. A previously registered file system replaces the physical one.
     /// </summary>
-    public static IServiceCollection AddPartitions(this IServiceCollection services, string dataDirectory)
+    public static IServiceCollection AddPartitions(this IServiceCollection services, string dataDirectory) =>
+        services.AddPartitions(dataDirectory, collectsWhenIdle: true);
+
+    /// <summary>Adds the logs, and optionally a full garbage collection whenever all of them have become idle.</summary>
+    public static IServiceCollection AddPartitions(this IServiceCollection services, string dataDirectory, bool collectsWhenIdle)
     {
         services.AddSingleton<IValidateOptions<LogOptions>, LogOptionsValidator>();
         services.TryAddSingleton<ILogDisk, PhysicalDisk>();
@@ -30,7 +34,7 @@ public static class PartitionHosting
             provider.GetRequiredService<IOptions<LogOptions>>().Value,
             provider.GetRequiredService<TimeProvider>(),
             provider.GetRequiredService<ILogger<LogManager>>(),
-            GiveMemoryBack,
+            collectsWhenIdle ? GiveMemoryBack : null,
             InternalTopics.ZNodesId
         ));
         services.AddSingleton<ILogDirectory>(provider => provider.GetRequiredService<LogManager>());

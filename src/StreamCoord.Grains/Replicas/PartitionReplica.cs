@@ -423,6 +423,27 @@ internal sealed partial class PartitionReplica : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _turn.Dispose();
 
+    /// <summary>Stops leading without a successor, until <see cref="ResumeAsync"/>. Test servers use it to inject a lost leader.</summary>
+    internal async Task SuspendAsync()
+    {
+        await _turn.WaitAsync();
+        try
+        {
+            lock (_gate)
+            {
+                _isHandedOver = true;
+                if (_leader is not null)
+                {
+                    StepDown(_row.LeaderEpoch);
+                }
+            }
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
+
     /// <summary>Sends the pushes that are due.</summary>
     internal void ContinuePushes() => _pushes.ContinueAll();
 

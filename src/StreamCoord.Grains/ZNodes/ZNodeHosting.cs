@@ -13,7 +13,7 @@ public static class ZNodeHosting
 {
     /// <summary>
     /// Registers this silo's replica of the tree. Call it before adding Orleans, so that the tree stays current throughout silo startup and
-    /// shutdown. Reads the log registered by <see cref="Partitions.PartitionHosting.AddPartitions"/>.
+    /// shutdown. Reads the log registered by <see cref="Partitions.PartitionHosting"/>.
     /// </summary>
     /// <param name="services">The silo's services.</param>
     /// <param name="dataDirectory">The silo's data directory.</param>

@@ -22,7 +22,7 @@ public sealed partial class OptionsDocumentTests
 {
     private static readonly string[] Assemblies =
     [
-        "StreamCoord.Silo",
+        "StreamCoord.Server",
         "StreamCoord.Grains",
         "StreamCoord.Log",
         "StreamCoord.Gateway.Http",
@@ -48,7 +48,7 @@ public sealed partial class OptionsDocumentTests
 
             All keys are under `StreamCoord`. Later sources override earlier ones:
 
-            1. `appsettings.json` in the working directory
+            1. `appsettings.json`, then `streamcoord.json`, in the working directory; or the file named by `--config`
             2. The environment: `StreamCoord__Http__Endpoint=127.0.0.1:8081`
             3. The command line: `--StreamCoord:Http:Endpoint=127.0.0.1:8081`
 

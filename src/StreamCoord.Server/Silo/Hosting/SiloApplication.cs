@@ -9,7 +9,6 @@ using StreamCoord.Gateway.ZooKeeper;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Clocks;
 using StreamCoord.Grains.Groups;
-using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Partitions;
 using StreamCoord.Grains.Storage;
 using StreamCoord.Grains.Topics;
@@ -36,24 +35,18 @@ internal static class SiloApplication
     private const int UserSecretBytes = 32;
 
     /// <summary>Builds the application without starting it. The caller owns it.</summary>
-    public static WebApplication Build(IConfiguration configuration, SiloServices parts, Endpoints endpoints)
+    public static WebApplication Build(SiloResources resources, Endpoints endpoints, SiloSetup setup)
     {
-        (
-            SiloOptionsSet options,
-            ClusterIdentity identity,
-            DataDirectory directory,
-            Database database,
-            KnownLeadership? known,
-            TreePreload tree,
-            TlsCertificates? certificates
-        ) = parts;
+        (SiloOptionsSet options, ClusterIdentity identity, DataDirectory directory) = (
+            resources.Options,
+            resources.Identity,
+            resources.Directory
+        );
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ApplicationName = "StreamCoord" });
-        IHostApplicationLifetime? lifetime = null;
-        builder.Logging.AddSiloConsole(configuration, () => lifetime?.ApplicationStopping.IsCancellationRequested == true);
         builder
             .WebHost.UseKestrelCore()
             .UseKestrelHttpsConfiguration()
-            .ConfigureKestrel(kestrel => Listen(kestrel, endpoints, options, certificates));
+            .ConfigureKestrel(kestrel => Listen(kestrel, endpoints, options, resources.Certificates));
         // Handlers never block, so run requests and responses inline. This saves two thread switches per request.
         builder.WebHost.UseSockets(sockets =>
         {
@@ -64,19 +57,17 @@ internal static class SiloApplication
         builder.Services.AddSingleton<Microsoft.AspNetCore.Connections.IMemoryPoolFactory<byte>, SocketMemory>();
         builder.Services.AddRoutingCore();
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = StopLimit.Drain);
-        builder.Services.Configure<ConsoleLifetimeOptions>(lifetime => lifetime.SuppressStatusMessages = true);
-        builder.Services.AddClocks(TimeProvider.System, new LastRun(directory.Path));
+        builder.Services.AddClocks(setup.Time, new LastRun(directory.Path));
         builder.Services.AddSingleton(identity);
         builder.Services.AddSingleton(options.Memory.Create());
         builder.Services.AddSingleton<Readiness>();
-        builder.Services.AddTelemetry(configuration, identity);
         builder.Services.AddSingleton(Microsoft.Extensions.Options.Options.Create(options.Log));
-        if (known is not null)
+        if (resources.Known is { } known)
         {
             builder.Services.AddSingleton(known);
         }
-        builder.Services.AddPartitions(directory.Path);
-        builder.Services.AddZNodes(directory.Path, options.ZNodes, tree);
+        builder.Services.AddPartitions(directory.Path, collectsWhenIdle: setup.OwnsProcess);
+        builder.Services.AddZNodes(directory.Path, options.ZNodes, resources.Tree);
         builder.Services.AddSingleton(options.Authorization);
         if (options.OAuth.Issuer is not null)
         {
@@ -98,16 +89,19 @@ internal static class SiloApplication
             new KafkaTopicDefaults(options.Topics.DefaultPartitions, options.Topics.DefaultReplicationFactor, options.Topics.AutoCreate)
         );
         builder.Services.AddZooKeeperGateway(options.ZooKeeperGateway, endpoints.ListenZooKeeper(identity.NodeId, options));
-        builder.UseOrleans(silo => ConfigureSilo(silo, options, identity, database, endpoints, certificates));
+        builder.UseOrleans(silo => ConfigureSilo(silo, options, identity, resources.Database, endpoints, resources.Certificates));
+        setup.Configure(builder);
 
         WebApplication application = builder.Build();
-        lifetime = application.Lifetime;
         Check(application.Services, options.Log);
         Check(application.Services, options.HttpGateway);
-        application.Services.GetRequiredService<FamiliarMetrics>();
         application.MapHttpGateway();
         application.MapHealth();
-        application.MapPrometheusScrapingEndpoint("/metrics");
+        if (setup.OwnsProcess)
+        {
+            application.Services.GetRequiredService<FamiliarMetrics>();
+            application.MapPrometheusScrapingEndpoint("/metrics");
+        }
         return application;
     }
 
@@ -168,7 +162,6 @@ internal static class SiloApplication
         silo.UseExclusivePorts();
         silo.AnswerOtherClusters();
         silo.AddSecureConnections(options.Orleans, certificates);
-        silo.Services.AddSingleton<IFatalErrorHandler, FatalErrors>();
         silo.AddTopics(database, options.Topics);
         silo.AddBrokers();
         silo.AddZNodes();

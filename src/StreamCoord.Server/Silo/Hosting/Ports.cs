@@ -30,6 +30,20 @@ internal static class Ports
         }
     }
 
+    /// <summary>Whether the endpoint can be bound now.</summary>
+    public static bool IsFree(IPEndPoint endpoint)
+    {
+        try
+        {
+            Choose("", endpoint);
+            return true;
+        }
+        catch (StartRefusedException)
+        {
+            return false;
+        }
+    }
+
     /// <summary>Whether startup failed because another process took a port after <see cref="Choose"/> checked it.</summary>
     public static bool IsTaken(Exception failure) =>
         failure is SocketException { SocketErrorCode: SocketError.AddressAlreadyInUse }

@@ -17,6 +17,19 @@ internal static class ConsoleLogging
     /// </param>
     public static void AddSiloConsole(this ILoggingBuilder logging, IConfiguration configuration, Func<bool>? isStopping = null)
     {
+        logging.AddSiloFilters(configuration, isStopping);
+        logging.AddSimpleConsole(options =>
+        {
+            options.SingleLine = true;
+            options.UseUtcTimestamp = true;
+            options.TimestampFormat = "yyyy-MM-dd'T'HH:mm:ss.fff'Z' ";
+            options.ColorBehavior = LoggerColorBehavior.Disabled;
+        });
+    }
+
+    /// <summary>Sets the default log levels, then those of the configuration.</summary>
+    public static void AddSiloFilters(this ILoggingBuilder logging, IConfiguration configuration, Func<bool>? isStopping = null)
+    {
         logging.AddFilter(null, LogLevel.Warning);
         logging.AddFilter("StreamCoord", LogLevel.Information);
         // Suppress two startup warnings. Silo warns that server GC is off, which is intentional. Watchdog sometimes reports a stall since
@@ -39,12 +52,5 @@ internal static class ConsoleLogging
             }
         }
         logging.AddConfiguration(configuration.GetSection("Logging"));
-        logging.AddSimpleConsole(options =>
-        {
-            options.SingleLine = true;
-            options.UseUtcTimestamp = true;
-            options.TimestampFormat = "yyyy-MM-dd'T'HH:mm:ss.fff'Z' ";
-            options.ColorBehavior = LoggerColorBehavior.Disabled;
-        });
     }
 }

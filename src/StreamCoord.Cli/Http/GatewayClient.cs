@@ -14,7 +14,7 @@ namespace StreamCoord.Cli.Http;
 /// <summary>
 /// A client for the HTTP gateway of any silo. Owns its connections. Reports errors as <see cref="CliException"/>. Safe for concurrent use.
 /// </summary>
-internal sealed class Gateway : IDisposable
+internal sealed class GatewayClient : IDisposable
 {
     private readonly HttpClient _http;
     private string? _cluster;
@@ -23,7 +23,7 @@ internal sealed class Gateway : IDisposable
     /// <param name="url">The gateway's base URL.</param>
     /// <param name="user">Credentials as user:password, or null.</param>
     /// <param name="authorities">A PEM file with the trusted CA certificates; null for the system trust store.</param>
-    public Gateway(Uri url, string? user, string? authorities = null)
+    public GatewayClient(Uri url, string? user, string? authorities = null)
     {
         // No timeout: streams and imports can run indefinitely. Ctrl-C cancels them.
         _http = new HttpClient(HandlerFor(authorities)) { BaseAddress = url, Timeout = Timeout.InfiniteTimeSpan };

@@ -1,0 +1,149 @@
+using System.Data.Common;
+using System.Net;
+using System.Runtime.InteropServices;
+using StreamCoord.Grains.Storage;
+using StreamCoord.Silo.Options;
+
+namespace StreamCoord.Silo.Hosting;
+
+/// <summary>
+/// Runs a silo as a process of its own. Everything that affects the whole process is here: signals, the umask, the garbage collector and
+/// the exit code.
+/// </summary>
+internal sealed class SiloProgram(TextWriter output, TextWriter error)
+{
+    /// <summary>
+    /// SIGXFSZ, which has no name in .NET. A write beyond a file-size limit (ulimit -f) must fail as on a full disk and not end the
+    /// process.
+    /// </summary>
+    private const PosixSignal FileSizeLimitSignal = (PosixSignal)25;
+
+    private const long SmallHeapBytes = 64 * 1024 * 1024;
+
+    /// <summary>True for <c>streamcoord start</c>, which prints where to connect and has the tool's exit code for usage errors.</summary>
+    public bool IsTool { get; init; }
+
+    /// <summary>Runs until a signal ends the silo, and returns the exit code.</summary>
+    public async Task<int> RunAsync(string[] arguments)
+    {
+        if (HelpText.Find(arguments, IsTool ? "streamcoord start" : "dotnet StreamCoord.Silo.dll") is { } help)
+        {
+            await output.WriteLineAsync(help);
+            return 0;
+        }
+        Dictionary<string, string?>? parsed = null;
+        try
+        {
+            parsed = CommandLine.Parse(arguments);
+            await ServeAsync(ConfigurationSources.Read(parsed));
+            return 0;
+        }
+        catch (Exception refusal) when (refusal is StartRefusedException or DatabaseException)
+        {
+            await error.WriteLineAsync(IsTool ? NameFlags(refusal.Message) : refusal.Message);
+            return IsTool && parsed is null ? 2 : 1;
+        }
+        catch (DbException lost)
+        {
+            await error.WriteLineAsync(
+                $"The connection to the database was lost while the node started: {lost.Message} "
+                    + "Check the database, then start the node again."
+            );
+            return 1;
+        }
+    }
+
+    private async Task ServeAsync(IConfiguration configuration)
+    {
+        // Limits client-supplied regular expressions. The first match is quadratic in the size and takes seconds near the default of
+        // 10,000. Set in code, because a project setting would be a string, which the runtime ignores.
+        AppContext.SetData("REGEX_NONBACKTRACKING_MAX_AUTOMATA_SIZE", 2_000);
+        FilePermissions.Restrict();
+        using PosixSignalRegistration? fileSizeLimit = OperatingSystem.IsWindows()
+            ? null
+            : PosixSignalRegistration.Create(FileSizeLimitSignal, context => context.Cancel = true);
+        SiloOptionsSet options = ReadOptions(configuration);
+        using ILoggerFactory logging = LoggerFactory.Create(builder => builder.AddSiloConsole(configuration));
+        using var stopLimit = new StopLimit(logging.CreateLogger<StopLimit>());
+        await using SiloResources resources = await SiloResources.OpenAsync(options, logging);
+
+        SiloHost? running = null;
+        var setup = new SiloSetup(TimeProvider.System, builder =>
+        {
+            builder.Logging.AddSiloConsole(configuration, () => running?.IsStopping == true);
+            builder.Services.Configure<ConsoleLifetimeOptions>(lifetime => lifetime.SuppressStatusMessages = true);
+            builder.Services.AddSingleton<IFatalErrorHandler, FatalErrors>();
+            builder.Services.AddTelemetry(configuration, resources.Identity);
+        }) { OwnsProcess = true };
+        await using SiloHost host = running = await SiloHost.StartAsync(resources, setup, CancellationToken.None);
+        if (await host.TryServeAsync())
+        {
+            stopLimit.HasServed = true;
+            if (IsTool)
+            {
+                await output.WriteAsync(Welcome(host, resources));
+                await output.FlushAsync();
+            }
+            ReleaseStartupMemory();
+        }
+        await host.WaitForShutdownAsync();
+    }
+
+    // The Orleans ports have no flags, so their defaults must not stop a second standalone silo on the machine.
+    private SiloOptionsSet ReadOptions(IConfiguration configuration)
+    {
+        SiloOptionsSet options = SiloOptionsSet.Read(configuration);
+        if (!IsTool || options.Cluster.ConnectionString is not null)
+        {
+            return options;
+        }
+        foreach ((string key, IPEndPoint endpoint) in options.Listeners.All)
+        {
+            if (
+                key is ListenerOptions.SiloKey or ListenerOptions.GatewayKey
+                && configuration[$"StreamCoord:{key}"] is null
+                && !Ports.IsFree(endpoint)
+            )
+            {
+                configuration[$"StreamCoord:{key}"] = "127.0.0.1:0";
+            }
+        }
+        return SiloOptionsSet.Read(configuration);
+    }
+
+    private static string NameFlags(string message) =>
+        Flag.All.Aggregate(message, (text, flag) => text.Replace(flag.Key, $"{flag.Key} ({flag.Name})", StringComparison.Ordinal));
+
+    private static string Welcome(SiloHost host, SiloResources resources)
+    {
+        string http = host.HttpAddress.GetLeftPart(UriPartial.Authority);
+        string url = http == "http://127.0.0.1:8080" ? "" : $" --url {http}";
+        return $"""
+
+            StreamCoord is ready. Press Ctrl+C to stop it.
+
+              Kafka      {host.Endpoints.KafkaAddress}
+              ZooKeeper  {host.Endpoints.ZooKeeperAddress}
+              HTTP       {http}
+              C# client  {host.Endpoints.Gateway}
+              Data       {resources.Directory.Path}
+
+            Try in another terminal:
+
+              echo hello | streamcoord produce greetings{url}
+              streamcoord consume greetings --from-beginning{url}
+
+
+            """;
+    }
+
+    // Most startup allocations are garbage by now, and an idle silo would keep them for hours. Skip this for a large tree: much of the heap
+    // is live, and collecting would delay the first clients.
+    private static void ReleaseStartupMemory()
+    {
+        if (GC.GetTotalMemory(forceFullCollection: false) < SmallHeapBytes)
+        {
+            GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+        }
+    }
+}

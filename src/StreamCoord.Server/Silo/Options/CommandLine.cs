@@ -1,0 +1,37 @@
+namespace StreamCoord.Silo.Options;
+
+/// <summary>Parses a silo's arguments. Unlike the command-line provider of .NET, it rejects those that it does not know.</summary>
+internal static class CommandLine
+{
+    private static readonly string[] Sections = ["--StreamCoord:", "--Logging:"];
+
+    /// <summary>Returns the values by configuration key.</summary>
+    /// <exception cref="StartRefusedException">An argument is unknown or has no value.</exception>
+    public static Dictionary<string, string?> Parse(IReadOnlyList<string> arguments)
+    {
+        var values = new Dictionary<string, string?>(StringComparer.OrdinalIgnoreCase);
+        for (int i = 0; i < arguments.Count; i++)
+        {
+            string argument = arguments[i];
+            string[] parts = argument.Split('=', 2);
+            Flag? flag = Flag.All.FirstOrDefault(known => known.Name == parts[0]);
+            if (flag is null && !Sections.Any(section => argument.StartsWith(section, StringComparison.OrdinalIgnoreCase)))
+            {
+                throw new StartRefusedException($"Unknown argument '{argument}'. {Suggest(parts[0])}");
+            }
+            string? value = parts.Length == 2 ? parts[1] : arguments.ElementAtOrDefault(++i);
+            if (value is null || (flag is not null && value is "" or ['-', '-', ..]))
+            {
+                string form = flag is null ? "Options have the form --StreamCoord:NodeId=1" : $"Use {flag.Name} <{flag.Value}>";
+                throw new StartRefusedException($"The argument '{argument}' has no value. {form}.");
+            }
+            values[flag?.Key ?? parts[0][2..]] = flag?.Expand(value) ?? value;
+        }
+        return values;
+    }
+
+    private static string Suggest(string name) =>
+        Flag.All.FirstOrDefault(flag => EditDistance.Between(flag.Name, name) <= 2) is { } near
+            ? $"Did you mean {near.Name}?"
+            : "Options have the form --StreamCoord:NodeId=1; --help lists them.";
+}

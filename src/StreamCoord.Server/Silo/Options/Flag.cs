@@ -1,0 +1,26 @@
+namespace StreamCoord.Silo.Options;
+
+/// <summary>A short command-line name for a common option.</summary>
+/// <param name="Name">The flag, with its dashes.</param>
+/// <param name="Value">The placeholder for its value in the help.</param>
+/// <param name="Key">The configuration key that it sets.</param>
+/// <param name="Description">Its line in the help.</param>
+internal sealed record Flag(string Name, string Value, string Key, string Description)
+{
+    /// <summary>The key of <c>--config</c>. It is read only from the command line.</summary>
+    public const string ConfigKey = "ConfigFile";
+
+    private const string Endpoint = "[ip:]port";
+
+    public static IReadOnlyList<Flag> All { get; } =
+    [
+        new("--data", "directory", "StreamCoord:DataDirectory", "The data directory. Default: ./data."),
+        new("--kafka", Endpoint, "StreamCoord:Kafka:Endpoint", "The Kafka listener. Default: 9092. Port 0 selects a free one."),
+        new("--zookeeper", Endpoint, "StreamCoord:ZooKeeper:Endpoint", "The ZooKeeper listener. Default: 2181."),
+        new("--http", Endpoint, "StreamCoord:Http:Endpoint", "The HTTP listener. Default: 8080."),
+        new("--config", "file", ConfigKey, "A JSON configuration file. Default: ./appsettings.json and ./streamcoord.json."),
+    ];
+
+    /// <summary>Converts the flag's value to that of its option. A port alone means the loopback address.</summary>
+    public string Expand(string value) => Value == Endpoint && value.All(char.IsAsciiDigit) ? $"127.0.0.1:{value}" : value;
+}

@@ -1,0 +1,47 @@
+using System.Reflection;
+
+namespace StreamCoord.Silo.Options;
+
+/// <summary>The output of <c>--help</c> and <c>--version</c>.</summary>
+internal static class HelpText
+{
+    private static string Version =>
+        "StreamCoord "
+        + Assembly.GetExecutingAssembly().GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion.Split('+')[0];
+
+    /// <summary>Returns the text that the arguments ask for, or null if they start a silo.</summary>
+    public static string? Find(string[] arguments, string command) =>
+        arguments switch
+        {
+            [.., "--help" or "-h" or "-?"] => string.Join('\n', Help(command)),
+            ["--version"] => Version,
+            _ => null,
+        };
+
+    private static IEnumerable<string> Help(string command)
+    {
+        yield return "Runs a silo: Kafka, ZooKeeper and HTTP in one process, on 127.0.0.1 unless you name another address.";
+        yield return $"\nUsage: {command} [flags] [--StreamCoord:<option>=<value> ...]\n\nFlags:";
+        foreach (Flag flag in Flag.All)
+        {
+            yield return $"  {$"{flag.Name} <{flag.Value}>", -25} {flag.Description}";
+        }
+        yield return $"  {"--version", -25} Print the version.";
+        yield return "\nThe options and their defaults follow; docs/operating/configuration.md explains them.";
+        yield return "In the environment, write StreamCoord__<option> with __ for each colon.";
+
+        var reader = new SettingsReader(new ConfigurationBuilder().Build());
+        SiloOptionsSet.Read(reader);
+        int width = reader.Known.Max(setting => setting.Key.Length);
+        foreach (IGrouping<string, Setting> section in reader.Known.GroupBy(SectionOf).OrderBy(section => section.Key != "General"))
+        {
+            yield return $"\n{section.Key}:";
+            foreach (Setting setting in section)
+            {
+                yield return $"  {setting.Key.PadRight(width)}  {setting.Default}";
+            }
+        }
+    }
+
+    private static string SectionOf(Setting setting) => setting.Key.Split(':') is [var section, _, ..] ? section : "General";
+}
