@@ -45,6 +45,9 @@ static async Task<int> RunAsync(string[] args)
         case "silo" when args.Length > 1:
             await SiloLoad.RunAsync(args[1]);
             return 0;
+        case "test-servers":
+            await TestServerLoad.RunAsync();
+            return 0;
         case "compare-kafka":
             return Comparison.Run(KafkaWorkloads.Suite, args[1..]);
         case "compare-zookeeper":
@@ -84,6 +87,7 @@ static async Task<int> RunAsync(string[] args)
                 znodes [DIRECTORY]       znode creates, sets, reads and watches, in process
                 million SILO             a million znodes: time, memory, restart, disk after compaction
                 silo SILO                startup, memory and import over HTTP
+                test-servers             startup and memory of in-process servers
                 compare-kafka OPTIONS    any servers over the Kafka protocol; see its --help
                 compare-zookeeper OPTIONS   the same over the ZooKeeper protocol
                 compaction SILO          produce latency while 1 GB is compacted

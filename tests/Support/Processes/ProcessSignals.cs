@@ -5,6 +5,7 @@ namespace StreamCoord.TestSupport.Processes;
 /// <summary>Sends signals to processes by id. Ignores processes that have already exited.</summary>
 public static partial class ProcessSignals
 {
+    private const int SigInt = 2;
     private const int SigKill = 9;
     private const int SigTerm = 15;
     private const int SigCont = 18;
@@ -13,6 +14,9 @@ public static partial class ProcessSignals
     public static void Kill(int processId) => Send(processId, SigKill);
 
     public static void Terminate(int processId) => Send(processId, SigTerm);
+
+    /// <summary>Sends SIGINT, as Ctrl+C does.</summary>
+    public static void Interrupt(int processId) => Send(processId, SigInt);
 
     public static void Pause(int processId) => Send(processId, SigStop);
 
