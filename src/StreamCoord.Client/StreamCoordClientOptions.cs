@@ -14,8 +14,8 @@ public sealed class StreamCoordClientOptions
     public IReadOnlyList<string> Gateways { get; set; } = [];
 
     /// <summary>
-    /// The cluster id, which silos log at startup and <c>GET /v3/clusters</c> returns. Required with <see cref="Gateways"/>, because silos
-    /// reject clients of other clusters.
+    /// The cluster id, which silos log at startup and <c>GET /v3/clusters</c> returns. If set, the client connects only to that
+    /// cluster. By default, it uses the cluster of the first gateway that responds.
     /// </summary>
     public string? ClusterId { get; set; }
 
@@ -48,8 +48,6 @@ public sealed class StreamCoordClientOptions
     internal string? Check() =>
         Gateways.FirstOrDefault(gateway => !GatewayNames.IsValid(gateway)) is { } wrong
             ? $"{nameof(Gateways)} has '{wrong}', which is not a host and a port, such as silo-1.example:30000."
-        : Gateways.Count > 0 && string.IsNullOrEmpty(ClusterId)
-            ? $"{nameof(Gateways)} need the {nameof(ClusterId)}. Silos log it at startup, and GET /v3/clusters returns it."
         : Gateways.Count == 0 && ClusterId is not null
             ? $"{nameof(ClusterId)} has no effect without {nameof(Gateways)}. "
                 + $"Set both, or neither if the host has an Orleans client or is a silo."

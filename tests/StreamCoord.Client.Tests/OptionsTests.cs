@@ -181,10 +181,6 @@ public sealed class OptionsTests(OutsideFixture outside)
                 "not a host and a port"
             },
             {
-                new StreamCoordClientOptions { Gateways = ["127.0.0.1:30000"] },
-                "need the ClusterId"
-            },
-            {
                 new StreamCoordClientOptions { ClusterId = "c" },
                 "without Gateways"
             },

@@ -1,10 +1,12 @@
 using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.Extensions.Options;
+using Orleans.Configuration;
 
 namespace StreamCoord.Client.Calls;
 
 /// <summary>Detects a cluster id mismatch, which the Orleans client does not report to its caller. Safe for concurrent use.</summary>
-internal sealed partial class ClusterCheck(string clusterId)
+internal sealed partial class ClusterCheck(IOptions<ClusterOptions> cluster)
 {
     private volatile string? _refusal;
 
@@ -22,7 +24,7 @@ internal sealed partial class ClusterCheck(string clusterId)
         {
             _refusal =
                 $"The silo at {connection.RemoteEndPoint} belongs to cluster {match.Groups[1].Value}, "
-                + $"and {nameof(StreamCoordClientOptions.ClusterId)} is {clusterId}. "
+                + $"and {nameof(StreamCoordClientOptions.ClusterId)} is {cluster.Value.ClusterId}. "
                 + $"Set it to the id of the cluster that the app should use.";
             throw;
         }

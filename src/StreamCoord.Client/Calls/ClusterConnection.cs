@@ -1,4 +1,5 @@
 using System.Security.Authentication;
+using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -32,27 +33,22 @@ internal sealed class ClusterConnection : IHostedLifecycleService, IAsyncDisposa
     {
         var gateways = new GatewayNames(options.Gateways, GatewayRefresh);
         _logins = options.Security is { } security ? new GatewayLogins(security, time, gateways.NameOf) : null;
-        _cluster = new ClusterCheck(options.ClusterId!);
+        string clusterId = string.IsNullOrEmpty(options.ClusterId) ? ClusterIdDiscovery.Unknown : options.ClusterId;
         var services = new ServiceCollection();
         services.AddSingleton(time);
         services.AddSingleton(logging);
         services.AddOrleansClient(client =>
         {
             client.Services.AddSingleton<IGatewayListProvider>(gateways);
-            client.Configure<ClusterOptions>(cluster => (cluster.ClusterId, cluster.ServiceId) = (options.ClusterId!, ServiceId));
+            client.Configure<ClusterOptions>(cluster => (cluster.ClusterId, cluster.ServiceId) = (clusterId, ServiceId));
             client.Configure<GatewayOptions>(gateways => gateways.GatewayListRefreshPeriod = GatewayRefresh);
             client.Services.AddSingleton<IClientConnectionRetryFilter>(
                 new ConnectPatience(options, () => Refusal, time, logging.CreateLogger<StreamCoordClient>())
             );
-            if (_logins is not null)
-            {
-                client.AddLogins(_logins);
-            }
-            client.Configure<ClientConnectionOptions>(connections =>
-                connections.ConfigureConnection(builder => builder.Use(next => connection => _cluster.RunAsync(connection, next)))
-            );
+            AddMiddleware(client);
         });
         _services = services.BuildServiceProvider();
+        _cluster = _services.GetRequiredService<ClusterCheck>();
     }
 
     private string? Refusal => _logins?.Refusal ?? _cluster.Refusal;
@@ -105,6 +101,35 @@ internal sealed class ClusterConnection : IHostedLifecycleService, IAsyncDisposa
 
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => _services.DisposeAsync();
+
+    private static void Use<T>(IClientBuilder client, Func<T, Func<ConnectionContext, ConnectionDelegate, Task>> middleware)
+        where T : notnull =>
+        client.Configure<ClientConnectionOptions>(connections =>
+            connections.ConfigureConnection(builder =>
+                builder.Use(next => connection => middleware(builder.ApplicationServices.GetRequiredService<T>())(connection, next))
+            )
+        );
+
+    private void AddMiddleware(IClientBuilder client)
+    {
+        client.Services.AddSingleton(provider =>
+            ActivatorUtilities.CreateInstance<ClusterIdDiscovery>(
+                provider,
+                provider.GetKeyedServices<IConnectionFactory>(KeyedService.AnyKey).First()
+            )
+        );
+        client.Services.AddSingleton<ClusterCheck>();
+        client.Services.AddSingleton<MappedGateways>();
+        client.Services.AddSingleton<IOutgoingGrainCallFilter>(provider => provider.GetRequiredService<MappedGateways>());
+        Use<ClusterIdDiscovery>(client, discovery => discovery.OpenAsync);
+        if (_logins is not null)
+        {
+            client.AddLogins(_logins);
+        }
+        Use<ClusterIdDiscovery>(client, discovery => discovery.InterceptAsync);
+        Use<MappedGateways>(client, gateways => gateways.RunAsync);
+        Use<ClusterCheck>(client, check => check.RunAsync);
+    }
 
     /// <summary>Retries the initial connection until a silo responds. Used for one host startup.</summary>
     private sealed class ConnectPatience(StreamCoordClientOptions options, Func<string?> refusal, TimeProvider time, ILogger logger)

@@ -32,7 +32,7 @@ public sealed class StreamCoordServer : IAsyncDisposable
     public Uri HttpAddress => _host!.HttpAddress;
 
     /// <summary>The endpoint for <see cref="StreamCoordClientOptions.Gateways"/>.</summary>
-    public IPEndPoint GatewayEndpoint => _host!.Endpoints.Gateway;
+    public IPEndPoint GatewayEndpoint => _host!.Endpoints.GatewayAddress;
 
     /// <summary>The cluster id, which is new for each data directory.</summary>
     public string ClusterId => Services.GetRequiredService<ClusterIdentity>().ClusterId;

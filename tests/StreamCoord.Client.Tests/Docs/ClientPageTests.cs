@@ -49,7 +49,7 @@ public sealed partial class ClientPageTests(OutsideFixture outside)
         builder.Services.AddStreamCoordClient(options =>
         {
             options.Gateways = [gateway]; // Orleans:GatewayEndpoint of one or more silos
-            options.ClusterId = clusterId; // from the startup log or GET /v3/clusters
+            options.ClusterId = clusterId; // optional: refuses any other cluster
         });
         using IHost host = builder.Build();
         await host.StartAsync();

@@ -23,11 +23,15 @@ internal static class OtherClusters
         {
             await next(connection);
         }
-        catch (InvalidOperationException)
+        catch (InvalidOperationException failure)
         {
             await Task.Delay(ReadTime, TimeProvider.System, connection.ConnectionClosed)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            throw;
+            // A client without a configured id sends "?" to get this cluster's id.
+            if (!failure.Message.Contains("cluster id \"?\"", StringComparison.Ordinal))
+            {
+                throw;
+            }
         }
     }
 }

@@ -37,6 +37,9 @@ internal sealed record Endpoints(
     /// <summary>The advertised host:port of the first Kafka listener.</summary>
     public string KafkaAddress => Kafka[0].Address;
 
+    /// <summary>Where Orleans clients connect: <see cref="Gateway"/>, with the silo's address in place of a wildcard.</summary>
+    public IPEndPoint GatewayAddress => ListenerOptions.IsWildcard(Gateway) ? new IPEndPoint(Silo.Address, Gateway.Port) : Gateway;
+
     /// <summary>Resolves the configured endpoints, picking free ports for listeners that cannot pick their own.</summary>
     /// <exception cref="StartRefusedException">An endpoint cannot be bound.</exception>
     public static Endpoints Choose(ListenerOptions options)
@@ -87,7 +90,7 @@ internal sealed record Endpoints(
         [
             new("HTTP", hasHttps ? "SSL" : Plain, httpAddress),
             new("SILO", Plain, Silo.ToString()),
-            new("GATEWAY", Plain, Gateway.ToString()),
+            new("GATEWAY", Plain, GatewayAddress.ToString()),
         ];
         return new BrokerEndpoints(
             KafkaAddress[..KafkaAddress.LastIndexOf(':')],
@@ -109,7 +112,7 @@ internal sealed record Endpoints(
             ("http", httpAddress),
             ("http_secure", HttpSecure?.ToString()),
             ("silo", Silo.ToString()),
-            ("gateway", Gateway.ToString()),
+            ("gateway", GatewayAddress.ToString()),
         ];
         return all.Where(one => one.Address is not null).ToDictionary(one => one.Name, one => one.Address!);
     }

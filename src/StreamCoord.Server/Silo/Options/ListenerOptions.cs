@@ -83,7 +83,6 @@ internal sealed class ListenerOptions
             );
         }
         RefuseWildcard(SiloKey, options.Silo);
-        RefuseWildcard(GatewayKey, options.Gateway);
         (string Key, IPEndPoint Endpoint)[] all = [.. options.All];
         for (int i = 0; i < all.Length; i++)
         {
