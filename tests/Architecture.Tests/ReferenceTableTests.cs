@@ -33,6 +33,8 @@ public sealed class ReferenceTableTests
         ["StreamCoord.Gateway.ZooKeeper"] = ["StreamCoord.Protocol.ZooKeeper", "StreamCoord.Security"],
         ["StreamCoord.Gateway.Http"] = ["StreamCoord.Client", "StreamCoord.Records", "StreamCoord.Security"],
         ["StreamCoord.Client"] = ["StreamCoord.Records"],
+        ["StreamCoord.Aspire.Client"] = ["StreamCoord.Client"],
+        ["StreamCoord.Aspire.Hosting"] = [],
         ["StreamCoord.Processing"] = ["StreamCoord.Client"],
         ["StreamCoord.Cli"] = ["StreamCoord.Protocol.ZooKeeper", "StreamCoord.Server"],
         ["StreamCoord.Silo"] = ["StreamCoord.Server"],
