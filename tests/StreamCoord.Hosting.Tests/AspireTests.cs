@@ -98,6 +98,7 @@ public sealed class AspireTests
             );
         }
 
+        await using DistributedApplication appHost = await builder.BuildAsync(Token);
         Dictionary<string, string?> silo = await ConfigurationOfAsync(streams);
 
         Assert.Equal("localhost:19092", (await ConfigurationOfAsync(local))["ConnectionStrings:streams"]);

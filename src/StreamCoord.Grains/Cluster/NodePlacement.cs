@@ -1,6 +1,8 @@
 using System.Globalization;
+using Microsoft.Extensions.DependencyInjection;
 using Orleans.Placement;
 using Orleans.Runtime.Placement;
+using StreamCoord.Grains.Embedding;
 
 namespace StreamCoord.Grains.Cluster;
 
@@ -17,13 +19,13 @@ internal sealed class NodePlacement : PlacementStrategy
 internal sealed class NodePlacementAttribute() : PlacementAttribute(new NodePlacement());
 
 /// <summary>Chooses the node that the key names.</summary>
-internal sealed class NodePlacementDirector(IClusterNodes nodes) : IPlacementDirector
+internal sealed class NodePlacementDirector(IServiceProvider services) : IPlacementDirector
 {
     /// <inheritdoc/>
     public Task<SiloAddress> OnAddActivation(PlacementStrategy strategy, PlacementTarget target, IPlacementContext context)
     {
         (NodeId node, string _) = NodeKey.Parse(target.GrainIdentity.Key.ToString()!);
-        return nodes.Find(node) is { } silo
+        return EmbeddedNode.ServicesOf(services).GetRequiredService<IClusterNodes>().Find(node) is { } silo
             ? Task.FromResult(silo)
             : Task.FromException<SiloAddress>(new SiloUnavailableException($"Node {node} is offline."));
     }

@@ -29,7 +29,7 @@ internal sealed class LeaderPushes(PartitionReplica replica, ReplicaContext cont
         // Coalesce notifications that arrive while one is queued.
         if (Interlocked.Exchange(ref _moves, 1) == 0)
         {
-            ThreadPool.UnsafeQueueUserWorkItem(static self => self.OnPositionsMoved(), this, preferLocal: false);
+            context.Callbacks.Queue(static self => self.OnPositionsMoved(), this);
         }
     }
 
@@ -54,7 +54,7 @@ internal sealed class LeaderPushes(PartitionReplica replica, ReplicaContext cont
         }
         if (leader.HasNewsForReaders && Interlocked.Exchange(ref _news, 1) == 0)
         {
-            ThreadPool.UnsafeQueueUserWorkItem(static self => self.NotifyReaders(), this, preferLocal: false);
+            context.Callbacks.Queue(static self => self.NotifyReaders(), this);
         }
     }
 

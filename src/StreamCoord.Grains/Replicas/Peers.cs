@@ -14,7 +14,7 @@ internal sealed partial class Peers(IServiceProvider services, IClusterNodes nod
     private readonly ConcurrentDictionary<NodeId, NewsBatcher> _news = new();
 
     // Created lazily, because it needs silo services that do not exist yet.
-    private readonly Lazy<ReplicaClient> _client = new(() => ActivatorUtilities.CreateInstance<ReplicaClient>(services));
+    private readonly Lazy<ReplicaClient> _client = new(() => ActivatorUtilities.GetServiceOrCreateInstance<ReplicaClient>(services));
 
     private IEnumerable<NodeId> Others => nodes.Alive.Select(replica => replica.Node).Where(node => node != identity.NodeId);
 

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.Embedding;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Replication;
 
@@ -31,6 +32,9 @@ internal sealed record ReplicaContext(
     ILogger<PartitionReplica> Logger
 )
 {
+    /// <summary>Runs thread pool callbacks.</summary>
+    public CallbackGuard Callbacks { get; init; } = CallbackGuard.None;
+
     /// <summary>
     /// True if the last or initial leader may be starting along with this node. It gets the first chance to claim the partition, because
     /// competing claims only add delay.

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using StreamCoord.Brokers;
 using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.Embedding;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Storage;
 using StreamCoord.Grains.Topics;
@@ -45,7 +46,10 @@ internal static class ReplicaHosting
             provider.GetRequiredService<CatchUpLimit>(),
             provider.GetRequiredService<ReplicaMetrics>(),
             provider.GetRequiredService<ILogger<PartitionReplica>>()
-        ));
+        )
+        {
+            Callbacks = provider.GetService<CallbackGuard>() ?? CallbackGuard.None,
+        });
         services.AddSingleton<LeadershipMoves>();
         services.AddSingleton<PreferredLeaderElection>();
         services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(provider => provider.GetRequiredService<PreferredLeaderElection>());

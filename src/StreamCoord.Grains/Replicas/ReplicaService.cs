@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Orleans.Concurrency;
+using StreamCoord.Grains.Embedding;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Replication;
 
@@ -12,38 +13,38 @@ internal sealed class ReplicaService(GrainId id, Silo silo, ILoggerFactory loggi
     : GrainService(id, silo, logging),
         IReplicaService
 {
-    private readonly ReplicaRegistry _replicas = services.GetRequiredService<ReplicaRegistry>();
+    private ReplicaRegistry Replicas => EmbeddedNode.ServicesOf(services).GetRequiredService<ReplicaRegistry>();
 
     /// <inheritdoc/>
     public async Task<IReadOnlyList<PushReply?>> Push(IReadOnlyList<ReplicaPush> pushes) =>
-        await Task.WhenAll(pushes.Select(push => _replicas.PushAsync(push)));
+        await Task.WhenAll(pushes.Select(push => Replicas.PushAsync(push)));
 
     /// <inheritdoc/>
     public Task Announce(IReadOnlyList<LeadershipNews> rows)
     {
         foreach (LeadershipNews row in rows)
         {
-            _replicas.See(row.ToRow());
+            Replicas.See(row.ToRow());
         }
         return Task.CompletedTask;
     }
 
     /// <inheritdoc/>
-    public Task Delete(TopicId topicId, int partition) => _replicas.DeleteAsync(topicId, partition);
+    public Task Delete(TopicId topicId, int partition) => Replicas.DeleteAsync(topicId, partition);
 
     /// <inheritdoc/>
     public Task<bool> MoveLeadership(TopicId topicId, int partition, NodeId wanted) =>
-        _replicas.MoveLeadershipAsync(topicId, partition, wanted);
+        Replicas.MoveLeadershipAsync(topicId, partition, wanted);
 
     /// <inheritdoc/>
-    public Task<ReplicaEnd?> FindEnd(TopicId topicId, int partition) => _replicas.FindEndAsync(topicId, partition);
+    public Task<ReplicaEnd?> FindEnd(TopicId topicId, int partition) => Replicas.FindEndAsync(topicId, partition);
 
     /// <inheritdoc/>
     public Task Release(IReadOnlyList<ReleasedTerm> terms)
     {
         foreach (ReleasedTerm term in terms)
         {
-            _replicas.Released(term);
+            Replicas.Released(term);
         }
         return Task.CompletedTask;
     }

@@ -18,9 +18,13 @@ public static class TopicHosting
     /// which the caller closes after the silo stops. The caller must also register a <see cref="ClusterIdentity"/>, the partition and znode
     /// services and, for a shared database, a <see cref="KnownLeadership"/>.
     /// </summary>
-    public static ISiloBuilder AddTopics(this ISiloBuilder silo, Database database, TopicOptions options)
+    public static ISiloBuilder AddTopics(this ISiloBuilder silo, Database database, TopicOptions options) =>
+        silo.AddStreamCoordStorage(database).AddTopicServices(database, options);
+
+    /// <summary>Adds topics without the storage for stream subscriptions.</summary>
+    internal static ISiloBuilder AddTopicServices(this ISiloBuilder silo, Database database, TopicOptions options)
     {
-        silo.AddStreamCoordStorage(database);
+        silo.Services.TryAddSingleton(database);
         silo.Services.AddSingleton(options);
         silo.Services.AddSingleton<BrokerSettingsInForce>();
         silo.Services.AddSingleton<LeadershipTable>();

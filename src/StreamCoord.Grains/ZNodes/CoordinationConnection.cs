@@ -51,11 +51,7 @@ internal sealed class CoordinationConnection : ICoordinationConnection, IWatcher
     {
         (_service, _caller) = (service, caller);
         service.Connections.Add(this);
-        _outbox = new Outbox(
-            sink,
-            static drain => ThreadPool.UnsafeQueueUserWorkItem(static work => work(), drain, preferLocal: false),
-            HeldEventsMax
-        );
+        _outbox = new Outbox(sink, drain => _service.Callbacks.Queue(static work => work(), drain), HeldEventsMax);
     }
 
     /// <inheritdoc/>

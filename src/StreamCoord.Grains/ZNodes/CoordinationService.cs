@@ -1,6 +1,7 @@
 using StreamCoord.Coordination;
 using StreamCoord.Coordination.Acls;
 using StreamCoord.Coordination.Tree;
+using StreamCoord.Grains.Embedding;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Grains.ZNodes;
@@ -16,7 +17,8 @@ internal sealed class CoordinationService(
     SessionHeartbeats heartbeats,
     TreeHistory history,
     ColdReads coldReads,
-    ZNodeOptions options
+    ZNodeOptions options,
+    CallbackGuard? callbacks = null
 ) : ICoordination
 {
     /// <inheritdoc/>
@@ -33,6 +35,9 @@ internal sealed class CoordinationService(
 
     /// <summary>Loads data that no grain on this silo has cached.</summary>
     public ColdReads ColdReads => coldReads;
+
+    /// <summary>Runs thread pool callbacks.</summary>
+    public CallbackGuard Callbacks => callbacks ?? CallbackGuard.None;
 
     private IZNodeTreeGrain Sequencer => lane.Sequencer;
 

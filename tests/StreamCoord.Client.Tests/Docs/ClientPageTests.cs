@@ -90,12 +90,11 @@ public sealed partial class ClientPageTests(OutsideFixture outside)
             "--StreamCoord:Authorization:AllowIfNoAcl=false",
             $"--StreamCoord:Kafka:SaslUsers=alice:{password}"
         );
-        (string gateway, string clusterId) = (silo.Gateway, await ClientHost.ClusterIdAsync(silo));
+        string gateway = silo.Gateway;
         HostApplicationBuilder builder = Host.CreateApplicationBuilder();
         builder.Services.AddStreamCoordClient(options =>
         {
             options.Gateways = [gateway];
-            options.ClusterId = clusterId;
             options.Security = new ClientSecurityOptions
             {
                 CaPath = authorities,

@@ -1,11 +1,13 @@
+using Microsoft.Extensions.DependencyInjection;
 using Orleans.Configuration;
 using Orleans.Streams;
+using StreamCoord.Grains.Embedding;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Grains.ZNodes.Streams;
 
 /// <summary>Provides the tree's log to Orleans streams as a single read-only queue.</summary>
-internal sealed class ZNodeQueueFactory(TreeFeed feed, TreeHistory history) : IQueueAdapterFactory, IQueueAdapter, IQueueAdapterCache
+internal sealed class ZNodeQueueFactory(IServiceProvider services) : IQueueAdapterFactory, IQueueAdapter, IQueueAdapterCache
 {
     private readonly HashRingBasedStreamQueueMapper _mapper = new(
         new HashRingStreamQueueMapperOptions { TotalQueueCount = 1 },
@@ -36,7 +38,8 @@ internal sealed class ZNodeQueueFactory(TreeFeed feed, TreeHistory history) : IQ
         Task.FromResult<IStreamFailureHandler>(new NoOpStreamDeliveryFailureHandler());
 
     /// <inheritdoc/>
-    public IQueueCache CreateQueueCache(QueueId queueId) => _queue = new ChangeQueue(feed, history);
+    public IQueueCache CreateQueueCache(QueueId queueId) =>
+        _queue = ActivatorUtilities.CreateInstance<ChangeQueue>(EmbeddedNode.ServicesOf(services));
 
     /// <inheritdoc/>
     public IQueueAdapterReceiver CreateReceiver(QueueId queueId) => _queue!;

@@ -8,6 +8,7 @@ using StreamCoord.Gateway.Kafka.Clients;
 using StreamCoord.Gateway.ZooKeeper;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Clocks;
+using StreamCoord.Grains.Embedding;
 using StreamCoord.Grains.Groups;
 using StreamCoord.Grains.Partitions;
 using StreamCoord.Grains.Storage;
@@ -89,7 +90,19 @@ internal static class SiloApplication
             new KafkaTopicDefaults(options.Topics.DefaultPartitions, options.Topics.DefaultReplicationFactor, options.Topics.AutoCreate)
         );
         builder.Services.AddZooKeeperGateway(options.ZooKeeperGateway, endpoints.ListenZooKeeper(identity.NodeId, options));
-        builder.UseOrleans(silo => ConfigureSilo(silo, options, identity, resources.Database, endpoints, resources.Certificates));
+        if (setup.App is { } app)
+        {
+            builder.Services.UseSiloOf(app);
+        }
+        else
+        {
+            builder.UseOrleans(silo => ConfigureSilo(silo, options, identity, resources.Database, endpoints, resources.Certificates));
+        }
+        new NodeBuilder(builder.Services, builder.Configuration)
+            .AddTopicServices(resources.Database, options.Topics)
+            .AddBrokers()
+            .AddGroups(options.Groups)
+            .AddTransactions(options.Transactions);
         setup.Configure(builder);
 
         WebApplication application = builder.Build();
@@ -162,11 +175,8 @@ internal static class SiloApplication
         silo.UseExclusivePorts();
         silo.AnswerOtherClusters();
         silo.AddSecureConnections(options.Orleans, certificates);
-        silo.AddTopics(database, options.Topics);
-        silo.AddBrokers();
+        silo.AddStreamCoordStorage(database);
         silo.AddZNodes();
-        silo.AddGroups(options.Groups);
-        silo.AddTransactions(options.Transactions);
     }
 
     /// <summary>Runs the validators registered by the project that owns the options.</summary>
@@ -182,4 +192,6 @@ internal static class SiloApplication
             }
         }
     }
+
+    private sealed record NodeBuilder(IServiceCollection Services, IConfiguration Configuration) : ISiloBuilder;
 }

@@ -37,6 +37,14 @@ internal sealed class SiloHost : IAsyncDisposable
         for (int attempt = 1; attempt <= StartAttemptsMax; attempt++)
         {
             Endpoints endpoints = Endpoints.Choose(listeners);
+            if (setup.App?.GetRequiredService<ILocalSiloDetails>() is { } silo)
+            {
+                endpoints = endpoints with
+                {
+                    Silo = silo.SiloAddress.Endpoint,
+                    Gateway = (silo.GatewayAddress ?? silo.SiloAddress).Endpoint,
+                };
+            }
             WebApplication application = SiloApplication.Build(resources, endpoints, setup);
             try
             {

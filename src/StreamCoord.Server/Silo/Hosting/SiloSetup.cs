@@ -7,4 +7,7 @@ internal sealed record SiloSetup(TimeProvider Time, Action<WebApplicationBuilder
 {
     /// <summary>Whether the silo may force garbage collections, and serve the metrics of the process as its own.</summary>
     public bool OwnsProcess { get; init; }
+
+    /// <summary>The services of the app whose running silo hosts the grains; null to start a silo of its own.</summary>
+    public IServiceProvider? App { get; init; }
 }

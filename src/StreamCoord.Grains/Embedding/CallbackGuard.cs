@@ -1,0 +1,28 @@
+namespace StreamCoord.Grains.Embedding;
+
+/// <summary>Runs timer and thread pool callbacks, where an unhandled exception ends the process. Thread-safe.</summary>
+/// <param name="failed">Receives the exception instead; null in a silo process, which should end.</param>
+internal sealed class CallbackGuard(Action<Exception>? failed)
+{
+    public static CallbackGuard None { get; } = new(null);
+
+    /// <summary>Adds the callback to the thread pool's global queue.</summary>
+    public void Queue<T>(Action<T> callback, T state) =>
+        ThreadPool.UnsafeQueueUserWorkItem(
+            static work => work.Guard.Run(work.callback, work.state),
+            (Guard: this, callback, state),
+            preferLocal: false
+        );
+
+    public void Run<T>(Action<T> callback, T state)
+    {
+        try
+        {
+            callback(state);
+        }
+        catch (Exception failure) when (failed is not null)
+        {
+            failed(failure);
+        }
+    }
+}

@@ -1,0 +1,58 @@
+using Microsoft.Extensions.DependencyInjection;
+using Orleans.Configuration;
+using Orleans.Metadata;
+using Orleans.Runtime.Placement;
+using Orleans.Storage;
+using Orleans.Streams;
+using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.Replicas;
+using StreamCoord.Grains.Storage;
+using StreamCoord.Grains.ZNodes;
+using StreamCoord.ZNodes;
+
+namespace StreamCoord.Grains.Embedding;
+
+/// <summary>Registers both sides of an <see cref="EmbeddedNode"/>.</summary>
+internal static class EmbeddedHosting
+{
+    /// <summary>Adds what Orleans must find in the app's own services. None of it needs a running node.</summary>
+    public static void AddEmbeddedNode(this ISiloBuilder silo)
+    {
+        IServiceCollection services = silo.Services;
+        services.AddSingleton<EmbeddedNode>();
+        services.AddSingleton<NodeMembership>();
+        services.AddSingleton<NodeGrains>();
+        services.AddSingleton<IGrainPropertiesProvider, HostMark>();
+        services.AddSingleton<IConfigureGrainTypeComponents>(provider => provider.GetRequiredService<NodeGrains>());
+        services.AddSingleton<IPlacementStrategyResolver>(provider => provider.GetRequiredService<NodeGrains>());
+        silo.AddGrainService<NodeClaimService>();
+        services.AddPlacementDirector<NodePlacement, NodePlacementDirector>();
+        silo.AddGrainService<ReplicaService>();
+        silo.AddZNodes();
+        services.AddKeyedSingleton<IStreamQueueBalancer, NodeQueueBalancer>(ZNodeChanges.Provider);
+        services
+            .AddOptions<StreamPubSubOptions>(ZNodeChanges.Provider)
+            .Configure<IServiceProvider>(
+                (options, provider) =>
+                {
+                    // Otherwise Orleans would refuse to start an app that has no storage for subscriptions.
+                    if (provider.GetKeyedService<IGrainStorage>(StorageHosting.Subscriptions) is null)
+                    {
+                        options.PubSubType = StreamPubSubType.ImplicitOnly;
+                    }
+                }
+            );
+    }
+
+    /// <summary>Gives a node the app's Orleans runtime. These are instances, so the node does not dispose them.</summary>
+    public static void UseSiloOf(this IServiceCollection node, IServiceProvider app)
+    {
+        node.AddSingleton(app.GetRequiredService<IGrainFactory>());
+        node.AddSingleton(app.GetRequiredService<ILocalSiloDetails>());
+        node.AddSingleton(app.GetRequiredService<EmbeddedNode>());
+        node.AddSingleton(app.GetRequiredService<NodeGrains>());
+        node.AddSingleton<IClusterMembershipService>(app.GetRequiredService<NodeMembership>());
+        node.AddSingleton(new ReplicaClient(app));
+        node.AddHostedService<NodeLifecycle>();
+    }
+}

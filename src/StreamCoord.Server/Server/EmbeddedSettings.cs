@@ -1,0 +1,47 @@
+using StreamCoord.Silo;
+using StreamCoord.Silo.Options;
+
+namespace StreamCoord.Server;
+
+/// <summary>Reads the options of StreamCoord inside an app's silo.</summary>
+internal static class EmbeddedSettings
+{
+    private static readonly string[] OwnedByApp =
+    [
+        ListenerOptions.SiloKey,
+        ListenerOptions.GatewayKey,
+        "Orleans:Security",
+        "Orleans:ClusterSecret",
+        "Orleans:ClientAuth",
+        "Cluster:ProbeTimeoutMs",
+        "Cluster:MissedProbesMax",
+    ];
+
+    /// <exception cref="StartRefusedException">An option is invalid, or does not apply.</exception>
+    public static SiloOptionsSet Read(IConfiguration app, StreamCoordSiloOptions own)
+    {
+        IConfiguration configuration = new ConfigurationBuilder()
+            .AddInMemoryCollection(app.GetSection("StreamCoord").AsEnumerable())
+            .Build();
+        IConfigurationSection section = configuration.GetSection("StreamCoord");
+        foreach ((string key, string value) in own.Settings)
+        {
+            section[key] = value;
+        }
+        if (OwnedByApp.FirstOrDefault(key => section[key] is not null) is { } refused)
+        {
+            throw new StartRefusedException(
+                $"StreamCoord:{refused} does not apply inside an app's silo. Remove it, and configure Orleans on the silo builder."
+            );
+        }
+        // Keeps the port check away from the default ports, which the app's silo may hold.
+        section[ListenerOptions.SiloKey] = section[ListenerOptions.GatewayKey] = "127.0.0.1:0";
+        SiloOptionsSet options = SiloOptionsSet.Read(configuration);
+        return options.Authorization.Enabled && !options.Orleans.TrustsNetwork
+            ? throw new StartRefusedException(
+                "StreamCoord:Authorization:Enabled does not restrict the app's silos and Orleans clients. "
+                    + "If all of them are trusted, set StreamCoord:Orleans:TrustNetwork=true."
+            )
+            : options;
+    }
+}

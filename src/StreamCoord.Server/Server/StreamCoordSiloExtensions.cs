@@ -1,0 +1,34 @@
+using StreamCoord.Client;
+using StreamCoord.Grains.Embedding;
+
+namespace StreamCoord.Server;
+
+/// <summary>Adds StreamCoord to an Orleans app.</summary>
+public static class StreamCoordSiloExtensions
+{
+    /// <summary>
+    /// Runs StreamCoord in this silo, with its own Kafka, ZooKeeper and HTTP listeners. It starts in the background when the silo is
+    /// active. If it fails, the app keeps running; <see cref="StreamCoordStatus"/> and the health check <c>streamcoord</c> give the reason.
+    /// </summary>
+    /// <param name="silo">The app's silo.</param>
+    /// <param name="configure">Sets the options. Repeated calls configure the same instance.</param>
+    public static ISiloBuilder AddStreamCoord(this ISiloBuilder silo, Action<StreamCoordSiloOptions>? configure = null)
+    {
+        IServiceCollection services = silo.Services;
+        services.Configure<StreamCoordSiloOptions>(options => configure?.Invoke(options));
+        if (services.Any(service => service.ServiceType == typeof(StreamCoordStatus)))
+        {
+            return silo;
+        }
+        var status = new StreamCoordStatus();
+        services.AddSingleton(status);
+        services.AddHealthChecks().AddCheck("streamcoord", status);
+        services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, EmbeddedServer>();
+        silo.AddEmbeddedNode();
+        if (!services.Any(service => service.ServiceType == typeof(StreamCoordClient)))
+        {
+            services.AddStreamCoordClient();
+        }
+        return silo;
+    }
+}

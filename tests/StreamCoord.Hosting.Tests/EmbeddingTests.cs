@@ -1,0 +1,156 @@
+using System.Net;
+using System.Net.Sockets;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
+using StreamCoord.Client;
+using StreamCoord.Server;
+using StreamCoord.TestSupport;
+
+namespace StreamCoord.Hosting.Tests;
+
+public sealed class EmbeddingTests : IDisposable
+{
+    private const int LimitMs = 60_000;
+
+    private readonly TemporaryDirectory _data = new();
+
+    public void Dispose() => _data.Dispose();
+
+    [Fact(Timeout = LimitMs)]
+    public async Task OneSilo_ServesBesideTheApp_AndKeepsRecordsOverARestart()
+    {
+        string data = _data.Combine("new");
+        await using (OrleansApp first = await OrleansApp.StartAsync(data))
+        {
+            await first.Client.Topics.CreateAsync("orders", cancellationToken: TestContext.Current.CancellationToken);
+            await first.ProduceAsync("a");
+        }
+        await using OrleansApp app = await OrleansApp.StartAsync(data);
+        await app.ProduceAsync("b");
+
+        Assert.Equal("ab", await app.ConsumeAsync(2));
+        await app.AssertAppServesAsync(HealthStatus.Healthy);
+        Assert.Same(TimeProvider.System, app.Services.GetRequiredService<TimeProvider>());
+        Assert.True(OperatingSystem.IsWindows() || (int)File.GetUnixFileMode(data) == 0b111_000_000);
+        StreamCoordAddresses addresses = await app.Status.Ready;
+        using var http = new HttpClient { BaseAddress = addresses.HttpAddress };
+        Assert.Contains("orders", await http.GetStringAsync("/topics", TestContext.Current.CancellationToken), StringComparison.Ordinal);
+        using var zooKeeper = new TcpClient();
+        await zooKeeper.ConnectAsync(IPEndPoint.Parse(addresses.ZooKeeperConnectionString), TestContext.Current.CancellationToken);
+        await zooKeeper.Client.SendAsync("srvr"u8.ToArray(), TestContext.Current.CancellationToken);
+        using var reply = new StreamReader(zooKeeper.GetStream());
+        Assert.Contains("Mode: standalone", await reply.ReadToEndAsync(TestContext.Current.CancellationToken), StringComparison.Ordinal);
+    }
+
+    [Fact(Timeout = LimitMs)]
+    public async Task OutsideClient_UsesTheAppsGateway()
+    {
+        CancellationToken token = TestContext.Current.CancellationToken;
+        await using OrleansApp app = await OrleansApp.StartAsync(_data.Path, hasGateway: true);
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Configuration["ConnectionStrings:streams"] =
+            $"{app.Services.GetRequiredService<ILocalSiloDetails>().GatewayAddress!.Endpoint}";
+        builder.AddStreamCoordClient("streams");
+        using IHost outside = builder.Build();
+        await outside.StartAsync(token);
+        var client = outside.Services.GetRequiredService<StreamCoordClient>();
+        await client.Topics.CreateAsync("orders", cancellationToken: token);
+
+        await using (Producer producer = client.CreateProducer(new ProducerOptions { TransactionalId = "shop" }))
+        {
+            ProducerTransaction transaction = await producer.BeginTransactionAsync(token);
+            await producer.ProduceAsync("orders", OutgoingRecord.Of(null, "a"), token);
+            await transaction.CommitAsync(token);
+        }
+
+        Assert.Equal("a", await app.ConsumeAsync(1));
+        await outside.StopAsync(token);
+    }
+
+    [Fact(Timeout = LimitMs)]
+    public async Task PortOrDirectoryInUse_LeavesTheAppRunning()
+    {
+        await using StreamCoordServer other = await StreamCoordServer.StartAsync(null, TestContext.Current.CancellationToken);
+        await using OrleansApp port = await OrleansApp.StartAsync(_data.Path, options =>
+            options.Settings["Kafka:Endpoint"] = other.BootstrapServers
+        );
+        await using OrleansApp directory = await OrleansApp.StartAsync(other.DataDirectory);
+
+        await port.AssertRefusedAsync($"{other.BootstrapServers}, is in use");
+        await directory.AssertRefusedAsync(other.DataDirectory);
+    }
+
+    [Theory]
+    [InlineData("Orleans:Security", "Ssl", "does not apply")]
+    [InlineData("Authorization:Enabled", "true", "Orleans:TrustNetwork")]
+    [InlineData("Kafka:Endpont", "x", "There is no option")]
+    public async Task WrongOption_LeavesTheAppRunning(string key, string value, string reason)
+    {
+        await using OrleansApp app = await OrleansApp.StartAsync(_data.Path, options => options.Settings[key] = value);
+
+        await app.AssertRefusedAsync(reason);
+    }
+
+    [Fact(Timeout = LimitMs)]
+    public async Task FailureDuringStartup_LeavesTheAppRunning()
+    {
+        await using OrleansApp app = await OrleansApp.StartAsync(_data.Path, options =>
+            options.ConfigureServices = services => services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, ThrowingStage>()
+        );
+
+        await app.AssertRefusedAsync(ThrowingService.Reason).WaitAsync(TestContext.Current.CancellationToken);
+    }
+
+    [Theory(Timeout = LimitMs)]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task ThrowingService_StopsOnlyStreamCoord(bool inTimer)
+    {
+        var bug = new TaskCompletionSource();
+        await using OrleansApp app = await OrleansApp.StartAsync(_data.Path, options =>
+            options.ConfigureServices = ThrowingService.After(bug.Task, inTimer)
+        );
+        await app.ProduceAsync("a");
+
+        bug.SetResult();
+        await app.Status.Stopped.WaitAsync(TestContext.Current.CancellationToken);
+
+        Assert.Equal(ThrowingService.Reason, app.Status.Failure?.Message);
+        await app.AssertAppServesAsync(HealthStatus.Unhealthy);
+        await using OrleansApp successor = await OrleansApp.StartAsync(_data.Path, primary: app);
+        Assert.Equal("a", await successor.ConsumeAsync(1));
+    }
+
+    [Fact(Timeout = LimitMs)]
+    public async Task SecondSiloWithoutADatabase_IsRefused_AndGetsNoWork()
+    {
+        CancellationToken token = TestContext.Current.CancellationToken;
+        await using OrleansApp first = await OrleansApp.StartAsync(_data.Combine("1"), hasPubSub: true);
+        await first.ProduceAsync("a");
+        await using OrleansApp second = await OrleansApp.StartAsync(_data.Combine("2"), primary: first, hasPubSub: true);
+
+        await second.AssertRefusedAsync("StreamCoord:Cluster:ConnectionString");
+
+        await Task.WhenAll(Enumerable.Range(0, 10).Select(topic => first.Client.Topics.CreateAsync($"t{topic}", cancellationToken: token)));
+        await first.ProduceAsync("b");
+        Assert.Equal("ab", await first.ConsumeAsync(2));
+        IAppGrain subscriber = second.Services.GetRequiredService<IGrainFactory>().GetGrain<IAppGrain>("subscriber");
+        await subscriber.Subscribe();
+        await using ZNodeSession session = await first.Client.OpenSessionAsync(cancellationToken: token);
+        await session.EnsurePathAsync("/changed", token);
+        await OrleansApp.UntilAsync(async () =>
+        {
+            await session.SetAsync("/changed", new byte[1], cancellationToken: token);
+            return await subscriber.HasSeen("/changed");
+        });
+    }
+
+    private sealed class ThrowingStage : ILifecycleParticipant<ISiloLifecycle>
+    {
+        public void Participate(ISiloLifecycle lifecycle) =>
+            lifecycle.Subscribe(nameof(ThrowingStage), ServiceLifecycleStage.Last, _ =>
+                throw new InvalidOperationException(ThrowingService.Reason)
+            );
+    }
+}
