@@ -13,7 +13,9 @@ public sealed class EmbeddedClusterTests
         CancellationToken token = TestContext.Current.CancellationToken;
         using var data = new TemporaryDirectory();
         await using var postgres = new PostgreSqlServer();
-        string database = await postgres.CreateDatabaseAsync();
+        string database = await postgres.CreateDatabaseAsync(
+            Directory.GetFiles(RepositoryFiles.PathOf("db/postgresql"), "*.sql").Order().Select(File.ReadAllText)
+        );
         var bug = new TaskCompletionSource();
         await using OrleansApp plain = await OrleansApp.StartAsync(data: null);
         await using OrleansApp first = await StartAsync(1, bug.Task);

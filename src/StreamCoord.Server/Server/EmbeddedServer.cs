@@ -17,6 +17,9 @@ internal sealed partial class EmbeddedServer(
     ILogger<EmbeddedServer> logger
 ) : ILifecycleParticipant<ISiloLifecycle>
 {
+    /// <summary>How long the app's startup waits. It is limited, because a node may need silos that start after this one.</summary>
+    private static readonly TimeSpan StartupWait = TimeSpan.FromSeconds(10);
+
     private readonly TaskCompletionSource _stopRequested = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <inheritdoc/>
@@ -25,10 +28,10 @@ internal sealed partial class EmbeddedServer(
         lifecycle.Subscribe(
             nameof(EmbeddedServer),
             ServiceLifecycleStage.Active,
-            _ =>
+            async limit =>
             {
                 Task.Run(SuperviseAsync, CancellationToken.None).Ignore();
-                return Task.CompletedTask;
+                await ((Task)status.Ready).WaitAsync(StartupWait, limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             },
             async limit =>
             {

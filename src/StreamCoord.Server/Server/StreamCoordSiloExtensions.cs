@@ -7,8 +7,8 @@ namespace StreamCoord.Server;
 public static class StreamCoordSiloExtensions
 {
     /// <summary>
-    /// Runs StreamCoord in this silo, with its own Kafka, ZooKeeper and HTTP listeners. It starts in the background when the silo is
-    /// active. If it fails, the app keeps running; <see cref="StreamCoordStatus"/> and the health check <c>streamcoord</c> give the reason.
+    /// Runs StreamCoord in this silo, with its own Kafka, ZooKeeper and HTTP listeners. The silo's startup waits up to 10 seconds for them.
+    /// If it fails, the app keeps running; <see cref="StreamCoordStatus"/> and the health check <c>streamcoord</c> give the reason.
     /// </summary>
     /// <param name="silo">The app's silo.</param>
     /// <param name="configure">Sets the options. Repeated calls configure the same instance.</param>

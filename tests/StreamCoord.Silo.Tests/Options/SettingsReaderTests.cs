@@ -79,7 +79,6 @@ public sealed class SettingsReaderTests
     [InlineData("Http:Endpoint", "0.0.0.0:8080", "Http:AdvertisedEndpoint")]
     [InlineData("Http:Endpoint", "[::]:8080", "Http:AdvertisedEndpoint")]
     [InlineData("Orleans:SiloEndpoint", "0.0.0.0:11111", "wildcard")]
-    [InlineData("Orleans:GatewayEndpoint", "[::]:30000", "wildcard")]
     [InlineData("Cluster:ClusterId", "short", "22 characters")]
     [InlineData("Cluster:ClusterId", "+/+/+/+/+/+/+/+/+/+/+/", "22 characters")]
     [InlineData("Log:AppendThreads", "many", "whole number")]
@@ -128,6 +127,10 @@ public sealed class SettingsReaderTests
             "api.example:80",
             Read(("Http:Endpoint", "0.0.0.0:8080"), ("Http:AdvertisedEndpoint", "api.example:80")).Listeners.HttpAdvertised
         );
+
+    [Fact]
+    public void Read_OfAWildcardGateway_IsAccepted() =>
+        Assert.Equal("[::]:30000", Read(("Orleans:GatewayEndpoint", "[::]:30000")).Listeners.Gateway.ToString());
 
     [Fact]
     public void NewClusterId_IsAClusterId() => Assert.True(ClusterSettings.IsClusterId(ClusterSettings.NewClusterId()));
