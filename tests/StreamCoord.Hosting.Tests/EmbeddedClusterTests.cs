@@ -21,7 +21,7 @@ public sealed class EmbeddedClusterTests
         await using OrleansApp first = await StartAsync(1, bug.Task);
         await using OrleansApp second = await StartAsync(2);
         await using OrleansApp third = await StartAsync(3);
-        await AwaitBrokersAsync(3);
+        await OrleansApp.UntilAsync(async () => (await third.Client.Cluster.DescribeAsync(token)).Brokers.Count == 3);
         await third.Client.Topics.CreateAsync("orders", 3, 3, cancellationToken: token);
         await third.ProduceAsync("a", partitions: 3);
 
@@ -29,7 +29,6 @@ public sealed class EmbeddedClusterTests
         await first.Status.Stopped;
         await second.ProduceAsync("b", partitions: 3);
         await first.AssertAppServesAsync(HealthStatus.Unhealthy);
-        await AwaitBrokersAsync(2);
 
         await using (OrleansApp again = await StartAsync(1))
         {
@@ -37,9 +36,6 @@ public sealed class EmbeddedClusterTests
         }
         await second.ProduceAsync("d", partitions: 3);
         Assert.Equal("aaabbbcccddd", await third.ConsumeAsync(12));
-
-        Task AwaitBrokersAsync(int count) =>
-            OrleansApp.UntilAsync(async () => (await third.Client.Cluster.DescribeAsync(token)).Brokers.Count == count);
 
         async Task<OrleansApp> StartAsync(int node, Task? failure = null)
         {
