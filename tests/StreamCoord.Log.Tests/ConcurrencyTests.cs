@@ -11,13 +11,15 @@ public sealed class ConcurrencyTests
     private const int AppendsEach = 150;
 
     [Theory]
-    [InlineData("delete")]
-    [InlineData("compact")]
-    public async Task EverythingAtOnce_KeepsOrderAndEveryRecord(string cleanupPolicy)
+    [InlineData("delete", false)]
+    [InlineData("compact", false)]
+    [InlineData("delete", true)]
+    [InlineData("compact", true)]
+    public async Task EverythingAtOnce_KeepsOrderAndEveryRecord(string cleanupPolicy, bool isPortable)
     {
         using var directory = new TemporaryDirectory();
         await using LogHarness harness = await LogHarness.StartAsync(
-            new PhysicalDisk(),
+            isPortable ? new PhysicalDisk { UsesLinuxCalls = false } : new PhysicalDisk(),
             directory.Path,
             new LogOptions { MaintenanceBytesPerSecond = 0 },
             ("cleanup.policy", cleanupPolicy),

@@ -99,7 +99,7 @@ internal sealed class GatewayLogins(ClientSecurityOptions options, TimeProvider 
         }
         if (options.CertificatePath is { } path)
         {
-            X509Certificate2 own = X509Certificate2.CreateFromPemFile(path, options.KeyPath ?? path);
+            X509Certificate2 own = TlsKeys.Prepare(X509Certificate2.CreateFromPemFile(path, options.KeyPath ?? path));
             var chain = new X509Certificate2Collection();
             chain.ImportFromPemFile(path);
             tls.ClientCertificateContext = SslStreamCertificateContext.Create(own, chain, offline: true);

@@ -7,10 +7,13 @@ public static class DiskErrors
     private const int NoSpace = 28;
     private const int FileTooBig = 27;
     private const int QuotaExceeded = 122;
+    private const int MacQuotaExceeded = 69;
+    private const int WindowsHandleDiskFull = unchecked((int)0x80070027);
     private const int WindowsDiskFull = unchecked((int)0x80070070);
 
     /// <summary>True if the disk is full, or a quota or file size limit was reached.</summary>
-    public static bool IsFull(IOException exception) => exception.HResult is NoSpace or FileTooBig or QuotaExceeded or WindowsDiskFull;
+    public static bool IsFull(IOException exception) =>
+        exception.HResult is NoSpace or FileTooBig or QuotaExceeded or MacQuotaExceeded or WindowsDiskFull or WindowsHandleDiskFull;
 
     /// <summary>Returns the error message for a failed write or flush.</summary>
     public static string Describe(IOException exception) =>

@@ -8,10 +8,13 @@ namespace StreamCoord.Log.Storage;
 public sealed class PhysicalDisk : ILogDisk
 {
     // The rest is left for sockets, and for the logs that open while others are being closed.
-    private static readonly long OpenFilesMax = OperatingSystem.IsLinux() ? Posix.ReadFileLimit() / 5 * 3 : long.MaxValue;
+    private static readonly long OpenFilesMax = OperatingSystem.IsWindows() ? long.MaxValue : Posix.ReadFileLimit() / 5 * 3;
 
     // The files opened and not yet disposed. Updated atomically.
     private int _openFiles;
+
+    /// <summary>False selects the portable .NET calls, as on Windows and macOS. Tests set it to run them on Linux.</summary>
+    internal bool UsesLinuxCalls { get; init; } = OperatingSystem.IsLinux();
 
     /// <inheritdoc/>
     public bool IsNearFileLimit => Volatile.Read(ref _openFiles) > OpenFilesMax;
@@ -28,7 +31,18 @@ public sealed class PhysicalDisk : ILogDisk
     public bool Exists(string path) => File.Exists(path);
 
     /// <inheritdoc/>
-    public void Rename(string path, string newPath) => File.Move(path, newPath, overwrite: true);
+    public void Rename(string path, string newPath)
+    {
+        try
+        {
+            File.Move(path, newPath, overwrite: true);
+        }
+        catch (UnauthorizedAccessException) when (OperatingSystem.IsWindows())
+        {
+            // Compaction replaces segments that readers still have open.
+            Win32.ReplaceOpenFile(path, newPath);
+        }
+    }
 
     /// <inheritdoc/>
     public void Delete(string path)
@@ -66,11 +80,16 @@ public sealed class PhysicalDisk : ILogDisk
     /// <inheritdoc/>
     public void FlushDirectory(string path)
     {
-        // Windows has no such call and makes names durable by itself.
+        // NTFS journals names in order, and the next flush of a file also flushes the journal.
         if (!OperatingSystem.IsWindows())
         {
             using SafeFileHandle handle = Posix.OpenDirectory(path);
             Posix.Flush(handle);
+            if (!UsesLinuxCalls)
+            {
+                // On macOS, fsync leaves the data in the drive's cache.
+                RandomAccess.FlushToDisk(handle);
+            }
         }
     }
 
@@ -123,11 +142,11 @@ public sealed class PhysicalDisk : ILogDisk
         }
 
         public bool TryReadCached(Span<byte> buffer, long position) =>
-            OperatingSystem.IsLinux() && Posix.ReadCached(handle, buffer, position) == buffer.Length;
+            disk.UsesLinuxCalls && Posix.ReadCached(handle, buffer, position) == buffer.Length;
 
         // With larger pages, a folio could exceed LargeFiles.StepBytes.
         public bool CanSend(long position, int sizeBytes) =>
-            OperatingSystem.IsLinux()
+            disk.UsesLinuxCalls
             && Environment.Is64BitProcess
             && Environment.SystemPageSize == 4096
             && Posix.IsCached(handle, position, sizeBytes);
@@ -162,12 +181,13 @@ public sealed class PhysicalDisk : ILogDisk
 
         public void Flush()
         {
-            if (OperatingSystem.IsLinux())
+            if (disk.UsesLinuxCalls)
             {
                 Posix.FlushData(handle);
             }
             else
             {
+                // F_FULLFSYNC on macOS, FlushFileBuffers on Windows.
                 RandomAccess.FlushToDisk(handle);
             }
         }

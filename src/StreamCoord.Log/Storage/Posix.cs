@@ -13,7 +13,8 @@ internal static partial class Posix
     private const int WouldBlockError = 11;
     private const int NoAccess = 0;
     private const int SharedMapping = 1;
-    private const int OpenFilesResource = 7;
+
+    private static readonly int OpenFilesResource = OperatingSystem.IsLinux() ? 7 : 8;
 
     public static SafeFileHandle OpenDirectory(string path)
     {

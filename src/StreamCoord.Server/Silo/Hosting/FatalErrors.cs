@@ -1,5 +1,3 @@
-using System.Runtime.InteropServices;
-
 namespace StreamCoord.Silo.Hosting;
 
 /// <summary>
@@ -18,12 +16,8 @@ internal sealed partial class FatalErrors(ILogger<FatalErrors> logger) : IFatalE
     {
         LogFatal(logger, context ?? exception?.Message ?? "unknown");
         Console.Out.Flush();
-        Exit(ExitCode);
+        ImmediateExit.With(ExitCode);
     }
-
-    // Skips the normal shutdown handlers, which would wait for work that can no longer complete.
-    [LibraryImport("libc", EntryPoint = "_exit")]
-    private static partial void Exit(int code);
 
     [LoggerMessage(1006, LogLevel.Critical, "Fatal error; the silo is exiting: {Reason}")]
     private static partial void LogFatal(ILogger logger, string reason);

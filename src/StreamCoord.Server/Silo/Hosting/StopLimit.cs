@@ -55,12 +55,8 @@ internal sealed partial class StopLimit : IDisposable
         await Task.Delay(limit, TimeProvider.System);
         LogEnds(_logger, limit.TotalSeconds);
         await Console.Out.FlushAsync();
-        Exit(0);
+        ImmediateExit.With(0);
     }
-
-    // Skips the normal shutdown handlers, which would wait for the unfinished work.
-    [LibraryImport("libc", EntryPoint = "_exit")]
-    private static partial void Exit(int code);
 
     [LoggerMessage(
         1008,

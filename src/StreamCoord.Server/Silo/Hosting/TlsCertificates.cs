@@ -3,6 +3,7 @@ using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
+using StreamCoord.Client.Security;
 using StreamCoord.Silo.Options;
 
 namespace StreamCoord.Silo.Hosting;
@@ -129,7 +130,7 @@ internal sealed partial class TlsCertificates : IDisposable
         string key = settings.KeyPath is { } path ? await File.ReadAllTextAsync(path) : chain;
         var all = new X509Certificate2Collection();
         all.ImportFromPem(chain);
-        var server = SslStreamCertificateContext.Create(X509Certificate2.CreateFromPem(chain, key), all, offline: true);
+        var server = SslStreamCertificateContext.Create(TlsKeys.Prepare(X509Certificate2.CreateFromPem(chain, key)), all, offline: true);
         var authorities = new X509Certificate2Collection();
         if (settings.ClientCaPath is { } authoritiesPath)
         {

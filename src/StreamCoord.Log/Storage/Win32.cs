@@ -1,0 +1,53 @@
+using System.Buffers.Binary;
+using System.Runtime.InteropServices;
+using System.Text;
+using Microsoft.Win32.SafeHandles;
+
+namespace StreamCoord.Log.Storage;
+
+/// <summary>The Windows call that .NET does not offer: an atomic rename over an open file.</summary>
+internal static partial class Win32
+{
+    private const int DeleteAccess = 0x10000;
+    private const int FileRenameInfoEx = 22;
+    private const int ReplaceIfExists = 1;
+    private const int PosixSemantics = 2;
+
+    /// <summary>Renames a file. Handles of the replaced file keep its content. Needs NTFS.</summary>
+    public static void ReplaceOpenFile(string path, string newPath)
+    {
+        byte[] request = EncodeRename(Path.GetFullPath(newPath));
+        using SafeFileHandle file = CreateFile(path, DeleteAccess, FileShare.ReadWrite | FileShare.Delete, 0, FileMode.Open, 0, 0);
+        if (file.IsInvalid || SetFileInformationByHandle(file, FileRenameInfoEx, request, request.Length) == 0)
+        {
+            int error = Marshal.GetHRForLastWin32Error();
+            throw new IOException($"Cannot rename '{path}' to '{newPath}': {Marshal.GetLastPInvokeErrorMessage()}", error);
+        }
+    }
+
+    /// <summary>FILE_RENAME_INFO: flags, an aligned null handle, the name's size in bytes, and the null-terminated name.</summary>
+    internal static byte[] EncodeRename(string newPath)
+    {
+        int sizeOffset = 2 * nint.Size;
+        int nameOffset = sizeOffset + sizeof(int);
+        byte[] request = new byte[nameOffset + ((newPath.Length + 1) * sizeof(char))];
+        int nameBytes = Encoding.Unicode.GetBytes(newPath, request.AsSpan(nameOffset));
+        BinaryPrimitives.WriteInt32LittleEndian(request, ReplaceIfExists | PosixSemantics);
+        BinaryPrimitives.WriteInt32LittleEndian(request.AsSpan(sizeOffset), nameBytes);
+        return request;
+    }
+
+    [LibraryImport("kernel32", EntryPoint = "CreateFileW", SetLastError = true, StringMarshalling = StringMarshalling.Utf16)]
+    private static partial SafeFileHandle CreateFile(
+        string path,
+        int access,
+        FileShare share,
+        nint security,
+        FileMode mode,
+        int flags,
+        nint template
+    );
+
+    [LibraryImport("kernel32", SetLastError = true)]
+    private static partial int SetFileInformationByHandle(SafeFileHandle file, int kind, ReadOnlySpan<byte> request, int sizeBytes);
+}

@@ -1,0 +1,47 @@
+using StreamCoord.Log.Storage;
+using StreamCoord.TestSupport;
+
+namespace StreamCoord.Log.Tests;
+
+/// <summary>The disk code that Windows and macOS use.</summary>
+public sealed class PortableDiskTests
+{
+    [Fact]
+    public void Rename_OverAnOpenFile_LeavesItsReaderTheOldContent()
+    {
+        using var directory = new TemporaryDirectory();
+        var disk = new PhysicalDisk { UsesLinuxCalls = false };
+        using ILogFile old = disk.Open(directory.Combine("segment"));
+        old.Write([1], 0);
+        using (ILogFile cleaned = disk.Open(directory.Combine("cleaned")))
+        {
+            cleaned.Write([2], 0);
+            cleaned.Flush();
+        }
+
+        disk.Rename(directory.Combine("cleaned"), directory.Combine("segment"));
+        disk.FlushDirectory(directory.Path);
+
+        using ILogFile current = disk.OpenRead(directory.Combine("segment"));
+        byte[] read = new byte[2];
+        old.Read(read.AsSpan(0, 1), 0);
+        current.Read(read.AsSpan(1), 0);
+        Assert.Equal([1, 2], read);
+        Assert.False(current.TryReadCached(read.AsSpan(1), 0));
+        Assert.False(current.CanSend(0, 1));
+    }
+
+    [Fact]
+    public void WindowsRename_HasThe64BitLayoutOfFileRenameInfo() =>
+        Assert.Equal(
+            "03000000" + "00000000" + "0000000000000000" + "04000000" + "610062000000",
+            Convert.ToHexString(Win32.EncodeRename("ab"))
+        );
+
+    [Theory]
+    [InlineData(69u, true)] // EDQUOT on macOS
+    [InlineData(0x80070027, true)] // ERROR_HANDLE_DISK_FULL
+    [InlineData(0x80070070, true)] // ERROR_DISK_FULL
+    [InlineData(0x80070020, false)] // ERROR_SHARING_VIOLATION
+    public void FullDisk_IsRecognized(uint code, bool isFull) => Assert.Equal(isFull, DiskErrors.IsFull(new IOException("", (int)code)));
+}
