@@ -11,6 +11,10 @@ namespace StreamCoord.Gateway.ZooKeeper.Commands;
 /// <remarks>A reset does not affect the exported request and message counts.</remarks>
 internal sealed class ServerStatistics : IDisposable
 {
+    private static readonly System.Version ProductVersion = new(
+        Assembly.GetExecutingAssembly().GetCustomAttribute<AssemblyFileVersionAttribute>()!.Version
+    );
+
     private readonly Meter _meter = new("StreamCoord.ZooKeeper");
     private readonly SessionConnections _sessions;
     private readonly TimeProvider _time;
@@ -49,10 +53,7 @@ internal sealed class ServerStatistics : IDisposable
 
     /// <summary>The reported version: the emulated ZooKeeper version, which tools check, followed by StreamCoord's own.</summary>
     public static string Version { get; } =
-        string.Create(
-            CultureInfo.InvariantCulture,
-            $"3.9.5-StreamCoord-{Assembly.GetExecutingAssembly().GetName().Version?.ToString(3)}, built on 1970-01-01 00:00 UTC"
-        );
+        string.Create(CultureInfo.InvariantCulture, $"3.9.5-StreamCoord-{ProductVersion.ToString(3)}, built on 1970-01-01 00:00 UTC");
 
     /// <summary>The number of requests in flight.</summary>
     public long Outstanding => _sessions.All.Sum(one => one.Value.Outstanding);

@@ -153,7 +153,8 @@ internal sealed class DataDirectory : IDisposable
         {
             throw new StartRefusedException(
                 $"The data directory '{path}' has format version {version}, but this build supports versions up to {FormatVersion}. "
-                    + $"Run the newer build that wrote it."
+                    + "Run the newer build that wrote it (dotnet tool update --global streamcoord), "
+                    + "or restore a backup from before the upgrade into an empty directory."
             );
         }
     }

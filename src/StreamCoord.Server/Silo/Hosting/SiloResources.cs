@@ -42,6 +42,7 @@ internal sealed class SiloResources : IAsyncDisposable
     /// <exception cref="DatabaseException">The database is unusable.</exception>
     public static async Task<SiloResources> OpenAsync(SiloOptionsSet options, ILoggerFactory logging)
     {
+        PackageVersions.Check();
         RestoredBackup? restored = RestoredBackup.Find(options.Node.DataDirectory);
         ILogger starting = logging.CreateLogger(nameof(StreamCoord));
         foreach (string misplaced in options.Misplaced)
