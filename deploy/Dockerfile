@@ -1,20 +1,24 @@
-# A standalone silo. Build from the repository root: docker build -f deploy/Dockerfile -t streamcoord .
+# A standalone silo. deploy/container/build.sh builds this image and tags it with the version.
 # Run: docker run -p 9092:9092 -p 2181:2181 -p 8080:8080 -v streamcoord-data:/data streamcoord
 FROM mcr.microsoft.com/dotnet/sdk:10.0 AS build
 WORKDIR /source
 COPY . .
-RUN dotnet publish src/StreamCoord.Silo -c Release --use-current-runtime --self-contained false -p:PublishReadyToRun=true -o /app
+# The build context has no Git tags.
+ARG VERSION
+RUN dotnet publish src/StreamCoord.Cli --use-current-runtime --self-contained false -o /app ${VERSION:+-p:Version=$VERSION}
 
 FROM mcr.microsoft.com/dotnet/aspnet:10.0
 # The user that owns the data. After changing this id, the silo cannot open an existing volume.
 ARG USER_ID=1654
 COPY --from=build /app /app
-RUN mkdir /data && chown $USER_ID /data
+COPY deploy/container/health.sh /app/
+RUN ln -s /app/streamcoord /usr/local/bin/ && mkdir /data && chown $USER_ID /data
 USER $USER_ID
 VOLUME /data
-EXPOSE 9092 2181 8080
+EXPOSE 9092 2181 8080 30000
 # Listen on all addresses, because clients connect from outside the container. For clients on other machines or in other containers, set
-# StreamCoord__Kafka__AdvertisedEndpoint.
+# StreamCoord__Kafka__AdvertisedEndpoint. Port 30000 bypasses the other listeners' logins, so it opens only with
+# StreamCoord__Orleans__GatewayEndpoint=0.0.0.0:30000.
 ENV StreamCoord__DataDirectory=/data \
     StreamCoord__Kafka__Endpoint=0.0.0.0:9092 \
     StreamCoord__Kafka__AdvertisedEndpoint=localhost:9092 \
@@ -22,4 +26,5 @@ ENV StreamCoord__DataDirectory=/data \
     StreamCoord__Http__Endpoint=0.0.0.0:8080 \
     StreamCoord__Http__AdvertisedEndpoint=localhost:8080
 STOPSIGNAL SIGTERM
-ENTRYPOINT ["dotnet", "/app/StreamCoord.Silo.dll"]
+HEALTHCHECK --interval=10s --timeout=5s --start-period=60s CMD ["/app/health.sh"]
+ENTRYPOINT ["streamcoord", "start"]

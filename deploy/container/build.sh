@@ -1,0 +1,7 @@
+#!/usr/bin/env bash
+# Builds the image streamcoord:VERSION, also tagged latest. Arguments go to `docker build`.
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+
+version=$(dotnet msbuild src/StreamCoord.Abstractions -restore -target:MinVer -p:IsDistribution=true -getProperty:Version)
+docker build --file deploy/Dockerfile --build-arg "VERSION=$version" --tag "streamcoord:$version" --tag streamcoord "$@" .
