@@ -67,7 +67,7 @@ count_project() {
 # Prints the test projects, the slowest first, so that none of them runs alone at the end.
 list_projects() {
     {
-        printf 'StreamCoord.%s.Tests\n' Cluster Conformance Grains Gateway.Kafka Silo Client
+        printf 'StreamCoord.%s.Tests\n' Cluster Conformance Packaging Grains Gateway.Kafka Silo Client
         basename -a tests/*.Tests
     } | awk '!seen[$0]++'
 }
@@ -92,7 +92,7 @@ case ${1:-} in
     ;;
 *)
     suite=project options=("${@:2}")
-    mapfile -t projects < <(list_projects | grep -ixF -e "$1" -e "$1.Tests" -e "StreamCoord.$1.Tests")
+    read -ra projects < <(list_projects | grep -ixF -e "$1" -e "$1.Tests" -e "StreamCoord.$1.Tests")
     if [[ ${#projects[@]} -ne 1 ]]; then
         echo "Usage: tests/run.sh [--long | NAME [OPTIONS]]" >&2
         echo "NAME is one of: $(list_projects | sed 's/^StreamCoord\.//; s/\.Tests$//' | sort | xargs)" >&2

@@ -1,0 +1,2 @@
+[assembly: Trait("Category", "Long")]
+[assembly: AssemblyFixture(typeof(StreamCoord.Packaging.Tests.PackageFeed))]
