@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Installs the missing Debian and npm packages that the tests need.
+# Installs the missing Debian and npm packages that the tests need. Without apt-get, it lists what is missing and how to get it.
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit 1
 
@@ -7,6 +7,7 @@ readonly kafkajs=tests/StreamCoord.Conformance.Tests/Kafka/kafkajs
 packages=()
 compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || packages+=(postgresql)
 command -v pgbouncer >/dev/null || packages+=(pgbouncer)
+command -v git >/dev/null || packages+=(git)
 command -v curl >/dev/null || packages+=(curl)
 command -v python3 >/dev/null || packages+=(python3)
 # Network cuts between silos use namespaces.
@@ -26,7 +27,16 @@ command -v kcat >/dev/null || packages+=(kcat)
 command -v node >/dev/null || packages+=(nodejs)
 command -v npm >/dev/null || packages+=(npm)
 
-if [[ ${#packages[@]} -gt 0 ]]; then
+if [[ ${#packages[@]} -gt 0 ]] && ! command -v apt-get >/dev/null; then
+    cat >&2 <<END
+These Debian packages are missing, and this machine has no apt-get: ${packages[*]}
+The tests look for them at Debian's paths. To install them and run the tests in the development container:
+    npx @devcontainers/cli up --workspace-folder . && npx @devcontainers/cli exec --workspace-folder . tests/run.sh
+Projects that need none of them run here, for example:
+    dotnet run -c Release --project tests/StreamCoord.Log.Tests
+END
+    exit 1
+elif [[ ${#packages[@]} -gt 0 ]]; then
     echo "Installing ${packages[*]} ..."
     as_root=()
     [[ $EUID -eq 0 ]] || as_root=(sudo)
