@@ -167,14 +167,19 @@ public sealed class SettingsReaderTests
     [InlineData("--help")]
     public void CommandLine_OfAnotherForm_IsRefused(string argument)
     {
-        StartRefusedException refusal = Assert.Throws<StartRefusedException>(() => CommandLine.Check([argument]));
+        StartRefusedException refusal = Assert.Throws<StartRefusedException>(() => CommandLine.Parse([argument]));
 
         Assert.Contains(argument, refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]
     public void CommandLine_OfEitherForm_IsAccepted() =>
-        CommandLine.Check(["--StreamCoord:NodeId=1", "--streamcoord:rack", "r1", "--Logging:LogLevel:Default=Debug"]);
+        Assert.Equal(
+            ["1", "r1", "Debug", "127.0.0.1:9"],
+            CommandLine
+                .Parse(["--StreamCoord:NodeId=1", "--streamcoord:rack", "r1", "--Logging:LogLevel:Default=Debug", "--kafka", "9"])
+                .Values
+        );
 
     private static SiloOptionsSet Read(params (string Key, string Value)[] settings)
     {
