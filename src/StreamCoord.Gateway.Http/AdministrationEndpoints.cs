@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Gateway.Http.Access;
 using StreamCoord.Gateway.Http.Description;
+using StreamCoord.Gateway.Http.Queries;
 using StreamCoord.Gateway.Http.Resources;
 using StreamCoord.Security;
 
@@ -237,6 +238,7 @@ internal static class AdministrationEndpoints
             reassignments.ListAllAsync,
             "Topics",
             "List all reassignments",
+            new LivePart(),
             new ClusterNeeds(AclOperation.Describe),
             Ok
         );
@@ -380,6 +382,7 @@ internal static class AdministrationEndpoints
             users.ListAsync,
             "Users",
             "List stored users",
+            new LivePart(),
             new ClusterNeeds(AclOperation.Describe),
             new ApiAnswer(StatusCodes.Status200OK, Json, "users: [{name, mechanisms}].")
         );
@@ -417,7 +420,14 @@ internal static class AdministrationEndpoints
         ];
         const string Members = "resource_type, resource_name, pattern_type, principal, host, operation, permission";
         var created = new ApiAnswer(StatusCodes.Status201Created, null, "Committed and in effect.");
-        routes.Map("GET", Cluster + "/acls", acls.ListAsync, "ACLs", "List ACLs", [new ClusterNeeds(AclOperation.Describe), .. filter, Ok]);
+        routes.Map(
+            "GET",
+            Cluster + "/acls",
+            acls.ListAsync,
+            "ACLs",
+            "List ACLs",
+            [new LivePart(), new ClusterNeeds(AclOperation.Describe), .. filter, Ok]
+        );
         routes.Map(
             "POST",
             Cluster + "/acls",

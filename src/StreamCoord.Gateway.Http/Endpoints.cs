@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Gateway.Http.Access;
 using StreamCoord.Gateway.Http.Description;
+using StreamCoord.Gateway.Http.Queries;
 using StreamCoord.Gateway.Http.Resources;
 using StreamCoord.Security;
 
@@ -66,6 +67,7 @@ internal static class Endpoints
             streams.GetAsync,
             "Records",
             "Resume a stream whose position is too long for a header (more than about 10,000 partitions)",
+            new ChangesNothing(),
             new TopicNeeds(AclOperation.Read),
             new ApiBody(["text/plain"], "The event id to resume after."),
             events
@@ -179,6 +181,7 @@ internal static class Endpoints
             configs.ListAsync,
             "Configs",
             "List a topic's configs",
+            new LivePart(),
             new TopicNeeds(AclOperation.DescribeConfigs),
             ok
         );

@@ -9,6 +9,7 @@ using StreamCoord.Gateway.Http.Errors;
 using StreamCoord.Gateway.Http.Events;
 using StreamCoord.Gateway.Http.Groups;
 using StreamCoord.Gateway.Http.Produce;
+using StreamCoord.Gateway.Http.Queries;
 using StreamCoord.Gateway.Http.Records;
 using StreamCoord.Gateway.Http.Resources;
 using StreamCoord.Gateway.Http.Transactions;
@@ -43,6 +44,10 @@ public static class HttpGateway
         services.AddBodyDecompression();
         services.AddSingleton<ErrorMiddleware>();
         services.AddSingleton<HttpAuthentication>();
+        services.AddSingleton<LoginTickets>();
+        services.AddSingleton<LoginResource>();
+        services.AddSingleton<QuotaResource>();
+        services.AddSingleton<LiveResource>();
         services.AddSingleton<RequestSource>();
         services.TryAddSingleton<ClientQuotas>();
         services.AddSingleton<HttpQuotas>();
@@ -127,7 +132,8 @@ public static class HttpGateway
             }
         );
         app.UseRequestDecompression();
-        app.Use(next => context => errors.InvokeAsync(context, async admitted =>
+        LiveResource live = app.Services.GetRequiredService<LiveResource>();
+        app.Use(next => live.Pipeline = context => errors.InvokeAsync(context, async admitted =>
                 {
                     ContentEncodings.RequirePlain(admitted);
                     sources.Admit(admitted);
@@ -144,6 +150,9 @@ public static class HttpGateway
         app.MapGroups();
         app.MapAcls();
         app.MapUsers();
+        app.MapLogin();
+        app.MapQuotas();
+        app.MapLive();
         app.MapProduce();
         app.MapV2Topics();
         app.MapV2Consumers();

@@ -77,6 +77,9 @@ public sealed class HttpGatewayOptions
     /// </value>
     public string? AllowedHosts { get; set; }
 
+    /// <summary><c>Console:ReadOnly</c>: rejects every change over HTTP, whether it comes from the console or not.</summary>
+    public bool ReadOnly { get; set; }
+
     /// <summary>This silo's host:port, for clients that must return to it. Null uses the request's address.</summary>
     /// <value>The option <c>Http:AdvertisedEndpoint</c> of the silo.</value>
     public string? AdvertisedEndpoint { get; set; }

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Text;
 using Microsoft.Extensions.Logging;
+using StreamCoord.Api;
 using StreamCoord.Gateway.Http.Errors;
 using StreamCoord.Gateway.Http.Resources;
 using StreamCoord.Security;
@@ -14,6 +15,7 @@ namespace StreamCoord.Gateway.Http.Access;
 /// </summary>
 internal sealed partial class HttpAuthentication(
     UserDirectory users,
+    LoginTickets tickets,
     ISecurityStore store,
     AuthorizationOptions options,
     TimeProvider time,
@@ -45,7 +47,11 @@ internal sealed partial class HttpAuthentication(
     {
         if (
             context.Features.Get<HttpCaller>() is { } caller
-            && (!ReferenceEquals(caller.AdmittedBy, store.Current) || context.Features.Get<TokenUser>()?.ExpiresAt <= time.GetUtcNow())
+            && (
+                !ReferenceEquals(caller.AdmittedBy, store.Current)
+                || context.Request.Headers.Cookie.Count > 0
+                || context.Features.Get<TokenUser>()?.ExpiresAt <= time.GetUtcNow()
+            )
         )
         {
             Admit(context);
@@ -122,12 +128,17 @@ internal sealed partial class HttpAuthentication(
     public string? FindUser(HttpContext context) =>
         options.Enabled && store.Loaded.IsCompletedSuccessfully
             ? context.Features.Get<TokenUser>()?.Name
+                ?? FindSignedIn(context.Request)
                 ?? (
                     TryReadBasic(context.Request.Headers.Authorization) is ({ } user, { } password) && users.Verify(user, password)
                         ? user
                         : null
                 )
             : null;
+
+    /// <summary>Returns the user of a valid login cookie, or null. An Authorization header takes precedence over the cookie.</summary>
+    public string? FindSignedIn(HttpRequest request) =>
+        options.Enabled && request.Headers.Authorization.Count == 0 ? tickets.FindUser(request.Cookies[ApiClient.LoginCookie]) : null;
 
     // Some of these endpoints declare no permission: they filter lists by permission, or name their resources in the body.
     private static bool IsGuarded(PathString path) =>
@@ -140,6 +151,7 @@ internal sealed partial class HttpAuthentication(
         metadata is not null
         && (
             metadata.GetMetadata<ClusterNeeds>() is not null
+            || metadata.GetMetadata<CallerNeeded>() is not null
             || metadata.GetMetadata<GroupNeeds>() is not null
             || metadata.GetMetadata<TopicNeeds>() is not null
         );
@@ -154,7 +166,7 @@ internal sealed partial class HttpAuthentication(
     {
         if (request.Headers.Authorization.Count == 0)
         {
-            return Principal.Anonymous;
+            return FindSignedIn(request) is { } signedIn ? Principal.User(signedIn) : Principal.Anonymous;
         }
         if (request.HttpContext.Features.Get<TokenUser>() is { } known)
         {

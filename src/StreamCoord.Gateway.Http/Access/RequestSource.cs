@@ -27,6 +27,10 @@ internal sealed class RequestSource(IOptions<HttpGatewayOptions> options)
                 )
             );
         }
+        if (options.Value.ReadOnly && IsChange(context) && context.GetEndpoint()?.Metadata.GetMetadata<ChangesNothing>() is null)
+        {
+            RequestException.Throw(GatewayErrors.ReadOnly());
+        }
         if (IsChange(context) && IsFromAnotherSite(context.Request, host))
         {
             RequestException.Throw(

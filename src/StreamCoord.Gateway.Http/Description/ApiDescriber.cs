@@ -1,7 +1,10 @@
 using System.Globalization;
+using System.Text.Json.Nodes;
+using System.Text.Json.Serialization.Metadata;
 using Microsoft.AspNetCore.Http.Metadata;
 using Microsoft.AspNetCore.OpenApi;
 using Microsoft.OpenApi;
+using StreamCoord.Api;
 using StreamCoord.Gateway.Http.V2;
 
 namespace StreamCoord.Gateway.Http.Description;
@@ -88,6 +91,39 @@ internal static class ApiDescriber
             Schema = new OpenApiSchema { Type = JsonSchemaType.String },
         };
 
+    // ASP.NET's generator would name the fields by the host's JSON options instead of ours.
+    private static OpenApiSchema? SchemaOf(Type? model)
+    {
+        if (model is null)
+        {
+            return null;
+        }
+        JsonTypeInfo type = ApiJson.Default.Options.GetTypeInfo(model);
+        return type.Kind switch
+        {
+            JsonTypeInfoKind.Object => new OpenApiSchema
+            {
+                Type = JsonSchemaType.Object,
+                Properties = type.Properties.ToDictionary(property => property.Name, PropertySchema),
+            },
+            JsonTypeInfoKind.Enumerable => new OpenApiSchema { Type = JsonSchemaType.Array, Items = SchemaOf(type.ElementType) },
+            JsonTypeInfoKind.Dictionary => new OpenApiSchema
+            {
+                Type = JsonSchemaType.Object,
+                AdditionalProperties = SchemaOf(type.ElementType),
+            },
+            _ => model.MapTypeToOpenApiPrimitiveType(),
+        };
+
+        static IOpenApiSchema PropertySchema(JsonPropertyInfo property)
+        {
+            OpenApiSchema schema =
+                property.PropertyType == typeof(JsonObject) ? new() { Type = JsonSchemaType.Object } : SchemaOf(property.PropertyType)!;
+            schema.Type |= property.IsGetNullable ? JsonSchemaType.Null : 0;
+            return schema;
+        }
+    }
+
     private static OpenApiResponses Responses(ApiAnswer answer, string path)
     {
         var address = new PathString($"/{path}");
@@ -100,7 +136,9 @@ internal static class ApiDescriber
             [answer.Status.ToString(CultureInfo.InvariantCulture)] = new OpenApiResponse
             {
                 Description = answer.Description,
-                Content = answer.ContentType is null ? null : new Dictionary<string, OpenApiMediaType> { [answer.ContentType] = new() },
+                Content = answer.ContentType is null
+                    ? null
+                    : new Dictionary<string, OpenApiMediaType> { [answer.ContentType] = new() { Schema = SchemaOf(answer.Model) } },
             },
             ["default"] = new OpenApiResponse
             {

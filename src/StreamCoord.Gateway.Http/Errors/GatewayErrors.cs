@@ -59,6 +59,15 @@ internal static class GatewayErrors
     public static GatewayError CrossSite(string detail) =>
         new(StatusCodes.Status403Forbidden, "CROSS_SITE", ConfluentAuthorization, detail);
 
+    /// <summary>A change in read-only mode: 403.</summary>
+    public static GatewayError ReadOnly() =>
+        new(
+            StatusCodes.Status403Forbidden,
+            "READ_ONLY",
+            ConfluentAuthorization,
+            "This silo's HTTP API is read-only. Use a silo without StreamCoord:Console:ReadOnly."
+        );
+
     /// <summary>A quota is exceeded: 429, with the time to wait.</summary>
     public static GatewayError Throttled(string detail, TimeSpan wait) =>
         new(

@@ -22,6 +22,9 @@ public sealed class UserDirectory(IReadOnlyDictionary<string, string> configured
     // Caches the SCRAM credentials derived from configured passwords.
     private readonly ConcurrentDictionary<(string User, SaslMechanism Mechanism), ScramCredential> _derived = new();
 
+    // Caches the signing keys of configured users, by salt. Those in _derived differ between silos.
+    private readonly ConcurrentDictionary<string, ScramCredential> _signing = new();
+
     // The HMAC of the last verified password for each stored credential. An entry is collected with its credential.
     private readonly ConditionalWeakTable<ScramCredential, byte[]> _verified = [];
 
@@ -67,6 +70,24 @@ public sealed class UserDirectory(IReadOnlyDictionary<string, string> configured
             _verified.AddOrUpdate(credential, fingerprint);
         }
         return isRight;
+    }
+
+    /// <summary>Signs a message with a key that is the same on all silos of the cluster, until the user's password changes.</summary>
+    public byte[] Sign(string user, string clusterId, string message)
+    {
+        ScramCredential? credential = _configured.TryGetValue(user, out string? password)
+            ? _signing.GetOrAdd($"{clusterId}/{user}", salt =>
+                ScramCredential.FromPassword(
+                    SaslMechanism.ScramSha256,
+                    password,
+                    Encoding.UTF8.GetBytes(salt),
+                    ScramCredential.IterationsMax
+                )
+            )
+            : store.Current.Users.GetValueOrDefault(user)?.Of(SaslMechanism.Plain);
+        // An unknown user gets a random key, so no signature is ever valid.
+        byte[] key = credential is null ? RandomNumberGenerator.GetBytes(SaltBytes) : Encoding.UTF8.GetBytes(credential.Write());
+        return HMACSHA256.HashData(key, Encoding.UTF8.GetBytes($"{clusterId}/{message}"));
     }
 
     private byte[] Fingerprint(string password) => HMACSHA256.HashData(secret, Encoding.UTF8.GetBytes(password));

@@ -1,0 +1,171 @@
+using System.Net;
+using System.Net.Http.Headers;
+using System.Net.Http.Json;
+using System.Net.ServerSentEvents;
+using System.Runtime.CompilerServices;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
+namespace StreamCoord.Api;
+
+/// <summary>
+/// A client for the HTTP API of any silo, shared by the tool and the console. Owns its handler. Throws
+/// <see cref="HttpRequestException"/>, with the status and the server's message if the request was rejected. Safe for concurrent use.
+/// </summary>
+public class ApiClient(Uri address, HttpMessageHandler handler) : IDisposable
+{
+    /// <summary>The User-Agent of the console. The audit log reports its requests with the listener <c>console</c>.</summary>
+    public const string ConsoleAgent = "StreamCoord-Console";
+
+    /// <summary>The cookie that <c>POST /v1/login</c> sets.</summary>
+    public const string LoginCookie = "streamcoord_login";
+
+    // No timeout: streams and imports can run indefinitely. Callers cancel them.
+    private readonly HttpClient _http = new(handler) { BaseAddress = address, Timeout = Timeout.InfiniteTimeSpan };
+    private string? _cluster;
+
+    /// <summary>The base address.</summary>
+    public Uri Address => _http.BaseAddress!;
+
+    /// <summary>Headers for all requests. Set them before the first one.</summary>
+    public HttpRequestHeaders Headers => _http.DefaultRequestHeaders;
+
+    /// <summary>Appends query parameters, leaving out those that are null or empty.</summary>
+    public static string Query(string path, params IEnumerable<(string Name, object? Value)> parameters) =>
+        parameters
+            .Where(parameter => parameter.Value is not (null or ""))
+            .Aggregate(path, (url, parameter) =>
+                $"{url}{(url.Contains('?') ? '&' : '?')}{Escape(parameter.Name)}={Escape(FormattableString.Invariant($"{parameter.Value}"))}"
+            );
+
+    /// <summary>Gets a resource as one of the models.</summary>
+    public async Task<T> GetAsync<T>(string path, CancellationToken stop)
+    {
+        using HttpResponseMessage response = await OpenAsync(HttpMethod.Get, path, stop);
+        return (await response.Content.ReadFromJsonAsync(ApiJson.Of<T>(), stop))!;
+    }
+
+    /// <summary>Escapes a name for use in a URL.</summary>
+    public static string Escape(string name) => Uri.EscapeDataString(name);
+
+    /// <summary>Creates a JSON request body.</summary>
+    public static HttpContent Json(JsonNode body, string mediaType = "application/json") =>
+        new StringContent(body.ToJsonString(), Encoding.UTF8, mediaType);
+
+    /// <summary>Returns the cluster's base path in the v3 API.</summary>
+    public async Task<string> ClusterPathAsync(CancellationToken stop)
+    {
+        _cluster ??= (string)(await GetAsync("/v3/clusters", stop))["data"]![0]!["cluster_id"]!;
+        return $"/v3/clusters/{Escape(_cluster)}";
+    }
+
+    /// <summary>Gets a resource as JSON.</summary>
+    public async Task<JsonNode> GetAsync(string path, CancellationToken stop) =>
+        await SendAsync(HttpMethod.Get, path, null, stop) ?? new JsonObject();
+
+    /// <summary>Gets a resource, or null if it does not exist.</summary>
+    public async Task<JsonNode?> FindAsync(string path, CancellationToken stop)
+    {
+        using HttpResponseMessage response = await AskAsync(new HttpRequestMessage(HttpMethod.Get, path), stop);
+        return response.StatusCode == HttpStatusCode.NotFound ? null : await ReadAsync(response, stop);
+    }
+
+    /// <summary>Sends a request and returns the response body, if any.</summary>
+    public Task<JsonNode?> SendAsync(HttpMethod method, string path, HttpContent? body, CancellationToken stop) =>
+        SendAsync(new HttpRequestMessage(method, path) { Content = body }, stop);
+
+    /// <summary>Sends a request and returns the response body, if any.</summary>
+    public async Task<JsonNode?> SendAsync(HttpRequestMessage request, CancellationToken stop)
+    {
+        using HttpResponseMessage response = await AskAsync(request, stop);
+        return await ReadAsync(response, stop);
+    }
+
+    /// <summary>Follows a stream of server-sent events to its end.</summary>
+    public async IAsyncEnumerable<SseItem<string>> StreamAsync(HttpRequestMessage request, [EnumeratorCancellation] CancellationToken stop)
+    {
+        using HttpResponseMessage response = await OpenAsync(request, stop);
+        await using Stream body = await response.Content.ReadAsStreamAsync(stop);
+        await foreach (SseItem<string> item in SseParser.Create(body).EnumerateAsync(stop))
+        {
+            yield return item;
+        }
+    }
+
+    /// <summary>Opens a streamed response. The caller must dispose it.</summary>
+    public Task<HttpResponseMessage> OpenAsync(HttpMethod method, string path, CancellationToken stop) =>
+        OpenAsync(new HttpRequestMessage(method, path), stop);
+
+    /// <summary>Opens a streamed response. The caller must dispose it.</summary>
+    public async Task<HttpResponseMessage> OpenAsync(HttpRequestMessage request, CancellationToken stop)
+    {
+        HttpResponseMessage response = await AskAsync(request, stop);
+        if (!response.IsSuccessStatusCode)
+        {
+            using (response)
+            {
+                throw await RefusalAsync(response, stop);
+            }
+        }
+        return response;
+    }
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        _http.Dispose();
+        GC.SuppressFinalize(this);
+    }
+
+    /// <summary>Sends a request and waits for the response headers.</summary>
+    protected virtual Task<HttpResponseMessage> AskAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
+        _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
+
+    /// <summary>Creates the exception for a rejected request.</summary>
+    protected virtual Exception Refusal(HttpStatusCode status, string message, JsonNode? problem) =>
+        new HttpRequestException(message, null, status);
+
+    private async Task<Exception> RefusalAsync(HttpResponseMessage response, CancellationToken stop)
+    {
+        JsonNode? error = Parse(await response.Content.ReadAsStringAsync(stop));
+        return Refusal(
+            response.StatusCode,
+            MessageOf(error) ?? $"The gateway returned {(int)response.StatusCode} {response.ReasonPhrase}.",
+            error
+        );
+    }
+
+    private async Task<JsonNode?> ReadAsync(HttpResponseMessage response, CancellationToken stop)
+    {
+        if (!response.IsSuccessStatusCode)
+        {
+            throw await RefusalAsync(response, stop);
+        }
+        string text = await response.Content.ReadAsStringAsync(stop);
+        return text.Length == 0 ? null : JsonNode.Parse(text);
+    }
+
+    private static JsonObject? Parse(string text)
+    {
+        try
+        {
+            return JsonNode.Parse(text) as JsonObject;
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    private static string? MessageOf(JsonNode? error)
+    {
+        string? code = TextOf(error, "code");
+        string? message = TextOf(error, "message") ?? TextOf(error, "detail") ?? TextOf(error, "title");
+        return code is null || message is null ? message ?? code : $"{code}: {message}";
+    }
+
+    /// <summary>Returns a string member of an error document, or null.</summary>
+    protected static string? TextOf(JsonNode? error, string member) =>
+        error?[member] is JsonValue value && value.TryGetValue(out string? text) ? text : null;
+}

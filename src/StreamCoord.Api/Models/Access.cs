@@ -1,0 +1,19 @@
+namespace StreamCoord.Api.Models;
+
+/// <summary>The caller and its rights.</summary>
+/// <param name="Operations">What ACLs allow the caller on the requested resource.</param>
+public sealed record Identity(
+    string ClusterId,
+    string User,
+    bool IsSignedIn,
+    bool IsAuthorizationEnabled,
+    bool IsReadOnly,
+    IReadOnlyList<string> Operations
+);
+
+/// <summary>The body of a sign-in request.</summary>
+public sealed record Credentials(string User, string Password);
+
+/// <summary>The limits of a user, a client id, both, or an address. An empty name stands for the default.</summary>
+/// <param name="Limits">By Kafka's quota name. In a request, null removes a limit.</param>
+public sealed record Quota(string? User, string? ClientId, string? Ip, IReadOnlyDictionary<string, double?> Limits);

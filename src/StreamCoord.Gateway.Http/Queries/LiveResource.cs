@@ -1,0 +1,130 @@
+using System.Buffers;
+using System.IO.Hashing;
+using System.Net.ServerSentEvents;
+using System.Runtime.CompilerServices;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.AspNetCore.Routing.Template;
+using Microsoft.Extensions.Hosting;
+using StreamCoord.Gateway.Http.Errors;
+using StreamCoord.Gateway.Http.Events;
+
+namespace StreamCoord.Gateway.Http.Queries;
+
+/// <summary>
+/// <c>GET /v1/live</c>: repeats several GET requests and streams the responses that have changed. Each repetition passes through the
+/// gateway's middleware, so rights and quotas apply as they do to any request.
+/// </summary>
+internal sealed class LiveResource(StreamSlots slots, EndpointDataSource routes, IHostApplicationLifetime lifetime, TimeProvider time)
+{
+    private const int PartsMax = 32;
+
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+
+    /// <summary>The middleware after routing. Set once, when the pipeline is built.</summary>
+    public RequestDelegate? Pipeline { get; set; }
+
+    public async Task GetAsync(HttpContext context)
+    {
+        if (context.Request.Query["part"] is not { Count: > 0 and <= PartsMax } targets)
+        {
+            throw new RequestException(GatewayErrors.InvalidRequest($"Specify 1 to {PartsMax} part parameters, such as part=/v1/topics."));
+        }
+        Part[] parts = [.. targets.Select((target, index) => Resolve(index, target!))];
+        using IDisposable slot = slots.Take();
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, lifetime.ApplicationStopping);
+        EventStreamReply.Begin(context);
+        try
+        {
+            await SseFormatter.WriteAsync(
+                FollowAsync(context, parts, stop.Token),
+                context.Response.Body,
+                (item, output) => output.Write(item.Data),
+                stop.Token
+            );
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        {
+            // The client left, or the silo is stopping.
+        }
+    }
+
+    private async IAsyncEnumerable<SseItem<byte[]>> FollowAsync(
+        HttpContext context,
+        Part[] parts,
+        [EnumeratorCancellation] CancellationToken stop
+    )
+    {
+        ulong[] sent = new ulong[parts.Length];
+        while (true)
+        {
+            // Concurrent, so that a part that waits for a lost silo does not hide the others.
+            await foreach (
+                Task<(int, bool, byte[])> done in Task.WhenEach(parts.Select(part => RunAsync(Repeat(context, part, stop), part)))
+            )
+            {
+                (int index, bool isOk, byte[] body) = await done;
+                ulong hash = XxHash3.HashToUInt64(body);
+                if (sent[index] != hash)
+                {
+                    sent[index] = hash;
+                    yield return new SseItem<byte[]>(body, isOk ? "part" : "problem") { EventId = $"{index}" };
+                }
+            }
+            yield return new SseItem<byte[]>([.. "{}"u8], "tick");
+            await Task.Delay(Pause, time, stop);
+        }
+    }
+
+    private async Task<(int, bool, byte[])> RunAsync(HttpContext request, Part part)
+    {
+        using var body = new MemoryStream();
+        request.Response.Body = body;
+        await Pipeline!(request);
+        await request.Response.CompleteAsync();
+        return (part.Index, request.Response.StatusCode == StatusCodes.Status200OK, body.ToArray());
+    }
+
+    private static DefaultHttpContext Repeat(HttpContext outer, Part part, CancellationToken stop)
+    {
+        var context = new DefaultHttpContext { RequestServices = outer.RequestServices, RequestAborted = stop };
+        context.Features.Set<IHttpRequestFeature>(
+            new HttpRequestFeature
+            {
+                Method = HttpMethods.Get,
+                Scheme = outer.Request.Scheme,
+                RawTarget = part.Target,
+                Path = part.Path.Value!,
+                QueryString = part.Query,
+                Headers = new HeaderDictionary(outer.Request.Headers.ToDictionary(StringComparer.OrdinalIgnoreCase)),
+            }
+        );
+        context.Connection.RemoteIpAddress = outer.Connection.RemoteIpAddress;
+        context.Request.RouteValues = part.Values;
+        context.SetEndpoint(part.Endpoint);
+        return context;
+    }
+
+    private Part Resolve(int index, string target)
+    {
+        string encoded = target.Split('?')[0];
+        PathString path = encoded.StartsWith('/') ? PathString.FromUriComponent(encoded) : PathString.Empty;
+        foreach (
+            RouteEndpoint endpoint in routes
+                .Endpoints.OfType<RouteEndpoint>()
+                .Where(route => route.Metadata.GetMetadata<LivePart>() is not null)
+        )
+        {
+            RouteValueDictionary values = [];
+            if (new TemplateMatcher(new RouteTemplate(endpoint.RoutePattern), []).TryMatch(path, values))
+            {
+                return new Part(index, target, path, target[encoded.Length..], endpoint, values);
+            }
+        }
+        throw new RequestException(
+            GatewayErrors.InvalidRequest($"'{target}' is not a route that can be followed live. Request it directly.")
+        );
+    }
+
+    private sealed record Part(int Index, string Target, PathString Path, string Query, Endpoint Endpoint, RouteValueDictionary Values);
+}
