@@ -27,7 +27,7 @@ internal static class CommandLine
         Recursive = true,
     };
 
-    private static readonly Option<string?> Authorities = new("--cacert")
+    public static readonly Option<string?> Authorities = new("--cacert")
     {
         Description = $"PEM file of the gateway's CA. Default: {AuthoritiesVariable}, or the system trust store.",
         Recursive = true,
@@ -72,6 +72,7 @@ internal static class CommandLine
         root.Options.Add(Authorities);
         root.Options.Add(Output);
         root.Subcommands.Add(StartCommand.Create());
+        Add(root, new CommandGroup(null, "", [(ConsoleCommand.Create(), ConsoleCommand.RunAsync)]), terminal);
         Add(root, TopicCommands.All(), terminal);
         Add(
             root,

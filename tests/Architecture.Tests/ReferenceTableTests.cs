@@ -31,7 +31,9 @@ public sealed class ReferenceTableTests
         ["StreamCoord.Protocol.ZooKeeper"] = ["StreamCoord.Abstractions"],
         ["StreamCoord.Gateway.Kafka"] = ["StreamCoord.Protocol.Kafka", "StreamCoord.Security"],
         ["StreamCoord.Gateway.ZooKeeper"] = ["StreamCoord.Protocol.ZooKeeper", "StreamCoord.Security"],
-        ["StreamCoord.Gateway.Http"] = ["StreamCoord.Client", "StreamCoord.Records", "StreamCoord.Security"],
+        ["StreamCoord.Api"] = [],
+        ["StreamCoord.Console"] = ["StreamCoord.Api"],
+        ["StreamCoord.Gateway.Http"] = ["StreamCoord.Api", "StreamCoord.Client", "StreamCoord.Records", "StreamCoord.Security"],
         ["StreamCoord.Client"] = ["StreamCoord.Records"],
         ["StreamCoord.Aspire.Client"] = ["StreamCoord.Client"],
         ["StreamCoord.Aspire.Hosting"] = [],
@@ -42,6 +44,7 @@ public sealed class ReferenceTableTests
         ["StreamCoord.Testing.Xunit"] = ["StreamCoord.Testing"],
         ["StreamCoord.Server"] =
         [
+            "StreamCoord.Console",
             "StreamCoord.Grains",
             "StreamCoord.Streaming",
             "StreamCoord.Gateway.Kafka",

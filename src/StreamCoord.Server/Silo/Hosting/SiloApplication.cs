@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Options;
 using Orleans.Configuration;
@@ -19,6 +20,7 @@ using StreamCoord.Security;
 using StreamCoord.Silo.Connections;
 using StreamCoord.Silo.Data;
 using StreamCoord.Silo.Options;
+using StreamCoord.WebConsole.Hosting;
 
 namespace StreamCoord.Silo.Hosting;
 
@@ -55,7 +57,7 @@ internal static class SiloApplication
             sockets.Backlog = Endpoints.ConnectionsWaitingMax;
             sockets.MaxReadBufferSize = options.Memory.SocketBytesMax;
         });
-        builder.Services.AddSingleton<Microsoft.AspNetCore.Connections.IMemoryPoolFactory<byte>, SocketMemory>();
+        builder.Services.AddSingleton<IMemoryPoolFactory<byte>, SocketMemory>();
         builder.Services.AddRoutingCore();
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = StopLimit.Drain);
         builder.Services.AddClocks(setup.Time, new LastRun(directory.Path));
@@ -84,6 +86,10 @@ internal static class SiloApplication
         });
         options.HttpGateway.AdvertisedEndpoint = options.Listeners.HttpAdvertised;
         builder.Services.AddHttpGateway(options.HttpGateway);
+        if (options.HasConsole)
+        {
+            AddConsole(builder);
+        }
         builder.Services.AddKafkaGateway(
             options.KafkaGateway,
             endpoints.ListenKafka(identity.NodeId, options.Node.Rack),
@@ -108,6 +114,10 @@ internal static class SiloApplication
         WebApplication application = builder.Build();
         Check(application.Services, options.Log);
         Check(application.Services, options.HttpGateway);
+        if (options.HasConsole)
+        {
+            application.UseWebConsole();
+        }
         application.MapHttpGateway();
         application.MapHealth();
         if (setup.OwnsProcess)
@@ -116,6 +126,13 @@ internal static class SiloApplication
             application.MapPrometheusScrapingEndpoint("/metrics");
         }
         return application;
+    }
+
+    private static void AddConsole(WebApplicationBuilder builder)
+    {
+        var listener = new InProcessListener();
+        builder.Services.AddSingleton<IConnectionListenerFactory>(listener).AddWebConsole(new ConsoleOptions(listener.CreateHandler));
+        builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(listener.EndPoint, listen => listen.Protocols = HttpProtocols.Http1));
     }
 
     private static void Listen(KestrelServerOptions kestrel, Endpoints endpoints, SiloOptionsSet options, TlsCertificates? certificates)

@@ -124,7 +124,7 @@ internal sealed class SiloProgram(TextWriter output, TextWriter error)
 
               Kafka      {host.Endpoints.KafkaAddress}
               ZooKeeper  {host.Endpoints.ZooKeeperAddress}
-              HTTP       {http}
+              HTTP       {http}{(resources.Options.HasConsole ? "  (open it in a browser for the console)" : "")}
               C# client  {host.Endpoints.Gateway}
               Data       {resources.Directory.Path}
 

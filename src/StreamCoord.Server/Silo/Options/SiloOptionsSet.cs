@@ -1,3 +1,4 @@
+using System.Net;
 using StreamCoord.Brokers;
 using StreamCoord.Gateway.Http;
 using StreamCoord.Gateway.Kafka;
@@ -34,6 +35,9 @@ internal sealed class SiloOptionsSet
     public required TransactionOptions Transactions { get; init; }
 
     public required HttpGatewayOptions HttpGateway { get; init; }
+
+    /// <summary><c>Console:Enabled</c>: serves the web console; the default is false unless HTTP listens only on loopback.</summary>
+    public required bool HasConsole { get; init; }
 
     public required KafkaGatewayOptions KafkaGateway { get; init; }
 
@@ -83,6 +87,10 @@ internal sealed class SiloOptionsSet
             Groups = GroupSettings.Read(settings),
             Transactions = TransactionSettings.Read(settings),
             HttpGateway = HttpSettings.Read(settings, listeners),
+            HasConsole = settings.Flag(
+                "Console:Enabled",
+                IPAddress.IsLoopback(listeners.Http.Address) && IPAddress.IsLoopback((listeners.HttpSecure ?? listeners.Http).Address)
+            ),
             Memory = MemoryOptions.Read(settings),
             Tls = tls,
             OAuth = oauth,

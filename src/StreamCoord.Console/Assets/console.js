@@ -1,0 +1,108 @@
+// What must happen in the browser: connecting, the keyboard, dialogs, the clipboard and the theme. Pages opt in by data attributes.
+const app = document.getElementById('app');
+const root = document.documentElement;
+
+// Connection. All state is in the URL, so a reload restores the page from any silo.
+
+function reloadWhenBack() {
+  document.getElementById('offline').hidden = false;
+  setTimeout(async () => {
+    const response = await fetch('icon.svg', { cache: 'no-store', signal: AbortSignal.timeout(3000) }).catch(() => null);
+    response?.ok ? location.reload() : reloadWhenBack();
+  }, 1000);
+}
+
+window.startConsole = name => {
+  const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
+  Blazor.rootComponents.add(app, name, { zone, offsetMinutes: -new Date().getTimezoneOffset() });
+};
+
+const webSockets = 1;
+Blazor.start({
+  configureSignalR: hub => hub.withUrl('_blazor', { skipNegotiation: true, transport: webSockets }).configureLogging('none'),
+  reconnectionHandler: { onConnectionDown: reloadWhenBack, onConnectionUp() {} },
+});
+
+// After each render.
+
+let updatedAt = performance.now();
+let lastFocused;
+new MutationObserver(changes => {
+  if (changes.some(change => change.attributeName === 'data-rounds')) {
+    updatedAt = performance.now();
+  }
+  app.querySelector('dialog[data-modal]:not([data-shown])')?.showModal();
+  app.querySelector('dialog[open]')?.setAttribute('data-shown', '');
+  const field = app.querySelector('[data-focus]');
+  if (field !== lastFocused) {
+    (lastFocused = field)?.focus();
+  }
+  document.title = `${app.querySelector('h1')?.textContent ?? ''} · StreamCoord`;
+}).observe(app, { childList: true, subtree: true, attributeFilter: ['data-rounds'] });
+
+setInterval(() => app.querySelector('.age')?.setAttribute('data-age', Math.ceil((performance.now() - updatedAt) / 1000)), 1000);
+
+// Buttons with data-action.
+
+root.style.colorScheme = localStorage.theme ?? '';
+const actions = {
+  close: button => button.closest('dialog').close(),
+  help: () => document.getElementById('help').showModal(),
+  copy(button) {
+    const text = button.closest('[data-copy]')?.querySelector('pre').textContent ?? location.href;
+    // Browsers offer the clipboard only on HTTPS and localhost.
+    navigator.clipboard ? navigator.clipboard.writeText(text) : prompt('Copy this text:', text);
+  },
+  theme() {
+    const opposite = matchMedia('(prefers-color-scheme: dark)').matches ? 'light' : 'dark';
+    root.style.colorScheme = localStorage.theme = root.style.colorScheme === opposite ? '' : opposite;
+  },
+};
+document.addEventListener('click', ({ target }) => actions[target.dataset.action]?.(target));
+
+// Keyboard. A key activates the element whose data-key names it.
+
+const keysSwitch = document.getElementById('keys');
+keysSwitch.checked = localStorage.keys !== 'false';
+keysSwitch.onchange = () => { localStorage.keys = keysSwitch.checked; };
+
+function activate(keys) {
+  const matches = [...app.querySelectorAll('[data-key]')].filter(element => element.dataset.key === keys);
+  const element = matches.find(one => one.matches('.filter')) ?? matches[0];
+  element?.matches('input') ? element.focus() : element?.click();
+  return element !== undefined;
+}
+
+function moveRow(step) {
+  const rows = [...app.querySelectorAll('.table > table > tbody > tr:has(a)')];
+  const index = rows.findIndex(row => row.contains(document.activeElement));
+  rows[Math.max(0, index + step)]?.querySelector('a').focus();
+}
+
+let prefix = '';
+document.addEventListener('keydown', event => {
+  const { key, target } = event;
+  const hasModifier = event.ctrlKey || event.metaKey || event.altKey;
+  if (document.querySelector('dialog[open]')) {
+    return;
+  }
+  if ((event.ctrlKey || event.metaKey) && key === 'k') {
+    event.preventDefault();
+    activate('g s');
+    lastFocused?.focus();
+  } else if (key === 'Escape') {
+    event.preventDefault();
+    target.blur();
+  } else if (key === 'Enter' && target.matches('.filter')) {
+    event.preventDefault();
+    moveRow(1);
+  } else if (keysSwitch.checked && !hasModifier && !target.matches('input, textarea, select')) {
+    const keys = prefix + key;
+    prefix = keys === 'g' ? 'g ' : '';
+    if (keys === 'j' || keys === 'k') {
+      moveRow(keys === 'j' ? 1 : -1);
+    } else if (!(key === ' ' && target.matches('button, summary')) && activate(keys)) {
+      event.preventDefault();
+    }
+  }
+});

@@ -1,0 +1,81 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using StreamCoord.Api.Models;
+
+namespace StreamCoord.WebConsole.State;
+
+/// <summary>Converts values to and from the text that pages show. Pure.</summary>
+internal static class Format
+{
+    private const string Unknown = "–";
+
+    /// <summary>The start of the year 9999. Later timestamps are shown as numbers.</summary>
+    private const long TimestampMax = 253_370_764_800_000;
+
+    private static readonly CultureInfo Invariant = CultureInfo.InvariantCulture;
+    private static readonly string[] SizeUnits = ["B", "kB", "MB", "GB", "TB", "PB"];
+    private static readonly string[] TimesOfDay = ["H:mm", "H:mm:ss.FFF"];
+
+    public static string Count(double? value) => value?.ToString(value < 10 ? "0.#" : "N0", Invariant) ?? Unknown;
+
+    public static string Size(double? bytes)
+    {
+        int unit = (int)Math.Clamp(Math.Log10(Math.Max(bytes ?? 1, 1)) / 3, 0, SizeUnits.Length - 1);
+        return bytes is null ? Unknown : $"{Count(bytes / Math.Pow(1_000, unit))} {SizeUnits[unit]}";
+    }
+
+    public static string Duration(double? seconds) =>
+        seconds switch
+        {
+            null => Unknown,
+            < 120 => $"{Count(seconds)} s",
+            < 7_200 => $"{Count(seconds / 60)} min",
+            < 172_800 => $"{Count(seconds / 3_600)} h",
+            _ => $"{Count(seconds / 86_400)} days",
+        };
+
+    public static string Time(long timestamp, TimeZoneInfo zone) =>
+        timestamp switch
+        {
+            < 0 => Unknown,
+            > TimestampMax => timestamp.ToString(Invariant),
+            _ => TimeZoneInfo
+                .ConvertTime(DateTimeOffset.FromUnixTimeMilliseconds(timestamp), zone)
+                .ToString("yyyy-MM-dd HH:mm:ss", Invariant),
+        };
+
+    public static string Who(Actor? actor) => actor is null ? Unknown : $"{actor.User} at {actor.Address} ({actor.Listener})";
+
+    /// <summary>Reads lines of name=value as the API's list of configurations or headers.</summary>
+    /// <exception cref="FormatException">A line has no equals sign.</exception>
+    public static JsonArray ParsePairs(string text) =>
+        [
+            .. text.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
+                .Select(line =>
+                    line.Split('=', 2, StringSplitOptions.TrimEntries) is [var name, var value]
+                        ? new JsonObject { ["name"] = name, ["value"] = value }
+                        : throw new FormatException($"'{line}' is not of the form name=value.")
+                ),
+        ];
+
+    /// <summary>Reads an ISO date and time, or a time of today. Returns null for empty text.</summary>
+    /// <exception cref="FormatException">The text is neither. Dates such as 01/02/2026 are ambiguous, and rejected.</exception>
+    public static long? ParseTime(string? text, TimeZoneInfo zone, DateTimeOffset now)
+    {
+        if (text?.Trim() is not { Length: > 0 } trimmed)
+        {
+            return null;
+        }
+        DateTime time;
+        if (TimeOnly.TryParseExact(trimmed, TimesOfDay, Invariant, DateTimeStyles.None, out TimeOnly ofDay))
+        {
+            time = TimeZoneInfo.ConvertTime(now, zone).Date + ofDay.ToTimeSpan();
+        }
+        else if (trimmed is not [_, _, _, _, '-', ..] || !DateTime.TryParse(trimmed, Invariant, DateTimeStyles.AdjustToUniversal, out time))
+        {
+            throw new FormatException($"'{text}' is not a time. Use 14:05 for today, or 2026-01-31 14:05:00.");
+        }
+        return (long)
+            (time - DateTime.UnixEpoch - (time.Kind == DateTimeKind.Utc ? TimeSpan.Zero : zone.GetUtcOffset(time))).TotalMilliseconds;
+    }
+}

@@ -1,0 +1,138 @@
+using System.Globalization;
+using System.Net.ServerSentEvents;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using StreamCoord.Api;
+using StreamCoord.WebConsole.Hosting;
+
+namespace StreamCoord.WebConsole.State;
+
+/// <summary>
+/// Feeds all live parts of a tab from one <c>/v1/live</c> stream, and reconnects when it breaks. Used only on the circuit's synchronization
+/// context, so it needs no lock.
+/// </summary>
+internal sealed class LiveFeed(Visit visit) : IDisposable
+{
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(20);
+
+    private readonly List<ILivePart> _parts = [];
+
+    // Cancels the stream for the current set of parts. Null if there is none.
+    private CancellationTokenSource? _running;
+    private bool _isDisposed;
+
+    /// <summary>Raised after each round of updates, and when the state changes.</summary>
+    public event Action? Changed;
+
+    /// <summary>While paused, new parts are loaded once and no part is updated.</summary>
+    public bool IsPaused { get; private set; }
+
+    /// <summary>Why the stream is broken; null while it works.</summary>
+    public string? Problem { get; private set; }
+
+    /// <summary>Counts the rounds of updates.</summary>
+    public long Rounds { get; private set; }
+
+    public void Follow(ILivePart part)
+    {
+        _parts.Remove(part);
+        _parts.Add(part);
+        Restart();
+    }
+
+    public void Remove(ILivePart part)
+    {
+        if (_parts.Remove(part))
+        {
+            Restart();
+        }
+    }
+
+    public void SetPaused(bool isPaused)
+    {
+        IsPaused = isPaused;
+        Restart();
+        Changed?.Invoke();
+    }
+
+    /// <summary>Starts a round now.</summary>
+    public void Restart()
+    {
+        _running?.Cancel();
+        _running = _isDisposed ? null : new CancellationTokenSource();
+        if (_running is not null)
+        {
+            _ = RunAsync(_running.Token);
+        }
+    }
+
+    public void Dispose()
+    {
+        _isDisposed = true;
+        Restart();
+    }
+
+    private async Task RunAsync(CancellationToken stop)
+    {
+        // Lets the other parts of this render register first.
+        await Task.Yield();
+        while (!stop.IsCancellationRequested && _parts.FindAll(part => !IsPaused || part.IsWaiting) is [_, ..] parts)
+        {
+            try
+            {
+                await ReadAsync(parts, stop);
+            }
+            catch (Exception failure) when (failure is JsonException || BrowserClient.IsExpected(failure))
+            {
+                if (!stop.IsCancellationRequested)
+                {
+                    Problem = failure is OperationCanceledException ? "The silo does not respond." : failure.Message;
+                    Changed?.Invoke();
+                    await Task.Delay(RetryDelay, TimeProvider.System, CancellationToken.None);
+                }
+            }
+        }
+    }
+
+    private async Task ReadAsync(List<ILivePart> parts, CancellationToken stop)
+    {
+        string[] paths = [.. parts.Select(part => part.Path).Distinct()];
+        using var request = new HttpRequestMessage(
+            HttpMethod.Get,
+            ApiClient.Query("/v1/live", paths.Select(path => ("part", (object?)path)))
+        );
+        using var silence = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        silence.CancelAfter(SilenceMax);
+        await foreach (SseItem<string> item in visit.Api.StreamAsync(request, silence.Token))
+        {
+            stop.ThrowIfCancellationRequested();
+            silence.CancelAfter(SilenceMax);
+            if (item.EventType != "tick")
+            {
+                string path = paths[int.Parse(item.EventId!, CultureInfo.InvariantCulture)];
+                parts.FindAll(part => part.Path == path).ForEach(part => Deliver(part, item));
+                continue;
+            }
+            if (IsPaused)
+            {
+                return;
+            }
+            (Problem, Rounds) = (null, Rounds + 1);
+            Changed?.Invoke();
+        }
+        throw new IOException("The silo closed the connection.");
+    }
+
+    private static void Deliver(ILivePart part, SseItem<string> item)
+    {
+        if (item.EventType == "part")
+        {
+            part.Show(item.Data);
+            return;
+        }
+        JsonNode problem = JsonNode.Parse(item.Data)!;
+        bool needsLogin = (int?)(problem["status"] ?? problem["error_code"]) is 401 or 40101;
+        part.Fail(needsLogin ? "Sign in to see this." : $"{problem["detail"] ?? problem["message"]}");
+    }
+}

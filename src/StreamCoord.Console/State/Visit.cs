@@ -1,0 +1,24 @@
+using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Components.Authorization;
+using StreamCoord.Api;
+using StreamCoord.WebConsole.Hosting;
+
+namespace StreamCoord.WebConsole.State;
+
+/// <summary>One open browser tab. Owns its API client, and ends its requests when the tab closes.</summary>
+internal sealed class Visit(ConsoleOptions options, AuthenticationStateProvider authentication) : IDisposable
+{
+    // Set by BeginAsync, before any page renders.
+    private ApiClient? _api;
+
+    public ApiClient Api => _api!;
+
+    public bool IsReadOnly => options.IsReadOnly;
+
+    public async Task BeginAsync() => _api ??= new BrowserClient(options, (await authentication.GetAuthenticationStateAsync()).User);
+
+    public Task<JsonNode?> SendAsync(HttpMethod method, string path, JsonNode? body = null) =>
+        Api.SendAsync(method, path, body is null ? null : ApiClient.Json(body), CancellationToken.None);
+
+    public void Dispose() => _api?.Dispose();
+}
