@@ -58,6 +58,7 @@ internal sealed class SiloProgram(TextWriter output, TextWriter error)
         // Limits client-supplied regular expressions. The first match is quadratic in the size and takes seconds near the default of
         // 10,000. Set in code, because a project setting would be a string, which the runtime ignores.
         AppContext.SetData("REGEX_NONBACKTRACKING_MAX_AUTOMATA_SIZE", 2_000);
+        WarmUp.Begin();
         FilePermissions.Restrict();
         using PosixSignalRegistration? fileSizeLimit = OperatingSystem.IsWindows()
             ? null
