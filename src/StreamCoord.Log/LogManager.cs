@@ -76,6 +76,16 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
     /// <summary>Pauses retention and compaction during a backup.</summary>
     public MaintenancePause Pause => _context.Pause;
 
+    /// <summary>
+    /// Receives an unexpected exception of a log's writer, which otherwise ends the process. That log accepts no more appends, so the
+    /// handler must stop the silo.
+    /// </summary>
+    public Action<Exception>? WriterFailed
+    {
+        get => Io.Appends.Failed;
+        init => Io.Appends.Failed = value;
+    }
+
     internal LogIo Io => _context.Io;
 
     /// <summary>The log of a partition. Cheap: nothing is read or created before it is used.</summary>

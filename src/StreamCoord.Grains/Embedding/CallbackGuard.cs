@@ -6,6 +6,8 @@ internal sealed class CallbackGuard(Action<Exception>? failed)
 {
     public static CallbackGuard None { get; } = new(null);
 
+    public Action<Exception>? Failed => failed;
+
     /// <summary>Adds the callback to the thread pool's global queue.</summary>
     public void Queue<T>(Action<T> callback, T state) =>
         ThreadPool.UnsafeQueueUserWorkItem(

@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using StreamCoord.Grains.Embedding;
 using StreamCoord.Grains.Partitions.Fencing;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Log;
@@ -36,7 +37,10 @@ public static class PartitionHosting
             provider.GetRequiredService<ILogger<LogManager>>(),
             collectsWhenIdle ? GiveMemoryBack : null,
             InternalTopics.ZNodesId
-        ));
+        )
+        {
+            WriterFailed = provider.GetService<CallbackGuard>()?.Failed,
+        });
         services.AddSingleton<ILogDirectory>(provider => provider.GetRequiredService<LogManager>());
         // Resolved lazily: the topic cache depends on the tree, which depends on the logs.
         services.AddSingleton(provider => new Lazy<ITopicNames?>(provider.GetService<ITopicNames>));

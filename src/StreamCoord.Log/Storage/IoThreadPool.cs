@@ -31,6 +31,9 @@ internal sealed class IoThreadPool : IDisposable
         }
     }
 
+    /// <summary>Receives an exception that posted work did not handle. If null, it ends the process. Set before the first work.</summary>
+    public Action<Exception>? Failed { get; set; }
+
     /// <summary>True if work is waiting for a thread. A long-running work item should then yield.</summary>
     public bool IsContended
     {
@@ -87,7 +90,14 @@ internal sealed class IoThreadPool : IDisposable
     {
         while (Take() is { } work)
         {
-            work.Run();
+            try
+            {
+                work.Run();
+            }
+            catch (Exception failure) when (Failed is { } report)
+            {
+                report(failure);
+            }
         }
     }
 

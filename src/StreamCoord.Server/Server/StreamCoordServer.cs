@@ -1,5 +1,6 @@
 using System.Net;
 using StreamCoord.Client;
+using StreamCoord.Grains.Embedding;
 using StreamCoord.Silo;
 using StreamCoord.Silo.Hosting;
 using StreamCoord.Silo.Options;
@@ -108,6 +109,9 @@ public sealed class StreamCoordServer : IAsyncDisposable
             builder.Logging.AddProvider(log).AddSiloFilters(configuration, () => _host?.IsStopping == true);
             builder.Services.AddSingleton<IHostLifetime, InProcessLifetime>();
             builder.Services.AddSingleton<IFatalErrorHandler, InProcessLifetime>();
+            builder.Services.AddSingleton(services => new CallbackGuard(failure =>
+                services.GetRequiredService<IFatalErrorHandler>().OnFatalException(this, null, failure)
+            ));
             builder.Services.AddStreamCoordClient();
             options.ConfigureServices?.Invoke(builder.Services);
         });
