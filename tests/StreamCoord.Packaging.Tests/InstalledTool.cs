@@ -17,8 +17,6 @@ internal sealed class InstalledTool : IAsyncDisposable
 
     public string Program => Path.Combine(Folder, "streamcoord");
 
-    public string ClusterId => ReadData("identity.json", "cluster_id");
-
     public Shell Shell =>
         new(
             _directory.Path,

@@ -30,7 +30,6 @@ public sealed class ReadmeExampleTests(PackageFeed feed) : IDisposable
                 _directory.Combine(package.Id),
                 ("ConnectionStrings__streams", tool.Endpoint("gateway")),
                 ("Gateway", tool.Endpoint("gateway")),
-                ("ClusterId", tool.ClusterId),
                 ("SiloPort", $"{FreePort()}")
             );
             Assert.Contains(package.Block("text"), await shell.RunAsync("dotnet", $"bin/Debug/net10.0/Example.{package.Id}.dll"));
