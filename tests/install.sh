@@ -26,6 +26,8 @@ command -v kcat >/dev/null || packages+=(kcat)
 /usr/bin/python3 -c 'import confluent_kafka' 2>/dev/null || packages+=(python3-confluent-kafka)
 command -v node >/dev/null || packages+=(nodejs)
 command -v npm >/dev/null || packages+=(npm)
+# The console's tests.
+command -v chromium >/dev/null || packages+=(chromium)
 
 if [[ ${#packages[@]} -gt 0 ]] && ! command -v apt-get >/dev/null; then
     cat >&2 <<END

@@ -90,6 +90,7 @@ public static class StreamCoordBuilderExtensions
         where T : IStreamCoordResource =>
         builder
             .WithExpression("ZooKeeper:Endpoint", $"{builder.Resource.BindingOf(ZooKeeper)}")
+            .WithEnvironment(VariableOf("Console:Enabled"), "true")
             .WithExpression("Http:Endpoint", $"{builder.Resource.BindingOf(Http)}")
             .WithExpression("Http:AdvertisedEndpoint", $"{builder.Resource.HostAddressOf(Http)}")
             .WithExpression("Orleans:GatewayEndpoint", $"{builder.Resource.BindingOf(Gateway)}")

@@ -7,7 +7,12 @@ public sealed partial class SourceTextTests
 {
     private const int ColumnsMax = 140;
 
-    private static readonly string[] Files = [.. Repository.Files("src", ".cs"), .. Repository.Files("tests", ".cs")];
+    private static readonly string[] Files =
+    [
+        .. Repository.Files("src", ".cs"),
+        .. Repository.Files("src", ".razor"),
+        .. Repository.Files("tests", ".cs"),
+    ];
 
     /// <summary>The formatter wraps code, but not comments and strings.</summary>
     [Fact]

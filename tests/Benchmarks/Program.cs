@@ -45,6 +45,9 @@ static async Task<int> RunAsync(string[] args)
         case "silo" when args.Length > 1:
             await SiloLoad.RunAsync(args[1]);
             return 0;
+        case "console-pages" when args.Length > 1:
+            await ConsolePageLoad.RunAsync(args[1]);
+            return 0;
         case "test-servers":
             await TestServerLoad.RunAsync();
             return 0;
@@ -87,6 +90,7 @@ static async Task<int> RunAsync(string[] args)
                 znodes [DIRECTORY]       znode creates, sets, reads and watches, in process
                 million SILO             a million znodes: time, memory, restart, disk after compaction
                 silo SILO                startup, memory and import over HTTP
+                console-pages SILO       the first page, the idle cost and ten live pages, in Chromium
                 test-servers             startup and memory of in-process servers
                 compare-kafka OPTIONS    any servers over the Kafka protocol; see its --help
                 compare-zookeeper OPTIONS   the same over the ZooKeeper protocol

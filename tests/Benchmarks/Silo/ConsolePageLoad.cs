@@ -1,0 +1,134 @@
+using System.Diagnostics;
+using Microsoft.Playwright;
+using StreamCoord.Benchmarks.Kafka;
+using StreamCoord.Benchmarks.Machine;
+using StreamCoord.Benchmarks.Measuring;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Processes;
+using StreamCoord.WebConsole.Tests.Browsing;
+
+namespace StreamCoord.Benchmarks.Silo;
+
+/// <summary>Measures what the console costs a silo, in pairs with and without it.</summary>
+internal static class ConsolePageLoad
+{
+    private const string Loaded = "#app:has(h1):not(:has([aria-busy], [data-rounds='0']))";
+    private const string Topic = "load";
+
+    private static readonly TimeSpan Window = TimeSpan.FromSeconds(3);
+
+    private static readonly string[] Pages =
+    [
+        "",
+        "",
+        "topics",
+        "groups",
+        "brokers",
+        "locks",
+        "changes",
+        "znodes",
+        $"topic?name={Topic}&follow=true",
+        $"topic?name={Topic}&follow=true",
+    ];
+
+    public static async Task RunAsync(string assembly)
+    {
+        SiloProcess.Assembly = Path.GetFullPath(assembly);
+        using IPlaywright playwright = await Playwright.CreateAsync();
+        await using IBrowser browser = await Chromium.LaunchAsync(playwright);
+        List<(string Row, double Value)> results = [];
+        for (int round = 0; round < 3; round++)
+        {
+            await MeasureFreshAsync(browser, results);
+        }
+        await MeasureLiveAsync(browser, results);
+        foreach (IGrouping<string, double> row in results.GroupBy(result => result.Row, result => result.Value))
+        {
+            Console.WriteLine($"{row.Key}: {row.Order().ElementAt(row.Count() / 2):G3} ({row.Min():G3} to {row.Max():G3})");
+        }
+    }
+
+    private static async Task MeasureFreshAsync(IBrowser browser, List<(string, double)> results)
+    {
+        using TemporaryDirectory first = new(),
+            second = new();
+        await using IBrowserContext context = await browser.NewContextAsync();
+        IPage page = await context.NewPageAsync();
+        await using SiloProcess off = await SiloProcess.StartAsync(first.Path, "--StreamCoord:Console:Enabled=false");
+        await using SiloProcess on = await SiloProcess.StartAsync(second.Path);
+        await Task.Delay(Window);
+        double[] idle = await Task.WhenAll(CpuPercentAsync(off, () => Task.Delay(Window)), CpuPercentAsync(on, () => Task.Delay(Window)));
+        results.Add(("No page open, added % of a core", idle[1] - idle[0]));
+        results.Add(("No page open, added MB", AddedMegabytes()));
+
+        var watch = Stopwatch.StartNew();
+        await OpenAsync(page, on, "");
+        results.Add(("First page with all of its data, s", watch.Elapsed.TotalSeconds));
+        results.Add(("One page open, added MB", AddedMegabytes()));
+
+        double AddedMegabytes() => new ProcessTree(on.Id).ResidentMegabytes() - new ProcessTree(off.Id).ResidentMegabytes();
+    }
+
+    private static async Task MeasureLiveAsync(IBrowser browser, List<(string, double)> results)
+    {
+        using var directory = new TemporaryDirectory();
+        await using SiloProcess silo = await SiloProcess.StartAsync(directory.Path);
+        using var link = new KafkaLink(silo.Kafka);
+        link.EnsureReadyTopic(Topic);
+        List<IPage> tabs = [];
+        foreach (string url in Pages)
+        {
+            tabs.Add(await browser.NewPageAsync());
+            await OpenAsync(tabs[^1], silo, url);
+            // A user's browser lays the page out on another machine.
+            await tabs[^1].EvaluateAsync("document.body.hidden = true");
+        }
+        // The first two rounds compile the code.
+        for (int round = -2; round < 5; round++)
+        {
+            (double cpuLive, double rateLive) = await MeasureThenToggleAsync();
+            (double cpuPaused, double ratePaused) = await MeasureThenToggleAsync();
+            if (round >= 0)
+            {
+                results.Add(("Ten live pages at 5,000 records/s, added % of a core", cpuLive - cpuPaused));
+                results.Add(("Ten live pages ÷ paused, produce throughput", rateLive / ratePaused));
+            }
+        }
+
+        async Task<(double, double)> MeasureThenToggleAsync()
+        {
+            double cpu = await CpuPercentAsync(silo, () => ProducePacedAsync(link));
+            int requests = link.Produce(new ProduceFrame(Topic, ProduceFrame.Batch(16 * 1024, 1024)), 5, Limit.FromNow(Window)).Count;
+            await Task.WhenAll(tabs.Select(tab => tab.Keyboard.PressAsync("Space")));
+            return (cpu, requests);
+        }
+    }
+
+    private static async Task OpenAsync(IPage page, SiloProcess silo, string url)
+    {
+        await page.GotoAsync($"{silo.Http.BaseAddress}console/{url}");
+        await page.EvaluateAsync(
+            "async loaded => { while (!document.querySelector(loaded)) await new Promise(requestAnimationFrame) }",
+            Loaded
+        );
+    }
+
+    // Fifty records of 100 bytes every 10 ms.
+    private static async Task ProducePacedAsync(KafkaLink link)
+    {
+        var frame = new ProduceFrame(Topic, ProduceFrame.Batch(5_550, 100));
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(10));
+        for (var watch = Stopwatch.StartNew(); watch.Elapsed < Window; await timer.WaitForNextTickAsync())
+        {
+            link.Produce(frame);
+        }
+    }
+
+    private static async Task<double> CpuPercentAsync(SiloProcess silo, Func<Task> work)
+    {
+        var process = new ProcessTree(silo.Id);
+        (TimeSpan before, Stopwatch watch) = (process.CpuTime(), Stopwatch.StartNew());
+        await work();
+        return 100 * (process.CpuTime() - before) / watch.Elapsed;
+    }
+}

@@ -1,0 +1,23 @@
+using Microsoft.Playwright;
+
+namespace StreamCoord.WebConsole.Tests.Browsing;
+
+/// <summary>Starts the Chromium on the PATH, so that Playwright has nothing to download.</summary>
+internal static class Chromium
+{
+    private static readonly string[] Names = ["chromium", "chromium-browser", "google-chrome"];
+
+    public static Task<IBrowser> LaunchAsync(IPlaywright playwright) =>
+        playwright.Chromium.LaunchAsync(
+            new()
+            {
+                ExecutablePath = Environment
+                    .GetEnvironmentVariable("PATH")!
+                    .Split(Path.PathSeparator)
+                    .SelectMany(directory => Names.Select(name => Path.Combine(directory, name)))
+                    .FirstOrDefault(File.Exists)
+                    ?? throw new FileNotFoundException("Chromium is not on the PATH. Run tests/install.sh."),
+                Args = ["--disable-gpu", "--disable-quic", "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"],
+            }
+        );
+}

@@ -1,0 +1,99 @@
+using Confluent.Kafka;
+using Microsoft.Playwright;
+using StreamCoord.Api;
+using StreamCoord.Client;
+using StreamCoord.Client.Recipes;
+using StreamCoord.Server;
+using StreamCoord.Testing;
+using StreamCoord.WebConsole.Tests.Browsing;
+
+[assembly: AssemblyFixture(typeof(SampleCluster))]
+
+namespace StreamCoord.WebConsole.Tests.Browsing;
+
+/// <summary>One browser, and one silo with the data of a small shop. A test that changes data uses names of its own.</summary>
+public sealed class SampleCluster : IAsyncLifetime
+{
+    public const int Orders = 600;
+
+    private const int PatienceMs = 6_000;
+
+    private IPlaywright _playwright = null!;
+    private IBrowser _browser = null!;
+
+    /// <summary>The time of order 0. One more was written every minute.</summary>
+    public static DateTimeOffset Start { get; } = new(DateTime.UtcNow.Date.AddHours(-10));
+
+    public StreamCoordServer Server { get; private set; } = null!;
+
+    public ApiClient Api { get; private set; } = null!;
+
+    public ZNodeSession Session { get; private set; } = null!;
+
+    public static OutgoingRecord Order(int id) =>
+        OutgoingRecord.Of($"order-{id}", $$"""{"id":{{id}},"customer":{"id":{{id % 100}}},"items":{{1 + (id % 4)}},"status":"paid"}""");
+
+    public async ValueTask InitializeAsync()
+    {
+        SetDefaultExpectTimeout(PatienceMs);
+        _playwright = await Playwright.CreateAsync();
+        _browser = await Chromium.LaunchAsync(_playwright);
+        Server = await new StreamCoordServerBuilder()
+            .WithLog(Console.Error.WriteLine)
+            .WithTopic("orders", 3, ("retention.ms", "2592000000"))
+            .WithRecords(
+                "orders",
+                Enumerable.Range(0, Orders).Select(id => Order(id) with { TimestampMs = Start.AddMinutes(id).ToUnixTimeMilliseconds() })
+            )
+            .WithRecords("invoices", ("invoice-1", "12.50 EUR"))
+            .WithZNode("/shop/config", """{"currency":"EUR","shipping":4.9}""")
+            .StartAsync();
+        Api = new ApiClient(Server.HttpAddress, new SocketsHttpHandler());
+        await Api.SendAsync(HttpMethod.Put, "/v1/znodes/shop/config", new StringContent("""{"currency":"EUR","shipping":49}"""), default);
+        Session = await Server.Client.OpenSessionAsync();
+        await new DistributedLock(Session, "/locks/nightly-report", "report-worker-1").AcquireAsync();
+        await ConsumeAndLeaveAsync("billing");
+    }
+
+    /// <summary>Leaves a group without members that has committed offset 1 in each partition of the orders.</summary>
+    public Task ConsumeAndLeaveAsync(string group) =>
+        Task.Run(() =>
+        {
+            var config = new ConsumerConfig
+            {
+                BootstrapServers = Server.BootstrapServers,
+                GroupId = group,
+                ClientId = "biller-1",
+                AutoOffsetReset = AutoOffsetReset.Earliest,
+                EnableAutoCommit = false,
+            };
+            using IConsumer<Ignore, Ignore> consumer = new ConsumerBuilder<Ignore, Ignore>(config).Build();
+            consumer.Subscribe("orders");
+            Assert.NotNull(consumer.Consume(PatienceMs));
+            consumer.Commit(consumer.Assignment.Select(partition => new TopicPartitionOffset(partition, 1)));
+            consumer.Close();
+        });
+
+    public async ValueTask DisposeAsync()
+    {
+        using (_playwright)
+        using (Api)
+        await using (Server)
+        await using (Session)
+        {
+            await _browser.DisposeAsync();
+        }
+    }
+
+    /// <summary>Opens a page, or by default the server's root as a user does.</summary>
+    internal async Task<Tab> OpenAsync(string? page = null, Uri? server = null, string zone = "UTC")
+    {
+        server ??= Server.HttpAddress;
+        IBrowserContext context = await _browser.NewContextAsync(new() { BaseURL = $"{server}", TimezoneId = zone });
+        context.SetDefaultTimeout(PatienceMs);
+        var tab = new Tab(await context.NewPageAsync(), server);
+        await tab.Page.GotoAsync(page is null ? "/" : $"/console/{page}");
+        await tab.LoadedAsync();
+        return tab;
+    }
+}

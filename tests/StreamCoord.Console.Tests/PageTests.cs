@@ -1,0 +1,178 @@
+using Microsoft.Playwright;
+using StreamCoord.Client;
+using StreamCoord.WebConsole.Tests.Browsing;
+
+namespace StreamCoord.WebConsole.Tests;
+
+public sealed class PageTests(SampleCluster sample)
+{
+    /// <summary>Every page and view, with a text that it shows for the sample data.</summary>
+    internal static readonly (string Name, string Url, string Text)[] Pages =
+    [
+        ("overview", "", "billing"),
+        ("search", "search?q=order&topics=orders&json=%24.customer.id+%3D%3D+7", "order-507"),
+        ("topics", "topics", "invoices"),
+        ("topic", "topic?name=orders", "Older records"),
+        ("partitions", "topic?name=orders&tab=partitions", "Partition 2"),
+        ("configuration", "topic?name=orders&tab=configuration", "2592000000"),
+        ("record", "record?topic=orders&partition=0&offset=0", "\"status\": \"paid\""),
+        ("produce", "produce", "Tombstone"),
+        ("groups", "groups", "billing"),
+        ("group", "group?name=billing", "biller-1"),
+        ("znodes", "znodes?name=/shop", "world:anyone"),
+        ("history", "znodes?name=/shop/config&tab=history", "\"shipping\": 4.9"),
+        ("locks", "locks", "report-worker-1"),
+        ("sessions", "locks?tab=sessions", "/locks/nightly-report"),
+        ("brokers", "brokers", "controller"),
+        ("changes", "changes", "/shop/config"),
+        ("access", "access", "Authorization is off"),
+    ];
+
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public Task EveryPage_PassesAxe() => VisitAllAsync(ColorScheme.Light, 1280);
+
+    [Fact, Trait("Category", "Long")]
+    public Task EveryPage_PassesAxe_InDarkModeOnAPhone() => VisitAllAsync(ColorScheme.Dark, 390);
+
+    [Fact]
+    public async Task TheKeyboard_Navigates_ButNeverWhileTyping()
+    {
+        await using Tab tab = await sample.OpenAsync();
+        await tab.PressAsync("g", "t");
+        await tab.ShowsAsync("Create topic");
+        await tab.PressAsync("/", "g", "z");
+        await tab.ShowsAsync("Nothing matches the filter.");
+        await tab.PressAsync("Backspace", "Backspace", "i", "n", "v");
+        await Expect(tab.Rows("Topics")).ToHaveCountAsync(1);
+        await tab.PressAsync("Escape", "j", "Enter");
+        await tab.ShowsAsync("12.50 EUR");
+
+        await tab.PressAsync("Space");
+        await tab.ShowsAsync("Paused");
+        await tab.PressAsync("?");
+        await Expect(tab.Page.GetByRole(AriaRole.Dialog)).ToContainTextAsync("Pause or resume");
+        await tab.PressAsync("Escape", "Control+k");
+        await Expect(tab.Page.GetByRole(AriaRole.Searchbox)).ToBeFocusedAsync();
+        await tab.Page.Keyboard.TypeAsync("billing");
+        await Expect(tab.Rows("Names").First).ToContainTextAsync("billing");
+
+        await tab.ClickAsync("Theme");
+        await tab.GoAsync("");
+        await Expect(tab.Page.Locator("body")).ToHaveCSSAsync("background-color", "rgb(15, 19, 24)");
+    }
+
+    [Fact]
+    public async Task ProducedText_StaysText_AndCanBeDownloadedAndSentAgain()
+    {
+        const string Html = "<img src=x onerror=alert(1)>";
+        await using Tab tab = await sample.OpenAsync("produce?name=markup");
+        await tab.TypeAsync(("Key", Html), ("Value", Html + new string('x', 100_000)), ("Headers", "trace=<script>"));
+        await tab.ClickAsync("Send");
+        await tab.ShowsAsync("Wrote 1 record");
+        await tab.ClickAsync("File");
+        await tab
+            .Page.GetByLabel("drop a file")
+            .SetInputFilesAsync(
+                new FilePayload
+                {
+                    Name = "a.csv",
+                    MimeType = "text/csv",
+                    Buffer = [.. "id;name\r\n1;a\r\n2;b"u8],
+                }
+            );
+        await tab.ClickAsync("Send");
+        await tab.ShowsAsync("Wrote 2 record");
+
+        await tab.GoAsync("record?topic=markup&partition=0&offset=0");
+        await tab.ShowsAsync(Html);
+        await tab.ShowsAsync("100 kB; only the beginning is shown");
+        IDownload download = await tab.Page.RunAndWaitForDownloadAsync(() => tab.ClickAsync("Download"));
+        Assert.Equal(Html.Length + 100_000, new FileInfo(await download.PathAsync()).Length);
+        await tab.OpenDialogAsync("Send again");
+        await tab.ClickAsync("Send again");
+        await Expect(tab.Rows("Records")).ToHaveCountAsync(4);
+
+        await tab.ClickAsync("Partitions");
+        await tab.OpenDialogAsync("Delete records");
+        await tab.TypeAsync(("Before offset", "3"), ("to confirm", "markup"));
+        await tab.ClickAsync("Delete records", "Configuration", "Show defaults");
+        await tab.Rows("Configuration").Filter(new() { HasText = "retention.bytes" }).GetByText("Change").First.ClickAsync();
+        await tab.TypeAsync(("retention.bytes", "123456789"));
+        await tab.ClickAsync("Change");
+        await tab.ShowsAsync("123456789");
+        await tab.ClickAsync("Records");
+        await Expect(tab.Rows("Records")).ToHaveCountAsync(1);
+    }
+
+    [Fact]
+    public async Task ASearch_StopsAtFiveHundredHits_AndContinues()
+    {
+        await using Tab tab = await sample.OpenAsync("topic?name=orders&match=paid");
+        await tab.ShowsAsync("500 found");
+        await tab.ClickAsync("Continue");
+        await tab.ShowsAsync("600 found in 600 records. The search is complete.");
+        IDownload download = await tab.Page.RunAndWaitForDownloadAsync(() => tab.ClickAsync("Export JSON"));
+        Assert.Equal(SampleCluster.Orders, File.ReadLines(await download.PathAsync()).Count());
+
+        await tab.TypeAsync(("Filter", "$.customer.id == 7"));
+        await tab.ClickAsync("Show");
+        await Expect(tab.Rows("Records")).ToHaveCountAsync(6);
+    }
+
+    [Fact]
+    public async Task AZNodeIsEdited_UnlessAnotherClientChangedIt()
+    {
+        await using Tab tab = await sample.OpenAsync("znodes");
+        await tab.OpenDialogAsync("Create child");
+        await tab.TypeAsync(("Name", "a b?#"), ("Data", "one"));
+        await tab.ClickAsync("Create child", "a b?#");
+        await tab.ShowsAsync("Delete znode");
+        await tab.OpenDialogAsync("Edit data");
+        await sample.Session.SetAsync("/a b?#", "other client", cancellationToken: Stop);
+        await tab.ShowsAsync("other client");
+        await tab.ClickAsync("Edit data");
+        await tab.ShowsAsync("BadVersion");
+
+        await tab.ClickAsync("Cancel");
+        await tab.OpenDialogAsync("Delete znode");
+        await tab.TypeAsync(("to confirm", "/a b?#"));
+        await tab.ClickAsync("Delete znode");
+        await Expect(tab.Page.Locator("h1")).ToHaveTextAsync("Znodes");
+        Assert.Null(await sample.Session.ExistsAsync("/a b?#", cancellationToken: Stop));
+    }
+
+    [Fact]
+    public async Task AnOperator_ExpiresASession_VerifiesALog_AndDownloadsABackup()
+    {
+        await using ZNodeSession session = await sample.Server.Client.OpenSessionAsync(cancellationToken: Stop);
+        await using Tab tab = await sample.OpenAsync($"session?name={session.Id}");
+        await tab.OpenDialogAsync("Expire session");
+        await tab.TypeAsync(("to confirm", $"{session.Id}"));
+        await tab.ClickAsync("Expire session", "Locks and sessions", "Ended");
+        await Expect(tab.Rows("Ended sessions")).ToContainTextAsync([$"{session.Id}"]);
+
+        await tab.ClickAsync("Brokers");
+        await tab.TypeAsync(("Topic", "orders"));
+        await tab.ClickAsync("Verify");
+        await tab.ShowsAsync("Verified 3 of 3 partitions: 0 corrupt");
+        IDownload backup = await tab.Page.RunAndWaitForDownloadAsync(() => tab.ClickAsync("Download a backup"));
+        Assert.EndsWith(".tar", backup.SuggestedFilename, StringComparison.Ordinal);
+        Assert.Null(await backup.FailureAsync());
+    }
+
+    private async Task VisitAllAsync(ColorScheme scheme, int width)
+    {
+        await using Tab tab = await sample.OpenAsync();
+        await tab.Page.EmulateMediaAsync(new() { ColorScheme = scheme });
+        await tab.Page.SetViewportSizeAsync(width, 800);
+        foreach ((_, string url, string text) in Pages)
+        {
+            await tab.GoAsync(url);
+            await tab.ShowsAsync(text);
+            await Expect(tab.Page.Locator(".problem")).ToHaveTextAsync(Array.Empty<string>());
+            await tab.AuditAsync();
+        }
+    }
+}

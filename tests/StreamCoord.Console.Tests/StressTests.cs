@@ -1,0 +1,73 @@
+using Microsoft.Extensions.DependencyInjection;
+using StreamCoord.Client;
+using StreamCoord.Partitions;
+using StreamCoord.Records;
+using StreamCoord.Server;
+using StreamCoord.Testing;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Processes;
+using StreamCoord.WebConsole.Tests.Browsing;
+using StreamCoord.ZNodes;
+
+namespace StreamCoord.WebConsole.Tests;
+
+[Trait("Category", "Long")]
+public sealed class StressTests(SampleCluster sample)
+{
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task APageThatFollowsRecords_SurvivesAKilledSilo()
+    {
+        using var directory = new TemporaryDirectory();
+        await using SiloProcess first = await SiloProcess.StartAsync(directory.Path);
+        await first.Http.PutAsync("/v1/topics/t/records:import", new StringContent("before the kill"), Stop);
+        await using Tab tab = await sample.OpenAsync("topic?name=t&follow=true", first.Http.BaseAddress);
+        await tab.ShowsAsync("before the kill");
+
+        tab.ExpectsOutage = true;
+        await first.KillAsync();
+        await Expect(tab.Page.GetByText("The connection is lost.")).ToBeVisibleAsync();
+        await using SiloProcess second = await SiloProcess.StartAsync(directory.Path, $"--http={first.Http.BaseAddress!.Port}");
+        await second.Http.PutAsync("/v1/topics/t/records:import", new StringContent("after the restart"), Stop);
+
+        await Expect(tab.Rows("Records")).ToContainTextAsync(["after the restart", "before the kill"]);
+        Assert.Equal(0, await second.StopAsync());
+        Assert.DoesNotMatch("fail:|warn:|without waiting", second.Output);
+    }
+
+    [Fact]
+    public async Task HugeRecordsAndLists_LeaveThePageUsable()
+    {
+        await using StreamCoordServer server = await new StreamCoordServerBuilder()
+            .WithTopic("huge", 1, ("max.message.bytes", "101000000"), ("message.timestamp.after.max.ms", $"{long.MaxValue}"))
+            .WithZNode("/wide", "")
+            .StartAsync(Stop);
+        using var builder = new RecordBatchBuilder();
+        builder.Append(long.MaxValue / 2, (ReadOnlySpan<byte>)[0xff, 0x00], (ReadOnlySpan<byte>)new byte[100_000_000]);
+        using RecordData batch = builder.Build();
+        IPartitionGrain partition = server
+            .Services.GetRequiredService<IGrainFactory>()
+            .GetGrain<IPartitionGrain>($"{new TopicPartition("huge", 0)}");
+        Assert.Null((await partition.Append(new AppendRequest(batch, RequiredAcks.Leader))).Message);
+        await using ZNodeSession session = await server.Client.OpenSessionAsync(cancellationToken: Stop);
+        foreach (int[] numbers in Enumerable.Range(0, 100_000).Chunk(1_000))
+        {
+            await session.MultiAsync(
+                [.. numbers.Select(i => new CreateOperation($"/wide/n{i:D5}", null, AclEntry.Open, CreateMode.Persistent))],
+                Stop
+            );
+        }
+
+        await using Tab tab = await sample.OpenAsync("topic?name=huge", server.HttpAddress);
+        await tab.ShowsAsync("0xff00");
+        await tab.ClickAsync($"{long.MaxValue / 2}");
+        await tab.ShowsAsync("100 MB; only the beginning is shown");
+
+        await tab.GoAsync("znodes?name=/wide");
+        await tab.ClickAsync("Next");
+        await tab.ShowsAsync("51 to 100 of 100,000");
+        await tab.TypeAsync(("Filter children", "n9999"));
+        await Expect(tab.Rows("Children")).ToHaveCountAsync(10);
+    }
+}
