@@ -1,4 +1,5 @@
 using StreamCoord.Groups;
+using StreamCoord.Topics;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord;
@@ -56,6 +57,8 @@ public static class TopicName
             is CoordinatorTopics.ConsumerOffsets
                 or CoordinatorTopics.TransactionState
                 or IZNodeTreeGrain.TreeName
+                or JournalTopics.Events
+                or JournalTopics.Figures
                 or ClusterMetadata
                 or ShareGroupState;
 }

@@ -1,12 +1,14 @@
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Coordinators;
 using StreamCoord.Grains.Replicas;
+using StreamCoord.Grains.Topics;
 using StreamCoord.Topics;
 
 namespace StreamCoord.Grains.Partitions;
 
 /// <summary>The silo services that partition grains use. Immutable.</summary>
 /// <param name="Replicas">The replicas on this silo.</param>
+/// <param name="InternalTopics">The topics that are not stored in the tree.</param>
 /// <param name="Locals">The local leader replicas, by topic name.</param>
 /// <param name="Names">This silo's topic name cache; null if none is registered.</param>
 /// <param name="Appends">Appends to the leader replicas.</param>
@@ -15,6 +17,7 @@ namespace StreamCoord.Grains.Partitions;
 /// <param name="Time">The clock.</param>
 internal sealed record PartitionServices(
     ReplicaRegistry Replicas,
+    InternalTopics InternalTopics,
     LocalPartitions Locals,
     Lazy<ITopicNames?> Names,
     LeaderAppends Appends,

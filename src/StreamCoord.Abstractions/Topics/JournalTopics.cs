@@ -1,0 +1,11 @@
+namespace StreamCoord.Topics;
+
+/// <summary>The internal topics in which silos record what happened. Like <c>__znodes</c>, they are in no list of topics.</summary>
+public static class JournalTopics
+{
+    /// <summary>The audit, and the reasons for the service's decisions.</summary>
+    public const string Events = "__streamcoord_events";
+
+    /// <summary>Rates, sizes and lag over time.</summary>
+    public const string Figures = "__streamcoord_figures";
+}
