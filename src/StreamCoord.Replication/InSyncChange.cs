@@ -11,6 +11,9 @@ public sealed record InSyncChange(LeaderEpoch Epoch, long Version, IReadOnlyList
     /// <summary>The eligible leader replicas after it (<see cref="InSyncSet.Eligible"/>).</summary>
     public IReadOnlyList<ReplicaId> Eligible { get; init; } = [];
 
+    /// <summary>Why replicas leave or join, in sentences. Empty if none does.</summary>
+    public string Reason { get; init; } = "";
+
     /// <summary>The set after the change.</summary>
     public InSyncSet Result => new(Members, Version + 1) { Eligible = Eligible };
 }

@@ -297,6 +297,13 @@ public sealed class LeaderReplica
         return Pending = new InSyncChange(Epoch, InSync.Version, members)
         {
             Eligible = members.Count >= _options.InSyncMin ? [] : FindEligible(members),
+            Reason = string.Join(
+                ' ',
+                InSync
+                    .Members.Except(members)
+                    .Select(member => $"Broker {member.Node} left the in-sync replicas, because {WhyLeaves(member, nowMs)}.")
+                    .Concat(members.Except(InSync.Members).Select(member => $"Broker {member.Node} caught up and is in sync."))
+            ),
         };
     }
 
@@ -418,6 +425,13 @@ public sealed class LeaderReplica
         && (peer.Replica ?? member) == member
         && peer is { IsUnreachable: false, IsImpaired: false }
         && peer.CaughtUpMs >= nowMs - _options.LagMsMax;
+
+    private string WhyLeaves(ReplicaId member, long nowMs) =>
+        IsLearner(member.Node) || !_peers.TryGetValue(member.Node, out PeerProgress? peer) ? "the partition was reassigned"
+        : peer.IsUnreachable ? "it is offline"
+        : peer.IsImpaired ? "its disk is failing"
+        : peer.CaughtUpMs < nowMs - _options.LagMsMax ? $"it has not caught up for {_options.LagMsMax} ms"
+        : "its data directory was replaced";
 
     // Everything committed in earlier epochs is below _epochStart.
     private bool Joins(PeerProgress peer, long nowMs) =>

@@ -50,4 +50,7 @@ public interface IGroup
 
     /// <summary>Moves an empty group to <see cref="GroupState.Dead"/>. Otherwise returns an error.</summary>
     GroupReply TryEnd();
+
+    /// <summary>Returns what has caused rebalances since the last call, in one sentence each.</summary>
+    IReadOnlyList<string> TakeReasons() => [];
 }

@@ -51,6 +51,10 @@ public sealed record JoinGroupRequest
     /// <summary>True when the member understands <see cref="JoinGroupReply.SkipAssignment"/> (version 9 of Kafka's request).</summary>
     [Id(9)]
     public bool SupportsSkippingAssignment { get; init; }
+
+    /// <summary>The reason that the client gives (KIP-800).</summary>
+    [Id(10)]
+    public string? Reason { get; init; }
 }
 
 /// <summary>A member as the leader sees it.</summary>

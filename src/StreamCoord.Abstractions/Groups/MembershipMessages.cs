@@ -25,7 +25,12 @@ public sealed record HeartbeatRequest(
 /// <param name="MemberId">The member id; can be empty if the instance id is set.</param>
 /// <param name="GroupInstanceId">The static member's instance id, or null.</param>
 [GenerateSerializer, Immutable, Alias("StreamCoord.LeavingMember")]
-public sealed record LeavingMember([property: Id(0)] string MemberId, [property: Id(1)] string? GroupInstanceId);
+public sealed record LeavingMember([property: Id(0)] string MemberId, [property: Id(1)] string? GroupInstanceId)
+{
+    /// <summary>The reason that the client gives (KIP-800).</summary>
+    [Id(2)]
+    public string? Reason { get; init; }
+}
 
 /// <summary>The result of removing one member.</summary>
 /// <param name="MemberId">As in the request.</param>

@@ -41,6 +41,10 @@ public sealed record CommitOffsetsRequest(
     /// </summary>
     [Id(5)]
     public bool KnowsMemberEpochs { get; init; } = true;
+
+    /// <summary>Whether an administrator makes this commit, so that it is always audited.</summary>
+    [Id(6)]
+    public bool IsReset { get; init; }
 }
 
 /// <summary>The result for one partition.</summary>
@@ -99,7 +103,12 @@ public sealed record FetchOffsetsReply(
     [property: Id(0)] ErrorCode Error,
     [property: Id(1)] string? Message,
     [property: Id(2)] IReadOnlyList<FetchedOffset> Offsets
-);
+)
+{
+    /// <summary>The time since the last commit, or since the coordinator loaded the group.</summary>
+    [Id(3)]
+    public long SinceCommitMs { get; init; }
+}
 
 /// <summary>Commits offsets in a transaction (Kafka's TxnOffsetCommit). They take effect when the transaction commits.</summary>
 /// <param name="TransactionalId">The transactional id.</param>

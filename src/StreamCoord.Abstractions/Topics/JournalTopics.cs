@@ -8,4 +8,7 @@ public static class JournalTopics
 
     /// <summary>Rates, sizes and lag over time.</summary>
     public const string Figures = "__streamcoord_figures";
+
+    /// <summary>Returns whether a topic is one of these. Clients cannot read them, because they describe all resources.</summary>
+    public static bool Contains(string topic) => topic is Events or Figures;
 }

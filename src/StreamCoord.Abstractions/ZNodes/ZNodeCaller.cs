@@ -1,3 +1,5 @@
+using StreamCoord.Events;
+
 namespace StreamCoord.ZNodes;
 
 /// <summary>An authenticated identity of a connection.</summary>
@@ -22,6 +24,10 @@ public sealed record ZNodeCaller([property: Id(0)] SessionId Session, [property:
     [Id(2)]
     public long Owner { get; init; }
 
+    /// <summary>The client, for the audit. Null for the service. Not sent to other silos.</summary>
+    [field: NonSerialized]
+    public Origin? Origin { get; init; }
+
     /// <summary>An unauthenticated caller without a session.</summary>
     public static ZNodeCaller Anonymous { get; } = new(SessionId.None, []);
 
@@ -36,4 +42,18 @@ public sealed record ZNodeCaller([property: Id(0)] SessionId Session, [property:
     /// <summary>Whether adding these identities stays within <see cref="IdentityCharsMax"/>.</summary>
     public bool CanAdd(IEnumerable<AuthIdentity> identities) =>
         Identities.Union(identities).Sum(identity => (long)identity.Id.Length) <= IdentityCharsMax;
+
+    /// <summary>
+    /// Returns this caller with the origin that its identities give. Any client can claim a digest name, so those are marked.
+    /// </summary>
+    public ZNodeCaller Through(string listener)
+    {
+        string user = Find("kafka")
+            ?? Find("sasl")
+            ?? Find("x509")
+            ?? (Find("digest") is { } digest ? $"digest:{digest.Split(':')[0]}" : Origin.Anonymous);
+        return this with { Origin = new Origin(user, Find("ip") ?? Origin.Unknown.Address, listener) };
+
+        string? Find(string scheme) => Identities.FirstOrDefault(identity => identity.Scheme == scheme)?.Id;
+    }
 }

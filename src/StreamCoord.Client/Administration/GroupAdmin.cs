@@ -71,7 +71,8 @@ public sealed class GroupAdmin
     public Task SetOffsetsAsync(string groupId, IReadOnlyList<OffsetToCommit> offsets, CancellationToken cancellationToken = default) =>
         ChangeOffsetsAsync(
             groupId,
-            group => group.CommitOffsets(new CommitOffsetsRequest(CommitOffsetsRequest.NoGeneration, "", null, -1, offsets)),
+            group =>
+                group.CommitOffsets(new CommitOffsetsRequest(CommitOffsetsRequest.NoGeneration, "", null, -1, offsets) { IsReset = true }),
             cancellationToken
         );
 

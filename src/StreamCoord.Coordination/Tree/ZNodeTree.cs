@@ -198,6 +198,9 @@ public sealed class ZNodeTree : IWatcherSets
     /// <summary>True when a watcher has a watch of any of these kinds on a path.</summary>
     public bool HasWatch(string path, IWatcher watcher, WatchKinds kinds) => _projections.HasWatch(path, watcher, kinds);
 
+    /// <summary>Returns who has one of these kinds of watch on a path.</summary>
+    public IEnumerable<IWatcher> WatchersOf(string path, WatchKinds kinds) => FindProjection(path)?.Watchers.Having(kinds) ?? [];
+
     /// <summary>The Stat of a znode, or null.</summary>
     public ZNodeStat? FindStat(string path) => Find(path)?.Stat;
 

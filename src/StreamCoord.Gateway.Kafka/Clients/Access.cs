@@ -38,9 +38,9 @@ internal static class Access
 
     /// <summary>The client's authorized operations on a resource, as a bit field (KIP-430).</summary>
     public static int Operations(this IAccess access, AclResourceType type, string name) =>
-        Authorizer.Operations(operation => access.Allows(operation, type, name), type);
+        Authorizer.Operations(operation => access.Quiet.Allows(operation, type, name), type);
 
     /// <summary>The client's authorized cluster operations; 0 without Describe permission.</summary>
     public static int ClusterOperations(this IAccess access) =>
-        access.AllowsCluster(AclOperation.Describe) ? access.Operations(AclResourceType.Cluster, AclPattern.ClusterName) : 0;
+        access.Quiet.AllowsCluster(AclOperation.Describe) ? access.Operations(AclResourceType.Cluster, AclPattern.ClusterName) : 0;
 }

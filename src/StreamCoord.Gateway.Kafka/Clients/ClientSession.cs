@@ -22,7 +22,9 @@ internal sealed class ClientSession
         Host = host;
         Principal = principal;
         PrincipalText = principal.ToString();
-        Access = security.Authorization.Enabled ? new LimitedAccess(this, security.Store, security.Authorization) : FullAccess.Instance;
+        Access = security.Authorization.Enabled
+            ? new LimitedAccess(this, security.Store, security.Authorization, security.Events)
+            : FullAccess.Instance;
         Sasl = security.NewExchange(listener.Security);
     }
 

@@ -8,6 +8,9 @@ internal interface IAccess
     /// <summary>Whether ACLs are enforced.</summary>
     bool IsLimited { get; }
 
+    /// <summary>The same permissions, for checks that deny no request and are not recorded, such as filtering a list.</summary>
+    IAccess Quiet => this;
+
     /// <summary>Whether the operation is allowed on a resource.</summary>
     bool Allows(AclOperation operation, AclResourceType type, string name);
 

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging;
+using StreamCoord.Events;
 using StreamCoord.Security;
 
 namespace StreamCoord.Gateway.Kafka.Clients;
@@ -13,13 +14,16 @@ internal sealed partial class KafkaSecurity(
     ClientQuotas quotas,
     KafkaGatewayOptions options,
     TimeProvider time,
-    ILogger<KafkaSecurity> logger
+    ILogger<KafkaSecurity> logger,
+    IEventLog? events = null
 )
 {
     private const int NonceBytes = 24;
 
     /// <summary>The stored users, ACLs and quotas.</summary>
     public ISecurityStore Store => store;
+
+    public IEventLog? Events => events;
 
     /// <summary>The authorization options.</summary>
     public AuthorizationOptions Authorization => authorization;

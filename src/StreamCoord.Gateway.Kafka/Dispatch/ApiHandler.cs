@@ -1,3 +1,4 @@
+using StreamCoord.Events;
 using StreamCoord.Protocol.Kafka;
 
 namespace StreamCoord.Gateway.Kafka.Dispatch;
@@ -34,6 +35,10 @@ internal abstract class ApiHandler<TRequest, TResponse> : IApiHandler
 
     private async Task<KafkaResponse> AnswerAsync(TRequest request, KafkaRequestContext context)
     {
+        if (AuditedRequests.Contains(request))
+        {
+            Origin.Current = new Origin(context.Client.Principal.Name, context.ClientHost, "kafka");
+        }
         TResponse response = await HandleAsync(request, context);
         return new KafkaResponse(response, context.Version, TResponse.IsFlexible(context.Version), []);
     }

@@ -3,6 +3,7 @@ using StreamCoord.Gateway.Kafka.Leading;
 using StreamCoord.Memory;
 using StreamCoord.Partitions;
 using StreamCoord.Security;
+using StreamCoord.Topics;
 using StreamCoord.ZNodes;
 using FetchRequest = StreamCoord.Protocol.Kafka.Messages.FetchRequest;
 
@@ -85,7 +86,7 @@ internal sealed class FetchReader(
         {
             return new(ErrorCode.UnknownTopicId);
         }
-        bool isHidden = topic == IZNodeTreeGrain.TreeName && !znodes.TopicReadable;
+        bool isHidden = (topic == IZNodeTreeGrain.TreeName && !znodes.TopicReadable) || JournalTopics.Contains(topic);
         return isHidden || !client.Access.AllowsTopic(AclOperation.Read, topic) ? new(ErrorCode.TopicAuthorizationFailed)
             : client.ReadsFollowers ? leaders.CheckAnyAsync(target.Partition, target.Wanted.CurrentLeaderEpoch)
             : leaders.CheckAsync(target.Partition, target.Wanted.CurrentLeaderEpoch);

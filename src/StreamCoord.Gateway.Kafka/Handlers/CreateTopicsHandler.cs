@@ -35,7 +35,7 @@ internal sealed class CreateTopicsHandler(IGrainFactory grains, IBrokerSettings 
 
     private async Task<TopicAnswer> CreateAsync(WantedTopic wanted, bool validateOnly, KafkaRequestContext context)
     {
-        if (!context.Access.AllowsCluster(AclOperation.Create) && !context.Access.AllowsTopic(AclOperation.Create, wanted.Name))
+        if (!context.Access.Quiet.AllowsCluster(AclOperation.Create) && !context.Access.AllowsTopic(AclOperation.Create, wanted.Name))
         {
             return Refuse(wanted.Name, ErrorCode.TopicAuthorizationFailed, Access.Refusal);
         }
@@ -108,7 +108,7 @@ internal sealed class CreateTopicsHandler(IGrainFactory grains, IBrokerSettings 
         };
 
     private TopicAnswer Describe(TopicDescription topic, IAccess access) =>
-        !access.AllowsTopic(AclOperation.DescribeConfigs, topic.Name)
+        !access.Quiet.AllowsTopic(AclOperation.DescribeConfigs, topic.Name)
             ? new TopicAnswer
             {
                 Name = topic.Name,

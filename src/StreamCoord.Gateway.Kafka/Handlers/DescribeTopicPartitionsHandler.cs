@@ -61,7 +61,7 @@ internal sealed class DescribeTopicPartitionsHandler(IGrainFactory grains, IBrok
                 .OfType<TopicDescription>()
                 .Concat(await TopicCatalogue.ListAsync(grains))
                 .OrderBy(topic => topic.Name, StringComparer.Ordinal)
-                .Where(topic => string.CompareOrdinal(topic.Name, from) >= 0 && access.AllowsTopic(AclOperation.Describe, topic.Name))
+                .Where(topic => string.CompareOrdinal(topic.Name, from) >= 0 && access.Quiet.AllowsTopic(AclOperation.Describe, topic.Name))
                 .Select(topic => (topic.Name, TopicReply.Done(topic)));
         }
         string[] names =

@@ -43,7 +43,7 @@ internal sealed class DescribeTransactionsHandler(IGrainFactory grains)
             [
                 .. transaction
                     .Partitions.GroupBy(partition => partition.Topic)
-                    .Where(topic => access.AllowsTopic(AclOperation.Describe, topic.Key))
+                    .Where(topic => access.Quiet.AllowsTopic(AclOperation.Describe, topic.Key))
                     .Select(topic => new DescribeTransactionsResponse.TopicData
                     {
                         Topic = topic.Key,

@@ -29,7 +29,7 @@ internal sealed class InitProducerIdHandler(IProducerIds ids, IGrainFactory grai
         }
         // Write permission on any topic also permits idempotent writes (KIP-679).
         if (
-            !context.Access.AllowsCluster(AclOperation.IdempotentWrite)
+            !context.Access.Quiet.AllowsCluster(AclOperation.IdempotentWrite)
             && !context.Access.AllowsSomewhere(AclOperation.Write, AclResourceType.Topic)
         )
         {

@@ -37,6 +37,7 @@ internal sealed class JoinGroupHandler(IGrainFactory grains) : ApiHandler<JoinGr
                     ClientId = context.ClientId ?? "",
                     ClientHost = $"/{context.ClientHost}",
                     ProtocolType = request.ProtocolType,
+                    Reason = request.Reason,
                     // Copy the metadata: the group keeps it after the request frame is released.
                     Protocols = [.. request.Protocols.Select(protocol => new GroupProtocol(protocol.Name, protocol.Metadata.ToArray()))],
                     SessionTimeoutMs = request.SessionTimeoutMs,

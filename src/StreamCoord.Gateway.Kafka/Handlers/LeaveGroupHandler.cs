@@ -21,7 +21,7 @@ internal sealed class LeaveGroupHandler(IGrainFactory grains) : ApiHandler<Leave
         }
         bool isBatch = context.Version >= FirstVersionWithMembers;
         LeavingMember[] leaving = isBatch
-            ? [.. request.Members.Select(member => new LeavingMember(member.MemberId, member.GroupInstanceId))]
+            ? [.. request.Members.Select(member => new LeavingMember(member.MemberId, member.GroupInstanceId) { Reason = member.Reason })]
             : [new LeavingMember(request.MemberId, null)];
         LeaveGroupReply reply = await grains.GetGrain<IConsumerGroupGrain>(request.GroupId).Leave(leaving);
         ErrorCode error = reply.Error == ErrorCode.None && !isBatch ? reply.Members[0].Error : reply.Error;

@@ -15,7 +15,7 @@ internal sealed class ListGroupsHandler(IGrainFactory grains) : ApiHandler<ListG
     protected override async Task<ListGroupsResponse> HandleAsync(ListGroupsRequest request, KafkaRequestContext context)
     {
         ListGroupsReply reply = await grains.GetGrain<IGroupCatalogueGrain>(0).ListOwn();
-        bool seesAll = context.Access.AllowsCluster(AclOperation.Describe);
+        bool seesAll = context.Access.Quiet.AllowsCluster(AclOperation.Describe);
         return new ListGroupsResponse
         {
             ErrorCode = (short)reply.Error,
@@ -25,7 +25,7 @@ internal sealed class ListGroupsHandler(IGrainFactory grains) : ApiHandler<ListG
                     .Groups.Where(group =>
                         Passes(request.TypesFilter, group.Type.ToString()) && Passes(request.StatesFilter, group.State.ToString())
                     )
-                    .Where(group => seesAll || context.Access.AllowsGroup(AclOperation.Describe, group.GroupId))
+                    .Where(group => seesAll || context.Access.Quiet.AllowsGroup(AclOperation.Describe, group.GroupId))
                     .Select(group => new ListGroupsResponse.ListedGroup
                     {
                         GroupId = group.GroupId,

@@ -52,7 +52,7 @@ internal sealed class ListTransactionsHandler(IGrainFactory grains, TimeProvider
                 || (transaction.StartedMs >= 0 && nowMs - transaction.StartedMs > request.DurationFilter)
             )
             && (pattern is null || pattern.IsMatch(transaction.TransactionalId))
-            && context.Access.AllowsTransactionalId(AclOperation.Describe, transaction.TransactionalId);
+            && context.Access.Quiet.AllowsTransactionalId(AclOperation.Describe, transaction.TransactionalId);
     }
 
     private static bool IsState(string name) => Enum.GetNames<TransactionState>().Contains(name);

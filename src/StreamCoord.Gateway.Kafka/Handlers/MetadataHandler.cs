@@ -66,7 +66,7 @@ internal sealed class MetadataHandler(
             (await heard.ListAsync(() => grains.GetGrain<ITopicCatalogueGrain>(0).List()))
                 .Union(CoordinatorTopics.All)
                 .Order(StringComparer.Ordinal)
-                .Where(name => context.Access.AllowsTopic(AclOperation.Describe, name))
+                .Where(name => context.Access.Quiet.AllowsTopic(AclOperation.Describe, name))
                 .Select(async name => Answer(name, await heard.FindAsync(name, () => TopicLookup.FindAsync(grains, name)), context))
         );
         return [.. topics.Where(topic => topic.ErrorCode is (short)ErrorCode.None or (short)ErrorCode.LeaderNotAvailable)];
@@ -89,7 +89,7 @@ internal sealed class MetadataHandler(
             return Refuse(name, default, ErrorCode.TopicAuthorizationFailed);
         }
         ITopicGrain topic = grains.GetGrain<ITopicGrain>(name);
-        bool mayMake = access.AllowsCluster(AclOperation.Create) || access.AllowsTopic(AclOperation.Create, name);
+        bool mayMake = access.Quiet.AllowsCluster(AclOperation.Create) || access.Quiet.AllowsTopic(AclOperation.Create, name);
         TopicReply reply = await heard.FindAsync(name, () =>
             TopicLookup.ReadAsync(() => mayCreate && mayMake ? topic.DescribeOrCreate() : topic.Describe())
         );

@@ -161,7 +161,7 @@ internal sealed class OffsetFetchHandler(IGrainFactory grains, TopicIdLookup top
         {
             return reply;
         }
-        bool Sees(FetchedOffset offset) => terms.Access.AllowsTopic(AclOperation.Describe, offset.Partition.Topic);
+        bool Sees(FetchedOffset offset) => terms.Access.Quiet.AllowsTopic(AclOperation.Describe, offset.Partition.Topic);
         return reply with
         {
             Offsets = wanted is null

@@ -232,7 +232,7 @@ internal sealed partial class ZooKeeperConnection(IDuplexPipe pipe, ClientAddres
         _window = window;
         await using var line = new RequestDispatcher(
             services.Coordination,
-            new ZNodeCaller(session.Session, _identities) { Owner = session.Owner },
+            new ZNodeCaller(session.Session, _identities) { Owner = session.Owner }.Through("zookeeper"),
             writer
         );
         _line = line;

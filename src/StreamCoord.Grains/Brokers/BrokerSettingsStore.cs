@@ -2,6 +2,7 @@ using System.Globalization;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using StreamCoord.Brokers;
+using StreamCoord.Events;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Log;
 using StreamCoord.Topics;
@@ -25,6 +26,7 @@ internal sealed class BrokerSettingsStore : IBrokerSettings, ILifecycleParticipa
     private readonly BrokerSettingsInForce _inForce;
     private readonly string _self;
     private readonly ConfigFolder _folder;
+    private readonly IEventLog? _events;
 
     public BrokerSettingsStore(
         BrokerSettingsInForce inForce,
@@ -32,9 +34,11 @@ internal sealed class BrokerSettingsStore : IBrokerSettings, ILifecycleParticipa
         IOptions<LogOptions> logs,
         ClusterIdentity identity,
         TreeFollowing parts,
-        ILogger<BrokerSettingsStore> logger
+        ILogger<BrokerSettingsStore> logger,
+        IEventLog? events = null
     )
     {
+        _events = events;
         (_inForce, _self) = (inForce, identity.NodeId.ToString());
         OfLogs = Describe(topics, new TopicOptions(), logs.Value, new LogOptions());
         _folder = new ConfigFolder(Root, AclEntry.ReadOnly, BrokerConfigTable.Check, parts, logger);
@@ -62,6 +66,16 @@ internal sealed class BrokerSettingsStore : IBrokerSettings, ILifecycleParticipa
                 }
                 if (validateOnly || (changed.Count == 0 && version < 0) || await _folder.TryWriteAsync(name, changed, version))
                 {
+                    if (!validateOnly)
+                    {
+                        _events?.Changed(
+                            "Configured",
+                            SubjectKinds.Broker,
+                            name,
+                            RecordedEvent.Lines(present),
+                            RecordedEvent.Lines(changed)
+                        );
+                    }
                     return ConfigReply.Done;
                 }
             }

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using StreamCoord.Events;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Grains.ZNodes;
 using StreamCoord.Groups;
@@ -8,7 +9,9 @@ namespace StreamCoord.Grains.Groups;
 
 /// <summary>Reads and alters one group's configuration. Stateless; the znode version detects concurrent changes.</summary>
 [SiloLocalPlacement, GrainType("groupconfig")]
-internal sealed partial class GroupConfigGrain(GroupConfigStore store, ILogger<GroupConfigGrain> logger) : Grain, IGroupConfigGrain
+internal sealed partial class GroupConfigGrain(GroupConfigStore store, ILogger<GroupConfigGrain> logger, IEventLog? events = null)
+    : Grain,
+        IGroupConfigGrain
 {
     private const int AttemptsMax = 10;
 
@@ -32,6 +35,16 @@ internal sealed partial class GroupConfigGrain(GroupConfigStore store, ILogger<G
                 }
                 if (validateOnly || (changed.Count == 0 && version < 0) || await store.TryWriteAsync(GroupId, changed, version))
                 {
+                    if (!validateOnly)
+                    {
+                        events?.Changed(
+                            "Configured",
+                            SubjectKinds.Group,
+                            GroupId,
+                            RecordedEvent.Lines(present),
+                            RecordedEvent.Lines(changed)
+                        );
+                    }
                     return new GroupConfigReply(ErrorCode.None, null, changed);
                 }
             }

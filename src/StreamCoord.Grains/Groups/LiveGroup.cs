@@ -1,6 +1,8 @@
 using Microsoft.Extensions.Logging;
 using StreamCoord.Clocks;
+using StreamCoord.Events;
 using StreamCoord.Grains.Coordinators;
+using StreamCoord.Grains.Events;
 using StreamCoord.Groups;
 using StreamCoord.Groups.Classic;
 using StreamCoord.Groups.Consumer;
@@ -34,6 +36,7 @@ internal sealed partial class LiveGroup
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly Action _changed;
+    private readonly GroupAudit? _audit;
     private readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     // The classic state machine. Active only while _consumers is null.
@@ -54,6 +57,9 @@ internal sealed partial class LiveGroup
     // The last request token issued.
     private long _lastToken;
 
+    // The monotonic time of the last commit, or of loading.
+    private long _committedMs;
+
     /// <summary>Loads a group from its stored state.</summary>
     /// <param name="groupId">The group id.</param>
     /// <param name="term">The fully loaded term.</param>
@@ -63,6 +69,7 @@ internal sealed partial class LiveGroup
     {
         (_term, _stored, _changed) = (term, term.Find(groupId), changed);
         (_options, _around, _time, _logger) = (context.Options, context.Around, context.Time, context.Logger);
+        (_audit, _committedMs) = (_around.Events is { } events ? new GroupAudit(groupId, events) : null, NowMs);
         _offsets = new StoredOffsets(groupId, _stored, _options);
         _classic = _stored.Metadata is { } metadata
             ? new ClassicGroup(groupId, _options, ToSteady(metadata), NowMs)
@@ -191,7 +198,13 @@ internal sealed partial class LiveGroup
             return OffsetsReply.Refused(check.Error, check.Message!);
         }
         (PartitionOutcome[] outcomes, KeyValuePair<TopicPartition, CommittedOffset?>[] accepted) = _offsets.Accept(request, Now.NowMs);
+        IReadOnlyList<FetchedOffset>? before = request.GenerationId < 0 ? OffsetsOf([.. accepted.Select(offset => offset.Key)]) : null;
         GroupReply written = await WriteOffsetsAsync(accepted);
+        _committedMs = NowMs;
+        if (before is not null && written.Error == ErrorCode.None)
+        {
+            _audit?.Committed(before, OffsetsOf([.. before.Select(offset => offset.Partition)]), request.IsReset, _committedMs);
+        }
         return written.Error == ErrorCode.None
             ? new OffsetsReply(ErrorCode.None, null, outcomes)
             : OffsetsReply.Refused(written.Error, written.Message!);
@@ -226,6 +239,7 @@ internal sealed partial class LiveGroup
                         producerEpoch
                     )
                 );
+        _committedMs = NowMs;
         GroupReply written = error is ErrorCode.InvalidTxnState or ErrorCode.InvalidProducerEpoch or ErrorCode.TransactionCoordinatorFenced
             ? new GroupReply(error, "The transaction that the offsets belong to has ended.")
             : Outcome(error);
@@ -245,7 +259,7 @@ internal sealed partial class LiveGroup
         {
             return new FetchOffsetsReply(check.Error, check.Message, []);
         }
-        return _offsets.Fetch(partitions, isStable);
+        return _offsets.Fetch(partitions, isStable) with { SinceCommitMs = NowMs - _committedMs };
     }
 
     public async Task<OffsetsReply> DeleteOffsetsAsync(IReadOnlyList<TopicPartition> partitions)
@@ -267,7 +281,12 @@ internal sealed partial class LiveGroup
         IEnumerable<TopicPartition> allowed = outcomes
             .Where(outcome => outcome.Error == ErrorCode.None)
             .Select(outcome => outcome.Partition);
+        IReadOnlyList<FetchedOffset> before = OffsetsOf(partitions);
         GroupReply written = await WriteDeletionsAsync(_offsets.FindCommitted(allowed));
+        if (written.Error == ErrorCode.None)
+        {
+            _audit?.Record("Deleted offsets of", before, OffsetsOf(partitions));
+        }
         return written.Error == ErrorCode.None
             ? new OffsetsReply(ErrorCode.None, null, outcomes)
             : OffsetsReply.Refused(written.Error, written.Message!);
@@ -280,7 +299,14 @@ internal sealed partial class LiveGroup
             return new GroupReply(ErrorCode.GroupIdNotFound, $"There is no group '{_group.GroupId}'.");
         }
         GroupReply ended = _group.TryEnd();
-        return ended.Error == ErrorCode.None ? await ForgetAsync() : ended;
+        IReadOnlyList<FetchedOffset> before = OffsetsOf(null);
+        GroupReply deleted = ended.Error == ErrorCode.None ? await ForgetAsync() : ended;
+        if (deleted.Error == ErrorCode.None)
+        {
+            _audit?.Record("Deleted offsets of", before, []);
+            _around.Events?.Changed("Deleted", SubjectKinds.Group, _group.GroupId);
+        }
+        return deleted;
     }
 
     /// <summary>Deletes expired offsets, and the group itself if it is then empty.</summary>
@@ -328,6 +354,7 @@ internal sealed partial class LiveGroup
 
     private void Carry()
     {
+        RecordReasons();
         while (_classic.TakeOutputs() is { Count: > 0 } outputs)
         {
             foreach (GroupOutput output in outputs)
@@ -352,6 +379,17 @@ internal sealed partial class LiveGroup
     }
 
     private LiveConsumerGroup Host(ConsumerGroup group) => new(group, _stored, AppendAsync);
+
+    private IReadOnlyList<FetchedOffset> OffsetsOf(IReadOnlyList<TopicPartition>? partitions) =>
+        _offsets.Fetch(partitions, isStable: false).Offsets;
+
+    private void RecordReasons()
+    {
+        foreach (string reason in _group.TakeReasons())
+        {
+            _around.Events?.Decided(SubjectKinds.Group, _group.GroupId, reason);
+        }
+    }
 
     private ConsumerHeartbeatReply Heartbeat(ConsumerGroup group, ConsumerHeartbeatRequest request) =>
         group.Heartbeat(request, Guid.NewGuid(), _around.Topics.Current, _around.Configs.TimesOf(_group.GroupId), NowMs);
@@ -398,6 +436,7 @@ internal sealed partial class LiveGroup
 
     private Task<ErrorCode> DowngradeAsync(LiveConsumerGroup consumers)
     {
+        RecordReasons();
         GroupMetadata metadata = consumers.Group.ToClassic(_around.Topics.Current, Now.NowMs);
         var record = new CoordinatorRecord(GroupRecords.MetadataKey(_group.GroupId), GroupRecords.MetadataValue(metadata));
         (_classic, _consumers) = (new ClassicGroup(_group.GroupId, _options, ToSteady(metadata), NowMs), null);

@@ -80,6 +80,14 @@ internal sealed class Journal(IGrainFactory grains, TopicPartition partition)
         return next;
     }
 
+    /// <summary>Returns the offset of the first value that was appended at or after a time, or null if there is none.</summary>
+    public async Task<Offset?> FindAsync(long timestampMs)
+    {
+        OffsetReply reply = await CallAsync(Log.FindOffset(timestampMs));
+        Check(reply.Error, reply.Message);
+        return reply.Offset == Offset.None ? null : reply.Offset;
+    }
+
     /// <summary>Returns the partition's offsets and leader epoch.</summary>
     public async Task<PartitionDescription> DescribeAsync()
     {

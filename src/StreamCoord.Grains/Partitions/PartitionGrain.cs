@@ -2,6 +2,7 @@ using System.Data.Common;
 using Orleans.Concurrency;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Coordinators;
+using StreamCoord.Grains.Events;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.ZNodes;
@@ -119,7 +120,16 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain
     public Task<DeleteRecordsReply> DeleteRecords(Offset before) =>
         RunAsync(
             ServeAsync,
-            replica => replica.Log.DeleteRecordsAsync(before),
+            async replica =>
+            {
+                Offset start = replica.Log.StartOffset;
+                DeleteRecordsReply reply = await replica.Log.DeleteRecordsAsync(before);
+                if (reply.LogStartOffset > start)
+                {
+                    parts.Events?.RecordsDeleted(_partition, start, reply.LogStartOffset);
+                }
+                return reply;
+            },
             leader => leader.DeleteRecords(before),
             (error, message) => new DeleteRecordsReply(error, message, Offset.None)
         );

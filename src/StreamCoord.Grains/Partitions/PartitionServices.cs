@@ -1,3 +1,4 @@
+using StreamCoord.Events;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Coordinators;
 using StreamCoord.Grains.Replicas;
@@ -15,6 +16,7 @@ namespace StreamCoord.Grains.Partitions;
 /// <param name="MarkedTopics">Topics whose coordinator writes the markers itself.</param>
 /// <param name="Settings">The broker defaults for topic configs.</param>
 /// <param name="Time">The clock.</param>
+/// <param name="Events">The audit, if the silo has one.</param>
 internal sealed record PartitionServices(
     ReplicaRegistry Replicas,
     InternalTopics InternalTopics,
@@ -23,5 +25,6 @@ internal sealed record PartitionServices(
     LeaderAppends Appends,
     IEnumerable<IMarkedTopic> MarkedTopics,
     BrokerSettingsInForce Settings,
-    TimeProvider Time
+    TimeProvider Time,
+    IEventLog? Events = null
 );

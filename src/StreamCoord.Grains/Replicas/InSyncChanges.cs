@@ -1,5 +1,6 @@
 using System.Data.Common;
 using Microsoft.Extensions.Logging;
+using StreamCoord.Grains.Events;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Replication;
 
@@ -9,7 +10,12 @@ namespace StreamCoord.Grains.Replicas;
 /// Writes leaders' changes to the leadership table. In-sync changes are batched, because a silo joining or leaving causes thousands.
 /// Reassignments are completed a few at a time. One per silo; thread-safe.
 /// </summary>
-internal sealed partial class InSyncChanges(ILeadershipTable table, MonotonicClock clock, ILogger<InSyncChanges> logger) : IDisposable
+internal sealed partial class InSyncChanges(
+    ILeadershipTable table,
+    MonotonicClock clock,
+    ILogger<InSyncChanges> logger,
+    PartitionEvents? events = null
+) : IDisposable
 {
     private const int InFlightMax = 8;
 
@@ -30,11 +36,21 @@ internal sealed partial class InSyncChanges(ILeadershipTable table, MonotonicClo
     {
         if (leader.ProposeChange(nowMs) is { } inSync)
         {
-            return () => TryRunAsync(row, () => _members.AskAsync(new MemberChange(row.TopicId, row.Partition, inSync)));
+            return () => TryRunAsync(row, () => ChangeAsync(row, inSync));
         }
         return row.InSync.Version == leader.InSync.Version && row.Assignment.IsReached(leader.InSync, row.InSyncMax)
             ? () => TryRunAsync(row, () => FinishAsync(row))
             : null;
+    }
+
+    private async Task<LeadershipRow?> ChangeAsync(LeadershipRow row, InSyncChange change)
+    {
+        LeadershipRow? changed = await _members.AskAsync(new MemberChange(row.TopicId, row.Partition, change));
+        if (change.Reason.Length > 0 && changed is not null && changed.InSync.Members.ToHashSet().SetEquals(change.Members))
+        {
+            events?.Record(changed, change.Reason);
+        }
+        return changed;
     }
 
     private async Task<LeadershipRow?> FinishAsync(LeadershipRow row)

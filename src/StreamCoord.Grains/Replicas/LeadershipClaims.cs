@@ -45,6 +45,11 @@ internal sealed partial class LeadershipClaims(PartitionReplica replica, UnusedE
             replica.See(found);
             if (found.LeaderEpoch == next && found.LeaderNode == context.Self.Node)
             {
+                if (row.LeaderNode is { } former && former != context.Self.Node)
+                {
+                    string reason = context.Nodes.Find(former) is null ? "is offline" : "gave up the leadership";
+                    context.Events?.Record(found, $"Broker {context.Self.Node} became the leader, because broker {former} {reason}.");
+                }
                 if (isNews)
                 {
                     _ = context.Peers.AnnounceAsync([found]);

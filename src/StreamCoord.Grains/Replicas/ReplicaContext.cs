@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Embedding;
+using StreamCoord.Grains.Events;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Replication;
 
@@ -34,6 +35,8 @@ internal sealed record ReplicaContext(
 {
     /// <summary>Runs thread pool callbacks.</summary>
     public CallbackGuard Callbacks { get; init; } = CallbackGuard.None;
+
+    public PartitionEvents? Events { get; init; }
 
     /// <summary>
     /// True if the last or initial leader may be starting along with this node. It gets the first chance to claim the partition, because

@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging;
 using StreamCoord.Brokers;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Embedding;
+using StreamCoord.Grains.Events;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Storage;
 using StreamCoord.Grains.Topics;
@@ -48,6 +49,7 @@ internal static class ReplicaHosting
             provider.GetRequiredService<ILogger<PartitionReplica>>()
         )
         {
+            Events = provider.GetService<PartitionEvents>(),
             Callbacks = provider.GetService<CallbackGuard>() ?? CallbackGuard.None,
         });
         services.AddSingleton<LeadershipMoves>();

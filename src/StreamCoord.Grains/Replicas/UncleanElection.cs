@@ -1,8 +1,10 @@
 using Microsoft.Extensions.Logging;
+using StreamCoord.Events;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Partitions;
 using StreamCoord.Replication;
+using StreamCoord.Topics;
 
 namespace StreamCoord.Grains.Replicas;
 
@@ -16,7 +18,9 @@ internal sealed partial class UncleanElection(
     ReplicaRegistry replicas,
     Peers peers,
     IClusterNodes nodes,
-    ILogger<UncleanElection> logger
+    ILogger<UncleanElection> logger,
+    Lazy<ITopicNames?> names,
+    IEventLog? events = null
 ) : IUncleanElection
 {
     /// <inheritdoc/>
@@ -60,6 +64,13 @@ internal sealed partial class UncleanElection(
             return Refuse(ErrorCode.RequestTimedOut, "The partition's leadership changed during the request. Retry.");
         }
         LogElects(logger, newest.Node, partition, topicId, end.EndOffset, lost);
+        events?.Changed(
+            "Forced an unclean election in",
+            SubjectKinds.Topic,
+            names.Value?.FindName(topicId) ?? topicId.ToString(),
+            $"partition={partition}\nin sync={lost}",
+            $"partition={partition}\nin sync={newest.Node}\nend offset={end.EndOffset}"
+        );
         await replicas.NotifyAsync(changed);
         return new UncleanElectionReply(
             ErrorCode.None,

@@ -1,4 +1,6 @@
+using StreamCoord.Events;
 using StreamCoord.Grains.Brokers;
+using StreamCoord.Grains.Events;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Security;
 using StreamCoord.ZNodes;
@@ -6,7 +8,8 @@ using StreamCoord.ZNodes;
 namespace StreamCoord.Grains.Security;
 
 /// <summary>Writes ACLs, credentials and quotas in Kafka's ZooKeeper format. Znode versions detect concurrent writes.</summary>
-internal sealed class SecurityStore(ServiceTree tree, OwnedRoots roots, SecurityFollower follower) : ISecurityStore
+internal sealed class SecurityStore(ServiceTree tree, OwnedRoots roots, SecurityFollower follower, IEventLog? events = null)
+    : ISecurityStore
 {
     private const int AttemptsMax = 20;
     private static readonly StoreOutcome Contended = StoreOutcome.Refused(
@@ -148,6 +151,10 @@ internal sealed class SecurityStore(ServiceTree tree, OwnedRoots roots, Security
                 : new CreateOperation(path, AclNode.Write(after), OwnedRoots.AclOf(root));
             if (await TryWriteAsync(root, path, write) is { } outcome)
             {
+                if (outcome.Error == ErrorCode.None)
+                {
+                    events?.AclChanged(pattern, before, after);
+                }
                 return outcome;
             }
         }
@@ -172,6 +179,7 @@ internal sealed class SecurityStore(ServiceTree tree, OwnedRoots roots, Security
             var config = new Dictionary<string, string>(
                 (found.IsOk ? EntityConfigNode.TryRead((found.Data ?? default).Span) : null) ?? new Dictionary<string, string>()
             );
+            Dictionary<string, string> before = new(config);
             StoreOutcome decided = change(config);
             if (decided.Error != ErrorCode.None)
             {
@@ -182,6 +190,10 @@ internal sealed class SecurityStore(ServiceTree tree, OwnedRoots roots, Security
                 : new CreateOperation(path, EntityConfigNode.Write(config), OwnedRoots.AclOf(root));
             if (await TryWriteAsync(root, path, write) is { } outcome)
             {
+                if (outcome.Error == ErrorCode.None)
+                {
+                    events?.EntityChanged(entity, before, config);
+                }
                 return outcome;
             }
         }

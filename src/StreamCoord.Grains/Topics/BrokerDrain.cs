@@ -1,5 +1,6 @@
 using System.Data.Common;
 using StreamCoord.Brokers;
+using StreamCoord.Events;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.ZNodes;
@@ -7,8 +8,14 @@ using StreamCoord.ZNodes;
 namespace StreamCoord.Grains.Topics;
 
 /// <inheritdoc cref="IBrokerDrain"/>
-internal sealed class BrokerDrain(ILeadershipTable table, ReplicaMoves moves, IClusterNodes nodes, IBrokers brokers, ICoordination tree)
-    : IBrokerDrain
+internal sealed class BrokerDrain(
+    ILeadershipTable table,
+    ReplicaMoves moves,
+    IClusterNodes nodes,
+    IBrokers brokers,
+    ICoordination tree,
+    IEventLog? events = null
+) : IBrokerDrain
 {
     /// <inheritdoc/>
     public async Task<DrainReply> DrainAsync(NodeId broker)
@@ -35,6 +42,10 @@ internal sealed class BrokerDrain(ILeadershipTable table, ReplicaMoves moves, IC
             if (await moves.MoveAllAsync(plan) is { } refusal)
             {
                 return new DrainReply(refusal.Error, refusal.Message, 0);
+            }
+            if (plan.Count > 0)
+            {
+                events?.Changed("Drained", SubjectKinds.Broker, broker.ToString(), after: $"reassigned partitions={plan.Count}");
             }
             int left = DrainPlan.CountLeft(await table.ReadAllAsync(), broker, alive);
             if (left == 0 && !alive.Contains(broker))

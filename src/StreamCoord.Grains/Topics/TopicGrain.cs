@@ -1,7 +1,9 @@
 using System.Data.Common;
 using Microsoft.Extensions.Logging;
 using Orleans.Concurrency;
+using StreamCoord.Events;
 using StreamCoord.Grains.Brokers;
+using StreamCoord.Grains.Events;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Storage;
 using StreamCoord.Partitions;
@@ -31,7 +33,8 @@ internal sealed partial class TopicGrain(
     BrokerSettingsInForce settings,
     InternalTopicConfigs internalTopics,
     MetadataStart start,
-    ILogger<TopicGrain> logger
+    ILogger<TopicGrain> logger,
+    IEventLog? events = null
 ) : Grain, ITopicGrain, ITopicKeeperGrain
 {
     /// <summary>The maximum number of concurrent calls to partitions.</summary>
@@ -162,20 +165,23 @@ internal sealed partial class TopicGrain(
             }
             _stored = _stored! with { Assignments = all, Version = grown.Stat!.Value.Version };
             _topic = await SettleAsync();
+            events?.TopicChanged("Added partitions to", topic, _topic);
             return TopicReply.Done(_topic);
         });
     }
 
     public Task<TopicReply> MoveReplicas(int partition, IReadOnlyList<NodeId>? target, bool keepsFactor) =>
-        MoveAsync(partition, topic => moves.MoveAsync(topic, partition, target, keepsFactor));
+        MoveAsync(target is null ? "Cancelled a reassignment of" : "Reassigned a partition of", partition, topic =>
+            moves.MoveAsync(topic, partition, target, keepsFactor)
+        );
 
     public Task<TopicReply> ElectPreferredLeader(int partition) =>
-        MoveAsync(partition, topic => moves.ElectPreferredAsync(topic, partition));
+        MoveAsync("Elected a preferred leader of", partition, topic => moves.ElectPreferredAsync(topic, partition));
 
     public Task<TopicReply> AlterConfigs(IReadOnlyList<ConfigChange> changes, bool validateOnly)
     {
         return TopicName.IsInternal(Name)
-            ? internalTopics.AlterAsync(Name, changes, validateOnly)
+            ? AlterInternalAsync(changes, validateOnly)
             : ChangeExistingAsync(async topic =>
             {
                 for (int attempt = 1; ; attempt++)
@@ -193,6 +199,7 @@ internal sealed partial class TopicGrain(
                     {
                         var config = new WrittenConfig(configs, null, written.Results![0].Stat!.Value.Version, written.Zxid);
                         _stored = _stored with { Configs = configs, Written = config };
+                        events?.TopicChanged("Configured", topic, topic with { Configs = configs });
                         await NotifyPartitionsAsync();
                         return TopicReply.Done(_topic);
                     }
@@ -208,7 +215,7 @@ internal sealed partial class TopicGrain(
             });
     }
 
-    public Task<TopicReply> Delete() => ChangeExistingAsync(_ => DeleteAsync());
+    public Task<TopicReply> Delete() => ChangeExistingAsync(DeleteAsync);
 
     public Task<TopicReply> FollowConfig(Zxid written)
     {
@@ -232,7 +239,7 @@ internal sealed partial class TopicGrain(
                 _topic = null;
                 await store.DropRequestAsync(Name);
             }
-            return IsBeingDeleted ? await DeleteAsync() : TopicReply.Done(_topic);
+            return IsBeingDeleted ? await DeleteAsync(null) : TopicReply.Done(_topic);
         });
     }
 
@@ -261,7 +268,18 @@ internal sealed partial class TopicGrain(
         }
     }
 
-    private async Task<TopicReply> MoveAsync(int partition, Func<TopicId, Task<TopicReply?>> move)
+    private async Task<TopicReply> AlterInternalAsync(IReadOnlyList<ConfigChange> changes, bool validateOnly)
+    {
+        TopicDescription? before = internalTopics.Topics.Describe(Name);
+        TopicReply reply = await internalTopics.AlterAsync(Name, changes, validateOnly);
+        if (reply.Error == ErrorCode.None && !validateOnly)
+        {
+            events?.TopicChanged("Configured", before, reply.Topic);
+        }
+        return reply;
+    }
+
+    private async Task<TopicReply> MoveAsync(string action, int partition, Func<TopicId, Task<TopicReply?>> move)
     {
         if (_topic is not { } topic || partition < 0 || partition >= topic.Partitions.Count)
         {
@@ -269,7 +287,14 @@ internal sealed partial class TopicGrain(
         }
         try
         {
-            return await move(topic.TopicId) ?? TopicReply.Done(Refresh(topic));
+            topic = Refresh(topic);
+            if (await move(topic.TopicId) is { } refusal)
+            {
+                return refusal;
+            }
+            TopicDescription moved = Refresh(_topic ?? topic);
+            events?.PartitionChanged(action, partition, topic, moved);
+            return TopicReply.Done(moved);
         }
         catch (DbException failure)
         {
@@ -370,6 +395,7 @@ internal sealed partial class TopicGrain(
         }
         _stored = await store.ReadAsync(Name);
         _toldConfig = created.Zxid;
+        events?.TopicChanged("Created", null, Imagine(topicId, assignment, configs));
         _topic = await SettleAsync();
         return TopicReply.Done(_topic);
     }
@@ -537,9 +563,13 @@ internal sealed partial class TopicGrain(
         }
     }
 
-    private async Task<TopicReply> DeleteAsync()
+    private async Task<TopicReply> DeleteAsync(TopicDescription? audited)
     {
         await store.BeginDeletionAsync(Name);
+        if (audited is not null)
+        {
+            events?.TopicChanged("Deleted", audited, null);
+        }
         _stored = _stored! with { IsBeingDeleted = true };
         _topic = null;
         await FinishDeletionAsync();

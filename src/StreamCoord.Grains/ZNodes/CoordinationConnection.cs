@@ -51,6 +51,7 @@ internal sealed class CoordinationConnection : ICoordinationConnection, IWatcher
     {
         (_service, _caller) = (service, caller);
         service.Connections.Add(this);
+        service.Clients?.Note(caller.Session, caller.Origin);
         _outbox = new Outbox(sink, drain => _service.Callbacks.Queue(static work => work(), drain), HeldEventsMax);
     }
 
@@ -58,7 +59,12 @@ internal sealed class CoordinationConnection : ICoordinationConnection, IWatcher
     public ZNodeCaller Caller
     {
         get => Volatile.Read(ref _caller);
-        set => Volatile.Write(ref _caller, value);
+        set
+        {
+            // New identities may name another user.
+            Volatile.Write(ref _caller, value.Origin is { } origin ? value.Through(origin.Listener) : value);
+            _service.Clients?.Note(value.Session, value.Origin);
+        }
     }
 
     /// <inheritdoc/>

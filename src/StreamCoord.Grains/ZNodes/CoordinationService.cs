@@ -2,6 +2,7 @@ using StreamCoord.Coordination;
 using StreamCoord.Coordination.Acls;
 using StreamCoord.Coordination.Tree;
 using StreamCoord.Grains.Embedding;
+using StreamCoord.Grains.ZNodes.Inspection;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Grains.ZNodes;
@@ -18,7 +19,8 @@ internal sealed class CoordinationService(
     TreeHistory history,
     ColdReads coldReads,
     ZNodeOptions options,
-    CallbackGuard? callbacks = null
+    CallbackGuard? callbacks = null,
+    SessionClients? clients = null
 ) : ICoordination
 {
     /// <inheritdoc/>
@@ -35,6 +37,8 @@ internal sealed class CoordinationService(
 
     /// <summary>Loads data that no grain on this silo has cached.</summary>
     public ColdReads ColdReads => coldReads;
+
+    public SessionClients? Clients => clients;
 
     /// <summary>Runs thread pool callbacks.</summary>
     public CallbackGuard Callbacks => callbacks ?? CallbackGuard.None;

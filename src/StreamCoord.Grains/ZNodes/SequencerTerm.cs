@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using StreamCoord.Clocks;
 using StreamCoord.Coordination.Sessions;
 using StreamCoord.Coordination.Tree;
+using StreamCoord.Grains.ZNodes.Inspection;
 using StreamCoord.Partitions;
 using StreamCoord.ZNodes;
 
@@ -157,8 +158,9 @@ internal sealed partial class SequencerTerm : IDisposable
     }
 
     /// <summary>Closes expired sessions.</summary>
-    public Task ExpireAsync()
+    public Task ExpireAsync(SessionClients? clients = null)
     {
+        List<SessionId> expired = [];
         foreach (SessionId session in _tracker.Advance(_time.Read().SteadyMs))
         {
             ZNodeReply reply = _sequencer.Execute(ZNodeCaller.Service, new CloseSessionOperation(session), NowMs);
@@ -167,7 +169,12 @@ internal sealed partial class SequencerTerm : IDisposable
                 _owners.Forget(session);
                 _metrics.Expired();
                 LogExpired(_logger, session, reply.Zxid);
+                expired.Add(session);
             }
+        }
+        if (expired.Count > 0)
+        {
+            clients?.RecordExpiryAsync(expired, CommitAsync).Ignore();
         }
         return CommitAsync();
     }

@@ -1,3 +1,4 @@
+using StreamCoord.Grains.Events;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Grains.ZNodes;
@@ -11,7 +12,7 @@ namespace StreamCoord.Grains.ZNodes;
 /// sequencer's term ends, in-flight writes fail with <see cref="ZNodeError.ConnectionLoss"/> and later writes go to the next term.
 /// Invariant: the zxids of successful writes are in call order.
 /// </remarks>
-internal sealed class WriteBatcher(ZNodeGrains grains, TreeFeed feed)
+internal sealed class WriteBatcher(ZNodeGrains grains, TreeFeed feed, ZNodeAudit? audit = null)
 {
     private const int BatchesInFlightMax = 4;
 
@@ -135,6 +136,7 @@ internal sealed class WriteBatcher(ZNodeGrains grains, TreeFeed feed)
             replies = (await Sequencer.Submit(batch)).Replies;
             Zxid newest = Newest(replies);
             await feed.WaitAppliedAsync(newest);
+            audit?.Record(batch.Requests, replies);
         }
         catch (CoordinationUnavailableException unavailable)
         {

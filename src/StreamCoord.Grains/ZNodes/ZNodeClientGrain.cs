@@ -1,5 +1,6 @@
 using Orleans.Concurrency;
 using Orleans.Placement;
+using StreamCoord.Events;
 using StreamCoord.Security;
 using StreamCoord.ZNodes;
 
@@ -156,7 +157,7 @@ internal sealed class ZNodeClientGrain(ICoordination coordination, ConnectionEve
     {
         await EndAsync("The client has reconnected.");
         DelayDeactivation(Timeout.InfiniteTimeSpan);
-        _line = new ClientLine(coordination, caller, deliver);
+        _line = new ClientLine(coordination, caller.Through(Origin.Grains), deliver);
     }
 
     private Task<ZNodeReply> RunAsync(Action<ICoordinationConnection, long> request) =>

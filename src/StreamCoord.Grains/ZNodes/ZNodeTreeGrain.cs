@@ -4,6 +4,7 @@ using Orleans.Concurrency;
 using StreamCoord.Clocks;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Security;
+using StreamCoord.Grains.ZNodes.Inspection;
 using StreamCoord.Partitions;
 using StreamCoord.ZNodes;
 
@@ -23,7 +24,8 @@ internal sealed partial class ZNodeTreeGrain(
     ServiceZNodeGuard guard,
     IHostApplicationLifetime host,
     TimeProvider time,
-    ILogger<ZNodeTreeGrain> logger
+    ILogger<ZNodeTreeGrain> logger,
+    SessionClients? clients = null
 ) : Grain, IZNodeTreeGrain
 {
     private const int ReapedMax = 10_000;
@@ -174,7 +176,7 @@ internal sealed partial class ZNodeTreeGrain(
     private async Task ExpireAsync()
     {
         SequencerTerm term = await EnsureTermAsync();
-        await term.ExpireAsync();
+        await term.ExpireAsync(clients);
     }
 
     private async Task ReapAsync()

@@ -20,6 +20,7 @@ public sealed class ClassicGroup : IGroup
     private readonly MemberChecks _checks;
     private readonly JoinPhase _joinPhase;
     private readonly GroupAnswers _answers;
+    private readonly RebalanceReasons _reasons = new();
 
     // Members that joined this generation but have not sent SyncGroup.
     private readonly HashSet<GroupMember> _unsynced = [];
@@ -60,6 +61,7 @@ public sealed class ClassicGroup : IGroup
         SubscribedTopics = _members.ReadTopics(ProtocolType, Protocol);
         if (_members.Count > 0 && metadata.Leader is null)
         {
+            _reasons.Add("The group returned to the classic protocol.");
             PrepareRebalance(nowMs);
         }
     }
@@ -96,6 +98,9 @@ public sealed class ClassicGroup : IGroup
 
     /// <summary>Returns the outputs produced since the last call, in order.</summary>
     public IReadOnlyList<GroupOutput> TakeOutputs() => _answers.Take();
+
+    /// <inheritdoc/>
+    public IReadOnlyList<string> TakeReasons() => _reasons.Take();
 
     /// <summary>Handles JoinGroup. The response is an output of this or a later call.</summary>
     /// <param name="token">Identifies the request.</param>
@@ -279,6 +284,7 @@ public sealed class ClassicGroup : IGroup
             // Check again: an earlier removal may have started a new generation and renewed the sessions.
             if (member.DeadlineMs <= nowMs)
             {
+                _reasons.Add(member, RebalanceReasons.Silent);
                 RemoveAndRebalance(member, nowMs);
             }
         }
@@ -312,6 +318,7 @@ public sealed class ClassicGroup : IGroup
         if (error != ErrorCode.None)
         {
             RefuseSyncs(new GroupReply(error, message), nowMs);
+            _reasons.Add("The assignment could not be stored.");
             PrepareRebalance(nowMs);
             return;
         }
@@ -347,6 +354,7 @@ public sealed class ClassicGroup : IGroup
         _announced.Remove(memberId);
         if (member is not null)
         {
+            _reasons.Add(member, "was removed, because the group is full");
             RemoveAndRebalance(member, nowMs);
         }
     }
@@ -383,6 +391,7 @@ public sealed class ClassicGroup : IGroup
         _members.BeginJoin(member, token);
         member.DeadlineMs = Schedule(nowMs + NewcomerTimeoutMs);
         _joinPhase.NoteNewcomer();
+        _reasons.Add(member, RebalanceReasons.Joined, request.Reason);
         RebalanceOrComplete(nowMs);
     }
 
@@ -401,6 +410,14 @@ public sealed class ClassicGroup : IGroup
             _answers.Add(new JoinAnswered(token, Joined(member)));
             return;
         }
+        if (State != GroupState.PreparingRebalance)
+        {
+            _reasons.Add(
+                member,
+                isUnchanged ? "requested a new assignment" : "rejoined with a changed subscription or other partitions",
+                request.Reason
+            );
+        }
         Update(token, request, member);
         RebalanceOrComplete(nowMs);
     }
@@ -413,6 +430,7 @@ public sealed class ClassicGroup : IGroup
         _members.Rename(member, id);
         if (State != GroupState.Stable)
         {
+            _reasons.Add(member, "restarted during a rebalance", request.Reason);
             Update(token, request, member);
             RebalanceOrComplete(nowMs);
             return;
@@ -422,6 +440,7 @@ public sealed class ClassicGroup : IGroup
         Renew(member, nowMs);
         if (_members.SelectProtocol() != Protocol)
         {
+            _reasons.Add(member, "restarted with another assignor", request.Reason);
             Await(token, member);
             PrepareRebalance(nowMs);
             return;
@@ -475,6 +494,7 @@ public sealed class ClassicGroup : IGroup
         {
             return problem.Error;
         }
+        _reasons.Add(_members.Find(id)!, leaving.MemberId.Length == 0 ? RebalanceReasons.Removed : RebalanceReasons.Left, leaving.Reason);
         RemoveAndRebalance(_members.Find(id)!, nowMs);
         return ErrorCode.None;
     }
@@ -546,6 +566,7 @@ public sealed class ClassicGroup : IGroup
         }
         foreach (GroupMember member in _members.All.Where(member => member is { AwaitingJoin: null, InstanceId: null }).ToArray())
         {
+            _reasons.Add(member, RebalanceReasons.Slow);
             Remove(member);
         }
         if (_members.Count > 0 && !_members.TryElectJoinedLeader())
@@ -589,6 +610,7 @@ public sealed class ClassicGroup : IGroup
     {
         foreach (GroupMember member in _unsynced.ToArray())
         {
+            _reasons.Add(member, RebalanceReasons.Slow);
             Remove(member);
         }
         PrepareRebalance(nowMs);

@@ -32,7 +32,7 @@ internal sealed class ClassicGuests(string groupId, GroupOptions options, Consum
             members.Replace(former, memberId);
         }
         MemberSubscription wanted = (members.Find(memberId) ?? new MemberSubscription()).With(request, said!);
-        members.Subscribe(memberId, wanted, image);
+        members.Subscribe(memberId, wanted, image, request.Reason);
         members.MakeTarget(image);
         MemberProgress before = members.State.ProgressOf(memberId);
         MemberProgress after = members.Step(
@@ -134,6 +134,7 @@ internal sealed class ClassicGuests(string groupId, GroupOptions options, Consum
         {
             return new LeftMember(leaving.MemberId, leaving.GroupInstanceId, refusal.Error);
         }
+        members.AddReason(memberId, removed is null ? RebalanceReasons.Left : RebalanceReasons.Removed, leaving.Reason);
         members.Remove(memberId);
         return new LeftMember(leaving.MemberId, leaving.GroupInstanceId, ErrorCode.None);
     }

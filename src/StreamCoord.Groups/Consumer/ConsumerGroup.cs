@@ -86,6 +86,9 @@ public sealed class ConsumerGroup : IGroup
     /// <summary>Returns the changes since the last call, in order. Each is one record.</summary>
     public IReadOnlyList<ConsumerGroupChange> TakeChanges() => _members.TakeChanges();
 
+    /// <inheritdoc/>
+    public IReadOnlyList<string> TakeReasons() => _members.Reasons.Take();
+
     /// <summary>Handles ConsumerGroupHeartbeat, which members also use to join and leave.</summary>
     /// <param name="request">The request.</param>
     /// <param name="fresh">A random number, for the id of a new member that has none.</param>
@@ -140,9 +143,10 @@ public sealed class ConsumerGroup : IGroup
     /// <summary>Removes the members whose session or revocation timeout has expired.</summary>
     public void Advance(long nowMs)
     {
-        IReadOnlyList<string> expired = _members.Timers.TakeExpired(nowMs);
-        foreach (string memberId in expired)
+        IReadOnlyList<(string MemberId, bool IsSilent)> expired = _members.Timers.TakeExpired(nowMs);
+        foreach ((string memberId, bool isSilent) in expired)
         {
+            _members.AddReason(memberId, isSilent ? RebalanceReasons.Silent : RebalanceReasons.Slow);
             _members.Remove(memberId);
         }
         if (expired.Count > 0)
@@ -372,6 +376,7 @@ public sealed class ConsumerGroup : IGroup
         }
         else
         {
+            _members.AddReason(request.MemberId, RebalanceReasons.Left);
             _members.Remove(request.MemberId);
             BumpUnlessClassic();
         }

@@ -1,3 +1,4 @@
+using StreamCoord.Groups.Classic;
 using StreamCoord.Groups.Consumer.Assignors;
 
 namespace StreamCoord.Groups.Consumer;
@@ -23,6 +24,8 @@ internal sealed class ConsumerMembers
     public StaticMembers Statics { get; } = new();
 
     public MemberTimers Timers { get; } = new();
+
+    public RebalanceReasons Reasons { get; } = new();
 
     public int Count => State.Subscriptions.Count;
 
@@ -52,14 +55,27 @@ internal sealed class ConsumerMembers
     public MemberSubscription? Find(string memberId) => State.Subscriptions.GetValueOrDefault(memberId);
 
     /// <summary>Updates a member's subscription. Bumps the group epoch if the subscribed topics or their metadata changed.</summary>
-    public void Subscribe(string memberId, MemberSubscription wanted, TopicImage image)
+    public void Subscribe(string memberId, MemberSubscription wanted, TopicImage image, string? clientReason = null)
     {
         MemberSubscription? known = Find(memberId);
         if (!wanted.Equals(known))
         {
             Emit(new SubscriptionChange(memberId, wanted));
         }
-        NoteTopics(known is null || !wanted.ReadsTheSameAs(known), image);
+        bool areOthers = known is null || !wanted.ReadsTheSameAs(known);
+        if (areOthers)
+        {
+            AddReason(memberId, known is null ? RebalanceReasons.Joined : RebalanceReasons.Resubscribed, clientReason);
+        }
+        NoteTopics(areOthers, image);
+    }
+
+    public void AddReason(string memberId, string what, string? clientReason = null)
+    {
+        if (Find(memberId) is { } member)
+        {
+            Reasons.Add(memberId, member.ClientId, member.ClientHost, what, clientReason);
+        }
     }
 
     /// <summary>Bumps the group epoch if the subscribed topics or their metadata changed.</summary>
@@ -75,6 +91,10 @@ internal sealed class ConsumerMembers
         long hash = Topics.Hash(image);
         if (areOthers || hash != State.Mark.TopicsHash)
         {
+            if (!areOthers)
+            {
+                Reasons.Add("A subscribed topic was created, deleted or given more partitions.");
+            }
             Emit(new GroupEpochChange(new GroupMark(Epoch.Next(), hash)));
         }
     }

@@ -34,13 +34,15 @@ internal sealed class MemberTimers
     public void Remove(string memberId) => _deadlines.Remove(memberId);
 
     /// <summary>Removes and returns the expired members, and recomputes the next deadline.</summary>
-    public IReadOnlyList<string> TakeExpired(long nowMs)
+    public IReadOnlyList<(string MemberId, bool IsSilent)> TakeExpired(long nowMs)
     {
-        string[] expired =
+        (string, bool)[] expired =
         [
-            .. _deadlines.Where(pair => Math.Min(pair.Value.SessionMs, pair.Value.DutyMs) <= nowMs).Select(pair => pair.Key),
+            .. _deadlines
+                .Where(pair => Math.Min(pair.Value.SessionMs, pair.Value.DutyMs) <= nowMs)
+                .Select(pair => (pair.Key, pair.Value.SessionMs <= nowMs)),
         ];
-        foreach (string memberId in expired)
+        foreach ((string memberId, _) in expired)
         {
             _deadlines.Remove(memberId);
         }

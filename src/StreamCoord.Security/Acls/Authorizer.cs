@@ -129,7 +129,7 @@ public static class Authorizer
             _ => [AclOperation.Describe],
         };
 
-    private static bool Grants(AclRule rule, string principal, string host, AclOperation operation) =>
+    internal static bool Grants(AclRule rule, string principal, string host, AclOperation operation) =>
         (rule.Operation == operation || rule.Operation == AclOperation.All || Implies(rule.Operation, operation))
         && rule.IsAbout(principal, host);
 

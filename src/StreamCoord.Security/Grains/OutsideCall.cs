@@ -1,3 +1,4 @@
+using StreamCoord.Topics;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Security;
@@ -48,5 +49,6 @@ public sealed record OutsideCall(OutsideAccess Access, string Key, Func<int, obj
 
     private bool AllowsTopic(AclOperation operation, string name) =>
         (name != IZNodeTreeGrain.TreeName || operation != AclOperation.Read || Access.ReadsTree)
+        && !JournalTopics.Contains(name)
         && Access.Allows(operation, AclResourceType.Topic, name);
 }

@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using Orleans.Serialization.Invocation;
+using StreamCoord.Events;
 using StreamCoord.Logins;
 using StreamCoord.Security;
 using StreamCoord.Silo.Options;
@@ -17,7 +18,8 @@ internal sealed partial class OutsideCallGuard(
     OutsideCallers callers,
     AppGrains grains,
     TimeProvider time,
-    ILogger<OutsideCallGuard> logger
+    ILogger<OutsideCallGuard> logger,
+    IEventLog? events = null
 ) : IIncomingGrainCallFilter
 {
     /// <summary>
@@ -68,10 +70,16 @@ internal sealed partial class OutsideCallGuard(
             Tell(access, grain, method);
             throw new UnauthorizedAccessException($"Only silos may call {grain.Name}.{method}.");
         }
+        // Replaces any origin that the app has sent.
+        Origin.Current = new Origin(access.Caller.Principal.Name, access.Caller.Host, Origin.Grains);
         var call = new OutsideCall(access, context.TargetId.Key.ToString()!, context.Request.GetArgument);
         if (right.Check(call) is not ErrorCode.None and var error)
         {
             string message = $"Access control lists do not allow {access.Caller.Principal} to call {grain.Name}.{method} of '{call.Key}'.";
+            if (events?.Admits(SubjectKinds.User, message.GetHashCode(StringComparison.Ordinal)) == true)
+            {
+                events.Decided(SubjectKinds.User, access.Caller.Principal.Name, $"Denied a request from {access.Caller.Host}: {message}");
+            }
             context.Response = Response.FromResult(right.Refuse?.Invoke(error, message) ?? throw new UnauthorizedAccessException(message));
             return;
         }

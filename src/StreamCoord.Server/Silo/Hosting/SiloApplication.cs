@@ -10,6 +10,7 @@ using StreamCoord.Gateway.ZooKeeper;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Clocks;
 using StreamCoord.Grains.Embedding;
+using StreamCoord.Grains.Events;
 using StreamCoord.Grains.Groups;
 using StreamCoord.Grains.Partitions;
 using StreamCoord.Grains.Storage;
@@ -107,6 +108,7 @@ internal static class SiloApplication
         new NodeBuilder(builder.Services, builder.Configuration)
             .AddTopicServices(resources.Database, options.Topics)
             .AddBrokers()
+            .AddEvents()
             .AddGroups(options.Groups)
             .AddTransactions(options.Transactions);
         setup.Configure(builder);

@@ -1,0 +1,32 @@
+namespace StreamCoord.Events;
+
+/// <summary>What an event can be about.</summary>
+public static class SubjectKinds
+{
+    /// <summary>A topic or one of its partitions.</summary>
+    public const string Topic = "topic";
+
+    /// <summary>A consumer group.</summary>
+    public const string Group = "group";
+
+    /// <summary>A znode, by path.</summary>
+    public const string ZNode = "znode";
+
+    /// <summary>A session of the znode tree.</summary>
+    public const string Session = "session";
+
+    /// <summary>A broker, by node id.</summary>
+    public const string Broker = "broker";
+
+    /// <summary>A user's credentials or denied requests.</summary>
+    public const string User = "user";
+
+    /// <summary>The ACLs of a resource pattern.</summary>
+    public const string Acl = "acl";
+
+    /// <summary>The quotas of an entity.</summary>
+    public const string Quota = "quota";
+
+    /// <summary>The whole cluster.</summary>
+    public const string Cluster = "cluster";
+}

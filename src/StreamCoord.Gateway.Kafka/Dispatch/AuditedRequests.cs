@@ -1,0 +1,27 @@
+using StreamCoord.Protocol.Kafka.Messages;
+
+namespace StreamCoord.Gateway.Kafka.Dispatch;
+
+/// <summary>The requests that can make an audited change. Only their grain calls carry the client's name and address.</summary>
+internal static class AuditedRequests
+{
+    public static bool Contains<TRequest>(TRequest request) =>
+        request
+            is CreateTopicsRequest
+                or DeleteTopicsRequest
+                or CreatePartitionsRequest
+                or DeleteRecordsRequest
+                or MetadataRequest
+                or AlterConfigsRequest
+                or IncrementalAlterConfigsRequest
+                or AlterPartitionReassignmentsRequest
+                or ElectLeadersRequest
+                or UnregisterBrokerRequest
+                or DeleteGroupsRequest
+                or OffsetDeleteRequest
+                or OffsetCommitRequest { GenerationIdOrMemberEpoch: < 0 }
+                or CreateAclsRequest
+                or DeleteAclsRequest
+                or AlterUserScramCredentialsRequest
+                or AlterClientQuotasRequest;
+}
