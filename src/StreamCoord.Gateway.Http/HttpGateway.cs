@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
+using StreamCoord.Events;
 using StreamCoord.Gateway.Http.Access;
 using StreamCoord.Gateway.Http.Consumers;
 using StreamCoord.Gateway.Http.Description;
@@ -96,6 +97,7 @@ public static class HttpGateway
         services.AddSingleton<TransactionResource>();
         services.AddSingleton<SessionResource>();
         services.AddSingleton<CommandResource>();
+        services.AddInspection();
         return services.AddOpenApi("v1", options => options
                 .AddDocumentTransformer(
                     (document, _, _) =>
@@ -138,6 +140,10 @@ public static class HttpGateway
                     ContentEncodings.RequirePlain(admitted);
                     sources.Admit(admitted);
                     await callers.AdmitAsync(admitted);
+                    if (RequestSource.IsChange(admitted))
+                    {
+                        Origin.Current = HttpOrigins.Of(admitted);
+                    }
                     await quotas.ServeAsync(admitted, next);
                 }));
         BodyMemory bodies = app.Services.GetRequiredService<BodyMemory>();
@@ -157,6 +163,7 @@ public static class HttpGateway
         app.MapV2Topics();
         app.MapV2Consumers();
         app.MapZNodes();
+        app.MapInspection();
         app.MapCommands();
         app.MapOpenApi();
         return app;

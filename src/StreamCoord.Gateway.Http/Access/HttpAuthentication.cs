@@ -3,6 +3,7 @@ using System.Net.Http.Headers;
 using System.Text;
 using Microsoft.Extensions.Logging;
 using StreamCoord.Api;
+using StreamCoord.Events;
 using StreamCoord.Gateway.Http.Errors;
 using StreamCoord.Gateway.Http.Resources;
 using StreamCoord.Security;
@@ -19,7 +20,8 @@ internal sealed partial class HttpAuthentication(
     ISecurityStore store,
     AuthorizationOptions options,
     TimeProvider time,
-    ILogger<HttpAuthentication> logger
+    ILogger<HttpAuthentication> logger,
+    IEventLog? events = null
 )
 {
     private static readonly UTF8Encoding StrictUtf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
@@ -98,7 +100,11 @@ internal sealed partial class HttpAuthentication(
             RequestException.Throw(GatewayErrors.Unavailable("ACLs are not loaded yet. Try again."));
         }
         SecuritySnapshot current = store.Current;
-        var caller = new HttpCaller(Identify(context.Request), AddressOf(context), store, options) { AdmittedBy = current };
+        var caller = new HttpCaller(Identify(context.Request), AddressOf(context), store, options)
+        {
+            AdmittedBy = current,
+            Events = events,
+        };
         context.Features.Set(caller);
         if (metadata?.GetMetadata<ClusterNeeds>() is { } ofCluster)
         {
@@ -108,13 +114,9 @@ internal sealed partial class HttpAuthentication(
         {
             context.RequireGroup(ofGroup.Operation, RequestParameters.Group(context));
         }
-        if (
-            metadata?.GetMetadata<TopicNeeds>() is { } needs
-            && RequestParameters.Topic(context) is { } topic
-            && !caller.Allows(needs.Operation, AclResourceType.Topic, topic)
-        )
+        if (metadata?.GetMetadata<TopicNeeds>() is { } needs && RequestParameters.Topic(context) is { } topic)
         {
-            throw caller.Refuse(ErrorCode.TopicAuthorizationFailed, $"topic '{topic}'");
+            context.RequireTopic(needs.Operation, topic);
         }
     }
 
@@ -156,7 +158,7 @@ internal sealed partial class HttpAuthentication(
             || metadata.GetMetadata<TopicNeeds>() is not null
         );
 
-    private static string AddressOf(HttpContext context)
+    public static string AddressOf(HttpContext context)
     {
         IPAddress? address = context.Connection.RemoteIpAddress;
         return address is null ? "unknown" : (address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address).ToString();

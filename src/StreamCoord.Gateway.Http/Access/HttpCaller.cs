@@ -1,3 +1,4 @@
+using StreamCoord.Events;
 using StreamCoord.Gateway.Http.Errors;
 using StreamCoord.Security;
 
@@ -8,6 +9,9 @@ internal sealed record HttpCaller(Principal Principal, string Host, ISecuritySto
 {
     /// <summary>The security snapshot that the caller was authorized against.</summary>
     public required SecuritySnapshot AdmittedBy { get; init; }
+
+    /// <summary>Where denials are recorded.</summary>
+    public IEventLog? Events { get; init; }
 
     /// <summary>Whether the caller may perform an operation on a resource.</summary>
     public bool Allows(AclOperation operation, AclResourceType type, string name) =>

@@ -20,7 +20,7 @@ internal static class HttpCallers
     {
         if (!context.MayCreate(topic))
         {
-            throw context.Features.Get<HttpCaller>()!.Refuse(ErrorCode.TopicAuthorizationFailed, $"topic '{topic}'");
+            context.RequireTopic(AclOperation.Create, topic);
         }
     }
 
@@ -65,6 +65,11 @@ internal static class HttpCallers
     {
         if (context.Features.Get<HttpCaller>() is { } caller && !caller.Allows(operation, type, name))
         {
+            new AccessRequest(caller.Principal, caller.Host, operation, type, name).RecordDenial(
+                caller.Events,
+                caller.Store.Current.Acls,
+                caller.Options
+            );
             throw caller.Refuse(code, what);
         }
     }

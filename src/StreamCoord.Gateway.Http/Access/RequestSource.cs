@@ -42,7 +42,7 @@ internal sealed class RequestSource(IOptions<HttpGatewayOptions> options)
         }
     }
 
-    private static bool IsChange(HttpContext context) =>
+    public static bool IsChange(HttpContext context) =>
         !(
             HttpMethods.IsGet(context.Request.Method)
             || HttpMethods.IsHead(context.Request.Method)

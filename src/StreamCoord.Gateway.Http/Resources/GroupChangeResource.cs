@@ -23,7 +23,7 @@ internal sealed class GroupChangeResource(IGrainFactory grains)
             );
         }
         OffsetsReply reply = await GroupOf(context)
-            .CommitOffsets(new CommitOffsetsRequest(CommitOffsetsRequest.NoGeneration, "", null, -1, offsets));
+            .CommitOffsets(new CommitOffsetsRequest(CommitOffsetsRequest.NoGeneration, "", null, -1, offsets) { IsReset = true });
         RequestException.ThrowIfFailed(reply.Error, reply.Message);
         foreach (PartitionOutcome outcome in reply.Partitions)
         {

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using StreamCoord.Gateway.Http.Access;
 using StreamCoord.Gateway.Http.Json;
 using StreamCoord.Gateway.Http.ZNodes;
 using StreamCoord.ZNodes;
@@ -45,7 +46,11 @@ internal sealed class SessionResource(ZNodeRequests requests, ClusterIdentity cl
     public async Task CloseAsync(HttpContext context)
     {
         SessionGrant session = await ResumeAsync(context);
-        await requests.SendAsync(context, new ZNodeCaller(session.Session, []), new CloseSessionOperation(session.Session));
+        await requests.SendAsync(
+            context,
+            new ZNodeCaller(session.Session, []) { Origin = HttpOrigins.Of(context) },
+            new CloseSessionOperation(session.Session)
+        );
         context.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 

@@ -1,4 +1,5 @@
 using StreamCoord.Gateway.Http.Errors;
+using StreamCoord.Topics;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Gateway.Http.Resources;
@@ -17,6 +18,12 @@ internal sealed class TopicAccess(ZNodeOptions options)
     /// <summary>Throws if reading the topic is disabled for all clients.</summary>
     public void RequireReadable(string name)
     {
+        if (JournalTopics.Contains(name))
+        {
+            RequestException.Throw(
+                GatewayErrors.Of(ErrorCode.TopicAuthorizationFailed, $"The topic '{name}' is internal: clients cannot read it.")
+            );
+        }
         if (name == IZNodeTreeGrain.TreeName && !options.TopicReadable)
         {
             RequestException.Throw(

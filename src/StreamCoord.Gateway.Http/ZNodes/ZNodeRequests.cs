@@ -26,13 +26,17 @@ internal sealed class ZNodeRequests(ICoordination coordination, ZNodeOptions opt
     /// </summary>
     public async Task<ZNodeCaller> CallerAsync(HttpContext context)
     {
-        List<AuthIdentity> identities = IdentitiesOf(context);
+        ZNodeCaller caller = new ZNodeCaller(SessionId.None, IdentitiesOf(context)).Through(HttpOrigins.ListenerOf(context));
+        if ((context.Caller()?.Name ?? context.Features.Get<TokenUser>()?.Name ?? authentication.FindSignedIn(context.Request)) is { } user)
+        {
+            caller = caller with { Origin = caller.Origin! with { User = user } };
+        }
         if (ZNodeParameters.Query(context, "session") is not { } text)
         {
-            return new ZNodeCaller(SessionId.None, identities);
+            return caller;
         }
         SessionGrant session = await ResumeSessionAsync(context, text);
-        return new ZNodeCaller(session.Session, identities);
+        return caller with { Session = session.Session };
     }
 
     /// <summary>Resumes a session using the request's session password. Counts as a heartbeat.</summary>
@@ -101,6 +105,7 @@ internal sealed class ZNodeRequests(ICoordination coordination, ZNodeOptions opt
             ? caller with
             {
                 Identities = [.. caller.Identities, ZNodePrincipals.IdentityOf(user)],
+                Origin = HttpOrigins.Of(context) with { User = user },
             }
             : caller;
 
@@ -136,6 +141,23 @@ internal sealed class ZNodeRequests(ICoordination coordination, ZNodeOptions opt
             RequestException.Throw(ZNodeErrors.BadArguments(problem));
         }
         return path;
+    }
+
+    /// <summary>Returns the caller, and the znode in the query parameter <c>path</c>.</summary>
+    public async Task<(ZNodeCaller Caller, string Path)> QueryAsync(HttpContext context)
+    {
+        string path = ZNodeParameters.Query(context, "path") ?? "/";
+        return coordination.CheckPath(path) is { } problem
+            ? throw new RequestException(ZNodeErrors.BadArguments(problem))
+            : (await CallerAsync(context), path);
+    }
+
+    public async Task RequireReadableOrMissingAsync(ZNodeCaller caller, string path)
+    {
+        if (await AskAsync(caller, new ExistsOperation(path)) is { Error: not ZNodeError.NoNode } reply)
+        {
+            ZNodeErrors.ThrowIfFailed(reply);
+        }
     }
 
     /// <summary>Sets the X-Zxid response header, and throws if the reply is an error.</summary>

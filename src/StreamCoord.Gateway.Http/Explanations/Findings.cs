@@ -1,0 +1,131 @@
+using StreamCoord.Api.Models;
+using StreamCoord.Gateway.Http.Groups;
+using StreamCoord.Topics;
+
+namespace StreamCoord.Gateway.Http.Explanations;
+
+/// <summary>The rules that turn the state of a topic or group into sentences, the most serious first. Pure.</summary>
+internal static class Findings
+{
+    private const int ListedMax = 10;
+    private const int NotCommittingMs = 60_000;
+    private const int LongTransactionMs = 5_000;
+
+    // A partition is hot if it has this share of a group's lag, and the lag is more than a few fetches.
+    private const double HotShare = 0.8;
+    private const int HotRecordsMin = 1_000;
+
+    public static Explanation OfTopic(TopicDescription topic, IReadOnlySet<NodeId> alive, IReadOnlyList<OpenTransaction> open)
+    {
+        string[] findings =
+        [
+            .. Limit(topic.Partitions.Select(partition => Offline(topic.Name, partition, alive)).OfType<string>()),
+            .. Limit(
+                open.Where(transaction => transaction.AgeMs >= LongTransactionMs)
+                    .Select(transaction => $"Consumers with read_committed wait for {transaction.Describe()}.")
+            ),
+            .. Limit(
+                topic
+                    .Partitions.Where(partition => alive.Contains(partition.Leader))
+                    .Select(partition => UnderReplicated(topic.Name, partition, alive))
+                    .OfType<string>()
+            ),
+        ];
+        return findings is [var first, .. var rest]
+            ? new(first, rest, [])
+            : new("Every partition has a leader, and all replicas are in sync.", [], []);
+    }
+
+    public static string? Offline(string topic, PartitionAssignment partition, IReadOnlySet<NodeId> alive) =>
+        alive.Contains(partition.Leader) ? null
+        : partition.InSyncReplicas.Any(alive.Contains)
+            ? $"Partition {topic}-{partition.Partition} is offline until another replica replaces broker {partition.Leader}, which is down."
+        : $"Partition {topic}-{partition.Partition} is offline, because no in-sync replica is running: "
+            + $"start broker {string.Join(" or ", partition.InSyncReplicas)}.";
+
+    public static Explanation OfGroup(GroupFacts facts)
+    {
+        long lag = facts.Lags.Sum(partition => partition.RecordCount);
+        ConsumerLag? worst = facts.Lags.MaxBy(partition => partition.RecordCount);
+        string summary = facts switch
+        {
+            { Offline: [var offline, ..] } => offline,
+            _ when lag > 0 => $"The group is {lag} record(s) behind{CauseOfLag(facts, worst!, lag)}.",
+            { IsRebalancing: true } => "The group is rebalancing.",
+            { Lags: [] } => "The group has committed no offsets, so its lag is unknown.",
+            _ => "The group has no lag.",
+        };
+        string[] largest =
+            lag == 0
+                ? []
+                :
+                [
+                    $"The largest lag is {worst!.RecordCount} record(s) in {worst.Partition}, assigned to {worst.Reader?.MemberId ?? "no member"}.",
+                ];
+        return new Explanation(
+            summary,
+            [
+                $"It has {facts.Group.Members.Count} member(s), and its state is {facts.Group.State}.",
+                .. largest,
+                .. Limit(facts.Offline.Skip(1)),
+            ],
+            []
+        );
+    }
+
+    private static string CauseOfLag(GroupFacts facts, ConsumerLag worst, long lag) =>
+        facts switch
+        {
+            { IsRebalancing: true } => ", because it is rebalancing",
+            { Group.Members: [] } => ", and has no members",
+            { Blocking: { } transaction } => $", because read_committed consumers wait for {transaction.Describe()}",
+            _ when worst.Reader is null => $", because no member is assigned to {worst.Partition}",
+            { SinceCommitMs: >= NotCommittingMs } => $", and its members have not committed for {facts.SinceCommitMs / 60_000} minute(s)",
+            { Lags.Count: > 1 } when lag >= HotRecordsMin && worst.RecordCount >= HotShare * lag =>
+                $", mostly in one partition, {worst.Partition}, so more members would not help",
+            _ => ", which its members have not yet processed and committed",
+        };
+
+    private static string? UnderReplicated(string topic, PartitionAssignment partition, IReadOnlySet<NodeId> alive)
+    {
+        string[] causes =
+        [
+            .. partition
+                .Replicas.Except(partition.InSyncReplicas.Where(alive.Contains))
+                .Select(node =>
+                    !alive.Contains(node) ? $"broker {node} is down"
+                    : partition.Adding.Contains(node) ? $"broker {node} is copying it for a reassignment"
+                    : $"broker {node} has not caught up"
+                ),
+        ];
+        return causes is []
+            ? null
+            : $"Partition {topic}-{partition.Partition} is under-replicated, because {string.Join(" and ", causes)}.";
+    }
+
+    private static string[] Limit(IEnumerable<string> findings)
+    {
+        string[] all = [.. findings];
+        return all.Length <= ListedMax ? all : [.. all[..ListedMax], $"{all.Length - ListedMax} similar finding(s) are not listed."];
+    }
+}
+
+/// <summary>What is known about a group. Offline has a sentence for each partition that cannot be read.</summary>
+internal sealed record GroupFacts(
+    GroupView Group,
+    IReadOnlyList<ConsumerLag> Lags,
+    IReadOnlyList<string> Offline,
+    OpenTransaction? Blocking,
+    long SinceCommitMs
+)
+{
+    public bool IsRebalancing => Group.State is not ("STABLE" or "EMPTY");
+}
+
+/// <summary>An open transaction in one partition. The id is null if the caller may not describe it.</summary>
+internal sealed record OpenTransaction(string? Id, TopicPartition Partition, long AgeMs, int TimeoutMs)
+{
+    public string Describe() =>
+        $"{(Id is null ? "a transaction" : $"transaction '{Id}'")} in {Partition}, "
+        + $"which has been open for {AgeMs / 1_000} s and times out after {TimeoutMs / 1_000} s";
+}

@@ -1,0 +1,136 @@
+using StreamCoord.Api.Models;
+using StreamCoord.Brokers;
+using StreamCoord.Events;
+using StreamCoord.Gateway.Http.Access;
+using StreamCoord.Gateway.Http.Errors;
+using StreamCoord.Gateway.Http.Groups;
+using StreamCoord.Gateway.Http.Resources;
+using StreamCoord.Groups;
+using StreamCoord.Partitions;
+using StreamCoord.Security;
+using StreamCoord.Topics;
+using StreamCoord.Transactions;
+
+namespace StreamCoord.Gateway.Http.Explanations;
+
+/// <summary>Collects the facts that explain a topic or a group.</summary>
+internal sealed class StreamExplanationResource(
+    IGrainFactory grains,
+    GroupReader groups,
+    HeardTopics topics,
+    IBrokers brokers,
+    EventResource events,
+    TimeProvider time
+)
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
+
+    private HashSet<NodeId> Alive => [.. brokers.Alive.Select(broker => broker.NodeId)];
+
+    public async Task<Explanation> ExplainTopicAsync(HttpContext context)
+    {
+        TopicDescription topic = TopicLookup.Unwrap(await DescribeAsync(RequestParameters.Topic(context)));
+        OpenTransaction[] open = [.. (await ListOpenAsync(context)).Where(transaction => transaction.Partition.Topic == topic.Name)];
+        return await events.CompleteAsync(Findings.OfTopic(topic, Alive, open), SubjectKinds.Topic, topic.Name);
+    }
+
+    public async Task<Explanation> ExplainGroupAsync(HttpContext context)
+    {
+        GroupView group = await groups.GetAsync(RequestParameters.Group(context));
+        Explanation explanation = await events.CompleteAsync(
+            Findings.OfGroup(await CollectAsync(context, group)),
+            SubjectKinds.Group,
+            group.GroupId
+        );
+        return explanation.Events is [var latest, ..]
+            ? explanation with
+            {
+                Evidence = [.. explanation.Evidence, $"Latest rebalance: {latest.Message}"],
+            }
+            : explanation;
+    }
+
+    private async Task<GroupFacts> CollectAsync(HttpContext context, GroupView group)
+    {
+        FetchOffsetsReply committed = await grains.GetGrain<IConsumerGroupGrain>(group.GroupId).FetchOffsets(null);
+        RequestException.ThrowIfFailed(committed.Error, committed.Message);
+        List<string> offline = [];
+        foreach (
+            IGrouping<string, TopicPartition> read in committed
+                .Offsets.Select(offset => offset.Partition)
+                .Union(group.Members.SelectMany(member => member.Assignment))
+                .GroupBy(partition => partition.Topic)
+                .Where(topic => context.AllowsTopic(AclOperation.Describe, topic.Key))
+        )
+        {
+            HashSet<NodeId> alive = Alive;
+            IReadOnlyList<PartitionAssignment> all = (await DescribeAsync(read.Key)).Topic?.Partitions ?? [];
+            offline.AddRange(
+                all.IntersectBy(read.Select(partition => partition.Partition), partition => partition.Partition)
+                    .Select(partition => Findings.Offline(read.Key, partition, alive))
+                    .OfType<string>()
+            );
+        }
+
+        ConsumerLag[] lags =
+            offline.Count > 0
+                ? []
+                : [.. (await groups.ListLagsAsync(group)).Where(lag => context.AllowsTopic(AclOperation.Describe, lag.Partition.Topic))];
+        return new GroupFacts(group, lags, offline, await FindBlockingAsync(context, lags), committed.SinceCommitMs);
+    }
+
+    // A group is blocked if it has reached the last stable offset. A transaction marker can be between the two.
+    private async Task<OpenTransaction?> FindBlockingAsync(HttpContext context, ConsumerLag[] lags)
+    {
+        Dictionary<TopicPartition, ConsumerLag> behind = lags.Where(lag => lag.RecordCount > 0).ToDictionary(lag => lag.Partition);
+        OpenTransaction[] open = behind.Count == 0 ? [] : await ListOpenAsync(context);
+        foreach (OpenTransaction oldest in open.DistinctBy(transaction => transaction.Partition))
+        {
+            if (behind.TryGetValue(oldest.Partition, out ConsumerLag? lag))
+            {
+                OffsetReply stable = await grains
+                    .GetGrain<IPartitionGrain>(lag.Partition.ToString())
+                    .FindOffset(OffsetTimestamps.Latest, IsolationLevel.ReadCommitted);
+                if (stable.Error == ErrorCode.None && stable.Offset < lag.End && stable.Offset - lag.Committed is 0 or 1)
+                {
+                    return oldest;
+                }
+            }
+        }
+
+        return null;
+    }
+
+    private Task<TopicReply> DescribeAsync(string topic) => topics.FindAsync(topic, grains.GetGrain<ITopicGrain>(topic).Describe);
+
+    // The oldest first. Empty while a coordinator is unreachable, so that the outage itself can be explained.
+    private async Task<OpenTransaction[]> ListOpenAsync(HttpContext context)
+    {
+        try
+        {
+            ListTransactionsReply all = await grains.GetGrain<ITransactionCatalogueGrain>(0).List().WaitAsync(Timeout, time);
+            long nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
+            return
+            [
+                .. all
+                    .Transactions.Where(open => open.State == TransactionState.Ongoing)
+                    .OrderBy(open => open.StartedMs)
+                    .SelectMany(open =>
+                        open.Partitions.Select(partition => new OpenTransaction(
+                            Shown(open.TransactionalId),
+                            partition,
+                            Math.Max(0, nowMs - open.StartedMs),
+                            open.TimeoutMs
+                        ))
+                    ),
+            ];
+        }
+        catch (Exception failure) when (failure is OrleansException or TimeoutException)
+        {
+            return [];
+        }
+
+        string? Shown(string id) =>
+            context.Features.Get<HttpCaller>()?.Allows(AclOperation.Describe, AclResourceType.TransactionalId, id) == false ? null : id;
+    }
+}
