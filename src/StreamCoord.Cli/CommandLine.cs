@@ -86,6 +86,8 @@ internal static class CommandLine
         Add(root, GroupCommands.All(), terminal);
         Add(root, ZNodeCommands.All(), terminal);
         Add(root, SessionCommands.All(), terminal);
+        Add(root, InspectionCommands.All(), terminal);
+        Add(root, ExplainCommands.All(), terminal);
         Add(root, UserCommands.All(), terminal);
         Add(root, AclCommands.All(), terminal);
         Add(root, ClusterCommands.All(), terminal);

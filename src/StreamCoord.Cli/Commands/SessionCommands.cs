@@ -1,13 +1,31 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using StreamCoord.Api;
 
 namespace StreamCoord.Cli.Commands;
 
 /// <summary>Commands for znode sessions.</summary>
 internal static class SessionCommands
 {
+    private static readonly Argument<string> Id = new("id") { Description = "The session id, such as 0x100a3f." };
+
     public static CommandGroup All() =>
-        new("sessions", "Sessions of the znode tree.", [(new Command("list", "List the sessions and their ephemeral znodes."), ListAsync)]);
+        new(
+            "sessions",
+            "Sessions of the znode tree.",
+            [
+                (new Command("list", "List the sessions and their ephemeral znodes."), ListAsync),
+                (new Command("expire", "End a session and delete its ephemeral znodes.") { Id }, ExpireAsync),
+            ]
+        );
+
+    private static async Task<int> ExpireAsync(Invocation call)
+    {
+        string id = call.Value(Id);
+        await call.Gateway.SendAsync(HttpMethod.Post, $"/v1/sessions/{ApiClient.Escape(id)}/expire", null, call.Stop);
+        call.Print(new JsonObject { ["expired"] = id }, $"Expired session {id}.");
+        return ExitCodes.Done;
+    }
 
     private static async Task<int> ListAsync(Invocation call)
     {

@@ -65,6 +65,7 @@ internal static class ZNodeCommands
                 ),
                 (new Command("delete", "Delete a znode without children.") { Path, Version }, DeleteAsync),
                 (new Command("deleteall", "Delete a znode and everything below it.") { Path }, DeleteAllAsync),
+                .. ZNodeHistoryCommands.All(),
                 (new Command("getAcl", "Print a znode's access control list.") { Path }, GetAclAsync),
                 (new Command("setAcl", "Set a znode's access control list.") { Path, Acl }, SetAclAsync),
                 (new Command("watch", "Print changes until Ctrl-C.") { Path, Mode }, WatchAsync),

@@ -1,0 +1,56 @@
+using System.CommandLine;
+using StreamCoord.Api;
+using StreamCoord.Api.Models;
+using StreamCoord.Cli.Output;
+
+namespace StreamCoord.Cli.Commands;
+
+/// <summary>Commands that explain the state of a group, topic or session, or a user's access.</summary>
+internal static class ExplainCommands
+{
+    private static readonly Argument<string> Name = new("name") { Description = "Its name or id." };
+    private static readonly Argument<string> User = new("user") { Description = "The user, such as alice." };
+    private static readonly Argument<string> Operation = new("operation") { Description = "Such as read, write or alter_configs." };
+    private static readonly Argument<string> Type = new("type") { Description = "topic, group, transactional_id or cluster." };
+    private static readonly Argument<string?> Resource = new("resource")
+    {
+        Description = "The resource's name. Not needed for the cluster.",
+        Arity = ArgumentArity.ZeroOrOne,
+    };
+    private static readonly Option<string?> Host = new("--host") { Description = "The client's address." };
+
+    public static CommandGroup All() =>
+        new(
+            "explain",
+            "Explain why something is in its current state.",
+            [
+                (new Command("group", "Explain a group's lag and rebalances.") { Name }, call => ExplainAsync(call, "groups")),
+                (new Command("topic", "Explain unavailable partitions and replicas.") { Name }, call => ExplainAsync(call, "topics")),
+                (new Command("session", "Explain why a session ended.") { Name }, call => ExplainAsync(call, "sessions")),
+                (new Command("access", "Show the ACL that decides a request.") { User, Operation, Type, Resource, Host }, AccessAsync),
+            ]
+        );
+
+    private static Task<int> ExplainAsync(Invocation call, string kind) =>
+        call.ShowAsync<Explanation>($"/v1/explain/{kind}/{ApiClient.Escape(call.Value(Name))}", Lines);
+
+    private static Task<int> AccessAsync(Invocation call) =>
+        call.ShowAsync<Explanation>(
+            ApiClient.Query(
+                "/v1/explain/access",
+                ("user", call.Value(User)),
+                ("operation", call.Value(Operation)),
+                ("resource_type", call.Value(Type)),
+                ("resource_name", call.Value(Resource)),
+                ("host", call.Value(Host))
+            ),
+            Lines
+        );
+
+    private static IEnumerable<string> Lines(Explanation why) =>
+        [
+            why.Summary,
+            .. why.Evidence.Select(fact => $"  {fact}"),
+            .. why.Events.Select(decision => $"{ModelOutput.Time(decision.Timestamp)} {decision.Message}"),
+        ];
+}

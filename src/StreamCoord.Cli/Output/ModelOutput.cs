@@ -1,0 +1,31 @@
+using System.Globalization;
+using System.Text.Json;
+using StreamCoord.Api;
+using StreamCoord.Api.Models;
+
+namespace StreamCoord.Cli.Output;
+
+/// <summary>Prints the models of the HTTP API, which contain text that other clients have chosen.</summary>
+internal static class ModelOutput
+{
+    /// <summary>Requests a model and prints it as JSON, or as lines without control characters.</summary>
+    public static async Task<int> ShowAsync<T>(this Invocation call, string path, Func<T, IEnumerable<string>> lines)
+    {
+        T model = await call.Gateway.GetAsync<T>(path, call.Stop);
+        call.Print(JsonSerializer.SerializeToNode(model, ApiJson.Of<T>())!, () =>
+        {
+            foreach (string line in lines(model))
+            {
+                call.Out.WriteLine(string.Concat(line.Select(character => char.IsControl(character) ? ' ' : character)));
+            }
+        });
+        return ExitCodes.Done;
+    }
+
+    public static string Time(long timestampMs) =>
+        DateTimeOffset.FromUnixTimeMilliseconds(timestampMs).ToString("u", CultureInfo.InvariantCulture);
+
+    public static string By(Actor? actor) => actor is null ? "" : $" by {actor.User} at {actor.Address} ({actor.Listener})";
+
+    public static string[] Lines(string? text) => text?.Split('\n', StringSplitOptions.RemoveEmptyEntries) ?? [];
+}
