@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Text.Json;
 using StreamCoord.Events;
 using StreamCoord.Grains.Journals;
-using StreamCoord.Partitions;
 
 namespace StreamCoord.Grains.Events;
 
