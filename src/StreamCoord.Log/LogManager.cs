@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
+using StreamCoord.Figures;
 using StreamCoord.Log.Appending;
 using StreamCoord.Log.Maintenance;
 using StreamCoord.Log.Storage;
@@ -16,6 +17,7 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
     private readonly LogContext _context;
     private readonly string _dataDirectory;
     private readonly ConcurrentDictionary<(TopicId, int), PartitionLog> _logs = new();
+    private readonly ConcurrentQueue<LogActivity> _active = new();
     private readonly ITimer _idleTimer;
 
     // Set atomically by the first DisposeAsync.
@@ -104,6 +106,18 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
     public Task<bool> ExistsAsync(TopicId topicId, int partition) =>
         _context.Io.Maintenance.RunAsync(() => _context.Disk.List(DirectoryOf(topicId, partition)).Count > 0);
 
+    /// <summary>Returns the topics whose logs were opened, read, changed or removed since the previous call, with their rates.</summary>
+    /// <param name="elapsed">The time since the previous call.</param>
+    public Dictionary<TopicId, Throughput> TakeActivity(TimeSpan elapsed)
+    {
+        Dictionary<TopicId, Throughput> topics = [];
+        for (int left = _active.Count; left > 0 && _active.TryDequeue(out LogActivity? log); left--)
+        {
+            topics[log.TopicId] = Throughput.Sum([topics.GetValueOrDefault(log.TopicId), log.Take(elapsed.TotalSeconds)]);
+        }
+        return topics;
+    }
+
     /// <summary>Runs low-priority disk work on the maintenance thread, which also runs compaction.</summary>
     public Task RunMaintenanceAsync(Action action) => _context.Io.Maintenance.RunAsync(action);
 
@@ -129,7 +143,10 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
     }
 
     private PartitionLog Make(TopicId topicId, int partition, LogConfig config) =>
-        new(_context, DirectoryOf(topicId, partition), config, topicId == _ungated ? null : Gate);
+        new(_context, DirectoryOf(topicId, partition), config, topicId == _ungated ? null : Gate)
+        {
+            Activity = new LogActivity(topicId, _active),
+        };
 
     private string DirectoryOf(TopicId topicId, int partition) =>
         System.IO.Path.Combine(_dataDirectory, LogLayout.DirectoryOf(topicId, partition));

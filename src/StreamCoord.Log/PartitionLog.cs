@@ -43,6 +43,9 @@ public sealed partial class PartitionLog
     // The time of the last access, used to close idle logs. Volatile; written by any thread.
     private long _lastUsedTimestamp;
 
+    // The size when the files were last closed, or -1. Volatile; written under Writer.
+    private long _closedSizeBytes = -1;
+
     // A pending truncation that the next open must apply. Guarded by Writer.
     private Offset? _cutTo;
 
@@ -136,6 +139,9 @@ public sealed partial class PartitionLog
 
     /// <summary>True while the log holds open files.</summary>
     public bool IsOpen => Current is not null;
+
+    /// <summary>The size, without touching the disk. Null until this process has opened the log.</summary>
+    public long? KnownSizeBytes => Current?.SizeBytes ?? (Volatile.Read(ref _closedSizeBytes) is >= 0 and var sizeBytes ? sizeBytes : null);
 
     /// <summary>
     /// The first corrupt or missing offset found by recovery or a read, or null. Cleared when truncation or a higher start offset removes
@@ -324,6 +330,9 @@ public sealed partial class PartitionLog
     public Task<OffsetReply> FindOffsetAsync(long timestampMs, IsolationLevel isolation = IsolationLevel.ReadUncommitted) =>
         _context.Io.Reads.RunAsync(() => _queries.FindOffset(timestampMs, isolation));
 
+    /// <summary>The timestamp of the first record at or after an offset, or -1. Does not count as a client's read.</summary>
+    public Task<long> FindTimestampAsync(Offset from) => _context.Io.Reads.RunAsync(() => _queries.FindTimestamp(from));
+
     /// <summary>Raises the start offset; see <see cref="IPartitionGrain.DeleteRecords"/>.</summary>
     public Task<DeleteRecordsReply> DeleteRecordsAsync(Offset before) => _context.Io.Appends.RunAsync(() => DeleteRecords(before));
 
@@ -457,6 +466,8 @@ public sealed partial class PartitionLog
 
     internal LogHealth Health { get; }
 
+    internal LogActivity? Activity { get; init; }
+
     /// <summary>How often the files were truncated. A file position identifies the same batch while this is unchanged.</summary>
     internal int Truncations => _truncations;
 
@@ -550,6 +561,7 @@ public sealed partial class PartitionLog
     internal void Publish(OpenLog log)
     {
         bool isMoved = Positions.Show(log, Config.WaitsForFlush);
+        Activity?.Touch();
         SettleCommitted();
         if (isMoved)
         {
@@ -730,6 +742,7 @@ public sealed partial class PartitionLog
         lock (Writer)
         {
             _removed = true;
+            Activity?.Touch();
             _flusher.Disarm();
             Term.End(ErrorCode.NotLeaderOrFollower, "The partition's log was removed from this node.");
             ReleaseFiles();
@@ -818,6 +831,7 @@ public sealed partial class PartitionLog
     {
         if (_open is { } log)
         {
+            Volatile.Write(ref _closedSizeBytes, log.SizeBytes);
             log.Release();
             Volatile.Write(ref _open, null);
             _context.Metrics.Closed();

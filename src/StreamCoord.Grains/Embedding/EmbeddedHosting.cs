@@ -49,6 +49,7 @@ internal static class EmbeddedHosting
     {
         node.AddSingleton(app.GetRequiredService<IGrainFactory>());
         node.AddSingleton(app.GetRequiredService<ILocalSiloDetails>());
+        node.AddSingleton(app.GetRequiredService<IClusterManifestProvider>());
         node.AddSingleton(app.GetRequiredService<EmbeddedNode>());
         node.AddSingleton(app.GetRequiredService<NodeGrains>());
         node.AddSingleton<IClusterMembershipService>(app.GetRequiredService<NodeMembership>());

@@ -62,6 +62,7 @@ internal sealed partial class GroupWriter(LogContext context, PartitionLog owner
         long sizeBytes = 0;
         owner.GuardDisk(before, () => sizeBytes = log.Appender.Append(group, epoch, config, owner.Transactions));
         context.Metrics.Appended(sizeBytes, log.EndOffset - before, group.Count);
+        owner.Activity?.Appended(log.EndOffset - before, sizeBytes);
         owner.Publish(log);
         bool isFlushDue = config.WaitsForFlush
             ? group.Any(append => append.Acks == RequiredAcks.All && !append.IsAnswered)

@@ -151,6 +151,7 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
     private FetchReply Reply(RecordData data, in ReadRange range, IReadOnlyList<AbortedTransaction> aborted)
     {
         context.Metrics.Read(data.Bytes.Length);
+        owner.Activity?.Read(data.Bytes.Length);
         return new FetchReply(ErrorCode.None, null, data, range.HighWatermark, range.Start, Offset.None)
         {
             LastStableOffset = range.Stable,
@@ -186,6 +187,28 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
         return found is { } record
             ? new OffsetReply(ErrorCode.None, null, record.Offset, record.TimestampMs, record.Epoch)
             : new OffsetReply(ErrorCode.None, null, Offset.None, -1, LeaderEpoch.Unknown);
+    }
+
+    public long FindTimestamp(Offset from)
+    {
+        while (from < owner.EndOffset)
+        {
+            using RecordData batch = ReadForReplica(from, maxBytes: 1).Data;
+            using var records = new RecordReader(batch.Bytes.Span);
+            while (!records.Header.IsControl && records.MoveNext(out RecordView record))
+            {
+                if (record.Offset >= from)
+                {
+                    return record.TimestampMs;
+                }
+            }
+            if (records.Problem != BatchProblem.None)
+            {
+                break;
+            }
+            from = records.Header.NextOffset;
+        }
+        return -1;
     }
 
     private static Offset EndOf(RecordData data)

@@ -11,6 +11,7 @@ using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Clocks;
 using StreamCoord.Grains.Embedding;
 using StreamCoord.Grains.Events;
+using StreamCoord.Grains.Figures;
 using StreamCoord.Grains.Groups;
 using StreamCoord.Grains.Partitions;
 using StreamCoord.Grains.Storage;
@@ -110,6 +111,7 @@ internal static class SiloApplication
             .AddBrokers()
             .AddEvents()
             .AddGroups(options.Groups)
+            .AddFigures(new FigureOptions(options.KeepsFigures))
             .AddTransactions(options.Transactions);
         setup.Configure(builder);
 

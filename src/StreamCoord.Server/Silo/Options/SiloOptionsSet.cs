@@ -32,6 +32,9 @@ internal sealed class SiloOptionsSet
 
     public required GroupOptions Groups { get; init; }
 
+    /// <summary><c>Figures:History</c>: stores rates, sizes and lag for 7 days. Use the same value on all silos.</summary>
+    public required bool KeepsFigures { get; init; }
+
     public required TransactionOptions Transactions { get; init; }
 
     public required HttpGatewayOptions HttpGateway { get; init; }
@@ -84,6 +87,7 @@ internal sealed class SiloOptionsSet
             Topics = ReadTopics(settings),
             Log = ReadLog(settings),
             ZNodes = ZNodeSettings.Read(settings),
+            KeepsFigures = settings.Flag("Figures:History", true),
             Groups = GroupSettings.Read(settings),
             Transactions = TransactionSettings.Read(settings),
             HttpGateway = HttpSettings.Read(settings, listeners),

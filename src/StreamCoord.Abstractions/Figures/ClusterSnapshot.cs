@@ -1,0 +1,42 @@
+using StreamCoord.Groups;
+using StreamCoord.Topics;
+
+namespace StreamCoord.Figures;
+
+/// <summary>The cluster's topics and groups by name, and the nodes that responded, at one time. Immutable.</summary>
+public sealed record ClusterSnapshot(
+    long TimestampMs,
+    IReadOnlyDictionary<string, TopicFigures> Topics,
+    IReadOnlyDictionary<string, GroupFigures> Groups,
+    IReadOnlyDictionary<NodeId, NodeHealth> Nodes
+)
+{
+    /// <summary>The positions of all groups, by topic name.</summary>
+    public ILookup<string, CommittedLag> LagsByTopic { get; } =
+        Groups.Values.SelectMany(group => group.Lags).ToLookup(lag => lag.Partition.Topic);
+
+    /// <summary>The age of a record in whole seconds; 0 if there is none or its timestamp is in the future.</summary>
+    public long AgeSeconds(long? timestampMs) => Math.Max(0, TimestampMs - (timestampMs ?? TimestampMs)) / 1_000;
+}
+
+/// <summary>A topic with the log of each partition, which is null if its leader has not reported it.</summary>
+public sealed record TopicFigures(TopicDescription Topic, IReadOnlyList<LogFigures?> Logs, Throughput Rates)
+{
+    /// <summary>The size of the leaders' logs.</summary>
+    public long SizeBytes { get; } = Logs.Sum(log => log?.SizeBytes ?? 0);
+}
+
+/// <summary>A group with its committed offsets.</summary>
+public sealed record GroupFigures(string Name, GroupState State, int Members, IReadOnlyList<CommittedLag> Lags);
+
+/// <summary>A group's position in a partition.</summary>
+/// <param name="Group">The group.</param>
+/// <param name="Partition">The partition.</param>
+/// <param name="Committed">The committed offset.</param>
+/// <param name="Log">Null if the leader has not reported it.</param>
+/// <param name="OldestMs">The timestamp of the next record to read; null if there is none or it is unknown.</param>
+public sealed record CommittedLag(string Group, TopicPartition Partition, Offset Committed, LogFigures? Log, long? OldestMs)
+{
+    /// <summary>The retained offsets from the committed one to the high watermark.</summary>
+    public long Records => Log is null ? 0 : Math.Max(0, Log.End - Offset.Max(Committed, Log.Start));
+}

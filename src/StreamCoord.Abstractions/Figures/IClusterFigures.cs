@@ -1,0 +1,25 @@
+namespace StreamCoord.Figures;
+
+/// <summary>The sizes, rates and lag of the whole cluster. Checks no permissions. Thread-safe.</summary>
+public interface IClusterFigures
+{
+    /// <summary>Returns a recent snapshot, which callers share. It lacks the figures of nodes that did not respond.</summary>
+    Task<ClusterSnapshot> ReadAsync();
+
+    /// <summary>Makes the next read take a new snapshot.</summary>
+    void Invalidate();
+
+    /// <summary>Returns the last hour or week of a topic, a group or, with neither, the cluster. The last point is the present.</summary>
+    /// <exception cref="IOException">The stored samples are unavailable.</exception>
+    Task<FigureSeries> ReadSeriesAsync(TopicId? topic, string? group, bool isWeek);
+}
+
+/// <summary>Points at equal steps, oldest first.</summary>
+public sealed record FigureSeries(int StepMs, IReadOnlyList<FigurePoint> Points);
+
+/// <summary>One step of a series.</summary>
+/// <param name="TimestampMs">The end of the step.</param>
+/// <param name="Rates">The average over the step.</param>
+/// <param name="Level">The size in bytes, or a group's lag in records.</param>
+/// <param name="LagSeconds">A group's lag in time.</param>
+public readonly record struct FigurePoint(long TimestampMs, Throughput Rates, long Level, long LagSeconds);

@@ -1,0 +1,37 @@
+namespace StreamCoord.Figures;
+
+/// <summary>Records and bytes per second.</summary>
+[GenerateSerializer, Immutable, Alias("StreamCoord.Throughput")]
+public readonly record struct Throughput(
+    [property: Id(0)] double RecordsIn,
+    [property: Id(1)] double BytesIn,
+    [property: Id(2)] double BytesOut
+)
+{
+    /// <summary>Adds up rates.</summary>
+    public static Throughput Sum(IEnumerable<Throughput> parts) =>
+        parts.Aggregate(default(Throughput), (a, b) => new(a.RecordsIn + b.RecordsIn, a.BytesIn + b.BytesIn, a.BytesOut + b.BytesOut));
+}
+
+/// <summary>A leader's log start offset, high watermark and size.</summary>
+[GenerateSerializer, Immutable, Alias("StreamCoord.LogFigures")]
+public sealed record LogFigures(
+    [property: Id(0)] TopicId TopicId,
+    [property: Id(1)] int Partition,
+    [property: Id(2)] Offset Start,
+    [property: Id(3)] Offset End,
+    [property: Id(4)] long SizeBytes
+);
+
+/// <summary>A node's disk space, its database outage if any, and the open transactions that it coordinates.</summary>
+[GenerateSerializer, Immutable, Alias("StreamCoord.NodeHealth")]
+public sealed record NodeHealth(
+    [property: Id(0)] long? DiskFreeBytes,
+    [property: Id(1)] long? DiskTotalBytes,
+    [property: Id(2)] string? DatabaseOutage,
+    [property: Id(3)] IReadOnlyList<TransactionAge> Transactions
+);
+
+/// <summary>How long a transaction has been open.</summary>
+[GenerateSerializer, Immutable, Alias("StreamCoord.TransactionAge")]
+public sealed record TransactionAge([property: Id(0)] string TransactionalId, [property: Id(1)] long AgeMs);

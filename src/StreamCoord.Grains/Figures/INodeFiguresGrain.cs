@@ -1,0 +1,54 @@
+using StreamCoord.Figures;
+using StreamCoord.Groups;
+
+namespace StreamCoord.Grains.Figures;
+
+/// <summary>Reports on the partitions that a node leads and the groups that it coordinates. Key: the node.</summary>
+[Alias("StreamCoord.INodeFiguresGrain")]
+internal interface INodeFiguresGrain : IGrainWithStringKey
+{
+    /// <summary>Ends the sampling step, and returns the topics that were used in it.</summary>
+    [Alias("EndStep")]
+    Task<Dictionary<TopicId, Throughput>> EndStep();
+
+    /// <summary>Returns the node's health, rates and groups.</summary>
+    [Alias("Describe")]
+    Task<NodeReport> Describe();
+
+    /// <summary>Measures the logs of some topics, or of all, and finds the timestamps at the positions in them.</summary>
+    [Alias("Measure")]
+    Task<LogReport> Measure([Immutable] TopicId[]? topics, [Immutable] LogPosition[] positions);
+}
+
+/// <summary>The state of a node. It lacks groups while one of its coordinators is unavailable.</summary>
+[GenerateSerializer, Immutable, Alias("StreamCoord.NodeReport")]
+internal sealed record NodeReport(
+    [property: Id(0)] NodeHealth Health,
+    [property: Id(1)] Dictionary<TopicId, Throughput> Rates,
+    [property: Id(2)] List<GroupReport> Groups,
+    [property: Id(3)] bool HasAllGroups
+);
+
+/// <summary>A group and its committed offsets.</summary>
+[GenerateSerializer, Immutable, Alias("StreamCoord.GroupReport")]
+internal sealed record GroupReport(
+    [property: Id(0)] GroupListing Listing,
+    [property: Id(1)] int Members,
+    [property: Id(2)] (TopicPartition Partition, Offset Offset)[] Offsets
+);
+
+/// <summary>An offset in a log.</summary>
+[GenerateSerializer, Immutable, Alias("StreamCoord.LogPosition")]
+internal readonly record struct LogPosition(
+    [property: Id(0)] TopicId TopicId,
+    [property: Id(1)] int Partition,
+    [property: Id(2)] Offset Offset
+);
+
+/// <summary>The logs and timestamps that a node could determine promptly.</summary>
+[GenerateSerializer, Immutable, Alias("StreamCoord.LogReport")]
+internal sealed record LogReport(
+    [property: Id(0)] List<LogFigures> Logs,
+    [property: Id(1)] Dictionary<LogPosition, long> TimestampsMs,
+    [property: Id(2)] bool IsComplete
+);

@@ -1,0 +1,90 @@
+using Orleans.Concurrency;
+using StreamCoord.Clocks;
+using StreamCoord.Figures;
+using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.Coordinators;
+using StreamCoord.Grains.Groups;
+using StreamCoord.Grains.Replicas;
+using StreamCoord.Grains.Transactions;
+using StreamCoord.Partitions;
+using StreamCoord.Transactions;
+
+namespace StreamCoord.Grains.Figures;
+
+/// <inheritdoc cref="INodeFiguresGrain"/>
+[Reentrant, NodePlacement, GrainType(TypeName)]
+internal sealed class NodeFiguresGrain(
+    NodeRates rates,
+    LedLogs logs,
+    ILogDirectory directory,
+    OffsetsPartitions offsets,
+    TransactionPartitions transactions,
+    DatabaseOutage outage,
+    TimeProvider time
+) : Grain, INodeFiguresGrain
+{
+    public const string TypeName = "node-figures";
+
+    public Task<Dictionary<TopicId, Throughput>> EndStep() => Task.FromResult(rates.EndStep());
+
+    public Task<LogReport> Measure(TopicId[]? topics, LogPosition[] positions) => logs.MeasureAsync(topics, positions);
+
+    public async Task<NodeReport> Describe()
+    {
+        OffsetsTerm?[] groupTerms = await LoadAsync(offsets);
+        TransactionsTerm?[] transactionTerms = await LoadAsync(transactions);
+        VolumeSize? disk = await MeasureDiskAsync();
+        ClockReading now = time.Read();
+        TransactionAge[] open =
+        [
+            .. transactionTerms
+                .SelectMany(term => term?.All ?? [])
+                .Where(pair => pair.Value.State == TransactionState.Ongoing)
+                .Select(pair => new TransactionAge(pair.Key, now.AgeMs(pair.Value.StartedMs))),
+        ];
+        return new NodeReport(
+            new NodeHealth(disk?.UsableBytes, disk?.TotalBytes, outage.Describe(), open),
+            rates.Current,
+            [.. groupTerms.SelectMany(term => term?.Groups ?? []).Select(ReportOf)],
+            !groupTerms.Contains(null)
+        );
+    }
+
+    private static GroupReport ReportOf(StoredGroup group)
+    {
+        lock (group.Gate)
+        {
+            int members = group.Consumers.Exists ? group.Consumers.Subscriptions.Count : group.Metadata?.Members.Count ?? 0;
+            return new GroupReport(group.Listing, members, [.. group.Offsets.All.Select(pair => (pair.Key, pair.Value.Offset))]);
+        }
+    }
+
+    // Null stands for a coordinator that is unavailable.
+    private static async Task<TTerm?[]> LoadAsync<TTerm>(CoordinatorPartitions<TTerm> partitions)
+        where TTerm : class, ICoordinatorTerm =>
+        await Task.WhenAll(
+            (await partitions.FindUsedAsync()).Select(async partition =>
+            {
+                try
+                {
+                    return await partition.GetTermAsync();
+                }
+                catch (CoordinatorUnavailableException)
+                {
+                    return null;
+                }
+            })
+        );
+
+    private async Task<VolumeSize?> MeasureDiskAsync()
+    {
+        try
+        {
+            return await directory.MeasureAsync();
+        }
+        catch (IOException)
+        {
+            return null;
+        }
+    }
+}
