@@ -55,6 +55,7 @@ public static class HttpGateway
         services.AddSingleton<HeardTopics>();
         services.AddSingleton<PartitionAppenders>();
         services.AddSingleton<PartitionReads>();
+        services.AddSearch();
         services.AddSingleton<RecordPageResource>();
         services.AddSingleton<RecordStreamResource>();
         services.AddSingleton<RecordImportResource>();
@@ -149,6 +150,8 @@ public static class HttpGateway
         BodyMemory bodies = app.Services.GetRequiredService<BodyMemory>();
         app.Use(next => context => bodies.ServeAsync(context, next));
         app.MapRecords();
+        app.MapSearch();
+        app.MapFigures();
         app.MapTopics();
         app.MapBrokers();
         app.MapBackups();

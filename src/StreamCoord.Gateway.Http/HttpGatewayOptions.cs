@@ -69,6 +69,10 @@ public sealed class HttpGatewayOptions
     /// <value>256 MiB by default: 16 full responses. 1 KiB to 64 GiB.</value>
     public long ConsumerMemoryBytesMax { get; set; } = 256 * 1024 * 1024;
 
+    /// <summary>Bytes per second that all searches, exports and copies through this silo may read.</summary>
+    /// <value>128 MiB by default: about a million small records, or a quarter of a SATA SSD's throughput. 1 MiB to 64 GiB.</value>
+    public long SearchBytesPerSecond { get; set; } = 128 * 1024 * 1024;
+
     /// <summary>
     /// <c>Http:AllowedHosts</c>: accepted host names, separated by semicolons. <c>*.example.com</c> allows subdomains, <c>*</c> all.
     /// </summary>

@@ -26,6 +26,7 @@ public sealed class HttpGatewayOptionsValidator : IValidateOptions<HttpGatewayOp
         Check(nameof(options.ConsumerRequestTimeoutMs), options.ConsumerRequestTimeoutMs, 0, 30_000);
         Check(nameof(options.ConsumerResponseBytesMax), options.ConsumerResponseBytesMax, KiB, GiB);
         Check(nameof(options.ConsumerMemoryBytesMax), options.ConsumerMemoryBytesMax, KiB, 64 * GiB);
+        Check(nameof(options.SearchBytesPerSecond), options.SearchBytesPerSecond, KiB * KiB, 64 * GiB);
         return failures.Count == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(failures);
 
         void Check(string key, long value, long min, long max)

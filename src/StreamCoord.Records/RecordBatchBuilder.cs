@@ -143,6 +143,14 @@ public sealed class RecordBatchBuilder : IDisposable
         EndRecord(offsetDelta, record.StoredTimestampMs, at + record.Body.Length);
     }
 
+    /// <summary>Appends the key, value and headers of another batch's record at the next offset.</summary>
+    public void AppendCopy(long timestampMs, in RecordSlice record)
+    {
+        Span<byte> target = BeginRecord(_lastOffsetDelta + 1, timestampMs, record.SizeBytes, out int at);
+        record.Body.CopyTo(target[at..]);
+        EndRecord(_lastOffsetDelta + 1, timestampMs, at + record.SizeBytes);
+    }
+
     /// <summary>Finishes the batch and begins the next. The caller owns the batch.</summary>
     /// <exception cref="InvalidOperationException">There is no record.</exception>
     public RecordData Build()

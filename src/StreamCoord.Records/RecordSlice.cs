@@ -52,4 +52,7 @@ public readonly struct RecordSlice
             return new RecordHeaders(body[at..], count);
         }
     }
+
+    /// <summary>The encoded key, value and headers.</summary>
+    internal ReadOnlySpan<byte> Body => _body.Span;
 }

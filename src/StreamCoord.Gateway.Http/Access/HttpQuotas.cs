@@ -46,6 +46,13 @@ internal sealed class HttpQuotas(ClientQuotas quotas, HttpAuthentication authent
         }
     }
 
+    /// <summary>Creates the guard that counts a request's records against its caller's quota.</summary>
+    public TransferGuard CreateGuard(HttpContext context, RecordTransfer transfer)
+    {
+        string user = (context.Caller() ?? Principal.Anonymous).Name;
+        return new TransferGuard(context, authentication, bytes => quotas.Record(transfer.Kind, user, NoClientId, bytes), time);
+    }
+
     private static RequestException Throttled(QuotaKind kind, string user, TimeSpan wait) =>
         new(
             GatewayErrors.Throttled(
@@ -69,7 +76,7 @@ internal sealed class HttpQuotas(ClientQuotas quotas, HttpAuthentication authent
                 throw Throttled(transfer.Kind, user, ofBytes);
             }
             wait = ofBytes > wait ? ofBytes : wait;
-            Guard(context, transfer, user);
+            Guard(context, transfer);
         }
         if (wait > TimeSpan.Zero)
         {
@@ -81,9 +88,9 @@ internal sealed class HttpQuotas(ClientQuotas quotas, HttpAuthentication authent
         await served;
     }
 
-    private void Guard(HttpContext context, RecordTransfer transfer, string user)
+    private void Guard(HttpContext context, RecordTransfer transfer)
     {
-        var guard = new TransferGuard(context, authentication, bytes => quotas.Record(transfer.Kind, user, NoClientId, bytes), time);
+        TransferGuard guard = CreateGuard(context, transfer);
         if (transfer == RecordTransfer.Out)
         {
             context.Features.Set<IHttpResponseBodyFeature>(

@@ -107,7 +107,10 @@ internal sealed class GroupReader(IGrainFactory grains, PartitionReads reads)
                     member.GroupInstanceId,
                     member.ClientId,
                     ConsumerProtocol.ReadAssignment(member.Assignment.Span) ?? []
-                )),
+                )
+                {
+                    Host = member.ClientHost,
+                }),
             ]
         );
 
@@ -130,7 +133,10 @@ internal sealed class GroupReader(IGrainFactory grains, PartitionReads reads)
                                 topic.Partitions.Select(partition => new TopicPartition(group.TopicNames[topic.TopicId], partition))
                             ),
                     ]
-                )),
+                )
+                {
+                    Host = member.ClientHost,
+                }),
             ]
         );
 

@@ -21,4 +21,7 @@ internal sealed record GroupView(
 /// <param name="InstanceId">The group instance id of a static member, or null.</param>
 /// <param name="ClientId">The client id.</param>
 /// <param name="Assignment">The assigned partitions.</param>
-internal sealed record GroupMemberView(string MemberId, string? InstanceId, string ClientId, IReadOnlyList<TopicPartition> Assignment);
+internal sealed record GroupMemberView(string MemberId, string? InstanceId, string ClientId, IReadOnlyList<TopicPartition> Assignment)
+{
+    public string Host { get; init; } = "";
+}

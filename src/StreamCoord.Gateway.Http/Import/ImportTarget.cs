@@ -1,4 +1,5 @@
 using StreamCoord.Records;
+using StreamCoord.Topics;
 
 namespace StreamCoord.Gateway.Http.Import;
 
@@ -14,6 +15,19 @@ internal sealed record ImportTarget(string Topic, int PartitionCount, int BatchB
 
     /// <summary>The target batch size: large enough to write efficiently, small enough that pipelining starts early.</summary>
     public int BatchBytesTarget => Math.Min(BatchBytesWanted, BatchBytesMax);
+
+    public static ImportTarget Of(TopicDescription topic, HttpGatewayOptions options)
+    {
+        int batchBytesMax = (int)TopicConfigs.Number(topic.Configs, TopicConfigs.MaxMessageBytes);
+        bool isCompacted = TopicConfigs.Value(topic.Configs, TopicConfigs.CleanupPolicy).Contains("compact", StringComparison.Ordinal);
+        return new ImportTarget(
+            topic.Name,
+            topic.Partitions.Count,
+            batchBytesMax,
+            Math.Min(batchBytesMax, options.RequestBodyBytesMax),
+            isCompacted
+        );
+    }
 
     /// <summary>True when a record of this size fits a batch of its own.</summary>
     public bool Fits(long recordBytes) => BatchLayout.HeaderSizeBytes + recordBytes <= BatchBytesMax;

@@ -23,9 +23,20 @@ internal static class RecordJson
     /// <param name="partition">The record's partition.</param>
     /// <param name="record">The record.</param>
     /// <param name="sendAsync">Called after each chunk to flush the output.</param>
-    public static async ValueTask WriteAsync(Utf8JsonWriter writer, int partition, RecordSlice record, Func<ValueTask> sendAsync)
+    /// <param name="topic">The topic to name in the record, if any.</param>
+    public static async ValueTask WriteAsync(
+        Utf8JsonWriter writer,
+        int partition,
+        RecordSlice record,
+        Func<ValueTask> sendAsync,
+        string? topic = null
+    )
     {
         WriteStart(writer, partition, record.Offset, record.TimestampMs);
+        if (topic is not null)
+        {
+            writer.WriteString("topic", topic);
+        }
         await WriteBytesAsync(writer, "key", "key_base64", record.Key, sendAsync);
         await WriteBytesAsync(writer, "value", "value_base64", record.Value, sendAsync);
         WriteEnd(writer, record.Headers);
@@ -59,7 +70,14 @@ internal static class RecordJson
 
     private static void WriteEnd(Utf8JsonWriter writer, RecordHeaders headers)
     {
-        writer.WriteStartArray("headers");
+        writer.WritePropertyName("headers");
+        WriteHeaders(writer, headers);
+        writer.WriteEndObject();
+    }
+
+    public static void WriteHeaders(Utf8JsonWriter writer, RecordHeaders headers)
+    {
+        writer.WriteStartArray();
         foreach (RecordHeaderView header in headers)
         {
             writer.WriteStartObject();
@@ -72,7 +90,6 @@ internal static class RecordJson
             writer.WriteEndObject();
         }
         writer.WriteEndArray();
-        writer.WriteEndObject();
     }
 
     private static async ValueTask WriteBytesAsync(

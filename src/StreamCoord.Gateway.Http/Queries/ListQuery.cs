@@ -37,6 +37,23 @@ internal sealed record ListQuery(string Filter, string? Sort, int Offset, int Li
         return new Page<T>([.. Order(matching, fields).Skip(Offset).Take(Limit)], matching.Length);
     }
 
+    /// <summary>Like Apply for a list whose first field is the name. In that order, it summarizes only the items of the page.</summary>
+    public Page<T> Summarize<TItem, T>(
+        IEnumerable<TItem> items,
+        Func<TItem, string> name,
+        Func<TItem, T> summarize,
+        params (string Name, Func<T, IComparable?> Key)[] fields
+    )
+    {
+        if (Sort is null || Sort.TrimStart('-') == fields[0].Name)
+        {
+            Page<TItem> page = Apply(items, name, (fields[0].Name, name));
+            return new Page<T>([.. page.Items.Select(summarize)], page.Total);
+        }
+        T[] matching = [.. items.Where(item => Matches(name(item))).Select(summarize)];
+        return new Page<T>([.. Order(matching, fields).Skip(Offset).Take(Limit)], matching.Length);
+    }
+
     private IEnumerable<T> Order<T>(T[] items, (string Name, Func<T, IComparable?> Key)[] fields)
     {
         if (Sort is null)

@@ -1,6 +1,9 @@
 using System.Buffers;
+using System.Text;
 using System.Text.Unicode;
 using StreamCoord.Api.Models;
+using StreamCoord.Gateway.Http.Resources;
+using StreamCoord.Records;
 
 namespace StreamCoord.Gateway.Http.Queries;
 
@@ -8,6 +11,33 @@ namespace StreamCoord.Gateway.Http.Queries;
 internal static class Previews
 {
     public const int BytesDefault = 4_096;
+
+    private const int HeadersMax = 100;
+    private const int HeaderBytesMin = 128;
+
+    public static int BytesMaxOf(HttpContext context) => RequestParameters.Number(context, "value_bytes", BytesDefault, 0, BytesDefault);
+
+    /// <summary>The limit applies to the key, to the value, and to the first 100 headers together.</summary>
+    public static RecordPreview Of(TopicPartition partition, in RecordSlice record, int bytesMax)
+    {
+        List<HeaderPreview> headers = [];
+        for (RecordHeaders all = record.Headers; headers.Count < HeadersMax && all.MoveNext(); )
+        {
+            RecordHeaderView header = all.Current;
+            int shareBytes = Math.Max(bytesMax / record.HeaderCount, HeaderBytesMin);
+            string name = Encoding.UTF8.GetString(header.NameUtf8[..Math.Min(header.NameUtf8.Length, shareBytes)]);
+            headers.Add(new HeaderPreview(name, header.Value.IsNull ? null : Of(header.Value.Span, shareBytes)));
+        }
+        return new RecordPreview(
+            partition.Topic,
+            partition.Partition,
+            record.Offset.Value,
+            record.TimestampMs,
+            record.Key is { } key ? Of(key.Span, bytesMax) : null,
+            record.Value is { } value ? Of(value.Span, bytesMax) : null,
+            headers
+        );
+    }
 
     public static BytesPreview Of(ReadOnlySpan<byte> bytes, int bytesMax)
     {

@@ -46,7 +46,7 @@ internal sealed class RecordImportResource(
     private async Task ImportAsync(HttpContext context, string topic, PipeReader text, ImportFormat format)
     {
         TopicDescription description = await TopicLookup.DescribeOrCreateAsync(grains, context, topic);
-        ImportTarget target = TargetOf(context.Complete(description));
+        ImportTarget target = ImportTarget.Of(context.Complete(description), options.Value);
         ImportProgress progress = ProgressOf(context, target);
         PartitionImport[] lanes =
         [
@@ -140,19 +140,6 @@ internal sealed class RecordImportResource(
                 );
 
     private static long CountOf(PartitionImport[] lanes) => lanes.Sum(lane => lane.RecordCount);
-
-    private ImportTarget TargetOf(TopicDescription topic)
-    {
-        int batchBytesMax = (int)TopicConfigs.Number(topic.Configs, TopicConfigs.MaxMessageBytes);
-        bool isCompacted = TopicConfigs.Value(topic.Configs, TopicConfigs.CleanupPolicy).Contains("compact", StringComparison.Ordinal);
-        return new ImportTarget(
-            topic.Name,
-            topic.Partitions.Count,
-            batchBytesMax,
-            Math.Min(batchBytesMax, options.Value.RequestBodyBytesMax),
-            isCompacted
-        );
-    }
 
     private static void WriteResult(Utf8JsonWriter writer, PartitionImport[] lanes)
     {

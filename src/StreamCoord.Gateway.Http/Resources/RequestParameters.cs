@@ -7,9 +7,10 @@ namespace StreamCoord.Gateway.Http.Resources;
 internal static class RequestParameters
 {
     /// <summary>Returns the validated topic name in the path.</summary>
-    public static string Topic(HttpContext context)
+    public static string Topic(HttpContext context) => RequireValid(Route(context, "topic"));
+
+    public static string RequireValid(string name)
     {
-        string name = Route(context, "topic");
         if (TopicName.Check(name) is { } problem)
         {
             RequestException.Throw(GatewayErrors.Of(ErrorCode.InvalidTopicException, problem));
@@ -71,6 +72,26 @@ internal static class RequestParameters
             );
         }
         return number;
+    }
+
+    /// <summary>An offset or timestamp in the query, or null.</summary>
+    public static long? OptionalNumber(HttpContext context, string name) =>
+        Query(context, name) is not { } text ? null
+        : long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long number) ? number
+        : throw new RequestException(GatewayErrors.InvalidRequest($"The parameter {name} is '{text}': expected a non-negative number."));
+
+    public static int? OptionalPartition(HttpContext context) =>
+        Query(context, "partition") is null ? null : Number(context, "partition", 0, 0, int.MaxValue);
+
+    /// <summary>One of several words in the query. The first is the default.</summary>
+    public static string Choice(HttpContext context, string name, params string[] choices)
+    {
+        string text = Query(context, name) ?? choices[0];
+        return choices.Contains(text)
+            ? text
+            : throw new RequestException(
+                GatewayErrors.InvalidRequest($"The parameter {name} is '{text}': expected {string.Join(" or ", choices)}.")
+            );
     }
 
     /// <summary>A parameter of the query, or null.</summary>

@@ -54,6 +54,13 @@ internal static class TopicLookup
     public static IPartitionGrain Leader(IGrainFactory grains, string topic, int partition) =>
         grains.GetGrain<IPartitionGrain>(new TopicPartition(topic, partition).ToString());
 
+    /// <summary>All partitions of a topic, or only one, which must exist.</summary>
+    public static IEnumerable<TopicPartition> Partitions(TopicDescription topic, int? only)
+    {
+        RequirePartition(topic, only ?? 0);
+        return Enumerable.Range(only ?? 0, only is null ? topic.Partitions.Count : 1).Select(p => new TopicPartition(topic.Name, p));
+    }
+
     /// <summary>Rejects a partition number that the topic does not have.</summary>
     public static void RequirePartition(TopicDescription topic, int partition)
     {

@@ -26,6 +26,12 @@ internal static class HttpSettings
             ReadOnly = settings.Flag("Console:ReadOnly", defaults.ReadOnly),
             RequestBodyBytesMax = settings.Number("Http:RequestBodyBytesMax", defaults.RequestBodyBytesMax, long.MinValue, long.MaxValue),
             StreamHeartbeatMs = settings.Number("Http:StreamHeartbeatMs", defaults.StreamHeartbeatMs, int.MinValue, int.MaxValue),
+            SearchBytesPerSecond = settings.Number(
+                "Http:SearchBytesPerSecond",
+                defaults.SearchBytesPerSecond,
+                long.MinValue,
+                long.MaxValue
+            ),
             StreamsMax = settings.Number("Http:StreamsMax", defaults.StreamsMax, int.MinValue, int.MaxValue),
             StreamQueuedEventsMax = settings.Number(
                 "Http:StreamQueuedEventsMax",

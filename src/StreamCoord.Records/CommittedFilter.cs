@@ -1,13 +1,12 @@
 using StreamCoord.Partitions;
-using StreamCoord.Records;
 
-namespace StreamCoord.Client.Consuming;
+namespace StreamCoord.Records;
 
 /// <summary>
 /// Identifies the aborted batches in one fetch: a producer's batches from the first offset of an aborted transaction to its marker. Batches
 /// must be passed in offset order. Not safe for concurrent use.
 /// </summary>
-internal sealed class CommittedFilter(IReadOnlyList<AbortedTransaction> aborted)
+public sealed class CommittedFilter(IReadOnlyList<AbortedTransaction> aborted)
 {
     private readonly Queue<AbortedTransaction> _coming = new(aborted.OrderBy(one => one.FirstOffset.Value));
     private readonly HashSet<long> _dropped = [];
