@@ -11,22 +11,22 @@ internal sealed class ClusterFigures(ClusterSurvey survey, TopicImages images, S
     private static readonly TimeSpan LifetimeMin = TimeSpan.FromMilliseconds(900);
     private static readonly TimeSpan LifetimePerItem = TimeSpan.FromMicroseconds(150);
 
+    // After this, a request gets the expired snapshot, so that neither a large survey nor a silent node delays a page.
+    private static readonly TimeSpan RefreshPatience = TimeSpan.FromMilliseconds(30);
+
     // Guards _shared.
     private readonly Lock _lock = new();
     private Shared? _shared;
 
-    public Task<ClusterSnapshot> ReadAsync()
+    public async Task<ClusterSnapshot> ReadAsync()
     {
-        lock (_lock)
+        (Task<ClusterSnapshot> newest, Task<ClusterSnapshot>? previous) = EnsureSurvey();
+        if (previous is null)
         {
-            if (_shared is null || IsExpired(_shared))
-            {
-                var shared = new Shared(images.Current, time.GetTimestamp());
-                shared.Snapshot = Task.Run(() => TakeAsync(shared));
-                _shared = shared;
-            }
-            return _shared.Snapshot!;
+            return await newest;
         }
+        await ((Task)newest).WaitAsync(RefreshPatience, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return await (newest.IsCompleted ? newest : previous);
     }
 
     public void Invalidate()
@@ -60,6 +60,24 @@ internal sealed class ClusterFigures(ClusterSurvey survey, TopicImages images, S
         }
     }
 
+    private (Task<ClusterSnapshot> Newest, Task<ClusterSnapshot>? Previous) EnsureSurvey()
+    {
+        lock (_lock)
+        {
+            if (_shared is null || IsExpired(_shared))
+            {
+                var shared = new Shared(images.Current, time.GetTimestamp());
+                shared.Previous =
+                    _shared is { Snapshot.IsCompletedSuccessfully: true } && ReferenceEquals(_shared.Topics, shared.Topics)
+                        ? _shared.Snapshot
+                        : null;
+                shared.Snapshot = Task.Run(() => TakeAsync(shared));
+                _shared = shared;
+            }
+            return (_shared.Snapshot!, _shared.Previous);
+        }
+    }
+
     private bool IsExpired(Shared shared) =>
         shared.Snapshot!.IsCompleted
         && (!ReferenceEquals(shared.Topics, images.Current) || time.GetElapsedTime(shared.BegunAt) >= shared.Lifetime);
@@ -75,6 +93,9 @@ internal sealed class ClusterFigures(ClusterSurvey survey, TopicImages images, S
     private sealed record Shared(TopicImage Topics, long BegunAt)
     {
         public Task<ClusterSnapshot>? Snapshot { get; set; }
+
+        /// <summary>The snapshot that this one replaces, if only its age is the reason.</summary>
+        public Task<ClusterSnapshot>? Previous { get; set; }
 
         /// <summary>Set before the snapshot completes; zero if it fails.</summary>
         public TimeSpan Lifetime { get; set; }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using StreamCoord.Figures;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Replicas;
@@ -6,7 +7,7 @@ using StreamCoord.Log;
 namespace StreamCoord.Grains.Figures;
 
 /// <summary>
-/// Measures the logs that this node leads, from memory where possible. Disk reads that take too long are left for a later call. Used only
+/// Measures the logs that this node leads, from memory where possible. Disk reads that take too long continue in the background. Used only
 /// in the turns of <see cref="NodeFiguresGrain"/>.
 /// </summary>
 internal sealed class LedLogs(ReplicaRegistry replicas, LeadershipCache rows, TimeProvider time)
@@ -14,9 +15,10 @@ internal sealed class LedLogs(ReplicaRegistry replicas, LeadershipCache rows, Ti
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(100);
 
     private Task _opening = Task.CompletedTask;
+    private Task _reading = Task.CompletedTask;
 
-    // The previous result, so that a group that does not advance causes no reads. Never changed, only replaced.
-    private Dictionary<LogPosition, long> _timestampsMs = [];
+    // The timestamps at the current positions, or -1, so that a group that does not advance causes no reads. Filled by _reading.
+    private readonly ConcurrentDictionary<LogPosition, long> _timestampsMs = new();
 
     public async Task<LogReport> MeasureAsync(TopicId[]? topics, LogPosition[] positions)
     {
@@ -27,13 +29,13 @@ internal sealed class LedLogs(ReplicaRegistry replicas, LeadershipCache rows, Ti
         if (_opening.IsCompleted && Array.FindAll(led, IsUnopened) is { Length: > 0 } unopened)
         {
             _opening = Task.Run(() => OpenAsync(unopened));
-            await _opening
-                .WaitAsync(Patience, time)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            await AwaitBrieflyAsync(_opening);
         }
         List<LogFigures> logs = [.. led.Select(row => Measure(replicas.TryFind(row.TopicId, row.Partition))).OfType<LogFigures>()];
-        bool isComplete = await FindTimestampsAsync(positions);
-        return new LogReport(logs, _timestampsMs, isComplete && logs.Count == led.Length);
+        HashSet<LogPosition> unread = [.. FindUnread(positions)];
+        await RefreshTimestampsAsync(unread);
+        bool isComplete = logs.Count == led.Length && unread.All(_timestampsMs.ContainsKey);
+        return new LogReport(logs, _timestampsMs.Where(pair => pair.Value >= 0).ToDictionary(), isComplete);
     }
 
     // An unreplicated partition begins to lead only when it is used. All its records are committed.
@@ -64,36 +66,51 @@ internal sealed class LedLogs(ReplicaRegistry replicas, LeadershipCache rows, Ti
         }
     }
 
-    // Returns false if some are left.
-    private async Task<bool> FindTimestampsAsync(LogPosition[] positions)
+    private async Task AwaitBrieflyAsync(Task work) =>
+        await work.WaitAsync(Patience, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+    private IEnumerable<LogPosition> FindUnread(LogPosition[] positions)
     {
-        Dictionary<LogPosition, long> found = [];
-        (long begun, bool isComplete) = (time.GetTimestamp(), true);
         foreach (LogPosition position in positions)
         {
-            PartitionReplica? replica = replicas.TryFind(position.TopicId, position.Partition);
             if (
-                Measure(replica) is not { } log
-                || position with { Offset = Offset.Max(position.Offset, log.Start) } is var next && next.Offset >= log.End
+                Measure(replicas.TryFind(position.TopicId, position.Partition)) is { } log
+                && Offset.Max(position.Offset, log.Start) < log.End
             )
             {
-                continue;
-            }
-            if (_timestampsMs.TryGetValue(next, out long knownMs) || found.TryGetValue(next, out knownMs))
-            {
-                found[next] = knownMs;
-            }
-            else if (time.GetElapsedTime(begun) > Patience)
-            {
-                isComplete = false;
-            }
-            else if (await FindTimestampAsync(replica!.Log, next.Offset) is >= 0 and var timestampMs)
-            {
-                found[next] = timestampMs;
+                yield return position with
+                {
+                    Offset = Offset.Max(position.Offset, log.Start),
+                };
             }
         }
-        _timestampsMs = found;
-        return isComplete;
+    }
+
+    private Task RefreshTimestampsAsync(HashSet<LogPosition> wanted)
+    {
+        // A marker without a record after it has no timestamp yet, but can get one.
+        foreach ((LogPosition position, _) in _timestampsMs.Where(pair => pair.Value < 0 || !wanted.Contains(pair.Key)))
+        {
+            _timestampsMs.TryRemove(position, out _);
+        }
+        LogPosition[] missing = [.. wanted.Where(position => !_timestampsMs.ContainsKey(position))];
+        if (missing.Length == 0)
+        {
+            return Task.CompletedTask;
+        }
+        _reading = _reading.IsCompleted ? Task.Run(() => ReadTimestampsAsync(missing)) : _reading;
+        return AwaitBrieflyAsync(_reading);
+    }
+
+    private async Task ReadTimestampsAsync(LogPosition[] positions)
+    {
+        foreach (LogPosition position in positions.TakeWhile(_ => !replicas.HandingOver.IsCancellationRequested))
+        {
+            if (replicas.TryFind(position.TopicId, position.Partition) is { } replica)
+            {
+                _timestampsMs[position] = await FindTimestampAsync(replica.Log, position.Offset);
+            }
+        }
     }
 
     private static async Task<long> FindTimestampAsync(PartitionLog log, Offset offset)
