@@ -79,7 +79,11 @@ internal static class CommandLine
             new CommandGroup(
                 null,
                 "",
-                [(ProduceCommand.Create(), ProduceCommand.RunAsync), (ConsumeCommand.Create(), ConsumeCommand.RunAsync)]
+                [
+                    (ProduceCommand.Create(), ProduceCommand.RunAsync),
+                    (ConsumeCommand.Create(), ConsumeCommand.RunAsync),
+                    SearchCommands.Search(),
+                ]
             ),
             terminal
         );

@@ -62,6 +62,8 @@ internal static class TopicCommands
                 ),
                 (new Command("offsets", "Show the offsets of a topic's partitions at a time.") { Topic, Time }, ShowOffsetsAsync),
                 (new Command("verify", "Verify all CRCs, offsets and epochs. Exits with 4 if data is damaged.") { Topics }, VerifyAsync),
+                SearchCommands.Export(),
+                SearchCommands.Copy(),
             ]
         );
 
