@@ -6,6 +6,7 @@ using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Server;
 using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 using StreamCoord.WebConsole.Tests.Browsing;
 
 namespace StreamCoord.WebConsole.Tests;
@@ -74,26 +75,28 @@ public sealed class SafetyTests(SampleCluster sample)
     }
 
     [Fact]
-    public async Task ACookie_IsAcceptedByAnotherSiloOfTheCluster_UnlessAlteredOrExpired()
+    public async Task ACookie_IsAcceptedOnlyBySilosOfItsDatabase_AndNotIfAlteredOrExpired()
     {
-        var clock = new TestClock();
-        await using StreamCoordServer first = await Secured.StartAsync(Stop);
-        await using StreamCoordServer second = await Secured
-            .WithSetting("Cluster:ClusterId", first.ClusterId)
-            .WithClock(clock)
-            .StartAsync(Stop);
+        using var directory = new TemporaryDirectory();
         var cookies = new CookieContainer();
+        await using (StreamCoordServer first = await Secured.WithSetting("DataDirectory", directory.Path).StartAsync(Stop))
+        {
+            await using StreamCoordServer other = await Secured.WithSetting("Cluster:ClusterId", first.ClusterId).StartAsync(Stop);
+            using var login = new ApiClient(first.HttpAddress, new SocketsHttpHandler { CookieContainer = cookies });
+            await login.SendAsync(
+                HttpMethod.Post,
+                "/v1/login",
+                ApiClient.Json(new JsonObject { ["user"] = "admin", ["password"] = "secret" }),
+                Stop
+            );
+            Assert.False((await login.GetAsync<Identity>($"{other.HttpAddress}v1/me", Stop)).IsSignedIn);
+        }
+        var clock = new TestClock();
+        await using StreamCoordServer second = await Secured.WithSetting("DataDirectory", directory.Path).WithClock(clock).StartAsync(Stop);
         using var api = new ApiClient(second.HttpAddress, new SocketsHttpHandler { CookieContainer = cookies });
-        await api.SendAsync(
-            HttpMethod.Post,
-            $"{first.HttpAddress}v1/login",
-            ApiClient.Json(new JsonObject { ["user"] = "admin", ["password"] = "secret" }),
-            Stop
-        );
         Assert.Equal("admin", (await api.GetAsync<Identity>("/v1/me", Stop)).User);
 
         clock.Advance(TimeSpan.FromHours(13));
-        api.Headers.ConnectionClose = true;
         Assert.False((await api.GetAsync<Identity>("/v1/me", Stop)).IsSignedIn);
 
         string[] ticket = cookies.GetAllCookies()[0].Value.Split('.');

@@ -12,6 +12,14 @@ function reloadWhenBack() {
   }, 1000);
 }
 
+// A tab keeps the login with which it connected, so signing out reloads the others.
+const signOuts = new BroadcastChannel('sign-out');
+signOuts.onmessage = () => location.reload();
+if (location.search === '?signed-out') {
+  history.replaceState(null, '', './');
+  signOuts.postMessage(null);
+}
+
 window.startConsole = name => {
   const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
   Blazor.rootComponents.add(app, name, { zone, offsetMinutes: -new Date().getTimezoneOffset() });

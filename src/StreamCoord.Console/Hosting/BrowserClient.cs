@@ -27,14 +27,20 @@ internal sealed class BrowserClient : ApiClient
     }
 
     /// <summary>Stores what the client needs as claims, the only part of a request that reaches a Blazor circuit.</summary>
-    public static ClaimsPrincipal Describe(HttpContext context) =>
+    public static ClaimsPrincipal Describe(ConsoleOptions options, HttpContext context) =>
         new(
             new ClaimsIdentity([
                 new Claim("host", $"{context.Request.Host}"),
                 new Claim("address", $"{context.Connection.RemoteIpAddress}"),
-                new Claim("ticket", context.Request.Cookies[LoginCookie] ?? ""),
+                new Claim("ticket", context.Request.Cookies[CookieOf(options)] ?? ""),
             ])
         );
+
+    /// <summary>
+    /// The cookie's name in the browser. Consoles on one machine share cookies, and must not send one to another cluster.
+    /// </summary>
+    public static string CookieOf(ConsoleOptions options) =>
+        options.Api is null ? LoginCookie : $"{LoginCookie}_{Escape(options.Api.Authority)}";
 
     /// <summary>Whether an exception is a rejected request or a lost connection, which a page shows as a message.</summary>
     public static bool IsExpected(Exception failure) =>

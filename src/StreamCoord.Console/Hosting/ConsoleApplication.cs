@@ -44,7 +44,7 @@ internal sealed class ConsoleApplication(ConsoleOptions options, IServiceProvide
         (ServiceProvider services, RequestDelegate pipeline) = await _built;
         await using AsyncServiceScope scope = services.CreateAsyncScope();
         context.RequestServices = scope.ServiceProvider;
-        context.User = BrowserClient.Describe(context);
+        context.User = BrowserClient.Describe(options, context);
         context.SetEndpoint(null);
         await pipeline(context);
     }
@@ -91,7 +91,7 @@ internal sealed class ConsoleApplication(ConsoleOptions options, IServiceProvide
             {
                 routes.MapBlazorHub(hub => hub.Transports = HttpTransportType.WebSockets);
                 routes.MapPost("/actions/sign-in", forms.SignInAsync);
-                routes.MapPost("/actions/sign-out", FormRoutes.SignOutAsync);
+                routes.MapPost("/actions/sign-out", forms.SignOutAsync);
                 routes.MapMethods("/actions/download", ["GET", "POST"], forms.DownloadAsync);
             });
         return (provider, app.Build());

@@ -13,10 +13,10 @@ internal sealed partial class FormRoutes(ConsoleOptions options)
 {
     private const int FormBytesMax = 16 * 1024;
 
-    public static Task SignOutAsync(HttpContext context)
+    public Task SignOutAsync(HttpContext context)
     {
-        context.Response.Cookies.Delete(ApiClient.LoginCookie);
-        context.Response.Redirect($"{ConsoleHosting.Root}/");
+        context.Response.Cookies.Delete(BrowserClient.CookieOf(options), new CookieOptions { Path = ConsoleHosting.Root });
+        context.Response.Redirect($"{ConsoleHosting.Root}/?signed-out");
         return Task.CompletedTask;
     }
 
@@ -40,6 +40,7 @@ internal sealed partial class FormRoutes(ConsoleOptions options)
             SetCookieHeaderValue cookie = SetCookieHeaderValue
                 .ParseList([.. response.Headers.GetValues(HeaderNames.SetCookie)])
                 .First(one => one.Name == ApiClient.LoginCookie);
+            (cookie.Name, cookie.Path) = (BrowserClient.CookieOf(options), ConsoleHosting.Root);
             // The Origin has the browser's scheme even if a proxy has ended TLS.
             cookie.Secure = context.Request.Headers.Origin.ToString().StartsWith("https:", StringComparison.Ordinal);
             context.Response.Headers.SetCookie = cookie.ToString();

@@ -7,10 +7,9 @@ using StreamCoord.Security;
 namespace StreamCoord.Gateway.Http.Access;
 
 /// <summary>
-/// Issues and checks the value of the login cookie: user, expiry and signature. It is signed with the user's own credential, so every silo
-/// accepts it without shared state, and a new password revokes it.
+/// Issues and checks the value of the login cookie: user, expiry and signature. Every silo accepts it, and a new password revokes it.
 /// </summary>
-internal sealed class LoginTickets(UserDirectory users, ClusterIdentity cluster, TimeProvider time)
+internal sealed class LoginTickets(UserDirectory users, TimeProvider time)
 {
     public static readonly TimeSpan Lifetime = TimeSpan.FromHours(12);
 
@@ -37,6 +36,6 @@ internal sealed class LoginTickets(UserDirectory users, ClusterIdentity cluster,
     private string Write(string user, long expires)
     {
         string claims = string.Create(CultureInfo.InvariantCulture, $"{Base64Url.EncodeToString(Encoding.UTF8.GetBytes(user))}.{expires}");
-        return $"{claims}.{Base64Url.EncodeToString(users.Sign(user, cluster.ClusterId, claims))}";
+        return $"{claims}.{Base64Url.EncodeToString(users.Sign(user, claims))}";
     }
 }

@@ -17,13 +17,13 @@ public sealed class UserDirectory(IReadOnlyDictionary<string, string> configured
     /// <summary>Verifies access tokens, whose users need no password; null if tokens are not accepted.</summary>
     public ITokenVerifier? Tokens { get; init; }
 
+    /// <summary>The key of <see cref="Sign"/> that all silos share. If null, signatures are valid only on this silo.</summary>
+    public byte[]? SigningSecret { get; init; }
+
     private readonly FrozenDictionary<string, string> _configured = configured.ToFrozenDictionary();
 
     // Caches the SCRAM credentials derived from configured passwords.
     private readonly ConcurrentDictionary<(string User, SaslMechanism Mechanism), ScramCredential> _derived = new();
-
-    // Caches the signing keys of configured users, by salt. Those in _derived differ between silos.
-    private readonly ConcurrentDictionary<string, ScramCredential> _signing = new();
 
     // The HMAC of the last verified password for each stored credential. An entry is collected with its credential.
     private readonly ConditionalWeakTable<ScramCredential, byte[]> _verified = [];
@@ -72,22 +72,16 @@ public sealed class UserDirectory(IReadOnlyDictionary<string, string> configured
         return isRight;
     }
 
-    /// <summary>Signs a message with a key that is the same on all silos of the cluster, until the user's password changes.</summary>
-    public byte[] Sign(string user, string clusterId, string message)
+    /// <summary>Signs a message for a user. The signature changes with the user's password.</summary>
+    public byte[] Sign(string user, string message)
     {
-        ScramCredential? credential = _configured.TryGetValue(user, out string? password)
-            ? _signing.GetOrAdd($"{clusterId}/{user}", salt =>
-                ScramCredential.FromPassword(
-                    SaslMechanism.ScramSha256,
-                    password,
-                    Encoding.UTF8.GetBytes(salt),
-                    ScramCredential.IterationsMax
-                )
-            )
-            : store.Current.Users.GetValueOrDefault(user)?.Of(SaslMechanism.Plain);
+        string? credential = _configured.GetValueOrDefault(user)
+            ?? store.Current.Users.GetValueOrDefault(user)?.Of(SaslMechanism.Plain)?.Write();
         // An unknown user gets a random key, so no signature is ever valid.
-        byte[] key = credential is null ? RandomNumberGenerator.GetBytes(SaltBytes) : Encoding.UTF8.GetBytes(credential.Write());
-        return HMACSHA256.HashData(key, Encoding.UTF8.GetBytes($"{clusterId}/{message}"));
+        byte[] key = credential is null
+            ? RandomNumberGenerator.GetBytes(SaltBytes)
+            : HMACSHA256.HashData(SigningSecret ?? secret, Encoding.UTF8.GetBytes(credential));
+        return HMACSHA256.HashData(key, Encoding.UTF8.GetBytes(message));
     }
 
     private byte[] Fingerprint(string password) => HMACSHA256.HashData(secret, Encoding.UTF8.GetBytes(password));

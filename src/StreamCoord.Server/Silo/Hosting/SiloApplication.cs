@@ -84,6 +84,7 @@ internal static class SiloApplication
             RandomNumberGenerator.GetBytes(UserSecretBytes)
         )
         {
+            SigningSecret = resources.SigningSecret,
             Tokens = provider.GetService<ITokenVerifier>(),
         });
         options.HttpGateway.AdvertisedEndpoint = options.Listeners.HttpAdvertised;

@@ -38,6 +38,9 @@ internal sealed class SiloResources : IAsyncDisposable
     /// <summary>Null without TLS.</summary>
     public TlsCertificates? Certificates { get; private set; }
 
+    /// <summary>The key that signs login cookies; null without authorization.</summary>
+    public byte[]? SigningSecret { get; private set; }
+
     /// <exception cref="StartRefusedException">The silo cannot start with this configuration.</exception>
     /// <exception cref="DatabaseException">The database is unusable.</exception>
     public static async Task<SiloResources> OpenAsync(SiloOptionsSet options, ILoggerFactory logging)
@@ -91,6 +94,7 @@ internal sealed class SiloResources : IAsyncDisposable
             _node = await NodeLock.TakeAsync(Database, Options.Node.NodeId, TimeProvider.System, logging.CreateLogger<NodeLock>());
         }
         Known = await ClusterEntry.EnterAsync(Database, Directory, _node, restored, logging);
+        SigningSecret = Options.Authorization.Enabled ? await LoginSecret.AgreeAsync(Database) : null;
         if (Options.Tls.CertificatePath is not null)
         {
             Certificates = await TlsCertificates.OpenAsync(Options.Tls, TimeProvider.System, logging.CreateLogger<TlsCertificates>());
