@@ -13,7 +13,8 @@ public sealed partial class OutageTests(SharedCluster shared)
     /// <summary>systemd kills after 90 s, and Kubernetes after 30.</summary>
     private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(20);
 
-    [GeneratedRegex("^[^ ]+ (warn|fail|crit): ")]
+    // Event 2412 reports the write that a lone silo rejects. It can be logged just as the shutdown begins.
+    [GeneratedRegex(@"^[^ ]+ (warn|fail|crit): (?!\S+\[2412\])")]
     private static partial Regex Complaint();
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
