@@ -17,11 +17,12 @@ public sealed class StreamCoordServer : IAsyncDisposable
 
     // Unwinds what StartAsync has acquired so far, newest first. Disposal empties it.
     private readonly Stack<Func<ValueTask>> _cleanup = new();
+    private readonly Lazy<Task> _disposal;
 
     // Set before StartAsync returns the server.
     private SiloHost? _host;
 
-    private StreamCoordServer(string dataDirectory) => DataDirectory = dataDirectory;
+    private StreamCoordServer(string dataDirectory) => (DataDirectory, _disposal) = (dataDirectory, new(() => Task.Run(UnwindAsync)));
 
     /// <summary>The value for a Kafka client's <c>bootstrap.servers</c>.</summary>
     public string BootstrapServers => _host!.Endpoints.KafkaAddress;
@@ -77,8 +78,8 @@ public sealed class StreamCoordServer : IAsyncDisposable
         }
     }
 
-    /// <summary>Stops the server and deletes its temporary data directory. Later calls do nothing.</summary>
-    public ValueTask DisposeAsync() => new(Task.Run(UnwindAsync));
+    /// <summary>Stops the server and deletes its temporary data directory. Later calls wait for the first.</summary>
+    public ValueTask DisposeAsync() => new(_disposal.Value);
 
     private async Task UnwindAsync()
     {
