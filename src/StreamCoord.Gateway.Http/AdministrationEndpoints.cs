@@ -172,6 +172,7 @@ internal static class AdministrationEndpoints
             routes.ServiceProvider.GetRequiredService<BackupResource>().PostAsync,
             "Backups",
             "Take an online point-in-time backup",
+            new ChangesNothing(),
             new ClusterNeeds(AclOperation.Alter),
             new ApiAnswer(
                 StatusCodes.Status200OK,

@@ -71,7 +71,7 @@ internal static class CallerEndpoints
             new ApiAnswer(
                 StatusCodes.Status200OK,
                 "text/event-stream",
-                "Every second: a 'part' or 'problem' event for each changed response, with its index as id; then a 'tick'."
+                "Every second: a 'part' or 'problem' event for each changed response, with its index as id; a 'tick' if all answered."
             )
         );
 }

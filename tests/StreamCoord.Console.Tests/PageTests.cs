@@ -98,8 +98,11 @@ public sealed class PageTests(SampleCluster sample)
         await tab.OpenDialogAsync("Delete records");
         await tab.TypeAsync(("Before offset", "3"), ("to confirm", "markup"));
         await tab.ClickAsync("Delete records", "Configuration", "Show defaults");
-        await tab.Rows("Configuration").Filter(new() { HasText = "retention.bytes" }).GetByText("Change").First.ClickAsync();
-        await tab.TypeAsync(("retention.bytes", "123456789"));
+        await tab.Rows("Configuration")
+            .Filter(new() { Has = tab.Page.GetByText("retention.bytes", new() { Exact = true }) })
+            .GetByText("Change")
+            .First.ClickAsync();
+        await tab.TypeAsync(("retention.bytes", "123456789"), ("to confirm", "markup"));
         await tab.ClickAsync("Change");
         await tab.ShowsAsync("123456789");
         await tab.ClickAsync("Records");

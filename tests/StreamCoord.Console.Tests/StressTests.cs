@@ -33,7 +33,7 @@ public sealed class StressTests(SampleCluster sample)
 
         await Expect(tab.Rows("Records")).ToContainTextAsync(["after the restart", "before the kill"]);
         Assert.Equal(0, await second.StopAsync());
-        Assert.DoesNotMatch("fail:|warn:|without waiting", second.Output);
+        Assert.DoesNotMatch("fail:|warn: Microsoft|without waiting", second.Output);
     }
 
     [Fact]

@@ -186,6 +186,7 @@ public sealed class AccessTests : IAsyncLifetime
                 endpoint.RoutePattern.RawText == "/v1/tx"
                     || endpoint.RoutePattern.RawText!.StartsWith("/v1/znodes", StringComparison.Ordinal)
                     || endpoint.RoutePattern.RawText.StartsWith("/v1/sessions", StringComparison.Ordinal)
+                    || endpoint.Metadata.GetMetadata<CallerNeeded>() is not null
                     || endpoint.Metadata.GetMetadata<TopicNeeds>() is not null
                     || endpoint.Metadata.GetMetadata<GroupNeeds>() is not null
                     || endpoint.Metadata.GetMetadata<ClusterNeeds>() is not null,

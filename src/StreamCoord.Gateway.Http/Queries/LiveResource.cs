@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.AspNetCore.Routing.Template;
 using Microsoft.Extensions.Hosting;
+using StreamCoord.Gateway.Http.Access;
 using StreamCoord.Gateway.Http.Errors;
 using StreamCoord.Gateway.Http.Events;
 
@@ -15,11 +16,17 @@ namespace StreamCoord.Gateway.Http.Queries;
 /// <c>GET /v1/live</c>: repeats several GET requests and streams the responses that have changed. Each repetition passes through the
 /// gateway's middleware, so rights and quotas apply as they do to any request.
 /// </summary>
-internal sealed class LiveResource(StreamSlots slots, EndpointDataSource routes, IHostApplicationLifetime lifetime, TimeProvider time)
+internal sealed class LiveResource(
+    StreamSlots slots,
+    HttpAuthentication authentication,
+    EndpointDataSource routes,
+    IHostApplicationLifetime lifetime,
+    TimeProvider time
+)
 {
     private const int PartsMax = 32;
 
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     /// <summary>The middleware after routing. Set once, when the pipeline is built.</summary>
     public RequestDelegate? Pipeline { get; set; }
@@ -56,14 +63,20 @@ internal sealed class LiveResource(StreamSlots slots, EndpointDataSource routes,
     )
     {
         ulong[] sent = new ulong[parts.Length];
+        // A part that is still running, perhaps waiting for a lost silo, carries over into the next round and delays no other.
+        Dictionary<int, Task<(int, bool, byte[])>> running = [];
         while (true)
         {
-            // Concurrent, so that a part that waits for a lost silo does not hide the others.
-            await foreach (
-                Task<(int, bool, byte[])> done in Task.WhenEach(parts.Select(part => RunAsync(Repeat(context, part, stop), part)))
-            )
+            authentication.AdmitAgain(context);
+            Task round = Task.Delay(Interval, time, stop);
+            foreach (Part part in parts.Where(part => !running.ContainsKey(part.Index)))
+            {
+                running[part.Index] = RunAsync(Repeat(context, part, stop), part);
+            }
+            while (running.Count > 0 && await Task.WhenAny([.. running.Values, round]) is Task<(int, bool, byte[])> done)
             {
                 (int index, bool isOk, byte[] body) = await done;
+                running.Remove(index);
                 ulong hash = XxHash3.HashToUInt64(body);
                 if (sent[index] != hash)
                 {
@@ -71,13 +84,18 @@ internal sealed class LiveResource(StreamSlots slots, EndpointDataSource routes,
                     yield return new SseItem<byte[]>(body, isOk ? "part" : "problem") { EventId = $"{index}" };
                 }
             }
-            yield return new SseItem<byte[]>([.. "{}"u8], "tick");
-            await Task.Delay(Pause, time, stop);
+            if (running.Count == 0)
+            {
+                yield return new SseItem<byte[]>([.. "{}"u8], "tick");
+            }
+            await round;
         }
     }
 
     private async Task<(int, bool, byte[])> RunAsync(HttpContext request, Part part)
     {
+        // Leaves the socket thread, and lets the other parts start.
+        await Task.Yield();
         using var body = new MemoryStream();
         request.Response.Body = body;
         await Pipeline!(request);

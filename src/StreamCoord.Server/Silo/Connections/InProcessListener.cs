@@ -1,7 +1,10 @@
+using System.Buffers;
 using System.IO.Pipelines;
 using System.Net;
 using System.Threading.Channels;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Connections.Features;
+using StreamCoord.Silo.Hosting;
 
 namespace StreamCoord.Silo.Connections;
 
@@ -11,6 +14,7 @@ namespace StreamCoord.Silo.Connections;
 /// </summary>
 internal sealed class InProcessListener : IConnectionListenerFactory, IConnectionListenerFactorySelector, IConnectionListener
 {
+    private static readonly SocketMemoryPool Blocks = new();
     private static readonly PipeOptions Pipes = new(useSynchronizationContext: false);
 
     private readonly Channel<ConnectionContext> _connections = Channel.CreateUnbounded<ConnectionContext>();
@@ -48,12 +52,19 @@ internal sealed class InProcessListener : IConnectionListenerFactory, IConnectio
         return _connections.Writer.TryWrite(connection) ? new ClientStream(connection) : throw new IOException("The silo is stopping.");
     }
 
-    private sealed class Connection : DefaultConnectionContext, IDuplexPipe
+    private sealed class Connection : DefaultConnectionContext, IDuplexPipe, IMemoryPoolFeature
     {
         // Never disposed, because either side may close the connection at any time.
         private readonly CancellationTokenSource _closed = new();
 
-        public Connection() => (Transport, ConnectionClosed) = (this, _closed.Token);
+        public Connection()
+        {
+            (Transport, ConnectionClosed) = (this, _closed.Token);
+            Features.Set<IMemoryPoolFeature>(this);
+        }
+
+        // Kestrel rents with a size of 0 and expects a whole block, which the shared pool does not return.
+        public MemoryPool<byte> MemoryPool => Blocks;
 
         public Pipe Requests { get; } = new(Pipes);
 
@@ -66,7 +77,9 @@ internal sealed class InProcessListener : IConnectionListenerFactory, IConnectio
         public override void Abort(ConnectionAbortedException abortReason)
         {
             _ = _closed.CancelAsync();
-            Input.CancelPendingRead();
+            Requests.Writer.CancelPendingFlush();
+            Requests.Writer.Complete();
+            Responses.Reader.CancelPendingRead();
             Output.CancelPendingFlush();
         }
 
@@ -78,7 +91,7 @@ internal sealed class InProcessListener : IConnectionListenerFactory, IConnectio
         }
     }
 
-    // HttpClient cancels a request by disposing its stream while a read or write is pending, so disposal must not complete the pipes.
+    // HttpClient cancels a request by disposing its stream while a read or write is pending, so disposal must end those.
     private sealed class ClientStream(Connection connection) : Stream
     {
         private readonly Stream _responses = connection.Responses.Reader.AsStream();
@@ -100,8 +113,17 @@ internal sealed class InProcessListener : IConnectionListenerFactory, IConnectio
         public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
             _responses.ReadAsync(buffer, cancellationToken);
 
-        public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default) =>
-            await connection.Requests.Writer.WriteAsync(buffer, cancellationToken);
+        public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
+        {
+            try
+            {
+                await connection.Requests.Writer.WriteAsync(buffer, cancellationToken);
+            }
+            catch (InvalidOperationException aborted)
+            {
+                throw new IOException("The connection is closed.", aborted);
+            }
+        }
 
         public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 
