@@ -81,7 +81,8 @@ internal sealed class EventResource(IEventLog events, ITreeInspector tree, ZNode
         return query.Apply(
             (await ReadAsync(partition, withRoutine: true)).Where(recorded => (kind is null || recorded.Kind == kind) && MaySee(recorded)),
             recorded =>
-                $"{recorded.Text} {recorded.Kind} {recorded.Name} {recorded.Origin?.User} {recorded.Origin?.Address} {recorded.Origin?.Listener}"
+                $"{recorded.Text} {recorded.Kind} {recorded.Name} "
+                + $"{recorded.Origin?.User} {recorded.Origin?.Address} {recorded.Origin?.Listener}"
         );
 
         bool MaySee(RecordedEvent recorded) =>

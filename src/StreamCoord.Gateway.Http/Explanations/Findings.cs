@@ -60,7 +60,8 @@ internal static class Findings
                 ? []
                 :
                 [
-                    $"The largest lag is {worst!.RecordCount} record(s) in {worst.Partition}, assigned to {worst.Reader?.MemberId ?? "no member"}.",
+                    $"The largest lag is {worst!.RecordCount} record(s) in {worst.Partition}, "
+                        + $"assigned to {worst.Reader?.MemberId ?? "no member"}.",
                 ];
         return new Explanation(
             summary,

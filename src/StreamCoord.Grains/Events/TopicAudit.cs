@@ -42,8 +42,10 @@ internal static class TopicAudit
     private static string? Describe(TopicDescription? topic) =>
         topic is null
             ? null
-            : $"partitions={topic.Partitions.Count}\nreplication factor={topic.ReplicationFactor}\n{RecordedEvent.Lines(topic.Configs)}".TrimEnd();
+            : $"partitions={topic.Partitions.Count}\n"
+                + $"replication factor={topic.ReplicationFactor}\n{RecordedEvent.Lines(topic.Configs)}".TrimEnd();
 
     private static string Describe(PartitionAssignment partition) =>
-        $"partition={partition.Partition}\nleader={partition.Leader}\nreplicas={string.Join(',', partition.Replicas.Except(partition.Removing))}";
+        $"partition={partition.Partition}\nleader={partition.Leader}\n"
+        + $"replicas={string.Join(',', partition.Replicas.Except(partition.Removing))}";
 }
