@@ -133,4 +133,17 @@ public sealed class FigureTests(BrowsedServer server) : IClassFixture<BrowsedSer
         Assert.Equal(before.Values["records_in"].Sum(), (await own.GetAsync<Series>("/v1/series")).Values["records_in"].Sum());
         Assert.Equal((60, 10), (lag.Values["lag_records"][^2], lag.Values["lag_seconds"][^2] - lag.Values["lag_seconds"][^3]));
     }
+
+    [Fact]
+    public async Task WithoutHistory_RatesAreStillMeasured()
+    {
+        var clock = new TestClock();
+        await using var own = new BrowsedServer { Options = { TimeProvider = clock, Settings = { ["Figures:History"] = "false" } } };
+        await own.InitializeAsync();
+        await own.ProduceAsync("current", new { value = "v" });
+        clock.Advance(TimeSpan.FromSeconds(10));
+
+        await own.AwaitAsync<TopicSummary>("/v1/topics/current", topic => topic.Rates.BytesIn > 0);
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, await BrowsedServer.RefusalAsync(own.Api, "/v1/series"));
+    }
 }

@@ -29,6 +29,15 @@ public sealed class RecordBrowsingTests(BrowsedServer server) : IClassFixture<Br
         Assert.Equal((90, 101), (second.Records[0].Timestamp, second.Written));
     }
 
+    [Fact]
+    public async Task Records_CanBeFollowedLive()
+    {
+        await server.ProduceAsync("followed", new { value = "shown" });
+        using var request = new HttpRequestMessage(HttpMethod.Get, "/v1/live?part=/v1/topics/followed/records");
+
+        Assert.Contains("shown", (await server.Api.StreamAsync(request, Stop).FirstAsync(Stop)).Data, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("oldest")]
     [InlineData("newest")]
