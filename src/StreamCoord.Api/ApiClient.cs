@@ -36,7 +36,8 @@ public class ApiClient(Uri address, HttpMessageHandler handler) : IDisposable
         parameters
             .Where(parameter => parameter.Value is not (null or ""))
             .Aggregate(path, (url, parameter) =>
-                $"{url}{(url.Contains('?') ? '&' : '?')}{Escape(parameter.Name)}={Escape(FormattableString.Invariant($"{parameter.Value}"))}"
+                $"{url}{(url.Contains('?') ? '&' : '?')}{Escape(parameter.Name)}="
+                + Escape(FormattableString.Invariant($"{parameter.Value}"))
             );
 
     /// <summary>Gets a resource as one of the models.</summary>

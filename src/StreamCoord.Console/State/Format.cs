@@ -44,7 +44,9 @@ internal static class Format
                 .ToString("yyyy-MM-dd HH:mm:ss", Invariant),
         };
 
-    public static string Who(Actor? actor) => actor is null ? Unknown : $"{actor.User} at {actor.Address} ({actor.Listener})";
+    public static string Who(Actor? actor) => actor is null ? Unknown : $"{actor.User}{At(actor.Address)} ({actor.Listener})";
+
+    public static string At(string? address) => address is null or "unknown" ? "" : $" at {address}";
 
     /// <summary>Reads lines of name=value as the API's list of configurations or headers.</summary>
     /// <exception cref="FormatException">A line has no equals sign.</exception>

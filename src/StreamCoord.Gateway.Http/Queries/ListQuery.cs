@@ -63,7 +63,7 @@ internal sealed record ListQuery(string Filter, string? Sort, int Offset, int Li
         Func<T, IComparable?> key = Array.Find(fields, field => field.Name == Sort.TrimStart('-')).Key
             ?? throw new RequestException(
                 GatewayErrors.InvalidRequest(
-                    $"This list cannot be sorted by '{Sort}'. Its sort fields are: [{string.Join(", ", fields.Select(field => field.Name))}]."
+                    $"This list cannot be sorted by '{Sort}'. Sort fields: [{string.Join(", ", fields.Select(field => field.Name))}]."
                 )
             );
         return (Sort.StartsWith('-') ? items.OrderByDescending(key, Ordinal) : items.OrderBy(key, Ordinal)).ThenBy(fields[0].Key, Ordinal);

@@ -54,8 +54,9 @@ internal static class ConsolePageLoad
             second = new();
         await using IBrowserContext context = await browser.NewContextAsync();
         IPage page = await context.NewPageAsync();
-        await using SiloProcess off = await SiloProcess.StartAsync(first.Path, "--StreamCoord:Console:Enabled=false");
+        await using SiloProcess off = SiloProcess.Launch(first.Path, "--StreamCoord:Console:Enabled=false");
         await using SiloProcess on = await SiloProcess.StartAsync(second.Path);
+        await off.AwaitServingAsync(first.Path);
         await Task.Delay(Window);
         double[] idle = await Task.WhenAll(CpuPercentAsync(off, () => Task.Delay(Window)), CpuPercentAsync(on, () => Task.Delay(Window)));
         results.Add(("No page open, added % of a core", idle[1] - idle[0]));
@@ -84,7 +85,7 @@ internal static class ConsolePageLoad
             await tabs[^1].EvaluateAsync("document.body.hidden = true");
         }
         // The first two rounds compile the code.
-        for (int round = -2; round < 5; round++)
+        for (int round = -2; round < 9; round++)
         {
             (double cpuLive, double rateLive) = await MeasureThenToggleAsync();
             (double cpuPaused, double ratePaused) = await MeasureThenToggleAsync();

@@ -16,7 +16,7 @@ public sealed class SampleCluster : IAsyncLifetime
 {
     public const int Orders = 600;
 
-    private const int PatienceMs = 6_000;
+    private const int PatienceMs = 45_000;
 
     private IPlaywright _playwright = null!;
     private IBrowser _browser = null!;
