@@ -1,3 +1,5 @@
+using StreamCoord.Topics;
+
 namespace StreamCoord.Grains.Backups;
 
 /// <summary>The offset ranges of all partitions of all topics. Immutable.</summary>
@@ -15,7 +17,11 @@ internal sealed record PartitionCuts(IReadOnlyList<PartitionCut> All, (TopicPart
         {
             return $"The end offset of {failed.Partition} could not be read: {failed.Message}";
         }
-        return before.All.ExceptBy(All.Select(cut => cut.TopicId), cut => cut.TopicId).FirstOrDefault() is { } gone
+        return
+            before
+                .All.ExceptBy(All.Select(cut => cut.TopicId), cut => cut.TopicId)
+                .FirstOrDefault(cut => !JournalTopics.Contains(cut.Partition.Topic))
+                is { } gone
             ? $"Topic '{gone.Partition.Topic}' was being deleted."
             : null;
     }

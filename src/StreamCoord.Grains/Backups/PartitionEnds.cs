@@ -16,12 +16,21 @@ internal sealed class PartitionEnds(IGrainFactory grains, ServiceTree tree, Inte
     public async Task<PartitionCuts> FindAsync()
     {
         ConcurrentBag<(PartitionCut Cut, PartitionDescription Description)> found = [];
+        // An unavailable journal is left out, so that it cannot prevent a backup of the users' data.
+        ConcurrentBag<TopicId> unavailable = [];
         var partitions = (await ListAsync()).SelectMany(topic =>
             topic.Partitions.Select(partition => (topic.TopicId, Partition: new TopicPartition(topic.Name, partition.Partition)))
         );
         await Parallel.ForEachAsync(partitions, new ParallelOptions { MaxDegreeOfParallelism = CallsMax }, async (one, _) =>
         {
-            PartitionDescription description = await grains.GetGrain<IPartitionGrain>(one.Partition.ToString()).Describe();
+            Task<PartitionDescription> call = grains.GetGrain<IPartitionGrain>(one.Partition.ToString()).Describe();
+            await ((Task)call).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (JournalTopics.Contains(one.Partition.Topic) && (!call.IsCompletedSuccessfully || (await call).Error != ErrorCode.None))
+            {
+                unavailable.Add(one.TopicId);
+                return;
+            }
+            PartitionDescription description = await call;
             found.Add(
                 (
                     new PartitionCut(
@@ -39,6 +48,7 @@ internal sealed class PartitionEnds(IGrainFactory grains, ServiceTree tree, Inte
             [
                 .. found
                     .Select(partition => partition.Cut)
+                    .Where(cut => !unavailable.Contains(cut.TopicId))
                     .OrderBy(cut => cut.Partition.Topic, StringComparer.Ordinal)
                     .ThenBy(cut => cut.Partition.Partition),
             ],

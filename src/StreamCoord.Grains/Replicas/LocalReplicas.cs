@@ -1,10 +1,13 @@
 using StreamCoord.Grains.Leadership;
+using StreamCoord.Grains.Topics;
 using StreamCoord.Partitions;
+using StreamCoord.Topics;
 
 namespace StreamCoord.Grains.Replicas;
 
 /// <inheritdoc cref="ILocalReplicas"/>
-internal sealed class LocalReplicas(ReplicaRegistry replicas, LeadershipCache rows, ClusterIdentity identity) : ILocalReplicas
+internal sealed class LocalReplicas(ReplicaRegistry replicas, LeadershipCache rows, ClusterIdentity identity, InternalTopics internalTopics)
+    : ILocalReplicas
 {
     /// <inheritdoc/>
     public async ValueTask<ReplicaSize?> MeasureAsync(TopicId topicId, int partition)
@@ -28,5 +31,10 @@ internal sealed class LocalReplicas(ReplicaRegistry replicas, LeadershipCache ro
 
     /// <inheritdoc/>
     public int CountBehind() =>
-        rows.All.Count(row => row.Replicas.Contains(identity.NodeId) && !row.InSync.Members.Contains(identity.Replica));
+        rows.All.Count(row =>
+            row.Replicas.Contains(identity.NodeId) && !row.InSync.Members.Contains(identity.Replica) && !IsJournal(row.TopicId)
+        );
+
+    // A journal that has lost its only replica must not stop a rolling restart.
+    private bool IsJournal(TopicId topicId) => internalTopics.Find(topicId) is { } topic && JournalTopics.Contains(topic.Name);
 }
