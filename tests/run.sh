@@ -67,7 +67,7 @@ count_project() {
 # Prints the test projects, the slowest first, so that none of them runs alone at the end.
 list_projects() {
     {
-        printf 'StreamCoord.%s.Tests\n' Cluster Conformance Packaging Grains Gateway.Kafka Silo Client
+        printf 'StreamCoord.%s.Tests\n' Cluster Conformance Silo Packaging Console Grains Gateway.Kafka Client
         basename -a tests/*.Tests
     } | awk '!seen[$0]++'
 }

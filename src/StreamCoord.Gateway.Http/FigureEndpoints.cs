@@ -127,7 +127,10 @@ internal static class FigureEndpoints
         {
             context.Response.OnStarting(() =>
             {
-                figures.Invalidate();
+                if (context.Response.StatusCode < StatusCodes.Status400BadRequest)
+                {
+                    figures.Invalidate();
+                }
                 return Task.CompletedTask;
             });
         }

@@ -28,6 +28,12 @@ public sealed record ZNodeRevision(RevisionKind Kind, Zxid Zxid, long TimestampM
     /// <summary>Whether a session owned the znode.</summary>
     public bool IsEphemeral { get; init; }
 
+    /// <summary>Whether it was a container.</summary>
+    public bool IsContainer { get; init; }
+
+    /// <summary>Its time to live, if it had one.</summary>
+    public long? TtlMs { get; init; }
+
     /// <summary>The ACL at that time. Null for a deletion.</summary>
     public IReadOnlyList<AclEntry>? Acl { get; init; }
 

@@ -34,6 +34,8 @@ public sealed class RevisionWalk(ZNodeCaller caller)
                     Version = image.Version,
                     DataOffset = offset,
                     IsEphemeral = image.Owner.IsEphemeral,
+                    IsContainer = image.Owner.IsContainer,
+                    TtlMs = image.Owner.HasTtl ? image.Owner.TtlMs : null,
                     Acl = image.Acl,
                 };
             case TreeRecordKind.Acl when !value.IsEmpty:
@@ -72,6 +74,8 @@ public sealed class RevisionWalk(ZNodeCaller caller)
                     {
                         Version = record.Version,
                         IsEphemeral = record.IsEphemeral,
+                        IsContainer = record.IsContainer,
+                        TtlMs = record.TtlMs,
                         DataOffset = revision.Kind == RevisionKind.Deleted ? Offset.None : record.DataOffset,
                     }
                 ),

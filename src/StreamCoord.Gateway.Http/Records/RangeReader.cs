@@ -57,6 +57,19 @@ internal sealed class RangeReader(PartitionReads reads, RequestMemory memory)
             .FetchAsync(range.Partition, request, stop)
             .ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         FetchReply reply = fetch.Reply;
+        if (
+            reply is { Error: ErrorCode.None, Data.Bytes.IsEmpty: true }
+            && range.Isolation == IsolationLevel.ReadCommitted
+            && reply.LastStableOffset < range.To
+        )
+        {
+            throw new RequestException(
+                GatewayErrors.Unavailable(
+                    $"A transaction is open at offset {reply.LastStableOffset} of {range.Partition}. "
+                        + $"When it has ended, continue from offset {range.From}."
+                )
+            );
+        }
         if (reply.Error == ErrorCode.OffsetOutOfRange || (reply.Error == ErrorCode.None && reply.Data.Bytes.IsEmpty))
         {
             range.From = range.From < reply.LogStartOffset ? reply.LogStartOffset : range.To;

@@ -72,7 +72,8 @@ internal sealed class HistoryResource(ITreeInspector tree, ZNodeRequests request
             RequestParameters.Query(context, "version") is not null
                 ? new SetDataOperation(path, data, RequestParameters.Number(context, "version", 0, WriteOperation.AnyVersion, int.MaxValue))
             : revision.IsEphemeral ? throw Invalid($"{path} was ephemeral, so only its client can create it again.")
-            : new CreateOperation(path, data, revision.LastAcl!);
+            : revision.TtlMs is { } ttlMs ? new CreateOperation(path, data, revision.LastAcl!, CreateMode.PersistentWithTtl, ttlMs)
+            : new CreateOperation(path, data, revision.LastAcl!, revision.IsContainer ? CreateMode.Container : CreateMode.Persistent);
         await requests.SendAsync(context, caller, write);
         context.Response.StatusCode = StatusCodes.Status204NoContent;
     }

@@ -28,12 +28,18 @@ internal sealed class GroupAudit(string groupId, IEventLog events)
         _committedMs[origin] = nowMs;
         if (isReset || !isRegular || before.Zip(after).Any(offsets => offsets.Second.Offset < offsets.First.Offset))
         {
-            Record("Reset the offsets of", before, after);
+            // Consumers can cause any number of these, which must not push out administrative entries.
+            Record("Reset the offsets of", before, after, isReset ? EventPartition.Changes : EventPartition.Routine);
         }
     }
 
     /// <summary>Records one event for each topic that differs, so that each can be shown to those who may describe the topic.</summary>
-    public void Record(string action, IReadOnlyList<FetchedOffset> before, IReadOnlyList<FetchedOffset> after)
+    public void Record(
+        string action,
+        IReadOnlyList<FetchedOffset> before,
+        IReadOnlyList<FetchedOffset> after,
+        EventPartition partition = EventPartition.Changes
+    )
     {
         ILookup<string, FetchedOffset> current = after.ToLookup(offset => offset.Partition.Topic);
         foreach (IGrouping<string, FetchedOffset> topic in before.GroupBy(offset => offset.Partition.Topic))
@@ -47,7 +53,7 @@ internal sealed class GroupAudit(string groupId, IEventLog events)
             };
             if (change.Before != change.After)
             {
-                events.Record(EventPartition.Changes, change);
+                events.Record(partition, change);
             }
         }
     }

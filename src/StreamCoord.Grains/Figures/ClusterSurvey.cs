@@ -20,7 +20,7 @@ internal sealed partial class ClusterSurvey(
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
-    private NodeId[] Alive => [.. nodes.Alive.Select(replica => replica.Node).Distinct().Where(CanReport)];
+    private NodeId[] Alive => [.. nodes.WithGrain(manifests, NodeFiguresGrain.TypeName)];
 
     /// <summary>Ends the sampling step on every node, and returns the topics that were used in it.</summary>
     public async Task<Dictionary<TopicId, Throughput>> EndStepAsync() => Sum((await AskAsync(Alive, node => node.EndStep())).Values);
@@ -70,14 +70,6 @@ internal sealed partial class ClusterSurvey(
 
     private static Dictionary<TopicId, Throughput> Sum(IEnumerable<Dictionary<TopicId, Throughput>> byNode) =>
         byNode.SelectMany(rates => rates).GroupBy(pair => pair.Key, pair => pair.Value).ToDictionary(topic => topic.Key, Throughput.Sum);
-
-    // A silo of an older version could not decode the call.
-    private bool CanReport(NodeId node) =>
-        node == nodes.Self
-        || (
-            nodes.Find(node) is { } silo
-            && manifests.Current.Silos.GetValueOrDefault(silo)?.Grains.ContainsKey(GrainType.Create(NodeFiguresGrain.TypeName)) == true
-        );
 
     private static Dictionary<string, TopicFigures> JoinTopics(
         IEnumerable<TopicDescription> topics,

@@ -25,11 +25,12 @@ internal static class ConsoleApiLoad
         await MeasureAsync(silo, "/v1/records:search?topic=orders&json=$.customer.id==999999", "event: hit");
         await MeasureAsync(silo, "/v1/topics/orders/records?limit=500", "999999");
 
-        await Parallel.ForAsync(0, Topics, new ParallelOptions { MaxDegreeOfParallelism = 32 }, async (i, _) =>
-        {
-            await ImportAsync(silo, $"topic-{i}", "one");
-            await CommitAsync(silo, i);
-        });
+        var parallel = new ParallelOptions { MaxDegreeOfParallelism = 32 };
+        await Parallel.ForAsync(0, Topics, parallel, async (i, _) => await ImportAsync(silo, $"topic-{i}", "one"));
+        await MeasureAsync(silo, "/v1/topics", $"\"total\":{Topics + 1}", isCold: true);
+
+        Console.WriteLine("With one lagging group for each topic:");
+        await Parallel.ForAsync(0, Topics, parallel, async (i, _) => await CommitAsync(silo, i));
         await MeasureAsync(silo, "/v1/topics", $"\"total\":{Topics + 1}", isCold: true);
         await MeasureAsync(silo, "/v1/topics?filter=c-77", "\"total\":111");
         await MeasureAsync(silo, "/v1/topics?sort=-size_bytes", "orders");

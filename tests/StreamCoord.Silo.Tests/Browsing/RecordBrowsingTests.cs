@@ -136,6 +136,14 @@ public sealed class RecordBrowsingTests(BrowsedServer server) : IClassFixture<Br
             ["committed", "committed", "aborted"],
             (await server.ListAllAsync("transacted", "limit=1")).Select(record => record.Value!.Text)
         );
+
+        producer.BeginTransaction();
+        await producer.ProduceAsync("transacted", new() { Value = "open" }, Stop);
+        Assert.Equal(
+            HttpStatusCode.ServiceUnavailable,
+            await BrowsedServer.RefusalAsync(server.Api, "/v1/records:copy?topic=transacted&target=transacted")
+        );
+        producer.AbortTransaction();
     }
 
     [Fact]

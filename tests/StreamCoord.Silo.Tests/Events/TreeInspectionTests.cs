@@ -61,6 +61,19 @@ public sealed class TreeInspectionTests(AuditedServer silo) : IClassFixture<Audi
     }
 
     [Fact]
+    public async Task DeletedZNode_IsHiddenByTheAclOfItsParent()
+    {
+        await using ZNodeSession session = await silo.Server.Client.OpenSessionAsync(cancellationToken: Stop);
+        await session.AuthenticateAsync(ZNodeCredentials.Digest("admin", AuditedServer.Password), Stop);
+        await session.EnsurePathAsync("/closed/open", Stop);
+        await session.DeleteAsync("/closed/open", cancellationToken: Stop);
+        await session.SetAclAsync("/closed", [new AclEntry(ZNodePermissions.All, "auth", "")], cancellationToken: Stop);
+
+        Assert.Equal(2, (await silo.GetAsync<ZNodeHistory>("/v1/tree/history?path=/closed/open")).Versions.Count);
+        Assert.Empty((await silo.GetAsync<ZNodeHistory>("/v1/tree/history?path=/closed/open", "bob")).Versions);
+    }
+
+    [Fact]
     public async Task KazooLock_PassesOnWhenItsHolderIsExpired()
     {
         const string Script = """

@@ -8,12 +8,17 @@ using StreamCoord.ZNodes;
 namespace StreamCoord.Grains.ZNodes.Inspection;
 
 /// <summary>Reads the past of a znode from the tree's log. The log has no index by path, so this scans it backward. Thread-safe.</summary>
-internal sealed class RevisionReader(TreeFeed feed, TreeLog log)
+internal sealed class RevisionReader(TreeFeed feed, TreeLog log) : IDisposable
 {
     private const int RevisionsMax = 100;
     private const int WindowRecords = 32_768;
     private const int ReadBytesMax = 256 * 1024;
     private const long ScannedBytesMax = 1024 * 1024 * 1024;
+
+    // All scans take turns, so that together they use at most one core and one disk thread.
+    private readonly SemaphoreSlim _reading = new(1, 1);
+
+    public void Dispose() => _reading.Dispose();
 
     public async Task<(IReadOnlyList<ZNodeRevision> Revisions, bool IsComplete)> ListAsync(
         ZNodeCaller caller,
@@ -25,8 +30,8 @@ internal sealed class RevisionReader(TreeFeed feed, TreeLog log)
         var walk = new RevisionWalk(caller);
         List<ZNodeRevision> found = [];
         bool hasGaps = false;
-        bool isAtStart = true;
-        await foreach (Window window in ScanAsync(path, stop))
+        bool isAtStart = false;
+        await foreach (Window window in ScanAsync(caller, path, stop))
         {
             hasGaps |= window.NewestCompactedMs > sinceMs;
             foreach (ZNodeRevision revision in window.Records.SelectMany(walk.Take))
@@ -58,7 +63,7 @@ internal sealed class RevisionReader(TreeFeed feed, TreeLog log)
     public async Task<ZNodeRevision?> FindAsync(ZNodeCaller caller, string path, Zxid zxid, CancellationToken stop)
     {
         var walk = new RevisionWalk(caller);
-        await foreach (Window window in ScanAsync(path, stop))
+        await foreach (Window window in ScanAsync(caller, path, stop))
         {
             if (window.Records.SelectMany(walk.Take).FirstOrDefault(revision => revision.Zxid == zxid) is { } found)
             {
@@ -93,13 +98,14 @@ internal sealed class RevisionReader(TreeFeed feed, TreeLog log)
         throw new HistoryGoneException("This version of the znode is no longer retained. Read its history again.");
     }
 
-    private async IAsyncEnumerable<Window> ScanAsync(string path, [EnumeratorCancellation] CancellationToken stop)
+    private async IAsyncEnumerable<Window> ScanAsync(ZNodeCaller caller, string path, [EnumeratorCancellation] CancellationToken stop)
     {
         await feed.Loaded.WaitAsync(stop);
         Offset end;
         lock (feed.Tree.Gate)
         {
-            end = RevisionWalk.EndOf(feed.Tree, path);
+            // For a deleted znode, this checks its nearest ancestor, as the history of watches does.
+            end = ReadRules.MayRead(feed.Tree, caller, path) ? RevisionWalk.EndOf(feed.Tree, path) : Offset.Zero;
         }
 
         byte[] name = Encoding.UTF8.GetBytes(path);
@@ -110,17 +116,24 @@ internal sealed class RevisionReader(TreeFeed feed, TreeLog log)
             int reads = 0;
             for (Offset next = window.From; next < end; reads++)
             {
-                stop.ThrowIfCancellationRequested();
-                using RecordData data = await log.ReadAsync(next, ReadBytesMax);
-                next = window.Read(data.Bytes.Span);
-                scannedBytes += data.Bytes.Length;
+                if (scannedBytes > ScannedBytesMax)
+                {
+                    yield break;
+                }
+                await _reading.WaitAsync(stop);
+                try
+                {
+                    using RecordData data = await log.ReadAsync(next, ReadBytesMax);
+                    next = window.Read(data.Bytes.Span);
+                    scannedBytes += data.Bytes.Length;
+                }
+                finally
+                {
+                    _reading.Release();
+                }
             }
 
             yield return window;
-            if (scannedBytes > ScannedBytesMax)
-            {
-                break;
-            }
 
             // Compaction leaves long ranges of offsets almost empty.
             (end, length) = (window.From, reads == 1 ? length * 2 : WindowRecords);
