@@ -76,12 +76,18 @@ internal sealed partial class SequencerTerm : IDisposable
         TreeFeed feed
     )
     {
-        if (feed.Tree.Applied >= Zxid.FirstOf(epoch))
+        TransactionBatches batches;
+        Sequencer sequencer;
+        // A newer epoch must not be applied between the check and the sequencer's creation.
+        lock (feed.Tree.Gate)
         {
-            return (null, ErrorCode.FencedLeaderEpoch, $"epoch {epoch} was fenced by a newer epoch.");
+            if (feed.Tree.Applied >= Zxid.FirstOf(epoch))
+            {
+                return (null, ErrorCode.FencedLeaderEpoch, $"epoch {epoch} was fenced by a newer epoch.");
+            }
+            batches = new TransactionBatches();
+            sequencer = new Sequencer(feed.Tree, context.Options, epoch, batches) { Guard = context.Guard };
         }
-        var batches = new TransactionBatches();
-        var sequencer = new Sequencer(feed.Tree, context.Options, epoch, batches) { Guard = context.Guard };
         sequencer.WriteEpochRecord(context.Time.GetUtcNow().ToUnixTimeMilliseconds(), SessionPassword.NewSecret());
         using RecordData record = batches.Take();
         AppendReply reply = await context.Partition.Append(new AppendRequest(record, RequiredAcks.All, epoch));
