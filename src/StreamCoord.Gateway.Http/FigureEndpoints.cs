@@ -30,7 +30,7 @@ internal static class FigureEndpoints
             OverviewResource.ListBrokersAsync,
             Tag,
             "List brokers with replicas and disk space",
-            [.. ListQuery.Parameters]
+            [new ClusterNeeds(AclOperation.Describe), .. ListQuery.Parameters]
         );
         app.MapQuery(
             "/v1/series",

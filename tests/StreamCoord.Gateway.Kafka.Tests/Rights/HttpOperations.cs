@@ -114,6 +114,45 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
         GET /v1/sessions/{session}: open
         PUT /v1/sessions/{session}: open
         DELETE /v1/sessions/{session}: open
+        GET /v1/topics/{topic}/records: Read Topic
+        GET /v1/topics/{topic}/partitions/{partition}/records/{offset}: Read Topic
+        GET /v1/topics/{topic}/partitions/{partition}/records/{offset}/value: Read Topic
+        GET /v1/records:search?topic={topic}: Read Topic
+        GET /v1/records:export?topic={topic}: Read Topic
+        POST /v1/records:copy?topic={topic}&target={topic}: Read Topic Write Topic
+        GET /v1/overview: open
+        GET /v1/brokers: Describe Cluster
+        GET /v1/series: Describe Cluster
+        GET /v1/topics?filter={topic}: shown Describe Topic
+        GET /v1/topics/{topic}: Describe Topic
+        GET /v1/topics/{topic}/partitions: Describe Topic
+        GET /v1/groups?filter={group}: shown Describe Group
+        GET /v1/groups/{group}: Describe Group
+        GET /v1/groups/{group}/members: Describe Group
+        GET /v1/groups/{group}/lags: Describe Group
+        GET /v1/groups/{group}/reset-plan: Describe Group
+        POST /v1/login: open
+        GET /v1/me: open
+        GET /v1/quotas: DescribeConfigs Cluster
+        PATCH /v1/quotas: AlterConfigs Cluster
+        GET /v1/live?part=/v1/me: open
+        GET /v1/sessions: Describe Cluster
+        GET /v1/locks: Describe Cluster
+        POST /v1/sessions/{session}/expire: Alter Cluster
+        GET /v1/names?filter={topic}: shown Describe Topic
+        GET /v1/tree/znode: open
+        GET /v1/tree/children: open
+        GET /v1/tree/search: open
+        GET /v1/tree/watchers: Describe Cluster
+        GET /v1/tree/history: open
+        GET /v1/tree/data: open
+        POST /v1/tree/restore?path=/config/topics/{topic}&version=-1&zxid={zxid}: AlterConfigs Topic
+        GET /v1/changes: Describe Cluster
+        GET /v1/decisions: Describe Cluster
+        GET /v1/explain/groups/{group}: Describe Group
+        GET /v1/explain/topics/{topic}: Describe Topic
+        GET /v1/explain/sessions/{session}: Describe Cluster
+        GET /v1/explain/access: Describe Cluster
         GET /commands: Describe Cluster
         GET /commands/{command}: Describe Cluster
         GET /commands/stat_reset: Alter Cluster
@@ -139,8 +178,15 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
                 string[] right = (isShown ? needs[Shown.Length..] : needs).Split(' ');
                 bool isOpen = needs == "open";
                 return new Operation(
-                    NameOf(words[0], words[1]),
-                    isOpen ? [] : [new Right(Enum.Parse<AclOperation>(right[0]), Enum.Parse<AclResourceType>(right[1]))],
+                    NameOf(words[0], words[1].Split('?')[0]),
+                    isOpen
+                        ? []
+                        :
+                        [
+                            .. right
+                                .Chunk(2)
+                                .Select(pair => new Right(Enum.Parse<AclOperation>(pair[0]), Enum.Parse<AclResourceType>(pair[1]))),
+                        ],
                     (user, name) => CallAsync(words[0], words[1], user, name, isShown)
                 )
                 {
@@ -165,6 +211,14 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
 
     private async Task<Outcome> CallAsync(string method, string path, string? user, string name, bool isShown)
     {
+        if (path.EndsWith("{zxid}", StringComparison.Ordinal))
+        {
+            string znode = await fixture.Silo.Http.GetStringAsync(
+                $"/v1/znodes/config/topics/{name}",
+                TestContext.Current.CancellationToken
+            );
+            path = path[..^"{zxid}".Length] + JsonElement.Parse(znode).GetProperty("stat").GetProperty("mzxid");
+        }
         using var request = new HttpRequestMessage(new HttpMethod(method), Fill(method, path, name));
         if (user is not null)
         {
@@ -181,8 +235,10 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
         {
             request.Content = new StringContent(BodyOf(path, name), Encoding.UTF8, "application/json");
         }
+        // A client of its own, because a shared one would keep the login cookie.
+        using var http = new HttpClient { BaseAddress = fixture.Silo.Http.BaseAddress };
         // Read only the headers, because streams never end.
-        using HttpResponseMessage response = await fixture.Silo.Http.SendAsync(
+        using HttpResponseMessage response = await http.SendAsync(
             request,
             HttpCompletionOption.ResponseHeadersRead,
             TestContext.Current.CancellationToken
@@ -210,7 +266,14 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
     {
         using HttpResponseMessage opened = await fixture.Silo.Http.PostAsync("/v1/sessions", null, TestContext.Current.CancellationToken);
         using JsonDocument session = JsonDocument.Parse(await opened.Content.ReadAsStringAsync(TestContext.Current.CancellationToken));
-        request.RequestUri = new Uri($"/v1/sessions/{session.RootElement.GetProperty("id").GetString()}", UriKind.Relative);
+        request.RequestUri = new Uri(
+            request.RequestUri!.OriginalString.Replace(
+                SessionId,
+                session.RootElement.GetProperty("id").GetString(),
+                StringComparison.Ordinal
+            ),
+            UriKind.Relative
+        );
         request.Headers.Add("X-Session-Password", session.RootElement.GetProperty("password").GetString());
     }
 
@@ -219,6 +282,7 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
             .Replace("{topic}", name, StringComparison.Ordinal)
             .Replace("{group}", name, StringComparison.Ordinal)
             .Replace("{partition}", "0", StringComparison.Ordinal)
+            .Replace("{offset}", "0", StringComparison.Ordinal)
             .Replace("{broker}", "1", StringComparison.Ordinal)
             .Replace("{config}", "retention.ms", StringComparison.Ordinal)
             .Replace("{command}", "ruok", StringComparison.Ordinal)
@@ -244,6 +308,7 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
             "/v1/tx" =>
                 $$$"""{"records":[{"topic":"{{{name}}}","value":{"type":"STRING","data":"a"}}],"ops":[{"op":"check","path":"/"}]}""",
             "/v1/znodes:multi" => $$"""{"ops":[{"op":"create","path":"/admin/delete_topics/{{name}}"}]}""",
+            "/v1/login" => """{"user":"dave","password":"dave-secret"}""",
             _ => "{}",
         };
 }
