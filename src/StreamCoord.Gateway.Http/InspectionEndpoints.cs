@@ -201,7 +201,7 @@ internal static class InspectionEndpoints
             new CallerNeeded(),
             Path,
             Version,
-            new ApiParameter("version", "query", "The expected current version, or -1 for any. Omit it to recreate a deleted znode."),
+            new ApiParameter("version", "query", "The expected current version. Omit it to recreate a deleted znode."),
             Committed
         );
     }

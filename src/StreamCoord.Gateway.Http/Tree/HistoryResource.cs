@@ -70,7 +70,7 @@ internal sealed class HistoryResource(ITreeInspector tree, ZNodeRequests request
         ReadOnlyMemory<byte>? data = await ReadAsync(revision);
         WriteOperation write =
             RequestParameters.Query(context, "version") is not null
-                ? new SetDataOperation(path, data, RequestParameters.Number(context, "version", 0, WriteOperation.AnyVersion, int.MaxValue))
+                ? new SetDataOperation(path, data, RequestParameters.Number(context, "version", 0, 0, int.MaxValue))
             : revision.IsEphemeral ? throw Invalid($"{path} was ephemeral, so only its client can create it again.")
             : revision.TtlMs is { } ttlMs ? new CreateOperation(path, data, revision.LastAcl!, CreateMode.PersistentWithTtl, ttlMs)
             : new CreateOperation(path, data, revision.LastAcl!, revision.IsContainer ? CreateMode.Container : CreateMode.Persistent);

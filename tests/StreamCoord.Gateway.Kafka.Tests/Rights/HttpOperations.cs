@@ -146,7 +146,7 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
         GET /v1/tree/watchers: Describe Cluster
         GET /v1/tree/history: open
         GET /v1/tree/data: open
-        POST /v1/tree/restore?path=/config/topics/{topic}&version=-1&zxid={zxid}: AlterConfigs Topic
+        POST /v1/tree/restore?path=/config/topics/{topic}&version=0&zxid={zxid}: AlterConfigs Topic
         GET /v1/changes: Describe Cluster
         GET /v1/decisions: Describe Cluster
         GET /v1/explain/groups/{group}: Describe Group
