@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using StreamCoord.TestSupport;
 
 namespace StreamCoord.Packaging.Tests;
@@ -48,7 +47,7 @@ public sealed class PackageFeed : IAsyncLifetime
                 .. arguments,
                 $"--output={folder}",
                 $"-p:RepositoryUrl={Address}",
-                $"-p:ToolPackageRuntimeIdentifiers={RuntimeInformation.RuntimeIdentifier}",
+                "-p:ThisPlatform=true",
                 "-p:RunAnalyzers=false",
                 "-p:NuGetAudit=false",
                 "-p:UseSharedCompilation=true",
