@@ -78,6 +78,7 @@ public sealed partial class OutageTests(SharedCluster shared)
                 await node.TerminateAsync();
                 Assert.InRange(stopping.Elapsed, TimeSpan.Zero, TimeSpan.FromSeconds(10));
                 Assert.DoesNotContain(node.LogOfItsStop.Split('\n'), line => Complaint().IsMatch(line));
+                await AwaitDepartureAsync(cluster, node);
             }
             Assert.NotEqual(HttpStatusCode.Created, (await write)?.Status);
             ClusterNode first = cluster.Nodes[0];
@@ -195,5 +196,25 @@ public sealed partial class OutageTests(SharedCluster shared)
         }
         using JsonDocument endpoints = JsonDocument.Parse(await File.ReadAllTextAsync(file, Cancelled));
         return endpoints.RootElement.GetProperty("http").GetString()!;
+    }
+
+    // Shortly after a database outage, a silo may learn of a departure only when it next reads the membership table.
+    private static async Task AwaitDepartureAsync(TestCluster cluster, ClusterNode gone)
+    {
+        const string Members = "Live nodes: ";
+        var since = Stopwatch.StartNew();
+        while (cluster.Nodes.Any(node => node.Serves && LastMembers(node).Contains($"{gone.Number}", StringComparison.Ordinal)))
+        {
+            Assert.True(since.Elapsed < TestCluster.WholeLimit, $"Node {gone.Number} is still listed as live.");
+            await Task.Delay(50, Cancelled);
+        }
+
+        static string LastMembers(ClusterNode node) =>
+            node
+                .Log.Split('\n')
+                .Where(line => line.Contains(Members, StringComparison.Ordinal))
+                .OrderBy(line => line.Split(' ')[0], StringComparer.Ordinal)
+                .Last()
+                .Split(Members)[1];
     }
 }

@@ -100,7 +100,7 @@ internal sealed partial class EventLog(IGrainFactory grains, TimeProvider time, 
         }
     }
 
-    // Stops before the partitions are handed over.
+    // Stops while the silo can still call grains.
     public void Participate(ISiloLifecycle lifecycle) =>
         lifecycle.Subscribe(nameof(EventLog), ServiceLifecycleStage.Active + 1, _ => StartAsync(), _ => StopAsync());
 
