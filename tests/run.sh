@@ -107,8 +107,9 @@ command -v dotnet >/dev/null || { fail "the .NET 10 SDK is not installed (https:
 tests/install.sh || { fail "a package that the tests need cannot be installed"; finish; }
 rm -rf "$results" && mkdir -p "$results"
 
-# Many short-lived processes share few cores, so spinning threads and JIT instrumentation only take time from other processes.
-export DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0 DOTNET_TieredPGO=0
+# Many short-lived processes share few cores, so spinning threads, JIT instrumentation and the write protection of
+# compiled code only take time from other processes.
+export DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0 DOTNET_TieredPGO=0 DOTNET_EnableWriteXorExecute=0
 
 echo "Building ..."
 # One compiler process serves all projects: starting it takes longer than compiling most of them.

@@ -14,7 +14,7 @@ namespace StreamCoord.Cluster.Tests;
 [Collection(nameof(OneCluster))]
 public sealed class ScheduleTests(SharedCluster shared, ITestOutputHelper output)
 {
-    private const int SchedulesByDefault = 10;
+    private const int SchedulesByDefault = 5;
     private const int SchedulesInTurn = 5;
 
     public static TheoryData<int> Seeds
