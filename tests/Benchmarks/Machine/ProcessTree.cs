@@ -15,7 +15,7 @@ internal sealed partial class ProcessTree(params int[] rootIds)
 
     private double Megabytes(string field) => Ids().Sum(id => ReadStatus(id, field)) * 1024 / 1e6;
 
-    private List<int> Ids()
+    public List<int> Ids()
     {
         ILookup<long, int> children = Directory
             .EnumerateDirectories("/proc")

@@ -84,6 +84,11 @@ internal static class ConsolePageLoad
             // A user's browser lays the page out on another machine.
             await tabs[^1].EvaluateAsync("document.body.hidden = true");
         }
+        // For the same reason, the browser gets only the CPU time that the silo and the producer leave.
+        foreach (int id in new ProcessTree(Environment.ProcessId).Ids().Except([Environment.ProcessId, silo.Id]))
+        {
+            await SystemTool.RunAsync("chrt", "--idle", "--all-tasks", "--pid", "0", $"{id}");
+        }
         // The first two rounds compile the code.
         for (int round = -2; round < 9; round++)
         {
