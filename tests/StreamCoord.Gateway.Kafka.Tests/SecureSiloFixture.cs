@@ -71,6 +71,6 @@ public sealed class SecureSiloFixture : IAsyncLifetime
         return client;
     }
 
-    /// <summary>A name that no other test has.</summary>
-    internal string NewName() => $"name-{Interlocked.Increment(ref _names)}-";
+    /// <summary>A unique name. All have the same length, so that a prefixed ACL on one matches no other.</summary>
+    internal string NewName() => $"name-{Interlocked.Increment(ref _names):D4}-";
 }
