@@ -1,5 +1,6 @@
 using StreamCoord.Api.Models;
 using StreamCoord.Brokers;
+using StreamCoord.Clocks;
 using StreamCoord.Events;
 using StreamCoord.Gateway.Http.Access;
 using StreamCoord.Gateway.Http.Errors;
@@ -109,7 +110,7 @@ internal sealed class StreamExplanationResource(
         try
         {
             ListTransactionsReply all = await grains.GetGrain<ITransactionCatalogueGrain>(0).List().WaitAsync(Timeout, time);
-            long nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
+            ClockReading now = time.Read();
             return
             [
                 .. all
@@ -119,7 +120,7 @@ internal sealed class StreamExplanationResource(
                         open.Partitions.Select(partition => new OpenTransaction(
                             Shown(open.TransactionalId),
                             partition,
-                            Math.Max(0, nowMs - open.StartedMs),
+                            Math.Max(0, now.AgeMs(open.StartedMs)),
                             open.TimeoutMs
                         ))
                     ),
