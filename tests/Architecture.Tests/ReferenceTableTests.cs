@@ -11,6 +11,7 @@ public sealed class ReferenceTableTests
         ["StreamCoord.Abstractions"] = [],
         ["StreamCoord.Records"] = ["StreamCoord.Abstractions"],
         ["StreamCoord.Log"] = ["StreamCoord.Records"],
+        ["StreamCoord.Quorum"] = ["StreamCoord.Log"],
         ["StreamCoord.Replication"] = ["StreamCoord.Abstractions"],
         ["StreamCoord.Coordination"] = ["StreamCoord.Abstractions"],
         ["StreamCoord.Groups"] = ["StreamCoord.Abstractions"],
@@ -20,6 +21,7 @@ public sealed class ReferenceTableTests
             "StreamCoord.Abstractions",
             "StreamCoord.Records",
             "StreamCoord.Log",
+            "StreamCoord.Quorum",
             "StreamCoord.Replication",
             "StreamCoord.Coordination",
             "StreamCoord.Groups",
@@ -66,6 +68,7 @@ public sealed class ReferenceTableTests
     [
         "StreamCoord.Records",
         "StreamCoord.Log",
+        "StreamCoord.Quorum",
         "StreamCoord.Replication",
         "StreamCoord.Coordination",
         "StreamCoord.Groups",

@@ -1,0 +1,166 @@
+using StreamCoord.Quorum.State;
+
+namespace StreamCoord.Quorum.Raft;
+
+/// <summary>
+/// A member's log in memory: a snapshot and the entries after it. It may be ahead of the disk, so a silo with a slow or full disk still
+/// follows the store; only <see cref="Durable"/> counts toward a commit. Not thread-safe.
+/// </summary>
+internal sealed class RaftLog
+{
+    private readonly List<Entry> _entries;
+    private readonly int _compactionWritesMin;
+
+    // The last index given to the disk, or null if the next save must replace the file.
+    private long? _taken;
+    private long _writesUntilCompaction;
+
+    /// <summary>Restores a log. It is saved again before it counts as durable, because the last process may not have flushed it.</summary>
+    public RaftLog(Save saved, int compactionWritesMin)
+    {
+        Base = Committed = saved.Snapshot!;
+        _entries = [.. saved.Entries];
+        _writesUntilCompaction = _compactionWritesMin = compactionWritesMin;
+        (MembersIndex, Members) = MembersAt(Last);
+    }
+
+    /// <summary>Raised for each committed transaction, with whether it took effect.</summary>
+    public event Action<Transaction, bool>? Applied;
+
+    /// <summary>Raised when a snapshot skips entries, for which <see cref="Applied"/> is never raised.</summary>
+    public event Action? Skipped;
+
+    /// <summary>The snapshot that the entries follow.</summary>
+    public Snapshot Base { get; private set; }
+
+    public Snapshot Committed { get; private set; }
+
+    public long Start => Base.State.Index;
+
+    public long Commit => Committed.State.Index;
+
+    public long Last => Start + _entries.Count;
+
+    public long Durable { get; private set; }
+
+    /// <summary>The newest member list. It is in force even before it commits.</summary>
+    public IReadOnlyList<Member> Members { get; private set; }
+
+    public long MembersIndex { get; private set; }
+
+    public bool HasUnsaved => _taken != Last;
+
+    private Entry this[long index] => _entries[(int)(index - Start - 1)];
+
+    public long TermAt(long index) => index == Start ? Base.Term : this[index].Term;
+
+    public IReadOnlyList<Entry> After(long index, int countMax) =>
+        _entries.GetRange((int)(index - Start), (int)Math.Min(countMax, Last - index));
+
+    public (long Index, IReadOnlyList<Member> Members) MembersAt(long index)
+    {
+        while (index > Start && this[index].Members is null)
+        {
+            index--;
+        }
+        return (index, index == Start ? Base.Members : this[index].Members!);
+    }
+
+    public void Append(Entry entry)
+    {
+        _entries.Add(entry);
+        if (entry.Members is not null)
+        {
+            (MembersIndex, Members) = (Last, entry.Members);
+        }
+    }
+
+    /// <summary>Takes the leader's entries, or returns false if the entry before them is missing.</summary>
+    public bool TryFollow(Message.Append append)
+    {
+        if (!Has(append.Previous, append.PreviousTerm))
+        {
+            if (append.Snapshot is null)
+            {
+                return false;
+            }
+            Install(append.Snapshot);
+        }
+        long index = append.Previous;
+        foreach (Entry entry in append.Entries)
+        {
+            if (!Has(++index, entry.Term))
+            {
+                TruncateAfter(index - 1);
+                Append(entry);
+            }
+        }
+        return true;
+    }
+
+    public void CommitTo(long index)
+    {
+        while (Commit < index)
+        {
+            (long term, Transaction? transaction, IReadOnlyList<Member>? members) = this[Commit + 1];
+            bool isAccepted = transaction is not null && Committed.State.Accepts(transaction);
+            Committed = new Snapshot(term, members ?? Committed.Members, Committed.State.Apply(isAccepted ? transaction!.Writes : []));
+            _writesUntilCompaction -= transaction?.Writes.Count ?? 1;
+            if (transaction is not null)
+            {
+                Applied?.Invoke(transaction, isAccepted);
+            }
+        }
+        if (_writesUntilCompaction <= 0)
+        {
+            Compact();
+        }
+    }
+
+    /// <summary>Returns what the disk lacks. <see cref="EndSave"/> must be called before the next save begins.</summary>
+    public Save BeginSave(long term, Guid? vote)
+    {
+        long previous = _taken ?? Start;
+        var save = new Save(term, vote, _taken is null ? Base : null, previous, After(previous, int.MaxValue));
+        _taken = Last;
+        return save;
+    }
+
+    public void EndSave(bool isDurable)
+    {
+        // After a failed write or flush, the end of the file is unknown.
+        _taken = isDurable ? _taken : null;
+        Durable = _taken ?? Durable;
+    }
+
+    // Committed entries are the same in every leader's log.
+    private bool Has(long index, long term) => index <= Commit || (index <= Last && TermAt(index) == term);
+
+    private void TruncateAfter(long index)
+    {
+        if (index < Last)
+        {
+            _entries.RemoveRange((int)(index - Start), (int)(Last - index));
+            Durable = Math.Min(Durable, index);
+            _taken = _taken > index ? index : _taken;
+            (MembersIndex, Members) = MembersAt(index);
+        }
+    }
+
+    private void Install(Snapshot snapshot)
+    {
+        _entries.Clear();
+        Base = Committed = snapshot;
+        (Durable, _taken) = (0, null);
+        (MembersIndex, Members) = MembersAt(Last);
+        Skipped?.Invoke();
+    }
+
+    // The interval grows with the state, so snapshots cost a constant amount per write.
+    private void Compact()
+    {
+        _entries.RemoveRange(0, (int)(Commit - Start));
+        (Base, _taken) = (Committed, null);
+        _writesUntilCompaction = _compactionWritesMin + 2 * Base.State.Tables.Values.Sum(rows => rows.Count);
+    }
+}

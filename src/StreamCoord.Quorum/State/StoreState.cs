@@ -1,0 +1,58 @@
+using System.Collections.Immutable;
+using System.Text;
+using StreamCoord.Records;
+
+namespace StreamCoord.Quorum.State;
+
+/// <summary>
+/// The replicated state machine: tables of text rows, as of a log index. It does not interpret the rows, so silos of different versions
+/// compute the same state. Immutable.
+/// </summary>
+internal sealed record StoreState(long Index, ImmutableDictionary<string, ImmutableDictionary<string, Row>> Tables)
+{
+    // Holds the index of the last deletion for each of a fixed number of buckets. That index stands in for an absent row's revision.
+    private const string Deletions = "deletions";
+    private const int DeletionBuckets = 256;
+
+    public static StoreState Empty { get; } = new(0, []);
+
+    /// <summary>The write after which no transaction applies.</summary>
+    public static Write Seal { get; } = new("store", "sealed", "");
+
+    public bool IsSealed() => Find(Seal.Table, Seal.Key) is not null;
+
+    public ImmutableDictionary<string, Row> RowsOf(string table) => Tables.GetValueOrDefault(table) ?? [];
+
+    public Row? Find(string table, string key) => RowsOf(table).GetValueOrDefault(key);
+
+    public bool Accepts(Transaction transaction) =>
+        !IsSealed() && transaction.Writes.All(write => RevisionOf(write) <= transaction.ReadIndex);
+
+    /// <summary>Returns the state at the next index.</summary>
+    public StoreState Apply(IEnumerable<Write> writes)
+    {
+        StoreState next = this with { Index = Index + 1 };
+        foreach ((string table, string key, string? value) in writes)
+        {
+            next = value is null
+                ? next.With(table, next.RowsOf(table).Remove(key)).Set(Deletions, BucketOf(table), "")
+                : next.Set(table, key, value);
+        }
+        return next;
+    }
+
+    private static string BucketOf(string table) => $"{Crc32C.Compute(Encoding.UTF8.GetBytes(table)) % DeletionBuckets}";
+
+    private long RevisionOf(Write write) => (Find(write.Table, write.Key) ?? Find(Deletions, BucketOf(write.Table)))?.Revision ?? 0;
+
+    private StoreState Set(string table, string key, string value) => With(table, RowsOf(table).SetItem(key, new Row(value, Index)));
+
+    private StoreState With(string table, ImmutableDictionary<string, Row> rows) =>
+        this with
+        {
+            Tables = rows.IsEmpty ? Tables.Remove(table) : Tables.SetItem(table, rows),
+        };
+}
+
+/// <summary>A value and the log index at which it was written.</summary>
+internal sealed record Row(string Value, long Revision);

@@ -1,0 +1,106 @@
+using System.Net;
+using System.Net.Sockets;
+using StreamCoord.Quorum.Discovery;
+using StreamCoord.Quorum.State;
+
+namespace StreamCoord.Quorum.Tests;
+
+public sealed class QuorumMemberTests : IAsyncLifetime
+{
+    private readonly TestQuorum _quorum = new();
+    private int _leader;
+
+    public async ValueTask InitializeAsync() => _leader = await _quorum.StartAsync();
+
+    public ValueTask DisposeAsync() => _quorum.DisposeAsync();
+
+    [Fact]
+    public async Task ConcurrentUpdates_ApplyOnceEach_AndSurviveARestartAtNewAddresses()
+    {
+        await Task.WhenAll(Enumerable.Range(0, 30).Select(AppendAsync));
+        await _quorum.DisposeAsync();
+        await _quorum.StartAsync();
+
+        Assert.Equal(30, await CountAsync(0));
+    }
+
+    [Fact]
+    public async Task Writes_ContinueWithoutTheLeader_AndFailWithoutAMajority()
+    {
+        await _quorum.StopAsync(_leader);
+        await CountAsync(_leader + 1);
+        await AppendAsync(_leader + 1);
+        Assert.Equal(1, await CountAsync(_leader + 2));
+        await _quorum.StopAsync((_leader + 1) % 3);
+
+        var failure = await Assert.ThrowsAsync<QuorumUnavailableException>(() => AppendAsync(_leader + 2));
+
+        Assert.Contains("nodes 0, 1, 2", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public async Task MemberWithAFullDisk_StillReadsAndWrites_AndVotesWhenThereIsRoom(int offset)
+    {
+        int full = (_leader + offset) % 3;
+        _quorum.Disks[full].CapacityBytes = 0;
+        await AppendAsync(full);
+        _quorum.Disks[full].CapacityBytes = long.MaxValue;
+        await _quorum.StopAsync((_leader + 2) % 3);
+        await AppendAsync(full);
+
+        Assert.Equal(2, await CountAsync(full));
+    }
+
+    [Fact]
+    public async Task LeaderWithAStalledDisk_CommitsThroughItsFollowers()
+    {
+        using var resumed = new ManualResetEventSlim();
+        _quorum.Disks[_leader].OnFlush = resumed.Wait;
+        try
+        {
+            await AppendAsync(_leader);
+            await AppendAsync(_leader);
+            Assert.Equal(2, await CountAsync(_leader + 1));
+        }
+        finally
+        {
+            resumed.Set();
+            await _quorum.DisposeAsync();
+        }
+    }
+
+    [Theory]
+    [InlineData("GET ")]
+    [InlineData("\0\0\0\u0002{}")]
+    [InlineData("\0\0\0\u0004null")]
+    public async Task OtherProtocol_IsDisconnected(string request)
+    {
+        using var client = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        await client.ConnectAsync(IPEndPoint.Parse(_quorum.Networks[_leader].Self.Address), TestContext.Current.CancellationToken);
+        await client.SendAsync(System.Text.Encoding.ASCII.GetBytes(request), TestContext.Current.CancellationToken);
+
+        Assert.Equal(0, await client.ReceiveAsync(new byte[1], TestContext.Current.CancellationToken));
+        Assert.Equal(0, await CountAsync(_leader));
+    }
+
+    [Fact]
+    public async Task Survey_CountsASiloOnce_AndNamesTheWrongEntry()
+    {
+        int port = IPEndPoint.Parse(_quorum.Networks[1].Self.Address).Port;
+
+        Survey survey = await Survey.TakeAsync(_quorum.Networks[0], [new("service", port), new("typo", port)], host =>
+            Task.FromResult<IPAddress[]>(host == "service" ? [IPAddress.Loopback, IPAddress.Loopback] : [])
+        );
+
+        Assert.Equal(1, Assert.Single(survey.Listed).Node);
+        Assert.Equal([$"typo:{port} (the name cannot be resolved)"], survey.Failures);
+    }
+
+    private Task AppendAsync(int node) =>
+        _quorum.Members[node % 3].WriteAsync(state => [new Write("t", "k", state.Find("t", "k")?.Value + "x")]);
+
+    private async Task<int> CountAsync(int node) =>
+        (await TestQuorum.RetryAsync(_quorum.Members[node % 3].ReadAsync)).Find("t", "k")?.Value.Length ?? 0;
+}

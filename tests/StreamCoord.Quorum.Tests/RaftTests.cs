@@ -1,0 +1,100 @@
+using System.Globalization;
+using StreamCoord.Quorum.Raft;
+using StreamCoord.Quorum.State;
+using StreamCoord.TestSupport;
+
+namespace StreamCoord.Quorum.Tests;
+
+public sealed class RaftTests
+{
+    private static readonly Member[] Voters =
+    [
+        .. Enumerable.Range(0, 3).Select(node => new Member(node, Guid.NewGuid(), $"{node}", MemberRole.Voter)),
+    ];
+
+    private static readonly Save Founded = Save.Of(Voters, StoreState.Empty.Apply([]));
+
+    [Fact]
+    public void RandomFaults_LoseNothing_AndTheQuorumRecovers()
+    {
+        int runs = int.Parse(Environment.GetEnvironmentVariable("STREAMCOORD_RAFT_RUNS") ?? "100", CultureInfo.InvariantCulture);
+        (int first, int terms) = (TestSeed.Next(), 0);
+        for (int run = 0; run < runs; run++)
+        {
+            var simulation = new RaftSimulation(first + run);
+            Exception? failure = Record.Exception(simulation.Run);
+            Assert.True(failure is null, $"Seed {first + run}: {failure}");
+            terms += simulation.Terms;
+        }
+        Assert.True(terms > runs, "The faults caused no elections.");
+    }
+
+    [Fact]
+    public void IsolatedVoter_DoesNotRaiseItsTerm()
+    {
+        var node = new RaftNode(Voters[0].Id, Founded, new Random(1));
+        node.BeginSave();
+        node.EndSave(isDurable: true, 0);
+        for (int round = 0; round < 10; round++)
+        {
+            node.Advance(node.DueMs);
+            node.Receive(node.Outbox.Single(each => each.To == Voters[0].Id), node.DueMs);
+            node.Outbox.Clear();
+        }
+
+        Assert.Equal(0, node.Term);
+    }
+
+    [Fact]
+    public void Vote_IsSentOnlyWhenSaved_AndOncePerTermAcrossRestarts()
+    {
+        var node = new RaftNode(Voters[0].Id, Founded, new Random(1));
+        var request = new Envelope(Voters[1].Id, Voters[0].Id, 1, new Message.VoteRequest(IsPreVote: false, 0, 1));
+        node.Receive(request, 0);
+        node.BeginSave();
+        node.EndSave(isDurable: false, 0);
+        Assert.Empty(node.Outbox);
+        Save saved = node.BeginSave();
+        node.EndSave(isDurable: true, 0);
+        Assert.Equal(Voters[1].Id, Assert.Single(node.Outbox).To);
+
+        node = new RaftNode(Voters[0].Id, saved, new Random(1));
+        node.Receive(request with { From = Voters[2].Id }, 0);
+        node.BeginSave();
+        node.EndSave(isDurable: true, 0);
+
+        Assert.Empty(node.Outbox);
+    }
+
+    [Fact]
+    public void NewLeader_CommitsAndChangesMembers_OnlyAfterAnEntryOfItsTerm()
+    {
+        var log = new RaftLog(Founded with { Entries = [new Entry(1), new Entry(3)] }, 100);
+        var leader = new RaftLeader(Voters[0].Id, 3, log, (_, _) => { });
+
+        StoreOnFollowersAndDemoteThem(2);
+        Assert.Equal((1, 3), (log.Commit, log.Members.Voters().Count()));
+        StoreOnFollowersAndDemoteThem(3);
+        Assert.Equal((3, 2), (log.Commit, log.Members.Voters().Count()));
+
+        void StoreOnFollowersAndDemoteThem(long index)
+        {
+            Array.ForEach(Voters[1..], voter => leader.Receive(voter.Id, new Message.AppendReply(0, IsAccepted: true, index, index), 0));
+            leader.Advance(0);
+            Array.ForEach(Voters[1..], voter =>
+                leader.Receive(voter.Id, new Message.ChangeRole(voter.Id, MemberRole.Observer, log.Last), 0)
+            );
+        }
+    }
+
+    [Fact]
+    public void RepeatedTransaction_DoesNotRecreateADeletedRow()
+    {
+        var create = new Transaction(Guid.NewGuid(), 0, [new Write("t", "k", "v")]);
+        StoreState deleted = StoreState.Empty.Apply(create.Writes).Apply([new Write("t", "k", null)]);
+
+        Assert.False(deleted.Accepts(create));
+        Assert.True(deleted.Accepts(create with { ReadIndex = deleted.Index }));
+        Assert.False(StoreState.Empty.Apply([StoreState.Seal]).Accepts(create));
+    }
+}
