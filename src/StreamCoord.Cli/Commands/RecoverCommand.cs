@@ -2,12 +2,14 @@ using System.CommandLine;
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Npgsql;
+using StreamCoord.Silo;
+using StreamCoord.Silo.Data;
 
 namespace StreamCoord.Cli.Commands;
 
 /// <summary>
-/// Asks the silos of a cluster whose database was lost or restored to rebuild the leadership table from their data directories. No silo
-/// serves then, so this command talks to the database and not to the HTTP gateway.
+/// Asks the silos of a cluster whose quorum or database was lost to rebuild the leadership table from their data directories. No silo
+/// serves then, so this command writes to a data directory or the database.
 /// </summary>
 internal static class RecoverCommand
 {
@@ -32,23 +34,35 @@ internal static class RecoverCommand
         AllowMultipleArgumentsPerToken = true,
     };
 
+    private static readonly Option<string?> Data = new("--data")
+    {
+        Description = "For a cluster without a database: the data directory of one surviving silo. Start that silo first.",
+    };
+
     public static Command Create() =>
         new(
             "recover",
-            "Rebuild the leadership table from the silos' data directories, after the database was lost or restored. "
-                + "Stop all silos, run this, and start them."
+            "Rebuild the leadership table from the silos' data directories, after a majority of the voters was lost, "
+                + "or the database was lost or restored. Stop all silos, run this, and start them."
         )
         {
+            Data,
             Database,
             Without,
         };
 
     public static async Task<int> RunAsync(Invocation call)
     {
+        if (call.Value(Data) is { } directory)
+        {
+            return call.Value(Database) is null ? RequestIn(directory, call) : throw CliException.Usage("Use either --data or --database.");
+        }
         // The variable is not a default value of the option, because --help prints those.
         string connectionString = call.Value(Database)
             ?? Environment.GetEnvironmentVariable(DatabaseVariable)
-            ?? throw CliException.Usage($"--database, or {DatabaseVariable}, must name the cluster's PostgreSQL database.");
+            ?? throw CliException.Usage(
+                $"--database, or {DatabaseVariable}, must name the cluster's PostgreSQL database. Without one, use --data."
+            );
         try
         {
             await using NpgsqlDataSource source = NpgsqlDataSource.Create(connectionString);
@@ -72,6 +86,23 @@ internal static class RecoverCommand
         {
             throw new CliException(ExitCodes.Unreachable, $"The PostgreSQL database cannot be used: {failure.Message}");
         }
+    }
+
+    private static int RequestIn(string directory, Invocation call)
+    {
+        try
+        {
+            RecoveryRequest.Write(Path.GetFullPath(directory), [.. (call.Value(Without) ?? []).Select(node => new NodeId(node))]);
+        }
+        catch (Exception failure) when (failure is StartRefusedException or IOException or UnauthorizedAccessException)
+        {
+            throw new CliException(ExitCodes.Refused, failure.Message);
+        }
+        call.Print(
+            new JsonObject { ["outcome"] = "requested" },
+            "Recovery requested. Start this silo, and then the others. Its log shows the result."
+        );
+        return ExitCodes.Done;
     }
 
     private static async Task<string> AwaitOutcomeAsync(NpgsqlDataSource source, Invocation call)

@@ -79,7 +79,6 @@ public static class BrokerHosting
         services.AddSingleton<IBrokers>(provider => provider.GetRequiredService<BrokerDirectory>());
         services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(provider => provider.GetRequiredService<BrokerDirectory>());
         services.AddSingleton<TopicStore>();
-        services.AddSingleton<TopicMigration>();
         services.AddSingleton<MetadataServices>();
         services.AddSingleton<Metadata>();
     }

@@ -9,11 +9,11 @@ internal sealed class Metadata(
     ICoordination tree,
     ServiceRootCheck root,
     BaseNodes nodes,
-    TopicMigration migration,
     MetadataStart start,
     MetadataWatch watch,
     BrokerRegistration registration,
-    MetadataServices parts
+    MetadataServices parts,
+    TopicMigration? migration = null
 ) : ILifecycleParticipant<ISiloLifecycle>, IDisposable
 {
     private readonly CancellationTokenSource _stopping = new();
@@ -63,7 +63,7 @@ internal sealed class Metadata(
         await nodes.CreateMissingAsync();
         if (!await nodes.AreCompleteAsync())
         {
-            await migration.RunAsync();
+            await (migration?.RunAsync() ?? Task.CompletedTask);
             await nodes.CompleteAsync();
         }
         await nodes.CorrectClusterIdAsync();

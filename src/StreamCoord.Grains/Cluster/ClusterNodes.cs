@@ -11,7 +11,7 @@ namespace StreamCoord.Grains.Cluster;
 /// <remarks>Starts with the silo. Detecting a joining node requires a database read; detecting a departing node does not.</remarks>
 internal sealed partial class ClusterNodes(
     IClusterMembershipService membership,
-    DataDirectories directories,
+    IClusterStore store,
     ClusterIdentity identity,
     ILocalSiloDetails silo,
     TimeProvider time,
@@ -117,7 +117,7 @@ internal sealed partial class ClusterNodes(
     }
 
     private async Task ReadAsync(ClusterMembershipSnapshot snapshot) =>
-        Show(View.Of(snapshot, await directories.ListAsync(), identity, silo));
+        Show(View.Of(snapshot, await store.ListDirectoriesAsync(), identity, silo));
 
     private void Show(View view)
     {

@@ -33,7 +33,7 @@ public sealed class ClusterRegistry(Database database)
     public Task<string> AgreeOnClusterIdAsync(string clusterId) =>
         database.RunAsync(async connection =>
         {
-            await ExecuteAsync(connection, InsertCluster, ("cluster", clusterId));
+            await connection.ExecuteAsync(InsertCluster, ("cluster", clusterId));
             return (await QueryAsync(connection, SelectCluster))!;
         });
 
@@ -57,7 +57,7 @@ public sealed class ClusterRegistry(Database database)
     public Task<Incarnation?> EnterAsync(string clusterId, ReplicaId replica) =>
         database.RunInTransactionAsync(async connection =>
         {
-            await ExecuteAsync(connection, InsertCluster, ("cluster", clusterId));
+            await connection.ExecuteAsync(InsertCluster, ("cluster", clusterId));
             string entered = (await QueryAsync(connection, SelectCluster))!;
             if (entered != clusterId)
             {
@@ -72,15 +72,14 @@ public sealed class ClusterRegistry(Database database)
                 await ReplaceAsync(connection, replica, registered);
                 return (Incarnation?)registered;
             }
-            await ExecuteAsync(connection, CompleteMembers, ("bare", $",{replica.Node},"), ("member", $",{ReplicaList.Format(replica)},"));
+            await connection.ExecuteAsync(CompleteMembers, ("bare", $",{replica.Node},"), ("member", $",{ReplicaList.Format(replica)},"));
             return null;
         });
 
     /// <summary>Registers this directory if the node has none, and returns the registered one.</summary>
-    private static async Task<Incarnation> RegisterAsync(DbConnection connection, ReplicaId replica)
+    internal static async Task<Incarnation> RegisterAsync(DbConnection connection, ReplicaId replica)
     {
-        await ExecuteAsync(
-            connection,
+        await connection.ExecuteAsync(
             "INSERT INTO data_directory (node_id, incarnation) VALUES (@node, @incarnation) ON CONFLICT DO NOTHING",
             ("node", replica.Node.Value),
             ("incarnation", replica.Incarnation.ToString())
@@ -91,8 +90,7 @@ public sealed class ClusterRegistry(Database database)
 
     private static async Task ReplaceAsync(DbConnection connection, ReplicaId replica, Incarnation registered)
     {
-        int replaced = await ExecuteAsync(
-            connection,
+        int replaced = await connection.ExecuteAsync(
             "UPDATE data_directory SET incarnation = @incarnation WHERE node_id = @node AND EXISTS (SELECT 1 FROM data_directory AS other "
                 + "WHERE other.node_id <> @node)",
             ("node", replica.Node.Value),
@@ -114,11 +112,5 @@ public sealed class ClusterRegistry(Database database)
     {
         await using DbCommand command = connection.CreateCommand(query, parameters);
         return await command.ExecuteScalarAsync() as string;
-    }
-
-    private static async Task<int> ExecuteAsync(DbConnection connection, string statement, params (string Name, object Value)[] parameters)
-    {
-        await using DbCommand command = connection.CreateCommand(statement, parameters);
-        return await command.ExecuteNonQueryAsync();
     }
 }

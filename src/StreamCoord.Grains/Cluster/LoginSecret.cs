@@ -10,7 +10,7 @@ namespace StreamCoord.Grains.Cluster;
 /// </summary>
 public static class LoginSecret
 {
-    private const int SizeBytes = 32;
+    internal const int SizeBytes = 32;
 
     private const string Insert = """
         INSERT INTO OrleansStorage

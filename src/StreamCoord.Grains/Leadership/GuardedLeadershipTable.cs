@@ -57,7 +57,7 @@ internal sealed class GuardedLeadershipTable(ILeadershipTable table, KnownLeader
     private Task StoreAsync(IReadOnlyList<LeadershipRow> rows, long since, bool isWhole) =>
         known.FindProblem(rows, since, isWhole) is { } problem
             ? throw new DatabaseException(
-                $"The PostgreSQL database was rolled back while this silo was using it: {problem}. "
+                $"The leadership table was rolled back while this silo was using it: {problem}. "
                     + $"Stop all silos, run 'streamcoord cluster recover', and start them."
             )
             : known.StoreAsync(rows);

@@ -371,7 +371,7 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain
         {
             return Access.Refused(
                 ErrorCode.KafkaStorageError,
-                $"The leadership table cannot be written: {exception.Message}. Retry when the database is available."
+                $"The leadership table cannot be written: {exception.Message}. Retry when it is available."
             );
         }
         catch (LeadershipRefusedException exception)

@@ -14,15 +14,24 @@ namespace StreamCoord.Grains.Recovery;
 /// recover</c>). Each silo reports its local state and waits; the first to see enough reports writes the table. Runs before the silo
 /// registers in the database. Safe to interrupt and rerun; not thread-safe.
 /// </summary>
-public sealed partial class ClusterRecovery(Database database, TimeProvider time, ILoggerFactory logging)
+public sealed partial class ClusterRecovery
 {
     private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(500);
 
-    private readonly RecoveryTable _table = new(database);
-    private readonly ILogger _logger = logging.CreateLogger<ClusterRecovery>();
+    private readonly IClusterStore _store;
+    private readonly TimeProvider _time;
+    private readonly ILoggerFactory _logging;
+    private readonly ILogger _logger;
+
+    /// <summary>Creates the recovery of a PostgreSQL database.</summary>
+    public ClusterRecovery(Database database, TimeProvider time, ILoggerFactory logging)
+        : this(new SqlClusterStore(database), time, logging) { }
+
+    internal ClusterRecovery(IClusterStore store, TimeProvider time, ILoggerFactory logging) =>
+        (_store, _time, _logging, _logger) = (store, time, logging, logging.CreateLogger<ClusterRecovery>());
 
     /// <summary>Whether a recovery is requested, and not finished.</summary>
-    public Task<bool> IsRequestedAsync() => _table.IsRequestedAsync();
+    public Task<bool> IsRequestedAsync() => _store.Recovery.IsRequestedAsync();
 
     /// <summary>Waits for any requested recovery to finish. For a silo with a new data directory, which has nothing to report.</summary>
     public async Task AwaitAsync(CancellationToken cancellationToken)
@@ -32,7 +41,7 @@ public sealed partial class ClusterRecovery(Database database, TimeProvider time
             LogWaits("the nodes that have data to start");
             while (await IsRequestedAsync())
             {
-                await Task.Delay(LookInterval, time, cancellationToken);
+                await Task.Delay(LookInterval, _time, cancellationToken);
             }
         }
     }
@@ -47,7 +56,7 @@ public sealed partial class ClusterRecovery(Database database, TimeProvider time
         CancellationToken cancellationToken
     )
     {
-        await _table.ReportAsync(
+        await _store.Recovery.ReportAsync(
             new RecoveryReport(
                 clusterId,
                 self.Node.Value,
@@ -56,26 +65,27 @@ public sealed partial class ClusterRecovery(Database database, TimeProvider time
                 await ReadLogsAsync(dataDirectory, cancellationToken)
             )
         );
-        string identity = await DatabaseIdentity.ReadAsync(database);
+        string identity = await _store.Recovery.ReadIdentityAsync();
         string? reported = null;
-        while (await _table.TryFinishAsync(clusterId, identity) is { } awaited)
+        while (await _store.Recovery.TryFinishAsync(clusterId, identity) is { } awaited)
         {
             if (awaited != reported)
             {
                 LogWaits(reported = awaited);
             }
-            await Task.Delay(LookInterval, time, cancellationToken);
+            await Task.Delay(LookInterval, _time, cancellationToken);
         }
-        LogFinished();
+        string outcome = await _store.Recovery.ReadOutcomeAsync();
+        LogFinished(outcome);
     }
 
     /// <summary>Checks that the database is at least as recent as the data directory, and stores the database's identity.</summary>
     /// <exception cref="DatabaseException">The database was replaced, lost or restored.</exception>
     public async Task CheckAsync(ReplicaId self, KnownLeadership known)
     {
-        string identity = await DatabaseIdentity.ReadAsync(database);
+        string identity = await _store.Recovery.ReadIdentityAsync();
         string? before = await known.FindDatabaseAsync();
-        if (before is not null && before != identity && await _table.IsRecoveredAsync(identity))
+        if (before is not null && before != identity && await _store.Recovery.IsRecoveredAsync(identity))
         {
             // The table was recovered without this node, so its stored rows are obsolete.
             await known.ClearAsync();
@@ -84,18 +94,23 @@ public sealed partial class ClusterRecovery(Database database, TimeProvider time
         {
             throw Refuse(self, "it is not the database that this node has used so far, or it was restored from a dump");
         }
-        else if (known.FindProblem(await new LeadershipTable(database).ReadAllAsync(), known.Now, isWhole: true) is { } problem)
+        else if (known.FindProblem(await _store.Leadership.ReadAllAsync(), known.Now, isWhole: true) is { } problem)
         {
             throw Refuse(self, problem);
         }
         await known.StoreDatabaseAsync(identity);
     }
 
-    private static DatabaseException Refuse(ReplicaId self, string problem) =>
+    private DatabaseException Refuse(ReplicaId self, string problem) =>
         new(
-            $"The PostgreSQL database is out of date compared with the data directory of node {self.Node}: {problem}. "
-                + $"Starting on it could lose acknowledged records. Check Host and Database in StreamCoord:Cluster:ConnectionString. "
-                + "If they are right, the database was lost or restored: run 'streamcoord cluster recover' and start all silos, "
+            $"The {_store.Name} is out of date compared with the data directory of node {self.Node}: {problem}. "
+                + "Starting on it could lose acknowledged records. "
+                + (
+                    _store is SqlClusterStore
+                        ? "Check Host and Database in StreamCoord:Cluster:ConnectionString. "
+                        : "Check the addresses in StreamCoord:Cluster:Nodes. "
+                )
+                + "If they are right, it was lost or restored: run 'streamcoord cluster recover' and start all silos, "
                 + "which then rebuild the leadership table from their data directories."
         );
 
@@ -111,8 +126,8 @@ public sealed partial class ClusterRecovery(Database database, TimeProvider time
             new PhysicalDisk(),
             dataDirectory,
             new LogOptions(),
-            time,
-            logging.CreateLogger<LogManager>()
+            _time,
+            _logging.CreateLogger<LogManager>()
         );
         List<RecoveryReport.Log> found = [];
         foreach (string directory in Directory.EnumerateDirectories(root).SelectMany(Directory.EnumerateDirectories))
@@ -135,6 +150,6 @@ public sealed partial class ClusterRecovery(Database database, TimeProvider time
     [LoggerMessage(2911, LogLevel.Warning, "The leadership table is being recovered from the data directories. Waiting for {Awaited}.")]
     private partial void LogWaits(string awaited);
 
-    [LoggerMessage(2912, LogLevel.Information, "The leadership table was recovered from the data directories.")]
-    private partial void LogFinished();
+    [LoggerMessage(2912, LogLevel.Information, "The leadership table was recovered from the data directories. {Outcome}")]
+    private partial void LogFinished(string outcome);
 }

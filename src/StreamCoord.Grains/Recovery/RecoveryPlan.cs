@@ -1,3 +1,4 @@
+using System.Globalization;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Replication;
 
@@ -73,6 +74,24 @@ internal sealed record RecoveryPlan(
         return missing.Count > 0
             ? new RecoveryPlan([.. missing.Select(node => new NodeId(node))], [], 0, [])
             : new RecoveryPlan([], rows, elected, lost);
+    }
+
+    public string Describe()
+    {
+        string lost =
+            Lost.Count == 0
+                ? ""
+                : string.Create(
+                    CultureInfo.InvariantCulture,
+                    $" {Lost.Count} lost all their replicas: "
+                        + $"{string.Join(", ", Lost.Take(20).Select(partition => $"{partition.TopicId}/{partition.Partition}"))}"
+                        + $"{(Lost.Count > 20 ? " and others" : "")}."
+                );
+        return string.Create(
+            CultureInfo.InvariantCulture,
+            $"{Rows.Count} partitions: {Rows.Count - Elected} unchanged, "
+                + $"{Elected} led by the replica with the newest log, because an in-sync replica was lost.{lost}"
+        );
     }
 
     private static ReplicaId? FindNewestLog(LeadershipRow row, Dictionary<ReplicaId, Known> known)

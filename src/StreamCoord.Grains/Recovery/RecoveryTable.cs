@@ -7,7 +7,7 @@ using StreamCoord.Grains.Storage;
 namespace StreamCoord.Grains.Recovery;
 
 /// <summary>Database access for a recovery: the request, the silos' reports and the rebuilt table. Stateless.</summary>
-internal sealed class RecoveryTable(Database database)
+internal sealed class RecoveryTable(Database database) : IRecoveryTable
 {
     private const int RowsMax = 1_000;
 
@@ -21,10 +21,15 @@ internal sealed class RecoveryTable(Database database)
         $"INSERT INTO partition_leadership ({LeadershipRowReader.StoredColumns}, eligible, eligible_version) "
         + "VALUES (@topic, @partition, @replicas, @epoch, @leader, @inSync, @version, @adding, @removing, @eligible, @version)";
 
-    /// <summary>Whether a recovery is requested, and not finished.</summary>
     public async Task<bool> IsRequestedAsync() => await database.RunAsync(FindWithoutAsync) is not null;
 
-    /// <summary>Whether a recovery ran in this database, rather than in one that it was restored from.</summary>
+    public Task<string> ReadIdentityAsync() => DatabaseIdentity.ReadAsync(database);
+
+    public async Task<string> ReadOutcomeAsync() => await database.RunAsync(FindOutcomeAsync) ?? "";
+
+    public static async Task<string?> FindOutcomeAsync(DbConnection connection) =>
+        (await connection.QueryAsync("SELECT outcome FROM recovery WHERE outcome IS NOT NULL", row => row.GetString(0))).SingleOrDefault();
+
     public Task<bool> IsRecoveredAsync(string identity) =>
         database.RunAsync(async connection =>
         {
@@ -35,7 +40,6 @@ internal sealed class RecoveryTable(Database database)
             return await command.ExecuteScalarAsync() is not null;
         });
 
-    /// <summary>Adds, or replaces, a silo's report.</summary>
     public Task ReportAsync(RecoveryReport report) =>
         database.RunAsync(async connection =>
         {
@@ -43,11 +47,6 @@ internal sealed class RecoveryTable(Database database)
             return await command.ExecuteNonQueryAsync();
         });
 
-    /// <summary>
-    /// Writes the leadership table if there are enough reports. Returns a description of what is still needed, or null if this or another
-    /// silo has finished the recovery.
-    /// </summary>
-    /// <exception cref="DatabaseException">The database or a report belongs to another cluster.</exception>
     public Task<string?> TryFinishAsync(string clusterId, string identity) =>
         database.RunInTransactionAsync(async connection =>
         {
@@ -56,7 +55,9 @@ internal sealed class RecoveryTable(Database database)
             {
                 return null;
             }
-            IReadOnlyList<RecoveryReport> reports = await ReadReportsAsync(connection);
+            IReadOnlyList<RecoveryReport> reports = await connection.QueryAsync("SELECT report FROM recovery_report", row =>
+                RecoveryReport.Parse(row.GetString(0))
+            );
             await CheckClusterAsync(connection, clusterId, reports);
             RecoveryPlan plan = RecoveryPlan.Decide(reports, NodeList.Parse(without).ToHashSet());
             int[] running = [.. (await NodeLock.ListAsync(connection)).Except(reports.Select(report => report.NodeId))];
@@ -66,53 +67,39 @@ internal sealed class RecoveryTable(Database database)
                 : "";
             if (progress.Length > 0)
             {
-                await ExecuteAsync(
-                    connection,
+                await connection.ExecuteAsync(
                     "UPDATE recovery SET progress = @progress WHERE id = 1 AND progress <> @progress",
                     ("progress", progress)
                 );
                 return progress;
             }
-            await WriteAsync(connection, clusterId, identity, plan);
+            await WriteAsync(connection, clusterId, identity, plan.Rows, plan.Describe());
             return null;
         });
 
-    private static async Task WriteAsync(DbConnection connection, string clusterId, string identity, RecoveryPlan plan)
+    /// <summary>Replaces the leadership table and completes the request.</summary>
+    public static async Task WriteAsync(
+        DbConnection connection,
+        string clusterId,
+        string identity,
+        IEnumerable<LeadershipRow> rows,
+        string outcome
+    )
     {
-        await ExecuteAsync(
-            connection,
+        await connection.ExecuteAsync(
             "INSERT INTO cluster (id, cluster_id) VALUES (1, @cluster) ON CONFLICT DO NOTHING",
             ("cluster", clusterId)
         );
-        await ExecuteAsync(connection, "DELETE FROM partition_leadership");
-        foreach (LeadershipRow[] chunk in plan.Rows.Chunk(RowsMax))
+        await connection.ExecuteAsync("DELETE FROM partition_leadership");
+        foreach (LeadershipRow[] chunk in rows.Chunk(RowsMax))
         {
             await connection.ExecuteAllAsync(InsertRow, chunk.Select(LeadershipRowReader.ParametersOf));
         }
-        await ExecuteAsync(connection, "DELETE FROM recovery_report");
-        await ExecuteAsync(
-            connection,
+        await connection.ExecuteAsync("DELETE FROM recovery_report");
+        await connection.ExecuteAsync(
             "UPDATE recovery SET progress = '', outcome = @outcome, identity = @identity WHERE id = 1",
-            ("outcome", Describe(plan)),
+            ("outcome", outcome),
             ("identity", identity)
-        );
-    }
-
-    private static string Describe(RecoveryPlan plan)
-    {
-        string lost =
-            plan.Lost.Count == 0
-                ? ""
-                : string.Create(
-                    CultureInfo.InvariantCulture,
-                    $" {plan.Lost.Count} lost all their replicas: "
-                        + $"{string.Join(", ", plan.Lost.Take(20).Select(partition => $"{partition.TopicId}/{partition.Partition}"))}"
-                        + $"{(plan.Lost.Count > 20 ? " and others" : "")}."
-                );
-        return string.Create(
-            CultureInfo.InvariantCulture,
-            $"{plan.Rows.Count} partitions: {plan.Rows.Count - plan.Elected} unchanged, "
-                + $"{plan.Elected} led by the replica with the newest log, because an in-sync replica was lost.{lost}"
         );
     }
 
@@ -137,23 +124,5 @@ internal sealed class RecoveryTable(Database database)
     {
         await using DbCommand command = connection.CreateCommand(SelectRequest + @lock, []);
         return await command.ExecuteScalarAsync() as string;
-    }
-
-    private static async Task<IReadOnlyList<RecoveryReport>> ReadReportsAsync(DbConnection connection)
-    {
-        await using DbCommand command = connection.CreateCommand("SELECT report FROM recovery_report", []);
-        await using DbDataReader reader = await command.ExecuteReaderAsync();
-        List<RecoveryReport> reports = [];
-        while (await reader.ReadAsync())
-        {
-            reports.Add(RecoveryReport.Parse(reader.GetString(0)));
-        }
-        return reports;
-    }
-
-    private static async Task ExecuteAsync(DbConnection connection, string statement, params (string Name, object Value)[] parameters)
-    {
-        await using DbCommand command = connection.CreateCommand(statement, parameters);
-        await command.ExecuteNonQueryAsync();
     }
 }

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 namespace StreamCoord.Grains.Replicas;
 
 /// <summary>Tracks outages of the database that holds the leadership table. One per silo; thread-safe.</summary>
-internal sealed partial class DatabaseOutage(TimeProvider time, ILogger<DatabaseOutage> logger)
+internal sealed partial class DatabaseOutage(string store, TimeProvider time, ILogger<DatabaseOutage> logger)
 {
     /// <summary>How often an ongoing outage is logged again.</summary>
     private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(30);
@@ -30,7 +30,7 @@ internal sealed partial class DatabaseOutage(TimeProvider time, ILogger<Database
     /// <summary>Describes the outage and its impact; null if the database is available.</summary>
     public string? Describe() =>
         Since is { } since
-            ? $"The PostgreSQL database has been unreachable since {since:yyyy-MM-ddTHH:mm:ssZ}. "
+            ? $"The {store} has been unreachable since {since:yyyy-MM-ddTHH:mm:ssZ}. "
                 + $"Leaders and in-sync replicas cannot change until it recovers. "
                 + $"If a silo fails, partitions that it led are offline, and acks=all writes fail on those that it followed."
             : null;
@@ -67,10 +67,10 @@ internal sealed partial class DatabaseOutage(TimeProvider time, ILogger<Database
         2832,
         LogLevel.Warning,
         "The leadership table has been unreachable since {Since:O}: {Reason} This silo keeps serving the partitions that it leads. "
-            + "Leaders and in-sync replicas cannot change until the database recovers."
+            + "Leaders and in-sync replicas cannot change until it recovers."
     )]
     private static partial void LogLasts(ILogger logger, DateTimeOffset since, string reason);
 
-    [LoggerMessage(2838, LogLevel.Information, "The database is reachable again. The outage began at {Since:O}.")]
+    [LoggerMessage(2838, LogLevel.Information, "The leadership table is reachable again. The outage began at {Since:O}.")]
     private static partial void LogOver(ILogger logger, DateTimeOffset since);
 }

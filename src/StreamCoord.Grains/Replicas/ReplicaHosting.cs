@@ -19,7 +19,7 @@ internal static class ReplicaHosting
     /// Requires the leadership table and the logs. A silo with a shared database joins a cluster; one with an embedded database is
     /// standalone.
     /// </summary>
-    public static ISiloBuilder AddReplicas(this ISiloBuilder silo, Database database)
+    public static ISiloBuilder AddReplicas(this ISiloBuilder silo, IClusterStore store)
     {
         IServiceCollection services = silo.Services;
         services.AddSingleton<LeadershipCache>();
@@ -34,7 +34,7 @@ internal static class ReplicaHosting
             provider.GetRequiredService<TopicOptions>().CatchUpBytesPerSecond
         ));
         services.AddSingleton<ReplicaMetrics>();
-        services.AddSingleton<DatabaseOutage>();
+        services.AddSingleton(provider => ActivatorUtilities.CreateInstance<DatabaseOutage>(provider, store.Name));
         services.AddSingleton(provider => new ReplicaContext(
             provider.GetRequiredService<ClusterIdentity>().Replica,
             provider.GetRequiredService<IClusterNodes>(),
@@ -63,9 +63,8 @@ internal static class ReplicaHosting
         services.AddSingleton<IHostedService, EarlyHandOver>();
         services.AddPlacementDirector<NodePlacement, NodePlacementDirector>();
         silo.AddGrainService<ReplicaService>();
-        if (database.IsShared)
+        if (store.IsShared)
         {
-            services.AddSingleton<DataDirectories>();
             services.AddSingleton<ClusterNodes>();
             services.AddSingleton<IClusterNodes>(provider => provider.GetRequiredService<ClusterNodes>());
             services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(provider => provider.GetRequiredService<ClusterNodes>());

@@ -87,8 +87,11 @@ internal sealed class ReplicaMetrics : IDisposable
         DatabaseOutage outage
     )
     {
-        Count("streamcoord.database.reachable", "{database}", "1 if the database is reachable. At 0, no leader can be elected.", () =>
-            outage.Since is null ? 1 : 0
+        Count(
+            "streamcoord.database.reachable",
+            "{database}",
+            "1 if the quorum or database is reachable. At 0, no leader can be elected.",
+            () => outage.Since is null ? 1 : 0
         );
         Count("streamcoord.replication.replicas", "{replica}", "Replicas on this silo.", () =>
             rows.All.Count(row => row.Replicas.Contains(self))

@@ -18,6 +18,30 @@ internal static class Commands
         return command;
     }
 
+    /// <summary>Executes a statement and returns the number of affected rows.</summary>
+    public static async Task<int> ExecuteAsync(
+        this DbConnection connection,
+        string statement,
+        params (string Name, object Value)[] parameters
+    )
+    {
+        await using DbCommand command = connection.CreateCommand(statement, parameters);
+        return await command.ExecuteNonQueryAsync();
+    }
+
+    /// <summary>Executes a query and converts each row.</summary>
+    public static async Task<IReadOnlyList<T>> QueryAsync<T>(this DbConnection connection, string query, Func<DbDataReader, T> convert)
+    {
+        await using DbCommand command = connection.CreateCommand(query, []);
+        await using DbDataReader reader = await command.ExecuteReaderAsync();
+        List<T> rows = [];
+        while (await reader.ReadAsync())
+        {
+            rows.Add(convert(reader));
+        }
+        return rows;
+    }
+
     /// <summary>Executes a statement once per parameter set, in order. On PostgreSQL, this is one round trip.</summary>
     public static async Task ExecuteAllAsync(
         this DbConnection connection,

@@ -337,7 +337,7 @@ internal sealed partial class TopicGrain(
                 ? TopicReply.Refused(
                     ErrorCode.KafkaStorageError,
                     $"The znode tree or the leadership table failed while changing topic '{Name}': "
-                        + $"{failure.Message} Check the disk and the database, and retry."
+                        + $"{failure.Message} Check the disk and the quorum or database, and retry."
                 )
                 : TopicReply.Refused(
                     ErrorCode.UnknownServerError,
@@ -380,8 +380,7 @@ internal sealed partial class TopicGrain(
         {
             return TopicReply.Refused(
                 ErrorCode.RequestTimedOut,
-                $"Topic '{Name}' was not created, because the database with the leadership table is unavailable: "
-                    + $"{outage} Retry when it is available."
+                $"Topic '{Name}' was not created, because the leadership table is unavailable: " + $"{outage} Retry when it is available."
             );
         }
         ZNodeReply created = await store.CreateAsync(Name, topicId, assignment, configs);

@@ -3,7 +3,9 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using StreamCoord.Backups;
 using StreamCoord.Brokers;
 using StreamCoord.Grains.Brokers;
+using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Leadership;
+using StreamCoord.Grains.QuorumStore;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Storage;
 using StreamCoord.ZNodes;
@@ -19,24 +21,33 @@ public static class TopicHosting
     /// services and, for a shared database, a <see cref="KnownLeadership"/>.
     /// </summary>
     public static ISiloBuilder AddTopics(this ISiloBuilder silo, Database database, TopicOptions options) =>
-        silo.AddStreamCoordStorage(database).AddTopicServices(database, options);
+        silo.AddStreamCoordStorage(database).AddTopicServices(new SqlClusterStore(database), options);
 
     /// <summary>Adds topics without the storage for stream subscriptions.</summary>
-    internal static ISiloBuilder AddTopicServices(this ISiloBuilder silo, Database database, TopicOptions options)
+    internal static ISiloBuilder AddTopicServices(this ISiloBuilder silo, IClusterStore store, TopicOptions options)
     {
-        silo.Services.TryAddSingleton(database);
+        silo.Services.AddSingleton(store);
+        if (store is SqlClusterStore sql)
+        {
+            silo.Services.TryAddSingleton(sql.Database);
+            silo.Services.AddSingleton<TopicMigration>();
+        }
+        else if (store is QuorumClusterStore quorum)
+        {
+            silo.Services.AddSingleton<IQuorum>(provider => new QuorumAdministration(
+                quorum.Member,
+                provider.GetRequiredService<TimeProvider>()
+            ));
+        }
         silo.Services.AddSingleton(options);
         silo.Services.AddSingleton<BrokerSettingsInForce>();
-        silo.Services.AddSingleton<LeadershipTable>();
         silo.Services.AddSingleton<ILeadershipTable>(provider =>
-            provider.GetService<KnownLeadership>() is { } known
-                ? new GuardedLeadershipTable(provider.GetRequiredService<LeadershipTable>(), known)
-                : provider.GetRequiredService<LeadershipTable>()
+            provider.GetService<KnownLeadership>() is { } known ? new GuardedLeadershipTable(store.Leadership, known) : store.Leadership
         );
         silo.Services.TryAddSingleton(new ZNodeOptions());
         silo.Services.AddSingleton<InternalTopics>();
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(services => services.GetRequiredService<InternalTopics>());
-        silo.AddReplicas(database);
+        silo.AddReplicas(store);
         silo.Services.AddSingleton<TopicPlaces>();
         silo.Services.AddSingleton<ReplicaMoves>();
         silo.Services.AddSingleton<IBrokerDrain, BrokerDrain>();

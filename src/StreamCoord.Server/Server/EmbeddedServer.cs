@@ -65,10 +65,10 @@ internal sealed partial class EmbeddedServer(
                 UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute
             );
         }
-        await using SiloResources resources = await SiloResources.OpenAsync(options, logging);
+        await using SiloResources resources = await SiloResources.OpenAsync(options, logging, stopping);
         try
         {
-            var claim = new NodeClaim(resources.Identity.ClusterId, options.Node.NodeId, options.Cluster.ConnectionString is not null);
+            var claim = new NodeClaim(resources.Identity.ClusterId, options.Node.NodeId, !options.Cluster.IsStandalone);
             if (await app.GetRequiredService<NodeMembership>().ClaimAsync(claim, stopping) is { } rival)
             {
                 throw new StartRefusedException(

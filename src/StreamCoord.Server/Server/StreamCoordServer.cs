@@ -102,7 +102,7 @@ public sealed class StreamCoordServer : IAsyncDisposable
         IConfiguration configuration = Configure(options);
         ILoggerFactory logging = LoggerFactory.Create(builder => builder.AddProvider(log).AddSiloFilters(configuration));
         OnDispose(logging.Dispose);
-        SiloResources resources = await SiloResources.OpenAsync(SiloOptionsSet.Read(configuration), logging);
+        SiloResources resources = await SiloResources.OpenAsync(SiloOptionsSet.Read(configuration), logging, cancellationToken);
         _cleanup.Push(resources.DisposeAsync);
 
         var setup = new SiloSetup(options.TimeProvider, builder =>

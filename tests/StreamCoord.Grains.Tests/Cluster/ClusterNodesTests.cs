@@ -22,7 +22,7 @@ public sealed class ClusterNodesTests
         using ClusterNodes nodes = ActivatorUtilities.CreateInstance<ClusterNodes>(
             silo.Services,
             membership,
-            new DataDirectories(database),
+            new SqlClusterStore(database),
             time
         );
         var lifecycle = new SiloLifecycleSubject(NullLogger<SiloLifecycleSubject>.Instance);

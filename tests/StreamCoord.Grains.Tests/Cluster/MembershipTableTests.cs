@@ -4,34 +4,34 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 using Orleans.Configuration;
 using Orleans.Runtime.MembershipService;
+using StreamCoord.Grains.QuorumStore;
 using StreamCoord.Grains.Tests.Storage;
 using StreamCoord.TestSupport.Databases;
 
 namespace StreamCoord.Grains.Tests.Cluster;
 
-/// <summary>Checks that the SQL scripts meet the requirements of Orleans clustering.</summary>
-public sealed class MembershipTableTests(PostgreSqlServer server) : IAsyncLifetime
+/// <summary>Tests Orleans' membership table in each shared store.</summary>
+public abstract class MembershipTableTests(IDatabaseSource? source) : IAsyncLifetime
 {
     private static readonly DateTime Started = new(2026, 1, 2, 3, 4, 5, DateTimeKind.Utc);
 
-    private readonly PostgreSqlDatabase _source = new(server);
+    private readonly TestStore _store = new(source);
     private readonly ServiceProvider _services = new ServiceCollection().BuildServiceProvider();
-    private Database _database = null!;
-    private AdoNetClusteringTable _table = null!;
+    private IMembershipTable _table = null!;
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     public async ValueTask InitializeAsync()
     {
-        _database = await _source.OpenAsync();
+        await _store.OpenAsync();
         _table = NewTable();
     }
 
     public async ValueTask DisposeAsync()
     {
         await _services.DisposeAsync();
-        await _database.DisposeAsync();
-        await _source.DisposeAsync();
+        GC.SuppressFinalize(this);
+        await _store.DisposeAsync();
     }
 
     [Fact]
@@ -190,11 +190,17 @@ public sealed class MembershipTableTests(PostgreSqlServer server) : IAsyncLifeti
         return entry;
     }
 
-    private AdoNetClusteringTable NewTable() =>
-        new(
-            _services,
-            Options.Create(new ClusterOptions { ClusterId = "c", ServiceId = "s" }),
-            Options.Create(new AdoNetClusteringSiloOptions { Invariant = _database.OrleansInvariant, DataSource = _database.Source }),
-            NullLogger<AdoNetClusteringTable>.Instance
-        );
+    private IMembershipTable NewTable() =>
+        _store.Database is not { } database
+            ? ((QuorumClusterStore)_store.Store).Membership
+            : new AdoNetClusteringTable(
+                _services,
+                Options.Create(new ClusterOptions { ClusterId = "c", ServiceId = "s" }),
+                Options.Create(new AdoNetClusteringSiloOptions { Invariant = database.OrleansInvariant, DataSource = database.Source }),
+                NullLogger<AdoNetClusteringTable>.Instance
+            );
 }
+
+public sealed class PostgreSqlMembershipTableTests(PostgreSqlServer server) : MembershipTableTests(new PostgreSqlDatabase(server));
+
+public sealed class QuorumMembershipTableTests() : MembershipTableTests(null);

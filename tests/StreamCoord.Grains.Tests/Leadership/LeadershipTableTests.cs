@@ -1,31 +1,27 @@
+using StreamCoord.Grains.QuorumStore;
 using StreamCoord.Grains.Tests.Storage;
 using StreamCoord.Replication;
 using StreamCoord.TestSupport.Databases;
 
 namespace StreamCoord.Grains.Tests.Leadership;
 
-/// <summary>Tests the leadership table on every database type.</summary>
-public abstract class LeadershipTableTests(IDatabaseSource source) : IAsyncLifetime
+/// <summary>Tests the leadership table in every kind of store.</summary>
+public abstract class LeadershipTableTests(IDatabaseSource? source) : IAsyncLifetime
 {
     private static readonly ReplicaId One = NewReplica(1);
     private static readonly ReplicaId Two = NewReplica(2);
     private static readonly ReplicaId Twelve = NewReplica(12);
 
     private readonly TopicId _topic = TopicId.NewId();
-    private Database _database = null!;
-    private LeadershipTable _table = null!;
+    private readonly TestStore _store = new(source);
+    private ILeadershipTable _table = null!;
 
-    public async ValueTask InitializeAsync()
-    {
-        _database = await source.OpenAsync();
-        _table = new LeadershipTable(_database);
-    }
+    public async ValueTask InitializeAsync() => _table = (await _store.OpenAsync()).Leadership;
 
     public async ValueTask DisposeAsync()
     {
         GC.SuppressFinalize(this);
-        await _database.DisposeAsync();
-        await source.DisposeAsync();
+        await _store.DisposeAsync();
     }
 
     [Fact]
@@ -180,7 +176,7 @@ public abstract class LeadershipTableTests(IDatabaseSource source) : IAsyncLifet
         Assert.All(after, row =>
             Assert.Equal((new LeaderEpoch(0), One.Node, 1L), (row.LeaderEpoch, row.LeaderNode!.Value, row.InSync.Version))
         );
-        Assert.InRange(trips.CountOf(_database), _database.IsBlocking ? 0 : 1, 30);
+        AssertBatched(trips);
     }
 
     [Fact]
@@ -196,7 +192,7 @@ public abstract class LeadershipTableTests(IDatabaseSource source) : IAsyncLifet
 
         Assert.Equal(Rows, rows.Count);
         Assert.All(rows, row => Assert.Equal(row.Partition % 2 == 0 ? (1, 1L) : (2, 0L), (row.InSync.Members.Count, row.InSync.Version)));
-        Assert.InRange(trips.CountOf(_database), _database.IsBlocking ? 0 : 1, 30);
+        AssertBatched(trips);
     }
 
     [Fact]
@@ -242,11 +238,10 @@ public abstract class LeadershipTableTests(IDatabaseSource source) : IAsyncLifet
         Assert.Equal((One.Node, 0), (row.LeaderNode, row.LeaderEpoch.Value));
     }
 
-    [Fact]
-    public async Task EligibleReplicas_AreCleared_ByABuildThatDoesNotKnowThem()
+    protected async Task CheckThatAnOlderBuildClearsEligibleReplicasAsync()
     {
         LeadershipRow before = await MakeEligibleAsync(Two);
-        await _database.RunAsync(async connection =>
+        await _store.Database!.RunAsync(async connection =>
         {
             await using System.Data.Common.DbCommand command = connection.CreateCommand(
                 "UPDATE partition_leadership SET version = version + 1 WHERE topic_id = @topic",
@@ -323,10 +318,9 @@ public abstract class LeadershipTableTests(IDatabaseSource source) : IAsyncLifet
     {
         await CreateAsync(1, [One.Node], One);
         await TryClaimAsync(0, -1, 3, One);
-        await _database.DisposeAsync();
-        _database = await source.OpenAsync();
+        await InitializeAsync();
 
-        Assert.Equal(new LeaderEpoch(3), (await new LeadershipTable(_database).FindAsync(_topic, 0))!.LeaderEpoch);
+        Assert.Equal(new LeaderEpoch(3), (await _table.FindAsync(_topic, 0))!.LeaderEpoch);
     }
 
     // The first node is the leader and the only in-sync replica.
@@ -338,6 +332,25 @@ public abstract class LeadershipTableTests(IDatabaseSource source) : IAsyncLifet
     }
 
     private static ReplicaId NewReplica(int node) => new(new NodeId(node), new Incarnation(Guid.NewGuid()));
+
+    private void AssertBatched(RoundTrips trips)
+    {
+        if (_store.Database is { } database)
+        {
+            Assert.InRange(trips.CountOf(database), database.IsBlocking ? 0 : 1, 30);
+        }
+        else
+        {
+            Assert.InRange(
+                ((QuorumClusterStore)_store.Store)
+                    .Member.Committed.State.Tables.Values.SelectMany(rows => rows.Values)
+                    .DistinctBy(row => row.Revision)
+                    .Count(),
+                1,
+                30
+            );
+        }
+    }
 
     private Task CreateAsync(int partitionCount, IReadOnlyList<NodeId> replicas, params ReplicaId[] inSync) =>
         _table.CreateAsync(_topic, 0, [.. Enumerable.Repeat(new PartitionReplicas(replicas, inSync), partitionCount)]);
@@ -352,7 +365,15 @@ public abstract class LeadershipTableTests(IDatabaseSource source) : IAsyncLifet
     }
 }
 
-[Trait("Category", "Long")]
-public sealed class SqliteLeadershipTableTests() : LeadershipTableTests(new SqliteFile());
+public abstract class SqlLeadershipTableTests(IDatabaseSource source) : LeadershipTableTests(source)
+{
+    [Fact]
+    public Task EligibleReplicas_AreCleared_ByABuildThatDoesNotKnowThem() => CheckThatAnOlderBuildClearsEligibleReplicasAsync();
+}
 
-public sealed class PostgreSqlLeadershipTableTests(PostgreSqlServer server) : LeadershipTableTests(new PostgreSqlDatabase(server));
+public sealed class QuorumLeadershipTableTests() : LeadershipTableTests(null);
+
+[Trait("Category", "Long")]
+public sealed class SqliteLeadershipTableTests() : SqlLeadershipTableTests(new SqliteFile());
+
+public sealed class PostgreSqlLeadershipTableTests(PostgreSqlServer server) : SqlLeadershipTableTests(new PostgreSqlDatabase(server));

@@ -41,7 +41,7 @@ public sealed class CopyRemovalTests : IAsyncLifetime
             []
         );
         var moves = new LeadershipMoves(context, NullLogger<LeadershipMoves>.Instance);
-        var outage = new DatabaseOutage(TimeProvider.System, NullLogger<DatabaseOutage>.Instance);
+        var outage = new DatabaseOutage("database", TimeProvider.System, NullLogger<DatabaseOutage>.Instance);
         _silo = new ReplicaRegistry(_logs, topics, moves, outage, context, NullLogger<ReplicaRegistry>.Instance);
         var lifecycle = new FirstStages();
         _silo.Participate(lifecycle);

@@ -166,7 +166,13 @@ internal sealed class TrioNode : IPeers, IAsyncDisposable
         LogConfig config = LogConfig.From(new Dictionary<string, string> { ["min.insync.replicas"] = $"{inSyncMin}" });
         Replica = new PartitionReplica(row, _logs.Get(row.TopicId, 0, config), new UnusedEpochs(Context), Context, isInternal: false);
         Rows.See(row);
-        Metrics.Observe(id.Node, Rows, Membership, () => [Replica], new DatabaseOutage(trio.Time, NullLogger<DatabaseOutage>.Instance));
+        Metrics.Observe(
+            id.Node,
+            Rows,
+            Membership,
+            () => [Replica],
+            new DatabaseOutage("database", trio.Time, NullLogger<DatabaseOutage>.Instance)
+        );
     }
 
     public ReplicaId Id { get; }

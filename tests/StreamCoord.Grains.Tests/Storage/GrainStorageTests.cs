@@ -6,23 +6,23 @@ using StreamCoord.TestSupport.Databases;
 namespace StreamCoord.Grains.Tests.Storage;
 
 /// <summary>Tests the grain storage scripts on every database type.</summary>
-public abstract class GrainStorageTests(IDatabaseSource source) : IAsyncLifetime
+public abstract class GrainStorageTests(IDatabaseSource? source) : IAsyncLifetime
 {
     private static readonly StoredThing Two = new() { Count = 2 };
 
-    private TopicSilo _silo = null!;
+    private readonly TestStore _store = new(source);
     private IGrainStorage _storage = null!;
 
     public async ValueTask InitializeAsync()
     {
-        _silo = await TopicSilo.StartAsync(source);
-        _storage = _silo.Services.GetRequiredKeyedService<IGrainStorage>(StorageHosting.Subscriptions);
+        await _store.OpenAsync();
+        _storage = await _store.StartGrainStorageAsync();
     }
 
     public async ValueTask DisposeAsync()
     {
         GC.SuppressFinalize(this);
-        await _silo.DisposeAsync();
+        await _store.DisposeAsync();
     }
 
     [Theory]
@@ -38,7 +38,7 @@ public abstract class GrainStorageTests(IDatabaseSource source) : IAsyncLifetime
         );
 
         Assert.Single(won, true);
-        Assert.Equal(1, await _silo.CountAsync("OrleansStorage WHERE GrainTypeString = 'state'"));
+        Assert.Equal(1, await _store.CountGrainsAsync());
     }
 
     [Fact]
@@ -76,7 +76,7 @@ public abstract class GrainStorageTests(IDatabaseSource source) : IAsyncLifetime
         await Assert.ThrowsAsync<InconsistentStateException>(() => _storage.ClearStateAsync("state", grain, stale));
         await _storage.ClearStateAsync("state", grain, state);
 
-        Assert.Equal(0, await _silo.CountAsync("OrleansStorage WHERE GrainTypeString = 'state'"));
+        Assert.Equal(0, await _store.CountGrainsAsync());
         Assert.True(await TryWriteAsync(grain, state));
     }
 
@@ -112,3 +112,5 @@ public sealed record StoredThing
 public sealed class SqliteGrainStorageTests() : GrainStorageTests(new SqliteFile());
 
 public sealed class PostgreSqlGrainStorageTests(PostgreSqlServer server) : GrainStorageTests(new PostgreSqlDatabase(server));
+
+public sealed class QuorumGrainStorageTests() : GrainStorageTests(null);

@@ -117,17 +117,12 @@ internal static partial class SecureConnections
                 ),
         };
 
-    // Accept any certificate: the proof that follows is bound to it and authenticates the peer.
     private static TlsOptions ForOtherSilos() =>
         new()
         {
             RemoteCertificateMode = RemoteCertificateMode.NoCertificate,
             OnAuthenticateAsClient = (_, options) =>
-            {
-                var tls = (SslClientAuthenticationOptions)options.SslClientAuthenticationOptions;
-                tls.TargetHost = "";
-                tls.RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is not null;
-            },
+                SiloProof.Prepare((SslClientAuthenticationOptions)options.SslClientAuthenticationOptions),
         };
 
     [LoggerMessage(

@@ -1,3 +1,6 @@
+using System.IO.Pipelines;
+using System.Net;
+using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using Microsoft.AspNetCore.Connections;
@@ -20,68 +23,82 @@ internal sealed partial class SiloProof(ClusterSecret secret, TimeProvider time,
 
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(10);
 
-    /// <summary>Runs the accepting side. Closes the connection unless the peer is a silo.</summary>
+    /// <summary>Accepts any certificate: the proof that follows is bound to it and authenticates the peer.</summary>
+    public static SslClientAuthenticationOptions Prepare(SslClientAuthenticationOptions tls)
+    {
+        tls.TargetHost = "";
+        tls.RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is not null;
+        return tls;
+    }
+
+    /// <summary>Closes an accepted Orleans connection unless the peer is a silo.</summary>
     public async Task TakeAsync(ConnectionContext connection, ConnectionDelegate next)
     {
-        if (await IsSiloAsync(connection))
+        if (await VerifyAsync(connection.Transport, connection.Features.Get<ShownCertificate>()!.Bytes, connection.RemoteEndPoint))
         {
             await next(connection);
-            return;
         }
-        LogStranger(logger, connection.RemoteEndPoint?.ToString());
+    }
+
+    /// <summary>Authenticates an outgoing Orleans connection.</summary>
+    public async Task OpenAsync(ConnectionContext connection, ConnectionDelegate next)
+    {
+        byte[] shown = connection.Features.Get<ITlsConnectionFeature>()!.RemoteCertificate!.RawData;
+        await ProveAsync(connection.Transport, shown, connection.RemoteEndPoint);
+        await next(connection);
+    }
+
+    /// <summary>Runs the accepting side, and returns whether the peer is a silo.</summary>
+    public async Task<bool> VerifyAsync(IDuplexPipe transport, byte[] certificate, EndPoint? peer)
+    {
+        bool isSilo = await IsSiloAsync(transport, certificate);
+        if (!isSilo)
+        {
+            LogStranger(logger, peer?.ToString());
+        }
+        return isSilo;
     }
 
     /// <summary>Runs the connecting side.</summary>
     /// <exception cref="AuthenticationException">The peer is not a silo of this cluster, or it rejected this silo.</exception>
-    public async Task OpenAsync(ConnectionContext connection, ConnectionDelegate next)
+    public async Task ProveAsync(IDuplexPipe transport, byte[] certificate, EndPoint? peer)
     {
-        byte[] certificate = connection.Features.Get<ITlsConnectionFeature>()!.RemoteCertificate!.RawData;
-        using (var limit = new CancellationTokenSource(Limit, time))
+        using var limit = new CancellationTokenSource(Limit, time);
+        try
         {
-            try
+            byte[] asked = await transport.Input.ReadExactlyAsync(ChallengeBytes, limit.Token);
+            byte[] own = RandomNumberGenerator.GetBytes(ChallengeBytes);
+            byte[] challenges = [.. asked, .. own];
+            await transport.Output.WriteAsync((byte[])[.. own, .. secret.Prove(Opener, certificate, challenges)], limit.Token);
+            byte[] shown = await transport.Input.ReadExactlyAsync(ProofBytes, limit.Token);
+            if (!CryptographicOperations.FixedTimeEquals(shown, secret.Prove(Taker, certificate, challenges)))
             {
-                byte[] asked = await connection.Transport.Input.ReadExactlyAsync(ChallengeBytes, limit.Token);
-                byte[] own = RandomNumberGenerator.GetBytes(ChallengeBytes);
-                byte[] challenges = [.. asked, .. own];
-                await connection.Transport.Output.WriteAsync(
-                    (byte[])[.. own, .. secret.Prove(Opener, certificate, challenges)],
-                    limit.Token
-                );
-                byte[] shown = await connection.Transport.Input.ReadExactlyAsync(ProofBytes, limit.Token);
-                if (!CryptographicOperations.FixedTimeEquals(shown, secret.Prove(Taker, certificate, challenges)))
-                {
-                    throw new AuthenticationException(
-                        $"{connection.RemoteEndPoint} failed to authenticate with this silo's StreamCoord:Orleans:ClusterSecret."
-                    );
-                }
-            }
-            catch (EndOfStreamException closed)
-            {
-                throw new AuthenticationException(
-                    $"The silo at {connection.RemoteEndPoint} rejected this silo. "
-                        + $"Check that StreamCoord:Orleans:ClusterSecret is the same on both.",
-                    closed
-                );
+                throw new AuthenticationException($"{peer} failed to authenticate with this silo's StreamCoord:Orleans:ClusterSecret.");
             }
         }
-        await next(connection);
+        catch (EndOfStreamException closed)
+        {
+            throw new AuthenticationException(
+                $"The silo at {peer} rejected this silo. " + $"Check that StreamCoord:Orleans:ClusterSecret is the same on both.",
+                closed
+            );
+        }
     }
 
-    private async Task<bool> IsSiloAsync(ConnectionContext connection)
+    private async Task<bool> IsSiloAsync(IDuplexPipe transport, byte[] certificate)
     {
-        byte[] certificate = connection.Features.Get<ShownCertificate>()!.Bytes;
         using var limit = new CancellationTokenSource(Limit, time);
         try
         {
             byte[] asked = RandomNumberGenerator.GetBytes(ChallengeBytes);
-            await connection.Transport.Output.WriteAsync(asked, limit.Token);
-            byte[] answer = await connection.Transport.Input.ReadExactlyAsync(ChallengeBytes + ProofBytes, limit.Token);
+            await transport.Output.WriteAsync(asked, limit.Token);
+            byte[] answer = await transport.Input.ReadExactlyAsync(ChallengeBytes + ProofBytes, limit.Token);
             byte[] challenges = [.. asked, .. answer[..ChallengeBytes]];
             if (!CryptographicOperations.FixedTimeEquals(answer.AsSpan(ChallengeBytes), secret.Prove(Opener, certificate, challenges)))
             {
                 return false;
             }
-            await connection.Transport.Output.WriteAsync(secret.Prove(Taker, certificate, challenges), limit.Token);
+            await transport.Output.WriteAsync(secret.Prove(Taker, certificate, challenges), limit.Token);
             return true;
         }
         catch (Exception failure) when (failure is IOException or OperationCanceledException)

@@ -2,7 +2,10 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using StreamCoord.Grains.Backups;
+using StreamCoord.Grains.Cluster;
 using StreamCoord.Log;
+using StreamCoord.Log.Storage;
+using StreamCoord.Quorum.Storage;
 using StreamCoord.Silo.Options;
 
 namespace StreamCoord.Silo.Data;
@@ -13,6 +16,8 @@ namespace StreamCoord.Silo.Data;
 /// </summary>
 internal sealed class DataDirectory : IDisposable
 {
+    public const string DatabaseName = "streamcoord.db";
+
     /// <summary>The newest directory format that this build supports.</summary>
     private const int FormatVersion = 1;
 
@@ -56,7 +61,10 @@ internal sealed class DataDirectory : IDisposable
     public DirectoryIdentity Identity { get; }
 
     /// <summary>The embedded database's file.</summary>
-    public string DatabasePath => System.IO.Path.Combine(Path, "streamcoord.db");
+    public string DatabasePath => System.IO.Path.Combine(Path, DatabaseName);
+
+    /// <summary>Whether the directory belongs to a cluster without a database.</summary>
+    public bool HasQuorum => File.Exists(System.IO.Path.Combine(Path, QuorumFile.Name));
 
     private string EndpointsPath => System.IO.Path.Combine(Path, EndpointsFileName);
 
@@ -111,6 +119,18 @@ internal sealed class DataDirectory : IDisposable
 
     /// <summary>Deletes the file written by <see cref="WriteEndpoints"/>.</summary>
     public void RemoveEndpoints() => File.Delete(EndpointsPath);
+
+    /// <summary>Renames a file, if it exists, whose contents have moved to another store.</summary>
+    public void Retire(string name)
+    {
+        string file = System.IO.Path.Combine(Path, name);
+        if (File.Exists(file))
+        {
+            var disk = new PhysicalDisk();
+            disk.Rename(file, file + SqliteToPostgresMigration.MovedSuffix);
+            disk.FlushDirectory(Path);
+        }
+    }
 
     public void Dispose() => _lock.Dispose();
 

@@ -40,33 +40,45 @@ internal static class ClusterEntry
                     + $"on the first silo only. Start the other silos with empty directories."
             );
         }
+        if (
+            await registry.FindClusterIdAsync() is var known
+            && (known is null ? options.Cluster.MoveTo == ClusterMove.PostgreSql : !ClusterSettings.IsClusterId(known))
+        )
+        {
+            throw new StartRefusedException(
+                "The cluster's state is in its quorum, not in the PostgreSQL database. Start this new silo with StreamCoord:Cluster:Nodes "
+                    + "alone, or after the silos that have data have moved to the database."
+            );
+        }
         // A restored cluster gets a new id, so that silos and clients of the original cluster cannot mistake it for theirs.
         return await registry.AgreeOnClusterIdAsync(options.Cluster.ClusterId ?? ClusterSettings.NewClusterId());
     }
 
-    /// <summary>Registers the silo in its database.</summary>
+    /// <summary>Registers the silo in its store.</summary>
     /// <returns>The data directory's view of the leadership table; null for a standalone silo.</returns>
-    /// <exception cref="StartRefusedException">The data directory belongs to a cluster, and no database is configured.</exception>
     /// <exception cref="DatabaseException">The database belongs to another cluster, or is older than the data directory.</exception>
     public static async Task<KnownLeadership?> EnterAsync(
-        Database database,
+        IClusterStore store,
         DataDirectory directory,
-        NodeLock? node,
         RestoredBackup? restored,
         ILoggerFactory logging
     )
     {
-        if (node is null)
+        if (!store.IsShared)
         {
-            RefuseClusterDirectory(directory);
-            await RegisterAsync(database, directory, node, restored, logging.CreateLogger(typeof(ClusterEntry)));
+            await RegisterAsync(store, directory, restored, logging.CreateLogger(typeof(ClusterEntry)));
             return null;
         }
         KnownLeadership known = await KnownLeadership.OpenAsync(directory.Path);
         try
         {
-            var recovery = new ClusterRecovery(database, TimeProvider.System, logging);
-            if (await recovery.IsRequestedAsync())
+            var recovery = new ClusterRecovery(store, TimeProvider.System, logging);
+            if (store is not SqlClusterStore && await known.FindDatabaseAsync() is null)
+            {
+                // A new directory has nothing to report. With PostgreSQL, it has already waited for the cluster id.
+                await recovery.AwaitAsync(CancellationToken.None);
+            }
+            else if (await recovery.IsRequestedAsync())
             {
                 await recovery.RunAsync(
                     directory.Identity.ClusterId,
@@ -77,7 +89,7 @@ internal static class ClusterEntry
                 );
             }
             await recovery.CheckAsync(directory.Identity.Replica, known);
-            await RegisterAsync(database, directory, node, restored, logging.CreateLogger(typeof(ClusterEntry)));
+            await RegisterAsync(store, directory, restored, logging.CreateLogger(typeof(ClusterEntry)));
             return known;
         }
         catch (Exception failure)
@@ -85,53 +97,50 @@ internal static class ClusterEntry
             await known.DisposeAsync();
             if (failure is DbException)
             {
-                throw new DatabaseException($"The PostgreSQL database failed while this silo was registering: {failure.Message}", failure);
+                throw new DatabaseException($"The {store.Name} failed while this silo was registering: {failure.Message}", failure);
             }
             throw;
         }
     }
 
-    // A standalone silo would lead every partition in its directory, even stale replicas, and the cluster would never see its writes.
-    private static void RefuseClusterDirectory(DataDirectory directory)
+    /// <summary>
+    /// Refuses to run a cluster's node standalone. It would lead every partition in its directory, even stale replicas, and the cluster
+    /// would never see its writes.
+    /// </summary>
+    public static void RefuseClusterDirectory(DataDirectory directory)
     {
-        if (KnownLeadership.Exists(directory.Path))
+        if (directory.HasQuorum || KnownLeadership.Exists(directory.Path))
         {
             throw new StartRefusedException(
-                $"The data directory '{directory.Path}' belongs to node {directory.Identity.NodeId} of a cluster, "
-                    + $"and StreamCoord:Cluster:ConnectionString is not set. Set it to the cluster's PostgreSQL database."
+                $"The data directory '{directory.Path}' belongs to node {directory.Identity.NodeId} of a cluster, and "
+                    + (
+                        directory.HasQuorum
+                            ? "StreamCoord:Cluster:Nodes is not set. Set it to the addresses of the cluster's silos."
+                            : "StreamCoord:Cluster:ConnectionString is not set. Set it to the cluster's PostgreSQL database."
+                    )
             );
         }
     }
 
-    private static async Task RegisterAsync(
-        Database database,
-        DataDirectory directory,
-        NodeLock? node,
-        RestoredBackup? restored,
-        ILogger logger
-    )
+    private static async Task RegisterAsync(IClusterStore store, DataDirectory directory, RestoredBackup? restored, ILogger logger)
     {
         DirectoryIdentity identity = directory.Identity;
         if (
-            node is not null
+            store is SqlClusterStore { IsShared: true, Database: var database }
             && await new SqliteToPostgresMigration(directory.DatabasePath, database).RunAsync(identity.ClusterId, identity.Replica)
                 is { } partitions
         )
         {
             logger.MovedDatabase(partitions, directory.DatabasePath);
         }
-        if (await new ClusterRegistry(database).EnterAsync(identity.ClusterId, identity.Replica) is { } replaced)
+        if (await store.EnterAsync(identity.ClusterId, identity.Replica) is { } replaced)
         {
             logger.ReplacesDirectory(identity.Replica.Node, replaced, identity.Replica.Incarnation);
         }
-        if (restored is not null)
+        if (restored is not null && store is SqlClusterStore sql)
         {
-            await restored.EnterAsync(database, identity.Replica);
+            await restored.EnterAsync(sql.Database, identity.Replica);
             logger.Restored(restored.PartitionCount, restored.ClusterId);
-        }
-        if (node is not null)
-        {
-            await node.DeclareEarlierProcessesDeadAsync(identity.ClusterId);
         }
     }
 }

@@ -20,17 +20,16 @@ internal static class ClusterMembership
     /// </summary>
     private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(10);
 
-    /// <summary>Stores membership in the shared database. A silo with an embedded database runs standalone.</summary>
-    public static void AddMembership(this ISiloBuilder silo, ClusterSettings settings, Database database, Endpoints endpoints)
+    /// <summary>Tunes failure detection, or lets a standalone silo keep its membership in memory.</summary>
+    public static void AddMembership(this ISiloBuilder silo, ClusterSettings settings, Endpoints endpoints)
     {
-        if (settings.ConnectionString is null)
+        if (settings.IsStandalone)
         {
             silo.UseDevelopmentClustering(endpoints.Silo);
             // There is no other silo to publish the load to.
             silo.Configure<DeploymentLoadPublisherOptions>(load => load.DeploymentLoadPublisherRefreshTime = TimeSpan.FromMinutes(1));
             return;
         }
-        silo.UseSharedMembership(database);
         silo.Configure<ClusterMembershipOptions>(membership => Tune(membership, settings));
         silo.Configure<ConnectionOptions>(connections => connections.ConnectionsPerEndpoint = ConnectionsPerSilo);
     }

@@ -73,7 +73,7 @@ internal sealed record Endpoints(
         (string host, int port) = Split(ZooKeeperAddress);
         var listener = new ZooKeeperListener(nodeId, host, port, options.Tls.HasZooKeeperTls, ConnectionsWaitingMax)
         {
-            IsInCluster = options.Cluster.ConnectionString is not null,
+            IsInCluster = !options.Cluster.IsStandalone,
             IsPublished = options.Listeners.ZooKeeperAdvertised is not null,
         };
         return ZooKeeperSecure is { } secure ? listener with { SecurePort = secure.Port } : listener;

@@ -9,6 +9,7 @@ using StreamCoord.Gateway.Kafka.Clients;
 using StreamCoord.Gateway.ZooKeeper;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Clocks;
+using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Embedding;
 using StreamCoord.Grains.Events;
 using StreamCoord.Grains.Figures;
@@ -105,10 +106,10 @@ internal static class SiloApplication
         }
         else
         {
-            builder.UseOrleans(silo => ConfigureSilo(silo, options, identity, resources.Database, endpoints, resources.Certificates));
+            builder.UseOrleans(silo => ConfigureSilo(silo, options, identity, resources.Store, endpoints, resources.Certificates));
         }
         new NodeBuilder(builder.Services, builder.Configuration)
-            .AddTopicServices(resources.Database, options.Topics)
+            .AddTopicServices(resources.Store, options.Topics)
             .AddBrokers()
             .AddEvents()
             .AddGroups(options.Groups)
@@ -177,12 +178,12 @@ internal static class SiloApplication
         ISiloBuilder silo,
         SiloOptionsSet options,
         ClusterIdentity identity,
-        Database database,
+        IClusterStore store,
         Endpoints endpoints,
         TlsCertificates? certificates
     )
     {
-        silo.AddMembership(options.Cluster, database, endpoints);
+        silo.AddMembership(options.Cluster, endpoints);
         silo.Configure<ClusterOptions>(cluster => (cluster.ClusterId, cluster.ServiceId) = (identity.ClusterId, ServiceId));
         silo.Configure<SiloOptions>(own => own.SiloName = identity.NodeId.ToString());
         silo.Configure<GrainDirectoryOptions>(directory => directory.CacheSize = LocatedGrainsMax);
@@ -197,7 +198,7 @@ internal static class SiloApplication
         silo.UseExclusivePorts();
         silo.AnswerOtherClusters();
         silo.AddSecureConnections(options.Orleans, certificates);
-        silo.AddStreamCoordStorage(database);
+        store.AddProviders(silo);
         silo.AddZNodes();
     }
 

@@ -1,6 +1,7 @@
 using System.Data.Common;
 using System.Net;
 using System.Runtime.InteropServices;
+using StreamCoord.Grains.QuorumStore;
 using StreamCoord.Grains.Storage;
 using StreamCoord.Silo.Options;
 
@@ -46,8 +47,8 @@ internal sealed class SiloProgram(TextWriter output, TextWriter error)
         catch (DbException lost)
         {
             await error.WriteLineAsync(
-                $"The connection to the database was lost while the node started: {lost.Message} "
-                    + "Check the database, then start the node again."
+                $"The quorum or the connection to the database was lost while the node started: {lost.Message} "
+                    + "When it is available, start the node again."
             );
             return 1;
         }
@@ -63,10 +64,11 @@ internal sealed class SiloProgram(TextWriter output, TextWriter error)
         using PosixSignalRegistration? fileSizeLimit = OperatingSystem.IsWindows()
             ? null
             : PosixSignalRegistration.Create(FileSizeLimitSignal, context => context.Cancel = true);
+        await ClusterDefaults.ApplyAsync(configuration);
         SiloOptionsSet options = ReadOptions(configuration);
         using ILoggerFactory logging = LoggerFactory.Create(builder => builder.AddSiloConsole(configuration));
         using var stopLimit = new StopLimit(logging.CreateLogger<StopLimit>());
-        await using SiloResources resources = await SiloResources.OpenAsync(options, logging);
+        await using SiloResources resources = await SiloResources.OpenAsync(options, logging, CancellationToken.None);
 
         SiloHost? running = null;
         var setup = new SiloSetup(TimeProvider.System, builder =>
@@ -80,6 +82,7 @@ internal sealed class SiloProgram(TextWriter output, TextWriter error)
         if (await host.TryServeAsync())
         {
             stopLimit.HasServed = true;
+            stopLimit.IsLeaderless = () => resources.Store is QuorumClusterStore { Member.HasLeader: false };
             if (IsTool)
             {
                 await output.WriteAsync(Welcome(host, resources));
@@ -94,7 +97,7 @@ internal sealed class SiloProgram(TextWriter output, TextWriter error)
     private SiloOptionsSet ReadOptions(IConfiguration configuration)
     {
         SiloOptionsSet options = SiloOptionsSet.Read(configuration);
-        if (!IsTool || options.Cluster.ConnectionString is not null)
+        if (!IsTool || !options.Cluster.IsStandalone)
         {
             return options;
         }

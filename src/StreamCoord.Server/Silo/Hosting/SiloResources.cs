@@ -1,36 +1,41 @@
 using StreamCoord.Grains.Backups;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Leadership;
+using StreamCoord.Grains.QuorumStore;
 using StreamCoord.Grains.Storage;
 using StreamCoord.Grains.ZNodes;
+using StreamCoord.Quorum.Storage;
+using StreamCoord.Security;
+using StreamCoord.Silo.Connections;
 using StreamCoord.Silo.Data;
 using StreamCoord.Silo.Options;
 
 namespace StreamCoord.Silo.Hosting;
 
 /// <summary>
-/// Owns what a silo opens before its services are built: the data directory, the database and the certificates. Dispose it after them.
+/// Owns what a silo opens before its services are built: the data directory, the cluster store and the certificates. Dispose it after them.
 /// </summary>
 internal sealed class SiloResources : IAsyncDisposable
 {
-    // Null for a standalone silo.
-    private NodeLock? _node;
+    private readonly ILoggerFactory _logging;
 
-    private SiloResources(SiloOptionsSet options, DataDirectory directory, TreePreload tree, Database database)
-    {
-        (Options, Directory, Tree, Database) = (options, directory, tree, database);
-        Identity = new ClusterIdentity(directory.Identity.ClusterId, options.Node.NodeId, directory.Identity.Replica.Incarnation);
-    }
+    // Each is null until it is opened, or if this kind of cluster has none.
+    private DataDirectory? _directory;
+    private Database? _database;
+    private NodeLock? _node;
+    private QuorumEntry? _quorum;
+
+    private SiloResources(SiloOptionsSet options, ILoggerFactory logging) => (Options, _logging) = (options, logging);
 
     public SiloOptionsSet Options { get; }
 
-    public ClusterIdentity Identity { get; }
+    public ClusterIdentity Identity => new(Directory.Identity.ClusterId, Options.Node.NodeId, Directory.Identity.Replica.Incarnation);
 
-    public DataDirectory Directory { get; }
+    public DataDirectory Directory => _directory!;
 
-    public Database Database { get; }
+    public IClusterStore Store { get; private set; } = null!;
 
-    public TreePreload Tree { get; }
+    public TreePreload Tree { get; private set; } = null!;
 
     /// <summary>The data directory's view of the shared leadership table; null for a standalone silo.</summary>
     public KnownLeadership? Known { get; private set; }
@@ -41,36 +46,36 @@ internal sealed class SiloResources : IAsyncDisposable
     /// <summary>The key that signs login cookies; null without authorization.</summary>
     public byte[]? SigningSecret { get; private set; }
 
+    /// <summary>Opens everything. A silo of a quorum waits here for the other voters.</summary>
     /// <exception cref="StartRefusedException">The silo cannot start with this configuration.</exception>
     /// <exception cref="DatabaseException">The database is unusable.</exception>
-    public static async Task<SiloResources> OpenAsync(SiloOptionsSet options, ILoggerFactory logging)
+    public static async Task<SiloResources> OpenAsync(SiloOptionsSet options, ILoggerFactory logging, CancellationToken cancellationToken)
     {
         PackageVersions.Check();
-        RestoredBackup? restored = RestoredBackup.Find(options.Node.DataDirectory);
         ILogger starting = logging.CreateLogger(nameof(StreamCoord));
         foreach (string misplaced in options.Misplaced)
         {
             starting.Ignores(misplaced);
         }
-        string? clusterId = await ClusterEntry.AgreeOnClusterIdAsync(options, restored, logging);
-        var directory = DataDirectory.Open(options.Node, options.Cluster, clusterId, TimeProvider.System);
-        SiloResources? resources = null;
+        var resources = new SiloResources(options, logging);
         try
         {
-            TreePreload tree = TreePreload.Begin(directory.Path);
-            // Reports a port in use before the silo registers with the cluster.
-            Endpoints.Choose(options.Listeners);
-            Database database = options.Cluster.ConnectionString is { } connectionString
-                ? await Database.OpenServerAsync(connectionString)
-                : await Database.OpenEmbeddedAsync(directory.DatabasePath);
-            resources = new SiloResources(options, directory, tree, database);
-            await resources.EnterAsync(restored, logging);
+            if (options.Tls.CertificatePath is not null)
+            {
+                resources.Certificates = await TlsCertificates.OpenAsync(
+                    options.Tls,
+                    TimeProvider.System,
+                    logging.CreateLogger<TlsCertificates>()
+                );
+            }
+            var wait = new StartupWait(starting, cancellationToken);
+            await (options.Cluster.UsesQuorum ? resources.EnterQuorumAsync(wait) : resources.EnterDatabaseAsync(wait));
+            resources.SigningSecret = options.Authorization.Enabled ? await resources.Store.AgreeOnLoginSecretAsync() : null;
             return resources;
         }
         catch
         {
-            await (resources?.DisposeAsync() ?? default);
-            directory.Dispose();
+            await resources.DisposeAsync();
             throw;
         }
     }
@@ -78,26 +83,69 @@ internal sealed class SiloResources : IAsyncDisposable
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        using (Directory)
-        await using (Database)
+        using (_directory)
+        using (Certificates)
+        await using (_database)
         await using (_node)
-        await using (Known)
+        await using (_quorum)
         {
-            Certificates?.Dispose();
+            await (Known?.DisposeAsync() ?? default);
         }
     }
 
-    private async Task EnterAsync(RestoredBackup? restored, ILoggerFactory logging)
+    // A new directory is opened only when the cluster id is known.
+    private DataDirectory OpenDirectory(string? clusterId)
     {
-        if (Options.Cluster.ConnectionString is not null)
+        if (_directory is null)
         {
-            _node = await NodeLock.TakeAsync(Database, Options.Node.NodeId, TimeProvider.System, logging.CreateLogger<NodeLock>());
+            _directory = DataDirectory.Open(Options.Node, Options.Cluster, clusterId, TimeProvider.System);
+            Tree = TreePreload.Begin(_directory.Path);
+            // Reports a port in use before the silo registers with the cluster.
+            Endpoints.Choose(Options.Listeners);
         }
-        Known = await ClusterEntry.EnterAsync(Database, Directory, _node, restored, logging);
-        SigningSecret = Options.Authorization.Enabled ? await LoginSecret.AgreeAsync(Database) : null;
-        if (Options.Tls.CertificatePath is not null)
+        return _directory;
+    }
+
+    private QuorumEntry OpenQuorum(StartupWait wait)
+    {
+        QuorumSecurity? security = Options.Orleans is { HasTls: true, ClusterSecret: { } secret }
+            ? new QuorumSecurity(
+                Options.Orleans,
+                Certificates!,
+                new SiloProof(ClusterSecret.Of(secret), TimeProvider.System, _logging.CreateLogger<SiloProof>())
+            )
+            : null;
+        return _quorum = new QuorumEntry(Options, OpenDirectory, security, wait, _logging);
+    }
+
+    private async Task EnterQuorumAsync(StartupWait wait)
+    {
+        QuorumEntry entry = OpenQuorum(wait);
+        await entry.JoinAsync();
+        var store = new QuorumClusterStore(entry.Member);
+        Known = await ClusterEntry.EnterAsync(Store = store, Directory, null, _logging);
+        await store.Membership.DeclareDeadAsync(Options.Node.NodeId);
+    }
+
+    private async Task EnterDatabaseAsync(StartupWait wait)
+    {
+        RestoredBackup? restored = RestoredBackup.Find(Options.Node.DataDirectory);
+        OpenDirectory(await ClusterEntry.AgreeOnClusterIdAsync(Options, restored, _logging));
+        if (Options.Cluster.ConnectionString is { } connectionString)
         {
-            Certificates = await TlsCertificates.OpenAsync(Options.Tls, TimeProvider.System, logging.CreateLogger<TlsCertificates>());
+            _database = await Database.OpenServerAsync(connectionString);
+            if (Directory.HasQuorum)
+            {
+                await QuorumMoves.ToDatabaseAsync(OpenQuorum(wait), Directory, _database, Options.Cluster, wait);
+            }
+            _node = await NodeLock.TakeAsync(_database, Options.Node.NodeId, TimeProvider.System, _logging.CreateLogger<NodeLock>());
         }
+        else
+        {
+            ClusterEntry.RefuseClusterDirectory(Directory);
+            _database = await Database.OpenEmbeddedAsync(Directory.DatabasePath);
+        }
+        Known = await ClusterEntry.EnterAsync(Store = new SqlClusterStore(_database), Directory, restored, _logging);
+        await (_node?.DeclareEarlierProcessesDeadAsync(Identity.ClusterId) ?? Task.CompletedTask);
     }
 }

@@ -16,6 +16,11 @@ internal sealed partial class StopLimit : IDisposable
     /// <summary>Shorter, because a starting silo has nothing to hand over.</summary>
     private static readonly TimeSpan WhileStarting = TimeSpan.FromSeconds(3);
 
+    /// <summary>Longer than an election.</summary>
+    private static readonly TimeSpan WhileLeaderless = TimeSpan.FromSeconds(2);
+
+    private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(250);
+
     private readonly ILogger _logger;
     private readonly PosixSignalRegistration[] _signals;
 
@@ -39,6 +44,9 @@ internal sealed partial class StopLimit : IDisposable
     /// <summary>Whether the silo has finished starting.</summary>
     public bool HasServed { get; set; }
 
+    /// <summary>Tells whether the quorum has no leader. The last silo of a stopping cluster has nothing to wait for.</summary>
+    public Func<bool> IsLeaderless { get; set; } = () => false;
+
     /// <inheritdoc/>
     public void Dispose() => Array.ForEach(_signals, signal => signal.Dispose());
 
@@ -52,8 +60,14 @@ internal sealed partial class StopLimit : IDisposable
 
     private async Task EndAsync(TimeSpan limit)
     {
-        await Task.Delay(limit, TimeProvider.System);
-        LogEnds(_logger, limit.TotalSeconds);
+        long startedAt = TimeProvider.System.GetTimestamp();
+        TimeSpan waited = TimeSpan.Zero;
+        for (TimeSpan led = waited; waited < limit && waited - led < WhileLeaderless; led = IsLeaderless() ? led : waited)
+        {
+            await Task.Delay(Step, TimeProvider.System);
+            waited = TimeProvider.System.GetElapsedTime(startedAt);
+        }
+        LogEnds(_logger, Math.Floor(waited.TotalSeconds));
         await Console.Out.FlushAsync();
         ImmediateExit.With(0);
     }

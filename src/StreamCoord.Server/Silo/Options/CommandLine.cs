@@ -10,6 +10,7 @@ internal static class CommandLine
     public static Dictionary<string, string?> Parse(IReadOnlyList<string> arguments)
     {
         var values = new Dictionary<string, string?>(StringComparer.OrdinalIgnoreCase);
+        bool isInCluster = arguments.Any(argument => argument.Split('=')[0] == "--cluster");
         for (int i = 0; i < arguments.Count; i++)
         {
             string argument = arguments[i];
@@ -25,7 +26,7 @@ internal static class CommandLine
                 string form = flag is null ? "Options have the form --StreamCoord:NodeId=1" : $"Use {flag.Name} <{flag.Value}>";
                 throw new StartRefusedException($"The argument '{argument}' has no value. {form}.");
             }
-            values[flag?.Key ?? parts[0][2..]] = flag?.Expand(value) ?? value;
+            values[flag?.Key ?? parts[0][2..]] = flag?.Expand(value, isInCluster) ?? value;
         }
         return values;
     }

@@ -131,7 +131,7 @@ internal sealed class ListenerOptions
         }
     }
 
-    private static void RefuseWildcard(string key, IPEndPoint endpoint)
+    public static void RefuseWildcard(string key, IPEndPoint endpoint)
     {
         if (IsWildcard(endpoint))
         {

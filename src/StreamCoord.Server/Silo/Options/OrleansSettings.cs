@@ -23,7 +23,7 @@ internal sealed class OrleansSettings
     public OrleansSecurity Security { get; private init; }
 
     /// <summary>
-    /// <c>Orleans:ClusterSecret</c>: the shared secret that authenticates silos to each other. Required with a shared database unless
+    /// <c>Orleans:ClusterSecret</c>: the shared secret that authenticates silos to each other. Required in a cluster unless
     /// Orleans:Security is Plaintext.
     /// </summary>
     /// <value>None: a standalone silo generates one.</value>
@@ -78,7 +78,7 @@ internal sealed class OrleansSettings
                 "it needs StreamCoord:Tls:CertificatePath, the server certificate"
             );
         }
-        if (options.HasTls && cluster.ConnectionString is not null && options.ClusterSecret is null)
+        if (options.HasTls && !cluster.IsStandalone && options.ClusterSecret is null)
         {
             throw SettingsReader.Refuse(
                 SecurityKey,
@@ -100,13 +100,13 @@ internal sealed class OrleansSettings
 
     /// <summary>Rejects a configuration in which Orleans connections would bypass authorization.</summary>
     /// <exception cref="StartRefusedException">An endpoint is not on loopback, and Orleans:TrustNetwork is false.</exception>
-    public void RequireSafe(ListenerOptions listeners, AuthorizationOptions authorization)
+    public void RequireSafe(ListenerOptions listeners, ClusterSettings cluster, AuthorizationOptions authorization)
     {
         if (
             Security == OrleansSecurity.Plaintext
             && !TrustsNetwork
             && authorization.Enabled
-            && FindExposed(listeners) is ({ } key, { } endpoint)
+            && (FindExposed(listeners) is { Key: not null } exposed ? exposed : FindExposed(cluster)) is ({ } key, { } endpoint)
         )
         {
             throw SettingsReader.Refuse(
@@ -127,4 +127,7 @@ internal sealed class OrleansSettings
         !IPAddress.IsLoopback(listeners.Silo.Address) ? (ListenerOptions.SiloKey, listeners.Silo)
         : !IPAddress.IsLoopback(listeners.Gateway.Address) ? (ListenerOptions.GatewayKey, listeners.Gateway)
         : default;
+
+    private static (string? Key, IPEndPoint? Endpoint) FindExposed(ClusterSettings cluster) =>
+        cluster.Endpoint is { } quorum && !IPAddress.IsLoopback(quorum.Address) ? (ClusterSettings.EndpointKey, quorum) : default;
 }

@@ -84,7 +84,7 @@ internal sealed class SiloOptionsSet
             Listeners = listeners,
             Cluster = cluster,
             Orleans = OrleansSettings.Read(settings, tls, cluster),
-            Topics = ReadTopics(settings),
+            Topics = ReadTopics(settings, cluster),
             Log = ReadLog(settings),
             ZNodes = ZNodeSettings.Read(settings),
             KeepsFigures = settings.Flag("Figures:History", true),
@@ -106,13 +106,18 @@ internal sealed class SiloOptionsSet
         settings.RefuseUnknownKeys();
         options.Misplaced = settings.FindMisplaced();
         settings.CheckLogLevels();
-        options.Orleans.RequireSafe(listeners, options.Authorization);
+        options.Orleans.RequireSafe(listeners, cluster, options.Authorization);
         return options;
     }
 
-    private static TopicOptions ReadTopics(SettingsReader settings)
+    private static TopicOptions ReadTopics(SettingsReader settings, ClusterSettings cluster)
     {
-        var defaults = new TopicOptions();
+        var defaults = new TopicOptions { DefaultReplicationFactor = (short)Math.Clamp(cluster.InitialVoters, 1, 3) };
+        Dictionary<string, string> configs = ReadTopicDefaults(settings);
+        if (defaults.DefaultReplicationFactor == 3)
+        {
+            configs.TryAdd(TopicConfigs.MinInsyncReplicas, "2");
+        }
         return new TopicOptions
         {
             DefaultPartitions = settings.Number(
@@ -124,7 +129,7 @@ internal sealed class SiloOptionsSet
             DefaultReplicationFactor = (short)
                 settings.Number("Topics:DefaultReplicationFactor", (int)defaults.DefaultReplicationFactor, 1, short.MaxValue),
             AutoCreate = settings.Flag("Topics:AutoCreate", defaults.AutoCreate),
-            Defaults = ReadTopicDefaults(settings),
+            Defaults = configs,
             LeaderBalanceIntervalMs = settings.Number("Topics:LeaderBalanceIntervalMs", defaults.LeaderBalanceIntervalMs, 0, int.MaxValue),
             CatchUpBytesPerSecond = settings.Number("Topics:CatchUpBytesPerSecond", defaults.CatchUpBytesPerSecond, 0, long.MaxValue),
         };

@@ -1,0 +1,32 @@
+using System.Text;
+using System.Text.Json;
+using StreamCoord.Grains.Leadership;
+using StreamCoord.Log.Storage;
+
+namespace StreamCoord.Silo.Data;
+
+/// <summary>The file that makes a silo replace its cluster's quorum at the next start. It lists the nodes whose data is lost.</summary>
+internal static class RecoveryRequest
+{
+    private const string FileName = "recovery-request";
+
+    /// <exception cref="StartRefusedException">The silo is running, or the directory does not hold a surviving node's data.</exception>
+    public static void Write(string directory, IReadOnlyList<NodeId> without)
+    {
+        if (!KnownLeadership.Exists(directory))
+        {
+            throw new StartRefusedException($"'{directory}' does not hold a cluster's data. Name the data directory of a surviving silo.");
+        }
+        using DirectoryLock held = DirectoryLock.Take(directory, TimeProvider.System);
+        AtomicFile.Write(Path.Combine(directory, FileName), Encoding.ASCII.GetBytes(NodeList.Format(without)));
+    }
+
+    public static IReadOnlyList<NodeId>? Find(string directory) =>
+        Path.Combine(directory, FileName) is var path && File.Exists(path) ? NodeList.Parse(File.ReadAllText(path).Trim()) : null;
+
+    public static void Delete(string directory)
+    {
+        File.Delete(Path.Combine(directory, FileName));
+        new PhysicalDisk().FlushDirectory(directory);
+    }
+}

@@ -1,0 +1,250 @@
+using System.Net;
+using StreamCoord.Grains.Backups;
+using StreamCoord.Grains.Leadership;
+using StreamCoord.Grains.QuorumStore;
+using StreamCoord.Log.Storage;
+using StreamCoord.Quorum;
+using StreamCoord.Quorum.Discovery;
+using StreamCoord.Quorum.Network;
+using StreamCoord.Quorum.Raft;
+using StreamCoord.Quorum.State;
+using StreamCoord.Quorum.Storage;
+using StreamCoord.Silo.Data;
+using StreamCoord.Silo.Options;
+
+namespace StreamCoord.Silo.Hosting;
+
+/// <summary>
+/// Carries out the <see cref="StartPlan"/>s until the silo is a member. Owns the member and its listener. Not thread-safe.
+/// </summary>
+internal sealed partial class QuorumEntry : IAsyncDisposable
+{
+    private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan LingerMax = TimeSpan.FromSeconds(5);
+
+    private readonly SiloOptionsSet _options;
+    private readonly Func<string?, DataDirectory> _directory;
+    private readonly StartupWait _wait;
+    private readonly ILoggerFactory _logging;
+    private readonly ILogger _logger;
+    private readonly QuorumNetwork _network;
+    private QuorumMember? _member;
+
+    /// <summary>Starts listening. <paramref name="directory"/> opens the data directory, and gives a new one the cluster id.</summary>
+    /// <exception cref="StartRefusedException">The port or the data directory cannot be used.</exception>
+    public QuorumEntry(
+        SiloOptionsSet options,
+        Func<string?, DataDirectory> directory,
+        IConnectionSecurity? security,
+        StartupWait wait,
+        ILoggerFactory logging
+    )
+    {
+        (_options, _directory, _wait, _logging, _logger) = (options, directory, wait, logging, logging.CreateLogger<QuorumEntry>());
+        DataDirectory? present = DataDirectory.HasIdentity(options.Node) || RestoredBackup.Find(Path) is not null ? directory(null) : null;
+        (QuorumFile File, Save Content)? saved = present is null ? null : ReadFile(present);
+        IPEndPoint endpoint = options.Cluster.Endpoint
+            ?? new IPEndPoint(options.Listeners.Silo.Address, options.Cluster.Nodes is [var first, ..] ? first.Port : 0);
+        var self = new Hello(
+            options.Node.NodeId.Value,
+            Guid.NewGuid(),
+            saved?.File.MemberId ?? Guid.NewGuid(),
+            Ports.Choose(ClusterSettings.EndpointKey, endpoint).ToString(),
+            OriginOf(present),
+            present?.Identity.ClusterId ?? options.Cluster.ClusterId,
+            saved?.File.Store
+        );
+        _network = new QuorumNetwork(self, security, TimeProvider.System);
+        _member = saved is var (file, content) ? Run(file, content) : null;
+    }
+
+    public QuorumMember Member => _member!;
+
+    public Survey LastSurvey { get; private set; } = new([], [], []);
+
+    private string Path => _options.Node.DataDirectory;
+
+    /// <summary>Waits until the silo is a member, and its copy of the store is up to date.</summary>
+    /// <exception cref="StartRefusedException">The silo must not join the silos that it found.</exception>
+    public async Task JoinAsync()
+    {
+        while (await TryJoinAsync() is { } awaited)
+        {
+            await _wait.ForAsync(awaited);
+        }
+        if (Member.Committed.State.IsSealed())
+        {
+            throw new StartRefusedException(
+                "The cluster has moved to PostgreSQL. Set StreamCoord:Cluster:ConnectionString, and StreamCoord:Cluster:MoveTo to PostgreSql."
+            );
+        }
+        _network.Self = _network.Self with { IsRunning = true };
+        _directory(null).Retire(DataDirectory.DatabaseName);
+        if (LastSurvey.Failures.Count > 0 && !LastSurvey.Peers.Any(peer => peer.IsRunning))
+        {
+            // Silos that start together may not have been listening yet.
+            LastSurvey = await Survey.TakeAsync(_network, _options.Cluster.Nodes, Survey.ResolveAsync);
+        }
+        foreach (
+            string failure in LastSurvey.Failures.Concat(
+                LastSurvey.Listed.Where(_network.Self.IsForeignTo).Select(peer => $"{peer.Address} (another cluster)")
+            )
+        )
+        {
+            LogMissing(failure);
+        }
+    }
+
+    /// <summary>Takes one step. Returns what the silo waits for, or null when it is a member.</summary>
+    public async Task<string?> TryJoinAsync()
+    {
+        LastSurvey = await Survey.TakeAsync(_network, _options.Cluster.Nodes, Survey.ResolveAsync);
+        if (RecoveryRequest.Find(Path) is { } without)
+        {
+            await RecoverAsync(without);
+        }
+        Hello self = _network.Self;
+        switch (StartPlan.Decide(self, _member?.Members ?? [], LastSurvey, _options.Cluster.InitialVoters))
+        {
+            case StartPlan.Refuse refuse:
+                // Lets the other starting silos see the conflict too.
+                await Task.Delay(TimeSpan.FromMilliseconds(500), TimeProvider.System);
+                throw new StartRefusedException(refuse.Reason);
+            case StartPlan.Wait wait:
+                _network.Self = self with { Founder = wait.Founder };
+                return wait.For;
+            case StartPlan.Create create:
+                StoreState state = await ReadFirstStateAsync(self.Origin);
+                await SwitchAsync(NewStore(0), Save.Of(create.Members, state));
+                break;
+            case StartPlan.Join join when join.Store != self.Store:
+                await SwitchAsync(join.Store, Save.Empty);
+                break;
+        }
+        return await TryEnterAsync()
+            ? null
+            : "a majority of the quorum's voters"
+                + string.Concat(LastSurvey.Failures.Select(failure => $"; no answer from {failure}"))
+                + ". If a majority is permanently lost, see 'streamcoord cluster recover --help'";
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_member is { } member)
+        {
+            _member = null;
+            await LingerAsync(member);
+            await member.DisposeAsync();
+        }
+        await _network.DisposeAsync();
+    }
+
+    // Silos that stop at the same time need this vote to record their departure.
+    private static async Task LingerAsync(QuorumMember member)
+    {
+        long since = TimeProvider.System.GetTimestamp();
+        while (
+            member.HasLeader
+            && TimeProvider.System.GetElapsedTime(since) < LingerMax
+            && new QuorumMembershipTable(member).LastKnown.Any(silo => silo.Status is SiloStatus.ShuttingDown or SiloStatus.Stopping)
+        )
+        {
+            await Task.Delay(Poll, TimeProvider.System);
+        }
+    }
+
+    private static (QuorumFile File, Save Content)? ReadFile(DataDirectory directory)
+    {
+        try
+        {
+            (QuorumFile File, Save)? saved = QuorumFile.Open(new PhysicalDisk(), directory.Path);
+            return saved is null || saved.Value.File.Store.ClusterId == directory.Identity.ClusterId
+                ? saved
+                : throw new StartRefusedException(
+                    $"The {QuorumFile.Name} in '{directory.Path}' is another cluster's. Move it out of there."
+                );
+        }
+        catch (Exception failure) when (failure is InvalidDataException or IOException or UnauthorizedAccessException)
+        {
+            throw new StartRefusedException(failure.Message);
+        }
+    }
+
+    private Origin OriginOf(DataDirectory? directory) =>
+        directory is null ? Origin.Empty
+        : KnownLeadership.Exists(Path) ? (_options.Cluster.MoveTo == ClusterMove.Quorum ? Origin.Database : Origin.Cluster)
+        : File.Exists(directory.DatabasePath) || RestoredBackup.Find(Path) is not null ? Origin.Standalone
+        : Directory.Exists(System.IO.Path.Combine(Path, Log.LogLayout.Root)) ? Origin.Cluster
+        : Origin.Empty;
+
+    private async Task<StoreState> ReadFirstStateAsync(Origin origin) =>
+        origin switch
+        {
+            Origin.Standalone => await QuorumMoves.FromStandaloneAsync(_directory(null), _logging),
+            Origin.Database => await QuorumMoves.FromDatabaseAsync(_directory(null), _options.Cluster.ConnectionString!, _wait, _logging),
+            // Index 1, so that every new member receives this snapshot with its member list.
+            _ => StoreState.Empty.Apply([]),
+        };
+
+    private StoreIdentity NewStore(int generation) => new(_directory(null).Identity.ClusterId, Guid.NewGuid(), generation);
+
+    private QuorumMember Run(QuorumFile file, Save content) =>
+        new(file, content, _network, TimeProvider.System, _logging.CreateLogger<QuorumMember>());
+
+    private async Task SwitchAsync(StoreIdentity store, Save content)
+    {
+        await (_member?.DisposeAsync() ?? default);
+        _member = Run(
+            QuorumFile.Create(new PhysicalDisk(), _directory(store.ClusterId).Path, store, _network.Self.MemberId, content),
+            content
+        );
+    }
+
+    // Makes this silo the only voter of the next generation. The others join that as they start.
+    private async Task RecoverAsync(IReadOnlyList<NodeId> without)
+    {
+        Hello self = _network.Self;
+        Hello[] silos = [self, .. LastSurvey.Peers.Where(peer => !peer.IsForeignTo(self))];
+        if (silos.Skip(1).FirstOrDefault(silo => silo.IsRunning) is { } running)
+        {
+            RecoveryRequest.Delete(Path);
+            throw new StartRefusedException(
+                $"The recovery was canceled, because {running} is running. Stop all silos, and request it again."
+            );
+        }
+        await (_member?.DisposeAsync() ?? default);
+        StoreState state = QuorumRecoveryTable.Request((ReadFile(_directory(null))?.Content ?? Save.Empty).Replay(), without);
+        Member voter = new(self.Node, self.MemberId, self.Address, MemberRole.Voter);
+        await SwitchAsync(NewStore(silos.Max(silo => silo.Store?.Generation ?? 0) + 1), Save.Of([voter], state));
+        RecoveryRequest.Delete(Path);
+    }
+
+    private async Task<bool> TryEnterAsync()
+    {
+        const int Attempts = 25;
+        Hello self = _network.Self;
+        for (int attempt = 0; attempt < Attempts; attempt++)
+        {
+            if (
+                Member.HasLeader
+                && Member.Committed.Members.Any(each =>
+                    (each.Id, each.Address) == (self.MemberId, self.Address) && each.Role != MemberRole.Joining
+                )
+            )
+            {
+                Task synced = Member.SyncAsync();
+                await synced.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                return synced.IsCompletedSuccessfully;
+            }
+            foreach (Hello silo in LastSurvey.Peers.Append(self).Where(self.SharesStoreWith))
+            {
+                Member.Send(silo.MemberId, new Message.Join(self.Node, self.Address, _options.Cluster.Voters));
+            }
+            await Task.Delay(Poll, TimeProvider.System);
+        }
+        return false;
+    }
+
+    [LoggerMessage(7511, LogLevel.Warning, "No silo of this cluster answers at {Address}. Start it, or correct StreamCoord:Cluster:Nodes.")]
+    private partial void LogMissing(string address);
+}
