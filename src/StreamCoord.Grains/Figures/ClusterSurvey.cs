@@ -51,7 +51,7 @@ internal sealed partial class ClusterSurvey(
         Dictionary<NodeId, LogReport> measured = await AskAsync([.. reports.Keys], node => node.Measure(ids, positions));
 
         Dictionary<string, TopicFigures> topics = JoinTopics(
-            described.Values,
+            described,
             measured.Values,
             Sum(reports.Values.Select(report => report.Rates))
         );
@@ -72,23 +72,26 @@ internal sealed partial class ClusterSurvey(
         byNode.SelectMany(rates => rates).GroupBy(pair => pair.Key, pair => pair.Value).ToDictionary(topic => topic.Key, Throughput.Sum);
 
     private static Dictionary<string, TopicFigures> JoinTopics(
-        IEnumerable<TopicDescription> topics,
+        Dictionary<string, TopicDescription> topics,
         IEnumerable<LogReport> reports,
         Dictionary<TopicId, Throughput> rates
     )
     {
-        Dictionary<(TopicId, int), LogFigures> logs = [];
+        Dictionary<TopicId, LogFigures?[]> logs = new(topics.Count);
+        foreach (TopicDescription topic in topics.Values)
+        {
+            logs[topic.TopicId] = new LogFigures?[topic.Partitions.Count];
+        }
         foreach (LogFigures log in reports.SelectMany(report => report.Logs))
         {
-            logs[(log.TopicId, log.Partition)] = log;
+            if (logs.TryGetValue(log.TopicId, out LogFigures?[]? ofTopic) && log.Partition < ofTopic.Length)
+            {
+                ofTopic[log.Partition] = log;
+            }
         }
-        return topics.ToDictionary(
+        return topics.Values.ToDictionary(
             topic => topic.Name,
-            topic => new TopicFigures(
-                topic,
-                [.. topic.Partitions.Select(each => logs.GetValueOrDefault((topic.TopicId, each.Partition)))],
-                rates.GetValueOrDefault(topic.TopicId)
-            )
+            topic => new TopicFigures(topic, logs[topic.TopicId], rates.GetValueOrDefault(topic.TopicId))
         );
     }
 

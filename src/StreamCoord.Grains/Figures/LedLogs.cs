@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using StreamCoord.Figures;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Replicas;
+using StreamCoord.Grains.Topics;
 using StreamCoord.Log;
 
 namespace StreamCoord.Grains.Figures;
@@ -10,7 +11,7 @@ namespace StreamCoord.Grains.Figures;
 /// Measures the logs that this node leads, from memory where possible. Disk reads that take too long continue in the background. Used only
 /// in the turns of <see cref="NodeFiguresGrain"/>.
 /// </summary>
-internal sealed class LedLogs(ReplicaRegistry replicas, LeadershipCache rows, TimeProvider time)
+internal sealed class LedLogs(ReplicaRegistry replicas, LeadershipCache rows, InternalTopics internalTopics, TimeProvider time)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(100);
 
@@ -26,12 +27,18 @@ internal sealed class LedLogs(ReplicaRegistry replicas, LeadershipCache rows, Ti
         [
             .. (topics?.SelectMany(rows.RowsOf) ?? rows.All).Where(row => (row.LeaderNode ?? row.InSync.Members[0].Node) == replicas.Self),
         ];
-        if (_opening.IsCompleted && Array.FindAll(led, IsUnopened) is { Length: > 0 } unopened)
+        List<LogFigures> logs = new(led.Length);
+        List<LeadershipRow> unopened = MeasureInto(logs, led);
+        if (_opening.IsCompleted && unopened.Count > 0)
         {
             _opening = Task.Run(() => OpenAsync(unopened));
-            await AwaitBrieflyAsync(_opening);
+            // Most internal partitions are never used, and lists hide them by default.
+            if (unopened.Exists(row => internalTopics.Find(row.TopicId) is null))
+            {
+                await AwaitBrieflyAsync(_opening);
+                MeasureInto(logs, unopened);
+            }
         }
-        List<LogFigures> logs = [.. led.Select(row => Measure(replicas.TryFind(row.TopicId, row.Partition))).OfType<LogFigures>()];
         HashSet<LogPosition> unread = [.. FindUnread(positions)];
         await RefreshTimestampsAsync(unread);
         bool isComplete = logs.Count == led.Length && unread.All(_timestampsMs.ContainsKey);
@@ -51,9 +58,26 @@ internal sealed class LedLogs(ReplicaRegistry replicas, LeadershipCache rows, Ti
             )
             : null;
 
-    private bool IsUnopened(LeadershipRow row) => replicas.TryFind(row.TopicId, row.Partition)?.Log.KnownSizeBytes is null;
+    // Returns the rows whose logs must be opened first.
+    private List<LeadershipRow> MeasureInto(List<LogFigures> logs, IEnumerable<LeadershipRow> led)
+    {
+        List<LeadershipRow> unopened = [];
+        foreach (LeadershipRow row in led)
+        {
+            PartitionReplica? replica = replicas.TryFind(row.TopicId, row.Partition);
+            if (Measure(replica) is { } log)
+            {
+                logs.Add(log);
+            }
+            else if (replica?.Log.KnownSizeBytes is null)
+            {
+                unopened.Add(row);
+            }
+        }
+        return unopened;
+    }
 
-    private async Task OpenAsync(LeadershipRow[] unopened)
+    private async Task OpenAsync(List<LeadershipRow> unopened)
     {
         foreach (LeadershipRow row in unopened.TakeWhile(_ => !replicas.HandingOver.IsCancellationRequested))
         {

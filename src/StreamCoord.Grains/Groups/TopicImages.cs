@@ -17,6 +17,8 @@ internal sealed partial class TopicImages : ITopicNames, ILifecycleParticipant<I
     /// <summary>The queue key for a full refresh. No topic has an empty name.</summary>
     private const string Everything = "";
 
+    private static readonly Dictionary<string, string> NoConfigs = [];
+
     private readonly MetadataStart _start;
     private readonly InternalTopics _internalTopics;
     private readonly TopicStore _store;
@@ -72,17 +74,18 @@ internal sealed partial class TopicImages : ITopicNames, ILifecycleParticipant<I
         {
             return _internalTopics.Describe(name);
         }
-        if (_current.Find(name) is not { } topic || _rows.RowsOf(topic.TopicId) is not { } rows || rows.Count < topic.PartitionCount)
+        if (_current.Find(name) is not { } topic)
         {
             return null;
         }
-        return new TopicDescription(
-            name,
-            topic.TopicId,
-            [.. rows.Select(PartitionAssignments.Of)],
-            (short)rows[0].Replicas.Count,
-            new Dictionary<string, string>()
-        );
+        List<PartitionAssignment> partitions = new(topic.PartitionCount);
+        while (_rows.Find(topic.TopicId, partitions.Count) is { } row)
+        {
+            partitions.Add(PartitionAssignments.Of(row));
+        }
+        return partitions.Count < topic.PartitionCount
+            ? null
+            : new TopicDescription(name, topic.TopicId, partitions, (short)partitions[0].Replicas.Count, NoConfigs);
     }
 
     /// <inheritdoc/>

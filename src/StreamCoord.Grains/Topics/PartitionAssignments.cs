@@ -1,4 +1,5 @@
 using StreamCoord.Grains.Leadership;
+using StreamCoord.Replication;
 using StreamCoord.Topics;
 
 namespace StreamCoord.Grains.Topics;
@@ -10,15 +11,21 @@ internal static class PartitionAssignments
     /// If the partition has never had a leader, reports its first in-sync replica, which becomes the leader on the first request.
     /// </summary>
     public static PartitionAssignment Of(LeadershipRow row) =>
-        new(
-            row.Partition,
-            row.LeaderNode ?? row.InSync.Members[0].Node,
-            row.Replicas,
-            [.. row.InSync.Members.Select(member => member.Node)]
-        )
+        new(row.Partition, row.LeaderNode ?? row.InSync.Members[0].Node, row.Replicas, NodesOf(row.InSync.Members))
         {
             Epoch = row.LeaderEpoch,
             Adding = row.Assignment.Adding,
             Removing = row.Assignment.Removing,
         };
+
+    // Without LINQ, because a survey calls this for every partition.
+    private static NodeId[] NodesOf(IReadOnlyList<ReplicaId> replicas)
+    {
+        var nodes = new NodeId[replicas.Count];
+        for (int i = 0; i < nodes.Length; i++)
+        {
+            nodes[i] = replicas[i].Node;
+        }
+        return nodes;
+    }
 }
