@@ -1,7 +1,6 @@
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Partitions;
-using StreamCoord.Topics;
 
 namespace StreamCoord.Grains.Replicas;
 
@@ -31,10 +30,10 @@ internal sealed class LocalReplicas(ReplicaRegistry replicas, LeadershipCache ro
 
     /// <inheritdoc/>
     public int CountBehind() =>
+        // A journal that has lost its only replica must not stop a rolling restart.
         rows.All.Count(row =>
-            row.Replicas.Contains(identity.NodeId) && !row.InSync.Members.Contains(identity.Replica) && !IsJournal(row.TopicId)
+            row.Replicas.Contains(identity.NodeId)
+            && !row.InSync.Members.Contains(identity.Replica)
+            && !internalTopics.IsJournal(row.TopicId)
         );
-
-    // A journal that has lost its only replica must not stop a rolling restart.
-    private bool IsJournal(TopicId topicId) => internalTopics.Find(topicId) is { } topic && JournalTopics.Contains(topic.Name);
 }

@@ -2,6 +2,7 @@ using System.Data.Common;
 using StreamCoord.Brokers;
 using StreamCoord.Events;
 using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.Figures;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.ZNodes;
 
@@ -14,6 +15,8 @@ internal sealed class BrokerDrain(
     IClusterNodes nodes,
     IBrokers brokers,
     ICoordination tree,
+    InternalTopics internalTopics,
+    IClusterManifestProvider manifests,
     IEventLog? events = null
 ) : IBrokerDrain
 {
@@ -21,13 +24,15 @@ internal sealed class BrokerDrain(
     public async Task<DrainReply> DrainAsync(NodeId broker)
     {
         NodeId[] alive = [.. nodes.Alive.Select(replica => replica.Node)];
+        NodeId[] withJournals = [.. nodes.WithGrain(manifests, NodeFiguresGrain.TypeName)];
         try
         {
             if (
                 DrainPlan.Make(
                     await table.ReadAllAsync(),
                     broker,
-                    [.. alive.Select(node => new PlacedNode(node, brokers.Find(node)?.Rack))]
+                    [.. alive.Select(node => new PlacedNode(node, brokers.Find(node)?.Rack))],
+                    (node, topic) => withJournals.Contains(node) || !internalTopics.IsJournal(topic)
                 )
                 is not { } plan
             )

@@ -11,12 +11,15 @@ internal static class DrainPlan
     /// <param name="rows">Every partition.</param>
     /// <param name="node">The node to drain.</param>
     /// <param name="alive">The live nodes.</param>
+    /// <param name="canServe">False if the node runs a version that cannot serve the topic. Null if all nodes can.</param>
     public static IReadOnlyList<(LeadershipRow Row, IReadOnlyList<NodeId> Target)>? Make(
         IReadOnlyCollection<LeadershipRow> rows,
         NodeId node,
-        IReadOnlyCollection<PlacedNode> alive
+        IReadOnlyCollection<PlacedNode> alive,
+        Func<NodeId, TopicId, bool>? canServe = null
     )
     {
+        canServe ??= (_, _) => true;
         Dictionary<NodeId, string?> racks = alive.ToDictionary(other => other.Node, other => other.Rack);
         Dictionary<NodeId, int> copies = racks
             .Keys.Where(other => other != node)
@@ -34,7 +37,8 @@ internal static class DrainPlan
             string?[] taken = [.. target.Where(other => other != node && racks.ContainsKey(other)).Select(other => racks[other])];
             NodeId? heir = copies
                 .Keys.Except(target)
-                .OrderBy(other => taken.Contains(racks[other]))
+                .OrderByDescending(other => canServe(other, row.TopicId))
+                .ThenBy(other => taken.Contains(racks[other]))
                 .ThenBy(other => copies[other])
                 .ThenBy(other => other.Value)
                 .Select(other => (NodeId?)other)
@@ -42,6 +46,12 @@ internal static class DrainPlan
             if (heir is not { } found)
             {
                 return null;
+            }
+            if (!canServe(found, row.TopicId) && taken.Length > 0)
+            {
+                // The older silo adds its own replica when it is upgraded. Only the last live replica moves to it, to keep the records.
+                plan.Add((row, [.. target.Where(other => other != node)]));
+                continue;
             }
             copies[found]++;
             plan.Add((row, [.. target.Select(other => other == node ? found : other)]));

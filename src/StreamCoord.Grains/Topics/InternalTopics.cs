@@ -61,6 +61,9 @@ internal sealed class InternalTopics : ILifecycleParticipant<ISiloLifecycle>
     /// <summary>Returns the internal topic with this id, or null.</summary>
     public InternalTopicDefinition? Find(TopicId topicId) => _present.Find(topic => topic.Definition.TopicId == topicId).Definition;
 
+    /// <summary>True for the topics in <see cref="JournalTopics"/>.</summary>
+    public bool IsJournal(TopicId topicId) => Find(topicId) is { } topic && JournalTopics.Contains(topic.Name);
+
     /// <summary>Returns the id and partition count of the internal topic with this name, or null.</summary>
     public (TopicId TopicId, int PartitionCount)? Find(string name)
     {
