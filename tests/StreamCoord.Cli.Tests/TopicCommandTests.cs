@@ -118,7 +118,7 @@ public sealed class TopicCommandTests(OneSilo silo)
 
         ToolResult damaged = await silo.RunAsync(["topics", "verify", "topic-sound"]);
         Assert.Equal(ExitCodes.Damaged, damaged.Code);
-        Assert.Contains("1 damaged ranges", damaged.Out, StringComparison.Ordinal);
+        Assert.Contains("1 damaged range\n", damaged.Out, StringComparison.Ordinal);
         Assert.Contains("offsets 0 up to 2", damaged.Out, StringComparison.Ordinal);
     }
 }

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Net.Http.Headers;
 using System.Text.Json.Nodes;
 using StreamCoord.Cli.Http;
+using StreamCoord.Cli.Output;
 
 namespace StreamCoord.Cli.Commands;
 
@@ -98,7 +99,7 @@ internal static class BenchCommands
             result,
             string.Create(
                 CultureInfo.InvariantCulture,
-                $"{records} records in {elapsed.TotalSeconds:F2} s, {perSecond:F0} records/s ({megabytes:F1} MB/s)"
+                $"{Counted.Of(records, "record")} in {elapsed.TotalSeconds:F2} s, {perSecond:F0} records/s ({megabytes:F1} MB/s)"
             )
         );
     }

@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Spectre.Console;
 using StreamCoord.Cli.Http;
+using StreamCoord.Cli.Output;
 
 namespace StreamCoord.Cli.Commands;
 
@@ -75,7 +76,9 @@ internal static class ProduceCommand
         FileInfo? file = call.Value(File);
         await using Stream input = file?.OpenRead() ?? call.Terminal.OpenInput();
         JsonNode reply = await WithProgressAsync(call, file, progress => SendAsync(call, new LineContent(input, lines, progress)));
-        call.Print(reply, () => call.Terminal.Error.WriteLine($"{reply["records"]} records are durable."));
+        call.Print(reply, () =>
+            call.Terminal.Error.WriteLine($"{Counted.Of((long?)reply["records"], "record is", "records are")} durable.")
+        );
         return ExitCodes.Done;
     }
 
@@ -102,7 +105,8 @@ internal static class ProduceCommand
                 : $" To import the others, correct the line and send the whole file again with --resume {refusal.Resume}.";
             string message = lines.Problem is null
                 ? refusal.Message
-                : $"{lines.Problem} {(imported == 0 ? "No record was" : $"{imported} records were")} " + $"imported.{advice}";
+                : $"{lines.Problem} {(imported == 0 ? "No record was" : Counted.Of(imported, "record was", "records were"))} "
+                    + $"imported.{advice}";
             throw new CliException(
                 refusal.ExitCode,
                 message.Replace($"the parameter resume={refusal.Resume}", $"--resume {refusal.Resume}", StringComparison.Ordinal)

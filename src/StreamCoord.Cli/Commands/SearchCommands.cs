@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
+using StreamCoord.Cli.Output;
 
 namespace StreamCoord.Cli.Commands;
 
@@ -88,7 +89,7 @@ internal static class SearchCommands
                     throw new CliException(ExitCodes.Refused, $"The search is incomplete: {JsonNode.Parse(item.Data)!["detail"]}");
             }
         }
-        await call.Terminal.Error.WriteLineAsync($"{found} found in {searched} records.");
+        await call.Terminal.Error.WriteLineAsync($"{found} found in {Counted.Of(searched, "record")}.");
         return ExitCodes.Done;
     }
 

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using System.Text.Json.Nodes;
 using StreamCoord.Cli.Http;
+using StreamCoord.Cli.Output;
 
 namespace StreamCoord.Cli.Commands;
 
@@ -317,8 +318,9 @@ internal static class TopicCommands
     {
         JsonArray damage = check["damage"]!.AsArray();
         writer.WriteLine(
-            $"{check["topic"]}-{check["partition"]}: {check["batches"]} batches, {check["size_bytes"]} bytes, "
-                + $"{(damage.Count == 0 ? "sound" : $"{damage.Count} damaged ranges")}"
+            $"{check["topic"]}-{check["partition"]}: {Counted.Of((long?)check["batches"], "batch", "batches")}, "
+                + $"{check["size_bytes"]} bytes, "
+                + $"{(damage.Count == 0 ? "sound" : Counted.Of(damage.Count, "damaged range"))}"
         );
         foreach (JsonNode? range in damage)
         {

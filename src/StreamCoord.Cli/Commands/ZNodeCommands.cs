@@ -184,7 +184,7 @@ internal static class ZNodeCommands
         {
             await call.Gateway.SendAsync(HttpMethod.Delete, AddressOf(path), null, call.Stop);
         }
-        call.Print(new JsonObject { ["deleted"] = paths.Count }, $"Deleted {paths.Count} znodes.");
+        call.Print(new JsonObject { ["deleted"] = paths.Count }, $"Deleted {Counted.Of(paths.Count, "znode")}.");
         return ExitCodes.Done;
     }
 

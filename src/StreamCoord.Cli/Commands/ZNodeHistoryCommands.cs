@@ -31,7 +31,11 @@ internal static class ZNodeHistoryCommands
             $"{version.Zxid} {ModelOutput.Time(version.Timestamp)} version {version.Version} {version.Change}"
                 + ModelOutput.By(version.Actor),
             .. ModelOutput
-                .Lines(version.Data is { Text: null } or { IsCut: true } ? $"({version.Data.SizeBytes} bytes)" : version.Data?.Text)
+                .Lines(
+                    version.Data is { Text: null } or { IsCut: true }
+                        ? $"({Counted.Of(version.Data.SizeBytes, "byte")})"
+                        : version.Data?.Text
+                )
                 .Select(line => $"  {line}"),
         ];
 

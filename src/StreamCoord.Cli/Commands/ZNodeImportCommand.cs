@@ -117,7 +117,7 @@ internal static class ZNodeImportCommand
             call.Stop
         );
         return await new ZooKeeperTreeReader(connection, call.Value(From) ?? "/", call.Stop).ReadAsync(count =>
-            progress.Show($"Read {count} znodes")
+            progress.Show($"Read {Counted.Of(count, "znode")}")
         );
     }
 
@@ -135,11 +135,12 @@ internal static class ZNodeImportCommand
         };
         call.Print(summary, () =>
         {
-            call.Out.WriteLine($"{(isDry ? "Would import" : "Imported")} {tree.ZNodes.Count} znodes.");
+            call.Out.WriteLine($"{(isDry ? "Would import" : "Imported")} {Counted.Of(tree.ZNodes.Count, "znode")}.");
             if (servers is not null)
             {
                 call.Out.WriteLine(
-                    $"{tree.DataBytes} bytes of data. Skipped: {tree.Ephemerals} ephemeral, {tree.Vanished} deleted during the read."
+                    $"{Counted.Of(tree.DataBytes, "byte")} of data. "
+                        + $"Skipped: {tree.Ephemerals} ephemeral, {tree.Vanished} deleted during the read."
                 );
             }
         });

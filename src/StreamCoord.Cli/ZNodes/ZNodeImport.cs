@@ -28,7 +28,7 @@ internal sealed class ZNodeImport(Invocation call, string target, bool overwrite
         await ZNodeCommands.CreateParentsAsync(call, target);
         for (int i = 0; i < znodes.Count; i++)
         {
-            progress.Show($"Wrote {i} of {znodes.Count} znodes");
+            progress.Show($"Wrote {i} of {Counted.Of(znodes.Count, "znode")}");
             await WriteAsync(znodes[i]);
         }
         await _batch.FlushAsync();

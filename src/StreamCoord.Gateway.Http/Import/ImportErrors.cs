@@ -43,7 +43,7 @@ internal static class ImportErrors
         {
             Detail = string.Create(
                 CultureInfo.InvariantCulture,
-                $"{error.Detail} {(imported == 0 ? "No record was" : $"{imported} records were")} imported.{AdviceFor(imported, resume)}"
+                $"{error.Detail} {Count(imported)} imported.{AdviceFor(imported, resume)}"
             ),
             Extensions = [("imported", imported), .. error.Extensions],
             Resume = resume,
@@ -55,5 +55,13 @@ internal static class ImportErrors
             (_, not null) => $" To import the others, send the whole file again with the parameter resume={resume}.",
             (0, null) => "",
             _ => " They span too many partitions to resume; sending the file again will duplicate them.",
+        };
+
+    private static string Count(long imported) =>
+        imported switch
+        {
+            0 => "No record was",
+            1 => "1 record was",
+            _ => $"{imported} records were",
         };
 }
