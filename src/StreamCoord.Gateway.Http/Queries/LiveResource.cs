@@ -9,6 +9,7 @@ using Microsoft.Extensions.Hosting;
 using StreamCoord.Gateway.Http.Access;
 using StreamCoord.Gateway.Http.Errors;
 using StreamCoord.Gateway.Http.Events;
+using StreamCoord.Security;
 
 namespace StreamCoord.Gateway.Http.Queries;
 
@@ -38,7 +39,7 @@ internal sealed class LiveResource(
             throw new RequestException(GatewayErrors.InvalidRequest($"Specify 1 to {PartsMax} part parameters, such as part=/v1/topics."));
         }
         Part[] parts = [.. targets.Select((target, index) => Resolve(index, target!))];
-        using IDisposable slot = slots.Take();
+        using IDisposable slot = context.Caller() == Principal.Anonymous ? slots.TakeAnonymous() : slots.Take();
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, lifetime.ApplicationStopping);
         EventStreamReply.Begin(context);
         try
@@ -46,7 +47,7 @@ internal sealed class LiveResource(
             await SseFormatter.WriteAsync(
                 FollowAsync(context, parts, stop.Token),
                 context.Response.Body,
-                (item, output) => output.Write(item.Data),
+                (item, output) => output.Write(item.Data.Span),
                 stop.Token
             );
         }
@@ -56,7 +57,7 @@ internal sealed class LiveResource(
         }
     }
 
-    private async IAsyncEnumerable<SseItem<byte[]>> FollowAsync(
+    private async IAsyncEnumerable<SseItem<ReadOnlyMemory<byte>>> FollowAsync(
         HttpContext context,
         Part[] parts,
         [EnumeratorCancellation] CancellationToken stop
@@ -64,7 +65,7 @@ internal sealed class LiveResource(
     {
         ulong[] sent = new ulong[parts.Length];
         // A part that is still running, perhaps waiting for a lost silo, carries over into the next round and delays no other.
-        Dictionary<int, Task<(int, bool, byte[])>> running = [];
+        Dictionary<int, Task<(int, bool, ReadOnlyMemory<byte>)>> running = [];
         while (true)
         {
             authentication.AdmitAgain(context);
@@ -73,34 +74,35 @@ internal sealed class LiveResource(
             {
                 running[part.Index] = RunAsync(Repeat(context, part, stop), part);
             }
-            while (running.Count > 0 && await Task.WhenAny([.. running.Values, round]) is Task<(int, bool, byte[])> done)
+            while (running.Count > 0 && await Task.WhenAny([.. running.Values, round]) is Task<(int, bool, ReadOnlyMemory<byte>)> done)
             {
-                (int index, bool isOk, byte[] body) = await done;
+                (int index, bool isOk, ReadOnlyMemory<byte> body) = await done;
                 running.Remove(index);
-                ulong hash = XxHash3.HashToUInt64(body);
+                ulong hash = XxHash3.HashToUInt64(body.Span);
                 if (sent[index] != hash)
                 {
                     sent[index] = hash;
-                    yield return new SseItem<byte[]>(body, isOk ? "part" : "problem") { EventId = $"{index}" };
+                    yield return new SseItem<ReadOnlyMemory<byte>>(body, isOk ? "part" : "problem") { EventId = $"{index}" };
                 }
             }
             if (running.Count == 0)
             {
-                yield return new SseItem<byte[]>([.. "{}"u8], "tick");
+                yield return new SseItem<ReadOnlyMemory<byte>>("{}"u8.ToArray(), "tick");
             }
             await round;
         }
     }
 
-    private async Task<(int, bool, byte[])> RunAsync(HttpContext request, Part part)
+    private async Task<(int, bool, ReadOnlyMemory<byte>)> RunAsync(HttpContext request, Part part)
     {
         // Leaves the socket thread, and lets the other parts start.
         await Task.Yield();
-        using var body = new MemoryStream();
+        MemoryStream body = part.Body;
+        body.SetLength(0);
         request.Response.Body = body;
         await Pipeline!(request);
         await request.Response.CompleteAsync();
-        return (part.Index, request.Response.StatusCode == StatusCodes.Status200OK, body.ToArray());
+        return (part.Index, request.Response.StatusCode == StatusCodes.Status200OK, body.GetBuffer().AsMemory(0, (int)body.Length));
     }
 
     private static DefaultHttpContext Repeat(HttpContext outer, Part part, CancellationToken stop)
@@ -144,5 +146,9 @@ internal sealed class LiveResource(
         );
     }
 
-    private sealed record Part(int Index, string Target, PathString Path, string Query, Endpoint Endpoint, RouteValueDictionary Values);
+    private sealed record Part(int Index, string Target, PathString Path, string Query, Endpoint Endpoint, RouteValueDictionary Values)
+    {
+        // Reused in every round, because large arrays cause full garbage collections.
+        public MemoryStream Body { get; } = new();
+    }
 }

@@ -40,10 +40,23 @@ internal sealed class SeriesResource(IClusterFigures figures)
                     : await ReadAsync(topic.Topic.TopicId, null, isWeek);
             case (null, { } group):
                 context.RequireGroup(AclOperation.Describe, group);
-                await context.Create<GroupFiguresResource>().FindAsync(context, group);
+                (_, GroupFigures found) = await context.Create<GroupFiguresResource>().FindAsync(context, group);
+                RequireAllTopics(context, found);
                 return await ReadAsync(null, group, isWeek);
             default:
                 throw new RequestException(GatewayErrors.InvalidRequest("Specify either topic or group, not both."));
+        }
+    }
+
+    // The stored lag is one sum for all topics. The refusal must not name the hidden ones.
+    private static void RequireAllTopics(HttpContext context, GroupFigures group)
+    {
+        if (
+            context.Features.Get<HttpCaller>() is { } caller
+            && !group.Lags.All(lag => context.AllowsTopic(AclOperation.Describe, lag.Partition.Topic))
+        )
+        {
+            throw caller.Refuse(ErrorCode.TopicAuthorizationFailed, $"some topics of the group '{group.Name}'");
         }
     }
 

@@ -72,19 +72,7 @@ public sealed class FigureTests(BrowsedServer server) : IClassFixture<BrowsedSer
         await own.ProduceAsync("open", new { value = "v" });
         await own.ProduceAsync("hidden", new { value = "v" });
         await own.CommitAsync("hidden", "open", 0);
-        await own.PostAsync(
-            $"/v3/clusters/{own.Server.ClusterId}/acls",
-            new
-            {
-                resource_type = "TOPIC",
-                resource_name = "open",
-                pattern_type = "LITERAL",
-                principal = "User:alice",
-                host = "*",
-                operation = "READ",
-                permission = "ALLOW",
-            }
-        );
+        await AllowReadAsync("TOPIC", "open");
         using ApiClient alice = own.Connect();
         alice.Headers.Authorization = new AuthenticationHeaderValue("Basic", Convert.ToBase64String("alice:secret"u8));
 
@@ -108,6 +96,46 @@ public sealed class FigureTests(BrowsedServer server) : IClassFixture<BrowsedSer
         await Assert.AllAsync(refused, async path =>
             Assert.Equal(HttpStatusCode.Forbidden, await BrowsedServer.RefusalAsync(alice, $"/v1/{path}"))
         );
+
+        await AllowReadAsync("GROUP", "open");
+        await own.CommitAsync("open", "open", 0);
+        Assert.Contains("lag_records", (await alice.GetAsync<Series>("/v1/series?group=open", Stop)).Values.Keys);
+        await own.CommitAsync("open", "hidden", 0);
+        Assert.Equal(HttpStatusCode.Forbidden, await BrowsedServer.RefusalAsync(alice, "/v1/series?group=open"));
+
+        Task AllowReadAsync(string type, string name) =>
+            own.PostAsync(
+                $"/v3/clusters/{own.Server.ClusterId}/acls",
+                new
+                {
+                    resource_type = type,
+                    resource_name = name,
+                    pattern_type = "LITERAL",
+                    principal = "User:alice",
+                    host = "*",
+                    operation = "READ",
+                    permission = "ALLOW",
+                }
+            );
+    }
+
+    [Fact]
+    public async Task AnonymousLiveStreams_LeaveSlotsForUsers()
+    {
+        const string Live = "/v1/live?part=/v1/me";
+        await using var own = new BrowsedServer
+        {
+            Options = { Settings = { ["Kafka:SaslUsers"] = "alice:secret", ["Http:StreamsMax"] = "2" } },
+        };
+        await own.InitializeAsync();
+        using ApiClient alice = own.Connect();
+        alice.Headers.Authorization = new AuthenticationHeaderValue("Basic", Convert.ToBase64String("alice:secret"u8));
+
+        using HttpResponseMessage anonymous = await own.Api.OpenAsync(HttpMethod.Get, Live, Stop);
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, await BrowsedServer.RefusalAsync(own.Api, Live));
+
+        using HttpResponseMessage signedIn = await alice.OpenAsync(HttpMethod.Get, Live, Stop);
+        Assert.Equal(HttpStatusCode.OK, signedIn.StatusCode);
     }
 
     [Fact]
