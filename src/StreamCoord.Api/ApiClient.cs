@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Http.Json;
@@ -32,13 +33,21 @@ public class ApiClient(Uri address, HttpMessageHandler handler) : IDisposable
     public HttpRequestHeaders Headers => _http.DefaultRequestHeaders;
 
     /// <summary>Appends query parameters, leaving out those that are null or empty.</summary>
-    public static string Query(string path, params IEnumerable<(string Name, object? Value)> parameters) =>
-        parameters
-            .Where(parameter => parameter.Value is not (null or ""))
-            .Aggregate(path, (url, parameter) =>
-                $"{url}{(url.Contains('?') ? '&' : '?')}{Escape(parameter.Name)}="
-                + Escape(FormattableString.Invariant($"{parameter.Value}"))
-            );
+    public static string Query(string path, params IEnumerable<(string Name, object? Value)> parameters)
+    {
+        var url = new StringBuilder(path);
+        char separator = path.Contains('?') ? '&' : '?';
+        foreach ((string name, object? value) in parameters)
+        {
+            if (value is not (null or ""))
+            {
+                url.Append(separator).Append(Escape(name)).Append('=');
+                url.Append(Escape(Convert.ToString(value, CultureInfo.InvariantCulture)!));
+                separator = '&';
+            }
+        }
+        return url.ToString();
+    }
 
     /// <summary>Gets a resource as one of the models.</summary>
     public async Task<T> GetAsync<T>(string path, CancellationToken stop)
@@ -84,11 +93,19 @@ public class ApiClient(Uri address, HttpMessageHandler handler) : IDisposable
     }
 
     /// <summary>Follows a stream of server-sent events to its end.</summary>
-    public async IAsyncEnumerable<SseItem<string>> StreamAsync(HttpRequestMessage request, [EnumeratorCancellation] CancellationToken stop)
+    public IAsyncEnumerable<SseItem<string>> StreamAsync(HttpRequestMessage request, CancellationToken stop) =>
+        StreamAsync(request, (_, data) => Encoding.UTF8.GetString(data), stop);
+
+    /// <summary>Follows a stream of server-sent events to its end, and parses each from its bytes.</summary>
+    public async IAsyncEnumerable<SseItem<T>> StreamAsync<T>(
+        HttpRequestMessage request,
+        SseItemParser<T> parse,
+        [EnumeratorCancellation] CancellationToken stop
+    )
     {
         using HttpResponseMessage response = await OpenAsync(request, stop);
         await using Stream body = await response.Content.ReadAsStreamAsync(stop);
-        await foreach (SseItem<string> item in SseParser.Create(body).EnumerateAsync(stop))
+        await foreach (SseItem<T> item in SseParser.Create(body, parse).EnumerateAsync(stop))
         {
             yield return item;
         }

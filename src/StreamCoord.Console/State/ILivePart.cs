@@ -8,7 +8,7 @@ internal interface ILivePart
     /// <summary>True until the first response for <see cref="Path"/> has arrived.</summary>
     bool IsWaiting { get; }
 
-    void Show(string json);
+    void Show(ReadOnlySpan<byte> json);
 
     void Fail(string message);
 }

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Globalization;
 using System.Net.ServerSentEvents;
 using System.Text.Json;
@@ -104,7 +105,8 @@ internal sealed class LiveFeed(Visit visit) : IDisposable
         );
         using var silence = CancellationTokenSource.CreateLinkedTokenSource(stop);
         silence.CancelAfter(SilenceMax);
-        await foreach (SseItem<string> item in visit.Api.StreamAsync(request, silence.Token))
+        var buffer = new ArrayBufferWriter<byte>();
+        await foreach (SseItem<ReadOnlyMemory<byte>> item in visit.Api.StreamAsync(request, Keep, silence.Token))
         {
             stop.ThrowIfCancellationRequested();
             silence.CancelAfter(SilenceMax);
@@ -122,16 +124,24 @@ internal sealed class LiveFeed(Visit visit) : IDisposable
             Changed?.Invoke();
         }
         throw new IOException("The silo closed the connection.");
+
+        // Valid until the next event. A large string for each event would cause full garbage collections.
+        ReadOnlyMemory<byte> Keep(string eventType, ReadOnlySpan<byte> data)
+        {
+            buffer.ResetWrittenCount();
+            buffer.Write(data);
+            return buffer.WrittenMemory;
+        }
     }
 
-    private static void Deliver(ILivePart part, SseItem<string> item)
+    private static void Deliver(ILivePart part, SseItem<ReadOnlyMemory<byte>> item)
     {
         if (item.EventType == "part")
         {
-            part.Show(item.Data);
+            part.Show(item.Data.Span);
             return;
         }
-        JsonNode problem = JsonNode.Parse(item.Data)!;
+        JsonNode problem = JsonNode.Parse(item.Data.Span)!;
         bool needsLogin = (int?)(problem["status"] ?? problem["error_code"]) is 401 or 40101;
         part.Fail(needsLogin ? "Sign in to see this." : $"{problem["detail"] ?? problem["message"]}");
     }

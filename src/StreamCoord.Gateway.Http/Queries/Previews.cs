@@ -43,11 +43,11 @@ internal static class Previews
     {
         bool isCut = bytes.Length > bytesMax;
         ReadOnlySpan<byte> shown = isCut ? bytes[..bytesMax] : bytes;
-        char[] text = new char[shown.Length];
+        Span<char> text = shown.Length <= BytesDefault ? stackalloc char[shown.Length] : new char[shown.Length];
         return
             Utf8.ToUtf16(shown, text, out _, out int length, replaceInvalidSequences: false, isFinalBlock: !isCut)
             == OperationStatus.InvalidData
             ? new BytesPreview(bytes.Length, isCut, null, shown.ToArray())
-            : new BytesPreview(bytes.Length, isCut, new string(text, 0, length), null);
+            : new BytesPreview(bytes.Length, isCut, new string(text[..length]), null);
     }
 }

@@ -16,6 +16,7 @@ internal static class ConsolePageLoad
     private const string Topic = "load";
 
     private static readonly TimeSpan Window = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan Refresh = TimeSpan.FromSeconds(1);
 
     private static readonly string[] Pages =
     [
@@ -89,25 +90,43 @@ internal static class ConsolePageLoad
         {
             await SystemTool.RunAsync("chrt", "--idle", "--all-tasks", "--pid", "0", $"{id}");
         }
-        // The first two rounds compile the code.
-        for (int round = -2; round < 9; round++)
-        {
-            (double cpuLive, double rateLive) = await MeasureThenToggleAsync();
-            (double cpuPaused, double ratePaused) = await MeasureThenToggleAsync();
-            if (round >= 0)
-            {
-                results.Add(("Ten live pages at 5,000 records/s, added % of a core", cpuLive - cpuPaused));
-                results.Add(("Ten live pages ÷ paused, produce throughput", rateLive / ratePaused));
-            }
-        }
+        var frame = new ProduceFrame(Topic, ProduceFrame.Batch(16 * 1024, 1024));
+        // Compiles the code.
+        link.Produce(frame, 5, Limit.FromNow(2 * Window));
+        await ProducePacedAsync(link);
 
-        async Task<(double, double)> MeasureThenToggleAsync()
+        (double Live, double Paused)[] rates = await MeasurePairsAsync(tabs, 30, () =>
+            Task.FromResult<double>(link.Produce(frame, 5, Limit.FromNow(Refresh)).Count)
+        );
+        double pausedTotal = rates.Sum(pair => pair.Paused);
+        double ratio = rates.Sum(pair => pair.Live) / pausedTotal;
+        double error = Math.Sqrt(rates.Sum(pair => Math.Pow(pair.Live - (ratio * pair.Paused), 2))) / pausedTotal;
+        Console.WriteLine($"Ten live pages ÷ paused, total produce throughput: {ratio:F3} (standard error {error:F3})");
+
+        foreach (
+            (double live, double paused) in await MeasurePairsAsync(tabs, 4, () => CpuPercentAsync(silo, () => ProducePacedAsync(link)))
+        )
         {
-            double cpu = await CpuPercentAsync(silo, () => ProducePacedAsync(link));
-            int requests = link.Produce(new ProduceFrame(Topic, ProduceFrame.Batch(16 * 1024, 1024)), 5, Limit.FromNow(Window)).Count;
-            await Task.WhenAll(tabs.Select(tab => tab.Keyboard.PressAsync("Space")));
-            return (cpu, requests);
+            results.Add(("Ten live pages at 5,000 records/s, added % of a core", live - paused));
         }
+    }
+
+    // The order alternates, so that drift cancels out. The tabs are live before, and again after an even number of pairs.
+    private static async Task<(double Live, double Paused)[]> MeasurePairsAsync(List<IPage> tabs, int count, Func<Task<double>> measure)
+    {
+        var pairs = new (double, double)[count];
+        for (int i = 0; i < count; i++)
+        {
+            bool wasLive = i % 2 == 0;
+            double first = await measure();
+            await Task.WhenAll(tabs.Select(tab => tab.Keyboard.PressAsync("Space")));
+            await Task.WhenAll(tabs.Select(tab => Assertions.Expect(tab.Locator(".age")).ToHaveTextAsync(wasLive ? "Paused" : "Live")));
+            // A resumed page first reloads all its parts.
+            await Task.Delay(Refresh / 4);
+            double second = await measure();
+            pairs[i] = wasLive ? (first, second) : (second, first);
+        }
+        return pairs;
     }
 
     private static async Task OpenAsync(IPage page, SiloProcess silo, string url)
