@@ -37,6 +37,18 @@ public sealed class PageTests(SampleCluster sample)
     public Task EveryPage_PassesAxe_InDarkModeOnAPhone() => VisitAllAsync(ColorScheme.Dark, 390);
 
     [Fact]
+    public async Task Axe_FindsAButtonWithoutText()
+    {
+        await using Tab tab = await sample.OpenAsync();
+        await tab.Page.EvaluateAsync("document.body.append(document.createElement('button'))");
+
+        Assert.Contains("Buttons must have discernible text: <button></button>", await tab.FindViolationsAsync());
+
+        // Disposing the tab audits it again.
+        await tab.GoAsync("");
+    }
+
+    [Fact]
     public async Task TheKeyboard_Navigates_ButNeverWhileTyping()
     {
         await using Tab tab = await sample.OpenAsync();

@@ -9,6 +9,7 @@ internal sealed class WatchCollector : IAsyncDisposable
     private readonly HttpResponseMessage _response;
     private readonly List<(long Zxid, string Type, string Path)> _events = [];
     private readonly Task _reading;
+    private readonly CancellationTokenSource _stop = new();
     private TaskCompletionSource _moved = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _toldUpTo = -1;
 
@@ -44,8 +45,11 @@ internal sealed class WatchCollector : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        _response.Dispose();
+        // Without this, disposing the response waits two seconds for the end of the stream.
+        await _stop.CancelAsync();
         await _reading.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _response.Dispose();
+        _stop.Dispose();
     }
 
     private async Task WaitAsync(long upTo)
@@ -71,7 +75,7 @@ internal sealed class WatchCollector : IAsyncDisposable
         string? id = null,
             type = null,
             data = null;
-        while (await lines.ReadLineAsync() is { } line)
+        while (await lines.ReadLineAsync(_stop.Token) is { } line)
         {
             switch (line)
             {

@@ -89,6 +89,8 @@ public sealed class ZooKeeperServer : IAsyncDisposable
                 UntilInputEnds,
                 "sh",
                 "-Xmx256m",
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
                 "-cp",
                 ClassPath,
                 "-Dzookeeper.admin.enableServer=false",

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Deque.AxeCore.Commons;
-using Deque.AxeCore.Playwright;
 using Microsoft.Playwright;
 
 namespace StreamCoord.WebConsole.Tests.Browsing;
@@ -10,11 +9,12 @@ namespace StreamCoord.WebConsole.Tests.Browsing;
 /// </summary>
 internal sealed class Tab : IAsyncDisposable
 {
-    private static readonly AxeRunOptions Rules = new()
-    {
-        RunOnly = new() { Type = "tag", Values = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"] },
-        ResultTypes = [ResultType.Violations],
-    };
+    private const string FindViolations = """
+        axe.run({ runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-practice'], resultTypes: ['violations'] })
+            .then(result => result.violations.map(finding => `${finding.help}: ${finding.nodes[0].html}`))
+        """;
+
+    private static readonly string Axe = new BundledAxeScriptProvider().GetScript();
 
     private readonly ConcurrentQueue<string> _faults = new();
 
@@ -85,11 +85,18 @@ internal sealed class Tab : IAsyncDisposable
 
     public async Task AuditAsync()
     {
-        foreach (AxeResultItem finding in (await Page.RunAxe(Rules)).Violations)
+        foreach (string finding in await FindViolationsAsync())
         {
-            _faults.Enqueue($"{Page.Url}: {finding.Help}: {finding.Nodes[0].Html}");
+            _faults.Enqueue($"{Page.Url}: {finding}");
         }
         Note(await Page.EvaluateAsync<bool>("document.documentElement.scrollWidth > innerWidth"), $"{Page.Url} scrolls sideways.");
+    }
+
+    // Axe's Playwright binding opens a second page for each run, to merge the results of frames. The console has no frames.
+    public async Task<string[]> FindViolationsAsync()
+    {
+        await Page.EvaluateAsync(Axe);
+        return await Page.EvaluateAsync<string[]>(FindViolations);
     }
 
     public async ValueTask DisposeAsync()
