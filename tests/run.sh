@@ -3,6 +3,7 @@
 #
 #   tests/run.sh                  the format check and the fast tests
 #   tests/run.sh --long           the tests marked [Trait("Category", "Long")]
+#   tests/run.sh --all            both, with one build
 #   tests/run.sh NAME [OPTIONS]   all tests of one project, such as Log; OPTIONS go to xUnit, such as -class '*RecoveryTests'
 #
 # The last line is "N passed, N failed, N skipped". The exit code is 0 only if something passed and nothing failed.
@@ -12,6 +13,8 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit 1
 
 readonly project_time_limit=1800 # seconds
 readonly long_trait='Trait("Category", "Long")'
+# These projects only compute. They run at a lower priority beside the others, which often wait for timeouts and clients.
+readonly computing='^StreamCoord\.(Packaging|Log|Replication|Groups|Coordination|Records|Protocol\..*)\.Tests$'
 passed=0 failed=0 skipped=0
 
 finish() {
@@ -32,6 +35,12 @@ run_project() {
         "$@" -noColor -result-xml "$results/$name.xml" >"$results/$name.log" 2>&1
     echo $? >"$results/$name.exit"
     echo "  $name: $(summary_of "$name")"
+}
+
+# run_queue WIDTH NICENESS runs the projects named on standard input, WIDTH at a time.
+run_queue() {
+    # Without env, a queue in the background would ignore Ctrl+C.
+    env --default-signal=INT nice -n "$2" xargs -P "$1" -I{} bash -c 'run_project "$@"' _ {} "${options[@]}"
 }
 
 summary_of() {
@@ -67,7 +76,7 @@ count_project() {
 # Prints the test projects, the slowest first, so that none of them runs alone at the end.
 list_projects() {
     {
-        printf 'StreamCoord.%s.Tests\n' Cluster Conformance Silo Packaging Console Grains Gateway.Kafka Client
+        printf 'StreamCoord.%s.Tests\n' Cluster Conformance Silo Packaging Console Grains Gateway.Kafka Client Streaming Samples
         basename -a tests/*.Tests
     } | awk '!seen[$0]++'
 }
@@ -90,11 +99,15 @@ case ${1:-} in
         has_text "$project" "$long_trait" && projects+=("$project")
     done
     ;;
+--all)
+    suite=all options=()
+    mapfile -t projects < <(list_projects)
+    ;;
 *)
     suite=project options=("${@:2}")
     read -ra projects < <(list_projects | grep -ixF -e "$1" -e "$1.Tests" -e "StreamCoord.$1.Tests")
     if [[ ${#projects[@]} -ne 1 ]]; then
-        echo "Usage: tests/run.sh [--long | NAME [OPTIONS]]" >&2
+        echo "Usage: tests/run.sh [--long | --all | NAME [OPTIONS]]" >&2
         echo "NAME is one of: $(list_projects | sed 's/^StreamCoord\.//; s/\.Tests$//' | sort | xargs)" >&2
         exit 2
     fi
@@ -119,7 +132,7 @@ built=$?
 dotnet build-server shutdown --vbcscompiler >/dev/null 2>&1
 [[ $built -eq 0 ]] || { fail "the build"; finish; }
 
-if [[ $suite == fast ]]; then
+if [[ $suite == fast || $suite == all ]]; then
     echo "Checking the format ..."
     { dotnet tool restore >/dev/null && dotnet csharpier check .; } || fail "the format; run 'dotnet csharpier format .'"
 fi
@@ -129,7 +142,9 @@ echo "Testing ..."
 export DOTNET_TC_CallCountingDelayMs=0x3E8
 export -f run_project summary_of
 export results project_time_limit
-printf '%s\n' "${projects[@]}" | xargs -P "$(($(nproc) < 4 ? $(nproc) : 4))" -I{} bash -c 'run_project "$@"' _ {} "${options[@]}"
+printf '%s\n' "${projects[@]}" | grep -E "$computing" | run_queue 1 5 &
+printf '%s\n' "${projects[@]}" | grep -vE "$computing" | run_queue "$(($(nproc) < 4 ? $(nproc) : 4))" 0
+wait
 for project in "${projects[@]}"; do
     count_project "$project"
 done
