@@ -42,7 +42,8 @@ internal sealed record BackupManifest(
                             .. topic
                                 .OrderBy(cut => cut.Partition.Partition)
                                 .Select(cut => new Partition(cut.Epoch.Value, cut.Start.Value, cut.End.Value)),
-                        ]
+                        ],
+                        topic.Max(cut => cut.ReplicationFactor)
                     )),
             ]
         );
@@ -62,7 +63,8 @@ internal sealed record BackupManifest(
     /// <param name="Name">The topic name.</param>
     /// <param name="TopicId">The topic id.</param>
     /// <param name="Partitions">The partitions, indexed by partition number.</param>
-    internal sealed record Topic(string Name, Guid TopicId, IReadOnlyList<Partition> Partitions);
+    /// <param name="ReplicationFactor">The replication factor; 0 if the manifest does not have it.</param>
+    internal sealed record Topic(string Name, Guid TopicId, IReadOnlyList<Partition> Partitions, int ReplicationFactor = 0);
 
     /// <summary>A partition.</summary>
     /// <param name="LeaderEpoch">The leader epoch at the time of the backup.</param>

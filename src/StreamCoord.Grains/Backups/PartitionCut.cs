@@ -6,4 +6,12 @@ namespace StreamCoord.Grains.Backups;
 /// <param name="Epoch">The leader epoch.</param>
 /// <param name="Start">The log start offset.</param>
 /// <param name="End">The high watermark.</param>
-internal sealed record PartitionCut(TopicPartition Partition, TopicId TopicId, LeaderEpoch Epoch, Offset Start, Offset End);
+/// <param name="ReplicationFactor">The number of replicas, after any reassignment in progress.</param>
+internal sealed record PartitionCut(
+    TopicPartition Partition,
+    TopicId TopicId,
+    LeaderEpoch Epoch,
+    Offset Start,
+    Offset End,
+    int ReplicationFactor
+);

@@ -19,7 +19,13 @@ internal sealed class PartitionEnds(IGrainFactory grains, ServiceTree tree, Inte
         // An unavailable journal is left out, so that it cannot prevent a backup of the users' data.
         ConcurrentBag<TopicId> unavailable = [];
         var partitions = (await ListAsync()).SelectMany(topic =>
-            topic.Partitions.Select(partition => (topic.TopicId, Partition: new TopicPartition(topic.Name, partition.Partition)))
+            topic.Partitions.Select(partition =>
+                (
+                    topic.TopicId,
+                    Partition: new TopicPartition(topic.Name, partition.Partition),
+                    Factor: partition.Replicas.Count - partition.Removing.Count
+                )
+            )
         );
         await Parallel.ForEachAsync(partitions, new ParallelOptions { MaxDegreeOfParallelism = CallsMax }, async (one, _) =>
         {
@@ -38,7 +44,8 @@ internal sealed class PartitionEnds(IGrainFactory grains, ServiceTree tree, Inte
                         one.TopicId,
                         description.LeaderEpoch,
                         description.LogStartOffset,
-                        description.HighWatermark
+                        description.HighWatermark,
+                        one.Factor
                     ),
                     description
                 )

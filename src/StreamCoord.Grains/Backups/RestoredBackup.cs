@@ -13,7 +13,7 @@ namespace StreamCoord.Grains.Backups;
 public sealed class RestoredBackup
 {
     /// <summary>The manifest's file name after the restore completes.</summary>
-    private const string DoneName = "restored.json";
+    internal const string DoneName = "restored.json";
 
     private readonly string _path;
     private readonly BackupManifest _manifest;
