@@ -45,4 +45,9 @@ elif [[ ${#packages[@]} -gt 0 ]]; then
     "${as_root[@]}" apt-get update -qq || exit 1
     "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${packages[@]}" >/dev/null || exit 1
 fi
+# Debian has no S3 server. Without one, the tests of backups to a bucket are skipped.
+readonly minio=~/.cache/streamcoord/minio
+if [[ ! -x $minio/bin/minio ]] && ! command -v minio >/dev/null && command -v micromamba >/dev/null; then
+    micromamba create -q -y -p "$minio" -c conda-forge minio-server >/dev/null || exit 1
+fi
 [[ -e $kafkajs/node_modules/kafkajs ]] || npm ci --silent --prefix "$kafkajs"

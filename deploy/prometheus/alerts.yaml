@@ -163,6 +163,25 @@ groups:
           summary: ZooKeeper sessions are expiring.
           description: Client heartbeats are not arriving in time. Check the network, client pauses and the requested session timeouts.
 
+  - name: streamcoord-backups
+    rules:
+      - alert: StreamCoordBackupFails
+        expr: max by (job) (streamcoord_backup_failing) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: The scheduled backup keeps failing.
+          description: Read the cause at /health/problems. Check the target's free space, permissions and keys.
+      - alert: StreamCoordBackupOverdue
+        expr: min by (job) (streamcoord_backup_overdue_seconds) > 0 or max by (job) (streamcoord_backup_last_success_seconds) == 0
+        for: 6h
+        labels:
+          severity: critical
+        annotations:
+          summary: A scheduled backup is six hours late.
+          description: Check that the controller has the Backup options, and read its log. If backups take this long, raise the limit.
+
   - name: streamcoord-tls
     rules:
       - alert: StreamCoordCertificateEnds

@@ -95,6 +95,7 @@ internal static class CommandLine
         Add(root, UserCommands.All(), terminal);
         Add(root, AclCommands.All(), terminal);
         Add(root, ClusterCommands.All(), terminal);
+        Add(root, RestoreCommands.All(), terminal);
         Add(root, BenchCommands.All(), terminal);
         root.Subcommands.Add(CompletionCommand.Create(terminal));
         return root;

@@ -1,4 +1,5 @@
 using System.Formats.Tar;
+using System.Text.Json.Nodes;
 using StreamCoord.Cluster.Tests.Running;
 using StreamCoord.TestSupport;
 using StreamCoord.TestSupport.Backups;
@@ -23,6 +24,7 @@ public sealed class BackupTests(SharedCluster shared, PostgreSqlServer server)
             using var directory = new TemporaryDirectory();
             await cluster.CreateTopicAsync("chain-first", 1);
             await cluster.CreateTopicAsync("chain-second", 1);
+            await cluster.CreateTopicAsync("backup-spread", 2);
             int requests = 0;
             var chains = new CausalChains(() => cluster.Nodes[Interlocked.Increment(ref requests) % TestCluster.NodeCount].Http!, Clients);
             await chains.CreateAsync(Cancelled);
@@ -42,12 +44,23 @@ public sealed class BackupTests(SharedCluster shared, PostgreSqlServer server)
             Assert.Null(await chains.FindProblemAsync(restored.Http, before, after));
             await using SiloProcess joined = await StartAsync(directory.Combine("joined"), 8, database);
             Assert.Null(await chains.FindProblemAsync(joined.Http, before, after));
+            await Poll.UntilAsync(() => IsSpreadAsync(joined.Http));
 
             await UnpackAsync(archive, directory.Combine("twice"));
             (int exitCode, string output) = await SiloProcess.RunToExitAsync(directory.Combine("twice"), OptionsOf(9, database));
             Assert.Equal(1, exitCode);
             Assert.Contains("A backup is restored into an empty database", output, StringComparison.Ordinal);
         });
+
+    private static async Task<bool> IsSpreadAsync(HttpClient http)
+    {
+        string topic = $"/v3/clusters/{(await ListAsync("/v3/clusters"))[0]!["cluster_id"]}/topics/backup-spread";
+        JsonNode?[] replicas = [.. await ListAsync($"{topic}/partitions/0/replicas"), .. await ListAsync($"{topic}/partitions/1/replicas")];
+        return replicas.Count(replica => (bool)replica!["is_in_sync"]!) == 4
+            && replicas.Where(replica => (bool)replica!["is_leader"]!).DistinctBy(replica => (int)replica!["broker_id"]!).Count() == 2;
+
+        async Task<JsonArray> ListAsync(string path) => JsonNode.Parse(await http.GetStringAsync(path, Cancelled))!["data"]!.AsArray();
+    }
 
     private static async Task AwaitRoundsAsync(CausalChains chains, int rounds)
     {

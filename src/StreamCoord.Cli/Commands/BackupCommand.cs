@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using StreamCoord.Silo.Backups;
 
 namespace StreamCoord.Cli.Commands;
 
@@ -14,7 +15,7 @@ internal static class BackupCommand
     {
         FileInfo file = call.Value(File);
         using HttpResponseMessage response = await call.Gateway.OpenAsync(HttpMethod.Post, "/v1/backups", call.Stop);
-        await using (FileStream target = file.Open(OwnFile()))
+        await using (FileStream target = PrivateFile.Create(file.FullName))
         {
             try
             {
@@ -39,16 +40,5 @@ internal static class BackupCommand
             $"Wrote {file.Length} bytes to {file.FullName}, as of zxid {zxid}."
         );
         return ExitCodes.Done;
-    }
-
-    // A backup contains all records and password hashes.
-    private static FileStreamOptions OwnFile()
-    {
-        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
-        if (!OperatingSystem.IsWindows())
-        {
-            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        }
-        return options;
     }
 }

@@ -49,6 +49,9 @@ internal sealed partial class Controller : IDisposable
         rows.Changed += OnMoved;
     }
 
+    /// <summary>The current term; null while this silo is not the controller.</summary>
+    public ControllerTerm? Term => _term;
+
     /// <summary>Starts acting as the controller and checks for unfinished work.</summary>
     public void Begin(ControllerTerm term)
     {

@@ -1,5 +1,6 @@
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Partitions;
+using StreamCoord.Silo.Backups;
 
 namespace StreamCoord.Silo.Hosting;
 
@@ -22,7 +23,7 @@ internal static class HealthEndpoints
                 : AnswerAsync(context, StatusCodes.Status503ServiceUnavailable, "not ready")
         );
         routes.MapMethods("/health/problems", Methods, static context =>
-            AnswerAsync(context, StatusCodes.Status200OK, string.Join('\n', context.RequestServices.FindProblems()))
+            AnswerAsync(context, StatusCodes.Status200OK, string.Join('\n', ListProblems(context.RequestServices)))
         );
         routes.MapMethods("/health/in-sync", Methods, static context =>
             context.RequestServices.GetRequiredService<Readiness>().IsInSync(context.RequestServices.GetRequiredService<ILocalReplicas>())
@@ -30,6 +31,9 @@ internal static class HealthEndpoints
                 : AnswerAsync(context, StatusCodes.Status503ServiceUnavailable, "not in sync")
         );
     }
+
+    private static IEnumerable<string> ListProblems(IServiceProvider services) =>
+        services.FindProblems().Append(services.GetService<ScheduledBackups>()?.Problem).OfType<string>();
 
     private static Task AnswerAsync(HttpContext context, int status, string text)
     {

@@ -20,6 +20,7 @@ using StreamCoord.Grains.Topics;
 using StreamCoord.Grains.Transactions;
 using StreamCoord.Grains.ZNodes;
 using StreamCoord.Security;
+using StreamCoord.Silo.Backups;
 using StreamCoord.Silo.Connections;
 using StreamCoord.Silo.Data;
 using StreamCoord.Silo.Options;
@@ -115,6 +116,7 @@ internal static class SiloApplication
             .AddGroups(options.Groups)
             .AddFigures(new FigureOptions(options.KeepsFigures))
             .AddTransactions(options.Transactions);
+        builder.Services.AddBackupJobs(options.Backup, directory.Path);
         setup.Configure(builder);
 
         WebApplication application = builder.Build();

@@ -46,6 +46,8 @@ internal sealed class SiloOptionsSet
 
     public required ZooKeeperGatewayOptions ZooKeeperGateway { get; init; }
 
+    public required BackupSettings? Backup { get; init; }
+
     public required MemoryOptions Memory { get; init; }
 
     public required TlsSettings Tls { get; init; }
@@ -96,6 +98,7 @@ internal sealed class SiloOptionsSet
                 IPAddress.IsLoopback(listeners.Http.Address) && IPAddress.IsLoopback((listeners.HttpSecure ?? listeners.Http).Address)
             ),
             Memory = MemoryOptions.Read(settings),
+            Backup = BackupSettings.Read(settings),
             Tls = tls,
             OAuth = oauth,
             KafkaGateway = KafkaSettings.Read(settings, oauth),

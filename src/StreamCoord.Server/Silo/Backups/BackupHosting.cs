@@ -1,0 +1,23 @@
+using StreamCoord.Grains.Backups;
+using StreamCoord.Silo.Options;
+
+namespace StreamCoord.Silo.Backups;
+
+/// <summary>Registers the background jobs of backup and restore.</summary>
+internal static class BackupHosting
+{
+    /// <summary>Adds nothing unless backups are scheduled or the data directory was restored.</summary>
+    public static void AddBackupJobs(this IServiceCollection services, BackupSettings? settings, string dataDirectory)
+    {
+        if (settings is not null)
+        {
+            services.AddSingleton(settings).AddSingleton<ScheduledBackups>();
+            services.AddHostedService(provider => provider.GetRequiredService<ScheduledBackups>());
+        }
+        string manifest = Path.Combine(dataDirectory, RestoredBackup.DoneName);
+        if (File.Exists(manifest) || File.Exists(Path.Combine(dataDirectory, RestoredBackup.FileName)))
+        {
+            services.AddHostedService(provider => ActivatorUtilities.CreateInstance<RestoreSpread>(provider, manifest));
+        }
+    }
+}

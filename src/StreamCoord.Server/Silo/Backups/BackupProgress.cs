@@ -1,0 +1,11 @@
+namespace StreamCoord.Silo.Backups;
+
+/// <summary>What all silos know about the scheduled backups. Immutable.</summary>
+/// <param name="LastSuccess">When the last backup completed.</param>
+/// <param name="Pending">The archive that a controller has begun. It may be missing, partial or complete.</param>
+/// <param name="Error">Why the last attempt failed; null if it succeeded.</param>
+internal sealed record BackupProgress(DateTimeOffset? LastSuccess = null, string? Pending = null, string? Error = null)
+{
+    /// <summary>The znode that stores it.</summary>
+    public const string Path = "/streamcoord/backup_schedule";
+}

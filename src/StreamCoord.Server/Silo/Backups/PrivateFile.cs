@@ -1,0 +1,16 @@
+namespace StreamCoord.Silo.Backups;
+
+/// <summary>Creates files that only their owner can read, because a backup contains all records and password hashes.</summary>
+internal static class PrivateFile
+{
+    /// <summary>Creates a file, which must not exist.</summary>
+    public static FileStream Create(string path)
+    {
+        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
+        if (!OperatingSystem.IsWindows())
+        {
+            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        }
+        return new FileStream(path, options);
+    }
+}

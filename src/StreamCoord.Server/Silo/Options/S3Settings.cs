@@ -1,0 +1,72 @@
+namespace StreamCoord.Silo.Options;
+
+/// <summary>How to reach a bucket. Immutable. Not a record, which would print the keys.</summary>
+internal sealed class S3Settings
+{
+    /// <summary><c>Backup:S3:Endpoint</c>: an S3-compatible server; otherwise AWS_ENDPOINT_URL_S3, AWS_ENDPOINT_URL or Amazon S3.</summary>
+    public string? Endpoint { get; init; }
+
+    /// <summary><c>Backup:S3:Region</c>: the bucket's region; otherwise AWS_REGION, AWS_DEFAULT_REGION or us-east-1.</summary>
+    public required string Region { get; init; }
+
+    /// <summary><c>Backup:S3:AccessKeyId</c>: the access key; otherwise AWS_ACCESS_KEY_ID.</summary>
+    public string? AccessKeyId { get; init; }
+
+    /// <summary><c>Backup:S3:SecretAccessKey</c>: the secret key; otherwise AWS_SECRET_ACCESS_KEY.</summary>
+    public string? SecretAccessKey { get; init; }
+
+    /// <summary>AWS_SESSION_TOKEN, if the access key is also from the environment.</summary>
+    public string? SessionToken { get; init; }
+
+    /// <summary>Reads the values without checking them: the variables may be meant for another program.</summary>
+    public static S3Settings Read(SettingsReader settings)
+    {
+        string? key = settings.Text("Backup:S3:AccessKeyId")?.Trim();
+        return new S3Settings
+        {
+            Endpoint = settings.Text("Backup:S3:Endpoint", accepted: "a URL")
+                ?? Variable("AWS_ENDPOINT_URL_S3")
+                ?? Variable("AWS_ENDPOINT_URL"),
+            Region = settings.Text("Backup:S3:Region")?.Trim() ?? Variable("AWS_REGION") ?? Variable("AWS_DEFAULT_REGION") ?? "us-east-1",
+            AccessKeyId = key ?? Variable("AWS_ACCESS_KEY_ID"),
+            SecretAccessKey = settings.Text("Backup:S3:SecretAccessKey")?.Trim() ?? Variable("AWS_SECRET_ACCESS_KEY"),
+            SessionToken = key is null ? Variable("AWS_SESSION_TOKEN") : null,
+        };
+    }
+
+    /// <summary>Checks the values, and returns the URL of a bucket with a final slash.</summary>
+    /// <exception cref="StartRefusedException">A value is wrong or missing.</exception>
+    public Uri Locate(string bucket)
+    {
+        if (AccessKeyId is null || SecretAccessKey is null)
+        {
+            throw new StartRefusedException(
+                $"The bucket '{bucket}' needs keys. Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, "
+                    + "or StreamCoord:Backup:S3:AccessKeyId and StreamCoord:Backup:S3:SecretAccessKey."
+            );
+        }
+        if (Region.Length == 0 || !Region.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_'))
+        {
+            throw SettingsReader.Refuse("Backup:S3:Region", Region, "expected a name such as eu-west-1");
+        }
+        if (Endpoint is null)
+        {
+            // Amazon's wildcard certificate does not cover names with dots.
+            return new Uri(
+                bucket.Contains('.', StringComparison.Ordinal)
+                    ? $"https://s3.{Region}.amazonaws.com/{bucket}/"
+                    : $"https://{bucket}.s3.{Region}.amazonaws.com/"
+            );
+        }
+        return
+            Uri.TryCreate(Endpoint, UriKind.Absolute, out Uri? url)
+            && url is { Scheme: "http" or "https", UserInfo: "", Query: "", Fragment: "" }
+            ? new Uri($"{url.AbsoluteUri.TrimEnd('/')}/{bucket}/")
+            : throw new StartRefusedException(
+                "StreamCoord:Backup:S3:Endpoint, or AWS_ENDPOINT_URL, must be an http:// or https:// URL without credentials."
+            );
+    }
+
+    private static string? Variable(string name) =>
+        Environment.GetEnvironmentVariable(name)?.Trim() is { Length: > 0 } value ? value : null;
+}

@@ -1,0 +1,155 @@
+using System.Security.Cryptography;
+using Microsoft.Extensions.Configuration;
+using StreamCoord.Backups;
+using StreamCoord.Silo.Backups;
+using StreamCoord.Silo.Options;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Backups;
+
+namespace StreamCoord.Silo.Tests.Backups;
+
+/// <summary>Runs scheduled backups against real stores, with failures and clock jumps.</summary>
+public sealed class BackupRunTests : IDisposable
+{
+    private static readonly TimeSpan Year = TimeSpan.FromDays(366);
+
+    private readonly TemporaryDirectory _directory = new();
+    private readonly SettableClock _clock = new(TimeProvider.System);
+    private BackupSettings _settings;
+    private BackupProgress _progress = new();
+    private byte[] _content = new byte[200_000];
+
+    public BackupRunTests() => _settings = Read(_directory.Path, []);
+
+    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+
+    public void Dispose() => _directory.Dispose();
+
+    [Fact]
+    public async Task Retention_KeepsTheNewestAndOtherFiles_WhenTheClockJumps()
+    {
+        string[] others = ["notes.tar", "streamcoord-ours-2-000001-20200101T000000Z.tar"];
+        Array.ForEach(others, name => File.WriteAllText(_directory.Combine(name), ""));
+        List<string?> taken = [];
+        foreach (int years in (int[])[0, 20, -10, -10])
+        {
+            _clock.Set(years * Year);
+            taken.Add(await RunAsync());
+            Assert.Null(await RunAsync());
+        }
+        Assert.Equal(taken[2..].Concat(others).Order(), Files());
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public async Task AFailoverAtAnyStep_GivesExactlyOneBackup(int saves)
+    {
+        await Assert.ThrowsAsync<IOException>(() => RunAsync(saves));
+        await RunAsync();
+        Assert.StartsWith("streamcoord-ours-000001-", Assert.Single(Files()), StringComparison.Ordinal);
+        Assert.True(_progress is { LastSuccess: not null, Pending: null, Error: null });
+    }
+
+    [Fact]
+    public async Task AFailure_DeletesNoBackup_AndLeavesNoPartialFile()
+    {
+        string? first = await RunAsync();
+        _clock.Set(Year);
+        string? second = await RunAsync();
+        _clock.Set(Year);
+        await Assert.ThrowsAsync<BackupFailedException>(() => RunAsync(fails: true));
+        Assert.Equal([first, second], Files());
+        Assert.Equal("Unreadable.", _progress.Error);
+
+        await File.WriteAllTextAsync(_directory.Combine($".{_progress.Pending}.partial"), "left by a crash", Cancelled);
+        Assert.Equal([second, await RunAsync()], Files());
+    }
+
+    [Fact]
+    public async Task ABucket_GetsWholeArchivesOnly()
+    {
+        Assert.SkipUnless(S3Server.IsInstalled, S3Server.Missing);
+        await using S3Server s3 = await S3Server.StartAsync();
+        _settings = Read("s3://backups/a b+ü/(c)=/", s3.Settings);
+        _content = RandomNumberGenerator.GetBytes(9 << 20);
+        await Assert.ThrowsAsync<BackupFailedException>(() => RunAsync(fails: true));
+        Assert.Empty(await _settings.Target.ListAsync(Cancelled));
+        Assert.Equal(0, s3.UnfinishedParts);
+
+        foreach (int sizeBytes in (int[])[1, 8 << 20, (16 << 20) + 1])
+        {
+            _clock.Set(Year);
+            _content = RandomNumberGenerator.GetBytes(sizeBytes);
+            await using Stream stored = await _settings.Target.OpenAsync((await RunAsync())!, Cancelled);
+            Assert.Equal(SHA256.HashData(_content), await SHA256.HashDataAsync(stored, Cancelled));
+        }
+        Assert.Equal([2, 3], (await _settings.Target.ListAsync(Cancelled)).Select(backup => backup.Number));
+
+        _settings = Read("s3://backups", new(s3.Settings) { ["Backup:S3:SecretAccessKey"] = "hunter2" });
+        await Assert.ThrowsAsync<IOException>(() => RunAsync());
+        Assert.Contains("SignatureDoesNotMatch", _progress.Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("Schedule", "nightly", "cron expression")]
+    [InlineData("Schedule", "0 0 30 2 *", "cron expression")]
+    [InlineData("Schedule", "", "needs StreamCoord:Backup:Schedule")]
+    [InlineData("Target", "", "needs StreamCoord:Backup:Target")]
+    [InlineData("Target", "s3://key:hunter2@bucket", "valid bucket name")]
+    [InlineData("Target", "gs://bucket", "s3://bucket/prefix")]
+    [InlineData("S3:Endpoint", "http://key:hunter2@127.0.0.1", "without credentials")]
+    [InlineData("S3:Region", "eu west", "eu-west-1")]
+    public void AWrongOption_IsRefused_WithoutSecrets(string key, string value, string expected)
+    {
+        Dictionary<string, string> options = new()
+        {
+            ["Backup:S3:AccessKeyId"] = "key",
+            ["Backup:S3:SecretAccessKey"] = "hunter2",
+            [$"Backup:{key}"] = value,
+        };
+        string message = Assert.Throws<StartRefusedException>(() => Read("s3://bucket", options)).Message;
+        Assert.Contains(expected, message, StringComparison.Ordinal);
+        Assert.DoesNotContain("hunter2", message, StringComparison.Ordinal);
+    }
+
+    private static BackupSettings Read(string target, Dictionary<string, string> options)
+    {
+        options.TryAdd("Backup:Target", target);
+        options.TryAdd("Backup:Schedule", "@yearly");
+        options.TryAdd("Backup:Keep", "2");
+        var values = options.ToDictionary(option => $"StreamCoord:{option.Key}", string? (option) => option.Value);
+        return SiloOptionsSet.Read(new ConfigurationBuilder().AddInMemoryCollection(values).Build()).Backup!;
+    }
+
+    private IEnumerable<string?> Files() => Directory.GetFiles(_directory.Path).Select(Path.GetFileName).Order();
+
+    private async Task<string?> RunAsync(int saves = int.MaxValue, bool fails = false)
+    {
+        await using var source = new Source(_content, fails);
+        return await new BackupRun(_settings, source, "ours", _progress, SaveAsync, _clock).RunAsync(Cancelled);
+
+        Task SaveAsync(BackupProgress progress) =>
+            saves-- > 0 ? Task.FromResult(_progress = progress) : Task.FromException(new IOException("No longer the controller."));
+    }
+
+    private sealed class Source(byte[] content, bool fails) : IBackups, IBackup
+    {
+        public Zxid Zxid => Zxid.Zero;
+
+        public Task<BackupReply> BeginAsync() => Task.FromResult(new BackupReply(ErrorCode.None, null, this));
+
+        public async Task WriteAsync(Stream output, CancellationToken cancellationToken)
+        {
+            await output.WriteAsync(content, cancellationToken);
+            if (fails)
+            {
+                throw new BackupFailedException("Unreadable.");
+            }
+        }
+
+        public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+    }
+}
