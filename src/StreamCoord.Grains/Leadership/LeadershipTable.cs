@@ -194,12 +194,12 @@ internal sealed class LeadershipTable(Database database) : ILeadershipTable
         string[] rows = new string[partitions.Length];
         for (int i = 0; i < partitions.Length; i++)
         {
+            // The lists hold only numbers and hex ids. They are literals, because SQLite binds named parameters in quadratic time.
+            (string replicas, string inSync) = (NodeList.Format(partitions[i].Replicas), ReplicaList.Format(partitions[i].InSync));
             rows[i] = string.Create(
                 CultureInfo.InvariantCulture,
-                $"(@topic, {firstPartition + i}, @replicas{i}, -1, {LeadershipRowReader.NoNode}, @inSync{i}, 0, '', '')"
+                $"(@topic, {firstPartition + i}, '{replicas}', -1, {LeadershipRowReader.NoNode}, '{inSync}', 0, '', '')"
             );
-            parameters.Add(($"replicas{i}", NodeList.Format(partitions[i].Replicas)));
-            parameters.Add(($"inSync{i}", ReplicaList.Format(partitions[i].InSync)));
         }
         return connection.CreateCommand(
             $"INSERT INTO partition_leadership ({LeadershipRowReader.StoredColumns}) VALUES {string.Join(", ", rows)} ON "
