@@ -1,5 +1,4 @@
 using System.Data.Common;
-using System.Globalization;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Storage;

@@ -6,7 +6,6 @@ using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Embedding;
 using StreamCoord.Grains.Events;
 using StreamCoord.Grains.Leadership;
-using StreamCoord.Grains.Storage;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Partitions;
 

@@ -94,8 +94,8 @@ internal sealed class PendingRequests
         {
             if (isAffected(request))
             {
-                reason ??=
-                    $"A majority of the quorum's voters (nodes {string.Join(", ", _raft.Log.Members.Voters().Select(voter => voter.Node))}) is unavailable.";
+                string voters = string.Join(", ", _raft.Log.Members.Voters().Select(voter => voter.Node));
+                reason ??= $"A majority of the quorum's voters (nodes {voters}) is unavailable.";
                 _pending.Remove(id);
                 request.Fail(new QuorumUnavailableException(reason));
             }

@@ -105,7 +105,10 @@ internal sealed class RaftNode(Guid self, Save saved, Random random, int compact
         {
             _leading.Advance(nowMs);
             ScheduleElection(nowMs + ElectionTimeoutMs);
-            (_leading, Leader) = _leading.MustResign ? (null, null) : (_leading, Leader);
+            if (_leading.MustResign)
+            {
+                (_leading, Leader) = (null, null);
+            }
         }
         else if (nowMs >= _electionMs)
         {

@@ -1,5 +1,4 @@
 using System.Text;
-using System.Text.Json;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Log.Storage;
 

@@ -1,5 +1,4 @@
 using Orleans.Configuration;
-using StreamCoord.Grains.Storage;
 using StreamCoord.Silo.Options;
 
 namespace StreamCoord.Silo.Hosting;

@@ -75,7 +75,8 @@ internal sealed partial class QuorumEntry : IAsyncDisposable
         if (Member.Committed.State.IsSealed())
         {
             throw new StartRefusedException(
-                "The cluster has moved to PostgreSQL. Set StreamCoord:Cluster:ConnectionString, and StreamCoord:Cluster:MoveTo to PostgreSql."
+                "The cluster has moved to PostgreSQL. "
+                    + "Set StreamCoord:Cluster:ConnectionString, and StreamCoord:Cluster:MoveTo to PostgreSql."
             );
         }
         _network.Self = _network.Self with { IsRunning = true };

@@ -15,7 +15,6 @@ using StreamCoord.Grains.Events;
 using StreamCoord.Grains.Figures;
 using StreamCoord.Grains.Groups;
 using StreamCoord.Grains.Partitions;
-using StreamCoord.Grains.Storage;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Grains.Transactions;
 using StreamCoord.Grains.ZNodes;

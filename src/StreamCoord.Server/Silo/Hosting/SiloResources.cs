@@ -4,7 +4,6 @@ using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.QuorumStore;
 using StreamCoord.Grains.Storage;
 using StreamCoord.Grains.ZNodes;
-using StreamCoord.Quorum.Storage;
 using StreamCoord.Security;
 using StreamCoord.Silo.Connections;
 using StreamCoord.Silo.Data;
