@@ -195,7 +195,7 @@ internal sealed class RaftSimulation
         if (silo.Raft == raft)
         {
             bool isDurable = !Fails(5);
-            silo.Disk = isDurable || Fails(50) ? silo.Disk.Then(save) : silo.Disk;
+            silo.Disk = isDurable || Fails(50) ? Save.Combine([silo.Disk, save]) : silo.Disk;
             raft.EndSave(isDurable, _nowMs);
             if (Fails(1))
             {

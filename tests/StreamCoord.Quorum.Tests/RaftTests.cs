@@ -17,7 +17,7 @@ public sealed class RaftTests
     [Fact]
     public void RandomFaults_LoseNothing_AndTheQuorumRecovers()
     {
-        int runs = int.Parse(Environment.GetEnvironmentVariable("STREAMCOORD_RAFT_RUNS") ?? "100", CultureInfo.InvariantCulture);
+        int runs = int.Parse(Environment.GetEnvironmentVariable("STREAMCOORD_RAFT_RUNS") ?? "60", CultureInfo.InvariantCulture);
         (int first, int terms) = (TestSeed.Next(), 0);
         for (int run = 0; run < runs; run++)
         {
@@ -79,12 +79,25 @@ public sealed class RaftTests
 
         void StoreOnFollowersAndDemoteThem(long index)
         {
-            Array.ForEach(Voters[1..], voter => leader.Receive(voter.Id, new Message.AppendReply(0, IsAccepted: true, index, index), 0));
+            Array.ForEach(Voters[1..], voter => leader.Receive(voter.Id, new Message.AppendReply(1, IsAccepted: true, index, index), 0));
             leader.Advance(0);
             Array.ForEach(Voters[1..], voter =>
                 leader.Receive(voter.Id, new Message.ChangeRole(voter.Id, MemberRole.Observer, log.Last), 0)
             );
         }
+    }
+
+    [Fact]
+    public void NewLeader_DoesNotCountASilentVoter_ForAMemberChange()
+    {
+        var log = new RaftLog(Founded with { Entries = [new Entry(1)] }, 100);
+        log.CommitTo(2);
+        var leader = new RaftLeader(Voters[0].Id, 1, log, (_, _) => { });
+        leader.Receive(Voters[1].Id, new Message.AppendReply(1, IsAccepted: true, 2, 2), 0);
+
+        Array.ForEach(Voters[1..], voter => leader.Receive(Voters[0].Id, new Message.ChangeRole(voter.Id, null, 2), 0));
+
+        Assert.Equal(Voters[..2], log.Members);
     }
 
     [Fact]

@@ -31,14 +31,17 @@ internal sealed record Save(long Term, Guid? Vote, Snapshot? Snapshot, long Prev
         return log.Committed.State;
     }
 
-    /// <summary>Combines a save that has a snapshot with the next save.</summary>
-    public Save Then(Save next) =>
-        next.Snapshot is not null
-            ? next
-            : this with
-            {
-                Term = next.Term,
-                Vote = next.Vote,
-                Entries = [.. Entries.Take((int)(next.Previous - Previous)), .. next.Entries],
-            };
+    /// <summary>Combines consecutive saves, of which the first has a snapshot.</summary>
+    public static Save Combine(IEnumerable<Save> saves)
+    {
+        (Save all, List<Entry> entries) = (Empty, []);
+        foreach (Save next in saves)
+        {
+            all = next.Snapshot is null ? all with { Term = next.Term, Vote = next.Vote } : next;
+            int kept = (int)(next.Previous - all.Previous);
+            entries.RemoveRange(kept, entries.Count - kept);
+            entries.AddRange(next.Entries);
+        }
+        return all with { Entries = entries };
+    }
 }

@@ -88,6 +88,10 @@ internal sealed class RaftLeader(Guid self, long term, RaftLog log, Action<Guid,
 
     private bool IsLive(Guid id) => id == self || _nowMs - _followers[id].HeardMs < SilenceMsMax;
 
+    // Stricter than IsLive, which gives a new leader time: a change takes effect at once, and needs its new majority to commit.
+    private bool IsResponding(Guid id) =>
+        id == self || (_followers[id].RepliedSequence > 0 && _nowMs - _followers[id].HeardMs < 2 * HeartbeatMs);
+
     private long DurableAt(Guid id) => id == self ? log.Durable : _followers[id].Durable;
 
     private void Track(long nowMs)
@@ -105,7 +109,7 @@ internal sealed class RaftLeader(Guid self, long term, RaftLog log, Action<Guid,
     // Only one change is uncommitted at a time. Requesters retry.
     private void Change(IReadOnlyList<Member> members)
     {
-        if (IsEstablished && log.MembersIndex <= log.Commit && !members.SequenceEqual(log.Members) && members.HasMajority(IsLive))
+        if (IsEstablished && log.MembersIndex <= log.Commit && !members.SequenceEqual(log.Members) && members.HasMajority(IsResponding))
         {
             log.Append(new Entry(term, Members: members));
             foreach (Guid removed in _followers.Keys.Except(members.Select(member => member.Id)).ToArray())

@@ -15,12 +15,16 @@ internal sealed class RaftLog
     private long? _taken;
     private long _writesUntilCompaction;
 
+    // The state at the last compaction. The next one keeps the entries after it, for followers that lag a little.
+    private Snapshot _nextBase;
+
     /// <summary>Restores a log. It is saved again before it counts as durable, because the last process may not have flushed it.</summary>
     public RaftLog(Save saved, int compactionWritesMin)
     {
-        Base = Committed = saved.Snapshot!;
+        Base = Committed = _nextBase = saved.Snapshot!;
         _entries = [.. saved.Entries];
-        _writesUntilCompaction = _compactionWritesMin = compactionWritesMin;
+        _compactionWritesMin = compactionWritesMin;
+        _writesUntilCompaction = CompactionInterval;
         (MembersIndex, Members) = MembersAt(Last);
     }
 
@@ -49,6 +53,9 @@ internal sealed class RaftLog
     public long MembersIndex { get; private set; }
 
     public bool HasUnsaved => _taken != Last;
+
+    // Grows with the state, so that snapshots cost a constant amount per write.
+    private long CompactionInterval => _compactionWritesMin + (2L * Committed.State.Tables.Values.Sum(rows => rows.Count));
 
     private Entry this[long index] => _entries[(int)(index - Start - 1)];
 
@@ -150,17 +157,15 @@ internal sealed class RaftLog
     private void Install(Snapshot snapshot)
     {
         _entries.Clear();
-        Base = Committed = snapshot;
+        Base = Committed = _nextBase = snapshot;
         (Durable, _taken) = (0, null);
         (MembersIndex, Members) = MembersAt(Last);
         Skipped?.Invoke();
     }
 
-    // The interval grows with the state, so snapshots cost a constant amount per write.
     private void Compact()
     {
-        _entries.RemoveRange(0, (int)(Commit - Start));
-        (Base, _taken) = (Committed, null);
-        _writesUntilCompaction = _compactionWritesMin + 2 * Base.State.Tables.Values.Sum(rows => rows.Count);
+        _entries.RemoveRange(0, (int)(_nextBase.State.Index - Start));
+        (Base, _nextBase, _taken, _writesUntilCompaction) = (_nextBase, Committed, null, CompactionInterval);
     }
 }

@@ -55,7 +55,7 @@ internal sealed class QuorumFile(ILogDisk disk, string directory, QuorumFile.Hea
             );
         }
         IEnumerable<Save> saves = lines[1..valid].Select(line => JsonSerializer.Deserialize(line, QuorumJson.Default.Save)!);
-        return (new QuorumFile(disk, directory, header), saves.Aggregate((all, next) => all.Then(next)));
+        return (new QuorumFile(disk, directory, header), Save.Combine(saves));
     }
 
     /// <summary>Writes and flushes. The first save after <see cref="Open"/> or a failure must have a snapshot.</summary>
