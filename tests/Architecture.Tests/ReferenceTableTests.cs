@@ -15,6 +15,7 @@ public sealed class ReferenceTableTests
         ["StreamCoord.Replication"] = ["StreamCoord.Abstractions"],
         ["StreamCoord.Coordination"] = ["StreamCoord.Abstractions"],
         ["StreamCoord.Groups"] = ["StreamCoord.Abstractions"],
+        ["StreamCoord.Schemas"] = [],
         ["StreamCoord.Security"] = ["StreamCoord.Abstractions"],
         ["StreamCoord.Grains"] =
         [
@@ -25,6 +26,7 @@ public sealed class ReferenceTableTests
             "StreamCoord.Replication",
             "StreamCoord.Coordination",
             "StreamCoord.Groups",
+            "StreamCoord.Schemas",
             "StreamCoord.Security",
         ],
         ["StreamCoord.Streaming"] = ["StreamCoord.Client"],
@@ -35,7 +37,14 @@ public sealed class ReferenceTableTests
         ["StreamCoord.Gateway.ZooKeeper"] = ["StreamCoord.Protocol.ZooKeeper", "StreamCoord.Security"],
         ["StreamCoord.Api"] = [],
         ["StreamCoord.Console"] = ["StreamCoord.Api"],
-        ["StreamCoord.Gateway.Http"] = ["StreamCoord.Api", "StreamCoord.Client", "StreamCoord.Records", "StreamCoord.Security"],
+        ["StreamCoord.Gateway.Http"] =
+        [
+            "StreamCoord.Api",
+            "StreamCoord.Client",
+            "StreamCoord.Records",
+            "StreamCoord.Schemas",
+            "StreamCoord.Security",
+        ],
         ["StreamCoord.Client"] = ["StreamCoord.Records"],
         ["StreamCoord.Aspire.Client"] = ["StreamCoord.Client"],
         ["StreamCoord.Aspire.Hosting"] = [],
@@ -72,6 +81,7 @@ public sealed class ReferenceTableTests
         "StreamCoord.Replication",
         "StreamCoord.Coordination",
         "StreamCoord.Groups",
+        "StreamCoord.Schemas",
         "StreamCoord.Security",
         "StreamCoord.Protocol.Kafka",
         "StreamCoord.Protocol.ZooKeeper",

@@ -1,0 +1,54 @@
+using System.Buffers;
+using System.Text.Json;
+
+namespace StreamCoord.Schemas.Formats;
+
+/// <summary>A valid schema with its references resolved. Immutable and thread-safe.</summary>
+public abstract class ParsedSchema
+{
+    /// <summary>The text that the registry stores. Parsing it gives the same text again.</summary>
+    public abstract string Canonical { get; }
+
+    /// <summary>The text that the registry stores for <c>normalize=true</c>.</summary>
+    public abstract string Normalized { get; }
+
+    /// <summary>The full name of the record or first message, or a JSON Schema's title; null if there is none.</summary>
+    public abstract string? Name { get; }
+
+    /// <summary>The names of the top-level fields.</summary>
+    public abstract IReadOnlyList<string> FieldNames { get; }
+
+    /// <summary>Parses a schema.</summary>
+    /// <exception cref="SchemaException">It is invalid or exceeds a limit.</exception>
+    public static ParsedSchema Parse(SchemaType type, SchemaSource source) =>
+        type switch
+        {
+            SchemaType.Avro => new Avro.AvroSchema(source),
+            SchemaType.Json => new Json.JsonSchemaDocument(source),
+            _ => new Protobuf.ProtobufSchema(source),
+        };
+
+    /// <summary>Returns the text for a <c>format</c> parameter, or null if this type has no such format.</summary>
+    public abstract string? Format(string format);
+
+    /// <summary>Lists the reasons why this schema cannot read data written with another of the same type. Empty if it can.</summary>
+    /// <exception cref="SchemaException">The comparison exceeds a limit.</exception>
+    public abstract IReadOnlyList<string> FindProblemsReading(ParsedSchema writer, bool isLenient = false);
+
+    /// <summary>Lists the records and fields that have inline tags.</summary>
+    public abstract IReadOnlyList<SchemaTags> FindTags();
+
+    /// <summary>Returns the schema's text with inline tags added and removed.</summary>
+    /// <exception cref="SchemaException">A path names no record or field.</exception>
+    public abstract string EditTags(IReadOnlyList<SchemaTags> add, IReadOnlyList<SchemaTags> remove);
+
+    /// <summary>Converts what follows the schema id in a record, including Protobuf's message indexes, to one JSON value.</summary>
+    /// <exception cref="SchemaException">The bytes do not match the schema. The writer then holds incomplete output.</exception>
+    public abstract void Decode(ReadOnlySpan<byte> payload, Utf8JsonWriter json);
+
+    /// <summary>
+    /// The reverse of <see cref="Decode"/>. <paramref name="messageName"/> selects a Protobuf message other than the first.
+    /// </summary>
+    /// <exception cref="SchemaException">The value does not match the schema.</exception>
+    public abstract void Encode(JsonElement value, IBufferWriter<byte> payload, string? messageName = null);
+}

@@ -1,0 +1,54 @@
+using static StreamCoord.Schemas.Tests.Json.JsonSamples;
+
+namespace StreamCoord.Schemas.Tests.Json;
+
+public sealed class JsonCompatibilityTests
+{
+    private const string Closed = "{'additionalProperties':false}";
+    private const string WithA = "{'properties':{'a':{'type':'string'}}";
+    private const string Branches = ":[{'type':'string'},{'maxLength':1}]}";
+
+    [Theory]
+    [InlineData("{}", WithA + "}", "PROPERTY_ADDED_TO_OPEN_CONTENT_MODEL at #/properties/a:", null)]
+    [InlineData(Closed, WithA + ",'additionalProperties':false}", null, "PROPERTY_REMOVED_FROM_CLOSED")]
+    [InlineData(Closed, WithA + ",'additionalProperties':false,'required':['a']}", "REQUIRED_PROPERTY_ADDED", "PROPERTY_REMOVED")]
+    [InlineData("{'additionalProperties':{'type':'string'}}", WithA + ",'additionalProperties':{'type':'string'}}", null, null)]
+    [InlineData("{'patternProperties':{'^a':{'type':'string'}}}", WithA + "}", null, null)]
+    [InlineData(WithA + "}", WithA + ",'required':['a']}", "REQUIRED_ATTRIBUTE_ADDED", null)]
+    [InlineData("{}", "{'properties':{'a':{'default':1}},'required':['a']}", null, null)]
+    [InlineData("{}", Closed, "ADDITIONAL_PROPERTIES_REMOVED", null)]
+    [InlineData("{'type':'integer'}", "{'type':'number'}", null, "TYPE_NARROWED")]
+    [InlineData("{'enum':[1]}", "{'enum':[1.0,2]}", null, "ENUM_ARRAY_NARROWED")]
+    [InlineData("{'type':'string'}", "{'oneOf':[{'type':'null'},{'type':'string'}]}", null, "SUM_TYPE_NARROWED")]
+    [InlineData("{}", "{'maxLength':1}", "MAX_LENGTH_ADDED", null)]
+    [InlineData("{}", "{'pattern':'a'}", "PATTERN_ADDED", null)]
+    [InlineData("{'minimum':1}", "{'minimum':2}", "MINIMUM_INCREASED", null)]
+    [InlineData("{'multipleOf':0.3}", "{'multipleOf':0.1}", null, "MULTIPLE_OF_EXPANDED")]
+    [InlineData(WithA + ",'title':'a'}", WithA + ",'title':'b'}", null, null)]
+    [InlineData("{}", "{'items':{'type':'string'}}", "TYPE_NARROWED at #/items", null)]
+    [InlineData("{}", "{'items':[{'type':'string'}]}", "ITEM_ADDED_TO_OPEN", null)]
+    [InlineData("{'allOf'" + Branches, "{'anyOf'" + Branches, null, "PRODUCT_TYPE_EXTENDED")]
+    [InlineData("{'oneOf'" + Branches, "{'anyOf'" + Branches, null, "COMBINED_TYPE_CHANGED")]
+    [InlineData("{'anyOf':[{'const':1},{'const':2}]}", "{'anyOf':[{'enum':[1,2]},{'const':1}]}", null, "COMBINED_TYPE_SUBSCHEMAS")]
+    [InlineData("{'not':{'type':'number'}}", "{'not':{'type':'integer'}}", null, "NOT_TYPE_EXTENDED")]
+    [InlineData("{'dependencies':{'a':['b','c']}}", "{'dependencies':{'a':['b']}}", null, "DEPENDENCY_ARRAY_EXTENDED")]
+    [InlineData("{'items':{'$ref':'#'},'maxItems':1}", "{'items':{'$ref':'#'}}", null, "MAX_ITEMS_ADDED")]
+    public void A_change_gets_the_registrys_verdict(string before, string after, string? backward, string? forward)
+    {
+        Check(backward, Parse(after).FindProblemsReading(Parse(before)));
+        Check(forward, Parse(before).FindProblemsReading(Parse(after)));
+
+        static void Check(string? expected, IReadOnlyList<string> problems) =>
+            Assert.StartsWith(expected ?? "fits", problems.Count == 0 ? "fits" : problems[0], StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("{}", WithA + "}")]
+    [InlineData(WithA + ",'additionalProperties':false}", Closed)]
+    [InlineData("{}", "{'additionalProperties':{'type':'string'}}")]
+    public void The_lenient_policy_allows_more(string before, string after)
+    {
+        Assert.NotEmpty(Parse(after).FindProblemsReading(Parse(before)));
+        Assert.Empty(Parse(after).FindProblemsReading(Parse(before), isLenient: true));
+    }
+}
