@@ -13,6 +13,7 @@ using StreamCoord.Gateway.Http.Produce;
 using StreamCoord.Gateway.Http.Queries;
 using StreamCoord.Gateway.Http.Records;
 using StreamCoord.Gateway.Http.Resources;
+using StreamCoord.Gateway.Http.SchemaRegistry;
 using StreamCoord.Gateway.Http.Transactions;
 using StreamCoord.Gateway.Http.ZNodes;
 using StreamCoord.Memory;
@@ -168,6 +169,7 @@ public static class HttpGateway
         app.MapZNodes();
         app.MapInspection();
         app.MapCommands();
+        app.MapSchemaRegistry();
         app.MapOpenApi();
         return app;
     }

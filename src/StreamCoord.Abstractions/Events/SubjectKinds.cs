@@ -27,6 +27,9 @@ public static class SubjectKinds
     /// <summary>The quotas of an entity.</summary>
     public const string Quota = "quota";
 
+    /// <summary>A subject or context of the schema registry.</summary>
+    public const string Schema = "schema";
+
     /// <summary>The whole cluster.</summary>
     public const string Cluster = "cluster";
 }

@@ -54,7 +54,7 @@ internal static class HttpCallers
         return topic => caller?.Allows(AclOperation.Read, AclResourceType.Topic, topic) ?? true;
     }
 
-    private static void Require(
+    public static void Require(
         this HttpContext context,
         AclOperation operation,
         AclResourceType type,

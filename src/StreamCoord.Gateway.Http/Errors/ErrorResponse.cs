@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using Microsoft.AspNetCore.WebUtilities;
 using StreamCoord.Gateway.Http.Json;
+using StreamCoord.Gateway.Http.SchemaRegistry;
 using StreamCoord.Gateway.Http.V2;
 
 namespace StreamCoord.Gateway.Http.Errors;
@@ -20,6 +21,25 @@ internal static class ErrorResponse
         {
             context.Response.Headers.WWWAuthenticate = "Basic realm=\"StreamCoord\", charset=\"UTF-8\"";
         }
+        if (RegistryRoutes.Owns(context))
+        {
+            return JsonReply.WriteAsync(
+                context,
+                error.Status,
+                writer => WriteConfluent(writer, error),
+                RegistryReplies.TypeFor(context.Request)
+            );
+        }
+        if (context.GetEndpoint() is null && !ApiVersions.IsV2(context.Request.Path) && !ApiVersions.IsV3(context.Request.Path))
+        {
+            // Registry clients probe for optional routes, and understand only their own form of a 404.
+            return JsonReply.WriteAsync(
+                context,
+                error.Status,
+                writer => WriteProblem(writer, error, hasConfluentFields: true),
+                "application/problem+json"
+            );
+        }
         return ApiVersions.IsV3(context.Request.Path) ? JsonReply.WriteAsync(context, error.Status, writer => WriteConfluent(writer, error))
             : ApiVersions.IsV2(context.Request.Path)
                 ? JsonReply.WriteAsync(context, error.Status, writer => WriteConfluent(writer, error), MediaTypes.ErrorTo(context.Request))
@@ -35,7 +55,7 @@ internal static class ErrorResponse
         writer.WriteEndObject();
     }
 
-    private static void WriteProblem(Utf8JsonWriter writer, GatewayError error)
+    private static void WriteProblem(Utf8JsonWriter writer, GatewayError error, bool hasConfluentFields = false)
     {
         writer.WriteStartObject();
         writer.WriteString("type", "about:blank");
@@ -43,6 +63,11 @@ internal static class ErrorResponse
         writer.WriteNumber("status", error.Status);
         writer.WriteString("code", error.Code);
         writer.WriteString("detail", error.Detail);
+        if (hasConfluentFields)
+        {
+            writer.WriteNumber("error_code", error.ConfluentCode);
+            writer.WriteString("message", error.Detail);
+        }
         foreach ((string name, long value) in error.Extensions)
         {
             writer.WriteNumber(name, value);

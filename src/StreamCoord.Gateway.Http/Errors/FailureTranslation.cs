@@ -1,5 +1,6 @@
 using System.Text.Json;
 using StreamCoord.Backups;
+using StreamCoord.Schemas.Registry;
 
 namespace StreamCoord.Gateway.Http.Errors;
 
@@ -11,6 +12,7 @@ internal static class FailureTranslation
         exception switch
         {
             RequestException request => request.Error,
+            RegistryException refusal => new GatewayError(refusal.Status, refusal.Error.ToString(), (int)refusal.Error, refusal.Message),
             JsonException json => InvalidJson(json),
             BadHttpRequestException { StatusCode: StatusCodes.Status413PayloadTooLarge } tooLarge => GatewayErrors.TooLarge(
                 $"{tooLarge.Message} Send less at a time, or raise "

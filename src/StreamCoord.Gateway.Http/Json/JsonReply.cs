@@ -42,10 +42,15 @@ internal static class JsonReply
     /// <summary>Streams one possibly large JSON value. A failure partway through can only abort the response.</summary>
     /// <param name="context">The request.</param>
     /// <param name="write">Writes the value, yielding wherever it may be flushed.</param>
-    public static async Task StreamAsync<T>(HttpContext context, Func<Utf8JsonWriter, IEnumerable<T>> write)
+    /// <param name="contentType">The media type.</param>
+    public static async Task StreamAsync<T>(
+        HttpContext context,
+        Func<Utf8JsonWriter, IEnumerable<T>> write,
+        string contentType = "application/json"
+    )
     {
         context.Response.StatusCode = StatusCodes.Status200OK;
-        context.Response.ContentType = "application/json";
+        context.Response.ContentType = contentType;
         if (HttpMethods.IsHead(context.Request.Method))
         {
             return;

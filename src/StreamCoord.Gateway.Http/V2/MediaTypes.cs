@@ -97,13 +97,13 @@ internal static class MediaTypes
         );
     }
 
-    private static string TypeOf(string contentType) =>
+    public static string TypeOf(string contentType) =>
         MediaTypeHeaderValue.TryParse(contentType, out MediaTypeHeaderValue? type)
             ? type.MediaType.ToString().ToLowerInvariant()
             : contentType;
 
     /// <summary>Returns the offered type that the client prefers, the first on a tie, or null if it accepts none.</summary>
-    private static string? Choose(HttpRequest request, string[] offered)
+    public static string? Choose(HttpRequest request, string[] offered)
     {
         if (
             request.Headers.Accept.Count == 0

@@ -49,6 +49,9 @@ internal sealed partial class TopicImages : ITopicNames, ILifecycleParticipant<I
     /// <summary>Raised when a topic is deleted. A new topic with the same name may already exist.</summary>
     public event Action<string>? Deleted;
 
+    /// <summary>Raised when a topic enters the image, also at startup.</summary>
+    public event Action<string>? Created;
+
     /// <summary>Completes when the first full image is loaded.</summary>
     public Task Ready => _ready.Task;
 
@@ -177,6 +180,10 @@ internal sealed partial class TopicImages : ITopicNames, ILifecycleParticipant<I
             if (known is not null && known.TopicId != present?.TopicId)
             {
                 Deleted?.Invoke(topic);
+            }
+            if (present is not null && known?.TopicId != present.TopicId)
+            {
+                Created?.Invoke(topic);
             }
         }
         finally

@@ -26,4 +26,7 @@ public enum AclResourceType
 
     /// <summary>A user for whom others can create delegation tokens.</summary>
     User = 7,
+
+    /// <summary>A subject of the schema registry. Kafka's protocol has no such type.</summary>
+    Subject = 100,
 }

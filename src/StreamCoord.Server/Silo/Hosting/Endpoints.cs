@@ -34,6 +34,9 @@ internal sealed record Endpoints(
     /// </summary>
     public const int ConnectionsWaitingMax = 4_096;
 
+    /// <summary>The schema registry's own listener, or null.</summary>
+    public IPEndPoint? Schemas { get; init; }
+
     /// <summary>The advertised host:port of the first Kafka listener.</summary>
     public string KafkaAddress => Kafka[0].Address;
 
@@ -57,7 +60,10 @@ internal sealed record Endpoints(
                 ?? (ListenerOptions.IsWildcard(zooKeeper) ? new IPEndPoint(silo.Address, zooKeeper.Port) : zooKeeper).ToString(),
             silo,
             Ports.Choose(ListenerOptions.GatewayKey, options.Gateway)
-        );
+        )
+        {
+            Schemas = ChooseOptional(ListenerOptions.SchemasKey, options.Schemas),
+        };
     }
 
     /// <summary>Describes this silo as advertised to Kafka clients.</summary>
@@ -111,6 +117,7 @@ internal sealed record Endpoints(
             ("zookeeper_secure", ZooKeeperSecure?.ToString()),
             ("http", httpAddress),
             ("http_secure", HttpSecure?.ToString()),
+            ("schemas", Schemas?.ToString()),
             ("silo", Silo.ToString()),
             ("gateway", GatewayAddress.ToString()),
         ];

@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Options;
 using Orleans.Configuration;
 using StreamCoord.Gateway.Http;
+using StreamCoord.Gateway.Http.SchemaRegistry;
 using StreamCoord.Gateway.Kafka;
 using StreamCoord.Gateway.Kafka.Clients;
 using StreamCoord.Gateway.ZooKeeper;
@@ -15,6 +16,7 @@ using StreamCoord.Grains.Events;
 using StreamCoord.Grains.Figures;
 using StreamCoord.Grains.Groups;
 using StreamCoord.Grains.Partitions;
+using StreamCoord.Grains.SchemaStore;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Grains.Transactions;
 using StreamCoord.Grains.ZNodes;
@@ -89,7 +91,7 @@ internal static class SiloApplication
             Tokens = provider.GetService<ITokenVerifier>(),
         });
         options.HttpGateway.AdvertisedEndpoint = options.Listeners.HttpAdvertised;
-        builder.Services.AddHttpGateway(options.HttpGateway);
+        builder.Services.AddHttpGateway(options.HttpGateway).AddSingleton<RegistryServices>();
         if (options.HasConsole)
         {
             AddConsole(builder);
@@ -112,6 +114,7 @@ internal static class SiloApplication
             .AddTopicServices(resources.Store, options.Topics)
             .AddBrokers()
             .AddEvents()
+            .AddSchemas(options.Schemas)
             .AddGroups(options.Groups)
             .AddFigures(new FigureOptions(options.KeepsFigures))
             .AddTransactions(options.Transactions);
@@ -121,6 +124,10 @@ internal static class SiloApplication
         WebApplication application = builder.Build();
         Check(application.Services, options.Log);
         Check(application.Services, options.HttpGateway);
+        if (endpoints.Schemas is not null)
+        {
+            application.Use(RegistryListener.RestrictAsync);
+        }
         if (options.HasConsole)
         {
             application.UseWebConsole();
@@ -149,6 +156,14 @@ internal static class SiloApplication
         if (endpoints.HttpSecure is { } httpSecure)
         {
             kestrel.Listen(httpSecure, listen => Encrypt(listen, isEncrypted: true, ClientCertificates.None));
+        }
+        if (endpoints.Schemas is { } schemas)
+        {
+            kestrel.Listen(schemas, listen =>
+            {
+                Encrypt(listen, options.Tls.HasHttps, ClientCertificates.None);
+                RegistryListener.Mark(listen);
+            });
         }
         foreach (Endpoints.KafkaBinding kafka in endpoints.Kafka)
         {

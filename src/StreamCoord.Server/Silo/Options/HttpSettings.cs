@@ -11,11 +11,18 @@ internal static class HttpSettings
         var defaults = new HttpGatewayOptions();
         IPAddress address = listeners.Http.Address;
         string? hosts = settings.Text("Http:AllowedHosts", accepted: "host names, separated by semicolons");
-        if (hosts is null && IPAddress.IsLoopback(address) && listeners.HttpSecure is { } secure && !IPAddress.IsLoopback(secure.Address))
+        if (
+            hosts is null
+            && IPAddress.IsLoopback(address)
+            && listeners.All.FirstOrDefault(other =>
+                other.Key is ListenerOptions.HttpSecureKey or ListenerOptions.SchemasKey && !IPAddress.IsLoopback(other.Endpoint.Address)
+            )
+                is ({ } key, { } exposed)
+        )
         {
             throw SettingsReader.Refuse(
-                ListenerOptions.HttpSecureKey,
-                secure.ToString(),
+                key,
+                exposed.ToString(),
                 $"with StreamCoord:{ListenerOptions.HttpKey} on a loopback address it needs StreamCoord:Http:AllowedHosts, "
                     + $"the host names that clients use, such as localhost;{Environment.MachineName}"
             );

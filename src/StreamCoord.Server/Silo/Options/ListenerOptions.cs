@@ -8,6 +8,7 @@ internal sealed class ListenerOptions
 {
     public const string HttpKey = "Http:Endpoint";
     public const string HttpSecureKey = "Http:SecureEndpoint";
+    public const string SchemasKey = "Schemas:Endpoint";
     public const string ZooKeeperKey = "ZooKeeper:Endpoint";
     public const string ZooKeeperSecureKey = "ZooKeeper:SecureEndpoint";
     public const string SiloKey = "Orleans:SiloEndpoint";
@@ -28,6 +29,10 @@ internal sealed class ListenerOptions
     /// </summary>
     /// <value>None: the endpoint itself.</value>
     public string? HttpAdvertised { get; init; }
+
+    /// <summary><c>Schemas:Endpoint</c>: an additional listener for the schema registry alone. Uses TLS if Http:Endpoint does.</summary>
+    /// <value>None: the registry is served on the HTTP listeners. Its usual port is 8081.</value>
+    public IPEndPoint? Schemas { get; init; }
 
     /// <summary>The Kafka listeners; at least one.</summary>
     public required IReadOnlyList<KafkaListenerOptions> Kafka { get; init; }
@@ -64,6 +69,7 @@ internal sealed class ListenerOptions
         {
             Http = settings.Endpoint(HttpKey, new IPEndPoint(IPAddress.Loopback, 8080)),
             HttpSecure = ReadSecure(HttpSecureKey, settings, tls),
+            Schemas = settings.OptionalEndpoint(SchemasKey),
             HttpAdvertised = settings.Text("Http:AdvertisedEndpoint", accepted: "host:port"),
             Kafka = KafkaListenerSettings.Read(settings, tls),
             ZooKeeper = settings.Endpoint(ZooKeeperKey, new IPEndPoint(IPAddress.Loopback, 2181)),
@@ -99,6 +105,7 @@ internal sealed class ListenerOptions
         [
             (HttpKey, Http),
             .. Optional(HttpSecureKey, HttpSecure),
+            .. Optional(SchemasKey, Schemas),
             .. Kafka.Select(kafka => (kafka.Key, kafka.Endpoint)),
             (ZooKeeperKey, ZooKeeper),
             .. Optional(ZooKeeperSecureKey, ZooKeeperSecure),

@@ -6,6 +6,7 @@ using StreamCoord.Gateway.ZooKeeper;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Groups;
 using StreamCoord.Log;
+using StreamCoord.Schemas.Registry;
 using StreamCoord.Security;
 using StreamCoord.Topics;
 using StreamCoord.Transactions;
@@ -36,6 +37,8 @@ internal sealed class SiloOptionsSet
     public required bool KeepsFigures { get; init; }
 
     public required TransactionOptions Transactions { get; init; }
+
+    public required SchemaOptions Schemas { get; init; }
 
     public required HttpGatewayOptions HttpGateway { get; init; }
 
@@ -92,6 +95,7 @@ internal sealed class SiloOptionsSet
             KeepsFigures = settings.Flag("Figures:History", true),
             Groups = GroupSettings.Read(settings),
             Transactions = TransactionSettings.Read(settings),
+            Schemas = SchemaSettings.Read(settings),
             HttpGateway = HttpSettings.Read(settings, listeners),
             HasConsole = settings.Flag(
                 "Console:Enabled",

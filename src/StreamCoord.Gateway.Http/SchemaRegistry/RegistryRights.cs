@@ -1,0 +1,38 @@
+using StreamCoord.Gateway.Http.Access;
+using StreamCoord.Schemas.Registry;
+using StreamCoord.Security;
+
+namespace StreamCoord.Gateway.Http.SchemaRegistry;
+
+/// <summary>Checks ACLs on subjects. The settings of a whole context belong to the subject <c>__GLOBAL</c>.</summary>
+internal static class RegistryRights
+{
+    private const string Global = "__GLOBAL";
+
+    public static bool MayRead(this HttpContext context, string subject) =>
+        context.Features.Get<HttpCaller>()?.Allows(AclOperation.Read, AclResourceType.Subject, NameOf(subject)) ?? true;
+
+    /// <summary>Returns the subject, or refuses the request.</summary>
+    public static string RequireSubject(this HttpContext context, AclOperation operation, string subject)
+    {
+        context.Require(
+            operation,
+            AclResourceType.Subject,
+            NameOf(subject),
+            ErrorCode.ClusterAuthorizationFailed,
+            $"subject '{NameOf(subject)}'"
+        );
+        return subject;
+    }
+
+    /// <summary>A resolved schema reveals those that it refers to.</summary>
+    public static void RequireReferences(this HttpContext context, string subject, SchemaRequest request)
+    {
+        foreach (string referenced in (request.References ?? []).Select(reference => reference?.Subject).OfType<string>())
+        {
+            context.RequireSubject(AclOperation.Read, SubjectNames.Qualify(referenced, SubjectNames.ContextOf(subject)));
+        }
+    }
+
+    private static string NameOf(string subject) => SubjectNames.IsScope(subject) ? Global : subject;
+}

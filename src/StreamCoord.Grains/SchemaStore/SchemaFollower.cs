@@ -1,0 +1,61 @@
+using Microsoft.Extensions.Logging;
+using StreamCoord.Grains.Groups;
+using StreamCoord.Grains.Replicas;
+using StreamCoord.Partitions;
+using StreamCoord.Schemas.Registry;
+
+namespace StreamCoord.Grains.SchemaStore;
+
+/// <summary>Keeps this silo's copy current, so that it can answer while the topic has no leader. Idle until the topic exists.</summary>
+internal sealed partial class SchemaFollower(
+    SchemaTopic topic,
+    TopicImages images,
+    ReplicaRegistry replicas,
+    SchemaOptions options,
+    TimeProvider time,
+    ILogger<SchemaFollower> logger
+) : ILifecycleParticipant<ISiloLifecycle>
+{
+    /// <summary>Short, because a stopping silo waits for a fetch that it has passed on to the leader.</summary>
+    private const int WaitMs = 2_000;
+
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
+
+    public void Participate(ISiloLifecycle lifecycle) =>
+        images.Created += created =>
+        {
+            if (created == options.Topic)
+            {
+                Task.Run(() => FollowAsync(images.FindId(created), replicas.HandingOver)).Ignore();
+            }
+        };
+
+    // Ends when it has seen that this topic was deleted.
+    private async Task FollowAsync(TopicId? followed, CancellationToken stopping)
+    {
+        while (followed is not null && !stopping.IsCancellationRequested)
+        {
+            try
+            {
+                SchemaTopic.Position at = await topic.SyncAsync();
+                if (at.TopicId != followed)
+                {
+                    return;
+                }
+                FetchReply reply = await topic.Log.Fetch(new FetchRequest(at.Next, 1, WaitMs));
+                reply.Data.Dispose();
+                topic.Check(reply.Error, reply.Message);
+            }
+#pragma warning disable CA1031 // Retried. Requests that need the topic report the same failure.
+            catch (Exception failure)
+#pragma warning restore CA1031
+            {
+                LogRetries(logger, failure.Message);
+                await Task.Delay(RetryDelay, time, stopping);
+            }
+        }
+    }
+
+    [LoggerMessage(7601, LogLevel.Debug, "The schema registry could not read its topic; retrying: {Reason}")]
+    private static partial void LogRetries(ILogger logger, string reason);
+}

@@ -1,0 +1,138 @@
+using System.Text;
+using System.Text.Json;
+using Microsoft.Extensions.Logging;
+using StreamCoord.Partitions;
+using StreamCoord.Records;
+using StreamCoord.Schemas.Registry;
+using StreamCoord.Topics;
+
+namespace StreamCoord.Grains.SchemaStore;
+
+/// <summary>Reads the registry's topic into this silo's memory. Thread-safe.</summary>
+internal sealed partial class SchemaTopic(IGrainFactory grains, ITopicNames names, SchemaOptions options, ILogger<SchemaTopic> logger)
+{
+    /// <summary>
+    /// The header that marks this registry's records. It holds the topic id and the offset that the writer expected, so it does not match
+    /// in a copy, or if another writer appended first.
+    /// </summary>
+    public const string WriterHeader = "streamcoord.writer";
+
+    private const int FetchBytesMax = 4 * 1024 * 1024;
+
+    // Guards the two tasks. One read runs at a time, and all callers that arrive meanwhile share the next.
+    private readonly Lock _lock = new();
+    private Task _reading = Task.CompletedTask;
+    private Task<Position>? _queued;
+
+    private volatile Position? _loaded;
+
+    /// <summary>Null until the topic has been read to its end once.</summary>
+    public Position? Loaded => _loaded;
+
+    public IPartitionGrain Log => field ??= grains.GetGrain<IPartitionGrain>(new TopicPartition(options.Topic, 0).ToString());
+
+    public ITopicGrain Topic => grains.GetGrain<ITopicGrain>(options.Topic);
+
+    public static byte[] MarkOf(TopicId topicId, long offset) => Encoding.ASCII.GetBytes($"{topicId}:{offset}");
+
+    /// <summary>Reads everything that was committed before the call.</summary>
+    public Task<Position> SyncAsync()
+    {
+        lock (_lock)
+        {
+            _reading = _queued ??= ReadAfterAsync(_reading);
+            return _queued;
+        }
+    }
+
+    public void Check(ErrorCode error, string? message)
+    {
+        if (error != ErrorCode.None)
+        {
+            throw new RegistryException(
+                error is ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge
+                    ? RegistryError.SchemaTooLarge
+                    : RegistryError.StoreFailed,
+                $"The registry's topic '{options.Topic}' returned an error: {message}"
+            );
+        }
+    }
+
+    private async Task<Position> ReadAfterAsync(Task earlier)
+    {
+        await earlier.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
+        lock (_lock)
+        {
+            _queued = null;
+        }
+        TopicId? topicId = names.FindId(options.Topic) ?? await FindIdAsync();
+        Position at = _loaded is { } known && known.TopicId == topicId ? known : new Position(topicId, Offset.Zero, new RegistryState());
+        for (bool isAtEnd = topicId is null; !isAtEnd; )
+        {
+            FetchReply reply = await Log.Fetch(new FetchRequest(at.Next, FetchBytesMax, 0));
+            using RecordData data = reply.Data;
+            if (reply.Error == ErrorCode.OffsetOutOfRange)
+            {
+                // Records were deleted, or an unclean election shortened the log.
+                PartitionDescription log = await Log.Describe();
+                Check(log.Error, log.Message);
+                at = new Position(topicId, log.LogStartOffset, new RegistryState());
+                continue;
+            }
+            Check(reply.Error, reply.Message);
+            at = data.Bytes.IsEmpty ? at with { Next = Offset.Max(at.Next, reply.HighWatermark) } : Apply(at, data.Bytes.Span);
+            isAtEnd = at.Next >= reply.HighWatermark;
+        }
+        return _loaded = at;
+    }
+
+    // This silo's list of topics can lag the silo that created the topic.
+    private async Task<TopicId?> FindIdAsync()
+    {
+        TopicReply reply = await Topic.Describe();
+        Check(reply.Error == ErrorCode.UnknownTopicOrPartition ? ErrorCode.None : reply.Error, reply.Message);
+        return reply.Topic?.TopicId;
+    }
+
+    private Position Apply(Position at, ReadOnlySpan<byte> bytes)
+    {
+        (RegistryState state, Offset next) = (at.State, at.Next);
+        var batches = new BatchSequence(bytes);
+        while (batches.MoveNext(out BatchHeader header, out ReadOnlySpan<byte> batch))
+        {
+            using var records = new RecordReader(batch);
+            while (!header.IsControl && records.MoveNext(out RecordView record))
+            {
+                state = record.Offset >= next ? Apply(state, at.TopicId!.Value, record) : state;
+            }
+            next = header.NextOffset;
+        }
+        return at with { State = state, Next = next };
+    }
+
+    private RegistryState Apply(RegistryState state, TopicId topicId, in RecordView record)
+    {
+        RecordHeaders headers = record.Headers;
+        bool isForeign = !headers.MoveNext() || !headers.Current.Value.Span.SequenceEqual(MarkOf(topicId, record.Offset.Value));
+        state = isForeign == state.HasOtherWriter ? state : state with { HasOtherWriter = isForeign };
+        RegistryRecord? parsed = null;
+        try
+        {
+            return state.Apply(parsed = RegistryRecord.Parse(record.Key.Span, record.Value.Span), record.TimestampMs);
+        }
+        catch (Exception failure) when (failure is JsonException or RegistryException)
+        {
+            LogSkipped(logger, record.Offset, options.Topic, failure.Message);
+            // Clients may have cached its id, so no other schema gets it.
+            return parsed?.Value is RecordValue { Id: { } id }
+                ? state.Reserve(SubjectNames.ContextOf(parsed.Key.Subject ?? ""), id)
+                : state;
+        }
+    }
+
+    [LoggerMessage(7600, LogLevel.Error, "The schema registry skipped the record at offset {Offset} of '{Topic}': {Reason}")]
+    private static partial void LogSkipped(ILogger logger, Offset offset, string topic, string reason);
+
+    /// <summary>The state before an offset. The topic id is null while the topic does not exist.</summary>
+    internal sealed record Position(TopicId? TopicId, Offset Next, RegistryState State);
+}

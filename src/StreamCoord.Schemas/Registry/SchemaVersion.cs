@@ -1,0 +1,97 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using StreamCoord.Schemas.Formats;
+
+namespace StreamCoord.Schemas.Registry;
+
+/// <summary>One version of a subject.</summary>
+internal sealed record SchemaVersion(
+    string Subject,
+    int Version,
+    int Id,
+    string Schema,
+    SchemaType Type = SchemaType.Avro,
+    SchemaReference[]? References = null,
+    SchemaMetadata? Metadata = null,
+    RuleSet? RuleSet = null,
+    bool Deleted = false,
+    byte[]? Md5 = null
+)
+{
+    /// <summary>Set, like the next two, when the record is applied.</summary>
+    [JsonIgnore]
+    public Guid Guid { get; init; }
+
+    [JsonIgnore]
+    public long TimestampMs { get; init; }
+
+    /// <summary>True if another registry wrote it, so that its text may not be canonical.</summary>
+    [JsonIgnore]
+    public bool IsForeign { get; init; }
+
+    [JsonIgnore]
+    public string Context => SubjectNames.ContextOf(Subject);
+
+    public bool HasContentOf(SchemaVersion other) => Schema == other.Schema && HasContractOf(other) && HasReferencesOf(other);
+
+    public bool HasReferencesOf(SchemaVersion other) => References.AsSpan().SequenceEqual(other.References);
+
+    public bool HasContractOf(SchemaVersion other) =>
+        Type == other.Type && ((Metadata == other.Metadata && RuleSet == other.RuleSet) || ContractText() == other.ContractText());
+
+    /// <summary>The content's hash, which record headers use in place of the id.</summary>
+    public Guid ComputeGuid()
+    {
+        var bytes = new ArrayBufferWriter<byte>(Schema.Length + 64);
+        Add(Schema);
+        foreach (SchemaReference reference in References ?? [])
+        {
+            Add(reference.Name, reference.Subject);
+            BinaryPrimitives.WriteInt32BigEndian(bytes.GetSpan(sizeof(int)), reference.Version);
+            bytes.Advance(sizeof(int));
+        }
+        if (Metadata is not null)
+        {
+            Add([
+                "\u0001",
+                .. Metadata.Tags?.SelectMany(pair => pair.Value.Prepend(pair.Key)) ?? [],
+                .. Flatten(Metadata.Properties),
+                .. Metadata.Sensitive ?? [],
+            ]);
+        }
+        if (RuleSet is not null)
+        {
+            Add("\u0001");
+            foreach (Rule rule in RuleSet.All())
+            {
+                Add([rule.Name, rule.Doc, rule.Kind, rule.Mode, rule.Type, .. rule.Tags ?? [], .. Flatten(rule.Params)]);
+                Add(rule.Expr, rule.OnSuccess, rule.OnFailure, rule.Disabled == true ? "\u0001" : "\0");
+            }
+            Add(RuleSet.EnableAt);
+        }
+#pragma warning disable CA5351 // The wire format defines the GUID as MD5. Ids are shared only after comparing the contents.
+        return new Guid(Md5 is { Length: MD5.HashSizeInBytes } ? Md5 : MD5.HashData(bytes.WrittenSpan), bigEndian: true);
+#pragma warning restore CA5351
+
+        void Add(params ReadOnlySpan<string?> texts)
+        {
+            foreach (string? text in texts)
+            {
+                Encoding.UTF8.GetBytes(text, bytes);
+            }
+        }
+    }
+
+    private static IEnumerable<string> Flatten(IReadOnlyDictionary<string, string>? pairs) =>
+        pairs?.SelectMany(pair => new[] { pair.Key, pair.Value }) ?? [];
+
+    private string ContractText() =>
+        JsonSerializer.Serialize(new SchemaRequest(Metadata: Metadata, RuleSet: RuleSet), RegistryJson.Default.SchemaRequest);
+}
+
+/// <summary>Maps a type name, URI or import path to a registered version.</summary>
+internal sealed record SchemaReference(string Name, string Subject, int Version);

@@ -1,0 +1,119 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Confluent.Kafka;
+using StreamCoord.TestSupport;
+using static StreamCoord.Schemas.Tests.Serving.RegistryServer;
+
+namespace StreamCoord.Schemas.Tests.Serving;
+
+public sealed class TopicTests
+{
+    [Fact]
+    public async Task ConcurrentRegistrations_GetOneIdPerContent_AndSurviveARestart()
+    {
+        using var directory = new TemporaryDirectory();
+        JsonNode?[] replies;
+        await using (RegistryServer first = await StartAsync(directory.Path))
+        {
+            replies = await Task.WhenAll(
+                Enumerable.Range(0, 100).Select(i => first.RegisterAsync($"s{i % 7}", RecordOf($"f{i % 50}?"), "{}"))
+            );
+        }
+        await using RegistryServer second = await StartAsync(directory.Path);
+
+        Assert.Equal(Enumerable.Range(1, 50), replies.Select(reply => (int)reply!["id"]!).Distinct().Order());
+        await Task.WhenAll(
+            replies.Select((reply, i) => second.ExpectAsync($"GET /schemas/ids/{reply!["id"]}/schema", RecordOf($"f{i % 50}?")))
+        );
+        await second.RegisterAsync("new", RecordOf(), "{'id':51}");
+    }
+
+    [Fact]
+    public async Task AnotherRegistrysRecords_AreServed_ButWritesWaitForATakeover()
+    {
+        await using RegistryServer registry = await StartAsync();
+        string sorted = JsonSerializer.Serialize("""{"fields":[{"name":"a","type":"int"}],"name":"R","type":"record"}""");
+        await CreateTopicAsync(registry, "compact");
+        await ProduceAsync(
+            registry,
+            ("""{"version":1,"subject":"a","magic":1,"keytype":"SCHEMA"}""", $$"""{"id":7,"schema":{{sorted}}}"""),
+            ("""{"keytype":"SCHEMA","subject":"clash","version":1}""", """{"id":7,"schema":"\"int\""}"""),
+            (
+                """{"keytype":"SCHEMA","subject":"b","version":1}""",
+                """{"id":8,"schema":"\"B\"","references":[{"name":"B","subject":"b","version":1}]}"""
+            ),
+            ("""{"keytype":"DELETE_SUBJECT","subject":"b"}""", """{"subject":"b","version":1}"""),
+            ("""{"keytype":"CONFIG","subject":null}""", """{"compatibilityLevel":"FULL"}"""),
+            ("not JSON", "x")
+        );
+
+        await registry.ExpectAsync("GET /subjects", "['a']");
+        await registry.ExpectAsync("GET /config", "{'compatibilityLevel':'FULL'}");
+        await registry.ExpectAsync("GET /schemas/ids/8?format=resolved", 42201);
+        await registry.ExpectAsync("GET /mode", "{'mode':'READONLY'}");
+        await registry.RegisterAsync("a", RecordOf("a"), "{'id':7}");
+        await registry.RegisterAsync("c", RecordOf("c"), 42205);
+        await registry.ExpectAsync("PUT /mode", new { mode = "READWRITE" }, "{}");
+        await registry.RegisterAsync("c", RecordOf("c"), "{'id':9}");
+        await ProduceAsync(registry, ("""{"keytype":"NOOP","magic":0}""", null));
+        await registry.RegisterAsync("d", RecordOf("d"), 42205);
+    }
+
+    [Fact]
+    public async Task CompactedCopy_HasConfluentsFormat_AndNeverReusesAnId()
+    {
+        await using RegistryServer source = await StartAsync(),
+            target = await StartAsync();
+        await source.RegisterAsync("a", "\"int\"", "{'id':1}");
+        await source.RegisterAsync("b", "\"long\"", "{'id':2}");
+        await source.ExpectAsync("DELETE /subjects/b", "[1]");
+        await source.ExpectAsync("DELETE /subjects/b?permanent=true", "[1]");
+        JsonNode? page = await source.ExpectAsync("GET /v1/topics/_schemas/partitions/0/records?offset=earliest", "{}");
+        (string Key, string? Value)[] compacted =
+        [
+            .. page!["records"]!
+                .AsArray()
+                .Select(record => (Key: (string)record!["key"]!, Value: (string?)record["value"]))
+                .Reverse()
+                .DistinctBy(record => record.Key)
+                .Reverse()
+                .Where(record => record.Value is not null),
+        ];
+        await CreateTopicAsync(target, "compact");
+        await ProduceAsync(target, compacted);
+        await target.ExpectAsync("PUT /mode", new { mode = "READWRITE" }, "{}");
+
+        Assert.Equal("""{"keytype":"SCHEMA","subject":"a","version":1,"magic":1}""", compacted[0].Key);
+        Assert.Equal("""{"subject":"a","version":1,"id":1,"schemaType":"AVRO","schema":"\"int\"","deleted":false}""", compacted[0].Value);
+        await target.RegisterAsync("b", "\"string\"", "{'id':3}");
+    }
+
+    [Fact]
+    public async Task TopicThatDeletesRecords_IsNotWritten()
+    {
+        await using RegistryServer registry = await StartAsync();
+        await CreateTopicAsync(registry, "delete");
+
+        JsonNode? refusal = await registry.RegisterAsync("a", RecordOf(), 42205);
+
+        Assert.Contains("cleanup.policy=compact", (string?)refusal!["message"], StringComparison.Ordinal);
+    }
+
+    private static Task<JsonNode?> CreateTopicAsync(RegistryServer registry, string policy) =>
+        registry.ExpectAsync(
+            $"POST /v3/clusters/{registry.Server.ClusterId}/topics",
+            new { topic_name = "_schemas", configs = new[] { new { name = "cleanup.policy", value = policy } } },
+            "{}"
+        );
+
+    private static async Task ProduceAsync(RegistryServer registry, params (string Key, string? Value)[] records)
+    {
+        using IProducer<string, string?> producer = new ProducerBuilder<string, string?>(
+            new ProducerConfig { BootstrapServers = registry.Server.BootstrapServers }
+        ).Build();
+        foreach ((string key, string? value) in records)
+        {
+            await producer.ProduceAsync("_schemas", new Message<string, string?> { Key = key, Value = value });
+        }
+    }
+}
