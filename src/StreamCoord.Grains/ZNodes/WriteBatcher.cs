@@ -71,6 +71,11 @@ internal sealed class WriteBatcher(ZNodeGrains grains, TreeFeed feed, ZNodeAudit
     // The caller holds _lock.
     private void SendWaiting()
     {
+        // Otherwise an idle silo's first write after a failover would go to the ended term, and fail.
+        if (_inFlight == 0 && feed.Tree.Applied >= Zxid.FirstOf(new LeaderEpoch(_term.Value + 1)))
+        {
+            _term = LeaderEpoch.Unknown;
+        }
         if (_term == LeaderEpoch.Unknown)
         {
             if (!_isConnecting && _waiting.Count > 0)
