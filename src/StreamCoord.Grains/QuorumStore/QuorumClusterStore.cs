@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Orleans.Runtime.Hosting;
 using Orleans.Serialization;
 using Orleans.Storage;
@@ -9,6 +10,7 @@ using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Recovery;
 using StreamCoord.Grains.Storage;
 using StreamCoord.Quorum;
+using StreamCoord.Quorum.Raft;
 using StreamCoord.Quorum.State;
 using StreamCoord.Replication;
 
@@ -22,6 +24,10 @@ internal sealed class QuorumClusterStore(QuorumMember quorum) : IClusterStore
     private const string LoginKey = "login";
 
     public QuorumMember Member => quorum;
+
+    /// <summary>The nodes that vote or are about to, according to the local copy.</summary>
+    public IEnumerable<NodeId> Voters =>
+        quorum.Committed.Members.Where(member => member.Role != MemberRole.Observer).Select(member => new NodeId(member.Node));
 
     public string Name => "quorum";
 
@@ -69,7 +75,10 @@ internal sealed class QuorumClusterStore(QuorumMember quorum) : IClusterStore
 
     public void AddProviders(ISiloBuilder silo)
     {
-        silo.Services.AddSingleton<IMembershipTable>(Membership);
+        silo.Services.AddSingleton<IMembershipTable>(services => new QuorumMembershipTable(
+            quorum,
+            services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping
+        ));
         silo.Services.AddGrainStorage(StorageHosting.Subscriptions, (services, _) =>
             new QuorumGrainStorage(quorum, new OrleansGrainStorageSerializer(services.GetRequiredService<Serializer>()))
         );

@@ -358,7 +358,7 @@ internal sealed partial class TopicGrain(
             (
                 request.Assignments is { } byHand
                     ? TopicRules.CheckAssigned(byHand, places.LiveNodes, byHand is [var first, ..] ? first.Count : 0, request.Configs)
-                    : TopicRules.CheckNew(partitionCount, replicationFactor, places.LiveNodes.Count, request.Configs)
+                    : TopicRules.CheckNew(partitionCount, replicationFactor, places.RegisteredNodes.Count, request.Configs)
             ) is
             { } refusal
         )
@@ -475,7 +475,7 @@ internal sealed partial class TopicGrain(
     private TopicReply? CheckPlaces(TopicDescription topic, int partitionCount, IReadOnlyList<IReadOnlyList<NodeId>>? assignments)
     {
         int added = partitionCount - topic.Partitions.Count;
-        return assignments is null ? TopicRules.CheckNodes(topic.ReplicationFactor, places.LiveNodes.Count)
+        return assignments is null ? TopicRules.CheckNodes(topic.ReplicationFactor, places.RegisteredNodes.Count)
             : assignments.Count != added
                 ? TopicReply.Refused(
                     ErrorCode.InvalidReplicaAssignment,

@@ -2,6 +2,7 @@ using System.Data.Common;
 using StreamCoord.Brokers;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Leadership;
+using StreamCoord.Grains.QuorumStore;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Storage;
 using StreamCoord.Replication;
@@ -15,11 +16,23 @@ internal sealed class TopicPlaces(
     LeadershipCache rows,
     ReplicaRegistry replicas,
     IClusterNodes nodes,
-    IBrokers brokers
+    IBrokers brokers,
+    IClusterStore store
 )
 {
     /// <summary>The live nodes.</summary>
     public IReadOnlyCollection<NodeId> LiveNodes => [.. nodes.Alive.Select(replica => replica.Node)];
+
+    /// <summary>The live nodes with their racks.</summary>
+    public PlacedNode[] LivePlaces => [.. LiveNodes.Select(node => new PlacedNode(node, brokers.Find(node)?.Rack))];
+
+    /// <summary>The nodes that have not been removed, including those that are down or still starting.</summary>
+    public IReadOnlyCollection<NodeId> RegisteredNodes =>
+        [
+            .. LiveNodes
+                .Union(rows.Find(InternalTopics.ZNodesId, 0)?.Assignment.Target ?? [])
+                .Union((store as QuorumClusterStore)?.Voters ?? []),
+        ];
 
     /// <summary>A counter that increases when the leadership of a topic's partitions changes.</summary>
     public long ChangesOf(TopicId topicId) => rows.ChangesOf(topicId);
@@ -82,18 +95,29 @@ internal sealed class TopicPlaces(
     /// <summary>Deletes the topic's rows.</summary>
     public Task DeleteAsync(TopicId topicId) => table.DeleteAsync(topicId);
 
-    /// <summary>Assigns replicas for new partitions.</summary>
+    /// <summary>Assigns replicas for new partitions. As in KRaft, offline nodes are used only if too few are live.</summary>
     /// <param name="topicId">The topic id, which determines the first node.</param>
     /// <param name="present">The current partition count.</param>
     /// <param name="count">The number of partitions to add.</param>
-    /// <param name="factor">The replication factor, from 1 to the number of live nodes.</param>
-    public IReadOnlyList<IReadOnlyList<NodeId>> Assign(TopicId topicId, int present, int count, int factor) =>
-        ReplicaAssignment.Make(
-            [.. LiveNodes.Select(node => new PlacedNode(node, brokers.Find(node)?.Rack))],
-            count,
-            factor,
-            topicId.GetHashCode() + present
-        );
+    /// <param name="factor">The replication factor, from 1 to the number of registered nodes.</param>
+    public IReadOnlyList<IReadOnlyList<NodeId>> Assign(TopicId topicId, int present, int count, int factor)
+    {
+        PlacedNode[] live = LivePlaces;
+        // A drained node that has not been removed yet comes last.
+        NodeId[] offline =
+        [
+            .. RegisteredNodes
+                .Except(live.Select(place => place.Node))
+                .OrderByDescending(node => rows.All.Count(row => row.Replicas.Contains(node)))
+                .Take(factor - live.Length),
+        ];
+        return
+        [
+            .. ReplicaAssignment
+                .Make(live, count, Math.Min(factor, live.Length), topicId.GetHashCode() + present)
+                .Select(assigned => assigned.Concat(offline).ToArray()),
+        ];
+    }
 
     // A new partition is empty, so every replica on a live node starts in sync.
     private PartitionReplicas PlaceNew(IReadOnlyList<NodeId> assigned)
