@@ -20,10 +20,33 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: PostgreSQL is not responding.
+          summary: The quorum has no majority, or PostgreSQL is not responding.
           description: >-
-            Current leaders keep serving. Until the database is back, partitions that lose their leader stay offline, and those that lose a
-            follower cannot complete acks=all writes. Check the server and the network.
+            Current leaders keep serving. Until it is back, partitions that lose their leader stay offline, and those that lose a
+            follower cannot complete acks=all writes. Check the voters or the database server, and the network.
+      - alert: StreamCoordVoterDown
+        expr: max by (job) (streamcoord_quorum_voters_down) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: A voter of the quorum is down.
+          description: Failover needs a majority of the voters. Find the silo with streamcoord cluster status, and start or replace it.
+      - alert: StreamCoordTooFewVoters
+        expr: max by (job) (streamcoord_quorum_voters) < 3
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: The quorum cannot lose any voter.
+          description: Add voters with streamcoord cluster add until there are three.
+      - alert: StreamCoordQuorumUnstable
+        expr: min by (job) (changes(streamcoord_quorum_term[15m])) > 10
+        labels:
+          severity: warning
+        annotations:
+          summary: The quorum keeps electing new leaders.
+          description: Check the voters for CPU starvation, restarts and packet loss.
       - alert: StreamCoordNotScraped
         expr: absent(up{job="streamcoord"})
         for: 5m

@@ -69,6 +69,7 @@ public static class HttpGateway
         services.AddSingleton<ReplicaResource>();
         services.AddSingleton<ReassignmentResource>();
         services.AddSingleton<DrainResource>();
+        services.AddSingleton<QuorumResource>();
         services.AddSingleton<UncleanElectionResource>();
         services.AddSingleton<BackupResource>();
         services.AddSingleton<GroupReader>();
@@ -155,6 +156,7 @@ public static class HttpGateway
         app.MapFigures();
         app.MapTopics();
         app.MapBrokers();
+        app.MapResizing();
         app.MapBackups();
         app.MapReplicas();
         app.MapGroups();

@@ -56,7 +56,7 @@ public sealed class SupportTableTests(SiloFixture fixture)
           one is. Internal topics can be reassigned, but a live broker keeps its `__znodes` replica.
         - ElectLeaders elects preferred replicas. Unclean elections return ELIGIBLE_LEADERS_NOT_AVAILABLE;
           [use the tool](../operating/cluster.md#eligible-replicas-and-unclean-election).
-        - DescribeQuorum describes `__znodes` under the name of Kafka's metadata log.
+        - DescribeQuorum describes the quorum, or `__znodes` if there is none. It reports no lag for live followers.
         - UnregisterBroker accepts only stopped brokers.
         - ACL APIs return SECURITY_DISABLED without `Authorization:Enabled`. Delegation token APIs return
           DELEGATION_TOKEN_AUTH_DISABLED.

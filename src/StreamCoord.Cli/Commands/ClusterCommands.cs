@@ -19,7 +19,7 @@ internal static class ClusterCommands
                 (
                     new Command(
                         "status",
-                        "Show brokers and offline or under-replicated partitions. Exits with 1 if there are such partitions."
+                        "Show brokers and voters. Exits with 1 if a voter is down, or a partition is offline or under-replicated."
                     ),
                     ShowStatusAsync
                 ),
@@ -27,6 +27,7 @@ internal static class ClusterCommands
                     new Command("drain", "Reassign all replicas of a broker before removing it. Repeat to see progress.") { Broker },
                     DrainAsync
                 ),
+                .. ResizeCommands.All(),
                 (UncleanElectionCommand.Create(), UncleanElectionCommand.RunAsync),
                 (RecoverCommand.Create(), RecoverCommand.RunAsync),
                 (BackupCommand.Create(), BackupCommand.RunAsync),
@@ -55,6 +56,8 @@ internal static class ClusterCommands
         }
         string[] offline = NamesOf(partitions.Where(partition => !alive.Contains(partition.Leader)));
         string[] underReplicated = NamesOf(partitions.Where(partition => partition.IsUnderReplicated(alive)));
+        // Without a majority, the problems above say so, and the brokers are still worth showing.
+        QuorumView? quorum = await TryReadAsync(call, "/v1/quorum") is { } json ? new QuorumView(JsonNode.Parse(json)!) : null;
         var status = new JsonObject
         {
             ["cluster_id"] = brokers.Count > 0 ? brokers[0]!["cluster_id"]?.DeepClone() : null,
@@ -66,9 +69,10 @@ internal static class ClusterCommands
             ["partition_count"] = partitions.Count,
             ["offline_partitions"] = ToArray(offline),
             ["under_replicated_partitions"] = ToArray(underReplicated),
+            ["quorum"] = quorum?.Json,
         };
         call.Print(status, () => Print(call.Out, status, offline, underReplicated));
-        return offline.Length + underReplicated.Length == 0 ? ExitCodes.Done : ExitCodes.Refused;
+        return offline.Length + underReplicated.Length == 0 && quorum?.HasVoterDown != true ? ExitCodes.Done : ExitCodes.Refused;
     }
 
     private static async Task<string?> TryReadAsync(Invocation call, string path)
@@ -102,7 +106,8 @@ internal static class ClusterCommands
     {
         writer.WriteLine(
             $"Cluster {status["cluster_id"]}: "
-                + $"{status["partition_count"]} partitions, {offline.Length} without a leader, {underReplicated.Length} under-replicated"
+                + $"{Counted.Of((int)status["partition_count"]!, "partition")}, "
+                + $"{offline.Length} without a leader, {underReplicated.Length} under-replicated"
         );
         var columns = new Columns("BROKER", "ADDRESS", "RACK", "LEADERS", "REPLICAS");
         foreach (JsonNode? broker in status["brokers"]!.AsArray())
@@ -110,6 +115,10 @@ internal static class ClusterCommands
             columns.Add(broker!["broker_id"], $"{broker["host"]}:{broker["port"]}", broker["rack"], broker["leaders"], broker["replicas"]);
         }
         columns.WriteTo(writer);
+        if (status["quorum"] is { } quorum)
+        {
+            writer.WriteLine(new QuorumView(quorum));
+        }
         Array.ForEach(offline, name => writer.WriteLine($"without a leader: {name}"));
         Array.ForEach(underReplicated, name => writer.WriteLine($"under-replicated: {name}"));
     }
@@ -117,7 +126,7 @@ internal static class ClusterCommands
     private static async Task<int> DrainAsync(Invocation call)
     {
         JsonNode reply = (await call.Gateway.SendAsync(HttpMethod.Post, $"/v1/brokers/{call.Value(Broker)}/drain", null, call.Stop))!;
-        call.Print(reply, $"Broker {reply["broker_id"]} still hosts {reply["partitions_left"]} partitions.");
+        call.Print(reply, $"Broker {reply["broker_id"]} still hosts {Counted.Of((int)reply["partitions_left"]!, "partition")}.");
         return ExitCodes.Done;
     }
 

@@ -1,4 +1,3 @@
-using System.Globalization;
 using StreamCoord.Brokers;
 using StreamCoord.Gateway.Http.Errors;
 using StreamCoord.Gateway.Http.Json;
@@ -10,12 +9,8 @@ internal sealed class DrainResource(IBrokerDrain drain)
 {
     public async Task PostAsync(HttpContext context)
     {
-        string id = RequestParameters.Route(context, "broker");
-        if (!int.TryParse(id, NumberStyles.None, CultureInfo.InvariantCulture, out int broker))
-        {
-            throw new RequestException(GatewayErrors.InvalidRequest($"'{id}' is not a valid broker id."));
-        }
-        DrainReply reply = await drain.DrainAsync(new NodeId(broker));
+        NodeId broker = RequestParameters.Broker(context);
+        DrainReply reply = await drain.DrainAsync(broker);
         if (reply.Error != ErrorCode.None)
         {
             throw new RequestException(GatewayErrors.Of(reply.Error, reply.Message));
@@ -23,7 +18,7 @@ internal sealed class DrainResource(IBrokerDrain drain)
         await JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer =>
         {
             writer.WriteStartObject();
-            writer.WriteNumber("broker_id", broker);
+            writer.WriteNumber("broker_id", broker.Value);
             writer.WriteNumber("partitions_left", reply.PartitionsLeft);
             writer.WriteEndObject();
         });

@@ -57,6 +57,12 @@ internal static class RequestParameters
         return text.Contains('%', StringComparison.Ordinal) ? RequestTarget.Segment(context, name) : text;
     }
 
+    /// <summary>The broker id in the route, whether or not that broker is running.</summary>
+    public static NodeId Broker(HttpContext context) =>
+        int.TryParse(Route(context, "broker"), NumberStyles.None, CultureInfo.InvariantCulture, out int id)
+            ? new NodeId(id)
+            : throw new RequestException(GatewayErrors.InvalidRequest($"'{Route(context, "broker")}' is not a valid broker id."));
+
     /// <summary>A number in the query.</summary>
     public static int Number(HttpContext context, string name, int @default, int min, int max)
     {

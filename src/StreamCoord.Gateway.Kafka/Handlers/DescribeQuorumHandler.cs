@@ -1,3 +1,4 @@
+using System.Data.Common;
 using StreamCoord.Brokers;
 using StreamCoord.Gateway.Kafka.Clients;
 using StreamCoord.Gateway.Kafka.Dispatch;
@@ -12,10 +13,10 @@ using ReplicaState = StreamCoord.Protocol.Kafka.Messages.DescribeQuorumResponse.
 namespace StreamCoord.Gateway.Kafka.Handlers;
 
 /// <summary>
-/// Describes the metadata quorum. Kafka's <c>__cluster_metadata</c> maps to <c>__znodes</c>, the log of the znode tree. Its in-sync
-/// replicas are reported as voters and its other replicas as observers.
+/// Describes the metadata quorum. Without a quorum, <c>__cluster_metadata</c> maps to <c>__znodes</c>, the log of the znode
+/// tree: its in-sync replicas are reported as voters and its other replicas as observers.
 /// </summary>
-internal sealed class DescribeQuorumHandler(IGrainFactory grains, IBrokers brokers)
+internal sealed class DescribeQuorumHandler(IGrainFactory grains, IBrokers brokers, IQuorum? quorum = null)
     : ApiHandler<DescribeQuorumRequest, DescribeQuorumResponse>
 {
     private const string MetadataTopic = "__cluster_metadata";
@@ -28,9 +29,7 @@ internal sealed class DescribeQuorumHandler(IGrainFactory grains, IBrokers broke
         {
             return new DescribeQuorumResponse { ErrorCode = (short)ErrorCode.ClusterAuthorizationFailed, ErrorMessage = Access.Refusal };
         }
-        PartitionDescription log = await grains.GetGrain<IPartitionGrain>(TreeLog.ToString()).Describe();
-        TopicReply tree = await TopicLookup.FindAsync(grains, TreeLog.Topic);
-        PartitionAssignment? placed = tree.Topic?.Partitions[TreeLog.Partition];
+        PartitionAnswer log = await (quorum is null ? DescribeTreeAsync() : DescribeAsync(quorum));
         return new DescribeQuorumResponse
         {
             Topics =
@@ -38,15 +37,14 @@ internal sealed class DescribeQuorumHandler(IGrainFactory grains, IBrokers broke
                 .. request.Topics.Select(topic => new DescribeQuorumResponse.TopicData
                 {
                     TopicName = topic.TopicName,
-                    Partitions =
-                    [
-                        .. topic.Partitions.Select(partition => Describe(topic.TopicName, partition.PartitionIndex, log, placed)),
-                    ],
+                    Partitions = [.. topic.Partitions.Select(partition => Describe(topic.TopicName, partition.PartitionIndex, log))],
                 }),
             ],
             Nodes =
             [
-                .. (placed?.Replicas ?? [])
+                .. log
+                    .CurrentVoters.Concat(log.Observers)
+                    .Select(replica => new NodeId(replica.ReplicaId))
                     .Select(brokers.Find)
                     .OfType<LiveBroker>()
                     .Select(broker => broker.Through(context.Client.Listener))
@@ -67,29 +65,55 @@ internal sealed class DescribeQuorumHandler(IGrainFactory grains, IBrokers broke
         };
     }
 
-    private static PartitionAnswer Describe(string topic, int partition, PartitionDescription log, PartitionAssignment? placed)
-    {
-        if (topic != MetadataTopic || partition != 0)
-        {
-            return new PartitionAnswer
+    private static PartitionAnswer Describe(string topic, int partition, PartitionAnswer log) =>
+        topic == MetadataTopic && partition == 0
+            ? log
+            : new PartitionAnswer
             {
                 PartitionIndex = partition,
                 ErrorCode = (short)ErrorCode.UnknownTopicOrPartition,
                 ErrorMessage = $"The metadata log is {MetadataTopic}, partition 0.",
             };
+
+    private static async Task<PartitionAnswer> DescribeAsync(IQuorum quorum)
+    {
+        try
+        {
+            QuorumDescription state = await quorum.DescribeAsync();
+            ILookup<bool, ReplicaState> votes = state.Members.ToLookup(
+                member => member.IsVoter,
+                member => Describe(member.Node, member.IsLive ? new Offset(state.CommitIndex) : Offset.None)
+            );
+            return new PartitionAnswer
+            {
+                LeaderId = state.Members.FirstOrDefault(member => member.IsLeader)?.Node.Value ?? -1,
+                LeaderEpoch = (int)state.Term,
+                HighWatermark = state.CommitIndex,
+                CurrentVoters = [.. votes[true]],
+                Observers = [.. votes[false]],
+            };
         }
+        catch (DbException failure)
+        {
+            return new PartitionAnswer { ErrorCode = (short)ErrorCode.LeaderNotAvailable, ErrorMessage = failure.Message };
+        }
+    }
+
+    private async Task<PartitionAnswer> DescribeTreeAsync()
+    {
+        PartitionDescription log = await grains.GetGrain<IPartitionGrain>(TreeLog.ToString()).Describe();
+        TopicReply tree = await TopicLookup.FindAsync(grains, TreeLog.Topic);
+        PartitionAssignment? placed = tree.Topic?.Partitions[TreeLog.Partition];
         if (placed is null)
         {
             return new PartitionAnswer
             {
-                PartitionIndex = partition,
                 ErrorCode = (short)ErrorCode.LeaderNotAvailable,
                 ErrorMessage = "Could not look up the replicas of the metadata log. Retry.",
             };
         }
         return new PartitionAnswer
         {
-            PartitionIndex = partition,
             ErrorCode = (short)log.Error,
             ErrorMessage = log.Message,
             LeaderId = placed.Leader.Value,

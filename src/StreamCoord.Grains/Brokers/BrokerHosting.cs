@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Brokers;
+using StreamCoord.Grains.QuorumStore;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Security;
 using StreamCoord.Grains.Topics;
@@ -51,11 +52,9 @@ public static class BrokerHosting
 
     /// <summary>Returns one sentence for each reason why the silo or the cluster is not fully available.</summary>
     public static IEnumerable<string> FindProblems(this IServiceProvider services) =>
-        new[]
-        {
-            services.GetRequiredService<MetadataStart>().Awaited,
-            services.GetRequiredService<DatabaseOutage>().Describe(),
-        }.OfType<string>();
+        new[] { services.GetRequiredService<MetadataStart>().Awaited, services.GetRequiredService<DatabaseOutage>().Describe() }
+            .OfType<string>()
+            .Concat(services.GetService<QuorumHealth>()?.Problems ?? []);
 
     internal static void AddMetadata(this IServiceCollection services)
     {

@@ -1,11 +1,12 @@
 using StreamCoord.Brokers;
+using StreamCoord.Events;
 using StreamCoord.Quorum;
 using StreamCoord.Quorum.Raft;
 
 namespace StreamCoord.Grains.QuorumStore;
 
 /// <summary>Describes and changes the voters. The leader enforces the rules; they are checked here to explain a refusal.</summary>
-internal sealed class QuorumAdministration(QuorumMember quorum, TimeProvider time) : IQuorum
+internal sealed class QuorumAdministration(QuorumMember quorum, TimeProvider time, IEventLog? events = null) : IQuorum
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(50);
@@ -34,6 +35,7 @@ internal sealed class QuorumAdministration(QuorumMember quorum, TimeProvider tim
 
     private async Task<string?> ChangeAsync(NodeId node, bool votes)
     {
+        bool isRequested = false;
         for (long startedAt = time.GetTimestamp(); time.GetElapsedTime(startedAt) < Timeout; await Task.Delay(RetryDelay, time))
         {
             Message.ReadReply status = await quorum.SyncAsync();
@@ -47,6 +49,15 @@ internal sealed class QuorumAdministration(QuorumMember quorum, TimeProvider tim
                 : null;
             if (member?.Role == wanted)
             {
+                if (isRequested)
+                {
+                    events?.Changed(
+                        "Changed the quorum role of",
+                        SubjectKinds.Broker,
+                        node.ToString(),
+                        after: $"role={wanted?.ToString() ?? "None"}"
+                    );
+                }
                 return null;
             }
             if (votes && !isLive)
@@ -57,6 +68,7 @@ internal sealed class QuorumAdministration(QuorumMember quorum, TimeProvider tim
             {
                 return $"Without node {node}, the quorum would not have a running majority. Start or add another voter first.";
             }
+            isRequested = true;
             quorum.Send(status.Leader, new Message.ChangeRole(member.Id, votes ? MemberRole.Joining : wanted, now.State.Index));
         }
         throw new QuorumUnavailableException($"The change of node {node} has not completed. Check that silo's log and disk, and retry.");

@@ -34,10 +34,11 @@ public static class TopicHosting
         }
         else if (store is QuorumClusterStore quorum)
         {
-            silo.Services.AddSingleton<IQuorum>(provider => new QuorumAdministration(
-                quorum.Member,
-                provider.GetRequiredService<TimeProvider>()
-            ));
+            silo.Services.AddSingleton<IQuorum>(provider =>
+                ActivatorUtilities.CreateInstance<QuorumAdministration>(provider, quorum.Member)
+            );
+            silo.Services.AddSingleton<QuorumHealth>();
+            silo.Services.AddHostedService(provider => provider.GetRequiredService<QuorumHealth>());
         }
         silo.Services.AddSingleton(options);
         silo.Services.AddSingleton<BrokerSettingsInForce>();
@@ -51,6 +52,7 @@ public static class TopicHosting
         silo.Services.AddSingleton<TopicPlaces>();
         silo.Services.AddSingleton<ReplicaMoves>();
         silo.Services.AddSingleton<IBrokerDrain, BrokerDrain>();
+        silo.Services.AddSingleton<IReplicaIncrease, ReplicaIncrease>();
         silo.Services.AddSingleton<Backups.PartitionEnds>();
         silo.Services.AddSingleton<IBackups, Backups.Backups>();
         silo.Services.AddMetadata();

@@ -72,8 +72,9 @@ internal sealed partial class EmbeddedServer(
             if (await app.GetRequiredService<NodeMembership>().ClaimAsync(claim, stopping) is { } rival)
             {
                 throw new StartRefusedException(
-                    $"The silo at {rival.Endpoint} already runs StreamCoord with another database. To run it on several silos, "
-                        + "give all the same StreamCoord:Cluster:ConnectionString, and each its own StreamCoord:NodeId."
+                    $"The silo at {rival.Endpoint} already runs StreamCoord in another cluster. To run it on several silos, "
+                        + "give all the same StreamCoord:Cluster:Nodes or StreamCoord:Cluster:ConnectionString, "
+                        + "and each its own StreamCoord:NodeId."
                 );
             }
             await ServeAsync(resources, stopping);

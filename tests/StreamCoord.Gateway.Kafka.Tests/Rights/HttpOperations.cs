@@ -38,6 +38,10 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
         GET /v3/clusters/{cluster}/brokers/{broker}: Describe Cluster
         GET /v3/clusters/{cluster}/brokers/{broker}/partition-replicas: Describe Cluster
         POST /v1/brokers/{broker}/drain: Alter Cluster
+        GET /v1/quorum: Describe Cluster
+        PUT /v1/quorum/voters/{broker}: Alter Cluster
+        DELETE /v1/quorum/voters/{broker}: Alter Cluster
+        POST /v1/topics:replicate: Alter Cluster
         GET /v3/clusters/{cluster}/brokers/-/configs: DescribeConfigs Cluster
         GET /v3/clusters/{cluster}/brokers/{broker}/configs: DescribeConfigs Cluster
         POST /v3/clusters/{cluster}/brokers/{broker}/configs:alter: AlterConfigs Cluster

@@ -1,0 +1,109 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using StreamCoord.Cli.Output;
+
+namespace StreamCoord.Cli.Commands;
+
+/// <summary>Commands that grow or shrink a cluster. Each can be interrupted and repeated.</summary>
+internal static class ResizeCommands
+{
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
+    private static readonly Argument<int> Node = new("node") { Description = "The node id." };
+    private static readonly Argument<int> Successor = new("new") { Description = "The id of the running node that replaces it." };
+    private static readonly Argument<short> Factor = new("factor") { Description = "The minimum number of replicas." };
+
+    public static IEnumerable<(Command, CommandLine.CommandAction)> All() =>
+        [
+            (new Command("add", "Make a running silo a voter of the quorum.") { Node }, AddAsync),
+            (new Command("remove", "Move all replicas off a running or dead silo, and take away its vote.") { Node }, RemoveAsync),
+            (new Command("replace", "Give a silo's vote to another silo, and remove it.") { Node, Successor }, ReplaceAsync),
+            (new Command("replicate", "Add replicas to all topics that have fewer, and wait for them.") { Factor }, ReplicateAsync),
+        ];
+
+    private static async Task<int> AddAsync(Invocation call)
+    {
+        QuorumView quorum = await ChangeVoteAsync(call, HttpMethod.Put, call.Value(Node));
+        call.Print(quorum.Json, quorum.ToString());
+        return ExitCodes.Done;
+    }
+
+    private static async Task<int> ReplaceAsync(Invocation call)
+    {
+        (int node, int successor) = (call.Value(Node), call.Value(Successor));
+        if (node == successor)
+        {
+            throw CliException.Usage("Name two different nodes. To replace only a disk, start the node with an empty data directory.");
+        }
+        if (!await IsRunningAsync(call, successor))
+        {
+            throw new CliException(ExitCodes.Refused, $"Node {successor} is not running in this cluster. Start it, and retry.");
+        }
+        if ((await QuorumView.FindAsync(call))?.HasVoter(node) == true)
+        {
+            await ChangeVoteAsync(call, HttpMethod.Put, successor);
+        }
+        return await RemoveAsync(call);
+    }
+
+    private static async Task<int> RemoveAsync(Invocation call)
+    {
+        int node = call.Value(Node);
+        QuorumView? quorum = await QuorumView.FindAsync(call);
+        if (quorum?.HasMember(node) == false)
+        {
+            throw new CliException(ExitCodes.Refused, $"Node {node} is not a member. {quorum} If it has replicas, use 'cluster drain'.");
+        }
+        bool isRunning;
+        while (true)
+        {
+            isRunning = await IsRunningAsync(call, node);
+            await ReassignAsync(call, $"/v1/brokers/{node}/drain");
+            quorum = quorum is null ? null : await ChangeVoteAsync(call, HttpMethod.Delete, node);
+            if (isRunning || quorum?.HasMember(node) != true)
+            {
+                break;
+            }
+            // The quorum takes a few seconds to notice that a silo has stopped.
+            await Task.Delay(PollInterval, TimeProvider.System, call.Stop);
+        }
+        string outcome = isRunning ? $"drained. Stop it, then run 'streamcoord cluster remove {node}' on another silo" : "removed";
+        call.Print(
+            new JsonObject
+            {
+                ["broker_id"] = node,
+                ["removed"] = !isRunning,
+                ["quorum"] = quorum?.Json,
+            },
+            $"Node {node} is {outcome}.\n{quorum}".TrimEnd()
+        );
+        return ExitCodes.Done;
+    }
+
+    private static async Task<int> ReplicateAsync(Invocation call)
+    {
+        short factor = call.Value(Factor);
+        await ReassignAsync(call, $"/v1/topics:replicate?factor={factor}");
+        call.Print(new JsonObject { ["factor"] = factor }, $"Every topic has at least {Counted.Of(factor, "replica")}.");
+        return ExitCodes.Done;
+    }
+
+    private static async Task ReassignAsync(Invocation call, string path)
+    {
+        int printed = 0;
+        while ((int)(await call.Gateway.SendAsync(HttpMethod.Post, path, null, call.Stop))!["partitions_left"]! is > 0 and var left)
+        {
+            if (left != printed)
+            {
+                printed = left;
+                await call.Terminal.Error.WriteLineAsync($"Waiting for {Counted.Of(left, "partition")}.");
+            }
+            await Task.Delay(PollInterval, TimeProvider.System, call.Stop);
+        }
+    }
+
+    private static async Task<bool> IsRunningAsync(Invocation call, int node) =>
+        (await call.ListClusterAsync("/brokers")).Any(broker => (int)broker!["broker_id"]! == node);
+
+    private static async Task<QuorumView> ChangeVoteAsync(Invocation call, HttpMethod method, int node) =>
+        new((await call.Gateway.SendAsync(method, $"/v1/quorum/voters/{node}", null, call.Stop))!);
+}

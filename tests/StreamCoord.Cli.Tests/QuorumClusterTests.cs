@@ -1,0 +1,167 @@
+using System.Text.Json.Nodes;
+using StreamCoord.Server;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Backups;
+using StreamCoord.TestSupport.Databases;
+using StreamCoord.TestSupport.Security;
+
+namespace StreamCoord.Cli.Tests;
+
+/// <summary>Follows docs/operating/cluster.md with real silos and the tool.</summary>
+[Trait("Category", "Long")]
+public sealed class QuorumClusterTests : IAsyncDisposable
+{
+    private readonly LocalCluster _cluster = new();
+    private readonly List<string> _acknowledged = [];
+
+    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+
+    public ValueTask DisposeAsync() => _cluster.DisposeAsync();
+
+    [Fact]
+    public async Task AStandaloneSilo_GrowsToThree_AndIsReplacedUnderLoad()
+    {
+        _cluster.Settings.Remove("Cluster:Nodes");
+        await _cluster.StartAsync(1);
+        await RunAsync("topics create orders --partitions 3", 1);
+        await Poll.UntilAsync(() => TryWriteAsync(1));
+        await AssertRefusedAsync("cluster add 1", "There is no quorum", 1);
+        await _cluster.StopAsync(1);
+
+        _cluster.Settings["Cluster:Nodes"] = _cluster.Nodes;
+        await _cluster.StartAsync(1, 2, 3);
+        await _cluster.AwaitHealthyAsync(2);
+        await RunUnderLoadAsync("cluster replicate 3");
+        await AssertRefusedAsync("cluster replicate 4", "there are 3 nodes");
+        await AssertRefusedAsync("cluster add 4", "Node 4 is not running");
+        await AssertRefusedAsync("cluster remove 4", "Node 4 is not a member");
+        await AssertRefusedAsync("cluster remove 1", "Start another broker");
+
+        await _cluster.StartAsync(4);
+        await AwaitStatusAsync("Observers: 4.");
+        Assert.Contains("Observers: 1.", await RunUnderLoadAsync("cluster replace 1 4"), StringComparison.Ordinal);
+        await _cluster.StopAsync(1);
+        JsonNode removal = JsonNode.Parse(await RunUnderLoadAsync("cluster remove 1 -o json"))!;
+        Assert.Equal(
+            [(2, true), (3, true), (4, true)],
+            removal["quorum"]!["members"]!.AsArray().Select(member => ((int)member!["broker_id"]!, (bool)member["is_voter"]!))
+        );
+        await AssertIntactAsync();
+
+        await _cluster.StopAsync(3);
+        await AwaitStatusAsync("a voter of the quorum, is down");
+        await RunAsync("topics create degraded --replication-factor 3");
+        await AwaitStatusAsync("under-replicated: degraded-0");
+        await AssertRefusedAsync("topics create wide --replication-factor 4", "there are 3 nodes");
+        await _cluster.StartAsync(3);
+        await AssertIntactAsync();
+    }
+
+    [Fact]
+    public async Task ACluster_MovesFromPostgreSql_AndBack()
+    {
+        await using var database = new PostgreSqlServer();
+        _cluster.Settings.Remove("Cluster:Nodes");
+        _cluster.Settings["Cluster:ConnectionString"] = await database.CreateDatabaseAsync(
+            Directory.GetFiles(RepositoryFiles.PathOf("db/postgresql"), "*.sql").Order(StringComparer.Ordinal).Select(File.ReadAllText)
+        );
+        await _cluster.StartAsync(1, 2, 3);
+        await RunAsync("topics create orders --replication-factor 3");
+        await AssertIntactAsync();
+        await _cluster.StopAsync(1, 2, 3);
+
+        _cluster.Settings["Cluster:Nodes"] = _cluster.Nodes;
+        foreach (string store in new[] { "quorum", "postgresql" })
+        {
+            _cluster.Settings["Cluster:MoveTo"] = store;
+            await _cluster.StartAsync(1, 2, 3);
+            await AssertIntactAsync();
+            Assert.Equal(store == "quorum", (await _cluster.RunAsync(2, "cluster add 1")).Code == ExitCodes.Done);
+            await _cluster.StopAsync(1, 2, 3);
+        }
+    }
+
+    [Fact]
+    public async Task ASecuredCluster_AdmitsOnlyItsOwnSilos()
+    {
+        using var authority = new TestAuthority();
+        authority.Issue("CN=localhost", _cluster.PathOf("cert"), _cluster.PathOf("key")).Dispose();
+        _cluster.Settings["Tls:CertificatePath"] = _cluster.PathOf("cert");
+        _cluster.Settings["Tls:KeyPath"] = _cluster.PathOf("key");
+        _cluster.Settings["Orleans:Security"] = "Ssl";
+        _cluster.Settings["Orleans:ClusterSecret"] = new string('a', 32);
+        await _cluster.StartAsync(1, 2, 3);
+
+        await AssertKeptWaitingAsync(("Orleans:ClusterSecret", new string('b', 32)), "Orleans:ClusterSecret");
+        await AssertKeptWaitingAsync(("Orleans:Security", "Plaintext"), "Orleans:Security");
+        await AssertStartRefusedAsync(("NodeId", "2"), "Another silo is running as node 2");
+        await AssertStartRefusedAsync(("Cluster:ClusterId", new string('A', 22)), "different clusters");
+
+        await AssertIntactAsync();
+        await AssertRefusedAsync("cluster remove 4", "Node 4 is not a member");
+
+        await _cluster.StopAsync(1);
+        await _cluster.StopAsync(3);
+        await AssertRefusedAsync("cluster add 2", "A majority of the quorum's voters");
+        await _cluster.StopAsync(2).WaitAsync(TimeSpan.FromSeconds(45), Cancelled);
+    }
+
+    private async Task AssertKeptWaitingAsync((string, string) setting, string reason)
+    {
+        using var stop = new CancellationTokenSource();
+        _cluster.Log.Clear();
+        Task starting = _cluster.StartAsync(4, stop.Token, setting);
+        await Poll.UntilAsync(() => Task.FromResult(_cluster.Log.Any(IsWait)));
+        await stop.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => starting);
+        Assert.Contains(reason, _cluster.Log.First(IsWait), StringComparison.Ordinal);
+
+        static bool IsWait(string line) => line[0] == '4' && line.Contains("Waiting for 127.0.0.1:", StringComparison.Ordinal);
+    }
+
+    private async Task AssertStartRefusedAsync((string, string) setting, string reason) =>
+        Assert.Contains(
+            reason,
+            (await Assert.ThrowsAsync<StreamCoordStartException>(() => _cluster.StartAsync(4, Cancelled, setting))).Message,
+            StringComparison.Ordinal
+        );
+
+    private async Task AssertRefusedAsync(string command, string reason, int node = 2)
+    {
+        ToolResult result = await _cluster.RunAsync(node, command);
+        Assert.Contains(reason, result.Error, StringComparison.Ordinal);
+        Assert.Equal(ExitCodes.Refused, result.Code);
+    }
+
+    private async Task AssertIntactAsync()
+    {
+        await Poll.UntilAsync(() => TryWriteAsync(2));
+        await _cluster.AwaitHealthyAsync(2);
+        Assert.Empty(_acknowledged.Except((await RunAsync("consume orders --from-beginning --exit")).Split('\n')));
+    }
+
+    private Task AwaitStatusAsync(string text) =>
+        Poll.UntilAsync(
+            async () =>
+                await _cluster.RunAsync(2, "cluster status") is var status
+                && (status.Error + status.Out).Contains(text, StringComparison.Ordinal),
+            text
+        );
+
+    private async Task<string> RunAsync(string command, int node = 2) => (await _cluster.RunAsync(node, command)).Done().Out;
+
+    private async Task<string> RunUnderLoadAsync(string command)
+    {
+        Task<string> running = RunAsync(command);
+        await Poll.UntilAsync(async () => await TryWriteAsync(2) && running.IsCompleted, command);
+        return await running;
+    }
+
+    private async Task<bool> TryWriteAsync(int node)
+    {
+        string value = $"{Guid.NewGuid()}";
+        bool isDone = (await _cluster.RunAsync(node, "produce orders", value)).Code == ExitCodes.Done;
+        _acknowledged.AddRange(isDone ? [value] : []);
+        return isDone;
+    }
+}
