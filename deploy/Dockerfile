@@ -1,5 +1,6 @@
-# A standalone silo. deploy/container/build.sh builds this image and tags it with the version.
+# A silo. deploy/container/build.sh builds this image and tags it with the version.
 # Run: docker run -p 9092:9092 -p 2181:2181 -p 8080:8080 -v streamcoord-data:/data streamcoord
+# For a cluster, use the host network, append --node 1 --cluster host1,host2,host3, and override both advertised endpoints below.
 FROM mcr.microsoft.com/dotnet/sdk:10.0 AS build
 WORKDIR /source
 COPY . .
@@ -15,7 +16,7 @@ COPY deploy/container/health.sh /app/
 RUN ln -s /app/streamcoord /usr/local/bin/ && mkdir /data && chown $USER_ID /data
 USER $USER_ID
 VOLUME /data
-EXPOSE 9092 2181 8080 30000
+EXPOSE 9092 2181 8080 11110 11111 30000
 # Listen on all addresses, because clients connect from outside the container. For clients on other machines or in other containers, set
 # StreamCoord__Kafka__AdvertisedEndpoint. Port 30000 bypasses the other listeners' logins, so it opens only with
 # StreamCoord__Orleans__GatewayEndpoint=0.0.0.0:30000.

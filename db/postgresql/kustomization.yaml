@@ -1,4 +1,4 @@
-# Packages the scripts as a ConfigMap for the schema job in deploy/kubernetes.
+# Packages the scripts as a ConfigMap for the schema job in deploy/kubernetes-postgresql.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 configMapGenerator:

@@ -1,47 +1,25 @@
-# Three silos and PostgreSQL on one machine. Run `docker compose up` in this directory.
+# Three silos on one machine. Run `docker compose up` in this directory.
 # Loopback ports: Kafka 9092 to 9094, ZooKeeper 2181 to 2183, HTTP 8080 to 8082.
 # Containers on the streamcoord_streamcoord network use silo1:19092,silo2:19092,silo3:19092 for Kafka and silo1:2181,silo2:2181,silo3:2181
 # for ZooKeeper.
 # `docker compose --profile monitoring up` also starts Prometheus with the alerts on 9090 and Grafana with the dashboard on 3000.
+# For a cluster on PostgreSQL, add postgresql.yaml.
 name: streamcoord
 
 x-silo: &silo
   image: streamcoord
   restart: unless-stopped
-  depends_on:
-    database:
-      condition: service_healthy
   stop_grace_period: 40s
 
 x-environment: &environment
   StreamCoord__DataDirectory: /data
-  StreamCoord__Cluster__ConnectionString: Host=database;Database=streamcoord;Username=streamcoord;Password=streamcoord
-  StreamCoord__Topics__DefaultReplicationFactor: "3"
+  StreamCoord__Cluster__Nodes: 172.28.5.11,172.28.5.12,172.28.5.13
   StreamCoord__Kafka__ListenerSecurityProtocolMap: INTERNAL:PLAINTEXT,EXTERNAL:PLAINTEXT
   StreamCoord__ZooKeeper__Endpoint: 0.0.0.0:2181
   # The silos share one machine, so idle threads should sleep instead of spinning.
   DOTNET_ThreadPool_UnfairSemaphoreSpinLimit: "0"
 
 services:
-  database:
-    image: postgres:17
-    environment:
-      POSTGRES_USER: streamcoord
-      POSTGRES_PASSWORD: streamcoord
-      POSTGRES_DB: streamcoord
-    volumes:
-      - database:/var/lib/postgresql/data
-      - ../../db/postgresql:/docker-entrypoint-initdb.d:ro
-    healthcheck:
-      # Check over TCP: while the init scripts run, the server listens only on its Unix socket.
-      test: [CMD-SHELL, "pg_isready --host 127.0.0.1 --username streamcoord --dbname streamcoord"]
-      interval: 2s
-      timeout: 2s
-      retries: 30
-    networks:
-      streamcoord:
-        ipv4_address: 172.28.5.10
-
   silo1:
     <<: *silo
     build:
@@ -135,7 +113,6 @@ networks:
       config: [{ subnet: 172.28.5.0/24 }]
 
 volumes:
-  database:
   grafana:
   prometheus:
   silo1:

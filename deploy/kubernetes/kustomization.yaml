@@ -5,9 +5,7 @@ labels:
   - pairs:
       app.kubernetes.io/part-of: streamcoord
 resources:
-  - ../../db/postgresql
   - config.yaml
-  - schema.yaml
   - services.yaml
   - statefulset.yaml
   - disruption.yaml

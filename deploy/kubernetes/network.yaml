@@ -21,3 +21,4 @@ spec:
       ports:
         - port: silo
         - port: gateway
+        - port: quorum

@@ -1,4 +1,4 @@
-# Gives each silo a DNS name, even before it is ready. Silos advertise these names to Kafka and ZooKeeper clients.
+# Gives each silo a DNS name, even before it is ready. Silos find each other through it, and advertise these names to clients.
 apiVersion: v1
 kind: Service
 metadata:

@@ -8,7 +8,7 @@ spec:
   serviceName: streamcoord-silos
   # Internal topics have three replicas. You can add silos. Drain a silo before removing it; see docs/operating/cluster.md.
   replicas: 3
-  # After a full outage, no silo can become ready until another one is running.
+  # A new cluster needs three running pods, and a restarted one two, before any is ready.
   podManagementPolicy: Parallel
   # Updates one silo at a time, once the previous silo's replicas are in sync. See the readiness probe.
   updateStrategy:
@@ -68,11 +68,11 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.labels['apps.kubernetes.io/pod-index']
-            - name: StreamCoord__Cluster__ConnectionString
-              valueFrom:
-                secretKeyRef:
-                  name: streamcoord-database
-                  key: connection-string
+            # The headless service has the addresses of all pods.
+            - name: StreamCoord__Cluster__Nodes
+              value: streamcoord-silos.$(POD_NAMESPACE).svc
+            - name: StreamCoord__Cluster__Endpoint
+              value: $(POD_IP):11110
             - name: StreamCoord__Kafka__AdvertisedEndpoint
               value: $(POD_NAME).streamcoord-silos.$(POD_NAMESPACE).svc:9092
             - name: StreamCoord__Http__AdvertisedEndpoint
@@ -93,14 +93,16 @@ spec:
               containerPort: 11111
             - name: gateway
               containerPort: 30000
-          # Allows ten minutes to wait for the other silos and load the znode tree.
+            - name: quorum
+              containerPort: 11110
+          # HTTP opens only when the quorum has a majority. Allows an hour for that and for loading the znode tree.
           startupProbe:
             httpGet:
               path: /health/live
               port: http
             periodSeconds: 5
             timeoutSeconds: 5
-            failureThreshold: 120
+            failureThreshold: 720
           livenessProbe:
             httpGet:
               path: /health/live

@@ -28,6 +28,18 @@ public sealed class DeployFilesTests
     }
 
     [Fact]
+    public void Compose_WithTheOverlay_UsesPostgreSql()
+    {
+        var environment = new Dictionary<string, string>(YamlFile.Read(Compose)[0]["services"]["silo2"]["environment"].Texts);
+        foreach ((string key, string value) in YamlFile.Read("deploy/compose/postgresql.yaml")[0]["services"]["silo2"]["environment"].Texts)
+        {
+            environment[key] = value;
+        }
+
+        Assert.True(Read(environment).Cluster is { UsesQuorum: false, IsStandalone: false });
+    }
+
+    [Fact]
     public void Kubernetes_StartsThreeSilosOfOneCluster()
     {
         IReadOnlyList<SiloOptionsSet> silos = [.. Enumerable.Range(0, 3).Select(ordinal => Read(EnvironmentOf(ordinal)))];
@@ -38,9 +50,15 @@ public sealed class DeployFilesTests
         ListenerOptions listeners = silos[0].Listeners;
         YamlFile pod = YamlFile.Read(StatefulSet)[0]["spec"]["template"]["spec"];
         Assert.Equal(
-            new[] { listeners.Kafka[0].Endpoint, listeners.ZooKeeper, listeners.Http, listeners.Silo, listeners.Gateway }.Select(endpoint =>
-                $"{endpoint.Port}"
-            ),
+            new[]
+            {
+                listeners.Kafka[0].Endpoint,
+                listeners.ZooKeeper,
+                listeners.Http,
+                listeners.Silo,
+                listeners.Gateway,
+                silos[0].Cluster.Endpoint!,
+            }.Select(endpoint => $"{endpoint.Port}"),
             pod["containers"][0]["ports"].Items.Select(port => port["containerPort"].Text)
         );
     }
@@ -72,7 +90,7 @@ public sealed class DeployFilesTests
         Assert.Equal(3, silos.Select(silo => silo.Node.NodeId).Distinct().Count());
         Assert.Equal(3, silos.Select(silo => silo.Listeners.Silo).Distinct().Count());
         Assert.Equal(3, silos.Select(silo => silo.Listeners.Kafka[0].Advertised).Distinct().Count());
-        Assert.Single(silos.Select(silo => silo.Cluster.ConnectionString).Distinct(), connection => connection is not null);
+        Assert.All(silos, silo => Assert.Equal((true, 3), (silo.Cluster.UsesQuorum, silo.Cluster.InitialVoters)));
         Assert.All(silos, silo => Assert.Equal(3, silo.Topics.DefaultReplicationFactor));
         Assert.All(silos, silo => Assert.Equal(IPAddress.Any, silo.Listeners.Http.Address));
     }
@@ -102,8 +120,7 @@ public sealed class DeployFilesTests
                         "metadata.namespace" => "here",
                         "metadata.labels['apps.kubernetes.io/pod-index']" => $"{ordinal}",
                         "status.podIP" => $"10.0.0.{ordinal + 1}",
-                        { } other => throw new InvalidOperationException($"What is {other} of a pod?"),
-                        null => "Host=db;Database=streamcoord",
+                        var other => throw new InvalidOperationException($"What is {other} of a pod?"),
                     }
                 );
             environment[variable["name"].Text] = environment.Aggregate(value, (text, known) =>
