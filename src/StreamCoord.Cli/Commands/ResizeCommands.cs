@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using StreamCoord.Api.Models;
 using StreamCoord.Cli.Output;
 
 namespace StreamCoord.Cli.Commands;
@@ -52,6 +53,15 @@ internal static class ResizeCommands
         if (quorum?.HasMember(node) == false)
         {
             throw new CliException(ExitCodes.Refused, $"Node {node} is not a member. {quorum} If it has replicas, use 'cluster drain'.");
+        }
+        foreach (BrokerSummary other in (await call.Gateway.GetAsync<Page<BrokerSummary>>("/v1/brokers", call.Stop)).Items)
+        {
+            if (!other.IsAlive && other.Id != node)
+            {
+                await call.Terminal.Error.WriteLineAsync(
+                    $"Node {other.Id} is down. Partitions that it shares with node {node} wait until you start or drain it."
+                );
+            }
         }
         bool isRunning;
         while (true)
