@@ -40,7 +40,7 @@ public sealed class ProtobufCodecTests
             // Unlike the specification, the library wraps Field in "value" as if it had a JSON form of its own.
             string json =
                 value is Field
-                    ? $$"""{"value":{"@type":"{{message.Value.TypeUrl}}",{{formatter.Format(value)[1..]}}}"""
+                    ? $$"""{"name":"","value":{"@type":"{{message.Value.TypeUrl}}",{{formatter.Format(value)[1..]}}}"""
                     : formatter.Format(message);
             Assert.Equal(bytes, Encode(schema, json));
             string decoded = Decode(schema, bytes);
