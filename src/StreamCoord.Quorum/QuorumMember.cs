@@ -11,6 +11,7 @@ namespace StreamCoord.Quorum;
 internal sealed partial class QuorumMember : QuorumNetwork.IReceiver, IAsyncDisposable
 {
     private const int SaveRetryMs = 1_000;
+    private const int RejoinMs = 2_000;
 
     private readonly QuorumFile _file;
     private readonly QuorumNetwork _network;
@@ -27,6 +28,7 @@ internal sealed partial class QuorumMember : QuorumNetwork.IReceiver, IAsyncDisp
     private readonly PendingRequests _requests;
     private readonly Routes _routes = new();
     private long _saveNotBeforeMs;
+    private long _rejoinMs;
     private long _loggedTerm;
     private bool _isStopped;
 
@@ -35,7 +37,7 @@ internal sealed partial class QuorumMember : QuorumNetwork.IReceiver, IAsyncDisp
         (_file, _network, _time, _logger, _startedAt) = (file, network, time, logger, time.GetTimestamp());
         _raft = new RaftNode(Id, content, new Random(network.Self.Process.GetHashCode()));
         _requests = new PendingRequests(_raft);
-        _timer = time.CreateTimer(_ => Step(() => { }), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _timer = time.CreateTimer(_ => Step(RejoinIfLeaderless), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _saving = Task.Factory.StartNew(SaveAll, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         network.Attach(this);
         network.Self = network.Self with { MemberId = Id, Store = Store, ClusterId = Store.ClusterId };
@@ -52,6 +54,9 @@ internal sealed partial class QuorumMember : QuorumNetwork.IReceiver, IAsyncDisp
     public Snapshot Committed => _raft.Log.Committed;
 
     public bool HasLeader => _raft.Leader.HasValue;
+
+    /// <summary>The leader's reply to the latest read; null before the first.</summary>
+    public Message.ReadReply? LastStatus { get; private set; }
 
     private long NowMs => (long)_time.GetElapsedTime(_startedAt).TotalMilliseconds;
 
@@ -149,6 +154,19 @@ internal sealed partial class QuorumMember : QuorumNetwork.IReceiver, IAsyncDisp
         return reply ?? throw new QuorumUnavailableException("The silo is stopping.");
     }
 
+    // A silo that was removed while it was cut off must read the store again, if only to learn that it was declared dead.
+    private void RejoinIfLeaderless()
+    {
+        if (!HasLeader && NowMs >= _rejoinMs && _network.Self is { IsRunning: true } self)
+        {
+            _rejoinMs = NowMs + RejoinMs;
+            foreach (Member member in Members)
+            {
+                _raft.Send(member.Id, new Message.Join(self.Node, self.Address, Voters: 0));
+            }
+        }
+    }
+
     // Gives the node an input, and then carries out everything that follows from it.
     private void Step(Action input)
     {
@@ -203,6 +221,7 @@ internal sealed partial class QuorumMember : QuorumNetwork.IReceiver, IAsyncDisp
     {
         _raft.Receive(envelope, NowMs);
         _requests.Receive(envelope.Message);
+        LastStatus = envelope.Message as Message.ReadReply ?? LastStatus;
     }
 
     private void SaveAll()

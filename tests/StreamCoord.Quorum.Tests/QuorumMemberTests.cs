@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using StreamCoord.Quorum.Discovery;
+using StreamCoord.Quorum.Raft;
 using StreamCoord.Quorum.State;
 
 namespace StreamCoord.Quorum.Tests;
@@ -36,6 +37,23 @@ public sealed class QuorumMemberTests : IAsyncLifetime
         var failure = await Assert.ThrowsAsync<QuorumUnavailableException>(() => AppendAsync(_leader + 2));
 
         Assert.Contains("nodes 0, 1, 2", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task RunningMember_ThatWasRemoved_ReturnsAsAnObserver()
+    {
+        int node = (_leader + 1) % 3;
+        (QuorumMember leader, QuorumMember removed) = (_quorum.Members[_leader], _quorum.Members[node]);
+        _quorum.Networks[node].Self = _quorum.Networks[node].Self with { IsRunning = true };
+        while (leader.Members.HasVoter(removed.Id))
+        {
+            Message.ReadReply status = await leader.SyncAsync();
+            leader.Send(status.Leader, new Message.ChangeRole(removed.Id, null, status.Index));
+        }
+        await AppendAsync(_leader);
+
+        Assert.Equal(1, await CountAsync(node));
+        Assert.Equal(MemberRole.Observer, removed.Members[node].Role);
     }
 
     [Theory]

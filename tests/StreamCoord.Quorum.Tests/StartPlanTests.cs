@@ -45,10 +45,12 @@ public sealed class StartPlanTests
     {
         StoreIdentity recovered = new("A", Guid.NewGuid(), 1);
 
-        Assert.Equal(new StartPlan.Join(Store), Decide(Empty(1), Empty(2), Voter(3)));
+        Assert.Equal(new StartPlan.Join(Store), Decide(Empty(1), Empty(2), Voter(3) with { HasLeader = true }));
+        Assert.Null(Assert.IsType<StartPlan.Wait>(Decide(Empty(1), Empty(2), Voter(3))).Founder);
         Assert.Equal(new StartPlan.Join(Store), Decide(Voter(1), Alone(3, "B")));
         Assert.Equal(new StartPlan.Join(Store), Decide(Voter(1), Empty(2)));
-        Assert.Equal(new StartPlan.Join(recovered), Decide(Voter(1), Voter(2) with { Store = recovered }));
+        Assert.Equal(new StartPlan.Join(recovered), Decide(Voter(1), Voter(2) with { Store = recovered, HasLeader = true }));
+        Assert.Equal(new StartPlan.Join(Store), Decide(Voter(1), Voter(2) with { Store = recovered }));
     }
 
     [Fact]
@@ -58,7 +60,7 @@ public sealed class StartPlanTests
         AssertRefused("node 3 at host3 has cluster B", Voter(3) with { ClusterId = "B" }, Voter(1), Voter(2));
         AssertRefused("started alone", Alone(1, "A"), Alone(2, "B"), Alone(3, "C"));
         AssertRefused("cannot be merged", Alone(1, "A"), Alone(2, "A"), Empty(3));
-        AssertRefused("empty directory", Alone(1, "A"), Voter(2));
+        AssertRefused("empty directory", Alone(1, "A"), Voter(2) with { HasLeader = true });
         AssertRefused("node 2, 3 is gone", Voter(1), Empty(2), Empty(3));
         AssertRefused("no silo has a quorum.log", Voter(1) with { Store = null }, Empty(2), Empty(3));
         AssertRefused("another quorum", Voter(1), Voter(2) with { Store = Store with { Id = Guid.NewGuid() }, HasLeader = true });

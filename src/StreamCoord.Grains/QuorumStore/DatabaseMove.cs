@@ -25,8 +25,17 @@ internal sealed class DatabaseMove(Database database, string clusterId)
         VALUES (@keyHash, 0, 0, @nameHash, @name, @key, 'streamcoord', @payload, CURRENT_TIMESTAMP, 1)
         """;
 
+    private const string Unfence = "ALTER TABLE partition_leadership DROP CONSTRAINT IF EXISTS moved_to_quorum; ";
+
+    // The constraint also stops a running silo that had lost its connection, and with it its lock.
+    private const string Fence =
+        Unfence
+        + "ALTER TABLE partition_leadership ADD CONSTRAINT moved_to_quorum CHECK (false) NOT VALID; "
+        + "UPDATE cluster SET cluster_id = @fence";
+
     private const string Clear =
-        "DELETE FROM cluster; DELETE FROM data_directory; DELETE FROM OrleansStorage; DELETE FROM OrleansMembershipTable; "
+        Unfence
+        + "DELETE FROM cluster; DELETE FROM data_directory; DELETE FROM OrleansStorage; DELETE FROM OrleansMembershipTable; "
         + "DELETE FROM recovery; INSERT INTO recovery (id, without) VALUES (1, '')";
 
     // Takes the place of the cluster id, so that every build refuses the database.
@@ -47,7 +56,7 @@ internal sealed class DatabaseMove(Database database, string clusterId)
             IReadOnlyList<int> running = await NodeLock.ListAsync(connection);
             if (running.Count == 0)
             {
-                await connection.ExecuteAsync("UPDATE cluster SET cluster_id = @fence", ("fence", _fence));
+                await connection.ExecuteAsync(Fence, ("fence", _fence));
             }
             return running;
         });
@@ -79,11 +88,19 @@ internal sealed class DatabaseMove(Database database, string clusterId)
     /// <exception cref="DatabaseException">The database has other contents.</exception>
     public Task<bool> IsImportedAsync(Guid storeId) => database.RunInTransactionAsync(connection => IsImportedAsync(connection, storeId));
 
+    /// <summary>Returns the write that ends the quorum and names this database as its only successor.</summary>
+    public async Task<Write> CreateSealAsync() => StoreState.Seal with { Value = await DatabaseIdentity.ReadAsync(database) };
+
     /// <summary>Writes a sealed quorum's state to the PostgreSQL database, unless another silo has done so.</summary>
     public async Task ImportAsync(Guid storeId, StoreState state)
     {
-        Invariant.Holds(state.IsSealed());
         string identity = await DatabaseIdentity.ReadAsync(database);
+        if (state.Find(StoreState.Seal.Table, StoreState.Seal.Key)?.Value != identity)
+        {
+            throw new DatabaseException(
+                "The cluster has moved to another database. Use the same StreamCoord:Cluster:ConnectionString on all silos."
+            );
+        }
         await database.RunInTransactionAsync(async connection =>
         {
             if (await IsImportedAsync(connection, storeId))

@@ -1,43 +1,35 @@
-using System.Data.Common;
 using Microsoft.Extensions.Hosting;
-using StreamCoord.Brokers;
 using StreamCoord.Grains.Replicas;
+using StreamCoord.Quorum;
+using StreamCoord.Quorum.Raft;
 
 namespace StreamCoord.Grains.QuorumStore;
 
-/// <summary>Keeps a recent description of the quorum, so that health checks and metrics never wait for it.</summary>
-internal sealed class QuorumHealth(IQuorum quorum, ReplicaMetrics metrics, TimeProvider time) : BackgroundService
+/// <summary>Reports the voters as of this silo's latest read, which is a few seconds old at most while there is a majority.</summary>
+internal sealed class QuorumHealth(QuorumMember quorum, ReplicaMetrics metrics) : IHostedService
 {
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
-
-    private volatile QuorumDescription _last = new(0, 0, []);
-
     public IEnumerable<string> Problems =>
         Down.Select(voter =>
             $"Node {voter.Node} at {voter.Address}, a voter of the quorum, is down. "
             + $"Start it, or run 'streamcoord cluster replace {voter.Node} NEW'."
         );
 
-    private IEnumerable<QuorumNode> Voters => _last.Members.Where(member => member.IsVoter);
+    private IEnumerable<Member> Voters => quorum.Committed.Members.Voters();
 
-    private IEnumerable<QuorumNode> Down => Voters.Where(voter => !voter.IsLive);
+    private IEnumerable<Member> Down => Voters.Where(voter => quorum.LastStatus?.Live.Contains(voter.Id) == false);
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    public Task StartAsync(CancellationToken cancellationToken)
     {
         metrics.Meter.CreateObservableGauge("streamcoord.quorum.voters", () => Voters.Count(), "{voter}", "The quorum's voters.");
         metrics.Meter.CreateObservableGauge("streamcoord.quorum.voters_down", () => Down.Count(), "{voter}", "Voters that do not respond.");
-        metrics.Meter.CreateObservableGauge("streamcoord.quorum.term", () => _last.Term, "{term}", "Increases with each election.");
-        using var timer = new PeriodicTimer(Interval, time);
-        do
-        {
-            try
-            {
-                _last = await quorum.DescribeAsync().WaitAsync(stoppingToken);
-            }
-            catch (DbException)
-            {
-                // DatabaseOutage reports a missing majority.
-            }
-        } while (await timer.WaitForNextTickAsync(stoppingToken));
+        metrics.Meter.CreateObservableGauge(
+            "streamcoord.quorum.term",
+            () => quorum.Committed.Term,
+            "{term}",
+            "Increases with each election."
+        );
+        return Task.CompletedTask;
     }
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 }

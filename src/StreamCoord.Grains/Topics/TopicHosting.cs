@@ -37,7 +37,7 @@ public static class TopicHosting
             silo.Services.AddSingleton<IQuorum>(provider =>
                 ActivatorUtilities.CreateInstance<QuorumAdministration>(provider, quorum.Member)
             );
-            silo.Services.AddSingleton<QuorumHealth>();
+            silo.Services.AddSingleton(provider => ActivatorUtilities.CreateInstance<QuorumHealth>(provider, quorum.Member));
             silo.Services.AddHostedService(provider => provider.GetRequiredService<QuorumHealth>());
         }
         silo.Services.AddSingleton(options);

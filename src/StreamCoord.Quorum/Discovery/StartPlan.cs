@@ -20,10 +20,16 @@ internal abstract record StartPlan
         {
             return new Refuse(conflict);
         }
-        Hello? newest = own.Prepend(self).Where(silo => silo.Store is not null).MaxBy(silo => silo.Store!.Generation);
+        // A store without a leader may be one that the cluster has left, so no silo gives up its own for it.
+        Hello? newest = own.Where(peer => peer.HasLeader)
+            .Prepend(self)
+            .Where(silo => silo.Store is not null)
+            .MaxBy(silo => silo.Store!.Generation);
         if (newest is null)
         {
-            return PlanNewStore(self, survey, voters);
+            return own.FirstOrDefault(peer => peer.Store is not null) is { } holder
+                ? new Wait($"the quorum of {holder} to have a majority. If that is permanently lost, {Recover}")
+                : PlanNewStore(self, survey, voters);
         }
         if (self.Store is null && self.Origin == Origin.Standalone)
         {
@@ -70,7 +76,7 @@ internal abstract record StartPlan
         if (!self.HasLeader && peers.FirstOrDefault(peer => peer.HasLeader && peer.Store != self.Store) is { } other)
         {
             return $"This silo's {QuorumFile.Name} is from another quorum than that of {other}. "
-                + "Move the file out of the data directory; the silo then copies the current one.";
+                + "Stop the silos that missed a recovery or move, and take that file out of their data directories.";
         }
         return
             lost.Length == 0

@@ -28,14 +28,7 @@ internal sealed record Survey(IReadOnlyList<Hello> Listed, IReadOnlyList<Hello> 
             listed,
             // A former member's address may now belong to another cluster.
             Others([.. direct, .. indirect.Where(probe => probe.Hello?.IsForeignTo(self) == false)]),
-            [
-                .. seeds
-                    .Zip(probes)
-                    .Where(pair => pair.Second.All(probe => probe.Hello is null))
-                    .Select(pair =>
-                        $"{pair.First.Host}:{pair.First.Port} ({pair.Second.FirstOrDefault()?.Failure ?? "the name cannot be resolved"})"
-                    ),
-            ]
+            [.. seeds.Zip(probes).SelectMany(pair => FailuresOf(pair.First, pair.Second, needsAll: seeds.Count == 1))]
         );
 
         Hello[] Others(Probe[] all) =>
@@ -60,8 +53,22 @@ internal sealed record Survey(IReadOnlyList<Hello> Listed, IReadOnlyList<Hello> 
         }
     }
 
-    private static async Task<Probe[]> ProbeAsync(QuorumNetwork network, DnsEndPoint seed, Func<string, Task<IPAddress[]>> resolve) =>
-        await Task.WhenAll((await resolve(seed.Host)).Select(address => network.ProbeAsync(new IPEndPoint(address, seed.Port).ToString())));
+    // A host may have addresses that its silo does not use. The addresses of a name that stands for the whole cluster are all silos.
+    private static IEnumerable<string> FailuresOf(DnsEndPoint seed, Probe[] probes, bool needsAll) =>
+        probes.All(probe => probe.Hello is null)
+            ? [$"{seed.Host}:{seed.Port} ({probes.FirstOrDefault()?.Failure ?? "the name cannot be resolved"})"]
+            : probes.Where(probe => needsAll && probe.Hello is null).Select(probe => $"{probe.Address} of {seed.Host} ({probe.Failure})");
+
+    private static async Task<Probe[]> ProbeAsync(QuorumNetwork network, DnsEndPoint seed, Func<string, Task<IPAddress[]>> resolve)
+    {
+        IPAddress own = IPEndPoint.Parse(network.Self.Address).Address;
+        // Debian resolves a machine's own name to a loopback address, where the silo does not listen.
+        IPAddress[] all = Array.ConvertAll(await resolve(seed.Host), address =>
+            IPAddress.IsLoopback(address) && !IPAddress.IsLoopback(own) ? own : address
+        );
+        IPAddress[] chosen = Array.FindAll(all, address => address.AddressFamily == own.AddressFamily) is [_, ..] alike ? alike : all;
+        return await Task.WhenAll(chosen.Select(address => network.ProbeAsync(new IPEndPoint(address, seed.Port).ToString())));
+    }
 }
 
 /// <summary>The answer from an address, or why there was none.</summary>

@@ -21,7 +21,7 @@ internal static class MemberRules
     public static IReadOnlyList<Member> Admit(this IReadOnlyList<Member> members, Guid id, Message.Join join, Func<Guid, bool> isLive)
     {
         Member? present = members.FirstOrDefault(member => member.Node == join.Node);
-        if (present is not null && present.Id != id && present.Address != join.Address && isLive(present.Id))
+        if (present is not null && (join.Voters == 0 || (present.Id != id && present.Address != join.Address && isLive(present.Id))))
         {
             return members;
         }

@@ -51,7 +51,9 @@ internal abstract record Message
     /// <summary>The index, with the leader's term and the members that respond to it.</summary>
     internal sealed record ReadReply(Guid Id, long Index, Guid Leader, long Term, IReadOnlyList<Guid> Live) : Message;
 
-    /// <summary>Adds the sender or updates its address. A new node votes if there are fewer than <c>Voters</c>.</summary>
+    /// <summary>
+    /// Adds the sender or updates its address. A new node votes if there are fewer than <c>Voters</c>. With 0, it replaces no member.
+    /// </summary>
     internal sealed record Join(int Node, string Address, int Voters) : Message;
 
     /// <summary>Sets a member's role, or removes the member for null, unless the members changed after <c>ReadIndex</c>.</summary>

@@ -42,7 +42,14 @@ public sealed class DatabaseMoveTests(PostgreSqlServer server) : IAsyncLifetime
         await inQuorum.WriteStateAsync("state", Grain, state);
         await quorum.Leadership.ClaimAsync([new Claim(topic, 0, LeaderEpoch.Unknown, new LeaderEpoch(5))], One);
 
-        await quorum.Member.WriteAsync(_ => [StoreState.Seal]);
+        await Assert.ThrowsAnyAsync<System.Data.Common.DbException>(() =>
+            _sql.Store.Leadership.ClaimAsync([new Claim(topic, 0, LeaderEpoch.Unknown, new LeaderEpoch(5))], One)
+        );
+        Write seal = await Move.CreateSealAsync();
+        await Assert.ThrowsAsync<DatabaseException>(() =>
+            Move.ImportAsync(Guid.NewGuid(), StoreState.Empty.Apply([seal with { Value = "other" }]))
+        );
+        await quorum.Member.WriteAsync(_ => [seal]);
         await Assert.ThrowsAnyAsync<System.Data.Common.DbException>(() => quorum.Leadership.DeleteAsync(topic));
         await Task.WhenAll(Enumerable.Range(0, 3).Select(_ => Move.ImportAsync(quorum.Member.Store.Id, quorum.Member.Committed.State)));
         await inSql.ReadStateAsync("state", Grain, state);

@@ -194,7 +194,13 @@ internal sealed partial class QuorumEntry : IAsyncDisposable
 
     private async Task SwitchAsync(StoreIdentity store, Save content)
     {
-        await (_member?.DisposeAsync() ?? default);
+        if (_member is not null)
+        {
+            await _member.DisposeAsync();
+            // A recovery rebuilds only the leadership rows, and this copy may have newer stream subscriptions.
+            string file = System.IO.Path.Combine(Path, QuorumFile.Name);
+            File.Copy(file, file + ".replaced", overwrite: true);
+        }
         _member = Run(
             QuorumFile.Create(new PhysicalDisk(), _directory(store.ClusterId).Path, store, _network.Self.MemberId, content),
             content

@@ -35,6 +35,8 @@ internal static class QuorumMoves
         await using KnownLeadership known = await KnownLeadership.OpenAsync(directory.Path);
         await new ClusterRecovery(database, TimeProvider.System, logging).CheckAsync(directory.Identity.Replica, known);
         var move = new DatabaseMove(database, directory.Identity.ClusterId);
+        // An export that fails must do so while the database is still usable.
+        await move.ExportAsync();
         while (await move.TryFenceAsync() is [_, ..] running)
         {
             await wait.ForAsync($"node {string.Join(", ", running)} to stop: it is running on the PostgreSQL database");
@@ -67,7 +69,7 @@ internal static class QuorumMoves
             {
                 await move.ImportAsync(entry.Member.Store.Id, entry.Member.Committed.State);
             }
-            else if (await TrySealAsync(entry) is { } awaited)
+            else if (await TrySealAsync(entry, await move.CreateSealAsync()) is { } awaited)
             {
                 await wait.ForAsync(awaited);
             }
@@ -76,7 +78,7 @@ internal static class QuorumMoves
         directory.Retire(QuorumFile.Name);
     }
 
-    private static async Task<string?> TrySealAsync(QuorumEntry entry)
+    private static async Task<string?> TrySealAsync(QuorumEntry entry, Write seal)
     {
         if (await entry.TryJoinAsync() is { } awaited)
         {
@@ -92,7 +94,7 @@ internal static class QuorumMoves
             {
                 throw new StartRefusedException("The quorum is being recovered. Start the silos without StreamCoord:Cluster:MoveTo first.");
             }
-            await entry.Member.WriteAsync(state => state.IsSealed() ? [] : [StoreState.Seal]);
+            await entry.Member.WriteAsync(state => state.IsSealed() ? [] : [seal]);
             return null;
         }
         catch (QuorumUnavailableException)
