@@ -48,6 +48,9 @@ static async Task<int> RunAsync(string[] args)
         case "console-pages" when args.Length > 1:
             await ConsolePageLoad.RunAsync(args[1]);
             return 0;
+        case "schemas" when args.Length > 1:
+            await RegistryLoad.RunAsync(args[1]);
+            return 0;
         case "console-api" when args.Length > 1:
             await ConsoleApiLoad.RunAsync(args[1]);
             return 0;
@@ -95,6 +98,7 @@ static async Task<int> RunAsync(string[] args)
                 silo SILO                startup, memory and import over HTTP
                 console-pages SILO       the first page, the idle cost and ten live pages, in Chromium
                 console-api SILO         search in a million records; lists of 10,000 topics and groups
+                schemas SILO             registrations, lookups, memory and startup of the schema registry
                 test-servers             startup and memory of in-process servers
                 compare-kafka OPTIONS    any servers over the Kafka protocol; see its --help
                 compare-zookeeper OPTIONS   the same over the ZooKeeper protocol

@@ -1,4 +1,4 @@
-using System.Text;
+using System.Buffers.Binary;
 using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using StreamCoord.Partitions;
@@ -17,7 +17,7 @@ internal sealed partial class SchemaTopic(IGrainFactory grains, ITopicNames name
     /// </summary>
     public const string WriterHeader = "streamcoord.writer";
 
-    private const int FetchBytesMax = 4 * 1024 * 1024;
+    private const int FetchBytesMax = 1024 * 1024;
 
     // Guards the two tasks. One read runs at a time, and all callers that arrive meanwhile share the next.
     private readonly Lock _lock = new();
@@ -33,7 +33,13 @@ internal sealed partial class SchemaTopic(IGrainFactory grains, ITopicNames name
 
     public ITopicGrain Topic => grains.GetGrain<ITopicGrain>(options.Topic);
 
-    public static byte[] MarkOf(TopicId topicId, long offset) => Encoding.ASCII.GetBytes($"{topicId}:{offset}");
+    public static byte[] MarkOf(TopicId topicId, long offset)
+    {
+        byte[] mark = new byte[24];
+        topicId.Value.TryWriteBytes(mark, bigEndian: true, out int length);
+        BinaryPrimitives.WriteInt64BigEndian(mark.AsSpan(length), offset);
+        return mark;
+    }
 
     /// <summary>Reads everything that was committed before the call.</summary>
     public Task<Position> SyncAsync()
@@ -96,37 +102,40 @@ internal sealed partial class SchemaTopic(IGrainFactory grains, ITopicNames name
 
     private Position Apply(Position at, ReadOnlySpan<byte> bytes)
     {
-        (RegistryState state, Offset next) = (at.State, at.Next);
+        (RegistryState state, Offset next) = (at.State.Copy(), at.Next);
         var batches = new BatchSequence(bytes);
         while (batches.MoveNext(out BatchHeader header, out ReadOnlySpan<byte> batch))
         {
             using var records = new RecordReader(batch);
             while (!header.IsControl && records.MoveNext(out RecordView record))
             {
-                state = record.Offset >= next ? Apply(state, at.TopicId!.Value, record) : state;
+                if (record.Offset >= next)
+                {
+                    Apply(state, at.TopicId!.Value, record);
+                }
             }
             next = header.NextOffset;
         }
         return at with { State = state, Next = next };
     }
 
-    private RegistryState Apply(RegistryState state, TopicId topicId, in RecordView record)
+    private void Apply(RegistryState state, TopicId topicId, in RecordView record)
     {
         RecordHeaders headers = record.Headers;
-        bool isForeign = !headers.MoveNext() || !headers.Current.Value.Span.SequenceEqual(MarkOf(topicId, record.Offset.Value));
-        state = isForeign == state.HasOtherWriter ? state : state with { HasOtherWriter = isForeign };
+        state.HasOtherWriter = !headers.MoveNext() || !headers.Current.Value.Span.SequenceEqual(MarkOf(topicId, record.Offset.Value));
         RegistryRecord? parsed = null;
         try
         {
-            return state.Apply(parsed = RegistryRecord.Parse(record.Key.Span, record.Value.Span), record.TimestampMs);
+            state.Apply(parsed = RegistryRecord.Parse(record.Key.Span, record.Value.Span), record.TimestampMs);
         }
         catch (Exception failure) when (failure is JsonException or RegistryException)
         {
             LogSkipped(logger, record.Offset, options.Topic, failure.Message);
             // Clients may have cached its id, so no other schema gets it.
-            return parsed?.Value is RecordValue { Id: { } id }
-                ? state.Reserve(SubjectNames.ContextOf(parsed.Key.Subject ?? ""), id)
-                : state;
+            if (parsed?.Value is RecordValue { Id: { } id })
+            {
+                state.Reserve(SubjectNames.ContextOf(parsed.Key.Subject ?? ""), id);
+            }
         }
     }
 

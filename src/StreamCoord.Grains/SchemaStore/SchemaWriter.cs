@@ -192,21 +192,14 @@ internal sealed class SchemaWriter(SchemaTopic topic, SchemaParser parser, IGrai
     {
         List<RegistryRecord> records = [];
         Outcome outcome = command.Decide(state, parser, records);
-        if (records.Count > 0 && state.HasOtherWriter)
+        if (records.Count > 0 && state.HasOtherWriter && !(command is SetMode mode && mode.TakesOver()))
         {
-            state =
-                command is SetMode mode && mode.TakesOver()
-                    ? state with
-                    {
-                        HasOtherWriter = false,
-                    }
-                    : throw OtherWriter($"another registry wrote the last record of '{parser.Options.Topic}'");
+            throw OtherWriter($"another registry wrote the last record of '{parser.Options.Topic}'");
         }
-        return (
-            outcome,
-            records.Aggregate(state, (next, record) => next.Apply(record, nowMs)),
-            [.. records.Select(record => (record.EncodeKey(), record.EncodeValue()))]
-        );
+        RegistryState next = state.Copy();
+        next.HasOtherWriter &= records.Count == 0;
+        records.ForEach(record => next.Apply(record, nowMs));
+        return (outcome, next, [.. records.Select(record => (record.EncodeKey(), record.EncodeValue()))]);
     }
 
     private async Task AppendAsync(RecordBatchBuilder batch, Offset expected)

@@ -1,3 +1,4 @@
+using System.Text;
 using StreamCoord.Schemas.Formats;
 
 namespace StreamCoord.Schemas.Registry;
@@ -32,11 +33,11 @@ internal sealed class Draft
                     subject,
                     0,
                     0,
-                    request.Schema,
+                    Encoding.UTF8.GetBytes(request.Schema),
                     SchemaTypes.Parse(request.SchemaType),
                     Pin(subject, request.References, isNew && !isImport)
                 )
-            : latest is not null ? new(subject, 0, 0, latest.Schema, latest.Type, latest.References)
+            : latest is not null ? new(subject, 0, 0, latest.Utf8, latest.Type, latest.References)
             : throw new SchemaException("It is empty, and the subject has no earlier version.");
         _parsed = parser.ParseNew(state, content, isStrict: isNew && !isImport && _config.ValidateNewSchemas != false);
         if (EditTags(request, latest) is { } tagged)
@@ -147,7 +148,7 @@ internal sealed class Draft
             return Content is { References: null, Type: SchemaType.Avro } && stored.References is not null
                 ? _parser.Parse(_state, stored).Format("resolved") == _parsed.Canonical
                 : (
-                    stored.Schema == Content.Schema
+                    stored.HasTextOf(Content)
                     || (
                         (stored.IsForeign || _isNormalized)
                         && _parser.HasNormalizedText(_state, stored, normalized.Value.Text, normalized.Value.Hash)

@@ -1,10 +1,13 @@
+using System.Buffers;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 
 namespace StreamCoord.Schemas.Registry;
 
-/// <summary>The fields of all record values except configs. Each kind of record sets a few.</summary>
+/// <summary>The fields of all keys and values except configs. Each kind of record sets a few.</summary>
 internal sealed class RecordValue
 {
+    public string? Keytype { get; set; }
     public string? Subject { get; set; }
     public int? Version { get; set; }
     public int? Id { get; set; }
@@ -13,7 +16,9 @@ internal sealed class RecordValue
     public SchemaReference[]? References { get; set; }
     public SchemaMetadata? Metadata { get; set; }
     public RuleSet? RuleSet { get; set; }
-    public string? Schema { get; set; }
+
+    [JsonConverter(typeof(Utf8Text))]
+    public byte[]? Schema { get; set; }
     public bool? Deleted { get; set; }
     public string? Mode { get; set; }
     public string? Tenant { get; set; }
@@ -31,7 +36,7 @@ internal sealed class RecordValue
             References = version.References,
             Metadata = version.Metadata,
             RuleSet = version.RuleSet,
-            Schema = version.Schema,
+            Schema = version.Utf8,
             Deleted = version.Deleted,
         };
 
@@ -52,4 +57,20 @@ internal sealed class RecordValue
                 Md5
             )
             : throw new JsonException("The id, the schema or part of a reference is missing.");
+
+    /// <summary>Converts a JSON string without decoding it to UTF-16.</summary>
+    internal sealed class Utf8Text : JsonConverter<byte[]>
+    {
+        public override byte[] Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
+        {
+            byte[] buffer = ArrayPool<byte>.Shared.Rent(
+                reader.HasValueSequence ? (int)reader.ValueSequence.Length : reader.ValueSpan.Length
+            );
+            byte[] text = buffer[..reader.CopyString(buffer)];
+            ArrayPool<byte>.Shared.Return(buffer);
+            return text;
+        }
+
+        public override void Write(Utf8JsonWriter writer, byte[] value, JsonSerializerOptions options) => writer.WriteStringValue(value);
+    }
 }

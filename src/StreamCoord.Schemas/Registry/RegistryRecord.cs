@@ -45,7 +45,7 @@ internal sealed record RegistryRecord(RecordKey Key, object? Value)
     /// <exception cref="JsonException">The record is malformed.</exception>
     public static RegistryRecord Parse(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
-        RecordKey parsed = JsonSerializer.Deserialize(key, RegistryJson.Default.RecordKey) ?? throw new JsonException("The key is null.");
+        RecordKey parsed = RecordKey.Parse(key);
         JsonTypeInfo type = parsed.Keytype == Config ? RegistryJson.Default.SubjectConfig : RegistryJson.Default.RecordValue;
         return new RegistryRecord(parsed, value.IsEmpty ? null : JsonSerializer.Deserialize(value, type));
     }
@@ -87,4 +87,11 @@ internal sealed record RecordKey(
     string? Tenant = null,
     string? Context = null,
     int Magic = 0
-);
+)
+{
+    /// <summary>Reads a key. The serializer is slower for a type with constructor parameters.</summary>
+    public static RecordKey Parse(ReadOnlySpan<byte> json) =>
+        JsonSerializer.Deserialize(json, RegistryJson.Default.RecordValue) is { Keytype: { } type } key
+            ? new RecordKey(type, key.Subject, key.Version, key.Tenant, key.Context)
+            : throw new JsonException("The key has no keytype.");
+}

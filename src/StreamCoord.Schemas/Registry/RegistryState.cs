@@ -2,69 +2,38 @@ using System.Collections.Immutable;
 
 namespace StreamCoord.Schemas.Registry;
 
-/// <summary>The result of the topic's records. Immutable, so readers take no lock, and the writer can run ahead of the log.</summary>
-internal sealed record RegistryState
+/// <summary>
+/// The result of the topic's records. Only a fresh <see cref="Copy"/> is changed, so readers take no lock, and the writer can run ahead
+/// of the log.
+/// </summary>
+internal sealed class RegistryState
 {
+    private SharedMap<IdKey, ImmutableList<SchemaVersion>> _byId = new();
+    private SharedMap<GuidKey, ImmutableList<SchemaVersion>> _byGuid = new();
+
     /// <summary>Each subject's versions in ascending order, including soft-deleted ones. Never empty.</summary>
-    public ImmutableDictionary<string, SchemaVersion[]> Subjects { get; private init; } = [];
+    public SharedMap<string, SchemaVersion[]> Subjects { get; private set; } = new();
 
-    public ImmutableDictionary<string, SubjectConfig> Configs { get; private init; } = [];
+    public ImmutableDictionary<string, SubjectConfig> Configs { get; private set; } = [];
 
-    public ImmutableDictionary<string, string> Modes { get; private init; } = [];
+    public ImmutableDictionary<string, string> Modes { get; private set; } = [];
 
-    public ImmutableSortedSet<string> Contexts { get; private init; } =
+    public ImmutableSortedSet<string> Contexts { get; private set; } =
         ImmutableSortedSet.Create(StringComparer.Ordinal, SubjectNames.DefaultContext);
 
     /// <summary>The highest id that each context has ever had.</summary>
-    public ImmutableDictionary<string, int> MaxIds { get; private init; } = [];
+    public Dictionary<string, int> MaxIds { get; private set; } = [];
 
     /// <summary>True if the last record is from another registry, which may still be assigning ids.</summary>
-    public bool HasOtherWriter { get; init; }
+    public bool HasOtherWriter { get; set; }
 
-    public IEnumerable<SchemaVersion> All => Subjects.Values.SelectMany(versions => versions);
+    public IEnumerable<SchemaVersion> All => Subjects.SelectMany(pair => pair.Value);
 
-    private ImmutableDictionary<(string Context, int Id), ImmutableList<SchemaVersion>> ById { get; init; } = [];
+    public SchemaVersion[] VersionsOf(string subject) => Subjects[subject] ?? [];
 
-    private ImmutableDictionary<Guid, ImmutableList<SchemaVersion>> ByGuid { get; init; } = [];
+    public ImmutableList<SchemaVersion> WithId(string context, int id) => _byId[new IdKey(context, id)] ?? [];
 
-    public SchemaVersion[] VersionsOf(string subject) => Subjects.GetValueOrDefault(subject) ?? [];
-
-    public ImmutableList<SchemaVersion> WithId(string context, int id) => ById.GetValueOrDefault((context, id)) ?? [];
-
-    public ImmutableList<SchemaVersion> WithGuid(Guid guid) => ByGuid.GetValueOrDefault(guid) ?? [];
-
-    /// <summary>Applies a record. Unknown kinds are ignored.</summary>
-    /// <exception cref="RegistryException">The record would change the meaning of an id.</exception>
-    public RegistryState Apply(RegistryRecord record, long timestampMs)
-    {
-        string subject = SubjectNames.Qualify(record.Key.Subject ?? "");
-        return (record.Key.Keytype, record.Value) switch
-        {
-            (RegistryRecord.Schema, RecordValue value) => Put(value.ToVersion(subject, record.Key.Version ?? 0), timestampMs),
-            (RegistryRecord.Schema, null) => Remove(subject, record.Key.Version ?? 0),
-            (RegistryRecord.Config, SubjectConfig config) => this with { Configs = Configs.SetItem(subject, config) },
-            (RegistryRecord.Config, null) => this with { Configs = Configs.Remove(subject) },
-            (RegistryRecord.Mode, RecordValue { Mode: { } mode }) => this with { Modes = Modes.SetItem(subject, mode) },
-            (RegistryRecord.Mode, _) => this with { Modes = Modes.Remove(subject) },
-            (RegistryRecord.DeleteSubject, RecordValue value) => VersionsOf(subject)
-                .Where(version => version.Version <= value.Version && !version.Deleted)
-                .Aggregate(this, (state, version) => state.Remove(subject, version.Version).Add(version with { Deleted = true })),
-            (RegistryRecord.ClearSubject, not null) => InScope(subject)
-                .Where(version => version.Deleted)
-                .Aggregate(this, (state, version) => state.Remove(version.Subject, version.Version)),
-            (RegistryRecord.Context, _) when record.Key.Context is { } context and not SubjectNames.DefaultContext => this with
-            {
-                Contexts = record.Value is null ? Contexts.Remove(context) : Contexts.Add(context),
-            },
-            (RegistryRecord.NoOp, RecordValue { MaxIds: { } ids }) => ids.Aggregate(this, (state, pair) =>
-                state.Reserve(pair.Key, pair.Value)
-            ),
-            _ => this,
-        };
-    }
-
-    public RegistryState Reserve(string context, int id) =>
-        id > MaxIds.GetValueOrDefault(context) ? this with { MaxIds = MaxIds.SetItem(context, id) } : this;
+    public ImmutableList<SchemaVersion> WithGuid(Guid guid) => _byGuid[new GuidKey(guid)] ?? [];
 
     /// <summary>The versions of a subject, of a context or of all contexts.</summary>
     public IEnumerable<SchemaVersion> InScope(string scope) =>
@@ -72,18 +41,57 @@ internal sealed record RegistryState
             ? Subjects.Where(pair => SubjectNames.ScopesOf(pair.Key).Contains(scope)).SelectMany(pair => pair.Value)
             : VersionsOf(scope);
 
-    // The index of a version, or the complement of where it belongs.
-    private static int Search(SchemaVersion[] versions, int version) => versions.AsSpan().BinarySearch(new Number(version));
+    public RegistryState Copy()
+    {
+        var copy = (RegistryState)MemberwiseClone();
+        (copy.Subjects, copy._byId, copy._byGuid, copy.MaxIds) = (Subjects.Copy(), _byId.Copy(), _byGuid.Copy(), new(MaxIds));
+        return copy;
+    }
 
-    private static ImmutableDictionary<TKey, ImmutableList<SchemaVersion>> Without<TKey>(
-        ImmutableDictionary<TKey, ImmutableList<SchemaVersion>> index,
-        TKey key,
-        SchemaVersion version
-    )
-        where TKey : notnull =>
-        index[key] is [_] ? index.Remove(key) : index.SetItem(key, index[key].Remove(version, ReferenceEqualityComparer.Instance));
+    /// <summary>Applies a record. Unknown kinds are ignored.</summary>
+    /// <exception cref="RegistryException">The record would change the meaning of an id. Nothing has changed.</exception>
+    public void Apply(RegistryRecord record, long timestampMs)
+    {
+        string subject = SubjectNames.Qualify(record.Key.Subject ?? "");
+        var value = record.Value as RecordValue;
+        switch (record.Key.Keytype)
+        {
+            case RegistryRecord.Schema when value is not null:
+                Put(value.ToVersion(Subjects[subject]?[0].Subject ?? subject, record.Key.Version ?? 0), timestampMs);
+                break;
+            case RegistryRecord.Schema:
+                Replace(subject, record.Key.Version ?? 0, null);
+                break;
+            case RegistryRecord.Config:
+                Configs = record.Value is SubjectConfig config ? Configs.SetItem(subject, config) : Configs.Remove(subject);
+                break;
+            case RegistryRecord.Mode:
+                Modes = value?.Mode is { } mode ? Modes.SetItem(subject, mode) : Modes.Remove(subject);
+                break;
+            case RegistryRecord.DeleteSubject when value?.Version is { } last:
+                SoftDelete(subject, last);
+                break;
+            case RegistryRecord.ClearSubject when value is not null:
+                InScope(subject)
+                    .Where(version => version.Deleted)
+                    .ToList()
+                    .ForEach(version => Replace(version.Subject, version.Version, null));
+                break;
+            case RegistryRecord.Context when record.Key.Context is { } context and not SubjectNames.DefaultContext:
+                Contexts = value is null ? Contexts.Remove(context) : Contexts.Add(context);
+                break;
+            case RegistryRecord.NoOp:
+                value?.MaxIds?.ToList().ForEach(pair => Reserve(pair.Key, pair.Value));
+                break;
+        }
+    }
 
-    private RegistryState Put(SchemaVersion version, long timestampMs)
+    public void Reserve(string context, int id) => MaxIds[context] = Math.Max(id, MaxIds.GetValueOrDefault(context));
+
+    private static ImmutableList<SchemaVersion>? Without(ImmutableList<SchemaVersion> versions, SchemaVersion version) =>
+        versions is [_] ? null : versions.Remove(version, ReferenceEqualityComparer.Instance);
+
+    private void Put(SchemaVersion version, long timestampMs)
     {
         if (WithId(version.Context, version.Id) is [var holder, ..] && !holder.HasContentOf(version))
         {
@@ -92,40 +100,54 @@ internal sealed record RegistryState
                 $"The id {version.Id} already belongs to another schema, in subject '{holder.Subject}'."
             );
         }
-        return Remove(version.Subject, version.Version)
-            .Reserve(version.Context, version.Id)
-            .Add(version with { Guid = version.ComputeGuid(), TimestampMs = timestampMs, IsForeign = HasOtherWriter });
-    }
-
-    private RegistryState Add(SchemaVersion version)
-    {
-        SchemaVersion[] versions = VersionsOf(version.Subject);
-        int at = ~Search(versions, version.Version);
-        return this with
-        {
-            Subjects = Subjects.SetItem(version.Subject, [.. versions.AsSpan(..at), version, .. versions.AsSpan(at..)]),
-            ById = ById.SetItem((version.Context, version.Id), WithId(version.Context, version.Id).Add(version)),
-            ByGuid = ByGuid.SetItem(version.Guid, WithGuid(version.Guid).Add(version)),
-            Contexts = Contexts.Add(version.Context),
-        };
-    }
-
-    private RegistryState Remove(string subject, int version)
-    {
-        SchemaVersion[] versions = VersionsOf(subject);
-        int at = Search(versions, version);
-        return at < 0
-            ? this
-            : this with
+        Reserve(version.Context, version.Id);
+        Contexts = Contexts.Add(version.Context);
+        Replace(
+            version.Subject,
+            version.Version,
+            version with
             {
-                Subjects =
-                    versions.Length == 1
-                        ? Subjects.Remove(subject)
-                        : Subjects.SetItem(subject, [.. versions.AsSpan(..at), .. versions.AsSpan((at + 1)..)]),
-                ById = Without(ById, (versions[at].Context, versions[at].Id), versions[at]),
-                ByGuid = Without(ByGuid, versions[at].Guid, versions[at]),
-            };
+                Guid = version.ComputeGuid(),
+                TimestampMs = timestampMs,
+                IsForeign = HasOtherWriter,
+            }
+        );
     }
+
+    private void SoftDelete(string subject, int last)
+    {
+        foreach (SchemaVersion version in VersionsOf(subject).Where(version => version.Version <= last && !version.Deleted))
+        {
+            Replace(subject, version.Version, version with { Deleted = true });
+        }
+    }
+
+    // Adds, replaces or removes a version in all three indexes.
+    private void Replace(string subject, int number, SchemaVersion? next)
+    {
+        ReadOnlySpan<SchemaVersion> versions = VersionsOf(subject);
+        int at = versions.BinarySearch(new Number(number));
+        if (at >= 0 && versions[at] is var old)
+        {
+            _byId[new IdKey(old.Context, old.Id)] = Without(WithId(old.Context, old.Id), old);
+            _byGuid[new GuidKey(old.Guid)] = Without(WithGuid(old.Guid), old);
+        }
+        if (next is not null)
+        {
+            // Most schemas have one id, so the two indexes share their lists.
+            (ImmutableList<SchemaVersion> ofId, ImmutableList<SchemaVersion> ofGuid) = (WithId(next.Context, next.Id), WithGuid(next.Guid));
+            ImmutableList<SchemaVersion> extended = _byId[new IdKey(next.Context, next.Id)] = ofId.Add(next);
+            _byGuid[new GuidKey(next.Guid)] = ofGuid == ofId ? extended : ofGuid.Add(next);
+        }
+        (int from, int to) = at >= 0 ? (at, at + 1) : (~at, ~at);
+        SchemaVersion[] changed = next is null ? [.. versions[..from], .. versions[to..]] : [.. versions[..from], next, .. versions[to..]];
+        Subjects[subject] = changed is [] ? null : changed;
+    }
+
+    // Dictionaries are precompiled only for key types of this assembly.
+    private readonly record struct IdKey(string Context, int Id);
+
+    private readonly record struct GuidKey(Guid Value);
 
     private readonly record struct Number(int Version) : IComparable<SchemaVersion>
     {

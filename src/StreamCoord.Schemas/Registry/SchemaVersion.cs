@@ -8,12 +8,12 @@ using StreamCoord.Schemas.Formats;
 
 namespace StreamCoord.Schemas.Registry;
 
-/// <summary>One version of a subject.</summary>
+/// <summary>One version of a subject. Its text is kept as UTF-8, which halves the memory of the registry.</summary>
 internal sealed record SchemaVersion(
     string Subject,
     int Version,
     int Id,
-    string Schema,
+    byte[] Utf8,
     SchemaType Type = SchemaType.Avro,
     SchemaReference[]? References = null,
     SchemaMetadata? Metadata = null,
@@ -22,6 +22,16 @@ internal sealed record SchemaVersion(
     byte[]? Md5 = null
 )
 {
+    [ThreadStatic]
+    private static IncrementalHash? _md5;
+
+    [JsonIgnore]
+    public string Schema
+    {
+        get => Encoding.UTF8.GetString(Utf8);
+        init => Utf8 = Encoding.UTF8.GetBytes(value);
+    }
+
     /// <summary>Set, like the next two, when the record is applied.</summary>
     [JsonIgnore]
     public Guid Guid { get; init; }
@@ -36,7 +46,9 @@ internal sealed record SchemaVersion(
     [JsonIgnore]
     public string Context => SubjectNames.ContextOf(Subject);
 
-    public bool HasContentOf(SchemaVersion other) => Schema == other.Schema && HasContractOf(other) && HasReferencesOf(other);
+    public bool HasContentOf(SchemaVersion other) => HasTextOf(other) && HasContractOf(other) && HasReferencesOf(other);
+
+    public bool HasTextOf(SchemaVersion other) => Utf8.AsSpan().SequenceEqual(other.Utf8);
 
     public bool HasReferencesOf(SchemaVersion other) => References.AsSpan().SequenceEqual(other.References);
 
@@ -46,8 +58,7 @@ internal sealed record SchemaVersion(
     /// <summary>The content's hash, which record headers use in place of the id.</summary>
     public Guid ComputeGuid()
     {
-        var bytes = new ArrayBufferWriter<byte>(Schema.Length + 64);
-        Add(Schema);
+        var bytes = new ArrayBufferWriter<byte>();
         foreach (SchemaReference reference in References ?? [])
         {
             Add(reference.Name, reference.Subject);
@@ -73,9 +84,12 @@ internal sealed record SchemaVersion(
             }
             Add(RuleSet.EnableAt);
         }
-#pragma warning disable CA5351 // The wire format defines the GUID as MD5. Ids are shared only after comparing the contents.
-        return new Guid(Md5 is { Length: MD5.HashSizeInBytes } ? Md5 : MD5.HashData(bytes.WrittenSpan), bigEndian: true);
-#pragma warning restore CA5351
+        // The wire format defines the GUID as MD5. Ids are shared only after comparing the contents.
+        _md5 ??= IncrementalHash.CreateHash(HashAlgorithmName.MD5);
+        _md5.AppendData(Utf8);
+        _md5.AppendData(bytes.WrittenSpan);
+        byte[] hash = _md5.GetHashAndReset();
+        return new Guid(Md5?.Length == hash.Length ? Md5 : hash, bigEndian: true);
 
         void Add(params ReadOnlySpan<string?> texts)
         {
