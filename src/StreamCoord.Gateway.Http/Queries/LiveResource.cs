@@ -70,7 +70,7 @@ internal sealed class LiveResource(
         {
             authentication.AdmitAgain(context);
             Task round = Task.Delay(Interval, time, stop);
-            foreach (Part part in parts.Where(part => !running.ContainsKey(part.Index)))
+            foreach (Part part in parts.Where(part => !running.ContainsKey(part.Index) && part.Pace.IsDue()))
             {
                 running[part.Index] = RunAsync(Repeat(context, part, stop), part);
             }
@@ -79,6 +79,7 @@ internal sealed class LiveResource(
                 (int index, bool isOk, ReadOnlyMemory<byte> body) = await done;
                 running.Remove(index);
                 ulong hash = XxHash3.HashToUInt64(body.Span);
+                parts[index].Pace.Record(sent[index] != hash, body.Length);
                 if (sent[index] != hash)
                 {
                     sent[index] = hash;
@@ -150,5 +151,7 @@ internal sealed class LiveResource(
     {
         // Reused in every round, because large arrays cause full garbage collections.
         public MemoryStream Body { get; } = new();
+
+        public LivePace Pace { get; } = new();
     }
 }

@@ -95,8 +95,8 @@ internal static class ConsolePageLoad
         link.Produce(frame, 5, Limit.FromNow(2 * Window));
         await ProducePacedAsync(link);
 
-        (double Live, double Paused)[] rates = await MeasurePairsAsync(tabs, 30, () =>
-            Task.FromResult<double>(link.Produce(frame, 5, Limit.FromNow(Refresh)).Count)
+        (double Live, double Paused)[] rates = await MeasurePairsAsync(tabs, 16, () =>
+            Task.FromResult<double>(link.Produce(frame, 5, Limit.FromNow(Window)).Count)
         );
         double pausedTotal = rates.Sum(pair => pair.Paused);
         double ratio = rates.Sum(pair => pair.Live) / pausedTotal;
@@ -121,8 +121,8 @@ internal static class ConsolePageLoad
             double first = await measure();
             await Task.WhenAll(tabs.Select(tab => tab.Keyboard.PressAsync("Space")));
             await Task.WhenAll(tabs.Select(tab => Assertions.Expect(tab.Locator(".age")).ToHaveTextAsync(wasLive ? "Paused" : "Live")));
-            // A resumed page first reloads all its parts.
-            await Task.Delay(Refresh / 4);
+            // A resumed page reloads all its parts, and slows down only after three rounds of changes.
+            await (wasLive ? Task.Delay(Refresh / 4) : measure());
             double second = await measure();
             pairs[i] = wasLive ? (first, second) : (second, first);
         }
