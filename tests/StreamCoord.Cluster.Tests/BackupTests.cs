@@ -38,7 +38,7 @@ public sealed class BackupTests(SharedCluster shared, PostgreSqlServer server)
             await stop.CancelAsync();
             await running;
 
-            string database = PostgreSqlServer.Pooled(await TestCluster.CreateDatabaseAsync(server));
+            string database = PostgreSqlServer.Pooled(await TestDatabase.CreateAsync(server));
             await UnpackAsync(archive, directory.Combine("restored"));
             await using SiloProcess restored = await StartAsync(directory.Combine("restored"), 7, database);
             Assert.Null(await chains.FindProblemAsync(restored.Http, before, after));

@@ -17,7 +17,7 @@ public sealed class DatabaseLossTests(PostgreSqlServer server, ITestOutputHelper
     [Fact]
     public async Task DatabaseThatKnowsLess_IsRefused_AndRecoveredFromTheDirectories()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(server);
+        await using TestCluster cluster = await TestCluster.StartAsync(server, StoreKind.PostgreSql);
         try
         {
             using Traffic traffic = await Traffic.BeginAsync(cluster, "recovered", TestSeed.Next());
@@ -50,7 +50,7 @@ public sealed class DatabaseLossTests(PostgreSqlServer server, ITestOutputHelper
     [Fact]
     public async Task LastInSyncDisk_ThatIsLostAfterPlannedStops_CostsNothing()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(server);
+        await using TestCluster cluster = await TestCluster.StartAsync(server, StoreKind.PostgreSql);
         try
         {
             using Traffic traffic = await Traffic.BeginAsync(cluster, "eligible", TestSeed.Next());
@@ -82,9 +82,5 @@ public sealed class DatabaseLossTests(PostgreSqlServer server, ITestOutputHelper
     }
 
     private static Task<(int, string)> RunToExitAsync(TestCluster cluster, int node) =>
-        SiloProcess.RunToExitAsync(
-            cluster.Node(node).DataDirectory,
-            $"--StreamCoord:NodeId={node}",
-            $"--StreamCoord:Cluster:ConnectionString={PostgreSqlServer.Pooled(cluster.Database)}"
-        );
+        SiloProcess.RunToExitAsync(cluster.Node(node).DataDirectory, cluster.Store.OptionsOf(node));
 }

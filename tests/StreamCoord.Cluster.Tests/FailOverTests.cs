@@ -28,20 +28,6 @@ public sealed class FailOverTests(SharedCluster shared, ITestOutputHelper output
         });
 
     [Fact]
-    public Task AKilledLeaderOfAPartition_IsReplaced() =>
-        shared.RunAsync(async cluster =>
-        {
-            using Traffic traffic = await Traffic.BeginAsync(cluster, "killed", TestSeed.Next());
-            ClusterNode leader = await cluster.FindLeaderAsync(traffic.TopicId, 0);
-            long since = Stopwatch.GetTimestamp();
-            await leader.KillAsync();
-
-            await AwaitAppendsAsync(traffic, since, "Killed leader of a partition", FailOverLimit);
-            leader.Start();
-            await traffic.CheckAsync();
-        });
-
-    [Fact]
     public Task AKilledLeaderOfTheTree_IsReplaced() =>
         shared.RunAsync(async cluster =>
         {
@@ -92,7 +78,7 @@ public sealed class FailOverTests(SharedCluster shared, ITestOutputHelper output
 
             leader.Resume();
 
-            await AwaitAppendsAsync(traffic, since, "Paused leader of a partition", FailOverLimit);
+            await traffic.AwaitAppendsAsync(since, "Paused leader of a partition", FailOverLimit);
             await traffic.CheckAsync();
         });
 
@@ -118,39 +104,6 @@ public sealed class FailOverTests(SharedCluster shared, ITestOutputHelper output
             }
             output.WriteLine(cluster.FindLines(traffic.TopicId));
             leader.Start();
-            await traffic.CheckAsync();
-        });
-
-    [Fact]
-    public Task WithoutItsDatabase_TheClusterKeepsServingPartitionsWithALeader() =>
-        shared.RunAsync(async cluster =>
-        {
-            using Traffic traffic = await Traffic.BeginAsync(cluster, "database", TestSeed.Next());
-            long since = Stopwatch.GetTimestamp();
-            await cluster.Server.StopAsync();
-            try
-            {
-                for (int i = 0; i < 5; i++)
-                {
-                    await Task.Delay(TimeSpan.FromSeconds(1), Cancelled);
-                    TimeSpan wait = await traffic.AwaitProgressAsync();
-                    Assert.True(
-                        wait < TimeSpan.FromSeconds(3),
-                        $"After {Stopwatch.GetElapsedTime(since)} without a database writes are acknowledged after {wait} only."
-                    );
-                }
-            }
-            finally
-            {
-                await cluster.Server.StartAgainAsync();
-            }
-            for (int partition = 0; partition < Traffic.Partitions; partition++)
-            {
-                output.WriteLine(
-                    $"Without a database the longest time without an acknowledgement in partition {partition} was "
-                        + $"{traffic.Http.LongestGap(partition, since).TotalMilliseconds:0} ms."
-                );
-            }
             await traffic.CheckAsync();
         });
 
@@ -200,17 +153,4 @@ public sealed class FailOverTests(SharedCluster shared, ITestOutputHelper output
             }
             await traffic.CheckDisksAsync();
         });
-
-    private async Task AwaitAppendsAsync(Traffic traffic, long since, string what, TimeSpan limit)
-    {
-        await traffic.AwaitProgressAsync();
-        for (int partition = 0; partition < Traffic.Partitions; partition++)
-        {
-            TimeSpan gap = traffic.Http.LongestGap(partition, since);
-            output.WriteLine(
-                $"{what}: the longest time without an acknowledgement in partition {partition} was {gap.TotalMilliseconds:0} ms."
-            );
-            Assert.True(gap < limit);
-        }
-    }
 }

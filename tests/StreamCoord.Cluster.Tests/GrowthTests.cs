@@ -17,7 +17,7 @@ public sealed class GrowthTests(PostgreSqlServer server, ITestOutputHelper outpu
     [Fact]
     public async Task AFourthSilo_TakesThePlaceOfTheFirst()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(server);
+        await using TestCluster cluster = await TestCluster.StartAsync(server, TestCluster.SelectedStore ?? StoreKind.Quorum);
         try
         {
             using Traffic traffic = await Traffic.BeginAsync(cluster, "grown", TestSeed.Next());

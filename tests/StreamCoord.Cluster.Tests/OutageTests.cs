@@ -7,7 +7,8 @@ using StreamCoord.Cluster.Tests.Running;
 namespace StreamCoord.Cluster.Tests;
 
 /// <summary>Tests what an operator can see and do while the database or other silos are down.</summary>
-[Collection(nameof(OneCluster))]
+/// <remarks>Each test stops two of three silos, and only with a database can the third still change the leadership table.</remarks>
+[Collection(nameof(OneDatabaseCluster))]
 public sealed partial class OutageTests(SharedCluster shared)
 {
     /// <summary>systemd kills after 90 s, and Kubernetes after 30.</summary>
@@ -20,19 +21,18 @@ public sealed partial class OutageTests(SharedCluster shared)
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Fact]
-    public Task WithoutTheDatabase_SilosNameTheCause_AndStopInTime() =>
-        shared.RunAsync(async cluster =>
+    public Task WithoutTheDatabase_SilosNameTheCause_AndStopInTime() => shared.RunAsync(StoreKind.PostgreSql, async cluster =>
         {
             await cluster.CreateTopicAsync("before-the-outage", 1);
             // Only a partition's leader counts its missing replicas.
             ClusterNode left = cluster.Node((await cluster.ReadRowsAsync()).First(row => row.Leader > 0).Leader);
             ClusterNode[] others = [.. cluster.Nodes.Where(node => node != left)];
             (ClusterNode lost, ClusterNode stopped) = (others[0], others[1]);
-            await cluster.Server.StopAsync();
+            await cluster.Database.Server.StopAsync();
             try
             {
-                await AwaitAsync(left, "/health/problems", "PostgreSQL database has been unreachable since");
-                await AwaitAsync(left, "/metrics", @"streamcoord_database_reachable\{[^}]*\} 0");
+                await TestCluster.AwaitAnswerAsync(left, "/health/problems", "PostgreSQL database has been unreachable since");
+                await TestCluster.AwaitAnswerAsync(left, "/metrics", @"streamcoord_database_reachable\{[^}]*\} 0");
                 string topics = $"{await cluster.FindClusterPathAsync()}/topics";
 
                 HttpAnswer? refusal = await TestCluster.SendAsync(
@@ -48,14 +48,14 @@ public sealed partial class OutageTests(SharedCluster shared)
                 Assert.DoesNotContain("in-the-outage", list?.Body, StringComparison.Ordinal);
 
                 await lost.KillAsync();
-                await AwaitAsync(left, "/metrics", @"streamcoord_replication_under_replicated\{[^}]*\} [1-9]");
+                await TestCluster.AwaitAnswerAsync(left, "/metrics", @"streamcoord_replication_under_replicated\{[^}]*\} [1-9]");
                 var since = Stopwatch.StartNew();
                 await stopped.TerminateAsync();
                 Assert.InRange(since.Elapsed, TimeSpan.Zero, StopLimit);
             }
             finally
             {
-                await cluster.Server.StartAgainAsync();
+                await cluster.Database.Server.StartAgainAsync();
                 cluster.StartAll();
             }
             await cluster.AwaitWholeAsync();
@@ -63,8 +63,7 @@ public sealed partial class OutageTests(SharedCluster shared)
         });
 
     [Fact]
-    public Task SiloThatWaitsForOthers_SaysForWhich_AndStopsAtOnce() =>
-        shared.RunAsync(async cluster =>
+    public Task SiloThatWaitsForOthers_SaysForWhich_AndStopsAtOnce() => shared.RunAsync(StoreKind.PostgreSql, async cluster =>
         {
             Task<HttpAnswer?> write = Task.FromResult<HttpAnswer?>(null);
             foreach (ClusterNode node in cluster.Nodes)
@@ -101,7 +100,7 @@ public sealed partial class OutageTests(SharedCluster shared)
 
     [Fact]
     public Task PartitionWithoutInSyncReplicas_IsLedByTheNewestOther_OnlyWhenTheLossIsAccepted() =>
-        shared.RunAsync(async cluster =>
+        shared.RunAsync(StoreKind.PostgreSql, async cluster =>
         {
             string topics = $"{await cluster.FindClusterPathAsync()}/topics";
             await cluster.SendUntilAsync(
@@ -172,18 +171,6 @@ public sealed partial class OutageTests(SharedCluster shared)
             );
             await Task.Delay(100, Cancelled);
         }
-    }
-
-    private static async Task AwaitAsync(ClusterNode node, string path, string expected)
-    {
-        var since = Stopwatch.StartNew();
-        HttpAnswer? answer;
-        do
-        {
-            answer = await TestCluster.SendAsync(node, HttpMethod.Get, path);
-            Assert.True(since.Elapsed < TestCluster.WholeLimit, $"{path} of node {node.Number} lacks '{expected}': {answer?.Body}");
-            await Task.Delay(100, Cancelled);
-        } while (answer is not { Status: HttpStatusCode.OK } || !System.Text.RegularExpressions.Regex.IsMatch(answer.Body, expected));
     }
 
     // Written before the silo waits for the tree.

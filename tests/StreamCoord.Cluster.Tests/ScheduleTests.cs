@@ -36,15 +36,18 @@ public sealed class ScheduleTests(SharedCluster shared, ITestOutputHelper output
     [Theory]
     [MemberData(nameof(Seeds), DisableDiscoveryEnumeration = true)]
     public Task Faults_InAnyOrder_LoseNothingThatWasAcknowledged(int seed) =>
-        shared.RunAsync(async cluster =>
+        RunAsync(shared, TestCluster.SelectedStore ?? StoreKind.Quorum, seed, SchedulesInTurn, output);
+
+    internal static Task RunAsync(SharedCluster shared, StoreKind store, int seed, int schedules, ITestOutputHelper output) =>
+        shared.RunAsync(store, async cluster =>
         {
-            output.WriteLine($"STREAMCOORD_TEST_SEED={seed}");
+            output.WriteLine($"STREAMCOORD_TEST_STORE={store} STREAMCOORD_TEST_SEED={seed}");
             using Traffic traffic = await Traffic.BeginAsync(cluster, $"schedule-{seed}", seed);
             var random = new Random(seed);
-            for (int i = 0; i < SchedulesInTurn; i++)
+            for (int i = 0; i < schedules; i++)
             {
                 var schedule = new Schedule(cluster, traffic.Http.Topic, traffic.TopicId, random.Next());
-                await RunAsync(schedule);
+                await RunAsync(schedule, output);
                 await cluster.AwaitWholeAsync();
                 Task progress = traffic.AwaitProgressAsync();
                 await schedule.RestoreRightsAsync(progress);
@@ -54,7 +57,7 @@ public sealed class ScheduleTests(SharedCluster shared, ITestOutputHelper output
             await traffic.CheckDisksAsync();
         });
 
-    private async Task RunAsync(Schedule schedule)
+    private static async Task RunAsync(Schedule schedule, ITestOutputHelper output)
     {
         try
         {

@@ -10,7 +10,7 @@ namespace StreamCoord.Cluster.Tests;
 /// Tests a rolling restart under client load. If <c>STREAMCOORD_UPGRADE_FROM</c> is the path of another build's silo, upgrades from that
 /// build to this one (<c>tests/upgrade.sh</c>).
 /// </summary>
-[Collection(nameof(OneCluster))]
+[Collection(nameof(OneDatabaseCluster))]
 public sealed class UpgradeTests(SharedCluster shared, PostgreSqlServer server, ITestOutputHelper output)
 {
     private static readonly TimeSpan HandOverLimit = TimeSpan.FromSeconds(10);
@@ -18,12 +18,13 @@ public sealed class UpgradeTests(SharedCluster shared, PostgreSqlServer server, 
     [Fact]
     public async Task SilosThatAreReplacedOneByOne_LoseNothing()
     {
+        StoreKind store = TestCluster.SelectedStore ?? StoreKind.PostgreSql;
         if (Environment.GetEnvironmentVariable("STREAMCOORD_UPGRADE_FROM") is not { } before)
         {
-            await shared.RunAsync(ReplaceAsync);
+            await shared.RunAsync(store, ReplaceAsync);
             return;
         }
-        await using TestCluster cluster = await TestCluster.StartBuildAsync(server, before);
+        await using TestCluster cluster = await TestCluster.StartBuildAsync(server, store, before);
         try
         {
             await ReplaceAsync(cluster);

@@ -25,9 +25,9 @@ internal sealed class LeadershipWatch(TestCluster cluster)
         {
             try
             {
-                IReadOnlyList<PartitionRow> rows = await cluster.ReadRowsAsync();
-                // The replacement for a lost database may be stale until recovery.
-                foreach (PartitionRow row in cluster.IsDatabaseLost ? [] : rows)
+                IReadOnlyList<PartitionRow> rows = await cluster.Store.PeekRowsAsync();
+                // The replacement for a lost store may be stale until recovery.
+                foreach (PartitionRow row in cluster.IsStoreLost ? [] : rows)
                 {
                     See(row);
                 }

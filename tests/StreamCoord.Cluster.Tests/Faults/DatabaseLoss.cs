@@ -1,7 +1,5 @@
 using Npgsql;
 using StreamCoord.Cluster.Tests.Running;
-using StreamCoord.TestSupport;
-using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Cluster.Tests.Faults;
 
@@ -53,10 +51,7 @@ internal sealed class DatabaseLoss(TestCluster cluster)
     /// <summary>Runs <c>streamcoord cluster recover</c>, starts all silos and returns the recovery result.</summary>
     public async Task<string> RecoverAsync()
     {
-        string tool = RepositoryFiles.PathOf(
-            Path.Combine(["src", "StreamCoord.Cli", .. AppContext.BaseDirectory.TrimEnd('/').Split('/')[^3..], "streamcoord.dll"])
-        );
-        Task recovering = SystemTool.RunAsync("dotnet", tool, "cluster", "recover", "--database", cluster.Database);
+        Task recovering = RecoverTool.RunAsync("--database", cluster.Database.ConnectionString);
         while (await QueryAsync("SELECT 'requested' FROM recovery WHERE outcome IS NULL") is null)
         {
             Assert.False(recovering.IsFaulted, recovering.Exception?.Message);
@@ -79,7 +74,7 @@ internal sealed class DatabaseLoss(TestCluster cluster)
 
     private async Task ExecuteAsync(string statement)
     {
-        await using var connection = new NpgsqlConnection(cluster.Database);
+        await using var connection = new NpgsqlConnection(cluster.Database.ConnectionString);
         await connection.OpenAsync(Cancelled);
         await using var command = new NpgsqlCommand(statement, connection);
         await command.ExecuteNonQueryAsync(Cancelled);
@@ -87,7 +82,7 @@ internal sealed class DatabaseLoss(TestCluster cluster)
 
     private async Task<string?> QueryAsync(string query)
     {
-        await using var connection = new NpgsqlConnection(cluster.Database);
+        await using var connection = new NpgsqlConnection(cluster.Database.ConnectionString);
         await connection.OpenAsync(Cancelled);
         await using var command = new NpgsqlCommand(query, connection);
         return await command.ExecuteScalarAsync(Cancelled) as string;

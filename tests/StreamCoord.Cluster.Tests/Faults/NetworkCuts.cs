@@ -10,6 +10,8 @@ internal sealed class NetworkCuts(TestCluster cluster, string topicId)
 
     private static int[] Silos => [.. Enumerable.Range(1, TestCluster.NodeCount)];
 
+    private bool HasQuorum => cluster.Kind == StoreKind.Quorum;
+
     public async Task<NetworkCut> DrawAsync(Random draw)
     {
         int kind = draw.Next(100);
@@ -33,6 +35,19 @@ internal sealed class NetworkCuts(TestCluster cluster, string topicId)
         };
     }
 
+    /// <summary>Returns null if the quorum has no leader now.</summary>
+    public async Task<int?> FindRaftLeaderAsync()
+    {
+        try
+        {
+            return await cluster.Quorum.FindLeaderAsync().WaitAsync(LookUpLimit);
+        }
+        catch (TimeoutException)
+        {
+            return null;
+        }
+    }
+
     private async Task<(string What, int Node)> DrawNodeAsync(Random draw)
     {
         int any = draw.Next(1, TestCluster.NodeCount + 1);
@@ -47,18 +62,23 @@ internal sealed class NetworkCuts(TestCluster cluster, string topicId)
             case 2:
                 int follower = (await FindLeaderAsync(topicId) ?? any) % TestCluster.NodeCount + 1;
                 return ($"{follower}, which follows,", follower);
+            case 3 when HasQuorum:
+                int voter = await FindRaftLeaderAsync() ?? any;
+                return ($"{voter}, which leads the quorum,", voter);
             default:
                 return ($"{any}", any);
         }
     }
 
-    private static (string From, (int One, int Other)[] Pairs) DrawOthers(int node, Random draw)
+    private (string From, (int One, int Other)[] Pairs) DrawOthers(int node, Random draw)
     {
         int[] peers = [.. Silos.Where(other => other != node)];
         (string from, int[] others) = draw.Next(100) switch
         {
             < 30 => ("its peers", peers),
             < 50 => ("one peer", [peers[draw.Next(peers.Length)]]),
+            < 65 when HasQuorum => ("its peers", peers),
+            < 80 when HasQuorum => ("one peer", [peers[draw.Next(peers.Length)]]),
             < 70 => ("the database", [ClusterNetwork.Database]),
             < 80 => ("its peers and the database", [.. peers, ClusterNetwork.Database]),
             _ => ("everybody", (int[])[.. peers, ClusterNetwork.Database, ClusterNetwork.Clients]),
@@ -66,7 +86,7 @@ internal sealed class NetworkCuts(TestCluster cluster, string topicId)
         return (from, [.. others.Select(other => (node, other))]);
     }
 
-    private static (string What, (int One, int Other)[] Pairs) DrawMany(Random draw)
+    private (string What, (int One, int Other)[] Pairs) DrawMany(Random draw)
     {
         int rest = draw.Next(1, TestCluster.NodeCount + 1);
         (int, int)[] RestFrom(params int[] others) =>
@@ -74,6 +94,10 @@ internal sealed class NetworkCuts(TestCluster cluster, string topicId)
         return draw.Next(5) switch
         {
             0 => ($"cut all but {rest} off from it", RestFrom(rest)),
+            1 or 3 when HasQuorum => (
+                $"make {rest} the only bridge",
+                [(Silos.First(silo => silo != rest), Silos.Last(silo => silo != rest))]
+            ),
             1 => ($"cut all but {rest} off from it and the database", RestFrom(rest, ClusterNetwork.Database)),
             2 => (
                 "cut all off from each other",
@@ -90,7 +114,7 @@ internal sealed class NetworkCuts(TestCluster cluster, string topicId)
         try
         {
             return
-                (await cluster.ReadRowsAsync().WaitAsync(LookUpLimit))
+                (await cluster.Store.PeekRowsAsync().WaitAsync(LookUpLimit))
                     .FirstOrDefault(row => row.TopicId == topic && row.Partition == 0)
                     ?.Leader
                     is > 0

@@ -18,6 +18,7 @@ internal sealed class Schedule(TestCluster cluster, string topic, string topicId
     private const int DatabaseMsMax = 3_000;
     private const int DownMsMax = 1_000;
     private const int ClockMsMax = 4_000;
+    private const int SlowMsMax = 5_000;
     private const int DeniedMsMax = 2_000;
     private static readonly TimeSpan[] ClockSteps = [TimeSpan.FromSeconds(1), TimeSpan.FromHours(1), TimeSpan.FromDays(3_652)];
 
@@ -29,6 +30,8 @@ internal sealed class Schedule(TestCluster cluster, string topic, string topicId
     private volatile bool _isDatabaseHurt;
     private volatile bool _hasDenied;
 
+    private bool HasQuorum => cluster.Kind == StoreKind.Quorum;
+
     /// <summary>Lists the injected faults in order.</summary>
     public string Describe() => string.Join("; ", _done);
 
@@ -37,7 +40,7 @@ internal sealed class Schedule(TestCluster cluster, string topic, string topicId
     {
         var random = new Random(seed);
         int faults = random.Next(FaultsMin, FaultsMax + 1);
-        await _database.DumpAsync();
+        await (HasQuorum ? Task.CompletedTask : _database.DumpAsync());
         try
         {
             for (int i = 0; i < faults; i++)
@@ -76,15 +79,22 @@ internal sealed class Schedule(TestCluster cluster, string topic, string topicId
             < 32 => CutAsync(draw),
             < 37 => SetClockAsync(node, draw),
             < 40 => DenyWritesAsync(draw),
-            < 45 => HurtDatabaseAsync("stop the database", draw, cluster.Server.StopAsync, cluster.Server.StartAgainAsync),
+            < 45 when HasQuorum => KillRaftLeaderAsync(node, draw),
+            < 50 when HasQuorum => SlowDiskAsync(node, draw),
+            < 45 => HurtDatabaseAsync(
+                "stop the database",
+                draw,
+                cluster.Database.Server.StopAsync,
+                cluster.Database.Server.StartAgainAsync
+            ),
             < 50 => HurtDatabaseAsync(
                 "pause the database",
                 draw,
-                () => Task.Run(cluster.Server.Pause),
-                () => Task.Run(cluster.Server.Resume)
+                () => Task.Run(cluster.Database.Server.Pause),
+                () => Task.Run(cluster.Database.Server.Resume)
             ),
             < 54 => KillAsync("kill all", cluster.Nodes, draw),
-            < 56 => LoseDatabaseAsync(draw),
+            < 56 => HasQuorum ? LoseMajorityAsync(node) : LoseDatabaseAsync(draw),
             < 58 => LoseLastDiskAsync(draw),
             < 61 => KillAsync($"kill all but {node.Number}", cluster.Nodes.Where(other => other != node), draw),
             < 64 => WipeAsync(node),
@@ -136,6 +146,25 @@ internal sealed class Schedule(TestCluster cluster, string topic, string topicId
         {
             Later(draw.Next(DownMsMax), () => Start(node));
         }
+    }
+
+    private async Task KillRaftLeaderAsync(ClusterNode fallback, Random draw)
+    {
+        int leader = await _cuts.FindRaftLeaderAsync() ?? fallback.Number;
+        await KillAsync($"kill {leader}, which leads the quorum", [cluster.Node(leader)], draw);
+    }
+
+    private Task SlowDiskAsync(ClusterNode node, Random draw)
+    {
+        (int delayMs, int forMs) = (draw.Next(50, SlowMsMax), draw.Next(300, SlowMsMax));
+        Note($"delay the writes of {node.Number} by {delayMs} ms for {forMs} ms");
+        node.DelayWrites(TimeSpan.FromMilliseconds(delayMs));
+        Later(forMs, () =>
+        {
+            node.DelayWrites(TimeSpan.Zero);
+            return Task.CompletedTask;
+        });
+        return Task.CompletedTask;
     }
 
     private Task TerminateAsync(ClusterNode node, Random draw)
@@ -240,7 +269,7 @@ internal sealed class Schedule(TestCluster cluster, string topic, string topicId
     {
         int kind = draw.Next(3);
         await StopAllAsync(draw);
-        cluster.IsDatabaseLost = true;
+        cluster.IsStoreLost = true;
         if (kind == 0)
         {
             Note("swap the database");
@@ -258,9 +287,20 @@ internal sealed class Schedule(TestCluster cluster, string topic, string topicId
             await (kind == 1 ? _database.EmptyAsync() : _database.RestoreAsync());
             Note($"recover: {await _database.RecoverAsync()}");
         }
-        cluster.IsDatabaseLost = false;
+        cluster.IsStoreLost = false;
         await cluster.AwaitWholeAsync();
         await _database.DumpAsync();
+    }
+
+    private async Task LoseMajorityAsync(ClusterNode survivor)
+    {
+        await Task.WhenAll(_under);
+        cluster.StartAll();
+        var loss = new MajorityLoss(cluster, survivor);
+        await loss.LoseAsync();
+        Note($"wipe all but {survivor.Number}, and recover");
+        await survivor.KillAsync();
+        await loss.RecoverAsync();
     }
 
     /// <summary>Loses the disk of the last silo to stop, which may be the only in-sync replica.</summary>

@@ -4,7 +4,7 @@ namespace StreamCoord.Cluster.Tests.Faults;
 
 /// <summary>
 /// A fake wall clock for the processes at one location. It can be stepped while they run, as an administrator or NTP does. Monotonic clocks
-/// are unaffected.
+/// are unaffected. The same library can slow down their file writes.
 /// </summary>
 internal sealed class WallClock
 {
@@ -15,6 +15,7 @@ internal sealed class WallClock
     {
         (_library, _difference) = (library, difference);
         Set(TimeSpan.Zero);
+        DelayWrites(TimeSpan.Zero);
     }
 
     /// <summary>Builds the preload library that overrides the clock, and returns its path.</summary>
@@ -38,10 +39,16 @@ internal sealed class WallClock
         };
 
     /// <summary>Sets the offset from the system clock.</summary>
-    public void Set(TimeSpan difference)
+    public void Set(TimeSpan difference) => Write(0, difference);
+
+    /// <summary>Sets the time that is added to each file write, including those in progress.</summary>
+    public void DelayWrites(TimeSpan delay) => Write(sizeof(long), delay);
+
+    private void Write(int position, TimeSpan value)
     {
         // Overwrite in place, because the processes have mapped the file.
         using FileStream file = File.OpenWrite(_difference);
-        file.Write(BitConverter.GetBytes((long)difference.TotalNanoseconds));
+        file.Position = position;
+        file.Write(BitConverter.GetBytes((long)value.TotalNanoseconds));
     }
 }

@@ -93,6 +93,20 @@ internal sealed class Traffic : IDisposable
         return Stopwatch.GetElapsedTime(since);
     }
 
+    /// <summary>Waits for progress, and asserts that no partition went without an acknowledgement for longer than the limit.</summary>
+    public async Task AwaitAppendsAsync(long since, string what, TimeSpan limit)
+    {
+        await AwaitProgressAsync();
+        for (int partition = 0; partition < Partitions; partition++)
+        {
+            TimeSpan gap = Http.LongestGap(partition, since);
+            TestContext.Current.TestOutputHelper?.WriteLine(
+                $"{what}: the longest time without an acknowledgement in partition {partition} was {gap.TotalMilliseconds:0} ms."
+            );
+            Assert.True(gap < limit);
+        }
+    }
+
     /// <summary>
     /// Waits for a healthy cluster, stops the clients and checks the data against their responses. All silos must be running.
     /// </summary>

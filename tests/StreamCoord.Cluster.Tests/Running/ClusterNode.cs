@@ -159,6 +159,13 @@ internal sealed class ClusterNode : IAsyncDisposable
         _clock.Set(difference);
     }
 
+    /// <summary>Slows down the node's disk until the next call.</summary>
+    public void DelayWrites(TimeSpan delay)
+    {
+        Note($"writes delayed by {delay}");
+        _clock.DelayWrites(delay);
+    }
+
     public void Pause()
     {
         Note("paused");

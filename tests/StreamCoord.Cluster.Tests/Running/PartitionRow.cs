@@ -1,6 +1,6 @@
 namespace StreamCoord.Cluster.Tests.Running;
 
-/// <summary>A row of the leadership table in PostgreSQL.</summary>
+/// <summary>A row of the leadership table.</summary>
 internal sealed record PartitionRow(string TopicId, int Partition, string Replicas, int Epoch, int Leader, string InSync, long Version)
 {
     public int ReplicaCount => Replicas.Split(',').Length;

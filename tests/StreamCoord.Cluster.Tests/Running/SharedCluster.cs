@@ -17,14 +17,23 @@ public sealed class SharedCluster(PostgreSqlServer server) : IAsyncLifetime
         if (_cluster is not null)
         {
             await _cluster.DisposeAsync();
+            _cluster = null;
         }
     }
 
-    /// <summary>Runs a test on the cluster.</summary>
-    internal async Task RunAsync(Func<TestCluster, Task> test)
+    /// <summary>Runs a test that works with either store. The default is the quorum.</summary>
+    internal Task RunAsync(Func<TestCluster, Task> test) => RunAsync(TestCluster.SelectedStore ?? StoreKind.Quorum, test);
+
+    /// <summary>Runs a test on a cluster with the given store.</summary>
+    internal async Task RunAsync(StoreKind kind, Func<TestCluster, Task> test)
     {
+        if (_cluster?.Kind != kind)
+        {
+            await DisposeAsync();
+        }
         _cluster ??= await TestCluster.StartWithNetworkAsync(
             server,
+            kind,
             "--StreamCoord:Authorization:Enabled=true",
             "--StreamCoord:Orleans:TrustNetwork=true"
         );
@@ -40,8 +49,7 @@ public sealed class SharedCluster(PostgreSqlServer server) : IAsyncLifetime
         catch
         {
             _cluster.PrintLogs();
-            await _cluster.DisposeAsync();
-            _cluster = null;
+            await DisposeAsync();
             throw;
         }
     }

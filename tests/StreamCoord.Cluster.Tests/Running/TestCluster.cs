@@ -3,16 +3,15 @@ using System.Diagnostics;
 using System.Net;
 using System.Text;
 using System.Text.Json;
-using Npgsql;
+using System.Text.RegularExpressions;
 using StreamCoord.Cluster.Tests.Faults;
-using StreamCoord.Grains.Storage;
 using StreamCoord.TestSupport;
 using StreamCoord.TestSupport.Databases;
 using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Cluster.Tests.Running;
 
-/// <summary>Three silos with their own PostgreSQL database. Owns their processes and directories. Thread-safe.</summary>
+/// <summary>Three silos with their own quorum or database. Owns their processes and directories. Thread-safe.</summary>
 internal sealed class TestCluster : IAsyncDisposable
 {
     public const int NodeCount = 3;
@@ -21,8 +20,6 @@ internal sealed class TestCluster : IAsyncDisposable
     /// <summary>The topic id of <c>__znodes</c> in every cluster.</summary>
     public const string TreeTopicId = "5a6e6f64657340008000000000000001";
 
-    private const string ScriptFolder = "db/postgresql/";
-
     /// <summary>The request timeout, after which clients try another silo.</summary>
     private static readonly TimeSpan RequestLimit = TimeSpan.FromSeconds(3);
 
@@ -30,25 +27,23 @@ internal sealed class TestCluster : IAsyncDisposable
     private readonly string _clockLibrary;
     private readonly string[] _options;
     private volatile ClusterNode[] _nodes;
-    private readonly NpgsqlDataSource _reads;
     private string? _clusterId;
 
-    private TestCluster(
-        PostgreSqlServer server,
-        string database,
-        ClusterNetwork? network,
-        TemporaryDirectory directory,
-        string clockLibrary,
-        string[] options
-    )
+    private TestCluster(ITestStore store, ClusterNetwork? network, TemporaryDirectory directory, string clockLibrary, string[] options)
     {
-        (Server, Database, Network, _directory, _clockLibrary, _options) = (server, database, network, directory, clockLibrary, options);
-        // Pooled, because monitors poll many times per second and each connection starts a server process.
-        _reads = NpgsqlDataSource.Create(PostgreSqlServer.Pooled(database));
+        (Store, Network, _directory, _clockLibrary, _options) = (store, network, directory, clockLibrary, options);
         _nodes = [.. Enumerable.Range(1, NodeCount).Select(CreateNode)];
     }
 
-    public PostgreSqlServer Server { get; }
+    /// <summary>The store that <c>STREAMCOORD_TEST_STORE</c> selects for all tests that can use either; null if it is not set.</summary>
+    public static StoreKind? SelectedStore =>
+        Environment.GetEnvironmentVariable("STREAMCOORD_TEST_STORE") is { Length: > 0 } name
+            ? Enum.Parse<StoreKind>(name, ignoreCase: true)
+            : null;
+
+    public ITestStore Store { get; }
+
+    public StoreKind Kind => Store is TestQuorum ? StoreKind.Quorum : StoreKind.PostgreSql;
 
     /// <summary>The network between the silos' namespaces, the clients and the database. Null if all use the loopback address.</summary>
     public ClusterNetwork? Network { get; }
@@ -56,37 +51,30 @@ internal sealed class TestCluster : IAsyncDisposable
     /// <summary>The nodes that are expected to serve.</summary>
     public IReadOnlyList<ClusterNode> Nodes => _nodes;
 
-    public string Database { get; }
+    public TestDatabase Database => (TestDatabase)Store;
 
-    /// <summary>True from when the database is replaced by an older or an empty one until it is recovered.</summary>
-    public bool IsDatabaseLost { get; set; }
+    public TestQuorum Quorum => (TestQuorum)Store;
 
-    /// <summary>Starts the three silos at once on a fresh database and waits until they serve.</summary>
-    public static Task<TestCluster> StartAsync(PostgreSqlServer server, params string[] options) => StartAsync(server, null, null, options);
+    /// <summary>True from when the store is replaced by an older or an empty one until it is recovered.</summary>
+    public bool IsStoreLost { get; set; }
+
+    /// <summary>Starts the three silos at once on a new store and waits until they serve.</summary>
+    public static Task<TestCluster> StartAsync(PostgreSqlServer server, StoreKind kind, params string[] options) =>
+        StartAsync(server, kind, null, null, options);
 
     /// <summary>Starts a cluster with another build of the silo.</summary>
-    public static Task<TestCluster> StartBuildAsync(PostgreSqlServer server, string build) => StartAsync(server, null, build, []);
-
-    /// <summary>Creates a database for a cluster.</summary>
-    public static Task<string> CreateDatabaseAsync(PostgreSqlServer server) =>
-        server.CreateDatabaseAsync(
-            typeof(Database)
-                .Assembly.GetManifestResourceNames()
-                .Where(name => name.StartsWith(ScriptFolder, StringComparison.Ordinal))
-                .Order(StringComparer.Ordinal)
-                .Select(ReadScript)
-        );
+    public static Task<TestCluster> StartBuildAsync(PostgreSqlServer server, StoreKind kind, string build) =>
+        StartAsync(server, kind, null, build, []);
 
     /// <summary>Starts a cluster with a partitionable network, if the process has permission to create one.</summary>
-    public static async Task<TestCluster> StartWithNetworkAsync(PostgreSqlServer server, params string[] options)
+    public static async Task<TestCluster> StartWithNetworkAsync(PostgreSqlServer server, StoreKind kind, params string[] options)
     {
         ClusterNetwork? network = await ClusterNetwork.TryCreateAsync();
         if (network is not null)
         {
             await Task.WhenAll(Enumerable.Range(1, NodeCount).Select(network.AddAsync));
-            await server.ListenAtAsync(network.AddressOf(ClusterNetwork.Database));
         }
-        return await StartAsync(server, network, null, options);
+        return await StartAsync(server, kind, network, null, options);
     }
 
     public ClusterNode Node(int number) => Nodes.Single(node => node.Number == number);
@@ -138,6 +126,19 @@ internal sealed class TestCluster : IAsyncDisposable
             Assert.True(since.Elapsed < WholeLimit, $"After {since.Elapsed} node {node.Number} is not in sync.");
             await Task.Delay(50, TestContext.Current.CancellationToken);
         }
+    }
+
+    /// <summary>Waits until a silo's response matches a regular expression.</summary>
+    public static async Task AwaitAnswerAsync(ClusterNode node, string path, string expected)
+    {
+        var since = Stopwatch.StartNew();
+        HttpAnswer? answer;
+        do
+        {
+            answer = await SendAsync(node, HttpMethod.Get, path);
+            Assert.True(since.Elapsed < WholeLimit, $"{path} of node {node.Number} lacks '{expected}': {answer?.Body}");
+            await Task.Delay(100, TestContext.Current.CancellationToken);
+        } while (answer is not { Status: HttpStatusCode.OK } || !Regex.IsMatch(answer.Body, expected));
     }
 
     /// <summary>Waits until the ZooKeeper server list contains exactly these silos, running or not.</summary>
@@ -259,43 +260,7 @@ internal sealed class TestCluster : IAsyncDisposable
         return Convert.ToHexStringLower(Base64Url.DecodeFromChars(topic.RootElement.GetProperty("topic_id").GetString()));
     }
 
-    public async Task<IReadOnlyList<PartitionRow>> ReadRowsAsync()
-    {
-        try
-        {
-            return await ReadOnceAsync();
-        }
-        catch (NpgsqlException)
-        {
-            // The database was stopped, so the pooled connections are broken.
-            _reads.Clear();
-            return await ReadOnceAsync();
-        }
-    }
-
-    private async Task<IReadOnlyList<PartitionRow>> ReadOnceAsync()
-    {
-        await using NpgsqlCommand command = _reads.CreateCommand(
-            "SELECT topic_id, partition, replicas, leader_epoch, leader_node, in_sync_set, version FROM partition_leadership"
-        );
-        await using NpgsqlDataReader reader = await command.ExecuteReaderAsync();
-        List<PartitionRow> rows = [];
-        while (await reader.ReadAsync())
-        {
-            rows.Add(
-                new(
-                    reader.GetString(0),
-                    reader.GetInt32(1),
-                    reader.GetString(2),
-                    reader.GetInt32(3),
-                    reader.GetInt32(4),
-                    reader.GetString(5),
-                    reader.GetInt64(6)
-                )
-            );
-        }
-        return rows;
-    }
+    public Task<IReadOnlyList<PartitionRow>> ReadRowsAsync() => Store.ReadRowsAsync();
 
     public async Task<ClusterNode> FindLeaderAsync(string topicId, int partition) =>
         Node((await ReadRowsAsync()).Single(row => row.TopicId == topicId && row.Partition == partition).Leader);
@@ -336,21 +301,25 @@ internal sealed class TestCluster : IAsyncDisposable
         {
             await node.DisposeAsync();
         }
-        await _reads.DisposeAsync();
+        await Store.DisposeAsync();
         _directory.Dispose();
         if (Network is not null)
         {
-            await Server.ListenAtAsync("");
             await Network.DisposeAsync();
         }
     }
 
-    private static async Task<TestCluster> StartAsync(PostgreSqlServer server, ClusterNetwork? network, string? build, string[] options)
+    private static async Task<TestCluster> StartAsync(
+        PostgreSqlServer server,
+        StoreKind kind,
+        ClusterNetwork? network,
+        string? build,
+        string[] options
+    )
     {
         var directory = new TemporaryDirectory();
         var cluster = new TestCluster(
-            server,
-            await CreateDatabaseAsync(server),
+            kind == StoreKind.Quorum ? new TestQuorum(network, directory.Path) : await TestDatabase.StartAsync(server, network),
             network,
             directory,
             await WallClock.BuildAsync(directory.Path),
@@ -378,23 +347,14 @@ internal sealed class TestCluster : IAsyncDisposable
         new(
             number,
             _directory.Combine($"data{number}"),
-            Network?.PlaceOf(number) ?? SiloPlace.Loopback,
+            Network is null ? SiloPlace.Loopback : Network.PlaceOf(number) with { UsesDefaultListeners = Kind == StoreKind.Quorum },
             WallClock.Create(_clockLibrary, $"node{number}"),
             [
-                $"--StreamCoord:NodeId={number}",
-                $"--StreamCoord:Cluster:ConnectionString={FindDatabase()}",
+                .. Store.OptionsOf(number),
                 "--StreamCoord:ZNodes:TopicReadable=true",
                 "--Logging:LogLevel:StreamCoord.Grains.Replicas=Debug",
                 .. _options,
             ]
-        );
-
-    // Tests use the database's Unix socket, which network cuts do not affect.
-    private string FindDatabase() =>
-        PostgreSqlServer.Pooled(
-            Network is null
-                ? Database
-                : new NpgsqlConnectionStringBuilder(Database) { Host = Network.AddressOf(ClusterNetwork.Database) }.ToString()
         );
 
     private async Task<string?> FindWhatIsMissingAsync()
@@ -406,7 +366,13 @@ internal sealed class TestCluster : IAsyncDisposable
                 return $"node {node.Number} is not ready.";
             }
         }
+        var quorum = Store as TestQuorum;
+        await (quorum?.EnsureJoinedAsync() ?? Task.CompletedTask);
         IReadOnlyList<PartitionRow> rows = await ReadRowsAsync();
+        if (quorum is not null && quorum.Voters.Count() != NodeCount)
+        {
+            return $"the voters are {string.Join(", ", quorum.Voters)}.";
+        }
         return rows.FirstOrDefault(row => row.TopicId == TreeTopicId && row.ReplicaCount < Nodes.Count) is { } small ? $"{small}"
             : rows.FirstOrDefault(row =>
                 row.InSyncCount < Math.Min(row.ReplicaCount, NodeCount) || row.Leader < 0 && row.TopicId == TreeTopicId
@@ -414,11 +380,5 @@ internal sealed class TestCluster : IAsyncDisposable
                 is { } lacking
                 ? $"{lacking}"
             : null;
-    }
-
-    private static string ReadScript(string name)
-    {
-        using var reader = new StreamReader(typeof(Database).Assembly.GetManifestResourceStream(name)!);
-        return reader.ReadToEnd();
     }
 }

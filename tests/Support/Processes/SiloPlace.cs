@@ -9,4 +9,7 @@ public sealed record SiloPlace(string Address, IReadOnlyList<string> Command)
 {
     /// <summary>An ordinary process on the loopback address.</summary>
     public static SiloPlace Loopback { get; } = new("127.0.0.1", []);
+
+    /// <summary>Whether the silo chooses its listeners itself. Only for a silo with its own network namespace.</summary>
+    public bool UsesDefaultListeners { get; init; }
 }

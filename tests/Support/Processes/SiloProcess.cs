@@ -185,7 +185,7 @@ public sealed class SiloProcess : IAsyncDisposable
             "dotnet",
             assembly,
             $"--StreamCoord:DataDirectory={dataDirectory}",
-            .. ListenerKeys.Select(key => $"--StreamCoord:{key}={place.Address}:0"),
+            .. (place.UsesDefaultListeners ? [] : ListenerKeys).Select(key => $"--StreamCoord:{key}={place.Address}:0"),
             .. options,
         ];
         return new SiloProcess(
