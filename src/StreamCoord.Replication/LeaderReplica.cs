@@ -131,6 +131,18 @@ public sealed class LeaderReplica
         FindPeers(nowMs);
     }
 
+    /// <summary>
+    /// Continues the followers' lag from this leader's previous term. A coordinator begins a term after each failed write, so a silent
+    /// follower would otherwise stay in sync and block every write.
+    /// </summary>
+    public void InheritLag(LeaderReplica previous)
+    {
+        foreach ((NodeId node, PeerProgress peer) in _peers)
+        {
+            peer.CaughtUpMs = previous._peers.GetValueOrDefault(node, peer).CaughtUpMs;
+        }
+    }
+
     /// <summary>Applies new options.</summary>
     public void Configure(ReplicationOptions options)
     {

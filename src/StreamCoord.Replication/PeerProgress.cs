@@ -52,7 +52,7 @@ internal sealed class PeerProgress
     public long? AnsweredSentMs { get; private set; }
 
     /// <summary>When the follower was last known to be caught up; <see cref="long.MinValue"/> if its new replica never was.</summary>
-    public long CaughtUpMs { get; private set; }
+    public long CaughtUpMs { get; set; }
 
     /// <summary>True if the node was declared dead and has not replied since.</summary>
     public bool IsUnreachable { get; set; }

@@ -12,6 +12,9 @@ public sealed class QuorumFaultTests(SharedCluster shared, ITestOutputHelper out
 {
     private static readonly TimeSpan FailOverLimit = TimeSpan.FromSeconds(15);
 
+    /// <summary>Across a bridge no silo is declared dead, so a follower leaves the in-sync replicas only after this lag.</summary>
+    private static readonly TimeSpan LagMax = TimeSpan.FromSeconds(10);
+
     [Fact]
     public Task CutsAtTheRaftLeader_StopWritesOnlyBriefly() => shared.RunAsync(StoreKind.Quorum, async cluster =>
         {
@@ -34,10 +37,11 @@ public sealed class QuorumFaultTests(SharedCluster shared, ITestOutputHelper out
                 output.WriteLine($"{TimeProvider.System.GetUtcNow():HH:mm:ss.fff} {cut.What}: {string.Join(' ', cut.Ways)}");
 
                 Func<Task> heal = await network.CutAsync(cut.Ways);
-                await AwaitWritesAsync(traffic);
+                await AwaitWritesAsync(traffic, isBridge: around == cuts[^1]);
                 await heal();
                 await cluster.AwaitWholeAsync();
             }
+            await traffic.AwaitProgressAsync();
             await traffic.CheckAsync();
         });
 
@@ -79,10 +83,11 @@ public sealed class QuorumFaultTests(SharedCluster shared, ITestOutputHelper out
             await traffic.CheckDisksAsync();
         });
 
-    private async Task AwaitWritesAsync(Traffic traffic)
+    private async Task AwaitWritesAsync(Traffic traffic, bool isBridge = false)
     {
-        TimeSpan down = await traffic.AwaitProgressAsync();
+        // An HTTP append calls the topic's grain, which may be across the broken link.
+        TimeSpan down = await traffic.AwaitProgressAsync(includesHttpAppends: !isBridge);
         output.WriteLine($"Znodes and every partition are written again after {down.TotalMilliseconds:0} ms.");
-        Assert.InRange(down, TimeSpan.Zero, FailOverLimit);
+        Assert.InRange(down, TimeSpan.Zero, isBridge ? LagMax + FailOverLimit : FailOverLimit);
     }
 }

@@ -37,6 +37,27 @@ public sealed class LeaderReplicaTests
     }
 
     [Fact]
+    public void SilentFollower_LeavesOnTime_AlthoughTheLeaderBeginsANewTerm()
+    {
+        LeaderReplica first = Lead([A, B, C]);
+        Answer(first, B, acknowledged: 10, nowMs: 3_000);
+        var second = new LeaderReplica(
+            A,
+            first.Epoch.Next(),
+            new FixedLog((3, 10)),
+            first.InSync,
+            [A.Node, B.Node, C.Node],
+            Options,
+            nowMs: 4_000
+        );
+
+        second.InheritLag(first);
+
+        Assert.Null(second.ProposeChange(5_000));
+        Assert.Equal([A, B], second.ProposeChange(5_001)!.Members);
+    }
+
+    [Fact]
     public void BelowMinInsync_NothingMoreIsCommitted()
     {
         LeaderReplica leader = Lead([A], Options with { InSyncMin = 2 });

@@ -225,10 +225,12 @@ internal sealed partial class PartitionReplica : IDisposable
                         $"The leadership of partition {Partition} is being handed over. Refresh metadata and retry."
                     )
                     : await RecoverAsync();
+                // Read before the claim, which ends that term.
+                LeaderReplica? previous = Volatile.Read(ref _leader);
                 LeadershipRow won = await _claims.ClaimAsync(written, isNewTerm);
                 await Log.BeginEpochAsync(won.LeaderEpoch);
                 Offset end = Log.EndOffset;
-                BeginEpoch(won);
+                BeginEpoch(won, previous);
                 return (won.LeaderEpoch, end);
             }
             return (Log.Epoch, Log.EndOffset);
@@ -524,13 +526,17 @@ internal sealed partial class PartitionReplica : IDisposable
         return Log.LastEpoch;
     }
 
-    private void BeginEpoch(LeadershipRow won)
+    private void BeginEpoch(LeadershipRow won, LeaderReplica? previous)
     {
         Invariant.Holds(won.LeaderNode == Self.Node && won.InSync.Contains(Self));
         lock (_gate)
         {
             (_follower, _commits) = (null, default);
             var leader = new LeaderReplica(Self, won.LeaderEpoch, _view, won.InSync, won.Replicas, _options, _context.Clock.NowMs);
+            if (previous is not null)
+            {
+                leader.InheritLag(previous);
+            }
             Volatile.Write(ref _leader, leader);
             leader.TableSays(_row.LeaderEpoch, _row.InSync);
             leader.ReplicateTo(_row.Replicas, _context.Clock.NowMs);

@@ -77,14 +77,15 @@ internal sealed class Traffic : IDisposable
     /// <summary>
     /// Waits for new acknowledgements of znode writes and of appends to every partition of both topics. Returns the elapsed time.
     /// </summary>
-    public async Task<TimeSpan> AwaitProgressAsync()
+    public async Task<TimeSpan> AwaitProgressAsync(bool includesHttpAppends = true)
     {
         long since = Stopwatch.GetTimestamp();
         while (
             Enumerable
                 .Range(0, Partitions)
-                .Any(partition => Http.FirstAfter(partition, since) is null || Kafka.FirstAfter(partition, since) is null)
-            || !ZNodes.WrittenAt.Any(at => at > since)
+                .Any(partition =>
+                    (includesHttpAppends && Http.FirstAfter(partition, since) is null) || Kafka.FirstAfter(partition, since) is null
+                ) || !ZNodes.WrittenAt.Any(at => at > since)
         )
         {
             Assert.True(Stopwatch.GetElapsedTime(since) < TestCluster.WholeLimit, $"Nothing is acknowledged any more. {Describe()}");
