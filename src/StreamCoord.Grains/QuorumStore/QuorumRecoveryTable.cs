@@ -55,7 +55,7 @@ internal sealed class QuorumRecoveryTable(QuorumMember quorum) : IRecoveryTable
                     return null;
                 }
                 RecoveryReport[] reports = [.. state.RowsOf(Reports).Values.Select(row => RecoveryReport.Parse(row.Value))];
-                RecoveryPlan plan = RecoveryPlan.Decide(reports, NodeList.Parse(request.Value).ToHashSet());
+                RecoveryPlan plan = RecoveryPlan.Decide(reports, NodeList.Parse(request.Value).ToHashSet(), [.. LeadershipRows.All(state)]);
                 if (plan.Missing.Count > 0)
                 {
                     return $"node {string.Join(", ", plan.Missing)} to start with its data; if that is lost, recover again with --without";

@@ -19,13 +19,23 @@ internal sealed record RecoveryPlan(
     /// <summary>Computes the plan. Pure.</summary>
     /// <param name="reports">The reports received so far, one per node.</param>
     /// <param name="without">The nodes whose data directories are permanently lost.</param>
+    /// <param name="survived">
+    /// A voter's copy of the table. It has the changes of the last seconds, which a follower has not stored yet. Its last changes may be
+    /// uncommitted, so a reported row of the same version takes precedence.
+    /// </param>
     /// <remarks>
     /// Only an in-sync or eligible replica changes a partition's row, and it stores the new row before acting on it. So the newest reported
     /// row is current once all its in-sync and eligible replicas have reported. If one of them is lost, newer rows may have existed, and
     /// the replica with the newest log becomes the leader. That log has every record acknowledged by more replicas than were lost.
     /// </remarks>
-    public static RecoveryPlan Decide(IReadOnlyList<RecoveryReport> reports, IReadOnlySet<NodeId> without)
+    public static RecoveryPlan Decide(
+        IReadOnlyList<RecoveryReport> reports,
+        IReadOnlySet<NodeId> without,
+        IReadOnlyList<LeadershipRow>? survived = null
+    )
     {
+        survived ??= [];
+        HashSet<TopicId> existing = [.. survived.Select(row => row.TopicId)];
         Dictionary<ReplicaId, Known> known = reports
             .Where(report => !without.Contains(new NodeId(report.NodeId)))
             .ToDictionary(report => report.Replica, Known.Of);
@@ -36,6 +46,7 @@ internal sealed record RecoveryPlan(
         foreach (
             LeadershipRow row in known
                 .Values.SelectMany(each => each.Rows.Values)
+                .Concat(survived)
                 .GroupBy(row => (row.TopicId, row.Partition))
                 .Select(group => group.MaxBy(row => row.InSync.Version)!)
         )
@@ -53,7 +64,9 @@ internal sealed record RecoveryPlan(
             {
                 missing.UnionWith(needed.Select(node => node.Value));
             }
-            else if (mayLead.Any(replica => known.TryGetValue(replica, out Known? one) && one.HasDeleted(row)))
+            else if (
+                !existing.Contains(row.TopicId) && mayLead.Any(replica => known.TryGetValue(replica, out Known? one) && one.HasDeleted(row))
+            )
             {
                 // The topic was deleted while the node that reported this row was offline.
             }
@@ -102,8 +115,9 @@ internal sealed record RecoveryPlan(
                 .Where(pair => row.Keeps(pair.Key) && pair.Value.Logs.ContainsKey((row.TopicId, row.Partition)))
                 .Select(pair => pair.Key),
         ];
+        // A partition that was never written has no log, even on an in-sync replica.
         return candidates.Length == 0
-            ? null
+            ? known.Keys.Where(row.InSync.MayLead).Cast<ReplicaId?>().FirstOrDefault()
             : candidates.MaxBy(replica =>
             {
                 RecoveryReport.Log log = known[replica].Logs[(row.TopicId, row.Partition)];

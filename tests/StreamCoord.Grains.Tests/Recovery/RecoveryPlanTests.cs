@@ -74,6 +74,27 @@ public sealed class RecoveryPlanTests
     }
 
     [Fact]
+    public void PartitionThatWasNeverWritten_IsNotLost()
+    {
+        RecoveryReport empty = Report(1, Row(4, [3, 1], replicas: "3,1"), epoch: 0, end: 0) with { Logs = [] };
+
+        RecoveryPlan plan = RecoveryPlan.Decide([empty], new HashSet<NodeId> { new(3) });
+
+        Assert.Equal([Replicas[0]], Assert.Single(plan.Rows).InSync.Members);
+    }
+
+    [Fact]
+    public void RowThatAFollowerHasNotStoredYet_IsTakenFromItsQuorumLog()
+    {
+        RecoveryReport.Row created = Row(1, [3, 1], replicas: "3,1");
+        RecoveryReport follower = Report(1, created, epoch: 1, end: 10) with { Rows = [] };
+
+        RecoveryPlan plan = RecoveryPlan.Decide([follower], new HashSet<NodeId> { new(3) }, [created.ToRow()]);
+
+        Assert.Equal([Replicas[0]], Assert.Single(plan.Rows).InSync.Members);
+    }
+
+    [Fact]
     public void TopicThatAReplicaHasDeleted_DoesNotComeBack()
     {
         RecoveryReport deleted = new("c", 1, Replicas[0].Incarnation.Value, [], []);
