@@ -92,7 +92,8 @@ internal sealed partial class Controller : IDisposable
         bool isShown = row.LeaderEpoch.Value <= 0 && row.InSync.Members[0].Node == (row.LeaderNode ?? row.InSync.Members[0].Node);
         if (!isShown && _term is not null && _names.TryGetValue(row.TopicId, out string? topic))
         {
-            _publications.Add((topic, row.Partition));
+            // Each publication reads all of the topic's rows, so many changes are published together.
+            _publications.Add((topic, _publications.HasBacklog ? Publication.All : row.Partition));
         }
     }
 

@@ -21,6 +21,18 @@ internal sealed partial class WorkQueue<T>(Func<T, Task> handle, TimeProvider ti
     private readonly CancellationTokenSource _closed = new();
     private int _workers;
 
+    /// <summary>True if more items wait than the workers can take at once.</summary>
+    public bool HasBacklog
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _order.Count > WorkersMax;
+            }
+        }
+    }
+
     /// <summary>Queues an item unless it is already waiting.</summary>
     public void Add(T item)
     {

@@ -252,7 +252,7 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain
         // The topic's grain may be on a silo of a version that does not have this internal topic.
         Task<TopicReply> asked = parts.InternalTopics.Describe(_partition.Topic) is { } own
             ? Task.FromResult(TopicReply.Done(own))
-            : GrainFactory.GetGrain<ITopicGrain>(_partition.Topic).Describe();
+            : parts.Lookups.DescribeAsync(_partition.Topic, GrainFactory.GetGrain<ITopicGrain>(_partition.Topic).Describe);
         if (await FindCachedAsync(asked) is { } heard)
         {
             await AdoptAsync(heard);

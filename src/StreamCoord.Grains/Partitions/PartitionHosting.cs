@@ -47,6 +47,7 @@ public static class PartitionHosting
         services.AddSingleton<FenceHolders>();
         services.AddSingleton<LeaderAppends>();
         services.AddSingleton<LocalPartitions>();
+        services.AddSingleton<TopicLookups>();
         services.AddSingleton<PartitionServices>();
         services.AddSingleton<ILocalPartitions>(provider => provider.GetRequiredService<LocalPartitions>());
         services.AddSingleton<ICopyProgress>(provider => provider.GetRequiredService<LocalPartitions>());
