@@ -107,7 +107,7 @@ static async Task<int> RunAsync(string[] args)
                 recipes SILO             locks, and watches of 10,000 sessions
                 streams SILO             Orleans stream events from grain to grain
                 processing SILO          windowed counts over a backlog and at 200,000 events/s
-                cluster SILO [rate|latency|kill|stop|catchup|partitions ...]   replication and failover with three silos
+                cluster SILO [postgresql] [start|idle|rate|latency|kill|stop|catchup|partitions|move ...]   three silos
                 growth SILO [partitions|wide|producers|groups|watches|topic ...]    costs at three sizes; writes growth.svg
                 micro [OPTIONS]          BenchmarkDotNet on the codec, for example --filter '*'
                 """

@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
 using StreamCoord.Benchmarks.Kafka;
 using StreamCoord.Grains.Storage;
 using StreamCoord.TestSupport;
@@ -7,8 +9,8 @@ using Partition = StreamCoord.Protocol.Kafka.Messages.MetadataResponse.MetadataR
 
 namespace StreamCoord.Benchmarks.Cluster;
 
-/// <summary>Three silos sharing one PostgreSQL server, machine and disk. Owns their processes. Not thread-safe.</summary>
-internal sealed class BenchmarkCluster : IAsyncDisposable
+/// <summary>Three silos on one machine and disk, with a quorum or PostgreSQL. Owns their processes. Not thread-safe.</summary>
+internal sealed partial class BenchmarkCluster : IAsyncDisposable
 {
     public const int NodeCount = 3;
 
@@ -17,35 +19,32 @@ internal sealed class BenchmarkCluster : IAsyncDisposable
     private readonly TemporaryDirectory _directory = new();
     private readonly PostgreSqlServer _server = new();
     private readonly SiloProcess?[] _silos = new SiloProcess?[NodeCount];
-    private string _database = "";
+    private string _store = $"--StreamCoord:Cluster:Nodes={QuorumAddresses.Choose(NodeCount)}";
 
     public int[] ProcessIds => [.. _silos.OfType<SiloProcess>().Select(silo => silo.Id)];
 
-    public static async Task<BenchmarkCluster> StartAsync()
+    public static async Task<BenchmarkCluster> StartAsync(bool usesDatabase)
     {
         var cluster = new BenchmarkCluster();
-        cluster._database = await cluster._server.CreateDatabaseAsync(
-            typeof(Database)
-                .Assembly.GetManifestResourceNames()
-                .Where(name => name.StartsWith(ScriptFolder, StringComparison.Ordinal))
-                .Order(StringComparer.Ordinal)
-                .Select(ReadScript)
-        );
-        for (int node = 1; node <= NodeCount; node++)
+        if (usesDatabase)
         {
-            await cluster.StartAsync(node);
+            string database = await cluster._server.CreateDatabaseAsync(
+                typeof(Database)
+                    .Assembly.GetManifestResourceNames()
+                    .Where(name => name.StartsWith(ScriptFolder, StringComparison.Ordinal))
+                    .Order(StringComparer.Ordinal)
+                    .Select(ReadScript)
+            );
+            cluster._store = $"--StreamCoord:Cluster:ConnectionString={PostgreSqlServer.Pooled(database)}";
         }
+        await cluster.StartAllAsync();
         return cluster;
     }
 
     public SiloProcess Silo(int node) => _silos[node - 1]!;
 
     public async Task StartAsync(int node) =>
-        _silos[node - 1] = await SiloProcess.StartAsync(
-            _directory.Combine($"data{node}"),
-            $"--StreamCoord:Cluster:ConnectionString={PostgreSqlServer.Pooled(_database)}",
-            $"--StreamCoord:NodeId={node}"
-        );
+        _silos[node - 1] = await SiloProcess.StartAsync(_directory.Combine($"data{node}"), _store, $"--StreamCoord:NodeId={node}");
 
     public async Task StartAllAsync() => await Task.WhenAll(Enumerable.Range(1, NodeCount).Select(StartAsync));
 
@@ -100,6 +99,24 @@ internal sealed class BenchmarkCluster : IAsyncDisposable
             ? first.LeaderId
             : null;
 
+    /// <summary>The Raft leader that node 1 logged last; null with PostgreSQL.</summary>
+    public int? FindRaftLeader() =>
+        LastRaftLeader().Match(Silo(1).Output) is { Success: true } line
+            ? int.Parse(line.Groups[1].Value, CultureInfo.InvariantCulture)
+            : null;
+
+    /// <summary>Waits until every silo reports that another one may be stopped.</summary>
+    public async Task AwaitHealthyAsync()
+    {
+        foreach (SiloProcess silo in _silos.OfType<SiloProcess>())
+        {
+            while (!(await silo.Http.GetAsync("/health/in-sync")).IsSuccessStatusCode)
+            {
+                await Task.Delay(50);
+            }
+        }
+    }
+
     /// <summary>True if every partition of a topic has a leader and all replicas are in sync.</summary>
     public bool IsInSync(string topic) =>
         Describe(topic) is { Count: > 0 } partitions
@@ -129,4 +146,7 @@ internal sealed class BenchmarkCluster : IAsyncDisposable
         using var reader = new StreamReader(typeof(Database).Assembly.GetManifestResourceStream(name)!);
         return reader.ReadToEnd();
     }
+
+    [GeneratedRegex(@"Node (\d+) leads the quorum", RegexOptions.RightToLeft)]
+    private static partial Regex LastRaftLeader();
 }

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Net.Sockets;
 using StreamCoord.Benchmarks.Kafka;
+using StreamCoord.Benchmarks.Machine;
 using StreamCoord.Benchmarks.Measuring;
 using StreamCoord.TestSupport.Processes;
 
@@ -14,31 +15,63 @@ namespace StreamCoord.Benchmarks.Cluster;
 internal static class ClusterLoad
 {
     private const int Rounds = 3;
-    private const int Kills = 20;
+    private const int Kills = 21;
+    private const int IdleRounds = 8;
     private const int Stops = 6;
     private const string Topic = "replicated";
 
-    /// <summary>Runs the named measurements (rate, latency, kill, stop, catchup, partitions), or all if none is named.</summary>
+    /// <summary>Runs the named measurements or, if none is named, all. The word "postgresql" selects that store.</summary>
     public static async Task RunAsync(string assembly, IReadOnlyCollection<string> what)
     {
         SiloProcess.Assembly = Path.GetFullPath(assembly);
-        await using BenchmarkCluster cluster = await BenchmarkCluster.StartAsync();
-        await cluster.CreateTopicAsync(Topic, 1);
+        bool usesDatabase = what.Contains("postgresql");
+        long since = Stopwatch.GetTimestamp();
+        await using BenchmarkCluster cluster = await StartAsync(usesDatabase);
+        TimeSpan start = Stopwatch.GetElapsedTime(since);
         (string, Func<BenchmarkCluster, Task>)[] all =
         [
+            ("start", _ => Console.Out.WriteLineAsync($"first start to the first replicated record: {start.TotalSeconds:N1} s")),
+            ("idle", _ => MeasureIdleAsync(cluster, usesDatabase)),
             ("rate", ReplicationLoad.RunAsync),
             ("latency", MeasureLatencyAsync),
             ("kill", MeasureKillsAsync),
             ("stop", MeasureStopsAsync),
             ("catchup", MeasureCatchUpAsync),
             ("partitions", MeasurePartitionsAsync),
+            ("move", LeadershipMoveLoad.RunAsync),
         ];
         foreach ((string name, Func<BenchmarkCluster, Task> measure) in all)
         {
-            if (what.Count == 0 || what.Contains(name))
+            if (what.Count == (usesDatabase ? 1 : 0) || what.Contains(name))
             {
                 await measure(cluster);
             }
+        }
+    }
+
+    private static async Task<BenchmarkCluster> StartAsync(bool usesDatabase)
+    {
+        BenchmarkCluster cluster = await BenchmarkCluster.StartAsync(usesDatabase);
+        await cluster.CreateTopicAsync(Topic, 1);
+        await AppendAsync(cluster);
+        return cluster;
+    }
+
+    // Both clusters run at the same time, so that the machine's noise affects them equally. The first rounds include JIT compilation.
+    private static async Task MeasureIdleAsync(BenchmarkCluster cluster, bool usesDatabase)
+    {
+        const int Seconds = 20;
+        await using BenchmarkCluster other = await StartAsync(!usesDatabase);
+        var quorum = new ProcessTree((usesDatabase ? other : cluster).ProcessIds);
+        var database = new ProcessTree((usesDatabase ? cluster : other).ProcessIds);
+        for (int round = 0; round < IdleRounds; round++)
+        {
+            (TimeSpan quorumBefore, TimeSpan databaseBefore) = (quorum.CpuTime(), database.CpuTime());
+            await Task.Delay(TimeSpan.FromSeconds(Seconds));
+            Console.WriteLine(
+                $"idle CPU of three silos, ms/s: quorum {(quorum.CpuTime() - quorumBefore).TotalMilliseconds / Seconds:N1}, "
+                    + $"PostgreSQL {(database.CpuTime() - databaseBefore).TotalMilliseconds / Seconds:N1}"
+            );
         }
     }
 
@@ -80,22 +113,26 @@ internal static class ClusterLoad
         return latencies;
     }
 
+    // Kills the partition's leader, a follower and the Raft leader in turn.
     private static async Task MeasureKillsAsync(BenchmarkCluster cluster)
     {
         var latencies = new Latencies();
         for (int kill = 0; kill < Kills; kill++)
         {
-            int leader = cluster.FindLeader(Topic)!.Value;
+            await cluster.AwaitHealthyAsync();
+            (int leader, int? raftLeader) = (cluster.FindLeader(Topic)!.Value, cluster.FindRaftLeader());
+            int victim = new[] { leader, leader % BenchmarkCluster.NodeCount + 1, raftLeader ?? leader }[kill % 3];
             long since = Stopwatch.GetTimestamp();
-            await cluster.KillAsync(leader);
+            await cluster.KillAsync(victim);
             await AppendAsync(cluster);
-            latencies.Add(Stopwatch.GetElapsedTime(since));
-            Console.Write(string.Create(CultureInfo.InvariantCulture, $"{Stopwatch.GetElapsedTime(since).TotalMilliseconds:N0} "));
-            await cluster.StartAsync(leader);
+            TimeSpan outage = Stopwatch.GetElapsedTime(since);
+            latencies.Add(outage);
+            string role = (victim == leader ? "leader" : "follower") + (victim == raftLeader ? " and Raft leader" : "");
+            Console.WriteLine($"{role}: {outage.TotalMilliseconds:N0} ms");
+            await cluster.StartAsync(victim);
             await cluster.AwaitInSyncAsync(Topic);
         }
-        Console.WriteLine("ms");
-        latencies.Report($"kill -9 of the leader to the next acknowledged record, {Kills} times");
+        latencies.Report($"kill -9 of a silo to the next acknowledged record, {Kills} times");
     }
 
     private static async Task MeasureStopsAsync(BenchmarkCluster cluster)
