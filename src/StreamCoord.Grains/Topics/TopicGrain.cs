@@ -380,7 +380,7 @@ internal sealed partial class TopicGrain(
         {
             return TopicReply.Refused(
                 ErrorCode.RequestTimedOut,
-                $"Topic '{Name}' was not created, because the leadership table is unavailable: " + $"{outage} Retry when it is available."
+                $"Topic '{Name}' was not created, because the quorum or database is unavailable: {outage} Retry when it is available."
             );
         }
         ZNodeReply created = await store.CreateAsync(Name, topicId, assignment, configs);
