@@ -22,11 +22,11 @@ internal static class ClusterMembership
     /// <summary>Tunes failure detection, or lets a standalone silo keep its membership in memory.</summary>
     public static void AddMembership(this ISiloBuilder silo, ClusterSettings settings, Endpoints endpoints)
     {
+        // Busy grains are placed by leadership and not by load, so frequent reports would only wake idle silos.
+        silo.Configure<DeploymentLoadPublisherOptions>(load => load.DeploymentLoadPublisherRefreshTime = TimeSpan.FromMinutes(1));
         if (settings.IsStandalone)
         {
             silo.UseDevelopmentClustering(endpoints.Silo);
-            // There is no other silo to publish the load to.
-            silo.Configure<DeploymentLoadPublisherOptions>(load => load.DeploymentLoadPublisherRefreshTime = TimeSpan.FromMinutes(1));
             return;
         }
         silo.Configure<ClusterMembershipOptions>(membership => Tune(membership, settings));
@@ -40,7 +40,8 @@ internal static class ClusterMembership
         TimeSpan probe = TimeSpan.FromMilliseconds(settings.ProbeTimeoutMs);
         membership.ProbeTimeout = probe;
         membership.MinProbeTimeout = probe * 0.75;
-        membership.MaxProbeTimeout = probe * 1.5;
+        // A quorum promises that a frozen silo is replaced within five seconds.
+        membership.MaxProbeTimeout = probe * (settings.UsesQuorum ? 1.2 : 1.5);
         membership.NumMissedProbesLimit = settings.MissedProbesMax;
         membership.NumVotesForDeathDeclaration = VotesForDeath;
         membership.TableRefreshTimeout = TableRefresh;
