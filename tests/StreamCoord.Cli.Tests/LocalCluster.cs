@@ -32,6 +32,8 @@ internal sealed class LocalCluster : IAsyncDisposable
 
     public string PathOf(object name) => _directory.Combine($"{name}");
 
+    public IEnumerable<Uri> HttpAddresses => _running.Values.Select(server => server.HttpAddress);
+
     public Task StartAsync(params int[] nodes) => Task.WhenAll(nodes.Select(node => StartAsync(node, _deadline.Token)));
 
     public async Task StartAsync(int node, CancellationToken stop, params (string Key, string Value)[] overrides)

@@ -1,3 +1,4 @@
+using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using StreamCoord.Server;
 using StreamCoord.TestSupport;
@@ -13,6 +14,7 @@ public sealed class QuorumClusterTests : IAsyncDisposable
 {
     private readonly LocalCluster _cluster = new();
     private readonly List<string> _acknowledged = [];
+    private int _schemas;
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
@@ -138,6 +140,20 @@ public sealed class QuorumClusterTests : IAsyncDisposable
         await Poll.UntilAsync(() => TryWriteAsync(2));
         await _cluster.AwaitHealthyAsync(2);
         Assert.Empty(_acknowledged.Except((await RunAsync("consume orders --from-beginning --exit")).Split('\n')));
+        await AssertSchemasAsync();
+    }
+
+    // Each silo registers a schema, and must at once list those of the others.
+    private async Task AssertSchemasAsync()
+    {
+        foreach (Uri silo in _cluster.HttpAddresses)
+        {
+            using var http = new HttpClient { BaseAddress = silo };
+            Assert.Equal(_schemas++, (await http.GetFromJsonAsync<string[]>("/subjects", Cancelled))!.Length);
+            string schema = $$"""{"type":"fixed","name":"F","size":{{_schemas}}}""";
+            using HttpResponseMessage reply = await http.PostAsJsonAsync($"/subjects/s{_schemas}/versions", new { schema }, Cancelled);
+            Assert.Equal($$"""{"id":{{_schemas}}}""", await reply.Content.ReadAsStringAsync(Cancelled));
+        }
     }
 
     private Task AwaitStatusAsync(string text) =>
