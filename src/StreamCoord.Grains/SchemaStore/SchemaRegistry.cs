@@ -27,9 +27,11 @@ internal sealed class SchemaRegistry(
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 
+    private static readonly RegistryState Empty = new();
+
     public SchemaParser Parser => parser;
 
-    public RegistryState Current => topic.Loaded?.State ?? new RegistryState();
+    public RegistryState Current => topic.Loaded?.State ?? Empty;
 
     public async Task<RegistryState> SyncAsync() => (await RetryAsync(topic.SyncAsync)).State;
 

@@ -12,9 +12,10 @@ internal sealed record Delete(string Subject, int? Version, bool IsPermanent) : 
         RequireUnreferenced(state, versions, IsPermanent);
         if (!IsPermanent)
         {
+            // Compaction keeps only a subject's last deletion, so it also covers the versions that are already deleted.
             records.Add(
                 Version is null
-                    ? RegistryRecord.OfDeletion(Subject, versions[^1].Version)
+                    ? RegistryRecord.OfDeletion(Subject, state.VersionsOf(Subject)[^1].Version)
                     : RegistryRecord.Put(versions[0] with { Deleted = true })
             );
         }
