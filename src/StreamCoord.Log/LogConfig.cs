@@ -38,6 +38,12 @@ public sealed record LogConfig
     /// <summary><c>streamcoord.fence.path</c>; null for none.</summary>
     public required string? FencePath { get; init; }
 
+    /// <summary><c>confluent.key.subject.name.strategy</c>; null if keys are not validated.</summary>
+    public string? KeySubjectStrategy { get; init; }
+
+    /// <summary><c>confluent.value.subject.name.strategy</c>; null if values are not validated.</summary>
+    public string? ValueSubjectStrategy { get; init; }
+
     /// <summary><c>streamcoord.znodes.path</c>; null for none.</summary>
     public required string? ZNodesPath { get; init; }
 
@@ -114,6 +120,8 @@ public sealed record LogConfig
             FileDeleteDelayMs = TopicConfigs.Number(configs, TopicConfigs.FileDeleteDelayMs),
             FencePath = PathOf(configs, TopicConfigs.FencePath),
             ZNodesPath = PathOf(configs, TopicConfigs.ZNodesPath),
+            KeySubjectStrategy = StrategyOf(configs, TopicConfigs.KeySchemaValidation, TopicConfigs.KeySubjectNameStrategy),
+            ValueSubjectStrategy = StrategyOf(configs, TopicConfigs.ValueSchemaValidation, TopicConfigs.ValueSubjectNameStrategy),
             FlushMessages = TopicConfigs.Number(configs, TopicConfigs.FlushMessages),
             FlushMs = TopicConfigs.Number(configs, TopicConfigs.FlushMs),
             IndexIntervalBytes = (int)TopicConfigs.Number(configs, TopicConfigs.IndexIntervalBytes),
@@ -136,6 +144,9 @@ public sealed record LogConfig
             SegmentMs = TopicConfigs.Number(configs, TopicConfigs.SegmentMs),
         };
     }
+
+    private static string? StrategyOf(IReadOnlyDictionary<string, string> configs, string validation, string strategy) =>
+        bool.Parse(TopicConfigs.Value(configs, validation)) ? TopicConfigs.Value(configs, strategy) : null;
 
     private static int? LevelOf(IReadOnlyDictionary<string, string> configs)
     {

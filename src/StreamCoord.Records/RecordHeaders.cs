@@ -44,4 +44,15 @@ public ref struct RecordHeaders
         _at += length;
         return _bytes.Slice(_at - length, length);
     }
+
+    /// <summary>Returns the value of the last header with a name, or null if there is none.</summary>
+    public readonly NullableBytes FindLast(scoped ReadOnlySpan<byte> nameUtf8)
+    {
+        NullableBytes found = NullableBytes.Null;
+        foreach (RecordHeaderView header in this)
+        {
+            found = header.NameUtf8.SequenceEqual(nameUtf8) ? header.Value : found;
+        }
+        return found;
+    }
 }

@@ -54,6 +54,9 @@ static async Task<int> RunAsync(string[] args)
         case "console-api" when args.Length > 1:
             await ConsoleApiLoad.RunAsync(args[1]);
             return 0;
+        case "schema-validation":
+            await ValidationLoad.RunAsync();
+            return 0;
         case "test-servers":
             await TestServerLoad.RunAsync();
             return 0;
@@ -99,6 +102,7 @@ static async Task<int> RunAsync(string[] args)
                 console-pages SILO       the first page, the idle cost and ten live pages, in Chromium
                 console-api SILO         search in a million records; lists of 10,000 topics and groups
                 schemas SILO             registrations, lookups, memory and startup of the schema registry
+                schema-validation        produce with and without schema validation
                 test-servers             startup and memory of in-process servers
                 compare-kafka OPTIONS    any servers over the Kafka protocol; see its --help
                 compare-zookeeper OPTIONS   the same over the ZooKeeper protocol

@@ -16,6 +16,10 @@ public static class TopicConfigs
     public const string CompressionLz4Level = "compression.lz4.level";
     public const string CompressionType = "compression.type";
     public const string CompressionZstdLevel = "compression.zstd.level";
+    public const string KeySchemaValidation = "confluent.key.schema.validation";
+    public const string KeySubjectNameStrategy = "confluent.key.subject.name.strategy";
+    public const string ValueSchemaValidation = "confluent.value.schema.validation";
+    public const string ValueSubjectNameStrategy = "confluent.value.subject.name.strategy";
     public const string DeleteRetentionMs = "delete.retention.ms";
     public const string FileDeleteDelayMs = "file.delete.delay.ms";
     public const string FlushMessages = "flush.messages";
@@ -72,6 +76,10 @@ public static class TopicConfigs
             "The codec on disk; 'producer' keeps the original."
         ),
         Int(CompressionZstdLevel, 3, -131_072, 22, "The level for compression.type=zstd."),
+        Words(KeySchemaValidation, TopicConfigType.Boolean, "false", [], "Accept only keys with a schema id of their subject."),
+        Strategy(KeySubjectNameStrategy),
+        Words(ValueSchemaValidation, TopicConfigType.Boolean, "false", [], "Accept only values with a schema id of their subject."),
+        Strategy(ValueSubjectNameStrategy),
         Long(DeleteRetentionMs, 86_400_000, 0, Unlimited, "How long compaction keeps a tombstone."),
         Long(FileDeleteDelayMs, 60_000, 0, Unlimited, "The delay before deleting a segment file."),
         Long(
@@ -203,6 +211,10 @@ public static class TopicConfigs
             or RemoteLogCopyDisable
             or RemoteLogDeleteOnDisable
             or RemoteStorageEnable
+            or KeySchemaValidation
+            or KeySubjectNameStrategy
+            or ValueSchemaValidation
+            or ValueSubjectNameStrategy
             or FencePath
             or ZNodesPath => [],
             _ => [new($"log.{name}")],
@@ -214,6 +226,13 @@ public static class TopicConfigs
 
     private static TopicConfigDefinition Replicas(string name) =>
         new(name, TopicConfigType.WordList, "", 0, 0, [], NoThrottledReplicas) { Acts = false };
+
+    private static TopicConfigDefinition Strategy(string name)
+    {
+        const string Package = "io.confluent.kafka.serializers.subject";
+        string[] classes = [$"{Package}.TopicNameStrategy", $"{Package}.RecordNameStrategy", $"{Package}.TopicRecordNameStrategy"];
+        return Words(name, TopicConfigType.Word, classes[0], classes, "How schema validation names the subject.");
+    }
 
     private static TopicConfigDefinition Words(string name, TopicConfigType type, string @default, string[] words, string documentation) =>
         new(name, type, @default, 0, 0, words, documentation);

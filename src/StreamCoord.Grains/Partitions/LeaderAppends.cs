@@ -1,9 +1,11 @@
 using System.Runtime.CompilerServices;
+using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Grains.Partitions.Fencing;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Transactions;
 using StreamCoord.Log;
 using StreamCoord.Partitions;
+using StreamCoord.Schemas;
 using StreamCoord.Topics;
 using StreamCoord.Transactions;
 
@@ -11,11 +13,16 @@ namespace StreamCoord.Grains.Partitions;
 
 /// <summary>
 /// Appends to the partitions that this silo leads, for both the Kafka gateway and the grain. Enforces the topic's fencing lock
-/// (<see cref="TopicConfigs.FencePath"/>) and rejects client writes to internal topics and znode change feeds. One per silo; thread-safe.
+/// (<see cref="TopicConfigs.FencePath"/>) and schema validation, and rejects client writes to internal topics and znode change feeds.
+/// One per silo; thread-safe.
 /// </summary>
-internal sealed class LeaderAppends(IGrainFactory grains, FenceHolders holders)
+internal sealed class LeaderAppends(IGrainFactory grains, FenceHolders holders, IServiceProvider services)
 {
     private readonly ConditionalWeakTable<PartitionLog, PartitionFence> _fences = [];
+    private readonly ConditionalWeakTable<PartitionLog, SchemaValidation> _validations = [];
+
+    // Resolved late, because the registry depends on the partitions.
+    private ISchemaRegistry? Registry => field ??= services.GetService<ISchemaRegistry>();
 
     /// <summary>See <see cref="IPartitionGrain.Append"/>. Without a transactional id, the batches are queued before this returns.</summary>
     public Task<AppendReply> AppendAsync(TopicPartition partition, PartitionReplica replica, AppendRequest request)
@@ -35,7 +42,7 @@ internal sealed class LeaderAppends(IGrainFactory grains, FenceHolders holders)
         }
         return request.TransactionalId is { } id
             ? AppendInTransactionAsync(partition, replica.Log, request, id)
-            : EnqueueAsync(replica.Log, request);
+            : ValidateAsync(partition.Topic, replica.Log, request);
     }
 
     private async Task<AppendReply> AppendInTransactionAsync(
@@ -54,9 +61,19 @@ internal sealed class LeaderAppends(IGrainFactory grains, FenceHolders holders)
             enters: true
         );
         return admitted.Error == ErrorCode.None
-            ? await EnqueueAsync(log, request)
+            ? await ValidateAsync(partition.Topic, log, request)
             : AppendReply.Refused(admitted.Error, admitted.Message ?? admitted.Error.WireName());
     }
+
+    private Task<AppendReply> ValidateAsync(string topic, PartitionLog log, AppendRequest request) =>
+        log.Config is { KeySubjectStrategy: null, ValueSubjectStrategy: null } || request.Term is not null ? EnqueueAsync(log, request)
+        : Registry is { } registry ? ValidationOf(topic, log, registry).AppendAsync(request)
+        : Task.FromResult(
+            AppendReply.Refused(ErrorCode.PolicyViolation, $"Topic '{topic}' validates schemas, but this silo has no schema registry.")
+        );
+
+    private SchemaValidation ValidationOf(string topic, PartitionLog log, ISchemaRegistry registry) =>
+        _validations.GetValue(log, _ => new SchemaValidation(topic, log, registry, request => EnqueueAsync(log, request)));
 
     // Coordinator writes skip both checks.
     private Task<AppendReply> EnqueueAsync(PartitionLog log, AppendRequest request) =>

@@ -51,4 +51,7 @@ public abstract class ParsedSchema
     /// </summary>
     /// <exception cref="SchemaException">The value does not match the schema.</exception>
     public abstract void Encode(JsonElement value, IBufferWriter<byte> payload, string? messageName = null);
+
+    /// <summary>Returns the name of a payload's record or message, and how many of its bytes select that.</summary>
+    internal virtual (string? Name, int SizeBytes) ReadName(ReadOnlySpan<byte> payload) => (Name, 0);
 }

@@ -105,6 +105,12 @@ internal sealed class ProtobufSchema : ParsedSchema
         payload.Write(writer.Written);
     }
 
+    internal override (string? Name, int SizeBytes) ReadName(ReadOnlySpan<byte> payload)
+    {
+        var (message, sizeBytes) = MessageIndexes.Read(_file, payload);
+        return (message.FullName, sizeBytes);
+    }
+
     // How Google.Protobuf and System.Text.Json report invalid bytes, timestamps, surrogates and depth.
     private static bool IsRefusedByLibrary(Exception e) =>
         e

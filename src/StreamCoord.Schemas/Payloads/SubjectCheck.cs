@@ -1,0 +1,50 @@
+using StreamCoord.Schemas.Formats;
+using StreamCoord.Schemas.Registry;
+
+namespace StreamCoord.Schemas.Payloads;
+
+/// <summary>Why a key or value is refused, and whether a later state of the registry could accept it.</summary>
+internal sealed record SubjectProblem(string Message, bool IsMiss);
+
+/// <summary>Checks that the keys or the values of one append name schemas of their subject.</summary>
+internal sealed class SubjectCheck(RegistryState state, SchemaParser parser, string topic, bool isKey, SubjectStrategy strategy)
+{
+    // The bytes that decided the last acceptance. Most records begin like the one before.
+    private byte[]? _accepted;
+
+    public bool IsKey => isKey;
+
+    /// <summary>Takes the schema id header if there is one, or else the key or value.</summary>
+    public SubjectProblem? Check(ReadOnlySpan<byte> bytes) => _accepted is not null && bytes.StartsWith(_accepted) ? null : LookUp(bytes);
+
+    private SubjectProblem? LookUp(ReadOnlySpan<byte> bytes)
+    {
+        if (SchemaId.Read(bytes) is not { } id)
+        {
+            return new("It has no schema id. Use a schema registry serializer.", IsMiss: false);
+        }
+        try
+        {
+            (string? name, int indexBytes) = (null, 0);
+            if (strategy != SubjectStrategy.TopicName)
+            {
+                if (id.FindAll(state) is not [var version, ..])
+                {
+                    return new($"Schema {id} is unknown. Register the schema first.", IsMiss: true);
+                }
+                (name, indexBytes) = parser.Parse(state, version).ReadName(bytes[id.SizeBytes..]);
+            }
+            string subject = strategy.SubjectOf(topic, isKey, name);
+            if (id.FindIn(state, subject) is null)
+            {
+                return new($"Schema {id} is not registered under the subject '{subject}'. Register it there first.", IsMiss: true);
+            }
+            _accepted = bytes[..(id.SizeBytes + indexBytes)].ToArray();
+            return null;
+        }
+        catch (SchemaException refusal)
+        {
+            return new(refusal.Message, IsMiss: false);
+        }
+    }
+}

@@ -1,0 +1,52 @@
+using Microsoft.Extensions.DependencyInjection;
+using StreamCoord.Partitions;
+using StreamCoord.Schemas;
+using StreamCoord.Schemas.Registry;
+using StreamCoord.Schemas.Writing;
+using StreamCoord.Topics;
+
+namespace StreamCoord.Grains.Tests.Partitions;
+
+public sealed class SchemaValidationTests
+{
+    private const string Known = "\0\0\0\0\u0001";
+    private const string Recent = "\0\0\0\0\u0002";
+
+    [Fact]
+    public async Task AMiss_KeepsTheOrder_AndIsRetriableWithoutTheRegistry()
+    {
+        var registry = new LaggingRegistry();
+        await using var silo = new PartitionSilo { Extension = builder => builder.Services.AddSingleton<ISchemaRegistry>(registry) };
+        await silo.RestartAsync();
+        await silo.CreateAsync("t", (TopicConfigs.ValueSchemaValidation, "true"));
+        await silo.AppendAsync("t", Known);
+
+        Task<AppendReply>[] appends = [silo.AppendAsync("t", Recent), silo.AppendAsync("t", Known)];
+        Assert.Equal(ErrorCode.InvalidRecord, (await silo.AppendAsync("t", "plain")).Error);
+        registry.Synced.SetResult(With(registry.Current, 2));
+        await Task.WhenAll(appends);
+        Assert.Equal([Known, Recent, Known], await silo.ReadAsync("t"), StringComparer.Ordinal);
+
+        registry.Synced = new();
+        registry.Synced.SetException(new RegistryException(RegistryError.NoLeader, "No leader."));
+        Assert.Equal(ErrorCode.RequestTimedOut, (await silo.AppendAsync("t", Recent)).Error);
+        Assert.Equal(ErrorCode.None, (await silo.AppendAsync("t", Known)).Error);
+    }
+
+    private static RegistryState With(RegistryState state, int id) => state.Apply(RegistryRecord.Put(new("t-value", id, id, $"{id}")), 0);
+
+    private sealed class LaggingRegistry : ISchemaRegistry
+    {
+        public TaskCompletionSource<RegistryState> Synced { get; set; } = new();
+
+        public SchemaParser Parser { get; } = new(new SchemaOptions());
+
+        public RegistryState Current { get; } = With(new RegistryState(), 1);
+
+        public Task<RegistryState> SyncAsync() => Synced.Task;
+
+        public Task<(RegistryState State, bool IsCurrent)> TrySyncAsync() => throw new NotSupportedException();
+
+        public Task<Outcome> WriteAsync(Command command) => throw new NotSupportedException();
+    }
+}
