@@ -5,6 +5,7 @@ using StreamCoord.Gateway.Http.Access;
 using StreamCoord.Gateway.Http.Description;
 using StreamCoord.Gateway.Http.Queries;
 using StreamCoord.Gateway.Http.Resources;
+using StreamCoord.Gateway.Http.SchemaRecords;
 using StreamCoord.Security;
 
 namespace StreamCoord.Gateway.Http;
@@ -33,6 +34,7 @@ internal static class Endpoints
             new ApiParameter("offset", "query", "Start offset: a number, 'earliest' (default) or 'latest'."),
             new ApiParameter("max_bytes", "query", "Approximate limit: 1 to 16777216, default 1048576. At least one batch is read."),
             new ApiParameter("max_wait_ms", "query", "Time to wait for records: 0 (default) to 30000."),
+            RecordDecoder.Parameter,
             new ApiAnswer(StatusCodes.Status200OK, Json, "records, next_offset, high_watermark.")
         );
         routes.Map(
@@ -58,6 +60,7 @@ internal static class Endpoints
             "Stream a topic as server-sent events",
             new TopicNeeds(AclOperation.Read),
             new ApiParameter("from", "query", "'latest' (default) or 'earliest'."),
+            RecordDecoder.Parameter,
             new ApiParameter("Last-Event-ID", "header", "The event id to resume after."),
             events
         );
@@ -69,6 +72,7 @@ internal static class Endpoints
             "Resume a stream whose position is too long for a header (more than about 10,000 partitions)",
             new ChangesNothing(),
             new TopicNeeds(AclOperation.Read),
+            RecordDecoder.Parameter,
             new ApiBody(["text/plain"], "The event id to resume after."),
             events
         );
@@ -83,6 +87,8 @@ internal static class Endpoints
             "query",
             "The resume token of a failed import. Resend the whole file; imported lines are skipped."
         );
+        var keySchema = new ApiParameter("key_schema", "query", "Encode JSON keys with this schema id, or 'latest'.");
+        var valueSchema = new ApiParameter("value_schema", "query", "Encode JSON values with this schema id, or 'latest'.");
         var imported = new ApiAnswer(StatusCodes.Status200OK, Json, "The committed record count and offsets by partition.");
         routes.Map(
             "PUT",
@@ -92,6 +98,8 @@ internal static class Endpoints
             "Import a file, one record per line",
             key,
             resume,
+            keySchema,
+            valueSchema,
             lines,
             imported,
             RequestLimits.StreamedBody.Instance,
@@ -105,6 +113,8 @@ internal static class Endpoints
             "Import a file, one record per line",
             key,
             resume,
+            keySchema,
+            valueSchema,
             lines,
             imported,
             RequestLimits.StreamedBody.Instance,

@@ -6,6 +6,7 @@ using StreamCoord.Gateway.Http.Description;
 using StreamCoord.Gateway.Http.Queries;
 using StreamCoord.Gateway.Http.Records;
 using StreamCoord.Gateway.Http.Resources;
+using StreamCoord.Gateway.Http.SchemaRecords;
 using StreamCoord.Gateway.Http.Search;
 using StreamCoord.Security;
 
@@ -61,6 +62,7 @@ internal static class SearchEndpoints
                 RecordTransfer.Out,
                 .. RecordScans.Parameters,
                 new ApiParameter("format", "query", "ndjson (the default), which records:import accepts, or csv."),
+                RecordDecoder.Parameter,
                 new ApiAnswer(
                     StatusCodes.Status200OK,
                     "application/x-ndjson",

@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Gateway.Http.Access;
 using StreamCoord.Gateway.Http.Description;
 using StreamCoord.Gateway.Http.Resources;
+using StreamCoord.Gateway.Http.SchemaRecords;
 using StreamCoord.Gateway.Http.V2;
 using StreamCoord.Security;
 
@@ -100,7 +101,8 @@ internal static class V2Endpoints
             Member,
             new ApiBody(
                 [MediaTypes.Plain],
-                "name, format (binary or json), auto.offset.reset (latest, earliest or none), auto.commit.enable, "
+                "name, format (binary, json, avro, jsonschema or protobuf), "
+                    + "auto.offset.reset (latest, earliest or none), auto.commit.enable, "
                     + "consumer.request.timeout.ms; all optional."
             ),
             new ApiAnswer(StatusCodes.Status200OK, MediaTypes.Plain, "instance_id, and base_uri for all further requests.")
@@ -160,6 +162,7 @@ internal static class V2Endpoints
             RecordTransfer.Out,
             new ApiParameter("timeout", "query", "Time to wait for records: 0 to 30000 ms. Default: the consumer's setting."),
             new ApiParameter("max_bytes", "query", "Approximate limit on key and value bytes. At least one record is returned."),
+            RecordDecoder.Parameter,
             new ApiAnswer(
                 StatusCodes.Status200OK,
                 MediaTypes.Binary,

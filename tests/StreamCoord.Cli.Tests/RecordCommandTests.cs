@@ -37,6 +37,28 @@ public sealed class RecordCommandTests(OneSilo silo)
     }
 
     [Fact]
+    public async Task RecordsWithASchema_AreEncodedAndDecoded()
+    {
+        using var schema = new StringContent("""{"schema":"\"int\""}""", null, "application/json");
+        using HttpResponseMessage registered = await silo.Silo.Http.PostAsync(
+            new Uri("/subjects/ints-value/versions", UriKind.Relative),
+            schema,
+            TestContext.Current.CancellationToken
+        );
+        registered.EnsureSuccessStatusCode();
+        (await silo.RunAsync(["produce", "ints", "--value-schema", "latest", "-K", "="], "k=33\n")).Done();
+
+        foreach (string source in (string[])["--exit", "--partition=0", "--group=ints", "--offset=earliest", "--offset=-1"])
+        {
+            Assert.Equal(
+                ["33"],
+                (await silo.RunAsync(["consume", "ints", "--decode", "--from-beginning", "-n", "1", source])).Done().Lines
+            );
+        }
+        Assert.Equal(["6"], (await silo.RunAsync(["consume", "ints", "-e", "--format", "%S\\n"])).Done().Lines);
+    }
+
+    [Fact]
     public async Task Keys_LandWhereKafkasClientsPutThem()
     {
         (await silo.RunAsync(["topics", "create", "keyed", "--partitions", "5"])).Done();

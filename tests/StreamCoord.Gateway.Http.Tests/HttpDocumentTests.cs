@@ -16,7 +16,8 @@ public sealed class HttpDocumentTests
     private const string CsvLine =
         """A row, stored as JSON by column name: `{"id":"7","name":"pear"}`. The separator is a comma, semicolon, tab or bar""";
     private const string UnprocessableCodes =
-        "42201 schemas unsupported, 42203 invalid base64 or JSON, 42204 invalid consumer configuration or format, 42206 invalid body";
+        "42201 no key schema, 42202 no value schema, 42203 invalid base64 or JSON, "
+        + "42204 invalid consumer configuration or format, 42205 invalid schema, 42206 invalid body, 42207 schema not found or refused";
 
     [Fact]
     public async Task TheDocument_SaysWhatTheRoutesSay()
@@ -56,7 +57,7 @@ public sealed class HttpDocumentTests
             ## REST Proxy v2
 
             The content type is `application/vnd.kafka.v2+json`; records use `application/vnd.kafka.binary.v2+json` (base64) or
-            `application/vnd.kafka.json.v2+json`. `Accept` quality values are honored.
+            `application/vnd.kafka.json.v2+json`. `Accept` quality values are honored. See also [schemas](../schema-records.md).
 
             - A consumer exists in one silo's memory until that restarts. Its `base_uri` uses `Http:AdvertisedEndpoint` or the
               request's address. With authorization, only its creator can use it.

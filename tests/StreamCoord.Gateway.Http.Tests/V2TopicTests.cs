@@ -67,9 +67,9 @@ public sealed class V2TopicTests
     [InlineData("POST", "/topics/t", "text/plain", null, 415, 415)]
     [InlineData("POST", "/consumers/g", "text/plain", null, 415, 415)]
     [InlineData("POST", "/topics/t", V2Client.Json, "text/html", 406, 406)]
-    [InlineData("POST", "/topics/t", "application/vnd.kafka.avro.v2+json", null, 422, 42201)]
-    [InlineData("POST", "/topics/t", "application/vnd.kafka.jsonschema.v2+json", null, 422, 42201)]
-    [InlineData("POST", "/topics/t/partitions/0", "application/vnd.kafka.protobuf.v2+json", null, 422, 42201)]
+    [InlineData("POST", "/topics/t", "application/vnd.kafka.avro.v2+json", null, 422, 42206)]
+    [InlineData("POST", "/topics/t", "application/vnd.kafka.jsonschema.v2+json", null, 422, 42206)]
+    [InlineData("POST", "/topics/t/partitions/0", "application/vnd.kafka.protobuf.v2+json", null, 422, 42206)]
     public async Task Content_types_that_do_not_fit_are_refused(
         string method,
         string path,

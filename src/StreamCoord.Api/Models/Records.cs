@@ -1,10 +1,21 @@
+using System.Text.Json.Serialization;
+
 namespace StreamCoord.Api.Models;
 
 /// <summary>The beginning of a key, a value or a znode's data.</summary>
 /// <param name="SizeBytes">The full size.</param>
 /// <param name="Text">Set if the bytes are UTF-8. A cut never splits a character.</param>
 /// <param name="Base64">Set otherwise.</param>
-public sealed record BytesPreview(long SizeBytes, bool IsCut, string? Text, byte[]? Base64);
+public sealed record BytesPreview(long SizeBytes, bool IsCut, string? Text, byte[]? Base64)
+{
+    /// <summary>Set for a key or value with a schema that the caller may read.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DecodedPreview? Decoded { get; init; }
+}
+
+/// <summary>The beginning of a key or value as JSON, and its schema.</summary>
+/// <param name="Type">AVRO, JSON or PROTOBUF.</param>
+public sealed record DecodedPreview(string Type, string Subject, int Version, int Id, string Json, bool IsCut);
 
 /// <summary>A record header.</summary>
 public sealed record HeaderPreview(string Name, BytesPreview? Value);

@@ -47,6 +47,8 @@ internal static class ConsumeCommand
         Description = "Print the timestamp in milliseconds since 1970.",
     };
 
+    private static readonly Option<bool> Decode = new("--decode") { Description = "Print keys and values that have a schema as JSON." };
+
     public static Command Create() =>
         new("consume", "Print records as they arrive, until Ctrl-C.")
         {
@@ -63,6 +65,7 @@ internal static class ConsumeCommand
             PrintPartition,
             PrintOffset,
             PrintTimestamp,
+            Decode,
         };
 
     public static async Task<int> RunAsync(Invocation call)
@@ -118,7 +121,8 @@ internal static class ConsumeCommand
             call.Value(Group),
             call.Value(Partition),
             offset ?? (call.Value(FromBeginning) || call.Value(ToEnd) ? "earliest" : "latest"),
-            call.Value(ToEnd)
+            call.Value(ToEnd),
+            call.Value(Decode)
         );
     }
 

@@ -42,6 +42,15 @@ internal static class ProduceCommand
         Description = "Resume a failed import of the same file, without duplicates, at the position it printed.",
     };
 
+    private static readonly Option<string?> KeySchema = new("--key-schema")
+    {
+        Description = "Encode JSON keys with this schema id, or the 'latest' of TOPIC-key.",
+    };
+    private static readonly Option<string?> ValueSchema = new("--value-schema")
+    {
+        Description = "Encode JSON values with this schema id, or the 'latest' of TOPIC-value.",
+    };
+
     public static Command Create() =>
         new("produce", "Produce one record per input line and wait until all are durable.")
         {
@@ -55,6 +64,8 @@ internal static class ProduceCommand
             KeyColumn,
             TextEncoding,
             Resume,
+            KeySchema,
+            ValueSchema,
         };
 
     public static async Task<int> RunAsync(Invocation call)
@@ -84,15 +95,26 @@ internal static class ProduceCommand
 
     private static async Task<JsonNode> SendAsync(Invocation call, LineContent lines)
     {
-        string keyParameter = call.Value(KeyColumn) is { } key ? $"key={GatewayClient.Escape(key)}&" : "";
-        string resumeParameter = call.Value(Resume) is { } resume ? $"resume={GatewayClient.Escape(resume)}" : "";
-        string query = $"?{keyParameter}{resumeParameter}";
+        (string Name, Option<string?> Option)[] parameters =
+        [
+            ("key", KeyColumn),
+            ("resume", Resume),
+            ("key_schema", KeySchema),
+            ("value_schema", ValueSchema),
+        ];
+        string query = string.Join(
+            '&',
+            from parameter in parameters
+            let text = call.Value(parameter.Option)
+            where text is not null
+            select $"{parameter.Name}={GatewayClient.Escape(text)}"
+        );
         try
         {
             return (
                 await call.Gateway.SendAsync(
                     HttpMethod.Post,
-                    $"/v1/topics/{GatewayClient.Escape(call.Value(Topic))}/records:import{query}",
+                    $"/v1/topics/{GatewayClient.Escape(call.Value(Topic))}/records:import?{query}",
                     lines,
                     call.Stop
                 )

@@ -100,8 +100,11 @@ internal static class SearchCommands
     private static string TextOf(BytesPreview? bytes) =>
         bytes is null
             ? "null"
-            : string.Concat((bytes.Text ?? $"base64:{Convert.ToBase64String(bytes.Base64!)}").Select(c => char.IsControl(c) ? ' ' : c))
-                + (bytes.IsCut ? "…" : "");
+            : string.Concat(
+                (bytes.Decoded?.Json ?? bytes.Text ?? $"base64:{Convert.ToBase64String(bytes.Base64!)}").Select(c =>
+                    char.IsControl(c) ? ' ' : c
+                )
+            ) + ((bytes.Decoded?.IsCut ?? bytes.IsCut) ? "…" : "");
 
     private static async Task<int> ExportAsync(Invocation call)
     {

@@ -47,7 +47,7 @@ internal static class GroupRecordSource
             );
             while (true)
             {
-                var request = new HttpRequestMessage(HttpMethod.Get, $"{consumer}/records");
+                var request = new HttpRequestMessage(HttpMethod.Get, $"{consumer}/records?{options.DecodeParameter}");
                 request.Headers.Accept.Add(new MediaTypeWithQualityHeaderValue(BinaryRecords));
                 foreach (JsonNode? record in (await call.Gateway.SendAsync(request, stop))!.AsArray())
                 {
@@ -100,6 +100,10 @@ internal static class GroupRecordSource
         foreach (string member in (string[])["key", "value"])
         {
             result[$"{member}_base64"] = record[member]?.DeepClone();
+            if (record[$"{member}_decoded"] is { } decoded)
+            {
+                result[$"{member}_decoded"] = decoded.DeepClone();
+            }
             if ((string?)record[member] is { } base64 && Convert.FromBase64String(base64) is var bytes && Utf8.IsValid(bytes))
             {
                 result[member] = Encoding.UTF8.GetString(bytes);

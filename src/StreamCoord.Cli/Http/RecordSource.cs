@@ -39,12 +39,12 @@ internal static class RecordSource
     )
     {
         string path = $"/v1/topics/{GatewayClient.Escape(topic)}/records:stream";
-        using var request = new HttpRequestMessage(HttpMethod.Get, $"{path}?from={options.From}");
+        using var request = new HttpRequestMessage(HttpMethod.Get, $"{path}?from={options.From}&{options.DecodeParameter}");
         if (options.From is not ("earliest" or "latest"))
         {
             // Use a request body, because the position may be too long for a URL or header.
             request.Method = HttpMethod.Post;
-            request.RequestUri = new Uri(path, UriKind.Relative);
+            request.RequestUri = new Uri($"{path}?{options.DecodeParameter}", UriKind.Relative);
             request.Content = new StringContent(await PositionOfAsync(call, topic, options.From), Encoding.ASCII, "text/plain");
         }
         await foreach (SseItem<string> item in call.Gateway.StreamAsync(request, stop))
@@ -89,7 +89,7 @@ internal static class RecordSource
         long from = await FindStartAsync(call, topic, partition, options.From);
         while (true)
         {
-            JsonNode page = await ReadPageAsync(call, topic, partition, from, PageWaitMs, stop);
+            JsonNode page = await ReadPageAsync(call, options, topic, partition, from, PageWaitMs, stop);
             foreach (JsonNode? record in page["records"]!.AsArray())
             {
                 yield return Named(record!, topic);
@@ -111,7 +111,7 @@ internal static class RecordSource
                 long end = await TopicCommands.FindOffsetAsync(call, topic, partition, "latest");
                 for (long from = await FindStartAsync(call, topic, partition, options.From); from < end; )
                 {
-                    JsonNode page = await ReadPageAsync(call, topic, partition, from, 0, stop);
+                    JsonNode page = await ReadPageAsync(call, options, topic, partition, from, 0, stop);
                     foreach (JsonNode? record in page["records"]!.AsArray().Where(record => (long)record!["offset"]! < end))
                     {
                         yield return Named(record!, topic);
@@ -124,6 +124,7 @@ internal static class RecordSource
 
     private static Task<JsonNode> ReadPageAsync(
         Invocation call,
+        RecordSourceOptions options,
         string topic,
         int partition,
         long from,
@@ -134,6 +135,7 @@ internal static class RecordSource
             string.Create(
                 CultureInfo.InvariantCulture,
                 $"/v1/topics/{GatewayClient.Escape(topic)}/partitions/{partition}/records?offset={from}&max_wait_ms={waitMs}"
+                    + $"&{options.DecodeParameter}"
             ),
             stop
         );

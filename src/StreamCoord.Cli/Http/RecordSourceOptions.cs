@@ -9,4 +9,14 @@ namespace StreamCoord.Cli.Http;
 /// precedence.
 /// </param>
 /// <param name="ToEnd">Whether to stop at the end offset that each partition has when reading of it starts.</param>
-internal sealed record RecordSourceOptions(IReadOnlyList<string> Topics, string? Group, int? Partition, string From, bool ToEnd);
+internal sealed record RecordSourceOptions(
+    IReadOnlyList<string> Topics,
+    string? Group,
+    int? Partition,
+    string From,
+    bool ToEnd,
+    bool Decodes = false
+)
+{
+    public string DecodeParameter => Decodes ? "decode=true" : "decode=false";
+}

@@ -102,7 +102,7 @@ internal sealed class RecordFormat
     private static int LengthOf(JsonNode record, string member) => BytesOf(record, member)?.Length ?? -1;
 
     private static byte[]? BytesOf(JsonNode record, string member) =>
-        (string?)record[member] is { } text ? Encoding.UTF8.GetBytes(text)
+        (string?)(record[$"{member}_decoded"]?["json"] ?? record[member]) is { } text ? Encoding.UTF8.GetBytes(text)
         : (string?)record[$"{member}_base64"] is { } base64 ? Convert.FromBase64String(base64)
         : null;
 }

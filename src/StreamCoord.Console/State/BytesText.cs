@@ -18,7 +18,12 @@ internal static class BytesText
     };
 
     public static string Line(BytesPreview? bytes) =>
-        bytes is null ? "(null)" : (bytes.Text ?? $"0x{Convert.ToHexStringLower(bytes.Base64!)}") + (bytes.IsCut ? "…" : "");
+        bytes is null ? "(null)"
+        : bytes.Decoded is { } decoded ? decoded.Json + (decoded.IsCut ? "…" : "")
+        : (bytes.Text ?? $"0x{Convert.ToHexStringLower(bytes.Base64!)}") + (bytes.IsCut ? "…" : "");
+
+    public static string? Schema(BytesPreview? bytes) =>
+        bytes?.Decoded is { } decoded ? $"{decoded.Subject}, version {decoded.Version}, id {decoded.Id}" : null;
 
     public static string Text(BytesPreview bytes) => bytes.Text ?? Encoding.UTF8.GetString(bytes.Base64!);
 

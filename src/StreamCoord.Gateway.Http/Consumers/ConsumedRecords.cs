@@ -2,6 +2,7 @@ using System.Text.Json;
 using StreamCoord.Gateway.Http.Errors;
 using StreamCoord.Gateway.Http.Json;
 using StreamCoord.Gateway.Http.Records;
+using StreamCoord.Gateway.Http.SchemaRecords;
 using StreamCoord.Gateway.Http.V2;
 using StreamCoord.Memory;
 using StreamCoord.Partitions;
@@ -23,15 +24,17 @@ internal sealed class ConsumedRecords : IDisposable
     private readonly EmbeddedFormat _format;
     private readonly long _bytesMax;
     private readonly RequestMemory _memory;
+    private readonly RecordDecoder? _decoder;
     private readonly List<(FetchPlan Plan, Offset Next)> _moves = [];
     private long _bytes;
     private int _foundCount;
     private long _takenBytes;
 
     /// <summary>Starts a response.</summary>
-    public ConsumedRecords(EmbeddedFormat format, long bytesMax, RequestMemory memory)
+    public ConsumedRecords(EmbeddedFormat format, long bytesMax, RequestMemory memory, RecordDecoder? decoder)
     {
         (_format, _bytesMax, _memory) = (format, Math.Min(bytesMax, memory.AnswerBytesMax), memory);
+        _decoder = decoder;
         _writer = new Utf8JsonWriter(_body, JsonReply.WriterOptions);
         _writer.WriteStartArray();
     }
@@ -48,12 +51,27 @@ internal sealed class ConsumedRecords : IDisposable
     /// <summary>The position changes made for the added records.</summary>
     public IReadOnlyList<(FetchPlan Plan, Offset Next)> Moves => _moves;
 
+    private string Expected => _format == EmbeddedFormat.Json ? "JSON" : $"{_format} with a schema that the caller may read";
+
     /// <summary>Finishes and returns the response body. Do not add records afterward.</summary>
     public ReadOnlyMemory<byte> Complete()
     {
         _writer.WriteEndArray();
         _writer.Flush();
         return _body.WrittenMemory;
+    }
+
+    /// <summary>Loads the schemas that <see cref="Add"/> needs.</summary>
+    public async ValueTask PrepareAsync(FetchPlan plan, FetchReply reply)
+    {
+        if (
+            _decoder is not null
+            && !await _decoder.PrepareAsync(plan.Partition.Topic, reply.Data.Bytes)
+            && _format.ToSchemaType() is not null
+        )
+        {
+            RequestException.Throw(GatewayErrors.Unavailable("The schema registry is unavailable. Retry the request."));
+        }
     }
 
     /// <summary>
@@ -119,17 +137,17 @@ internal sealed class ConsumedRecords : IDisposable
                 {
                     return (next, null);
                 }
-                if (_format == EmbeddedFormat.Json && !(IsJson(record.Key) && IsJson(record.Value)))
+                if (Measure(plan, record, isKey: true) + Measure(plan, record, isKey: false) is not { } sizeBytes)
                 {
                     return (
                         next,
                         V2Errors.Conversion(
-                            $"the record at offset {record.Offset} of partition {plan.Partition} is not JSON. "
+                            $"the record at offset {record.Offset} of partition {plan.Partition} is not {Expected}. "
                                 + $"Read it with a binary-format consumer."
                         )
                     );
                 }
-                _bytes += record.Key.Span.Length + record.Value.Span.Length;
+                _bytes += sizeBytes;
                 if ((_bytes > _bytesMax || IsFull) && !isFirst)
                 {
                     IsFull = true;
@@ -166,12 +184,39 @@ internal sealed class ConsumedRecords : IDisposable
             Count++;
             _writer.WriteStartObject();
             _writer.WriteString("topic", plan.Partition.Topic);
-            WriteData("key", record.Key);
-            WriteData("value", record.Value);
+            WriteData("key", DataOf(plan, record, isKey: true));
+            WriteData("value", DataOf(plan, record, isKey: false));
+            if (_format == EmbeddedFormat.Binary)
+            {
+                _decoder?.Write(_writer, plan.Partition.Topic, record.Key, record.Value, record.Headers);
+            }
             _writer.WriteNumber("partition", plan.Partition.Partition);
             _writer.WriteNumber("offset", record.Offset.Value);
             _writer.WriteEndObject();
         }
+    }
+
+    // Returns null if the key or value is not in the consumer's format.
+    private int? Measure(FetchPlan plan, in RecordView record, bool isKey)
+    {
+        NullableBytes data = isKey ? record.Key : record.Value;
+        Decoded? decoded = _decoder?.Decode(plan.Partition.Topic, data, record.Headers, isKey);
+        return _format switch
+        {
+            _ when data.IsNull => 0,
+            EmbeddedFormat.Binary => data.Span.Length + (decoded?.Json.Length ?? 0),
+            EmbeddedFormat.Json => IsJson(data) ? data.Span.Length : null,
+            _ => decoded?.Schema.Type == _format.ToSchemaType() ? decoded?.Json.Length : null,
+        };
+    }
+
+    private NullableBytes DataOf(FetchPlan plan, scoped in RecordView record, bool isKey)
+    {
+        NullableBytes data = isKey ? record.Key : record.Value;
+        return data.IsNull || _format.ToSchemaType() is null
+            ? data
+            : _decoder!.Decode(plan.Partition.Topic, data, record.Headers, isKey)?.Json
+                ?? throw new RequestException(GatewayErrors.Unavailable("A schema or its ACLs changed during the request. Retry it."));
     }
 
     private void WriteData(string name, NullableBytes data)

@@ -135,6 +135,7 @@ internal sealed class ConsumerReader(
         switch (reply.Error)
         {
             case ErrorCode.None:
+                await records.PrepareAsync(plan, reply);
                 records.Add(plan, reply, state.TryAdvance);
                 return true;
             case ErrorCode.OffsetOutOfRange:

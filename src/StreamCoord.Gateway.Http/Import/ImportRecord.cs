@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Text;
 using System.Text.Json;
 using StreamCoord.Gateway.Http.Errors;
+using StreamCoord.Gateway.Http.SchemaRecords;
 using StreamCoord.Records;
 
 namespace StreamCoord.Gateway.Http.Import;
@@ -88,11 +89,24 @@ internal sealed class ImportRecord : IDisposable
             System.Runtime.InteropServices.CollectionsMarshal.AsSpan(_headers)
         );
 
+    public void Encode(RecordEncoders encoders) => (_key, _value) = (Encode(_key, encoders.Key), Encode(_value, encoders.Value));
+
     /// <inheritdoc/>
     public void Dispose() => _bytes.Dispose();
 
     private NullableBytes Slice((int At, int Length)? part) =>
         part is { } bytes ? _bytes.WrittenSpan.Slice(bytes.At, bytes.Length) : NullableBytes.Null;
+
+    private (int At, int Length)? Encode((int At, int Length)? part, RecordEncoder? encoder)
+    {
+        if (encoder is null || part is not { } text)
+        {
+            return part;
+        }
+        byte[] encoded = encoder.EncodeLine(_bytes.WrittenMemory.Slice(text.At, text.Length));
+        _bytes.Write(encoded);
+        return (_bytes.WrittenBytes - encoded.Length, encoded.Length);
+    }
 
     private void ReadObject(ref Utf8JsonReader reader)
     {
@@ -185,7 +199,7 @@ internal sealed class ImportRecord : IDisposable
             case "partition" when reader.TokenType == JsonTokenType.Number && reader.TryGetInt32(out int partition) && partition >= 0:
                 Partition = partition;
                 return;
-            case "offset" or "topic":
+            case "offset" or "topic" or "key_decoded" or "value_decoded":
                 reader.Skip();
                 return;
             case "timestamp" or "partition":

@@ -1,3 +1,4 @@
+using StreamCoord.Gateway.Http.SchemaRecords;
 using StreamCoord.Records;
 using StreamCoord.Topics;
 
@@ -15,6 +16,8 @@ internal sealed record ImportTarget(string Topic, int PartitionCount, int BatchB
 
     /// <summary>The target batch size: large enough to write efficiently, small enough that pipelining starts early.</summary>
     public int BatchBytesTarget => Math.Min(BatchBytesWanted, BatchBytesMax);
+
+    public RecordEncoders Encoders { get; init; }
 
     public static ImportTarget Of(TopicDescription topic, HttpGatewayOptions options)
     {

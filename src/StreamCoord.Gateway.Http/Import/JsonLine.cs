@@ -18,6 +18,7 @@ internal sealed class JsonLine(ImportTarget target, ImportBatches batches, Impor
             return;
         }
         _record.Read(line.Span);
+        _record.Encode(target.Encoders);
         long recordBytes = _record.SizeBytesMax;
         if (!target.Fits(recordBytes))
         {

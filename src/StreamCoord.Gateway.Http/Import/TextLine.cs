@@ -29,6 +29,7 @@ internal sealed class TextLine(ImportTarget target, ImportBatches batches, Impor
         {
             throw new LineException(ImportErrors.NoKey(target));
         }
+        line = target.Encoders.Value is { } encoder ? encoder.EncodeLine(line) : line;
         long recordBytes = RecordBatchBuilder.RecordSizeBytesMax(0, line.Length);
         if (!target.Fits(recordBytes))
         {

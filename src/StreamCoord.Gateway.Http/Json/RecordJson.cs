@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Unicode;
+using StreamCoord.Gateway.Http.SchemaRecords;
 using StreamCoord.Records;
 
 namespace StreamCoord.Gateway.Http.Json;
@@ -15,8 +16,8 @@ internal static class RecordJson
     public static void Write(Utf8JsonWriter writer, int partition, scoped in RecordView record) =>
         Write(writer, partition, record.Offset, record.TimestampMs, record.Key, record.Value, record.Headers);
 
-    public static void Write(Utf8JsonWriter writer, int partition, in RecordSlice record) =>
-        Write(writer, partition, record.Offset, record.TimestampMs, BytesOf(record.Key), BytesOf(record.Value), record.Headers);
+    public static void Write(Utf8JsonWriter writer, int partition, in RecordSlice record, TopicDecoder? decoder = null) =>
+        Write(writer, partition, record.Offset, record.TimestampMs, BytesOf(record.Key), BytesOf(record.Value), record.Headers, decoder);
 
     /// <summary>Writes a possibly large record, with its key and value in chunks.</summary>
     /// <param name="writer">The JSON writer.</param>
@@ -24,12 +25,14 @@ internal static class RecordJson
     /// <param name="record">The record.</param>
     /// <param name="sendAsync">Called after each chunk to flush the output.</param>
     /// <param name="topic">The topic to name in the record, if any.</param>
+    /// <param name="decoder">Adds the decoded key and value, if set.</param>
     public static async ValueTask WriteAsync(
         Utf8JsonWriter writer,
         int partition,
         RecordSlice record,
         Func<ValueTask> sendAsync,
-        string? topic = null
+        string? topic = null,
+        TopicDecoder? decoder = null
     )
     {
         WriteStart(writer, partition, record.Offset, record.TimestampMs);
@@ -39,6 +42,7 @@ internal static class RecordJson
         }
         await WriteBytesAsync(writer, "key", "key_base64", record.Key, sendAsync);
         await WriteBytesAsync(writer, "value", "value_base64", record.Value, sendAsync);
+        decoder?.Records.Write(writer, decoder.Topic, BytesOf(record.Key), BytesOf(record.Value), record.Headers);
         WriteEnd(writer, record.Headers);
     }
 
@@ -51,12 +55,14 @@ internal static class RecordJson
         long timestampMs,
         NullableBytes key,
         NullableBytes value,
-        RecordHeaders headers
+        RecordHeaders headers,
+        TopicDecoder? decoder = null
     )
     {
         WriteStart(writer, partition, offset, timestampMs);
         WriteBytes(writer, "key", "key_base64", key);
         WriteBytes(writer, "value", "value_base64", value);
+        decoder?.Records.Write(writer, decoder.Topic, key, value, headers);
         WriteEnd(writer, headers);
     }
 

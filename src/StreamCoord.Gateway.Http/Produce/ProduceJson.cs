@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using StreamCoord.Gateway.Http.Errors;
+using StreamCoord.Gateway.Http.SchemaRecords;
 
 namespace StreamCoord.Gateway.Http.Produce;
 
@@ -52,11 +53,11 @@ internal static class ProduceJson
                 .FromUnixTimeMilliseconds(outcome.TimestampMs)
                 .ToString("yyyy-MM-dd'T'HH:mm:ss.FFF'Z'", CultureInfo.InvariantCulture)
         );
-        WriteData(writer, "key", outcome.Record!.KeyFormat, outcome.Record.Key);
-        WriteData(writer, "value", outcome.Record.ValueFormat, outcome.Record.Value);
+        WriteData(writer, "key", outcome.Record!.KeyFormat, outcome.Record.Key, outcome.Record.Encoders.Key);
+        WriteData(writer, "value", outcome.Record.ValueFormat, outcome.Record.Value, outcome.Record.Encoders.Value);
     }
 
-    private static void WriteData(Utf8JsonWriter writer, string name, string? format, byte[]? bytes)
+    private static void WriteData(Utf8JsonWriter writer, string name, string? format, byte[]? bytes, RecordEncoder? encoder)
     {
         if (format is null)
         {
@@ -64,6 +65,12 @@ internal static class ProduceJson
         }
         writer.WriteStartObject(name);
         writer.WriteString("type", format);
+        if (encoder is not null)
+        {
+            writer.WriteString("subject", encoder.Version.Subject);
+            writer.WriteNumber("schema_id", encoder.Version.Id);
+            writer.WriteNumber("schema_version", encoder.Version.Version);
+        }
         writer.WriteNumber("size", bytes?.Length ?? 0);
         writer.WriteEndObject();
     }

@@ -1,3 +1,4 @@
+using StreamCoord.Gateway.Http.SchemaRecords;
 using StreamCoord.Records;
 
 namespace StreamCoord.Gateway.Http.Produce;
@@ -26,4 +27,6 @@ internal sealed record ProduceRecord(
 
     // Two lengths of at most five bytes, and a name of at most three bytes a character.
     private static long HeaderSizeBytesMax(RecordHeader header) => 10 + (3L * header.Name.Length) + (header.Value?.Length ?? 0);
+
+    public RecordEncoders Encoders { get; init; }
 }

@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using StreamCoord.Gateway.Http.Errors;
 using StreamCoord.Gateway.Http.Json;
+using StreamCoord.Gateway.Http.SchemaRecords;
 using StreamCoord.Records;
 
 namespace StreamCoord.Gateway.Http.Produce;
@@ -17,15 +18,16 @@ internal static class ProduceRecordParser
     /// <summary>Reads a record.</summary>
     /// <param name="record">The record object. The caller handles its <c>id</c>.</param>
     /// <param name="nowMs">The default record timestamp.</param>
+    /// <param name="encoders">The schemas that the record selects.</param>
     /// <exception cref="RequestException">The record is invalid.</exception>
-    public static ProduceRecord Parse(JsonElement record, long nowMs)
+    public static ProduceRecord Parse(JsonElement record, long nowMs, RecordEncoders encoders = default)
     {
         if (record.ValueKind != JsonValueKind.Object)
         {
             throw Refusal("A record must be a JSON object.");
         }
-        (byte[]? key, string? keyFormat) = ParseData(record, "key");
-        (byte[]? value, string? valueFormat) = ParseData(record, "value");
+        (byte[]? key, string? keyFormat) = ParseData(record, "key", encoders.Key);
+        (byte[]? value, string? valueFormat) = ParseData(record, "value", encoders.Value);
         return new ProduceRecord(
             ParsePartition(record),
             ParseTimestamp(record) ?? nowMs,
@@ -34,7 +36,10 @@ internal static class ProduceRecordParser
             ParseHeaders(record),
             keyFormat,
             valueFormat
-        );
+        )
+        {
+            Encoders = encoders,
+        };
     }
 
     private static int? ParsePartition(JsonElement record)
@@ -107,7 +112,7 @@ internal static class ProduceRecordParser
         return new RecordHeader(name.GetString()!, value is null ? null : (ReadOnlyMemory<byte>?)value);
     }
 
-    private static (byte[]? Bytes, string? Format) ParseData(JsonElement record, string member)
+    private static (byte[]? Bytes, string? Format) ParseData(JsonElement record, string member, RecordEncoder? encoder)
     {
         if (!TryGet(record, member, out JsonElement holder))
         {
@@ -117,8 +122,10 @@ internal static class ProduceRecordParser
         {
             throw Refusal($"'{member}' is not an object with 'type' and 'data'.");
         }
-        string format = ParseFormat(holder, member);
-        return TryGet(holder, "data", out JsonElement data) ? (Serialise(format, data), format) : (null, format);
+        string format = encoder is null ? ParseFormat(holder, member) : SchemaChoice.NameOf(encoder.Version.Type);
+        return TryGet(holder, "data", out JsonElement data)
+            ? (encoder?.Encode(data, GatewayErrors.InvalidRequest) ?? Serialise(format, data), format)
+            : (null, format);
     }
 
     private static string ParseFormat(JsonElement holder, string member)
@@ -129,8 +136,9 @@ internal static class ProduceRecordParser
             RequestException.Throw(
                 GatewayErrors.Unprocessable(
                     format is null
-                        ? $"'{member}' has no 'type'. Use BINARY, JSON or STRING; schemas are not supported."
-                        : $"'{member}' has the type {format}. BINARY, JSON and STRING are supported; schemas are not."
+                        ? $"'{member}' has no 'type'. Use BINARY, JSON or STRING."
+                        : $"'{member}' has the type {format}. Use BINARY, JSON, STRING or, outside transactions, "
+                            + "AVRO, JSONSCHEMA or PROTOBUF."
                 )
             );
         }

@@ -113,7 +113,7 @@ internal sealed class StreamedProduce(TopicProducer producer, string clusterId, 
 
     private async Task TakeAsync(JsonElement record, long sizeBytes, CancellationToken stop)
     {
-        Task<ProduceOutcome> outcome = producer.ProduceAsync(record);
+        Task<ProduceOutcome> outcome = await producer.EnqueueAsync(record);
         Task freed = EnterWindowAsync(sizeBytes);
         // Queue the report before waiting: only its own report frees the window of a record that exceeds the limit.
         await _reports.Writer.WriteAsync(new Report(outcome, sizeBytes), stop);

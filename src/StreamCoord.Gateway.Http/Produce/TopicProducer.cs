@@ -2,25 +2,24 @@ using System.Globalization;
 using System.Text.Json;
 using StreamCoord.Gateway.Http.Errors;
 using StreamCoord.Gateway.Http.Resources;
+using StreamCoord.Gateway.Http.SchemaRecords;
 using StreamCoord.Records;
 using StreamCoord.Topics;
 
 namespace StreamCoord.Gateway.Http.Produce;
 
 /// <summary>Produces the records of one request to one topic. Used by one request.</summary>
-internal sealed class TopicProducer(TopicDescription topic, PartitionAppenders appenders, TimeProvider time)
+internal sealed class TopicProducer(TopicDescription topic, PartitionAppenders appenders, TimeProvider time, SchemaResolver schemas)
 {
     private readonly int _batchBytesMax = (int)TopicConfigs.Number(topic.Configs, TopicConfigs.MaxMessageBytes);
 
-    /// <summary>
-    /// Parses and produces a record. An invalid record yields a failed outcome immediately; the task never faults. Order is preserved
-    /// within a partition.
-    /// </summary>
-    public Task<ProduceOutcome> ProduceAsync(JsonElement json)
+    /// <summary>Queues a v3 record, and returns the task of its outcome. Await each call before the next, to keep the order.</summary>
+    public async ValueTask<Task<ProduceOutcome>> EnqueueAsync(JsonElement json)
     {
         try
         {
-            return ProduceAsync(ProduceRecordParser.Parse(json, time.GetUtcNow().ToUnixTimeMilliseconds()));
+            RecordEncoders encoders = await schemas.ResolveAsync(SchemaChoice.OfV3(json, "key"), SchemaChoice.OfV3(json, "value"));
+            return ProduceAsync(ProduceRecordParser.Parse(json, time.GetUtcNow().ToUnixTimeMilliseconds(), encoders));
         }
         catch (RequestException exception)
         {

@@ -3,7 +3,9 @@ using System.Text;
 using System.Text.Unicode;
 using StreamCoord.Api.Models;
 using StreamCoord.Gateway.Http.Resources;
+using StreamCoord.Gateway.Http.SchemaRecords;
 using StreamCoord.Records;
+using StreamCoord.Schemas.Registry;
 
 namespace StreamCoord.Gateway.Http.Queries;
 
@@ -18,7 +20,7 @@ internal static class Previews
     public static int BytesMaxOf(HttpContext context) => RequestParameters.Number(context, "value_bytes", BytesDefault, 0, BytesDefault);
 
     /// <summary>The limit applies to the key, to the value, and to the first 100 headers together.</summary>
-    public static RecordPreview Of(TopicPartition partition, in RecordSlice record, int bytesMax)
+    public static RecordPreview Of(TopicPartition partition, in RecordSlice record, int bytesMax, RecordDecoder decoder)
     {
         List<HeaderPreview> headers = [];
         for (RecordHeaders all = record.Headers; headers.Count < HeadersMax && all.MoveNext(); )
@@ -33,8 +35,8 @@ internal static class Previews
             partition.Partition,
             record.Offset.Value,
             record.TimestampMs,
-            record.Key is { } key ? Of(key.Span, bytesMax) : null,
-            record.Value is { } value ? Of(value.Span, bytesMax) : null,
+            record.Key is { } key ? Of(key.Span, decoder.Decode(partition.Topic, record, isKey: true), bytesMax) : null,
+            record.Value is { } value ? Of(value.Span, decoder.Decode(partition.Topic, record, isKey: false), bytesMax) : null,
             headers
         );
     }
@@ -50,4 +52,12 @@ internal static class Previews
             ? new BytesPreview(bytes.Length, isCut, null, shown.ToArray())
             : new BytesPreview(bytes.Length, isCut, new string(text[..length]), null);
     }
+
+    private static BytesPreview Of(ReadOnlySpan<byte> bytes, Decoded? decoded, int bytesMax) =>
+        decoded is { Schema: var schema } && Of(decoded.Json, bytesMax) is { Text: { } json, IsCut: var isCut }
+            ? Of(bytes, bytesMax) with
+            {
+                Decoded = new(schema.Type.Name(), schema.Subject, schema.Version, schema.Id, json, isCut),
+            }
+            : Of(bytes, bytesMax);
 }

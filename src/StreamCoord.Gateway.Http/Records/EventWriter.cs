@@ -1,6 +1,7 @@
 using System.Text;
 using StreamCoord.Gateway.Http.Events;
 using StreamCoord.Gateway.Http.Json;
+using StreamCoord.Gateway.Http.SchemaRecords;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
 
@@ -10,7 +11,7 @@ namespace StreamCoord.Gateway.Http.Records;
 /// Formats fetched records as server-sent events. Each record is an unnamed event whose id is the stream position after it; unreadable data
 /// is reported in a comment. The caller sends the buffer after each call. Not thread-safe.
 /// </summary>
-internal sealed class EventWriter(StreamPosition position) : IDisposable
+internal sealed class EventWriter(StreamPosition position, TopicDecoder? decoder) : IDisposable
 {
     /// <summary>The number of bytes to buffer before sending.</summary>
     public const int PieceBytes = 64 * 1024;
@@ -92,7 +93,7 @@ internal sealed class EventWriter(StreamPosition position) : IDisposable
         _events.Bytes.Write("id: "u8);
         position.Write(_events.Bytes);
         _events.Bytes.Write("\n"u8);
-        RecordJson.Write(_events.BeginData(), partition, record);
+        RecordJson.Write(_events.BeginData(), partition, record, decoder);
         _events.EndData();
     }
 }

@@ -1,9 +1,17 @@
 using StreamCoord.Api.Models;
+using StreamCoord.Gateway.Http.SchemaRecords;
 
 namespace StreamCoord.Gateway.Http.Records;
 
 /// <summary>One partition's records for a merged page, read ahead in small chunks in either direction. Not thread-safe.</summary>
-internal sealed class MergeSource(RangeReader reader, OffsetRange log, Offset position, bool isBackwards, int bytesMax)
+internal sealed class MergeSource(
+    RangeReader reader,
+    OffsetRange log,
+    Offset position,
+    bool isBackwards,
+    int bytesMax,
+    RecordDecoder decoder
+)
 {
     private const int ChunkMax = 1_000;
 
@@ -39,7 +47,7 @@ internal sealed class MergeSource(RangeReader reader, OffsetRange log, Offset po
     private async Task<List<RecordPreview>> ReadForwardsAsync(CancellationToken stop)
     {
         var range = new OffsetRange(log.Partition, _edge, log.To);
-        List<RecordPreview> records = await reader.PreviewAsync(range, _chunk, bytesMax, stop);
+        List<RecordPreview> records = await reader.PreviewAsync(range, _chunk, bytesMax, decoder, stop);
         _edge = range.From;
         return records;
     }
@@ -55,6 +63,7 @@ internal sealed class MergeSource(RangeReader reader, OffsetRange log, Offset po
                 new OffsetRange(log.Partition, from, _edge),
                 _chunk + 1,
                 bytesMax,
+                decoder,
                 stop
             );
             if (records.Count > _chunk)

@@ -1,6 +1,7 @@
 using StreamCoord.Api.Models;
 using StreamCoord.Gateway.Http.Errors;
 using StreamCoord.Gateway.Http.Queries;
+using StreamCoord.Gateway.Http.SchemaRecords;
 using StreamCoord.Memory;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
@@ -28,19 +29,26 @@ internal sealed class RangeReader(PartitionReads reads, RequestMemory memory)
     }
 
     /// <summary>Reads the first records of a range.</summary>
-    public async Task<List<RecordPreview>> PreviewAsync(OffsetRange range, int countMax, int bytesMax, CancellationToken stop)
+    public async Task<List<RecordPreview>> PreviewAsync(
+        OffsetRange range,
+        int countMax,
+        int bytesMax,
+        RecordDecoder decoder,
+        CancellationToken stop
+    )
     {
         List<RecordPreview> records = [];
         while (range.Count > 0 && records.Count < countMax)
         {
-            await ReadAsync(range, Add, stop, countMax);
+            await ReadAsync(range, AddAsync, stop, countMax);
         }
         return records;
 
-        ValueTask<bool> Add(RecordSlice record)
+        async ValueTask<bool> AddAsync(RecordSlice record)
         {
-            records.Add(Previews.Of(range.Partition, record, bytesMax));
-            return new(records.Count < countMax);
+            await decoder.PrepareAsync(range.Partition.Topic, record);
+            records.Add(Previews.Of(range.Partition, record, bytesMax, decoder));
+            return records.Count < countMax;
         }
     }
 

@@ -2,6 +2,7 @@ using System.IO.Pipelines;
 using System.Text.Json;
 using StreamCoord.Gateway.Http.Errors;
 using StreamCoord.Gateway.Http.Json;
+using StreamCoord.Gateway.Http.SchemaRecords;
 using StreamCoord.Memory;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
@@ -12,8 +13,15 @@ namespace StreamCoord.Gateway.Http.Records;
 /// Writes a fetch result as a page of records. Batch CRCs are checked before the first byte is written. Omits control records, and records
 /// before the requested offset or at or after the high watermark. Not thread-safe.
 /// </summary>
-internal sealed class RecordPage(int partition, Offset from, FetchReply reply, PipeWriter output, RequestMemory memory, TimeProvider time)
-    : IDisposable
+internal sealed class RecordPage(
+    int partition,
+    Offset from,
+    FetchReply reply,
+    PipeWriter output,
+    RequestMemory memory,
+    TimeProvider time,
+    TopicDecoder? decoder
+) : IDisposable
 {
     private const int PieceBytes = 64 * 1024;
 
@@ -49,6 +57,7 @@ internal sealed class RecordPage(int partition, Offset from, FetchReply reply, P
     {
         _writer.WriteStartObject();
         _writer.WriteStartArray("records");
+        await (decoder?.PrepareAsync(reply.Data.Bytes) ?? Task.CompletedTask);
         ReadOnlyMemory<byte> rest = reply.Data.Bytes;
         while (!_full && BatchHeader.TryRead(rest.Span, out BatchHeader header))
         {
@@ -81,11 +90,11 @@ internal sealed class RecordPage(int partition, Offset from, FetchReply reply, P
             }
             if (record.SizeBytes < PieceBytes)
             {
-                RecordJson.Write(_writer, partition, record);
+                RecordJson.Write(_writer, partition, record, decoder);
             }
             else
             {
-                await RecordJson.WriteAsync(_writer, partition, record, () => SendIfLargeAsync(stop));
+                await RecordJson.WriteAsync(_writer, partition, record, () => SendIfLargeAsync(stop), decoder: decoder);
             }
             _next = record.Offset + 1;
             await SendIfLargeAsync(stop);

@@ -1,6 +1,7 @@
 using System.IO.Pipelines;
 using StreamCoord.Gateway.Http.Errors;
 using StreamCoord.Gateway.Http.Resources;
+using StreamCoord.Gateway.Http.SchemaRecords;
 using StreamCoord.Memory;
 using StreamCoord.Topics;
 
@@ -16,7 +17,8 @@ internal sealed class RecordStream(
     PipeWriter output,
     RequestMemory memory,
     TimeProvider time,
-    TimeSpan heartbeat
+    TimeSpan heartbeat,
+    TopicDecoder? decoder
 )
 {
     private const int FetchBytesMax = 256 * 1024;
@@ -33,7 +35,7 @@ internal sealed class RecordStream(
     public async Task RunAsync(int partitionCount, StreamPosition position, CancellationToken stop)
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        using var events = new StreamOutput(position, output, memory, time);
+        using var events = new StreamOutput(position, output, memory, time, decoder);
         Task heartbeats = Task.CompletedTask;
         try
         {

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using StreamCoord.Gateway.Http.Errors;
+using StreamCoord.Gateway.Http.SchemaRecords;
 using StreamCoord.Memory;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
@@ -11,7 +12,13 @@ namespace StreamCoord.Gateway.Http.Records;
 /// The output of one stream, written by one partition tail at a time. If the client stalls, all records except the last chunk sent are
 /// dropped, and fetched again when it resumes. Writes reserve request memory. Thread-safe.
 /// </summary>
-internal sealed class StreamOutput(StreamPosition position, PipeWriter output, RequestMemory memory, TimeProvider time) : IDisposable
+internal sealed class StreamOutput(
+    StreamPosition position,
+    PipeWriter output,
+    RequestMemory memory,
+    TimeProvider time,
+    TopicDecoder? decoder
+) : IDisposable
 {
     /// <summary>How long records are held for a client that does not read.</summary>
     private static readonly TimeSpan HoldLimit = TimeSpan.FromSeconds(1);
@@ -22,7 +29,7 @@ internal sealed class StreamOutput(StreamPosition position, PipeWriter output, R
     /// <summary>The largest single send: <see cref="EventWriter.PieceBytes"/> plus one small record.</summary>
     private const int PieceBytes = 2 * RequestMemory.UncountedBytes;
 
-    private readonly EventWriter _events = new(position);
+    private readonly EventWriter _events = new(position, decoder);
 
     // Guards _events, _takenBytes, the position and the output.
     private readonly SemaphoreSlim _turn = new(1);
@@ -136,6 +143,7 @@ internal sealed class StreamOutput(StreamPosition position, PipeWriter output, R
 
     private async Task WriteRecordsAsync(int partition, FetchReply reply, CancellationToken stop)
     {
+        await (decoder?.PrepareAsync(reply.Data.Bytes) ?? Task.CompletedTask);
         ReadOnlyMemory<byte> rest = reply.Data.Bytes;
         while (BatchHeader.TryRead(rest.Span, out BatchHeader header) && header.SizeBytes <= rest.Length)
         {

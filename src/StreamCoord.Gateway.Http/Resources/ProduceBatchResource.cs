@@ -3,6 +3,7 @@ using Microsoft.Extensions.Options;
 using StreamCoord.Gateway.Http.Errors;
 using StreamCoord.Gateway.Http.Json;
 using StreamCoord.Gateway.Http.Produce;
+using StreamCoord.Gateway.Http.SchemaRecords;
 using StreamCoord.Topics;
 
 namespace StreamCoord.Gateway.Http.Resources;
@@ -29,8 +30,13 @@ internal sealed class ProduceBatchResource(
         using JsonDocument body = await JsonDocument.ParseAsync(context.Request.Body, default, context.RequestAborted);
         List<(string Id, JsonElement Record)> entries = ReadEntries(body.RootElement);
         TopicDescription topic = await TopicLookup.DescribeOrCreateAsync(grains, context, name);
-        var producer = new TopicProducer(context.Complete(topic), appenders, time);
-        ProduceOutcome[] outcomes = await Task.WhenAll(entries.Select(entry => producer.ProduceAsync(entry.Record)));
+        var producer = new TopicProducer(context.Complete(topic), appenders, time, new SchemaResolver(context, topic.Name));
+        List<Task<ProduceOutcome>> queued = [];
+        foreach ((_, JsonElement record) in entries)
+        {
+            queued.Add(await producer.EnqueueAsync(record));
+        }
+        ProduceOutcome[] outcomes = await Task.WhenAll(queued);
         await JsonReply.WriteAsync(context, StatusCodes.Status207MultiStatus, writer =>
             WriteOutcomes(writer, topic.Name, entries, outcomes)
         );

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Options;
 using StreamCoord.Gateway.Http.Json;
 using StreamCoord.Gateway.Http.Produce;
+using StreamCoord.Gateway.Http.SchemaRecords;
 using StreamCoord.Topics;
 
 namespace StreamCoord.Gateway.Http.Resources;
@@ -23,7 +24,7 @@ internal sealed class ProduceResource(
         string name = RequestParameters.WritableTopic(context);
         JsonBody.RequireJson(context.Request);
         TopicDescription topic = await TopicLookup.DescribeOrCreateAsync(grains, context, name);
-        var producer = new TopicProducer(context.Complete(topic), appenders, time);
+        var producer = new TopicProducer(context.Complete(topic), appenders, time, new SchemaResolver(context, topic.Name));
         var input = new JsonObjectStream(context.Request.BodyReader, options.Value.RequestBodyBytesMax);
         var produce = new StreamedProduce(producer, cluster.ClusterId, topic.Name, options.Value);
         context.Response.ContentType = "application/json";

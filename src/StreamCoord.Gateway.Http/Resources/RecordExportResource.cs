@@ -2,6 +2,7 @@ using System.Text.Json;
 using StreamCoord.Gateway.Http.Events;
 using StreamCoord.Gateway.Http.Json;
 using StreamCoord.Gateway.Http.Records;
+using StreamCoord.Gateway.Http.SchemaRecords;
 using StreamCoord.Gateway.Http.Search;
 using StreamCoord.Partitions;
 
@@ -13,12 +14,13 @@ internal sealed class RecordExportResource(RecordScans scans, StreamSlots slots,
     public async Task GetAsync(HttpContext context)
     {
         string format = RequestParameters.Choice(context, "format", "ndjson", "csv");
+        var decoder = RecordDecoder.IfRequested(context);
         using IDisposable slot = slots.Take();
         RecordScan scan = await scans.BeginAsync(context, IsolationLevel.ReadUncommitted);
         string name = context.Request.Query["topic"] is [{ } topic] ? topic : "records";
         string contentType = format == "csv" ? "text/csv; charset=utf-8" : "application/x-ndjson";
         using var download = new Download(context, contentType, $"{name}.{format}", slots.Memory, time);
-        await (format == "csv" ? WriteCsvAsync(scan, download) : WriteJsonAsync(scan, download));
+        await (format == "csv" ? WriteCsvAsync(scan, download) : WriteJsonAsync(scan, download, decoder));
         await download.SendAsync();
     }
 
@@ -36,7 +38,7 @@ internal sealed class RecordExportResource(RecordScans scans, StreamSlots slots,
         }
     }
 
-    private static async Task WriteJsonAsync(RecordScan scan, Download download)
+    private static async Task WriteJsonAsync(RecordScan scan, Download download, RecordDecoder? decoder)
     {
         await using var writer = new Utf8JsonWriter(download.Buffer, JsonReply.WriterOptions);
         Func<ValueTask> sendAsync = () =>
@@ -48,7 +50,16 @@ internal sealed class RecordExportResource(RecordScans scans, StreamSlots slots,
         {
             await scan.StepAsync(async record =>
             {
-                await RecordJson.WriteAsync(writer, scan.Partition.Partition, record, sendAsync, scan.Partition.Topic);
+                string topic = scan.Partition.Topic;
+                await (decoder?.PrepareAsync(topic, record) ?? Task.CompletedTask);
+                await RecordJson.WriteAsync(
+                    writer,
+                    scan.Partition.Partition,
+                    record,
+                    sendAsync,
+                    topic,
+                    decoder is null ? null : new(decoder, topic)
+                );
                 await sendAsync();
                 writer.Reset();
                 download.Buffer.Write("\n"u8);

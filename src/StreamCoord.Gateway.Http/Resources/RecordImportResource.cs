@@ -5,6 +5,7 @@ using Microsoft.Extensions.Options;
 using StreamCoord.Gateway.Http.Errors;
 using StreamCoord.Gateway.Http.Import;
 using StreamCoord.Gateway.Http.Json;
+using StreamCoord.Gateway.Http.SchemaRecords;
 using StreamCoord.Memory;
 using StreamCoord.Topics;
 
@@ -46,7 +47,15 @@ internal sealed class RecordImportResource(
     private async Task ImportAsync(HttpContext context, string topic, PipeReader text, ImportFormat format)
     {
         TopicDescription description = await TopicLookup.DescribeOrCreateAsync(grains, context, topic);
-        ImportTarget target = ImportTarget.Of(context.Complete(description), options.Value);
+        RecordEncoders encoders = await new SchemaResolver(context, topic).ResolveAsync(
+            SchemaChoice.OfQuery(context, "key"),
+            SchemaChoice.OfQuery(context, "value")
+        );
+        if (format.Kind == ImportKind.Csv && encoders != default)
+        {
+            RequestException.Throw(GatewayErrors.InvalidRequest("CSV cannot be imported with a schema. Send one JSON value per line."));
+        }
+        ImportTarget target = ImportTarget.Of(context.Complete(description), options.Value) with { Encoders = encoders };
         ImportProgress progress = ProgressOf(context, target);
         PartitionImport[] lanes =
         [

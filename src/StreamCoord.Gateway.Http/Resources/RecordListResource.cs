@@ -1,6 +1,7 @@
 using StreamCoord.Api.Models;
 using StreamCoord.Gateway.Http.Queries;
 using StreamCoord.Gateway.Http.Records;
+using StreamCoord.Gateway.Http.SchemaRecords;
 using StreamCoord.Topics;
 
 namespace StreamCoord.Gateway.Http.Resources;
@@ -18,6 +19,7 @@ internal sealed class RecordListResource(IGrainFactory grains, HeardTopics heard
         MergeCursor? cursor = RequestParameters.Query(context, "cursor") is { } text ? MergeCursor.Parse(text) : null;
         CancellationToken stop = context.RequestAborted;
         TopicDescription topic = TopicLookup.Unwrap(await heard.FindAsync(name, grains.GetGrain<ITopicGrain>(name).Describe));
+        var decoder = new RecordDecoder(context);
         MergeSource[] sources = await TopicLookup
             .Partitions(topic, RequestParameters.OptionalPartition(context))
             .Index()
@@ -29,7 +31,7 @@ internal sealed class RecordListResource(IGrainFactory grains, HeardTopics heard
                     : atMs is { } timestampMs ? await FindAsync(log, timestampMs, isAfter: isBackwards, stop)
                     : isBackwards ? log.To
                     : log.From;
-                return new MergeSource(reader, log, position, isBackwards, bytesMax);
+                return new MergeSource(reader, log, position, isBackwards, bytesMax, decoder);
             });
         return await MergeAsync(sources, isBackwards, limit, stop);
     }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using StreamCoord.Gateway.Http.Errors;
 using StreamCoord.Gateway.Http.Records;
+using StreamCoord.Gateway.Http.SchemaRecords;
 using StreamCoord.Memory;
 using StreamCoord.Partitions;
 
@@ -41,7 +42,15 @@ internal sealed class RecordPageResource(PartitionReads reads, RequestMemory mem
             RequestException.Throw(GatewayErrors.Of(ErrorCode.CorruptMessage, $"The records from offset {from} cannot be read: {damage}"));
         }
         context.Response.ContentType = "application/json";
-        using var page = new RecordPage(partition, from, found.Reply, context.Response.BodyWriter, memory, time);
+        using var page = new RecordPage(
+            partition,
+            from,
+            found.Reply,
+            context.Response.BodyWriter,
+            memory,
+            time,
+            TopicDecoder.IfRequested(context, topic)
+        );
         await page.WriteAsync(context.RequestAborted);
     }
 

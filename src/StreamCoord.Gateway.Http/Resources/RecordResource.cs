@@ -6,6 +6,7 @@ using StreamCoord.Gateway.Http.Access;
 using StreamCoord.Gateway.Http.Errors;
 using StreamCoord.Gateway.Http.Queries;
 using StreamCoord.Gateway.Http.Records;
+using StreamCoord.Gateway.Http.SchemaRecords;
 using StreamCoord.Memory;
 using StreamCoord.Records;
 using StreamCoord.Security;
@@ -24,7 +25,10 @@ internal sealed class RecordResource(
     public async Task<RecordDetail> GetAsync(HttpContext context)
     {
         OffsetRange range = RangeOf(context);
-        if (await reader.PreviewAsync(range, 1, Previews.BytesDefault, context.RequestAborted) is not [var record])
+        if (
+            await reader.PreviewAsync(range, 1, Previews.BytesDefault, new RecordDecoder(context), context.RequestAborted)
+            is not [var record]
+        )
         {
             throw Missing(range);
         }

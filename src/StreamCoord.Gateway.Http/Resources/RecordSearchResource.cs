@@ -53,7 +53,7 @@ internal sealed class RecordSearchResource(RecordScans scans, StreamSlots slots,
 
         async ValueTask<bool> WriteHitAsync(RecordSlice record)
         {
-            unsentBytes += Write(context, "event: hit"u8, Previews.Of(scan.Partition, record, bytesMax));
+            unsentBytes += Write(context, "event: hit"u8, Previews.Of(scan.Partition, record, bytesMax, scan.Decoder));
             if (++hits == 1)
             {
                 await ReportAsync();

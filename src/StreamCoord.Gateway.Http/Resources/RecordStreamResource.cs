@@ -3,6 +3,7 @@ using Microsoft.Extensions.Options;
 using StreamCoord.Gateway.Http.Errors;
 using StreamCoord.Gateway.Http.Events;
 using StreamCoord.Gateway.Http.Records;
+using StreamCoord.Gateway.Http.SchemaRecords;
 using StreamCoord.Partitions;
 using StreamCoord.Topics;
 
@@ -38,6 +39,7 @@ internal sealed class RecordStreamResource(
     private async Task StreamAsync(HttpContext context, TopicDescription topic, StreamPosition position)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, lifetime.ApplicationStopping);
+        var decoder = TopicDecoder.IfRequested(context, topic.Name);
         EventStreamReply.Begin(context);
         var stream = new RecordStream(
             grains,
@@ -45,7 +47,8 @@ internal sealed class RecordStreamResource(
             context.Response.BodyWriter,
             slots.Memory,
             time,
-            TimeSpan.FromMilliseconds(options.Value.StreamHeartbeatMs)
+            TimeSpan.FromMilliseconds(options.Value.StreamHeartbeatMs),
+            decoder
         );
         await stream.RunAsync(topic.Partitions.Count, position, stop.Token);
     }

@@ -4,6 +4,7 @@ using StreamCoord.Gateway.Http.Access;
 using StreamCoord.Gateway.Http.Errors;
 using StreamCoord.Gateway.Http.Queries;
 using StreamCoord.Gateway.Http.Records;
+using StreamCoord.Gateway.Http.SchemaRecords;
 using StreamCoord.Groups;
 using StreamCoord.Partitions;
 using StreamCoord.Security;
@@ -38,6 +39,7 @@ internal sealed class ResetPlanResource(IGrainFactory grains, RangeReader reader
         [
             .. topics.Select(topic => topic.Name).Where(name => !TopicName.IsInternal(name)).Where(context.TopicReading()),
         ];
+        var decoder = new RecordDecoder(context);
         CancellationToken stop = context.RequestAborted;
         PlannedOffset[] plan = await topics
             .SelectMany(topic => TopicLookup.Partitions(topic, null))
@@ -46,7 +48,7 @@ internal sealed class ResetPlanResource(IGrainFactory grains, RangeReader reader
                 OffsetRange range = await reader.FindRangeAsync(partition, timestampMs, stop);
                 long offset = range.From.Value;
                 List<RecordPreview> next = readable.Contains(partition.Topic)
-                    ? await reader.PreviewAsync(range, 1, PreviewBytes, stop)
+                    ? await reader.PreviewAsync(range, 1, PreviewBytes, decoder, stop)
                     : [];
                 return new PlannedOffset(
                     partition.Topic,

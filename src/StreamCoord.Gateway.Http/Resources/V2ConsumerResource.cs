@@ -87,10 +87,12 @@ internal sealed class V2ConsumerResource(ConsumerInstances instances, IOptions<H
         {
             null or "binary" => EmbeddedFormat.Binary,
             "json" => EmbeddedFormat.Json,
-            "avro" or "jsonschema" or "protobuf" => throw new RequestException(
-                V2Errors.InvalidConfig($"the format '{format}' needs a schema registry, which is not supported. Use binary or json.")
+            "avro" => EmbeddedFormat.Avro,
+            "jsonschema" => EmbeddedFormat.JsonSchema,
+            "protobuf" => EmbeddedFormat.Protobuf,
+            _ => throw new RequestException(
+                V2Errors.InvalidConfig($"the format is '{format}': expected binary, json, avro, jsonschema or protobuf.")
             ),
-            _ => throw new RequestException(V2Errors.InvalidConfig($"the format is '{format}': expected binary or json.")),
         };
 
     private static OffsetReset ResetOf(string? reset) =>

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Microsoft.Extensions.Options;
 using StreamCoord.Gateway.Http.Errors;
 using StreamCoord.Gateway.Http.Produce;
+using StreamCoord.Gateway.Http.SchemaRecords;
 using StreamCoord.Gateway.Http.V2;
 using StreamCoord.Topics;
 
@@ -47,15 +48,23 @@ internal sealed class V2ProduceResource(
             RequestException.Throw(GatewayErrors.Unprocessable("Payload error. Request body is empty. Data is required."));
         }
         using JsonDocument body = await JsonDocument.ParseAsync(context.Request.Body, default, context.RequestAborted);
+        var schemas = new SchemaResolver(context, topic.Name);
+        RecordEncoders encoders = format.ToSchemaType() is { } type
+            ? await schemas.ResolveAsync(
+                SchemaChoice.OfV2(body.RootElement, "key", type),
+                SchemaChoice.OfV2(body.RootElement, "value", type)
+            )
+            : default;
         List<ProduceRecord> records = V2RecordParser.Parse(
             body.RootElement,
             format,
             partition,
             options.Value.ProduceRecordsMax,
-            time.GetUtcNow().ToUnixTimeMilliseconds()
+            time.GetUtcNow().ToUnixTimeMilliseconds(),
+            encoders
         );
-        var producer = new TopicProducer(context.Complete(topic), appenders, time);
+        var producer = new TopicProducer(context.Complete(topic), appenders, time, schemas);
         ProduceOutcome[] outcomes = await Task.WhenAll(records.Select(producer.ProduceAsync));
-        await V2Json.AnswerAsync(context, writer => V2Json.WriteOutcomes(writer, outcomes));
+        await V2Json.AnswerAsync(context, writer => V2Json.WriteOutcomes(writer, outcomes, encoders));
     }
 }

@@ -5,6 +5,7 @@ using Microsoft.Extensions.Options;
 using StreamCoord.Gateway.Http.Access;
 using StreamCoord.Gateway.Http.Consumers;
 using StreamCoord.Gateway.Http.Errors;
+using StreamCoord.Gateway.Http.SchemaRecords;
 using StreamCoord.Gateway.Http.V2;
 using StreamCoord.Memory;
 using StreamCoord.Security;
@@ -29,11 +30,12 @@ internal sealed class V2RecordResource(
         string contentType = MediaTypes.RecordsTo(context.Request, instance.Config.Format);
         int timeoutMs = RequestParameters.Number(context, "timeout", instance.Config.RequestTimeoutMs, 0, TimeoutMsLimit);
         long bytesMax = BytesMaxOf(context);
+        RecordDecoder? decoder = instance.Config.Format.ToSchemaType() is null ? RecordDecoder.IfRequested(context) : new(context);
         await instance.UseAsync(
             async stop =>
             {
                 using IDisposable share = budget.Take(bytesMax);
-                using var records = new ConsumedRecords(instance.Config.Format, bytesMax, memory);
+                using var records = new ConsumedRecords(instance.Config.Format, bytesMax, memory, decoder);
                 try
                 {
                     await instance.ReadAsync(

@@ -18,7 +18,20 @@ internal sealed record RegistryServices(
     ClusterIdentity Identity,
     IOptions<HttpGatewayOptions> Options,
     IEventLog? Events = null
-);
+)
+{
+    /// <summary>Runs a command, and records it in the audit trail.</summary>
+    public async Task<Outcome> WriteAsync(Command command, string action, Func<Outcome, string?> describe)
+    {
+        if (Options.Value.ReadOnly)
+        {
+            RequestException.Throw(GatewayErrors.ReadOnly());
+        }
+        Outcome outcome = await Registry.WriteAsync(command);
+        Events?.Changed(action, SubjectKinds.Schema, command.Subject, after: describe(outcome));
+        return outcome;
+    }
+}
 
 /// <summary>One request to the registry: its path, parameters and body, and its access to the store.</summary>
 internal sealed class RegistryCall
@@ -108,17 +121,8 @@ internal sealed class RegistryCall
         }
     }
 
-    /// <summary>Runs a command, and records it in the audit trail.</summary>
-    public async Task<Outcome> WriteAsync(Command command, string action, Func<Outcome, string?> describe)
-    {
-        if (Services.Options.Value.ReadOnly)
-        {
-            RequestException.Throw(GatewayErrors.ReadOnly());
-        }
-        Outcome outcome = await Services.Registry.WriteAsync(command);
-        Services.Events?.Changed(action, SubjectKinds.Schema, command.Subject, after: describe(outcome));
-        return outcome;
-    }
+    public Task<Outcome> WriteAsync(Command command, string action, Func<Outcome, string?> describe) =>
+        Services.WriteAsync(command, action, describe);
 
     private int Number(string name) =>
         int.TryParse(Text(name) ?? "0", CultureInfo.InvariantCulture, out int number)

@@ -1,6 +1,7 @@
 using System.Text;
 using StreamCoord.Gateway.Http.Errors;
 using StreamCoord.Gateway.Http.Resources;
+using StreamCoord.Gateway.Http.SchemaRecords;
 using StreamCoord.Records;
 
 namespace StreamCoord.Gateway.Http.Search;
@@ -28,12 +29,11 @@ internal sealed class RecordFilter
 
     public long? FromMs { get; }
 
-    public bool Matches(in RecordSlice record) =>
+    public bool Matches(in RecordSlice record, RecordDecoder decoder, string topic) =>
         !(record.TimestampMs < FromMs || record.TimestampMs >= _toMs)
         && (_key is null || (record.Key is { } key && key.Span.SequenceEqual(_key)))
         && (_header is null || HasHeader(record, _header))
-        && (_text is null || HasText(record, _text))
-        && (_json is null || _json.Matches(record.Value.GetValueOrDefault().Span));
+        && ((_text is null && _json is null) || HasContent(record, decoder, topic));
 
     private static JsonCondition ParseJson(string text) =>
         JsonCondition.TryParse(text)
@@ -66,5 +66,18 @@ internal sealed class RecordFilter
             }
         }
         return text.Matches(record.Key.GetValueOrDefault().Span) || text.Matches(record.Value.GetValueOrDefault().Span);
+    }
+
+    private bool HasContent(in RecordSlice record, RecordDecoder decoder, string topic)
+    {
+        byte[]? key = decoder.Decode(topic, record, isKey: true)?.Json;
+        byte[]? value = decoder.Decode(topic, record, isKey: false)?.Json;
+        return (
+                _text is null
+                || HasText(record, _text)
+                || (key is not null && _text.Matches(key))
+                || (value is not null && _text.Matches(value))
+            )
+            && (_json is null || _json.Matches(value ?? record.Value.GetValueOrDefault().Span) || (key is not null && _json.Matches(key)));
     }
 }

@@ -2,6 +2,8 @@ using StreamCoord.Api.Models;
 using StreamCoord.Gateway.Http.Access;
 using StreamCoord.Gateway.Http.Errors;
 using StreamCoord.Gateway.Http.Records;
+using StreamCoord.Gateway.Http.SchemaRecords;
+using StreamCoord.Records;
 using StreamCoord.Security;
 
 namespace StreamCoord.Gateway.Http.Search;
@@ -24,6 +26,8 @@ internal sealed class RecordScan(
     private long _lastReadBytes;
 
     public bool IsComplete => _index == ranges.Count;
+
+    public RecordDecoder Decoder { get; } = new(context);
 
     /// <summary>The partition that is being read.</summary>
     public TopicPartition Partition => ranges[_index].Partition;
@@ -58,10 +62,20 @@ internal sealed class RecordScan(
             record =>
             {
                 _searched++;
-                return filter.Matches(record) ? visit(record) : new(true);
+                Task prepared = Decoder.PrepareAsync(range.Partition.Topic, record);
+                return prepared.IsCompleted ? FilterAsync(record) : FilterAfterAsync(prepared, record);
             },
             context.RequestAborted
         );
         _index += range.Count == 0 ? 1 : 0;
+
+        ValueTask<bool> FilterAsync(in RecordSlice record) =>
+            filter.Matches(record, Decoder, range.Partition.Topic) ? visit(record) : new(true);
+
+        async ValueTask<bool> FilterAfterAsync(Task prepared, RecordSlice record)
+        {
+            await prepared;
+            return await FilterAsync(record);
+        }
     }
 }

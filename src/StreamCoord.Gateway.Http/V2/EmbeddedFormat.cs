@@ -1,3 +1,5 @@
+using StreamCoord.Schemas.Formats;
+
 namespace StreamCoord.Gateway.Http.V2;
 
 /// <summary>How keys and values are encoded in v2 JSON.</summary>
@@ -8,4 +10,20 @@ internal enum EmbeddedFormat
 
     /// <summary>As embedded JSON.</summary>
     Json,
+
+    Avro,
+    JsonSchema,
+    Protobuf,
+}
+
+internal static class EmbeddedFormats
+{
+    public static SchemaType? ToSchemaType(this EmbeddedFormat format) =>
+        format switch
+        {
+            EmbeddedFormat.Avro => SchemaType.Avro,
+            EmbeddedFormat.JsonSchema => SchemaType.Json,
+            EmbeddedFormat.Protobuf => SchemaType.Protobuf,
+            _ => null,
+        };
 }

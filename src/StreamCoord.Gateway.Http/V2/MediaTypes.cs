@@ -23,8 +23,15 @@ internal static class MediaTypes
     private static readonly string[] Answers = [Plain, AnyVersion, CommonJson];
     private static readonly string[] NamelessBodies = [AnyVersion, CommonJson, Bytes];
 
-    // Formats that need a schema registry.
-    private static readonly string[] SchemaFormats = ["avro", "jsonschema", "protobuf"];
+    // In the order of EmbeddedFormat.
+    private static readonly string[] Formats =
+    [
+        Binary,
+        Json,
+        "application/vnd.kafka.avro.v2+json",
+        "application/vnd.kafka.jsonschema.v2+json",
+        "application/vnd.kafka.protobuf.v2+json",
+    ];
 
     /// <summary>Negotiates the content type of a response without records.</summary>
     /// <exception cref="RequestException">The client accepts none of the offered types.</exception>
@@ -41,7 +48,7 @@ internal static class MediaTypes
     /// <exception cref="RequestException">The client accepts no type that matches the consumer's format.</exception>
     public static string RecordsTo(HttpRequest request, EmbeddedFormat format)
     {
-        string own = format == EmbeddedFormat.Json ? Json : Binary;
+        string own = Formats[(int)format];
         string[] offered = format == EmbeddedFormat.Binary ? [own, Plain, AnyVersion, CommonJson] : [own];
         string? chosen = Choose(request, offered);
         return chosen
@@ -70,30 +77,18 @@ internal static class MediaTypes
     public static EmbeddedFormat RecordsOf(HttpRequest request)
     {
         string type = request.ContentType is { Length: > 0 } text ? TypeOf(text) : Plain;
-        if (type is Json)
+        if (Array.IndexOf(Formats, type) is >= 0 and var format)
         {
-            return EmbeddedFormat.Json;
+            return (EmbeddedFormat)format;
         }
-        if (type is Binary or Plain || NamelessBodies.Contains(type))
+        if (type is Plain || NamelessBodies.Contains(type))
         {
             return EmbeddedFormat.Binary;
         }
-        foreach (string format in SchemaFormats)
-        {
-            if (type == $"application/vnd.kafka.{format}.v2+json")
-            {
-                RequestException.Throw(
-                    new GatewayError(
-                        StatusCodes.Status422UnprocessableEntity,
-                        ErrorCode.InvalidRequest.WireName(),
-                        42201,
-                        $"Records in the format {format} need a schema registry, which is not supported. Use {Binary} or {Json}."
-                    )
-                );
-            }
-        }
         throw new RequestException(
-            GatewayErrors.UnsupportedMediaType($"The content type is '{request.ContentType}'; this path accepts {Binary} and {Json}.")
+            GatewayErrors.UnsupportedMediaType(
+                $"The content type is '{request.ContentType}'; this path accepts {string.Join(", ", Formats)}."
+            )
         );
     }
 

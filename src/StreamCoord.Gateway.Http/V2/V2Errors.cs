@@ -38,6 +38,9 @@ internal static class V2Errors
     /// <summary>The data does not match the declared format.</summary>
     public static GatewayError Conversion(string detail) => Unprocessable(42203, $"Conversion of JSON to bytes or back failed: {detail}");
 
+    public static GatewayError SchemaMissing(string part) =>
+        Unprocessable(part == "key" ? 42201 : 42202, $"The request includes {part}s, but neither '{part}_schema' nor '{part}_schema_id'.");
+
     /// <summary>A failure that a grain reports.</summary>
     public static GatewayError Of(ErrorCode code, string? message) =>
         code switch

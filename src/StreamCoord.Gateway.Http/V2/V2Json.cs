@@ -1,6 +1,7 @@
 using System.Text.Json;
 using StreamCoord.Gateway.Http.Json;
 using StreamCoord.Gateway.Http.Produce;
+using StreamCoord.Gateway.Http.SchemaRecords;
 using StreamCoord.Topics;
 
 namespace StreamCoord.Gateway.Http.V2;
@@ -59,7 +60,7 @@ internal static class V2Json
     }
 
     /// <summary>Writes the produce results in request order.</summary>
-    public static void WriteOutcomes(Utf8JsonWriter writer, IReadOnlyList<ProduceOutcome> outcomes)
+    public static void WriteOutcomes(Utf8JsonWriter writer, IReadOnlyList<ProduceOutcome> outcomes, RecordEncoders encoders)
     {
         writer.WriteStartObject();
         writer.WriteStartArray("offsets");
@@ -70,8 +71,8 @@ internal static class V2Json
             writer.WriteEndObject();
         }
         writer.WriteEndArray();
-        writer.WriteNull("key_schema_id");
-        writer.WriteNull("value_schema_id");
+        WriteSchemaId(writer, "key_schema_id", encoders.Key);
+        WriteSchemaId(writer, "value_schema_id", encoders.Value);
         writer.WriteEndObject();
     }
 
@@ -105,5 +106,17 @@ internal static class V2Json
         writer.WriteNumber("offset", outcome.Offset.Value);
         writer.WriteNull("error_code");
         writer.WriteNull("error");
+    }
+
+    private static void WriteSchemaId(Utf8JsonWriter writer, string name, RecordEncoder? encoder)
+    {
+        if (encoder is null)
+        {
+            writer.WriteNull(name);
+        }
+        else
+        {
+            writer.WriteNumber(name, encoder.Version.Id);
+        }
     }
 }

@@ -3,6 +3,7 @@ using System.Text.Json;
 using StreamCoord.Gateway.Http.Errors;
 using StreamCoord.Gateway.Http.Json;
 using StreamCoord.Gateway.Http.Produce;
+using StreamCoord.Gateway.Http.SchemaRecords;
 using StreamCoord.Records;
 
 namespace StreamCoord.Gateway.Http.V2;
@@ -16,8 +17,16 @@ internal static class V2RecordParser
     /// <param name="partition">The partition that the path names; null when each record may name one.</param>
     /// <param name="recordsMax">The maximum number of records.</param>
     /// <param name="nowMs">The records' time, milliseconds since 1970.</param>
+    /// <param name="encoders">The schemas that the request selects.</param>
     /// <exception cref="RequestException">The body is invalid.</exception>
-    public static List<ProduceRecord> Parse(JsonElement body, EmbeddedFormat format, int? partition, int recordsMax, long nowMs)
+    public static List<ProduceRecord> Parse(
+        JsonElement body,
+        EmbeddedFormat format,
+        int? partition,
+        int recordsMax,
+        long nowMs,
+        RecordEncoders encoders
+    )
     {
         if (
             body.ValueKind != JsonValueKind.Object
@@ -53,8 +62,8 @@ internal static class V2RecordParser
                 new ProduceRecord(
                     partition ?? ParsePartition(record),
                     nowMs,
-                    ParseData(record, "key", format),
-                    ParseData(record, "value", format),
+                    ParseData(record, "key", format, encoders.Key),
+                    ParseData(record, "value", format, encoders.Value),
                     [],
                     null,
                     null
@@ -75,11 +84,15 @@ internal static class V2RecordParser
             : throw new RequestException(GatewayErrors.Unprocessable("Payload error. 'partition' must be a non-negative number."));
     }
 
-    private static byte[]? ParseData(JsonElement record, string member, EmbeddedFormat format)
+    private static byte[]? ParseData(JsonElement record, string member, EmbeddedFormat format, RecordEncoder? encoder)
     {
         if (!record.TryGetProperty(member, out JsonElement data) || data.ValueKind == JsonValueKind.Null)
         {
             return null;
+        }
+        if (format.ToSchemaType() is not null)
+        {
+            return encoder?.Encode(data, V2Errors.Conversion) ?? throw new RequestException(V2Errors.SchemaMissing(member));
         }
         if (format == EmbeddedFormat.Json)
         {

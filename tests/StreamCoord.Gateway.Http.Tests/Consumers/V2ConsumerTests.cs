@@ -295,7 +295,7 @@ public sealed class V2ConsumerTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("""{"format":"avro"}""", 42204)]
+    [InlineData("""{"format":"thrift"}""", 42204)]
     [InlineData("""{"format":"xml"}""", 42204)]
     [InlineData("""{"auto.offset.reset":"middle"}""", 42204)]
     [InlineData("""{"auto.commit.enable":"perhaps"}""", 42204)]
