@@ -122,7 +122,7 @@ internal sealed class RecordDecoder(HttpContext context)
     }
 
     private static IReadOnlyList<SchemaVersion> Find(RegistryState state, SchemaId id, string topic, bool isKey) =>
-        state.Subjects.IsEmpty ? []
+        state.MaxIds.Count == 0 ? []
         : id.FindIn(state, SubjectStrategy.TopicName.SubjectOf(topic, isKey)) is { } own ? [own]
         : id.FindAll(state);
 

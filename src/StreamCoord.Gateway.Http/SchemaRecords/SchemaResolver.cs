@@ -1,3 +1,4 @@
+using System.Text;
 using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Gateway.Http.Errors;
 using StreamCoord.Gateway.Http.SchemaRegistry;
@@ -100,7 +101,7 @@ internal sealed class SchemaResolver(HttpContext context, string topic)
         (SchemaParser parser, SchemaType type) = (services.Registry.Parser, choice.Type!.Value);
         string? name = choice.Strategy is null
             ? null
-            : parser.ParseNew(state, new SchemaVersion("", 0, 0, choice.Text!, type), isStrict: false).Name;
+            : parser.ParseNew(state, new SchemaVersion("", 0, 0, Encoding.UTF8.GetBytes(choice.Text!), type), isStrict: false).Name;
         string subject = context.RequireSubject(AclOperation.Write, SubjectOf(state, choice, name));
         var register = new Register(subject, new SchemaRequest(choice.Text, type.Name()));
         if (register.FindRegistered(state, parser) is { } registered)

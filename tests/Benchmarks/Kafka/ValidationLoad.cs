@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Net.Http.Json;
 using System.Text;
 using StreamCoord.Benchmarks.Measuring;
+using StreamCoord.Partitions;
 using StreamCoord.Records;
 using StreamCoord.Server;
 using StreamCoord.Topics;

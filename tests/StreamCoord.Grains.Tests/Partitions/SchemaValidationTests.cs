@@ -33,7 +33,8 @@ public sealed class SchemaValidationTests
         Assert.Equal(ErrorCode.None, (await silo.AppendAsync("t", Known)).Error);
     }
 
-    private static RegistryState With(RegistryState state, int id) => state.Apply(RegistryRecord.Put(new("t-value", id, id, $"{id}")), 0);
+    private static RegistryState With(RegistryState state, int id) =>
+        state.Apply(RegistryRecord.Put(new("t-value", id, id, [(byte)id])), 0);
 
     private sealed class LaggingRegistry : ISchemaRegistry
     {
