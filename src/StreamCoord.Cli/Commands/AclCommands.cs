@@ -15,11 +15,15 @@ internal static class AclCommands
     {
         Description =
             "read, write, create, delete, alter, describe, describe_configs, alter_configs, idempotent_write, "
-            + "cluster_action or all. Repeatable.",
+            + "cluster_action or all; for subjects also Confluent's names, such as subject_read. Repeatable.",
     };
     private static readonly Option<string?> Topic = new("--topic") { Description = "A topic; * for all." };
     private static readonly Option<string?> Group = new("--group") { Description = "A consumer group; * for all." };
     private static readonly Option<string?> TransactionalId = new("--transactional-id") { Description = "A transactional id; * for all." };
+    private static readonly Option<string?> Subject = new("--subject")
+    {
+        Description = "A schema subject; * for all, __GLOBAL for the registry's settings.",
+    };
     private static readonly Option<bool> Cluster = new("--cluster") { Description = "The cluster resource." };
     private static readonly Option<bool> Prefixed = new("--prefixed") { Description = "Match the name as a prefix." };
     private static readonly Option<string?> Host = new("--host") { Description = "Apply only to this client address." };
@@ -28,9 +32,12 @@ internal static class AclCommands
     public static CommandGroup All() =>
         new(
             "acls",
-            "Access control lists of topics, groups, transactional ids and the cluster.",
+            "Access control lists of topics, groups, transactional ids, subjects and the cluster.",
             [
-                (new Command("list", "List ACLs, optionally filtered.") { Principal, Topic, Group, TransactionalId, Cluster }, ListAsync),
+                (
+                    new Command("list", "List ACLs, optionally filtered.") { Principal, Topic, Group, TransactionalId, Subject, Cluster },
+                    ListAsync
+                ),
                 (
                     new Command("add", "Add allow or deny ACLs.")
                     {
@@ -39,6 +46,7 @@ internal static class AclCommands
                         Topic,
                         Group,
                         TransactionalId,
+                        Subject,
                         Cluster,
                         Prefixed,
                         Host,
@@ -54,6 +62,7 @@ internal static class AclCommands
                         Topic,
                         Group,
                         TransactionalId,
+                        Subject,
                         Cluster,
                         Prefixed,
                         Host,
@@ -110,7 +119,9 @@ internal static class AclCommands
             || ResourcesOf(call) is not { Count: > 0 } resources
         )
         {
-            throw CliException.Usage("Specify --principal, --operation, and one of --topic, --group, --transactional-id and --cluster.");
+            throw CliException.Usage(
+                "Specify --principal, --operation, and one of --topic, --group, --transactional-id, --subject and --cluster."
+            );
         }
         return
         [
@@ -138,6 +149,7 @@ internal static class AclCommands
                     ("TOPIC", call.Value(Topic)),
                     ("GROUP", call.Value(Group)),
                     ("TRANSACTIONAL_ID", call.Value(TransactionalId)),
+                    ("SUBJECT", call.Value(Subject)),
                     ("CLUSTER", call.Value(Cluster) ? ClusterName : null),
                 ]
         )

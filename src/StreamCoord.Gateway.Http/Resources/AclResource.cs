@@ -81,7 +81,8 @@ internal sealed class AclResource(ISecurityStore store, ClusterIdentity cluster,
             new AclRule(
                 Required("principal", body.Principal),
                 Required("host", body.Host),
-                Required<AclOperation>("operation", body.Operation),
+                SubjectOperations.TryRead(body.Operation, body.ResourceType, body.ResourceName)
+                    ?? Required<AclOperation>("operation", body.Operation),
                 Required<AclEffect>("permission", body.Permission)
             )
         );
@@ -98,9 +99,13 @@ internal sealed class AclResource(ISecurityStore store, ClusterIdentity cluster,
             Word("pattern_type", AclPatternType.Any),
             Text("principal"),
             Text("host"),
-            Word("operation", AclOperation.Any),
+            SubjectOperations.TryRead(Text("operation"), Text("resource_type"), Text("resource_name"))
+                ?? Word("operation", AclOperation.Any),
             Word("permission", AclEffect.Any)
-        );
+        )
+        {
+            IncludesSubjects = true,
+        };
         return filter.Check() is { } problem ? throw new RequestException(GatewayErrors.Of(ErrorCode.InvalidRequest, problem)) : filter;
 
         string? Text(string name) => RequestParameters.Query(context, name) is { Length: > 0 } text ? text : null;

@@ -7,10 +7,18 @@ namespace StreamCoord.Gateway.Http.SchemaRegistry;
 /// <summary>Checks ACLs on subjects. The settings of a whole context belong to the subject <c>__GLOBAL</c>.</summary>
 internal static class RegistryRights
 {
-    private const string Global = "__GLOBAL";
-
     public static bool MayRead(this HttpContext context, string subject) =>
         context.Features.Get<HttpCaller>()?.Allows(AclOperation.Read, AclResourceType.Subject, NameOf(subject)) ?? true;
+
+    /// <summary>Whether the caller has GLOBAL_READ. A wildcard ACL or the absence of ACLs does not reveal protected names.</summary>
+    public static bool MayListAll(this HttpContext context) =>
+        context.Features.Get<HttpCaller>() is { } caller
+        && context.MayRead(SubjectNames.DefaultScope)
+        && caller
+            .Store.Current.Acls.OfType(AclResourceType.Subject)
+            .Where(acl => acl.Key.Name == AclPattern.GlobalSubject)
+            .SelectMany(acl => acl.Value)
+            .Any(rule => rule.Covers(caller.Principal.ToString(), caller.Host, AclOperation.Read));
 
     /// <summary>Returns the subject, or refuses the request.</summary>
     public static string RequireSubject(this HttpContext context, AclOperation operation, string subject)
@@ -34,5 +42,5 @@ internal static class RegistryRights
         }
     }
 
-    private static string NameOf(string subject) => SubjectNames.IsScope(subject) ? Global : subject;
+    private static string NameOf(string subject) => SubjectNames.IsScope(subject) ? AclPattern.GlobalSubject : subject;
 }

@@ -12,12 +12,13 @@ internal static class SubjectResource
         call.ReadAsync(state =>
         {
             string prefix = call.Prefix(SubjectNames.AnyContext);
+            bool listsAll = call.Http.MayListAll();
             return call.ReplyAsync(
                 state
                     .Subjects.Where(pair =>
                         SubjectNames.HasPrefix(pair.Key, prefix)
                         && call.Lists(pair.Value.All(version => version.Deleted))
-                        && call.Http.MayRead(pair.Key)
+                        && (listsAll || call.Http.MayRead(pair.Key))
                     )
                     .Select(pair => pair.Key)
                     .Order(StringComparer.Ordinal)

@@ -30,7 +30,11 @@ internal sealed class CreateAclsHandler(ISecurityStore store) : ApiHandler<Creat
 
     private static AclBinding Read(CreateAclsRequest.AclCreation creation) =>
         new(
-            new AclPattern((AclResourceType)creation.ResourceType, creation.ResourceName, (AclPatternType)creation.ResourcePatternType),
+            new AclPattern(TypeOf(creation.ResourceType), creation.ResourceName, (AclPatternType)creation.ResourcePatternType),
             new AclRule(creation.Principal, creation.Host, (AclOperation)creation.Operation, (AclEffect)creation.PermissionType)
         );
+
+    // The Kafka protocol has no code for subjects.
+    private static AclResourceType TypeOf(sbyte code) =>
+        code == (sbyte)AclResourceType.Subject ? AclResourceType.Unknown : (AclResourceType)code;
 }

@@ -18,11 +18,14 @@ internal static class SecurityPaths
 
     private static readonly AclResourceType[] Types = [.. Enum.GetValues<AclResourceType>().Where(type => type > AclResourceType.Any)];
 
+    // The first ACL on a subject creates its parent znode. Silos without a schema registry ignore it.
+    private static readonly AclResourceType[] KafkaTypes = [.. Types.Where(type => type != AclResourceType.Subject)];
+
     /// <summary>The ACL roots and their fixed descendants.</summary>
     public static IReadOnlyList<OwnedRoot> AclRoots { get; } =
     [
-        new(Literal, [.. Types.Select(type => $"{Literal}/{type}")]),
-        new(Extended, [Prefixed, .. Types.Select(type => $"{Prefixed}/{type}")]),
+        new(Literal, [.. KafkaTypes.Select(type => $"{Literal}/{type}")]),
+        new(Extended, [Prefixed, .. KafkaTypes.Select(type => $"{Prefixed}/{type}")]),
     ];
 
     /// <summary>The roots of credentials and quotas.</summary>

@@ -34,6 +34,8 @@ public sealed record AccessRequest(Principal Principal, string Host, AclOperatio
             !options.Enabled ? "authorization is off"
             : options.SuperUsers.Contains(principal) ? "it is a super user"
             : deciding is not null ? $"of the ACL '{Describe(deciding)}'"
+            : Type == AclResourceType.Subject && !FindAcls(acls).Any()
+                ? $"the subject has no ACLs, so access to the topic {options.SchemaTopic} decides"
             : isAllowed ? $"the resource has no ACLs and {nameof(options.AllowIfNoAcl)} is on"
             : "no ACL allows it";
         return $"{principal} {(isAllowed ? "may" : "may not")} {Operation} {Type} {Name}, because {reason}.";

@@ -9,7 +9,7 @@ public sealed record AclBinding(AclPattern Pattern, AclRule Rule)
     public string? Check()
     {
         return !IsDefinite(Pattern.ResourceType)
-                ? "The ACL resource type must be topic, group, cluster, transactional id, delegation token or user."
+                ? "The ACL resource type must be topic, group, cluster, transactional id, delegation token, user or (over HTTP) subject."
             : Pattern.PatternType is not (AclPatternType.Literal or AclPatternType.Prefixed)
                 ? "The ACL pattern type must be literal or prefixed."
             : Pattern.Name.Length == 0 ? "The resource name must not be empty."
@@ -22,5 +22,5 @@ public sealed record AclBinding(AclPattern Pattern, AclRule Rule)
             : "The ACL permission must be allow or deny.";
     }
 
-    private static bool IsDefinite(AclResourceType type) => type is > AclResourceType.Any and <= AclResourceType.User;
+    private static bool IsDefinite(AclResourceType type) => type > AclResourceType.Any && Enum.IsDefined(type);
 }

@@ -20,10 +20,14 @@ public sealed record AclFilter(
     AclEffect Permission
 )
 {
+    /// <summary>Whether the filter can match ACLs on subjects, which the Kafka protocol cannot express.</summary>
+    public bool IncludesSubjects { get; init; }
+
     /// <summary>Returns an error message, or null if the filter is valid.</summary>
     public string? Check()
     {
-        return ResourceType is <= AclResourceType.Unknown or > AclResourceType.User ? "Invalid ACL resource type."
+        return ResourceType == AclResourceType.Unknown || !Enum.IsDefined(ResourceType) || !Sees(ResourceType)
+                ? "Invalid ACL resource type."
             : PatternType is <= AclPatternType.Unknown or > AclPatternType.Prefixed ? "Invalid ACL pattern type."
             : Operation is <= AclOperation.Unknown or > AclOperation.DescribeTokens ? "Invalid ACL operation."
             : Permission is <= AclEffect.Unknown or > AclEffect.Allow ? "Invalid ACL permission."
@@ -37,7 +41,8 @@ public sealed record AclFilter(
     public bool Matches(AclPattern pattern)
     {
         bool isOfType =
-            (ResourceType == AclResourceType.Any || ResourceType == pattern.ResourceType)
+            Sees(pattern.ResourceType)
+            && (ResourceType == AclResourceType.Any || ResourceType == pattern.ResourceType)
             && (PatternType is AclPatternType.Any or AclPatternType.Match || PatternType == pattern.PatternType);
         return isOfType && (Name is null || (PatternType == AclPatternType.Match ? pattern.AppliesTo(Name) : Name == pattern.Name));
     }
@@ -47,4 +52,6 @@ public sealed record AclFilter(
         && (Host is null || Host == rule.Host)
         && (Operation == AclOperation.Any || Operation == rule.Operation)
         && (Permission == AclEffect.Any || Permission == rule.Permission);
+
+    private bool Sees(AclResourceType type) => IncludesSubjects || type != AclResourceType.Subject;
 }

@@ -12,6 +12,9 @@ public sealed record AclPattern(AclResourceType ResourceType, string Name, AclPa
     /// <summary>The only name of a resource of type <see cref="AclResourceType.Cluster"/>.</summary>
     public const string ClusterName = "kafka-cluster";
 
+    /// <summary>The subject that stands for the settings of the schema registry and its contexts.</summary>
+    public const string GlobalSubject = "__GLOBAL";
+
     /// <summary>Whether the pattern matches the name of a resource of the same type.</summary>
     public bool AppliesTo(string resourceName) =>
         PatternType == AclPatternType.Prefixed

@@ -20,6 +20,9 @@ public sealed class AuthorizationOptions
     /// </summary>
     public bool AllowIfNoAcl { get; init; } = true;
 
+    /// <summary>The schema registry's topic. Its ACLs apply to subjects that have none.</summary>
+    public string SchemaTopic { get; init; } = "_schemas";
+
     /// <summary><c>Kafka:FailedAuthenticationDelayMs</c>, which also applies to HTTP Basic authentication.</summary>
     public int FailedAuthenticationDelayMs { get; init; } = 100;
 

@@ -43,6 +43,15 @@ public static class Authorizer
                 isAllowed |= rule.Permission == AclEffect.Allow && Grants(rule, principal, host, operation);
             }
         }
+        if (!isAny && type == AclResourceType.Subject)
+        {
+            // The registry must not open a topic that ACLs protect. Changes also need Read, because their responses contain schemas.
+            return Allows(acls, options, principal, host, AclOperation.Read, AclResourceType.Topic, options.SchemaTopic)
+                && (
+                    operation is AclOperation.Read or AclOperation.Describe or AclOperation.DescribeConfigs
+                    || Allows(acls, options, principal, host, AclOperation.Write, AclResourceType.Topic, options.SchemaTopic)
+                );
+        }
         return isAllowed || (!isAny && options.AllowIfNoAcl);
     }
 

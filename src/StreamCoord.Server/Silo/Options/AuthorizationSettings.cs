@@ -5,7 +5,7 @@ namespace StreamCoord.Silo.Options;
 /// <summary>Reads <see cref="AuthorizationOptions"/>, where the options are documented.</summary>
 internal static class AuthorizationSettings
 {
-    public static AuthorizationOptions Read(SettingsReader settings)
+    public static AuthorizationOptions Read(SettingsReader settings, string schemaTopic)
     {
         const string Key = "Authorization:SuperUsers";
         var defaults = new AuthorizationOptions();
@@ -21,6 +21,7 @@ internal static class AuthorizationSettings
         return new AuthorizationOptions
         {
             Enabled = isEnabled,
+            SchemaTopic = schemaTopic,
             SuperUsers = superUsers.ToHashSet(),
             AllowIfNoAcl = settings.Flag("Authorization:AllowIfNoAcl", defaults.AllowIfNoAcl),
             FailedAuthenticationDelayMs = KafkaSettings.ReadFailedAuthenticationDelay(settings),

@@ -83,6 +83,7 @@ internal sealed class SiloOptionsSet
         ListenerOptions listeners = ListenerOptions.Read(settings, tls);
         ClusterSettings cluster = ClusterSettings.Read(settings);
         OAuthSettings oauth = OAuthSettings.Read(settings);
+        SchemaOptions schemas = SchemaSettings.Read(settings);
         var options = new SiloOptionsSet
         {
             Node = node,
@@ -95,7 +96,7 @@ internal sealed class SiloOptionsSet
             KeepsFigures = settings.Flag("Figures:History", true),
             Groups = GroupSettings.Read(settings),
             Transactions = TransactionSettings.Read(settings),
-            Schemas = SchemaSettings.Read(settings),
+            Schemas = schemas,
             HttpGateway = HttpSettings.Read(settings, listeners),
             HasConsole = settings.Flag(
                 "Console:Enabled",
@@ -108,7 +109,7 @@ internal sealed class SiloOptionsSet
             KafkaGateway = KafkaSettings.Read(settings, oauth),
             ZooKeeperGateway = ZooKeeperSettings.Read(settings, listeners.ZooKeeper),
             KafkaUsers = UserList.Read(settings, "Kafka:SaslUsers"),
-            Authorization = AuthorizationSettings.Read(settings),
+            Authorization = AuthorizationSettings.Read(settings, schemas.Topic),
         };
         settings.RefuseUnknownKeys();
         options.Misplaced = settings.FindMisplaced();
