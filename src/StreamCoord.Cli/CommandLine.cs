@@ -88,6 +88,7 @@ internal static class CommandLine
             terminal
         );
         Add(root, GroupCommands.All(), terminal);
+        Add(root, SchemaCommands.All(), terminal);
         Add(root, ZNodeCommands.All(), terminal);
         Add(root, SessionCommands.All(), terminal);
         Add(root, InspectionCommands.All(), terminal);

@@ -24,8 +24,8 @@ internal sealed class Draft
     public Draft(RegistryState state, SchemaParser parser, string subject, SchemaRequest request, bool normalize, bool isNew)
     {
         (_state, _parser, _config) = (state, parser, state.ConfigOf(subject, parser.Options));
-        _isNormalized = normalize || _config.Normalize == true;
         bool isImport = state.ModeOf(subject) == Modes.Import;
+        _isNormalized = normalize || (_config.Normalize == true && !isImport);
         SchemaVersion? latest = state.Find(subject, RegistryQueries.Latest);
         SchemaVersion content =
             !string.IsNullOrWhiteSpace(request.Schema)
