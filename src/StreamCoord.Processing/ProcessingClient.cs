@@ -65,7 +65,9 @@ public sealed class ProcessingClient
                 cancellationToken
             )
             .ConfigureAwait(false);
-        return stored.Value is { } value ? new StoredValue<TValue>(table.ValueSerde.Read(value), stored.TimestampMs) : null;
+        return stored.Value is { } value
+            ? new StoredValue<TValue>(await table.ValueSerde.ReadAsync(value, cancellationToken).ConfigureAwait(false), stored.TimestampMs)
+            : null;
     }
 
     /// <summary>Returns the status of all tasks of an application.</summary>

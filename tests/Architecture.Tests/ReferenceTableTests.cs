@@ -48,6 +48,7 @@ public sealed class ReferenceTableTests
         ["StreamCoord.Client"] = ["StreamCoord.Records"],
         ["StreamCoord.Aspire.Client"] = ["StreamCoord.Client"],
         ["StreamCoord.Aspire.Hosting"] = [],
+        ["StreamCoord.Serializers"] = ["StreamCoord.Processing"],
         ["StreamCoord.Processing"] = ["StreamCoord.Client"],
         ["StreamCoord.Cli"] = ["StreamCoord.Protocol.ZooKeeper", "StreamCoord.Server"],
         ["StreamCoord.Silo"] = ["StreamCoord.Server"],

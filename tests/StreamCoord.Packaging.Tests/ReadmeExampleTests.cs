@@ -30,6 +30,7 @@ public sealed class ReadmeExampleTests(PackageFeed feed) : IDisposable
                 _directory.Combine(package.Id),
                 ("ConnectionStrings__streams", tool.Endpoint("gateway")),
                 ("Gateway", tool.Endpoint("gateway")),
+                ("SchemaRegistry", tool.Endpoint("http")),
                 ("SiloPort", $"{FreePort()}")
             );
             Assert.Contains(package.Block("text"), await shell.RunAsync("dotnet", $"bin/Debug/net10.0/Example.{package.Id}.dll"));

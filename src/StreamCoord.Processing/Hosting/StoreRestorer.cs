@@ -1,5 +1,6 @@
 using StreamCoord.Client;
 using StreamCoord.Partitions;
+using StreamCoord.Processing.Serialization;
 using StreamCoord.Processing.Stores;
 using StreamCoord.Records;
 
@@ -40,16 +41,33 @@ internal static class StoreRestorer
             Offset behind = batch.End;
             foreach (ConsumedRecord record in batch)
             {
-                store.Restore(
-                    record.Key!.Value.Span,
-                    record.Value is { } value ? new NullableBytes(value.Span) : NullableBytes.Null,
-                    record.TimestampMs
-                );
+                while (Restore(store, record) is { } ready)
+                {
+                    await ready.WaitAsync(stop).ConfigureAwait(false);
+                }
             }
             if (behind >= end)
             {
                 return;
             }
+        }
+    }
+
+    /// <summary>Returns null, or what to wait for before repeating the call.</summary>
+    private static Task? Restore(TaskStore store, ConsumedRecord record)
+    {
+        try
+        {
+            store.Restore(
+                record.Key!.Value.Span,
+                record.Value is { } value ? new NullableBytes(value.Span) : NullableBytes.Null,
+                record.TimestampMs
+            );
+            return null;
+        }
+        catch (SerdePendingException pending)
+        {
+            return pending.Ready;
         }
     }
 }

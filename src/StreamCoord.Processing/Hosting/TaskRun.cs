@@ -1,6 +1,7 @@
 using System.Threading.Channels;
 using StreamCoord.Client;
 using StreamCoord.Groups;
+using StreamCoord.Processing.Serialization;
 using StreamCoord.Processing.Stores;
 using StreamCoord.Processing.Tasks;
 using StreamCoord.Records;
@@ -94,7 +95,14 @@ internal sealed class TaskRun(
                     await writer.BeginAsync(stop).ConfigureAwait(false);
                     due = Task.Delay(TimeSpan.FromMilliseconds(application.Options.CommitIntervalMs), time, stop);
                 }
-                inputs.Process(_task);
+                try
+                {
+                    inputs.Process(_task);
+                }
+                catch (SerdePendingException pending)
+                {
+                    await pending.Ready.WaitAsync(stop).ConfigureAwait(false);
+                }
                 await writer.SendAsync(_task.Output, stop).ConfigureAwait(false);
             }
             else if (!writer.IsOpen && renewal.IsCompleted)

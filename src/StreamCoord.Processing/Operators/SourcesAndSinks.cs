@@ -39,6 +39,11 @@ internal sealed class SourceReader<TKey, TValue>(
                 value = valueSerde.Read(record.Value.Span);
             }
         }
+        catch (SerdePendingException pending)
+        {
+            task.Counters.Records--;
+            throw new UnreadableRecordException(pending);
+        }
 #pragma warning disable CA1031 // A serde may throw anything.
         catch (Exception failure)
 #pragma warning restore CA1031

@@ -1,4 +1,5 @@
 using StreamCoord.Processing.Operators;
+using StreamCoord.Processing.Serialization;
 using StreamCoord.Processing.Stores;
 using StreamCoord.Processing.Topologies;
 
@@ -64,6 +65,11 @@ internal sealed class ProcessingTask : IDisposable
         try
         {
             _sources[source].Read(record);
+        }
+        catch (UnreadableRecordException unreadable) when (unreadable.InnerException is SerdePendingException pending)
+        {
+            // No operator has seen the record, so the caller can repeat it.
+            throw new SerdePendingException(pending.Message, pending.Ready);
         }
         catch (UnreadableRecordException unreadable)
         {
