@@ -50,4 +50,12 @@ readonly minio=~/.cache/streamcoord/minio
 if [[ ! -x $minio/bin/minio ]] && ! command -v minio >/dev/null && command -v micromamba >/dev/null; then
     micromamba create -q -y -p "$minio" -c conda-forge minio-server >/dev/null || exit 1
 fi
+# Debian's confluent-kafka is too old for schema references. Without a current one, its registry test is skipped.
+readonly python=~/.cache/streamcoord/schema-clients
+if [[ ! -x $python/bin/python ]] && command -v micromamba >/dev/null; then
+    micromamba create -q -y -p "$python" -c conda-forge python=3.12 python-confluent-kafka=2.14 fastavro jsonschema protobuf \
+        googleapis-common-protos httpx authlib cachetools attrs orjson requests >/dev/null || exit 1
+fi
+readonly serializers=tests/StreamCoord.Schemas.Tests/Clients
+[[ -e $serializers/node_modules/kafkajs ]] || npm ci --silent --ignore-scripts --prefix "$serializers" || exit 1
 [[ -e $kafkajs/node_modules/kafkajs ]] || npm ci --silent --prefix "$kafkajs"

@@ -12,6 +12,8 @@ internal sealed class RegistryServer(StreamCoordServer server) : IAsyncDisposabl
 
     public StreamCoordServer Server => server;
 
+    public string Url => server.HttpAddress.GetLeftPart(UriPartial.Authority);
+
     public HttpClient Http { get; } = new() { BaseAddress = server.HttpAddress };
 
     public static async Task<RegistryServer> StartAsync(string? directory = null, params (string Key, string Value)[] settings)

@@ -34,8 +34,11 @@ internal static class MessageIndexes
         }
     }
 
+    // The JavaScript serializer does not count map entries, unlike the others. An entry is never a record, so its index reveals that.
     private static ProtoMessage Child(ProtoScope scope, ulong zigzag) =>
-        zigzag % 2 == 0 && zigzag / 2 < (ulong)scope.Messages.Count ? scope.Messages[(int)(zigzag / 2)] : throw Unknown();
+        zigzag % 2 != 0 || zigzag / 2 >= (ulong)scope.Messages.Count ? throw Unknown()
+        : scope.Messages[(int)(zigzag / 2)] is { IsMapEntry: false } message ? message
+        : scope.Messages.Where(other => !other.IsMapEntry).ElementAtOrDefault((int)(zigzag / 2)) ?? throw Unknown();
 
     private static SchemaException Unknown() =>
         new("The record's message indexes select no message of the schema. Check the schema id and the serializer.");

@@ -1,0 +1,127 @@
+using StreamCoord.Cli;
+using StreamCoord.Cli.Tests;
+using StreamCoord.TestSupport;
+using static StreamCoord.Schemas.Tests.Serving.RegistryServer;
+
+namespace StreamCoord.Schemas.Tests.Serving;
+
+public sealed class MovingTests
+{
+    private static readonly string[] Views =
+    [
+        "/schemas?subjectPrefix=:*:&deleted=true",
+        "/schemas?subjectPrefix=:*:",
+        "/contexts",
+        "/config",
+        "/config/a",
+        "/config/:.c:",
+        "/config/other",
+        "/mode",
+        "/mode/a",
+        "/mode/z%2Fr?defaultToGlobal=true",
+    ];
+
+    [Fact]
+    public async Task AnImport_KeepsEverything_AndCanBeRepeated()
+    {
+        await using RegistryServer source = await StartAsync();
+        await using RegistryServer target = await StartAsync();
+        await FillAsync(source);
+        string[] import = ["schemas", "import", "--from", source.Url, "--url", target.Url];
+
+        Assert.Contains("imported: 7.", (await Tool.RunAsync(import)).Done().Out);
+        await AssertEqualAsync(source, target);
+
+        await source.RegisterAsync("z%2Fr", RecordOf("a", "c?"), "{'id':6}");
+        await source.ExpectAsync("DELETE /subjects/:.c:gone", "[1]");
+        await source.ExpectAsync("PUT /mode", new { mode = "READONLY" }, "{}");
+        Assert.Contains("imported: 1.", (await Tool.RunAsync(import)).Done().Out);
+        Assert.Contains("imported: 0.", (await Tool.RunAsync(import)).Done().Out);
+        await AssertEqualAsync(source, target);
+    }
+
+    [Theory]
+    [InlineData("s")]
+    [InlineData("another")]
+    public async Task AnImport_RefusesAnIdThatMeansAnotherSchema(string subject)
+    {
+        await using RegistryServer source = await StartAsync();
+        await using RegistryServer target = await StartAsync();
+        await source.RegisterAsync("s", RecordOf("a"), "{'id':1}");
+        await target.RegisterAsync(subject, RecordOf("b"), "{'id':1}");
+
+        ToolResult result = await Tool.RunAsync(["schemas", "import", "--from", source.Url, "--url", target.Url]);
+
+        Assert.Equal(ExitCodes.Refused, result.Code);
+        Assert.Contains("version 1 of subject 's' (id 1)", result.Error);
+        await target.ExpectAsync("GET /mode/s", 40409);
+    }
+
+    [Fact]
+    public async Task ARestoredBackup_HasTheSchemas_AndContinuesTheirIds()
+    {
+        using var directory = new TemporaryDirectory();
+        await using RegistryServer source = await StartAsync();
+        await FillAsync(source);
+
+        (await Tool.RunAsync(["cluster", "backup", directory.Combine("backup.tar"), "--url", source.Url])).Done();
+        (await Tool.RunAsync(["backups", "restore", directory.Combine("backup.tar"), "--data", directory.Combine("data")])).Done();
+
+        await using RegistryServer restored = await StartAsync(directory.Combine("data"));
+        await AssertEqualAsync(source, restored);
+        await restored.RegisterAsync("new", RecordOf("n"), "{'id':6}");
+    }
+
+    private static async Task FillAsync(RegistryServer server)
+    {
+        await server.RegisterAsync("z%2Fr", RecordOf("a"), "{'id':1}");
+        await server.RegisterAsync("z%2Fr", RecordOf("a", "b?"), "{'id':2}");
+        await server.RegisterAsync(":.c:z%2Fr", RecordOf("c"), "{'id':1}");
+        await server.ExpectAsync(
+            "POST /subjects/:.c:gone/versions",
+            new
+            {
+                schemaType = "JSON",
+                schema = "{}",
+                metadata = new { properties = new { owner = "x" } },
+            },
+            "{}"
+        );
+        await server.ExpectAsync("POST /subjects/p/versions", new { schemaType = "PROTOBUF", schema = "message M {}" }, "{}");
+        foreach ((string name, int version) in new[] { ("gone", 1), ("a", 2) })
+        {
+            await server.ExpectAsync(
+                $"POST /subjects/{name}/versions",
+                new
+                {
+                    schema = """["null","R"]""",
+                    references = new[]
+                    {
+                        new
+                        {
+                            name = "R",
+                            subject = "z/r",
+                            version,
+                        },
+                    },
+                },
+                "{}"
+            );
+        }
+        await server.ExpectAsync("DELETE /subjects/gone", "[1]");
+        await server.ExpectAsync("DELETE /subjects/z%2Fr/versions/1", "1");
+        await server.ExpectAsync("PUT /config", new { compatibility = "FULL" }, "{}");
+        await server.ExpectAsync("PUT /config/a", new { compatibility = "NONE", normalize = true }, "{}");
+        await server.ExpectAsync("PUT /config/:.c:", new { compatibility = "FORWARD" }, "{}");
+        await server.ExpectAsync("PUT /config/other", new { alias = "a" }, "{}");
+        await server.ExpectAsync("PUT /mode/a", new { mode = "READONLY" }, "{}");
+    }
+
+    private static async Task AssertEqualAsync(RegistryServer source, RegistryServer target)
+    {
+        foreach (string view in Views)
+        {
+            Assert.Equal(await source.Http.GetStringAsync(view), await target.Http.GetStringAsync(view));
+        }
+    }
+}
