@@ -629,6 +629,29 @@ public sealed class AclTests(SecureSiloFixture fixture, SiloFixture open)
     }
 
     [Fact]
+    public async Task TheSubjectType_IsRefused()
+    {
+        const sbyte Subject = (sbyte)AclResourceType.Subject;
+        await using KafkaClient admin = await fixture.LogInAsync("admin");
+        var creation = new CreateAclsRequest.AclCreation
+        {
+            ResourceType = Subject,
+            ResourceName = "s",
+            ResourcePatternType = (sbyte)AclPatternType.Literal,
+            Principal = "User:alice",
+            Host = "*",
+            Operation = (sbyte)AclOperation.Read,
+            PermissionType = (sbyte)AclEffect.Allow,
+        };
+
+        var created = await admin.AskAsync<CreateAclsRequest, CreateAclsResponse>(new() { Creations = [creation] }, 3);
+        var described = await admin.AskAsync<DescribeAclsRequest, DescribeAclsResponse>(new() { ResourceTypeFilter = Subject }, 3);
+
+        Assert.Contains("resource type", created.Results.Single().ErrorMessage);
+        Assert.Contains("resource type", described.ErrorMessage);
+    }
+
+    [Fact]
     public async Task AclRequests_WithoutAuthorization_GetSecurityDisabled()
     {
         await using KafkaClient client = await open.ConnectAsync();
