@@ -76,7 +76,7 @@ count_project() {
 # Prints the test projects, the slowest first, so that none of them runs alone at the end.
 list_projects() {
     {
-        printf 'StreamCoord.%s.Tests\n' Cluster Conformance Silo Packaging Console Grains Gateway.Kafka Client Streaming Samples
+        printf 'StreamCoord.%s.Tests\n' Cluster Conformance Silo Packaging Console Grains Gateway.Kafka Cli Client Streaming Samples
         basename -a tests/*.Tests
     } | awk '!seen[$0]++'
 }

@@ -71,7 +71,8 @@ internal static class CallerEndpoints
             new ApiAnswer(
                 StatusCodes.Status200OK,
                 "text/event-stream",
-                "Every second: a 'part' or 'problem' event for each changed response, with its index as id; a 'tick' if all answered."
+                "Every second: a 'part' or 'problem' event for each changed response, with its index as id; a 'tick' if all answered. "
+                    + "A response above 64 KiB that keeps changing is sent every two or three seconds."
             )
         );
 }

@@ -9,6 +9,7 @@ namespace StreamCoord.Cli.Http;
 /// precedence.
 /// </param>
 /// <param name="ToEnd">Whether to stop at the end offset that each partition has when reading of it starts.</param>
+/// <param name="Decodes">Whether to convert records with a registered schema to JSON.</param>
 internal sealed record RecordSourceOptions(
     IReadOnlyList<string> Topics,
     string? Group,

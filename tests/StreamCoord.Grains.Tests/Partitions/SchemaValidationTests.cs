@@ -33,8 +33,12 @@ public sealed class SchemaValidationTests
         Assert.Equal(ErrorCode.None, (await silo.AppendAsync("t", Known)).Error);
     }
 
-    private static RegistryState With(RegistryState state, int id) =>
-        state.Apply(RegistryRecord.Put(new("t-value", id, id, [(byte)id])), 0);
+    private static RegistryState With(RegistryState state, int id)
+    {
+        RegistryState next = state.Copy();
+        next.Apply(RegistryRecord.Put(new("t-value", id, id, [(byte)id])), 0);
+        return next;
+    }
 
     private sealed class LaggingRegistry : ISchemaRegistry
     {

@@ -28,6 +28,7 @@ public sealed partial class OptionsDocumentTests
         "StreamCoord.Gateway.Http",
         "StreamCoord.Gateway.Kafka",
         "StreamCoord.Gateway.ZooKeeper",
+        "StreamCoord.Schemas",
         "StreamCoord.Security",
         "StreamCoord.Abstractions",
     ];
