@@ -101,6 +101,33 @@ public sealed class RaftTests
     }
 
     [Fact]
+    public void ResentProposal_IsAppendedOnce()
+    {
+        var log = new RaftLog(Founded, 100);
+        var leader = new RaftLeader(Voters[0].Id, 1, log, (_, _) => { });
+        var proposal = new Message.Propose(new Transaction(Guid.NewGuid(), 1, [new Write("t", "k", "v")]));
+
+        leader.Receive(Voters[1].Id, proposal, 0);
+        leader.Receive(Voters[1].Id, proposal, 1_000);
+
+        Assert.Single(log.After(log.Start, int.MaxValue));
+    }
+
+    [Fact]
+    public void LargeTransactions_AreReplicatedOneAtATime()
+    {
+        List<Message> sent = [];
+        var log = new RaftLog(Founded, 100);
+        var leader = new RaftLeader(Voters[0].Id, 1, log, (_, message) => sent.Add(message));
+        Write[] writes = [.. Enumerable.Range(0, 5_000).Select(row => new Write("t", $"{row}", "v"))];
+
+        Array.ForEach(Voters, voter => leader.Receive(voter.Id, new Message.Propose(new Transaction(Guid.NewGuid(), 1, writes)), 0));
+        leader.Advance(0);
+
+        Assert.Equal([1, 1], sent.Cast<Message.Append>().Select(append => append.Entries.Count));
+    }
+
+    [Fact]
     public void RepeatedTransaction_DoesNotRecreateADeletedRow()
     {
         var create = new Transaction(Guid.NewGuid(), 0, [new Write("t", "k", "v")]);

@@ -9,7 +9,10 @@ namespace StreamCoord.Grains.Leadership;
 /// </summary>
 public interface ILeadershipTable
 {
-    /// <summary>Creates the missing rows, without a leader. Existing rows are unchanged.</summary>
+    /// <summary>
+    /// Creates the missing rows, without a leader. Existing rows are unchanged. A failed call may have created the first of them, but never
+    /// leaves a gap.
+    /// </summary>
     /// <param name="topicId">The topic id.</param>
     /// <param name="firstPartition">The index of the first partition to create.</param>
     /// <param name="partitions">The replicas of that partition and the following ones.</param>
@@ -59,6 +62,6 @@ public interface ILeadershipTable
     /// <returns>The resulting row, changed or not; null if it does not exist.</returns>
     Task<LeadershipRow?> AssignAsync(TopicId topicId, int partition, long expectedVersion, Assignment assignment);
 
-    /// <summary>Deletes the topic's rows, if any.</summary>
+    /// <summary>Deletes the topic's rows, if any. A failed call may have deleted the last of them.</summary>
     Task DeleteAsync(TopicId topicId);
 }

@@ -7,28 +7,31 @@ namespace StreamCoord.Grains.QuorumStore;
 /// <summary>The leadership table in the quorum. Stateless.</summary>
 internal sealed class QuorumLeadershipTable(QuorumMember quorum) : ILeadershipTable
 {
-    /// <summary>The rows per transaction. A conflict on one repeats the transaction.</summary>
+    /// <summary>The rows per transaction. Heartbeats wait while one is sent or applied, and a conflict on one row repeats it.</summary>
     private const int RowsMax = 500;
 
-    public Task CreateAsync(TopicId topicId, int firstPartition, IReadOnlyList<PartitionReplicas> partitions)
+    private const int TransactionsInFlightMax = 10;
+
+    public async Task CreateAsync(TopicId topicId, int firstPartition, IReadOnlyList<PartitionReplicas> partitions)
     {
         Invariant.Holds(firstPartition >= 0 && partitions.All(partition => partition.Replicas.Count > 0 && partition.InSync.Count > 0));
-        return quorum.WriteAsync(state =>
-            partitions
-                .Select(
-                    (each, i) =>
-                        new LeadershipRow(
-                            topicId,
-                            firstPartition + i,
-                            Assignment.Of(each.Replicas),
-                            LeaderEpoch.Unknown,
-                            null,
-                            new InSyncSet(each.InSync, 0)
-                        )
+        IEnumerable<LeadershipRow> rows = partitions.Select(
+            (each, i) =>
+                new LeadershipRow(
+                    topicId,
+                    firstPartition + i,
+                    Assignment.Of(each.Replicas),
+                    LeaderEpoch.Unknown,
+                    null,
+                    new InSyncSet(each.InSync, 0)
                 )
-                .Where(row => LeadershipRows.Find(state, topicId, row.Partition) is null)
-                .Select(LeadershipRows.Put)
         );
+        foreach (LeadershipRow[] chunk in rows.Chunk(RowsMax))
+        {
+            await quorum.WriteAsync(state =>
+                chunk.Where(row => LeadershipRows.Find(state, topicId, row.Partition) is null).Select(LeadershipRows.Put)
+            );
+        }
     }
 
     public async Task<IReadOnlyList<LeadershipRow>> ReadAllAsync() => [.. LeadershipRows.All(await quorum.ReadAsync())];
@@ -96,10 +99,23 @@ internal sealed class QuorumLeadershipTable(QuorumMember quorum) : ILeadershipTa
         return (await UpdateAsync([update])).SingleOrDefault();
     }
 
-    public Task DeleteAsync(TopicId topicId) => quorum.WriteAsync(state => LeadershipRows.Of(state, topicId).Select(LeadershipRows.Delete));
+    public async Task DeleteAsync(TopicId topicId)
+    {
+        foreach (LeadershipRow[] chunk in (await ReadAsync(topicId)).Reverse().Chunk(RowsMax))
+        {
+            await quorum.WriteAsync(_ => chunk.Select(LeadershipRows.Delete));
+        }
+    }
 
-    private async Task<IReadOnlyList<LeadershipRow>> UpdateAsync(IEnumerable<Update> updates) =>
-        [.. (await Task.WhenAll(updates.Chunk(RowsMax).Select(CommitAsync))).SelectMany(rows => rows)];
+    private async Task<IReadOnlyList<LeadershipRow>> UpdateAsync(IEnumerable<Update> updates)
+    {
+        List<LeadershipRow> rows = [];
+        foreach (Update[][] transactions in updates.Chunk(RowsMax).Chunk(TransactionsInFlightMax))
+        {
+            rows.AddRange((await Task.WhenAll(transactions.Select(CommitAsync))).SelectMany(committed => committed));
+        }
+        return rows;
+    }
 
     private Task<List<LeadershipRow>> CommitAsync(Update[] updates) =>
         quorum.UpdateAsync(

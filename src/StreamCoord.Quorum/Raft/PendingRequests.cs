@@ -63,7 +63,7 @@ internal sealed class PendingRequests
         }
         _nextScanMs = nowMs + (ResendMs / 4);
         Fail(each => isLeaderless || nowMs - each.StartedMs > TimeoutMs, null);
-        foreach (Pending request in _pending.Values.Where(each => hasChanged || nowMs - each.SentMs > ResendMs))
+        foreach (Pending request in _pending.Values.Where(each => hasChanged || nowMs - each.SentMs > each.PatienceMs))
         {
             request.SentMs = nowMs;
             _raft.Request(request.Message);
@@ -105,5 +105,8 @@ internal sealed class PendingRequests
     private sealed record Pending(Message Message, long StartedMs, Action<object> Succeed, Action<Exception> Fail)
     {
         public long SentMs { get; set; }
+
+        /// <summary>Doubles with each resend, so that a busy leader does not get busier.</summary>
+        public long PatienceMs => Math.Max(ResendMs, SentMs - StartedMs);
     }
 }

@@ -10,7 +10,8 @@ internal sealed class RaftLeader(Guid self, long term, RaftLog log, Action<Guid,
     /// <summary>How long a member may be silent and still count as live.</summary>
     private const int SilenceMsMax = 3_000;
 
-    private const int AppendEntriesMax = 64;
+    /// <summary>Bounds the time for which a follower is busy with one append, and so cannot reply to heartbeats.</summary>
+    private const int AppendWritesMax = 2_000;
 
     /// <summary>Bounds memory while a majority responds but cannot write.</summary>
     private const int PendingMax = 4_096;
@@ -42,7 +43,7 @@ internal sealed class RaftLeader(Guid self, long term, RaftLog log, Action<Guid,
             case AppendReply reply when isMember:
                 Acknowledge(_followers[from], reply);
                 break;
-            case Propose propose when isMember && log.Last - log.Commit < PendingMax:
+            case Propose propose when isMember && log.Last - log.Commit < PendingMax && !log.IsPending(propose.Transaction):
                 log.Append(new Entry(term, propose.Transaction));
                 break;
             case Read read when isMember && _reads.Count < PendingMax:
@@ -154,7 +155,7 @@ internal sealed class RaftLeader(Guid self, long term, RaftLog log, Action<Guid,
     {
         long previous = Math.Max(follower.SentIndex, log.Start);
         Snapshot? snapshot = !follower.IsAwaited && follower.SentIndex < log.Start ? log.Base : null;
-        IReadOnlyList<Entry> entries = log.After(previous, follower.IsAwaited ? 0 : AppendEntriesMax);
+        IReadOnlyList<Entry> entries = follower.IsAwaited ? [] : log.After(previous, AppendWritesMax);
         send(id, new Append(++_sequence, previous, log.TermAt(previous), snapshot, entries, log.Commit));
         (follower.SentIndex, follower.SentCommit, follower.SentSequence) = (previous + entries.Count, log.Commit, _sequence);
         follower.IsAwaited = true;

@@ -61,8 +61,20 @@ internal sealed class RaftLog
 
     public long TermAt(long index) => index == Start ? Base.Term : this[index].Term;
 
-    public IReadOnlyList<Entry> After(long index, int countMax) =>
-        _entries.GetRange((int)(index - Start), (int)Math.Min(countMax, Last - index));
+    /// <summary>Returns the entries after an index, up to the one with which they reach <paramref name="writesMax"/>.</summary>
+    public IReadOnlyList<Entry> After(long index, int writesMax)
+    {
+        List<Entry> entries = [];
+        for (long writes = 0; index < Last && writes < writesMax; writes += WritesIn(entries[^1]))
+        {
+            entries.Add(this[++index]);
+        }
+        return entries;
+    }
+
+    /// <summary>True if the transaction is in the log but not committed. A slow commit must not make resent copies pile up.</summary>
+    public bool IsPending(Transaction transaction) =>
+        _entries.FindIndex((int)(Commit - Start), entry => entry.Transaction?.Id == transaction.Id) >= 0;
 
     public (long Index, IReadOnlyList<Member> Members) MembersAt(long index)
     {
@@ -112,7 +124,7 @@ internal sealed class RaftLog
             (long term, Transaction? transaction, IReadOnlyList<Member>? members) = this[Commit + 1];
             bool isAccepted = transaction is not null && Committed.State.Accepts(transaction);
             Committed = new Snapshot(term, members ?? Committed.Members, Committed.State.Apply(isAccepted ? transaction!.Writes : []));
-            _writesUntilCompaction -= transaction?.Writes.Count ?? 1;
+            _writesUntilCompaction -= WritesIn(this[Commit]);
             if (transaction is not null)
             {
                 Applied?.Invoke(transaction, isAccepted);
@@ -139,6 +151,8 @@ internal sealed class RaftLog
         _taken = isDurable ? _taken : null;
         Durable = _taken ?? Durable;
     }
+
+    private static int WritesIn(Entry entry) => entry.Transaction?.Writes.Count ?? 1;
 
     // Committed entries are the same in every leader's log.
     private bool Has(long index, long term) => index <= Commit || (index <= Last && TermAt(index) == term);

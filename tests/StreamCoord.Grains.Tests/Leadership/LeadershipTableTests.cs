@@ -75,6 +75,22 @@ public abstract class LeadershipTableTests(IDatabaseSource? source) : IAsyncLife
     }
 
     [Fact]
+    public async Task ClaimAndDelete_ThousandsOfPartitions_ReachThemAll()
+    {
+        const int Count = 6_001;
+        await CreateAsync(Count, [One.Node], One);
+
+        IReadOnlyList<LeadershipRow> claimed = await _table.ClaimAsync(
+            [.. Enumerable.Range(0, Count).Select(partition => new Claim(_topic, partition, LeaderEpoch.Unknown, new LeaderEpoch(0)))],
+            One
+        );
+        await _table.DeleteAsync(_topic);
+
+        Assert.Equal(Count, claimed.Count(row => row.LeaderNode == One.Node));
+        Assert.Empty(await _table.ReadAsync(_topic));
+    }
+
+    [Fact]
     public async Task Find_WhatIsNotThere_IsNull()
     {
         await CreateAsync(1, [One.Node], One);
