@@ -7,6 +7,7 @@ using StreamCoord.Gateway.Http.Errors;
 using StreamCoord.Gateway.Http.Resources;
 using StreamCoord.Gateway.Http.V2;
 using StreamCoord.Schemas;
+using StreamCoord.Schemas.Formats;
 using StreamCoord.Schemas.Registry;
 using StreamCoord.Schemas.Writing;
 
@@ -115,7 +116,7 @@ internal sealed class RegistryCall
         {
             await answer(state);
         }
-        catch (RegistryException miss) when (!isCurrent && miss.Status == StatusCodes.Status404NotFound)
+        catch (Exception miss) when (!isCurrent && miss is SchemaException or RegistryException { Status: StatusCodes.Status404NotFound })
         {
             await answer(await Services.Registry.SyncAsync());
         }

@@ -69,7 +69,10 @@ internal static class RegistryReplies
         {
             json.WriteString("subject", version.Subject);
         }
-        bool hasContent = view != SchemaView.Registered || isRecent || version is not { Metadata: null, RuleSet: null };
+        // A registration can inherit stored content, which the right to write must not reveal.
+        bool hasContent =
+            view != SchemaView.Registered
+            || ((isRecent || version is not { Metadata: null, RuleSet: null }) && call.Http.MayRead(version.Subject));
         if (view == SchemaView.ById ? isRecent : hasContent)
         {
             json.WriteNumber("version", version.Version);

@@ -21,14 +21,14 @@ internal static class RegistryRights
             .Any(rule => rule.Covers(caller.Principal.ToString(), caller.Host, AclOperation.Read));
 
     /// <summary>Returns the subject, or refuses the request.</summary>
-    public static string RequireSubject(this HttpContext context, AclOperation operation, string subject)
+    public static string RequireSubject(this HttpContext context, AclOperation operation, string subject, string? shownAs = null)
     {
         context.Require(
             operation,
             AclResourceType.Subject,
             NameOf(subject),
             ErrorCode.ClusterAuthorizationFailed,
-            $"subject '{NameOf(subject)}'"
+            shownAs ?? $"subject '{NameOf(subject)}'"
         );
         return subject;
     }

@@ -48,7 +48,12 @@ internal static class SchemaResource
     {
         string prefix = call.Prefix("");
         ILookup<string, string> aliases = state
-            .Configs.Where(pair => pair.Value.Alias is not null && call.Flag("aliases") && SubjectNames.HasPrefix(pair.Key, prefix))
+            .Configs.Where(pair =>
+                pair.Value.Alias is not null
+                && call.Flag("aliases")
+                && call.Http.MayRead(pair.Key)
+                && SubjectNames.HasPrefix(pair.Key, prefix)
+            )
             .ToLookup(pair => state.FollowAlias(pair.Key), pair => pair.Key);
         IEnumerable<SchemaVersion> listed = state
             .Subjects.Where(pair => (SubjectNames.HasPrefix(pair.Key, prefix) || aliases.Contains(pair.Key)) && call.Http.MayRead(pair.Key))
@@ -100,7 +105,7 @@ internal static class SchemaResource
             ?? throw new RegistryException(RegistryError.SchemaNotFound, $"Schema {call.Path[2]} not found.");
         IEnumerable<SchemaVersion> uses = call.Path[1] == "guids" ? state.WithGuid(found.Guid) : state.WithId(found.Context, found.Id);
         found = uses.Prepend(found).FirstOrDefault(use => call.Http.MayRead(use.Subject), found);
-        call.Http.RequireSubject(AclOperation.Read, found.Subject);
+        call.Http.RequireSubject(AclOperation.Read, found.Subject, shownAs: $"schema {call.Path[2]}");
         return found;
     }
 }

@@ -35,7 +35,17 @@ internal sealed class SubjectCheck(RegistryState state, SchemaParser parser, str
                 (name, indexBytes) = parser.Parse(state, version).ReadName(bytes[id.SizeBytes..]);
             }
             string subject = strategy.SubjectOf(topic, isKey, name);
-            if (id.FindIn(state, subject) is null)
+            // A subject of the same name in another context has other ACLs, so it counts only if the default context has none.
+            string own = state.FollowAlias(subject);
+            if (
+                id.FindIn(state, subject) is not { } found
+                || (
+                    state.Subjects.ContainsKey(own)
+                    && !Array.Exists(state.VersionsOf(own), version =>
+                        version.Guid == found.Guid && (id.Guid is not null || version.Id == found.Id)
+                    )
+                )
+            )
             {
                 return new($"Schema {id} is not registered under the subject '{subject}'. Register it there first.", IsMiss: true);
             }

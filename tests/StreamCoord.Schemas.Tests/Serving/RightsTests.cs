@@ -92,6 +92,20 @@ public sealed class RightsTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task WithoutRead_NeitherTextNorNamesAreRevealed()
+    {
+        _server.Http.DefaultRequestHeaders.Add("Confluent-Accept-Unknown-Properties", "true");
+        (await AllowAsync("writer", "write", "--subject", "s")).Done();
+
+        await As("writer").RegisterAsync("s", "", "{'id':1,'schema':null}");
+        Assert.DoesNotContain(
+            "'s'",
+            (string?)(await As("writer").ExpectAsync("GET /schemas/ids/1", 40301))!["message"],
+            StringComparison.Ordinal
+        );
+    }
+
+    [Fact]
     public async Task ASubjectWithoutAcls_IsAsProtectedAsTheTopic()
     {
         (await AllowAsync("reader", "read", "--topic", "_schemas")).Done();
