@@ -42,9 +42,7 @@ internal sealed partial class SchemaFollower(
                 {
                     return;
                 }
-                FetchReply reply = await topic.Log.Fetch(new FetchRequest(at.Next, 1, WaitMs));
-                reply.Data.Dispose();
-                topic.Check(reply.Error, reply.Message);
+                await AwaitRecordsAsync(followed.Value, at.Next, stopping);
             }
 #pragma warning disable CA1031 // Retried. Requests that need the topic report the same failure.
             catch (Exception failure)
@@ -54,6 +52,22 @@ internal sealed partial class SchemaFollower(
                 await Task.Delay(RetryDelay, time, stopping);
             }
         }
+    }
+
+    private async Task AwaitRecordsAsync(TopicId topicId, Offset next, CancellationToken stopping)
+    {
+        // The leader waits without reading, so that the log can close and an idle silo can return its memory.
+        while (replicas.TryFind(topicId, 0) is { IsLeading: true, IsRemoved: false } own && own.Log.HighWatermark <= next)
+        {
+            stopping.ThrowIfCancellationRequested();
+            using var limit = new CancellationTokenSource(TimeSpan.FromMilliseconds(WaitMs), time);
+            await own
+                .Log.WaitForRecordsAsync(next, limit.Token)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
+        }
+        FetchReply reply = await topic.Log.Fetch(new FetchRequest(next, 1, WaitMs));
+        reply.Data.Dispose();
+        topic.Check(reply.Error, reply.Message);
     }
 
     [LoggerMessage(7601, LogLevel.Debug, "The schema registry could not read its topic; retrying: {Reason}")]

@@ -126,7 +126,9 @@ internal sealed partial class SchemaTopic(IGrainFactory grains, ITopicNames name
         RegistryRecord? parsed = null;
         try
         {
-            state.Apply(parsed = RegistryRecord.Parse(record.Key.Span, record.Value.Span), record.TimestampMs);
+            parsed = RegistryRecord.Parse(record.Key.Span, record.Value.Span);
+            state.NoteSpelling(parsed, record.Key.Span);
+            state.Apply(parsed, record.TimestampMs);
         }
         catch (Exception failure) when (failure is JsonException or RegistryException)
         {

@@ -18,13 +18,14 @@ internal sealed class SchemaWriter(SchemaTopic topic, SchemaParser parser, IGrai
     private const string OtherRegistries = "schema-registry";
 
     private const int BatchBytesMax = 512 * 1024;
+    private const int ContractBytesMin = 64 * 1024;
     private const int WaitingMax = 4_096;
 
     // Its own lock, which also guards _isRunning.
     private readonly Queue<Waiting> _waiting = new();
     private bool _isRunning;
 
-    // Used only by the running loop. Null after a failure.
+    // Used only by the running loop. Null after an append of unknown outcome.
     private (TopicId? TopicId, LeaderEpoch Epoch)? _term;
 
     public Task<Outcome> WriteAsync(Command command)
@@ -62,14 +63,21 @@ internal sealed class SchemaWriter(SchemaTopic topic, SchemaParser parser, IGrai
             {
                 while (commands.Count > 0)
                 {
-                    await WriteBatchAsync(await PrepareAsync(), commands);
+                    try
+                    {
+                        await WriteBatchAsync(await PrepareAsync(), commands);
+                    }
+                    catch (RegistryException refusal) when (refusal.Error == RegistryError.SchemaTooLarge)
+                    {
+                        // The commands that are still queued were not in that batch.
+                        Array.ForEach(all[..^commands.Count], waiting => waiting.Done.TrySetException(refusal));
+                    }
                 }
             }
 #pragma warning disable CA1031 // Every failure goes to the callers.
             catch (Exception failure)
 #pragma warning restore CA1031
             {
-                _term = null;
                 Array.ForEach(all, waiting => waiting.Done.TrySetException(failure));
             }
         }
@@ -199,7 +207,20 @@ internal sealed class SchemaWriter(SchemaTopic topic, SchemaParser parser, IGrai
         RegistryState next = state.Copy();
         next.HasOtherWriter &= records.Count == 0;
         records.ForEach(record => next.Apply(record, nowMs));
-        return (outcome, next, [.. records.Select(record => (record.EncodeKey(), record.EncodeValue()))]);
+        List<(byte[] Key, byte[]? Value)> encoded = [];
+        foreach (RegistryRecord record in records)
+        {
+            encoded.AddRange(state.Spellings.GetValueOrDefault(record.Key, []).Select(key => (key, (byte[]?)null)));
+            encoded.Add((record.EncodeKey(), record.EncodeValue()));
+        }
+        // Bounds metadata and rules too. Escaping can double a schema's text.
+        long bytesMax = (2L * parser.Options.SchemaBytesMax) + ContractBytesMin;
+        return command is Register or SetConfig && encoded.Exists(record => record.Value?.Length > bytesMax)
+            ? throw new RegistryException(
+                RegistryError.SchemaTooLarge,
+                $"With its metadata and rules, the record exceeds {bytesMax} bytes. Raise StreamCoord:Schemas:SchemaBytesMax."
+            )
+            : (outcome, next, [.. encoded]);
     }
 
     private async Task AppendAsync(RecordBatchBuilder batch, Offset expected)
@@ -207,7 +228,10 @@ internal sealed class SchemaWriter(SchemaTopic topic, SchemaParser parser, IGrai
         // Not pooled, because the log may still use the batch after a call has timed out.
         using RecordData built = batch.Build();
         using var data = new RecordData(built.Bytes.ToArray());
-        AppendReply reply = await topic.Log.Append(new AppendRequest(data, RequiredAcks.All, _term!.Value.Epoch));
+        (TopicId?, LeaderEpoch Epoch) term = _term!.Value;
+        _term = null;
+        AppendReply reply = await topic.Log.Append(new AppendRequest(data, RequiredAcks.All, term.Epoch));
+        _term = reply.Error is ErrorCode.None or ErrorCode.NotEnoughReplicas or ErrorCode.MessageTooLarge ? term : null;
         topic.Check(reply.Error, reply.Message);
         if (reply.BaseOffset != expected)
         {

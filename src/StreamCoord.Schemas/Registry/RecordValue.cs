@@ -20,6 +20,7 @@ internal sealed class RecordValue
     [JsonConverter(typeof(Utf8Text))]
     public byte[]? Schema { get; set; }
     public bool? Deleted { get; set; }
+    public bool? Foreign { get; set; }
     public string? Mode { get; set; }
     public string? Tenant { get; set; }
     public string? Context { get; set; }
@@ -38,6 +39,7 @@ internal sealed class RecordValue
             RuleSet = version.RuleSet,
             Schema = version.Utf8,
             Deleted = version.Deleted,
+            Foreign = version.IsForeign ? true : null,
         };
 
     /// <exception cref="JsonException">A required field is missing.</exception>
@@ -56,6 +58,9 @@ internal sealed class RecordValue
                 Deleted ?? false,
                 Md5
             )
+            {
+                IsForeign = Foreign ?? false,
+            }
             : throw new JsonException("The id, the schema or part of a reference is missing.");
 
     /// <summary>Converts a JSON string without decoding it to UTF-16.</summary>

@@ -39,8 +39,12 @@ internal sealed record RegistryRecord(RecordKey Key, object? Value)
             exists ? new RecordValue { Tenant = Tenant, Context = context } : null
         );
 
-    /// <summary>Keeps the highest ids after compaction has removed their schemas, because clients cache ids forever.</summary>
-    public static RegistryRecord OfMaxIds(RegistryState state) => new(new RecordKey(NoOp), new RecordValue { MaxIds = state.MaxIds });
+    /// <summary>
+    /// Keeps the highest ids after compaction has removed their schemas, because clients cache ids forever. The tenant keeps the NOOP
+    /// records of other registries from replacing it.
+    /// </summary>
+    public static RegistryRecord OfMaxIds(RegistryState state) =>
+        new(new RecordKey(NoOp, Tenant: Tenant), new RecordValue { MaxIds = state.MaxIds });
 
     /// <exception cref="JsonException">The record is malformed.</exception>
     public static RegistryRecord Parse(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
@@ -92,6 +96,6 @@ internal sealed record RecordKey(
     /// <summary>Reads a key. The serializer is slower for a type with constructor parameters.</summary>
     public static RecordKey Parse(ReadOnlySpan<byte> json) =>
         JsonSerializer.Deserialize(json, RegistryJson.Default.RecordValue) is { Keytype: { } type } key
-            ? new RecordKey(type, key.Subject, key.Version, key.Tenant, key.Context)
+            ? new RecordKey(type, key.Subject, key.Version, key.Tenant, key.Context, Magic: type == RegistryRecord.Schema ? 1 : 0)
             : throw new JsonException("The key has no keytype.");
 }

@@ -27,6 +27,12 @@ internal sealed class RegistryState
     /// <summary>True if the last record is from another registry, which may still be assigning ids.</summary>
     public bool HasOtherWriter { get; set; }
 
+    /// <summary>The versions whose last record was refused for its id. Compaction could make such a record the first with that id.</summary>
+    public ImmutableHashSet<RecordKey> Conflicts { get; private set; } = [];
+
+    /// <summary>Keys as another registry spelled them. Compaction compares bytes, so each spelling needs its own tombstone.</summary>
+    public ImmutableDictionary<RecordKey, byte[][]> Spellings { get; private set; } = [];
+
     public IEnumerable<SchemaVersion> All => Subjects.SelectMany(pair => pair.Value);
 
     public SchemaVersion[] VersionsOf(string subject) => Subjects[subject] ?? [];
@@ -49,11 +55,12 @@ internal sealed class RegistryState
     }
 
     /// <summary>Applies a record. Unknown kinds are ignored.</summary>
-    /// <exception cref="RegistryException">The record would change the meaning of an id. Nothing has changed.</exception>
+    /// <exception cref="RegistryException">The record would change the meaning of an id.</exception>
     public void Apply(RegistryRecord record, long timestampMs)
     {
         string subject = SubjectNames.Qualify(record.Key.Subject ?? "");
         var value = record.Value as RecordValue;
+        Conflicts = Conflicts.IsEmpty ? Conflicts : Conflicts.Remove(record.Key);
         switch (record.Key.Keytype)
         {
             case RegistryRecord.Schema when value is not null:
@@ -88,6 +95,17 @@ internal sealed class RegistryState
 
     public void Reserve(string context, int id) => MaxIds[context] = Math.Max(id, MaxIds.GetValueOrDefault(context));
 
+    /// <summary>Tracks the bytes of a record's key in <see cref="Spellings"/>.</summary>
+    public void NoteSpelling(RegistryRecord record, ReadOnlySpan<byte> key)
+    {
+        if ((HasOtherWriter || record.Value is null) && !key.SequenceEqual(record.EncodeKey()))
+        {
+            byte[] bytes = key.ToArray();
+            byte[][] others = Array.FindAll(Spellings.GetValueOrDefault(record.Key, []), other => !other.SequenceEqual(bytes));
+            Spellings = Spellings.SetItem(record.Key, record.Value is null ? others : [.. others, bytes]);
+        }
+    }
+
     private static ImmutableList<SchemaVersion>? Without(ImmutableList<SchemaVersion> versions, SchemaVersion version) =>
         versions is [_] ? null : versions.Remove(version, ReferenceEqualityComparer.Instance);
 
@@ -95,6 +113,7 @@ internal sealed class RegistryState
     {
         if (WithId(version.Context, version.Id) is [var holder, ..] && !holder.HasContentOf(version))
         {
+            Conflicts = Conflicts.Add(RegistryRecord.Remove(version).Key);
             throw new RegistryException(
                 RegistryError.NotPermitted,
                 $"The id {version.Id} already belongs to another schema, in subject '{holder.Subject}'."
@@ -109,7 +128,7 @@ internal sealed class RegistryState
             {
                 Guid = version.ComputeGuid(),
                 TimestampMs = timestampMs,
-                IsForeign = HasOtherWriter,
+                IsForeign = HasOtherWriter || version.IsForeign,
             }
         );
     }

@@ -35,7 +35,7 @@ internal sealed record TagRequest(
             Metadata ?? version.Metadata?.WithoutVersion(),
             RuleSet ?? RuleSet.Merge(version.RuleSet, RulesToMerge)?.Without(RulesToRemove ?? []),
             null,
-            NewVersion,
+            NewVersion ?? RegistryQueries.Latest,
             TagsToAdd,
             TagsToRemove
         );

@@ -51,7 +51,15 @@ internal sealed record SubjectConfig(
         {
             json[name == "compatibility" ? "compatibilityLevel" : name] = JsonNode.Parse(value.GetRawText());
         }
-        SubjectConfig next = json.Deserialize(RegistryJson.Default.SubjectConfig)!;
+        SubjectConfig next;
+        try
+        {
+            next = json.Deserialize(RegistryJson.Default.SubjectConfig)!;
+        }
+        catch (InvalidOperationException invalidUnicode)
+        {
+            throw new JsonException(invalidUnicode.Message, invalidUnicode);
+        }
         next.DefaultRuleSet?.Check();
         next.OverrideRuleSet?.Check();
         return next with

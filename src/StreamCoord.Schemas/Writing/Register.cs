@@ -126,7 +126,8 @@ internal sealed record Register(string Subject, SchemaRequest Request, bool Norm
                 ? version with
                 {
                     Id = id,
-                    Schema = holder.Schema,
+                    Utf8 = holder.Utf8,
+                    IsForeign = true,
                 }
                 : version with
                 {

@@ -26,6 +26,13 @@ internal sealed record SetMode(string Subject, string Mode, bool Force) : Comman
         {
             records.Add(RegistryRecord.OfMaxIds(state));
         }
+        records.AddRange(
+            state.Conflicts.Select(key =>
+                state.Find(key.Subject!, key.Version!.Value, includesDeleted: true) is { } kept
+                    ? RegistryRecord.Put(kept)
+                    : new RegistryRecord(key, null)
+            )
+        );
         records.AddRange([.. cleared.Select(RegistryRecord.Remove), RegistryRecord.OfMode(Subject, Mode)]);
         return new Outcome(Mode: Mode);
     }

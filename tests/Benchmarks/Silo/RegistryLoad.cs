@@ -32,8 +32,8 @@ internal static class RegistryLoad
                 $"Lookups by id: {string.Join(", ", Enumerable.Range(0, 5).Select(_ => $"{Send(silo, lookups, 2 * Schemas):N0}/s"))}"
             );
             Console.WriteLine($"For comparison, /schemas/types: {Send(silo, [Request("GET /schemas/types", "")], 2 * Schemas):N0}/s");
-            await Task.Delay(TimeSpan.FromSeconds(10));
-            Console.WriteLine($"After ten idle seconds: {AddedMegabytes(silo):N0} MB more");
+            await Task.Delay(TimeSpan.FromSeconds(25));
+            Console.WriteLine($"After 25 idle seconds: {AddedMegabytes(silo):N0} MB more");
             await silo.KillAsync();
         }
         for (int round = 0; round < 3; round++)

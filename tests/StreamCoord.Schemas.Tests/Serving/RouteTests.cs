@@ -62,6 +62,8 @@ public sealed class RouteTests : IAsyncLifetime
         await _registry.ExpectAsync("PUT /subjects", 405);
         await _registry.ExpectAsync("POST /subjects/a/versions", "{", 400);
         await _registry.ExpectAsync("PUT /config", new { normalize = 5 }, 400);
+        await _registry.ExpectAsync("PUT /config", """{"alias":"\ud800"}""", 400);
+        await _registry.ExpectAsync("PUT /config", new { compatibilityGroup = new string('x', 4_300_000) }, 42209);
         await _registry.ExpectAsync("PUT /config", new { compatibility = "SOME" }, 42203);
         await _registry.ExpectAsync("PUT /mode", new { mode = "SOME" }, 42204);
         await _registry.ExpectAsync("POST /subjects/b/versions", new { schema = Text, schemaType = "XML" }, 42201);

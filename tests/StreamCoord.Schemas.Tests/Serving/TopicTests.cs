@@ -68,20 +68,7 @@ public sealed class TopicTests
         await source.RegisterAsync("b", "\"long\"", "{'id':2}");
         await source.ExpectAsync("DELETE /subjects/b", "[1]");
         await source.ExpectAsync("DELETE /subjects/b?permanent=true", "[1]");
-        JsonNode? page = await source.ExpectAsync("GET /v1/topics/_schemas/partitions/0/records?offset=earliest", "{}");
-        (string Key, string? Value)[] compacted =
-        [
-            .. page!["records"]!
-                .AsArray()
-                .Select(record => (Key: (string)record!["key"]!, Value: (string?)record["value"]))
-                .Reverse()
-                .DistinctBy(record => record.Key)
-                .Reverse()
-                .Where(record => record.Value is not null),
-        ];
-        await CreateTopicAsync(target, "compact");
-        await ProduceAsync(target, compacted);
-        await target.ExpectAsync("PUT /mode", new { mode = "READWRITE" }, "{}");
+        (string Key, string? Value)[] compacted = await CopyCompactedAsync(source, target);
 
         Assert.Equal("""{"keytype":"SCHEMA","subject":"a","version":1,"magic":1}""", compacted[0].Key);
         Assert.Equal("""{"subject":"a","version":1,"id":1,"schemaType":"AVRO","schema":"\"int\"","deleted":false}""", compacted[0].Value);
@@ -97,6 +84,59 @@ public sealed class TopicTests
         JsonNode? refusal = await registry.RegisterAsync("a", RecordOf(), 42205);
 
         Assert.Contains("cleanup.policy=compact", (string?)refusal!["message"], StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task CopiedRecords_ThatWereRefusedOrDeleted_DoNotReturnAfterCompaction()
+    {
+        await using RegistryServer source = await StartAsync(),
+            target = await StartAsync();
+        await CreateTopicAsync(source, "compact");
+        await ProduceAsync(source, Copied("a", 7, "int"), Copied("clash", 7, "long"), Copied("gone", 8, "null"));
+        await source.ExpectAsync("PUT /mode", new { mode = "READWRITE" }, "{}");
+        await source.RegisterAsync("big", RecordOf([.. Enumerable.Range(0, 40_000).Select(i => $"f{i}")]), 42209);
+        await source.ExpectAsync("DELETE /subjects/a/versions/1", "1");
+        await source.ExpectAsync("DELETE /subjects/gone", "[1]");
+        await source.ExpectAsync("DELETE /subjects/gone?permanent=true", "[1]");
+        await source.ExpectAsync("POST /subjects/a?deleted=true", new { schema = "\"int\"" }, "{'id':7}");
+        await ProduceAsync(source, ("""{"keytype":"NOOP","magic":0}""", null));
+        await CopyCompactedAsync(source, target);
+
+        await target.ExpectAsync("GET /subjects?deleted=true", "['a']");
+        await target.ExpectAsync("GET /schemas/ids/7/schema", "{'type':'int'}");
+        await target.RegisterAsync("b", RecordOf(), "{'id':9}");
+
+        static (string, string) Copied(string subject, int id, string type) =>
+            (
+                JsonSerializer.Serialize(
+                    new
+                    {
+                        version = 1,
+                        subject,
+                        keytype = "SCHEMA",
+                    }
+                ),
+                JsonSerializer.Serialize(new { id, schema = JsonSerializer.Serialize(new { type }) })
+            );
+    }
+
+    private static async Task<(string, string?)[]> CopyCompactedAsync(RegistryServer source, RegistryServer target)
+    {
+        JsonNode? page = await source.ExpectAsync("GET /v1/topics/_schemas/partitions/0/records?offset=earliest", "{}");
+        (string Key, string? Value)[] compacted =
+        [
+            .. page!["records"]!
+                .AsArray()
+                .Select(record => (Key: (string)record!["key"]!, Value: (string?)record["value"]))
+                .Reverse()
+                .DistinctBy(record => record.Key)
+                .Reverse()
+                .Where(record => record.Value is not null),
+        ];
+        await CreateTopicAsync(target, "compact");
+        await ProduceAsync(target, compacted);
+        await target.ExpectAsync("PUT /mode", new { mode = "READWRITE" }, "{}");
+        return compacted;
     }
 
     private static Task<JsonNode?> CreateTopicAsync(RegistryServer registry, string policy) =>
