@@ -254,11 +254,21 @@ public sealed partial class PartitionLog
     ) => EnqueueAsync(data.Bytes, acks, new AppendOrigin(onlyEpoch, isFromCoordinator));
 
     /// <summary>
-    /// Appends a request's batches like <see cref="AppendAsync"/>, but one pool thread resumes all callers of a group commit in turn. The
-    /// caller must not block when it resumes.
+    /// Appends a request's batches like <see cref="AppendAsync"/>, but one thread resumes all callers of a group commit in turn. It may be
+    /// a disk thread, so the caller must not block when it resumes.
     /// </summary>
-    public Task<AppendReply> AppendInlineAsync(AppendRequest request) =>
-        EnqueueAsync(request.Data.Bytes, request.Acks, new AppendOrigin(request.Term, request.Term is not null, ResumesInline: true));
+    public Task<AppendReply> AppendInlineAsync(AppendRequest request) => AppendInlineAsync(request, filter: null);
+
+    /// <summary>
+    /// Like <see cref="AppendInlineAsync(AppendRequest)"/>, with a filter that runs before this returns. If it refuses a record, the
+    /// request is unchanged and may be repeated.
+    /// </summary>
+    public Task<AppendReply> AppendInlineAsync(AppendRequest request, IRecordFilter? filter) =>
+        EnqueueAsync(
+            request.Data.Bytes,
+            request.Acks,
+            new AppendOrigin(request.Term, request.Term is not null, ResumesInline: true, filter)
+        );
 
     /// <summary>
     /// Appends a commit or abort marker; durable on completion if the topic's flush policy requires it. Fails if the log has seen a newer

@@ -50,4 +50,7 @@ public enum BatchProblem
 
     /// <summary>A length field exceeds the bounds of its record, or bytes remain after the last record.</summary>
     MalformedRecord,
+
+    /// <summary><see cref="BatchRules.Filter"/> refused a record.</summary>
+    FilteredRecord,
 }

@@ -17,6 +17,7 @@ public static class BatchProblems
             or BatchProblem.ControlBatch
             or BatchProblem.BadProducerFields
             or BatchProblem.MissingKey
+            or BatchProblem.FilteredRecord
             or BatchProblem.MalformedRecord => ErrorCode.InvalidRecord,
             _ => ErrorCode.CorruptMessage,
         };
@@ -40,6 +41,7 @@ public static class BatchProblems
             BatchProblem.UnsupportedCodec => "The batch's compression codec is not known.",
             BatchProblem.BadCompression => "The batch's records cannot be decompressed.",
             BatchProblem.DecompressedTooLarge => "The batch's records are too large when decompressed.",
+            BatchProblem.FilteredRecord => "The topic does not accept a record of the batch.",
             _ => "A record of the batch is malformed.",
         };
 }

@@ -34,4 +34,7 @@ public readonly record struct BatchRules
 
     /// <summary>True for coordinator writes, which may be markers or have a producer id without sequence numbers.</summary>
     public bool IsFromCoordinator { get; init; }
+
+    /// <summary>A further rule for each valid record, or null.</summary>
+    public IRecordFilter? Filter { get; init; }
 }

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace StreamCoord.Records;
 
 /// <summary>One record that was read. Valid until the reader moves on or is disposed.</summary>
@@ -8,6 +10,7 @@ public readonly ref struct RecordView
     private readonly int _valueAt;
     private readonly int _valueLength;
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal RecordView(scoped in RecordFrame frame, scoped in BatchHeader header)
     {
         Body = frame.Body;

@@ -9,8 +9,8 @@ internal struct RecordWalk
     /// <summary>Written by a producer that sets no timestamp.</summary>
     private const long NoTimestamp = -1;
 
-    private readonly int _count;
-    private readonly long _baseTimestampMs;
+    private readonly BatchHeader _header;
+    private readonly IRecordFilter? _filter;
     private readonly bool _requiresKey;
     private readonly long _earliestMs;
     private readonly long _latestMs;
@@ -22,12 +22,12 @@ internal struct RecordWalk
     /// <summary>Starts validating the records that follow a header.</summary>
     public RecordWalk(in BatchHeader header, in BatchRules rules)
     {
-        (_count, _baseTimestampMs, _requiresKey) = (header.RecordCount, header.BaseTimestampMs, rules.RequiresKey);
+        (_header, _filter, _requiresKey) = (header, rules.Filter, rules.RequiresKey);
         (_earliestMs, _latestMs) = TimestampBounds(rules);
     }
 
     /// <summary>True once a record was rejected or all were validated. Further input counts only as trailing bytes.</summary>
-    public readonly bool IsDone => _refusal is not null || _index == _count;
+    public readonly bool IsDone => _refusal is not null || _index == _header.RecordCount;
 
     /// <summary>Validates the complete records and returns the bytes consumed. Pass the remainder again with the next chunk.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)] // Few calls with long loops: tiering would optimize it late.
@@ -40,8 +40,8 @@ internal struct RecordWalk
         // Hot path for every produced record: the loop uses only locals, and messages are formatted elsewhere.
         (int index, int count, long baseTimestampMs, long earliestMs, long latestMs, bool requiresKey) = (
             _index,
-            _count,
-            _baseTimestampMs,
+            _header.RecordCount,
+            _header.BaseTimestampMs,
             _earliestMs,
             _latestMs,
             _requiresKey
@@ -64,6 +64,11 @@ internal struct RecordWalk
                 _refusal = Refuse(index, frame.OffsetDelta, frame.KeyLength, timestampMs);
                 break;
             }
+            if (_filter is not null && !_filter.Accepts(new RecordView(frame, _header)))
+            {
+                _refusal = Filtered(index);
+                break;
+            }
             if (timestampMs > maxTimestampMs)
             {
                 (maxTimestampMs, maxTimestampIndex) = (timestampMs, index);
@@ -81,7 +86,7 @@ internal struct RecordWalk
         {
             return refusal;
         }
-        if (_index < _count)
+        if (_index < _header.RecordCount)
         {
             return Malformed(_index);
         }
@@ -92,6 +97,9 @@ internal struct RecordWalk
                 string.Create(CultureInfo.InvariantCulture, $"{leftBytes} unexpected bytes follow the last record of the batch.")
             );
     }
+
+    private static BatchCheckResult Filtered(int index) =>
+        BatchCheckResult.Refused(BatchProblem.FilteredRecord, BatchProblem.FilteredRecord.Describe(), index);
 
     private static bool IsCutOff(ReadOnlySpan<byte> records, int at) =>
         !Varint.TryReadInt32(records, ref at, out int length)
@@ -131,7 +139,7 @@ internal struct RecordWalk
             BatchProblem.MalformedRecord,
             string.Create(
                 CultureInfo.InvariantCulture,
-                $"Record {index} of {_count} in the batch is malformed: a length field is out of bounds."
+                $"Record {index} of {_header.RecordCount} in the batch is malformed: a length field is out of bounds."
             ),
             index
         );

@@ -2,7 +2,6 @@ using StreamCoord.Log;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
 using StreamCoord.Schemas;
-using StreamCoord.Schemas.Payloads;
 using StreamCoord.Schemas.Registry;
 
 namespace StreamCoord.Grains.Partitions;
@@ -25,6 +24,16 @@ internal sealed class SchemaValidation(
 
     public Task<AppendReply> AppendAsync(AppendRequest request)
     {
+        // The usual case: the log takes the append directly, and checks the ids while it validates the records.
+        if (_entering.IsCompleted && log.Config is { FencePath: null, ZNodesPath: null })
+        {
+            var filter = new SchemaFilter(topic, log.Config, registry.Current, registry.Parser);
+            Task<AppendReply> appending = log.AppendInlineAsync(request, filter);
+            if (filter.Problem is null)
+            {
+                return appending;
+            }
+        }
         (AppendReply? refusal, bool isMiss) = Check(request, registry.Current);
         if (refusal is not null && !isMiss)
         {
@@ -42,16 +51,6 @@ internal sealed class SchemaValidation(
             _entering = entering;
             return entering.Unwrap();
         }
-    }
-
-    private static SubjectProblem? Check(SubjectCheck? check, in RecordView record)
-    {
-        if (check is null || (check.IsKey ? record.Key : record.Value) is not { IsNull: false } data)
-        {
-            return null;
-        }
-        NullableBytes header = record.HeaderCount == 0 ? default : record.Headers.FindLast(SchemaId.HeaderOf(check.IsKey));
-        return check.Check(header.IsNull ? data.Span : header.Span);
     }
 
     // The outer task completes when the append is passed on or refused.
@@ -78,20 +77,16 @@ internal sealed class SchemaValidation(
 
     private (AppendReply? Refusal, bool IsMiss) Check(AppendRequest request, RegistryState state)
     {
-        SubjectCheck? keys = CheckOf(state, log.Config.KeySubjectStrategy, isKey: true);
-        SubjectCheck? values = CheckOf(state, log.Config.ValueSubjectStrategy, isKey: false);
+        var filter = new SchemaFilter(topic, log.Config, state, registry.Parser);
         var batches = new BatchSequence(request.Data.Bytes.Span);
         while (batches.MoveNext(out _, out ReadOnlySpan<byte> batch))
         {
             using var records = new RecordReader(batch, log.DecompressedBytesMax);
             while (records.MoveNext(out RecordView record))
             {
-                SubjectProblem? ofKey = Check(keys, record);
-                if ((ofKey ?? Check(values, record)) is { } problem)
+                if (!filter.Accepts(record))
                 {
-                    string part = $"the {(ofKey is null ? "value" : "key")} of record {record.OffsetDelta} in the batch";
-                    string message = $"Topic '{topic}' validates schemas and refused {part}. {problem.Message}";
-                    return (AppendReply.Refused(ErrorCode.InvalidRecord, message), problem.IsMiss);
+                    return (AppendReply.Refused(ErrorCode.InvalidRecord, filter.Problem!.Message), filter.Problem.IsMiss);
                 }
             }
             if (records.Problem != BatchProblem.None)
@@ -102,7 +97,4 @@ internal sealed class SchemaValidation(
         // The log refuses bytes that are not whole batches.
         return (null, false);
     }
-
-    private SubjectCheck? CheckOf(RegistryState state, string? strategy, bool isKey) =>
-        strategy is null ? null : new SubjectCheck(state, registry.Parser, topic, isKey, SubjectStrategies.OfClass(strategy));
 }

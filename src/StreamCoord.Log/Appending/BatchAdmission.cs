@@ -11,7 +11,7 @@ namespace StreamCoord.Log.Appending;
 /// </summary>
 internal static class BatchAdmission
 {
-    /// <summary>Returns either the append to queue or an error reply.</summary>
+    /// <summary>Returns either the append to queue or an error reply. If a batch is invalid, none has been stamped.</summary>
     public static (PendingAppend? Append, AppendReply? Refusal) Admit(
         Memory<byte> bytes,
         RequiredAcks acks,
@@ -29,9 +29,10 @@ internal static class BatchAdmission
         {
             IsFromCoordinator = origin.IsFromCoordinator,
             DecompressedBytesMax = decompressedBytesMax,
+            Filter = origin.Filter,
         };
         var batches = new AdmittedBatch[Count(bytes.Span)];
-        int totalBytes = 0;
+        Span<long> maxTimestampsMs = batches.Length == 1 ? stackalloc long[1] : new long[batches.Length];
         int at = 0;
         for (int count = 0; at < bytes.Length; count++)
         {
@@ -48,7 +49,13 @@ internal static class BatchAdmission
             {
                 return Refuse(check.Error, check.Message);
             }
-            AdmittedBatch admitted = Stamp(batch, header, check, config, now.NowMs);
+            (batches[count], maxTimestampsMs[count]) = (new AdmittedBatch(header, batch), check.MaxTimestampMs);
+            at += header.SizeBytes;
+        }
+        int totalBytes = 0;
+        for (int i = 0; i < batches.Length; i++)
+        {
+            AdmittedBatch admitted = batches[i] = Stamp(batches[i], maxTimestampsMs[i], config, now.NowMs);
             // max.message.bytes applies to the batch as sent. Recompression may exceed it, but not without bound.
             if (admitted.Bytes.Length > Math.Max(config.MaxMessageBytes, BatchCompression.DecompressedBytesMaxDefault))
             {
@@ -61,9 +68,7 @@ internal static class BatchAdmission
                     )
                 );
             }
-            batches[count] = admitted;
             totalBytes += admitted.Bytes.Length;
-            at += header.SizeBytes;
         }
         return batches.Length == 0
             ? Refuse(ErrorCode.InvalidRecord, "The request contains no batch.")
@@ -96,8 +101,9 @@ internal static class BatchAdmission
         return (new PendingAppend(batches, totalBytes, acks, config.UsesLogAppendTime ? nowMs : -1, origin), null);
     }
 
-    private static AdmittedBatch Stamp(Memory<byte> batch, BatchHeader header, BatchCheckResult check, LogConfig config, long nowMs)
+    private static AdmittedBatch Stamp(AdmittedBatch valid, long maxTimestampMs, LogConfig config, long nowMs)
     {
+        (BatchHeader header, Memory<byte> batch) = valid;
         if (config.Compression is { } codec && codec != header.Compression && !header.IsControl)
         {
             batch = Recompress(batch, codec, config.CompressionLevel);
@@ -106,9 +112,9 @@ internal static class BatchAdmission
         {
             BatchPatch.StampLogAppendTime(batch.Span, nowMs);
         }
-        else if (header.MaxTimestampMs != check.MaxTimestampMs)
+        else if (header.MaxTimestampMs != maxTimestampMs)
         {
-            BatchPatch.SetMaxTimestamp(batch.Span, check.MaxTimestampMs);
+            BatchPatch.SetMaxTimestamp(batch.Span, maxTimestampMs);
         }
         _ = BatchHeader.TryRead(batch.Span, out BatchHeader stamped);
         return new AdmittedBatch(stamped, batch);

@@ -1,12 +1,19 @@
 using StreamCoord.Partitions;
+using StreamCoord.Records;
 
 namespace StreamCoord.Log.Appending;
 
 /// <summary>The properties of an append that depend on its caller.</summary>
 /// <param name="OnlyEpoch">The only epoch in which it may be written; null for any.</param>
 /// <param name="IsFromCoordinator">True for coordinator writes, which follow different producer rules.</param>
-/// <param name="ResumesInline">True if the caller never blocks, so one pool thread may resume its whole group.</param>
-internal readonly record struct AppendOrigin(LeaderEpoch? OnlyEpoch, bool IsFromCoordinator, bool ResumesInline = false);
+/// <param name="ResumesInline">True if the caller never blocks, so one thread, even a disk thread, may resume its whole group.</param>
+/// <param name="Filter">A further rule for its records.</param>
+internal readonly record struct AppendOrigin(
+    LeaderEpoch? OnlyEpoch,
+    bool IsFromCoordinator,
+    bool ResumesInline = false,
+    IRecordFilter? Filter = null
+);
 
 /// <summary>
 /// An in-flight append: created by the caller, assigned offsets by the log writer, and completed once. Not thread-safe; the queue transfers

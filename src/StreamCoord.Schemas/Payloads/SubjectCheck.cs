@@ -1,3 +1,5 @@
+using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 using StreamCoord.Schemas.Formats;
 using StreamCoord.Schemas.Registry;
 
@@ -9,16 +11,30 @@ internal sealed record SubjectProblem(string Message, bool IsMiss);
 /// <summary>Checks that the keys or the values of one append name schemas of their subject.</summary>
 internal sealed class SubjectCheck(RegistryState state, SchemaParser parser, string topic, bool isKey, SubjectStrategy strategy)
 {
-    // The bytes that decided the last acceptance. Most records begin like the one before.
-    private byte[]? _accepted;
+    private const int AcceptedMax = 16;
+
+    // The bytes that decided the first acceptances. The records of an append use few schemas.
+    private readonly List<byte[]> _accepted = [];
+
+    // The numeric id of the last acceptance, if it alone decided; otherwise a value outside the range of ids.
+    private long _lastNumber = long.MaxValue;
 
     public bool IsKey => isKey;
 
     /// <summary>Takes the schema id header if there is one, or else the key or value.</summary>
-    public SubjectProblem? Check(ReadOnlySpan<byte> bytes) => _accepted is not null && bytes.StartsWith(_accepted) ? null : LookUp(bytes);
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public SubjectProblem? Check(ReadOnlySpan<byte> bytes) =>
+        bytes is [0, _, _, _, _, ..] && BinaryPrimitives.ReadInt32BigEndian(bytes[1..]) == _lastNumber ? null : LookUp(bytes);
 
     private SubjectProblem? LookUp(ReadOnlySpan<byte> bytes)
     {
+        foreach (byte[] accepted in _accepted)
+        {
+            if (bytes.StartsWith(accepted))
+            {
+                return null;
+            }
+        }
         if (SchemaId.Read(bytes) is not { } id)
         {
             return new("It has no schema id. Use a schema registry serializer.", IsMiss: false);
@@ -49,7 +65,11 @@ internal sealed class SubjectCheck(RegistryState state, SchemaParser parser, str
             {
                 return new($"Schema {id} is not registered under the subject '{subject}'. Register it there first.", IsMiss: true);
             }
-            _accepted = bytes[..(id.SizeBytes + indexBytes)].ToArray();
+            _lastNumber = id.Guid is null && indexBytes == 0 ? id.Number : _lastNumber;
+            if (_accepted.Count < AcceptedMax)
+            {
+                _accepted.Add(bytes[..(id.SizeBytes + indexBytes)].ToArray());
+            }
             return null;
         }
         catch (SchemaException refusal)

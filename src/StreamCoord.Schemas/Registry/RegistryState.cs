@@ -27,7 +27,7 @@ internal sealed class RegistryState
     /// <summary>True if the last record is from another registry, which may still be assigning ids.</summary>
     public bool HasOtherWriter { get; set; }
 
-    /// <summary>The versions whose last record was refused for its id. Compaction could make such a record the first with that id.</summary>
+    /// <summary>The versions whose last record was refused for its id. After compaction, it could be the first with that id.</summary>
     public ImmutableHashSet<RecordKey> Conflicts { get; private set; } = [];
 
     /// <summary>Keys as another registry spelled them. Compaction compares bytes, so each spelling needs its own tombstone.</summary>

@@ -12,8 +12,7 @@ namespace StreamCoord.Benchmarks.Kafka;
 /// <summary>Produces the same batches with and without schema validation, in alternating pairs.</summary>
 internal static class ValidationLoad
 {
-    private const int BatchRecords = 150;
-    private const int Pairs = 6;
+    private const int Pairs = 160;
 
     public static async Task RunAsync()
     {
@@ -25,34 +24,42 @@ internal static class ValidationLoad
         link.EnsureReadyTopic("on");
         string config = $"/v3/clusters/{server.ClusterId}/topics/on/configs/{TopicConfigs.ValueSchemaValidation}";
         (await http.PutAsJsonAsync(config, new { value = "true" })).EnsureSuccessStatusCode();
-        foreach (CompressionCodec codec in (CompressionCodec[])[CompressionCodec.None, CompressionCodec.Lz4])
+        foreach (int records in (int[])[150, 5_000])
         {
-            byte[] batch = Batch(codec);
-            for (int pair = -1; pair <= Pairs; pair++)
+            foreach (CompressionCodec codec in (CompressionCodec[])[CompressionCodec.None, CompressionCodec.Lz4])
             {
-                string[] order = pair % 2 == 0 ? ["off", "on"] : ["on", "off"];
-                Dictionary<string, double> rates = order.ToDictionary(
-                    topic => topic,
-                    topic => Measure(link, new ProduceFrame(topic, batch))
-                );
+                byte[] batch = Batch(codec, records);
+                (ProduceFrame off, ProduceFrame on) = (new("off", batch), new("on", batch));
+                double[] ratios =
+                [
+                    .. Enumerable
+                        .Range(-Pairs / 4, Pairs + Pairs / 4)
+                        .Select(pair => MeasurePair(link, off, on, pair))
+                        .Skip(Pairs / 4)
+                        .Order(),
+                ];
                 Console.WriteLine(
-                    $"{codec}, {(pair < 1 ? "warm-up" : $"pair {pair}")}: {rates["off"]:N0} records/s, "
-                        + $"validated {rates["on"]:N0} ({rates["on"] / rates["off"]:P0})"
+                    $"{codec}, {records} records per batch: validated ÷ not validated {ratios[Pairs / 2]:N3} "
+                        + $"(quartiles {ratios[Pairs / 4]:N2}–{ratios[3 * Pairs / 4]:N2})"
                 );
             }
         }
     }
 
+    private static double MeasurePair(KafkaLink link, ProduceFrame off, ProduceFrame on, int pair) =>
+        pair % 2 == 0 ? Measure(link, on) / Measure(link, off) : 1 / (Measure(link, off) / Measure(link, on));
+
+    // Short, so that both halves of a pair find the machine in the same state.
     private static double Measure(KafkaLink link, ProduceFrame frame)
     {
         var watch = Stopwatch.StartNew();
-        return link.Produce(frame, 5, Limit.FromNow(TimeSpan.FromMilliseconds(750))).Count * BatchRecords / watch.Elapsed.TotalSeconds;
+        return link.Produce(frame, 5, Limit.FromNow(TimeSpan.FromMilliseconds(25))).Count / watch.Elapsed.TotalSeconds;
     }
 
-    private static byte[] Batch(CompressionCodec codec)
+    private static byte[] Batch(CompressionCodec codec, int records)
     {
         using var builder = new RecordBatchBuilder { Codec = codec };
-        for (int i = 0; i < BatchRecords; i++)
+        for (int i = 0; i < records; i++)
         {
             byte[] value = [0, 0, 0, 0, 1, .. Encoding.ASCII.GetBytes($"{Guid.NewGuid(), 95}")];
             builder.Append(TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds(), NullableBytes.Null, value);

@@ -1,5 +1,7 @@
+using System.Text;
 using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Partitions;
+using StreamCoord.Records;
 using StreamCoord.Schemas;
 using StreamCoord.Schemas.Registry;
 using StreamCoord.Schemas.Writing;
@@ -31,6 +33,31 @@ public sealed class SchemaValidationTests
         registry.Synced.SetException(new RegistryException(RegistryError.NoLeader, "No leader."));
         Assert.Equal(ErrorCode.RequestTimedOut, (await silo.AppendAsync("t", Recent)).Error);
         Assert.Equal(ErrorCode.None, (await silo.AppendAsync("t", Known)).Error);
+    }
+
+    [Fact]
+    public async Task AMissInALaterBatch_LeavesTheEarlierOnesValid()
+    {
+        var registry = new LaggingRegistry();
+        registry.Synced.SetResult(With(registry.Current, 2));
+        await using var silo = new PartitionSilo { Extension = builder => builder.Services.AddSingleton<ISchemaRegistry>(registry) };
+        await silo.RestartAsync();
+        await silo.CreateAsync("t", (TopicConfigs.ValueSchemaValidation, "true"), ("message.timestamp.type", "LogAppendTime"));
+
+        Assert.Equal(ErrorCode.InvalidRecord, (await AppendAsync(Batch(Known), Batch(Known, "\0\0\0\0\u0003"))).Error);
+        Assert.Equal(ErrorCode.None, (await AppendAsync(Batch(Known), Batch(Known, Recent))).Error);
+        Assert.Equal([Known, Known, Recent], await silo.ReadAsync("t"), StringComparer.Ordinal);
+
+        Task<AppendReply> AppendAsync(byte[] first, byte[] second) =>
+            silo.Partition("t").Append(new AppendRequest(new RecordData((byte[])[.. first, .. second]), RequiredAcks.All));
+    }
+
+    private static byte[] Batch(params string[] values)
+    {
+        using var builder = new RecordBatchBuilder { Codec = CompressionCodec.Lz4 };
+        Array.ForEach(values, value => builder.Append(0, NullableBytes.Null, Encoding.UTF8.GetBytes(value)));
+        using RecordData batch = builder.Build();
+        return batch.Bytes.ToArray();
     }
 
     private static RegistryState With(RegistryState state, int id)
