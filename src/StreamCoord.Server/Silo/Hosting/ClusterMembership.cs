@@ -27,6 +27,8 @@ internal static class ClusterMembership
         if (settings.IsStandalone)
         {
             silo.UseDevelopmentClustering(endpoints.Silo);
+            // Orleans checks its health ten times a second in order to judge other silos. That is a third of an idle silo's CPU time.
+            silo.Services.AddKeyedSingleton<TimeProvider>(TimeProviderNames.Membership, new SlowClock());
             return;
         }
         silo.Configure<ClusterMembershipOptions>(membership => Tune(membership, settings));
