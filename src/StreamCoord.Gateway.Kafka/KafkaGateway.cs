@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Connections;
-using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using StreamCoord.Brokers;
@@ -40,6 +40,10 @@ public static class KafkaGateway
         services.AddSingleton(listener);
         services.AddSingleton(topics);
         services.TryAddSingleton<ClientQuotas>();
+        // Kestrel adds its own transport only if there is none, and prefers the last one that can bind an endpoint.
+        services.TryAddSingleton<IConnectionListenerFactory, SocketTransportFactory>();
+        services.AddSingleton<PolledTransport>();
+        services.AddSingleton<IConnectionListenerFactory>(provider => provider.GetRequiredService<PolledTransport>());
         services.AddSingleton<ConnectionCounts>();
         services.AddSingleton<ConnectionGate>();
         services.AddSingleton<KafkaSecurity>();
@@ -150,15 +154,13 @@ public static class KafkaGateway
     {
         // These are not HTTP connections, so a client may offer any ALPN protocol.
         listen.Protocols = HttpProtocols.None;
-        ConnectionGate gate = listen.ApplicationServices.GetRequiredService<ConnectionGate>();
-        listen.Use(next =>
-            connection =>
-            {
-                // The handler writes to the socket directly if no middleware has replaced this transport.
-                connection.Features.Set(connection.Features.Get<ITlsConnectionFeature>() is null ? connection.Transport : null);
-                return gate.PassAsync(connection, next);
-            }
-        );
+        IServiceProvider services = listen.ApplicationServices;
+        if (!(endpoint?.Security ?? services.GetRequiredService<KafkaGatewayOptions>().Security).HasTls())
+        {
+            services.GetRequiredService<PolledTransport>().Claim(listen.EndPoint);
+        }
+        ConnectionGate gate = services.GetRequiredService<ConnectionGate>();
+        listen.Use(next => connection => gate.PassAsync(connection, next));
         encrypt(listen);
         listen.Use(next =>
             connection =>

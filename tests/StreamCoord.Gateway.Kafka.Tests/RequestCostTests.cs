@@ -27,10 +27,10 @@ public sealed class RequestCostTests
 
         TestContext.Current.TestOutputHelper?.WriteLine($"produce {produce}, fetch {fetch}");
         Assert.InRange(produce.AllocatedBytes, 1, 6_000);
-        Assert.InRange(produce.WorkItems, 0, 2.9);
+        Assert.InRange(produce.WorkItems, 0, 0.9);
         Assert.InRange(produce.FileCalls, 1, 2.9);
         Assert.InRange(fetch.AllocatedBytes, 1, 6_000);
-        Assert.InRange(fetch.WorkItems, 0, 1.9);
+        Assert.InRange(fetch.WorkItems, 0, 0.9);
         Assert.InRange(fetch.FileCalls, 1, 16);
         // Linux counts the bytes of sendfile as written, but not those of send.
         Assert.InRange(fetch.WrittenBytes, 3 * batch.Length, 7 * batch.Length);

@@ -14,7 +14,7 @@ public interface ILocalPartitions : IReadablePartitions
 
     /// <summary>
     /// Appends like <see cref="IPartitionGrain.Append"/>. The batches are queued before this returns. Null means call the grain instead.
-    /// The caller must not block when it resumes, because other appends share that thread.
+    /// The caller must not block when it resumes, because that may be on a disk thread, which other appends share.
     /// </summary>
     Task<AppendReply>? TryAppend(TopicPartition partition, AppendRequest request);
 

@@ -1,4 +1,3 @@
-using System.IO.Pipelines;
 using System.Net.Sockets;
 using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
@@ -6,6 +5,7 @@ using StreamCoord.Gateway.Kafka.Clients;
 using StreamCoord.Gateway.Kafka.Dispatch;
 using StreamCoord.Memory;
 using StreamCoord.Protocol.Kafka;
+using StreamCoord.Sockets;
 
 namespace StreamCoord.Gateway.Kafka.Connections;
 
@@ -13,12 +13,13 @@ namespace StreamCoord.Gateway.Kafka.Connections;
 /// Serves one client connection. Starts requests in order and writes the responses in the same order, however long each takes.
 /// </summary>
 /// <remarks>
-/// Owns both ends of the pipe while it runs. Queues at most <see cref="RequestsMax"/> in-flight requests, and large requests reserve silo
+/// Owns both streams while it runs. Queues at most <see cref="RequestsMax"/> in-flight requests, and large requests reserve silo
 /// memory. At either limit, reading pauses to apply backpressure. Unsent fetch data is limited to
 /// <see cref="KafkaGatewayOptions.FetchBytesMax"/>, except for an oversized first batch.
 /// </remarks>
 internal sealed partial class KafkaConnection(
-    IDuplexPipe pipe,
+    Stream input,
+    Stream output,
     ClientSession client,
     ApiTable apis,
     KafkaGatewayOptions options,
@@ -53,9 +54,6 @@ internal sealed partial class KafkaConnection(
 
     // The end of throttling, relative to _connectedTimestamp. Volatile: raised by the write loop, read by the read loop.
     private double _throttledUntilMs;
-
-    /// <summary>The socket under the pipe, or null if TLS or other middleware transforms the bytes.</summary>
-    public Socket? Socket { get; init; }
 
     /// <inheritdoc/>
     public void Dispose()
@@ -104,6 +102,8 @@ internal sealed partial class KafkaConnection(
         }
         finally
         {
+            // Ends the long polls of a client that has left.
+            Cancel(_drain);
             _answers.Writer.Complete();
             await writing;
         }
@@ -111,12 +111,7 @@ internal sealed partial class KafkaConnection(
 
     private async Task ReadAsync()
     {
-        var frames = new FrameReader(
-            pipe.Input,
-            client.Sasl.IsPending ? options.SaslMessageBytesMax : options.RequestBytesMax,
-            memory,
-            time
-        );
+        var frames = new FrameReader(input, client.Sasl.IsPending ? options.SaslMessageBytesMax : options.RequestBytesMax, memory, time);
         while (!client.Sasl.HasFailed && await frames.ReadAsync(_drain.Token) is { } frame)
         {
             Volatile.Write(ref _lastReadTimestamp, time.GetTimestamp());
@@ -188,7 +183,7 @@ internal sealed partial class KafkaConnection(
             _drain.Token
         )
         {
-            SendsFiles = Socket is not null,
+            SendsFiles = output is PolledStream,
         };
         if (header.Version < handler.VersionMin || header.Version > handler.VersionMax)
         {
@@ -209,23 +204,25 @@ internal sealed partial class KafkaConnection(
     {
         try
         {
-            var output = new ResponseWriter(pipe.Output, Socket, memory, time, _stop);
-            int written = 0;
+            var writer = new ResponseWriter(output, memory, time, _stop);
             while (await _answers.Reader.WaitToReadAsync(CancellationToken.None))
             {
+                int writtenInTurn = 0;
                 // A request stays queued until its response is written, so DrainAsync releases it after a failure.
                 while (_answers.Reader.TryPeek(out PendingAnswer answer))
                 {
-                    await WriteAsync(output, answer);
+                    writtenInTurn = answer.Response.IsCompleted ? writtenInTurn + 1 : 1;
+                    await WriteAsync(writer, answer);
                     _answers.Reader.TryRead(out _);
                     await answer.ReleaseAsync();
-                    // The other callers of a group commit may be waiting for this thread.
-                    if (++written % RequestsMax == 0)
+                    // This may be a disk thread, for which the other callers of a group commit are waiting.
+                    if (writtenInTurn > RequestsMax)
                     {
+                        writtenInTurn = 0;
                         await Task.Yield();
                     }
                 }
-                await output.FlushAsync();
+                await writer.FlushAsync();
             }
         }
         catch (KafkaCloseException closing)
@@ -250,11 +247,11 @@ internal sealed partial class KafkaConnection(
     }
 
     // Flushes only before it waits, so responses that are ready together share one send.
-    private async ValueTask WriteAsync(ResponseWriter output, PendingAnswer answer)
+    private async ValueTask WriteAsync(ResponseWriter writer, PendingAnswer answer)
     {
         if (!answer.Response.IsCompletedSuccessfully)
         {
-            await output.FlushAsync();
+            await writer.FlushAsync();
         }
         KafkaResponse response = await answer.Response;
         TimeSpan delay = answer.Throttle.Delay;
@@ -263,7 +260,7 @@ internal sealed partial class KafkaConnection(
         if (!response.IsEmpty && !_stop.IsCancellationRequested)
         {
             response.SetThrottleTime(delay);
-            await output.WriteAsync(response, answer.CorrelationId);
+            await writer.WriteAsync(response, answer.CorrelationId);
         }
     }
 

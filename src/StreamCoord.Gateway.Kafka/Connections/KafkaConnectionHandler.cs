@@ -1,4 +1,3 @@
-using System.IO.Pipelines;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http.Features;
@@ -28,7 +27,10 @@ internal sealed partial class KafkaConnectionHandler(
         string clientHost = ConnectionGate.AddressOf(connection);
         KafkaEndpoint listener = connection.Features.Get<KafkaEndpoint>() ?? _only;
         Task ready = security.ReadyFor(listener);
-        await ready.WaitAsync(connection.ConnectionClosed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        // Limited, because a client that gives up is not noticed before the first read.
+        await ready
+            .WaitAsync(TimeSpan.FromMilliseconds(options.AuthenticateMs), time, connection.ConnectionClosed)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!ready.IsCompletedSuccessfully)
         {
             return;
@@ -38,21 +40,17 @@ internal sealed partial class KafkaConnectionHandler(
             LogNobody(logger, clientHost);
             return;
         }
+        Stream? polled = (connection.Transport as PolledConnection)?.Stream;
         using var served = new KafkaConnection(
-            connection.Transport,
+            polled ?? connection.Transport.Input.AsStream(),
+            polled ?? connection.Transport.Output.AsStream(),
             new ClientSession(clientHost, principal, listener, security),
             apis,
             options,
             memory,
             time,
             logger
-        )
-        {
-            Socket =
-                connection.Features.Get<IDuplexPipe>() == connection.Transport
-                    ? connection.Features.Get<IConnectionSocketFeature>()?.Socket
-                    : null,
-        };
+        );
         CancellationToken draining = connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested
             ?? CancellationToken.None;
         await served.RunAsync(draining, connection.ConnectionClosed);

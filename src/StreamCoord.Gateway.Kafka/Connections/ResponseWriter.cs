@@ -1,23 +1,21 @@
 using System.Buffers.Binary;
-using System.IO.Pipelines;
-using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using StreamCoord.Gateway.Kafka.Dispatch;
 using StreamCoord.Memory;
 using StreamCoord.Partitions;
 using StreamCoord.Protocol.Kafka;
+using StreamCoord.Sockets;
 
 namespace StreamCoord.Gateway.Kafka.Connections;
 
 /// <summary>
 /// Sends the responses of one connection. Combines small ones into one send, and does not copy large ones. Not thread-safe.
 /// </summary>
-/// <param name="pipe">The transport, used if there is no <paramref name="socket"/>.</param>
-/// <param name="socket">The socket of a plaintext connection. All responses then bypass the pipe, which keeps them in order.</param>
+/// <param name="output">The connection. Only a <see cref="PolledStream"/> can send <see cref="FileRecords"/>.</param>
 /// <param name="memory">The budget that a stalled client must not hold on to.</param>
 /// <param name="time">The clock.</param>
 /// <param name="stop">Cancels sending.</param>
-internal sealed class ResponseWriter(PipeWriter pipe, Socket? socket, RequestMemory memory, TimeProvider time, CancellationTokenSource stop)
+internal sealed class ResponseWriter(Stream output, RequestMemory memory, TimeProvider time, CancellationTokenSource stop)
 {
     private const int BufferBytes = 64 * 1024;
 
@@ -77,17 +75,22 @@ internal sealed class ResponseWriter(PipeWriter pipe, Socket? socket, RequestMem
 
     private async ValueTask SendAsync(FileRecords records)
     {
+        var socket = (PolledStream)output;
         for (int at = 0; at < records.SizeBytes; )
         {
             await FlushAsync();
-            // The socket is non-blocking, because it has been used asynchronously.
-            at += records.TrySend(socket!.SafeHandle, at);
-            if (at < records.SizeBytes)
+            int sentBytes = records.TrySend(socket.Socket.SafeHandle, at);
+            at += sentBytes;
+            if (sentBytes == 0)
             {
-                // .NET cannot await a writable socket, so a regular send of the next piece does the waiting.
+                // The socket is full or the pages were evicted. A regular send of the next piece can wait for either.
                 Memory<byte> piece = Reserve(Math.Min(BufferBytes, records.SizeBytes - at));
                 await records.ReadAsync(piece, at);
                 at += piece.Length;
+            }
+            else if (at < records.SizeBytes)
+            {
+                await AwaitClientAsync(socket.WaitWritableAsync(stop.Token));
             }
         }
     }
@@ -96,30 +99,21 @@ internal sealed class ResponseWriter(PipeWriter pipe, Socket? socket, RequestMem
     {
         for (int at = 0; at < bytes.Length; at += PieceBytes)
         {
-            Task sending = SendPieceAsync(bytes.Slice(at, Math.Min(PieceBytes, bytes.Length - at)));
-            if (!await memory.AwaitClientAsync(sending, time))
-            {
-                // The send must end before its memory is reused.
-                await stop.CancelAsync();
-                await sending.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                throw new KafkaCloseException(
-                    $"The client stopped reading a response for {memory.Patience.TotalSeconds:N0} s while other requests needed the memory."
-                );
-            }
-            await sending;
+            await AwaitClientAsync(output.WriteAsync(bytes.Slice(at, Math.Min(PieceBytes, bytes.Length - at)), stop.Token).AsTask());
         }
     }
 
-    private async Task SendPieceAsync(ReadOnlyMemory<byte> bytes)
+    private async ValueTask AwaitClientAsync(Task sending)
     {
-        if (socket is null)
+        if (!await memory.AwaitClientAsync(sending, time))
         {
-            await pipe.WriteAsync(bytes, stop.Token);
-            return;
+            // The send must end before its memory is reused.
+            await stop.CancelAsync();
+            await sending.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw new KafkaCloseException(
+                $"The client stopped reading a response for {memory.Patience.TotalSeconds:N0} s while other requests needed the memory."
+            );
         }
-        while (!bytes.IsEmpty)
-        {
-            bytes = bytes[await socket.SendAsync(bytes, stop.Token)..];
-        }
+        await sending;
     }
 }

@@ -91,20 +91,32 @@ internal sealed class AppendQueue(
             {
                 return;
             }
-            WriteOneGroup();
+            List<PendingAppend> answered = WriteOneGroup();
+            bool isIdle;
             lock (_gate)
             {
                 _running = _queue.Count > 0;
-                if (!_running)
-                {
-                    return;
-                }
+                isIdle = !_running;
+            }
+            // With nothing else to write, this thread sends the responses itself instead of waking another.
+            if (isIdle && !threads.IsContended)
+            {
+                Resume(answered);
+            }
+            else if (answered.Count > 0)
+            {
+                ThreadPool.UnsafeQueueUserWorkItem(Resume, answered, preferLocal: false);
+            }
+            if (isIdle)
+            {
+                return;
             }
         } while (!threads.IsContended);
         threads.Post(this);
     }
 
-    private void WriteOneGroup()
+    // Returns the appends whose callers must still be resumed.
+    private List<PendingAppend> WriteOneGroup()
     {
         AwaitReturningCallers();
         TakeGroup();
@@ -114,10 +126,7 @@ internal sealed class AppendQueue(
         _expectedCount = flushed ? _group.Count + QueuedCount() : 0;
         List<PendingAppend> answered = _group.FindAll(append => append.IsAnswered && !append.Reply.IsCompleted);
         _group.Clear();
-        if (answered.Count > 0)
-        {
-            ThreadPool.UnsafeQueueUserWorkItem(Resume, answered, preferLocal: false);
-        }
+        return answered;
     }
 
     // Last first: a connection waits for its oldest append, then finds all its responses ready and sends them together.

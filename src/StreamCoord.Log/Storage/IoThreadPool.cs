@@ -9,13 +9,16 @@ internal interface IIoWork
 
 /// <summary>A FIFO work queue with dedicated threads. Thread-safe.</summary>
 /// <remarks>
-/// Idle threads sleep immediately. Spinning, as <c>BlockingCollection</c> does, accounted for a third of the silos' CPU time at 1,000
-/// flushed writes per second.
+/// Idle threads sleep immediately, because spinning would cost more than it saves. The thread that slept last is woken first, because its
+/// caches are warm.
 /// </remarks>
 internal sealed class IoThreadPool : IDisposable
 {
-    // The pending work. Its monitor guards the queue and _isClosed, and idle threads wait on it.
+    // The pending work. Its monitor guards the queue, _idle and _isClosed.
     private readonly Queue<IIoWork> _queue = new();
+
+    // The signals of the sleeping threads. Each is set once by the caller that pops it, outside the lock, which the thread needs next.
+    private readonly Stack<AutoResetEvent> _idle = new();
     private readonly Thread[] _threads;
 
     // Set by Dispose. New work is rejected, and the threads exit once the queue is empty.
@@ -49,12 +52,14 @@ internal sealed class IoThreadPool : IDisposable
     /// <summary>Queues work; <see cref="ObjectDisposedException"/> after <see cref="Dispose"/>.</summary>
     public void Post(IIoWork work)
     {
+        AutoResetEvent? idle;
         lock (_queue)
         {
             ObjectDisposedException.ThrowIf(_isClosed, this);
             _queue.Enqueue(work);
-            Monitor.Pulse(_queue);
+            _idle.TryPop(out idle);
         }
+        idle?.Set();
     }
 
     /// <summary>Queues a function; its result or exception comes through the task, whose continuations run elsewhere.</summary>
@@ -78,7 +83,10 @@ internal sealed class IoThreadPool : IDisposable
         lock (_queue)
         {
             _isClosed = true;
-            Monitor.PulseAll(_queue);
+            while (_idle.TryPop(out AutoResetEvent? idle))
+            {
+                idle.Set();
+            }
         }
         foreach (Thread thread in _threads)
         {
@@ -88,7 +96,8 @@ internal sealed class IoThreadPool : IDisposable
 
     private void Work()
     {
-        while (Take() is { } work)
+        using var signal = new AutoResetEvent(initialState: false);
+        while (Take(signal) is { } work)
         {
             try
             {
@@ -101,18 +110,20 @@ internal sealed class IoThreadPool : IDisposable
         }
     }
 
-    private IIoWork? Take()
+    private IIoWork? Take(AutoResetEvent signal)
     {
-        lock (_queue)
+        do
         {
-            while (_queue.Count == 0 && !_isClosed)
+            lock (_queue)
             {
-#pragma warning disable RS0030 // Runs on a dedicated disk thread.
-                Monitor.Wait(_queue);
-#pragma warning restore RS0030
+                if (_queue.TryDequeue(out IIoWork? work) || _isClosed)
+                {
+                    return work;
+                }
+                _idle.Push(signal);
             }
-            return _queue.TryDequeue(out IIoWork? work) ? work : null;
-        }
+        } while (signal.WaitOne());
+        return null;
     }
 
     private sealed class FunctionWork<T>(Func<T> function) : IIoWork

@@ -21,7 +21,7 @@ public sealed class FrameReaderTests
         byte[] stream = [.. frames.SelectMany(frame => (byte[])[.. BitConverter.GetBytes(frame.Length).Reverse(), .. Fill(frame, random)])];
         var pipe = new Pipe();
         Task writing = WriteAsync(pipe.Writer, stream, random);
-        var reader = new FrameReader(pipe.Reader, 300_000, _memory, TimeProvider.System);
+        var reader = new FrameReader(pipe.Reader.AsStream(), 300_000, _memory, TimeProvider.System);
 
         foreach (byte[] expected in frames)
         {
@@ -46,7 +46,7 @@ public sealed class FrameReaderTests
                 TestContext.Current.CancellationToken
             )
             .AsTask();
-        Task<Frame?> reading = new FrameReader(pipe.Reader, 300_000, _memory, TimeProvider.System)
+        Task<Frame?> reading = new FrameReader(pipe.Reader.AsStream(), 300_000, _memory, TimeProvider.System)
             .ReadAsync(TestContext.Current.CancellationToken)
             .AsTask();
         Frame? frame = await reading;
@@ -66,7 +66,7 @@ public sealed class FrameReaderTests
         var pipe = new Pipe();
         await pipe.Writer.WriteAsync(System.Text.Encoding.ASCII.GetBytes(sent), TestContext.Current.CancellationToken);
         KafkaFormatException failure = await Assert.ThrowsAsync<KafkaFormatException>(async () =>
-            await new FrameReader(pipe.Reader, 300_000, _memory, TimeProvider.System).ReadAsync(CancellationToken.None)
+            await new FrameReader(pipe.Reader.AsStream(), 300_000, _memory, TimeProvider.System).ReadAsync(CancellationToken.None)
         );
         Assert.Contains(expected, failure.Message, StringComparison.Ordinal);
     }
@@ -80,7 +80,7 @@ public sealed class FrameReaderTests
         long before = GC.GetAllocatedBytesForCurrentThread();
 
         await Assert.ThrowsAsync<KafkaFormatException>(async () =>
-            await new FrameReader(pipe.Reader, int.MaxValue, _memory, TimeProvider.System).ReadAsync(CancellationToken.None)
+            await new FrameReader(pipe.Reader.AsStream(), int.MaxValue, _memory, TimeProvider.System).ReadAsync(CancellationToken.None)
         );
 
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 1_000_000);

@@ -28,7 +28,8 @@ internal sealed class ConnectionHarness : IAsyncDisposable
         KafkaSecurity security = SecurityFakes.Security(options, Store, Time, ("alice", "secret"), ("bob", "secret"));
         IApiHandler[] all = [new SaslHandshakeHandler(), new SaslAuthenticateHandler(), .. handlers];
         _connection = new KafkaConnection(
-            new Duplex(_toSilo.Reader, _fromSilo.Writer),
+            _toSilo.Reader.AsStream(),
+            _fromSilo.Writer.AsStream(),
             SecurityFakes.Client(security, options.Security),
             new ApiTable(all),
             options,
@@ -70,7 +71,7 @@ internal sealed class ConnectionHarness : IAsyncDisposable
     public async Task<TResponse> ReceiveAsync<TResponse>(short version)
         where TResponse : IKafkaMessage<TResponse>
     {
-        var frames = new FrameReader(_fromSilo.Reader, int.MaxValue, _memory, Time);
+        var frames = new FrameReader(_fromSilo.Reader.AsStream(), int.MaxValue, _memory, Time);
         using Frame frame = (await frames.ReadAsync(CancellationToken.None).AsTask().WaitAsync(AnswerLimit))!;
         return Parse<TResponse>(frame.Bytes.ToArray(), version);
     }
@@ -107,6 +108,4 @@ internal sealed class ConnectionHarness : IAsyncDisposable
         await _connection.RunAsync(CancellationToken.None, CancellationToken.None);
         await _fromSilo.Writer.CompleteAsync();
     }
-
-    private sealed record Duplex(PipeReader Input, PipeWriter Output) : IDuplexPipe;
 }

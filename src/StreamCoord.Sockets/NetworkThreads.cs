@@ -1,0 +1,70 @@
+using System.Collections.Concurrent;
+using System.Net.Sockets;
+
+namespace StreamCoord.Sockets;
+
+/// <summary>
+/// Threads that wait for sockets and then run their readers and writers, without passing them to the thread pool (ADR 0028). Thread-safe.
+/// Like the thread pool, they live as long as the process.
+/// </summary>
+/// <remarks>Any thread takes any socket, one event at a time, so a slow request delays no other connection.</remarks>
+internal sealed class NetworkThreads(string name, int threadCount)
+{
+    private readonly ConcurrentDictionary<int, PolledStream> _streams = new();
+
+    // Guards the start of the threads, which may fail for lack of file descriptors and is then repeated.
+    private readonly Lock _starting = new();
+    private Epoll? _epoll;
+    private int _lastId;
+
+    /// <summary>False where there is no epoll. Connections then use the thread pool.</summary>
+    public static bool IsSupported => OperatingSystem.IsLinux();
+
+    /// <summary>Returns a stream that owns a connected socket. The socket must not have been used asynchronously.</summary>
+    public NetworkStream Adopt(Socket socket)
+    {
+        if (!IsSupported)
+        {
+            return new NetworkStream(socket, ownsSocket: true);
+        }
+        Epoll epoll = EnsureStarted();
+        int id;
+        // The counter may wrap around to the id of an old connection.
+        do
+        {
+            id = Interlocked.Increment(ref _lastId);
+        } while (_streams.ContainsKey(id));
+        return _streams[id] = new PolledStream(socket, epoll, id, disposed: () => _streams.TryRemove(id, out _));
+    }
+
+    private Epoll EnsureStarted()
+    {
+        lock (_starting)
+        {
+            if (_epoll is null)
+            {
+                _epoll = new Epoll();
+                for (int i = 0; i < threadCount; i++)
+                {
+                    new Thread(Run) { Name = $"{name}-{i}", IsBackground = true }.UnsafeStart();
+                }
+            }
+            return _epoll;
+        }
+    }
+
+    private void Run()
+    {
+        while (true)
+        {
+            ResumeNext();
+        }
+    }
+
+    // A method of its own, so that a waiting thread does not keep the last connection alive.
+    private void ResumeNext()
+    {
+        (int id, Readiness ready) = _epoll!.Wait();
+        _streams.GetValueOrDefault(id)?.Resume(ready);
+    }
+}

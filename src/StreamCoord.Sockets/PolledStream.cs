@@ -1,0 +1,159 @@
+using System.Net.Sockets;
+
+namespace StreamCoord.Sockets;
+
+/// <summary>
+/// A non-blocking socket whose reads and writes resume on <see cref="NetworkThreads"/>. Supports one reader and one writer at a time,
+/// through the asynchronous methods only. Any thread may dispose it, which fails them with an <see cref="IOException"/>.
+/// </summary>
+internal sealed class PolledStream : NetworkStream
+{
+    /// <summary>After this many reads without a wait, the connection queues for a thread again, so that it cannot starve others.</summary>
+    private const int ReadsInTurnMax = 64;
+
+    private readonly Epoll _epoll;
+    private readonly int _id;
+    private readonly Action _disposed;
+
+    // Guards the three fields below. Also held while arming, because each request replaces the previous one.
+    private readonly Lock _lock = new();
+    private TaskCompletionSource? _readable;
+    private TaskCompletionSource? _writable;
+    private bool _isDisposed;
+
+    // Used only by the reader.
+    private int _readsInTurn;
+
+    public PolledStream(Socket socket, Epoll epoll, int id, Action disposed)
+        : base(socket, ownsSocket: true)
+    {
+        (_epoll, _id, _disposed) = (epoll, id, disposed);
+        socket.Blocking = false;
+        epoll.Add(socket.SafeHandle, id);
+    }
+
+    /// <summary>Reads what has arrived. With an empty buffer, waits until there is something to read.</summary>
+    public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        int? count = ++_readsInTurn > ReadsInTurnMax ? null : TryReceive(buffer.Span);
+        while (count is null)
+        {
+            _readsInTurn = 0;
+            await WaitAsync(ref _readable, cancellationToken).ConfigureAwait(false);
+            count = TryReceive(buffer.Span);
+        }
+        return count.Value;
+    }
+
+    public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        while ((buffer = buffer[(TrySend(buffer.Span) ?? 0)..]).Length > 0)
+        {
+            await WaitWritableAsync(cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
+        ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
+
+    public override Task WriteAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
+        WriteAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
+
+    /// <summary>Waits until the socket has room or has failed. For a writer that sends by other means.</summary>
+    public Task WaitWritableAsync(CancellationToken cancellationToken) => WaitAsync(ref _writable, cancellationToken);
+
+    /// <summary>Runs the writer and the reader on this thread, if they wait for what is ready.</summary>
+    public void Resume(Readiness ready)
+    {
+        TaskCompletionSource? reader;
+        TaskCompletionSource? writer;
+        lock (_lock)
+        {
+            reader = (ready & Readiness.Read) == 0 ? null : Interlocked.Exchange(ref _readable, null);
+            writer = (ready & Readiness.Write) == 0 ? null : Interlocked.Exchange(ref _writable, null);
+            Arm();
+        }
+        writer?.SetResult();
+        reader?.SetResult();
+    }
+
+    protected override void Dispose(bool disposing)
+    {
+        lock (_lock)
+        {
+            if (_isDisposed || !disposing)
+            {
+                return;
+            }
+            _isDisposed = true;
+        }
+        _disposed();
+        base.Dispose(disposing);
+        // On another thread, because the caller may hold a lock.
+        ThreadPool.UnsafeQueueUserWorkItem(static stream => stream.Resume(Readiness.Read | Readiness.Write), this, preferLocal: false);
+    }
+
+    private static int? Check(int count, SocketError error) =>
+        error switch
+        {
+            SocketError.Success => count,
+            SocketError.WouldBlock => null,
+            _ => throw Failed(new SocketException((int)error)),
+        };
+
+    private static IOException Failed(Exception cause) => new($"The connection is closed: {cause.Message}", cause);
+
+    private int? TryReceive(Span<byte> buffer)
+    {
+        try
+        {
+            SocketError error;
+            int count = buffer.IsEmpty
+                ? Socket.Receive([0], SocketFlags.Peek, out error)
+                : Socket.Receive(buffer, SocketFlags.None, out error);
+            return Check(Math.Min(count, buffer.Length), error);
+        }
+        catch (ObjectDisposedException closed)
+        {
+            throw Failed(closed);
+        }
+    }
+
+    private int? TrySend(ReadOnlySpan<byte> bytes)
+    {
+        try
+        {
+            return Check(Socket.Send(bytes, SocketFlags.None, out SocketError error), error);
+        }
+        catch (ObjectDisposedException closed)
+        {
+            throw Failed(closed);
+        }
+    }
+
+    // A cancelled wait leaves its source in place for the next one.
+    private Task WaitAsync(ref TaskCompletionSource? waiter, CancellationToken cancellationToken)
+    {
+        lock (_lock)
+        {
+            if (_isDisposed)
+            {
+                throw Failed(new SocketException((int)SocketError.OperationAborted));
+            }
+            waiter ??= new TaskCompletionSource();
+            Arm();
+            return waiter.Task.WaitAsync(cancellationToken);
+        }
+    }
+
+    private void Arm()
+    {
+        Readiness wanted = (_readable is null ? Readiness.None : Readiness.Read) | (_writable is null ? Readiness.None : Readiness.Write);
+        if (wanted != Readiness.None && !_isDisposed)
+        {
+            _epoll.Arm(Socket.SafeHandle, _id, wanted);
+        }
+    }
+}

@@ -1,0 +1,167 @@
+using System.Net;
+using System.Net.Sockets;
+using StreamCoord.TestSupport;
+
+namespace StreamCoord.Sockets.Tests;
+
+public sealed class PolledStreamTests : IDisposable
+{
+    private static readonly NetworkThreads Threads = new("test-net", 2);
+    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
+
+    private readonly NetworkStream _client;
+    private readonly NetworkStream _server;
+
+    public PolledStreamTests() => (_client, _server) = Connect(Threads);
+
+    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+
+    public void Dispose()
+    {
+        _client.Dispose();
+        _server.Dispose();
+    }
+
+    [Fact]
+    public async Task ReadsAndWrites_ThatWaitAtTheSameTime_TransferEverything()
+    {
+        int seed = TestSeed.Next();
+        TestContext.Current.TestOutputHelper?.WriteLine($"STREAMCOORD_TEST_SEED={seed}");
+        byte[] sent = new byte[16 << 20];
+        new Random(seed).NextBytes(sent);
+        byte[] echoed = new byte[sent.Length];
+        _ = _client.CopyToAsync(_client, Cancelled);
+
+        await Task.WhenAll(_server.WriteAsync(sent, Cancelled).AsTask(), _server.ReadExactlyAsync(echoed, Cancelled).AsTask())
+            .WaitAsync(Limit, Cancelled);
+
+        Assert.True(sent.AsSpan().SequenceEqual(echoed));
+    }
+
+    [Fact]
+    public async Task EmptyRead_WaitsForData_AndResumesOnANetworkThread()
+    {
+        Task<string?> thread = AfterReadAsync(_server, () => Thread.CurrentThread.Name);
+        Assert.False(thread.IsCompleted);
+
+        _client.WriteByte(7);
+
+        Assert.StartsWith("test-net", await thread.WaitAsync(Limit, Cancelled), StringComparison.Ordinal);
+        Assert.Equal(7, await ReadByteAsync());
+    }
+
+    [Fact]
+    public async Task CancelledRead_LosesNothing()
+    {
+        using var stop = new CancellationTokenSource();
+        Task reading = _server.ReadAsync(new byte[1], stop.Token).AsTask();
+        await stop.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => reading);
+
+        Task<int> next = ReadByteAsync();
+        _client.WriteByte(7);
+
+        Assert.Equal(7, await next);
+    }
+
+    [Fact]
+    public async Task PeersClose_EndsAWaitingRead()
+    {
+        Task<int> reading = ReadByteAsync();
+        await _client.DisposeAsync();
+
+        Assert.Equal(-1, await reading);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task ResetOrDisposal_FailsAWaitingWrite_AndEndsAWaitingRead(bool isReset)
+    {
+        Task writing = _server.WriteAsync(new byte[64 << 20], Cancelled).AsTask();
+        Task reading = _server.ReadExactlyAsync(new byte[1], Cancelled).AsTask();
+
+        ((IDisposable)(isReset ? _client.Socket : _server)).Dispose();
+
+        await Assert.ThrowsAsync<IOException>(() => writing.WaitAsync(Limit, Cancelled));
+        await Assert.ThrowsAnyAsync<IOException>(() => reading.WaitAsync(Limit, Cancelled));
+    }
+
+    [Fact]
+    public async Task SlowReader_DelaysNoOtherConnection()
+    {
+        using var released = new ManualResetEventSlim();
+        (NetworkStream client, NetworkStream server) = Connect(Threads);
+        await using (client)
+        await using (server)
+        {
+            Task<bool> slow = AfterReadAsync(server, () => released.Wait(Limit));
+            Task other = AfterReadAsync(_server, () =>
+            {
+                released.Set();
+                return true;
+            });
+
+            client.WriteByte(1);
+            _client.WriteByte(1);
+
+            Assert.True(await slow);
+            await other;
+        }
+    }
+
+    [Fact]
+    public async Task ReaderThatAlwaysHasData_LetsOthersUseItsThread()
+    {
+        var one = new NetworkThreads("test-one", 1);
+        (NetworkStream busyClient, NetworkStream busy) = Connect(one);
+        (NetworkStream client, NetworkStream server) = Connect(one);
+        await using (busyClient)
+        await using (busy)
+        await using (client)
+        await using (server)
+        {
+            Task<int> unread = AfterReadAsync(server, () => busy.Socket.Available);
+            Task<Task> reading = AfterReadAsync(busy, () =>
+            {
+                client.WriteByte(1);
+                _ = server.Socket.Poll(Limit, SelectMode.SelectRead);
+                return ReadBytewiseAsync(busy, 1_000);
+            });
+
+            await busyClient.WriteAsync(new byte[1_000], Cancelled);
+
+            Assert.InRange(await unread.WaitAsync(Limit, Cancelled), 1, 1_000);
+            await await reading;
+        }
+    }
+
+    private static (NetworkStream Client, NetworkStream Server) Connect(NetworkThreads threads)
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        var client = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        client.Connect(listener.LocalEndpoint);
+        return (new NetworkStream(client, ownsSocket: true), threads.Adopt(listener.AcceptSocket()));
+    }
+
+    private static async Task<T> AfterReadAsync<T>(Stream stream, Func<T> next)
+    {
+        _ = await stream.ReadAsync(Memory<byte>.Empty).ConfigureAwait(false);
+        return next();
+    }
+
+    private static async Task ReadBytewiseAsync(Stream stream, int count)
+    {
+        for (int i = 0; i < count; i++)
+        {
+            await stream.ReadExactlyAsync(new byte[1]).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<int> ReadByteAsync()
+    {
+        byte[] one = new byte[1];
+        return await _server.ReadAsync(one).AsTask().WaitAsync(Limit) == 0 ? -1 : one[0];
+    }
+}
