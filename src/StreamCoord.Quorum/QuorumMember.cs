@@ -7,7 +7,10 @@ using StreamCoord.Quorum.Storage;
 
 namespace StreamCoord.Quorum;
 
-/// <summary>Runs a <see cref="RaftNode"/> with a clock, a file and the network. Owns a thread for the file. Thread-safe.</summary>
+/// <summary>
+/// Runs a <see cref="RaftNode"/> with a clock, a file and the network. Owns a thread for the file and one for timeouts, so that neither a
+/// stalled disk nor a busy thread pool delays a heartbeat. Thread-safe.
+/// </summary>
 internal sealed partial class QuorumMember : QuorumNetwork.IReceiver, IAsyncDisposable
 {
     private const int SaveRetryMs = 1_000;
@@ -18,16 +21,17 @@ internal sealed partial class QuorumMember : QuorumNetwork.IReceiver, IAsyncDisp
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly long _startedAt;
-    private readonly ITimer _timer;
     private readonly AutoResetEvent _saveNeeded = new(false);
-    private readonly Task _saving;
+    private readonly AutoResetEvent _dueEarlier = new(false);
+    private readonly Task _threads;
 
-    // Guards the fields below. Never held during I/O.
+    // Guards the fields below. Never held while waiting for I/O.
     private readonly Lock _lock = new();
     private readonly RaftNode _raft;
     private readonly PendingRequests _requests;
     private readonly Routes _routes = new();
     private long _saveNotBeforeMs;
+    private long _wakeMs;
     private long _rejoinMs;
     private long _loggedTerm;
     private bool _isStopped;
@@ -37,11 +41,9 @@ internal sealed partial class QuorumMember : QuorumNetwork.IReceiver, IAsyncDisp
         (_file, _network, _time, _logger, _startedAt) = (file, network, time, logger, time.GetTimestamp());
         _raft = new RaftNode(Id, content, new Random(network.Self.Process.GetHashCode()));
         _requests = new PendingRequests(_raft);
-        _timer = time.CreateTimer(_ => Step(RejoinIfLeaderless), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        _saving = Task.Factory.StartNew(SaveAll, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         network.Attach(this);
         network.Self = network.Self with { MemberId = Id, Store = Store, ClusterId = Store.ClusterId };
-        Step(() => { });
+        _threads = Task.WhenAll(StartThread(SaveAll), StartThread(AdvanceWhenDue));
     }
 
     public Guid Id => _file.MemberId;
@@ -142,9 +144,32 @@ internal sealed partial class QuorumMember : QuorumNetwork.IReceiver, IAsyncDisp
             _requests.FailAll("The silo is stopping.");
         }
         _saveNeeded.Set();
-        await _saving;
-        await _timer.DisposeAsync();
+        _dueEarlier.Set();
+        await _threads;
         _saveNeeded.Dispose();
+        _dueEarlier.Dispose();
+    }
+
+    private static Task StartThread(Action run) =>
+        Task.Factory.StartNew(run, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
+    private void AdvanceWhenDue()
+    {
+        while (true)
+        {
+            Step(RejoinIfLeaderless);
+            long waitMs;
+            lock (_lock)
+            {
+                if (_isStopped)
+                {
+                    return;
+                }
+                _wakeMs = _raft.DueMs;
+                waitMs = Math.Max(0, _wakeMs - NowMs) + 1;
+            }
+            _dueEarlier.WaitOne(TimeSpan.FromMilliseconds(waitMs));
+        }
     }
 
     private Task<T> Begin<T>(Func<Task<T>> request)
@@ -192,8 +217,10 @@ internal sealed partial class QuorumMember : QuorumNetwork.IReceiver, IAsyncDisp
                 _loggedTerm = _raft.Term;
                 LogLeader(leader.Node, _loggedTerm);
             }
-            // A timer can fire a few milliseconds early.
-            _timer.Change(TimeSpan.FromMilliseconds(Math.Max(0, _raft.DueMs - nowMs) + 5), Timeout.InfiniteTimeSpan);
+            if (_raft.DueMs < _wakeMs)
+            {
+                _dueEarlier.Set();
+            }
         }
     }
 

@@ -7,15 +7,13 @@ using StreamCoord.Quorum.Discovery;
 
 namespace StreamCoord.Quorum.Network;
 
-/// <summary>Reads and writes frames: a big-endian length and JSON. An empty frame is a ping, or its reply.</summary>
+/// <summary>Reads and writes frames: a big-endian length and JSON.</summary>
 internal static class Frames
 {
     /// <summary>Fits the snapshot of about a million partitions.</summary>
     public const int EnvelopeBytesMax = 256 * 1024 * 1024;
 
     private const int HelloBytesMax = 64 * 1024;
-
-    public static ReadOnlyMemory<byte> Ping { get; } = new byte[sizeof(int)];
 
     public static bool IsConnectionFailure(Exception failure) =>
         failure
@@ -29,7 +27,7 @@ internal static class Frames
 
     public static byte[] Encode<T>(T value, JsonTypeInfo<T> type)
     {
-        byte[] frame = [.. Ping.Span, .. JsonSerializer.SerializeToUtf8Bytes(value, type)];
+        byte[] frame = [0, 0, 0, 0, .. JsonSerializer.SerializeToUtf8Bytes(value, type)];
         BinaryPrimitives.WriteInt32BigEndian(frame, frame.Length - sizeof(int));
         return frame;
     }

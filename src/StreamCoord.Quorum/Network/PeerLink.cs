@@ -9,11 +9,13 @@ internal sealed class PeerLink
     private const int QueuedMax = 8_192;
     private const int BytesPerSecondMin = 1024 * 1024;
 
-    // TCP takes minutes to notice a cut, and then to resume. A new connection works as soon as the network does.
-    private static readonly TimeSpan PingInterval = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan WriteTimeoutMin = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 
-    private readonly Channel<Envelope> _queue = Channel.CreateBounded<Envelope>(QueuedMax);
+    // An idle link sends a small message on the caller's thread, without blocking.
+    private readonly Channel<Envelope> _queue = Channel.CreateBounded<Envelope>(
+        new BoundedChannelOptions(QueuedMax) { AllowSynchronousContinuations = true }
+    );
     private readonly TimeProvider _time;
 
     /// <summary>Starts the link. <paramref name="connect"/> receives the number of earlier attempts.</summary>
@@ -29,8 +31,11 @@ internal sealed class PeerLink
 
     private async Task RunAsync(Func<int, Task<Stream>> connect, CancellationToken stop)
     {
-        for (int attempt = 0; await _queue.Reader.WaitToReadAsync(stop); attempt++)
+        // Not cancelable, because a channel resumes such a reader on the thread pool.
+        using CancellationTokenRegistration stopping = stop.Register(() => _queue.Writer.TryComplete());
+        for (int attempt = 0; await _queue.Reader.WaitToReadAsync(CancellationToken.None); attempt++)
         {
+            await Task.Yield();
             try
             {
                 await using Stream stream = await connect(attempt);
@@ -46,23 +51,16 @@ internal sealed class PeerLink
 
     private async Task WriteAllAsync(Stream stream, CancellationToken stop)
     {
-        long pingedAt = _time.GetTimestamp();
-        await foreach (Envelope envelope in _queue.Reader.ReadAllAsync(stop))
+        await foreach (Envelope envelope in _queue.Reader.ReadAllAsync(CancellationToken.None))
         {
-            byte[] frame = Frames.Encode(envelope, QuorumJson.Default.Envelope);
-            TimeSpan timeout = PingInterval + TimeSpan.FromSeconds(frame.Length / BytesPerSecondMin);
-            await stream.WriteAsync(frame, stop).AsTask().WaitAsync(timeout, _time, stop);
-            if (_time.GetElapsedTime(pingedAt) > PingInterval)
+            // The sender holds the member's lock, so rows are encoded on another thread.
+            if (envelope.Message is Message.Propose or Message.Append { Entries.Count: > 0 } or Message.Append { Snapshot: not null })
             {
-                await PingAsync(stream, stop).WaitAsync(timeout, _time, stop);
-                pingedAt = _time.GetTimestamp();
+                await Task.Yield();
             }
+            byte[] frame = Frames.Encode(envelope, QuorumJson.Default.Envelope);
+            TimeSpan timeout = WriteTimeoutMin + TimeSpan.FromSeconds(frame.Length / BytesPerSecondMin);
+            await stream.WriteAsync(frame, stop).AsTask().WaitAsync(timeout, _time, stop);
         }
-    }
-
-    private static async Task PingAsync(Stream stream, CancellationToken stop)
-    {
-        await stream.WriteAsync(Frames.Ping, stop);
-        await Frames.ReadAsync(stream, 0, stop);
     }
 }

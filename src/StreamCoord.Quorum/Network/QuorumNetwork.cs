@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using StreamCoord.Quorum.Discovery;
 using StreamCoord.Quorum.Raft;
+using StreamCoord.Sockets;
 
 namespace StreamCoord.Quorum.Network;
 
@@ -14,9 +15,14 @@ internal sealed class QuorumNetwork : IAsyncDisposable
 {
     private const int ConnectionsMax = 1_024;
     private const int PeersMax = 512;
+    private const int TcpUserTimeout = 18;
+    private const int UnacknowledgedMsMax = 3_000;
 
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(3);
+
+    // Incoming messages do not wait for a busy thread pool, and heartbeats do not wake an idle one.
+    private static readonly NetworkThreads Threads = new("quorum-net", 2);
 
     private readonly Socket _listener;
     private readonly IConnectionSecurity? _security;
@@ -105,12 +111,17 @@ internal sealed class QuorumNetwork : IAsyncDisposable
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private static NetworkStream StreamOf(Socket socket)
+    private static Socket Tune(Socket socket)
     {
         socket.NoDelay = true;
         socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, 30);
-        return new NetworkStream(socket, ownsSocket: true);
+        if (OperatingSystem.IsLinux())
+        {
+            // By default, TCP takes minutes to notice a cut, and then to resume. A new connection works as soon as the network does.
+            socket.SetRawSocketOption((int)SocketOptionLevel.Tcp, TcpUserTimeout, BitConverter.GetBytes(UnacknowledgedMsMax));
+        }
+        return socket;
     }
 
     private async Task<Stream> ConnectAsync(Guid id, int attempt)
@@ -142,7 +153,8 @@ internal sealed class QuorumNetwork : IAsyncDisposable
         try
         {
             await socket.ConnectAsync(endpoint, limit.Token).AsTask().WaitAsync(ConnectTimeout, _time);
-            Stream stream = _security is null ? StreamOf(socket) : await _security.ConnectAsync(StreamOf(socket), limit.Token);
+            var plain = new NetworkStream(Tune(socket), ownsSocket: true);
+            Stream stream = _security is null ? plain : await _security.ConnectAsync(plain, limit.Token);
             await stream.WriteAsync(Frames.Encode(Self, QuorumJson.Default.Hello), limit.Token);
             return (stream, Remember(await Frames.ReadHelloAsync(stream, limit.Token)));
         }
@@ -196,20 +208,15 @@ internal sealed class QuorumNetwork : IAsyncDisposable
         try
         {
             using CancellationTokenSource limit = LimitHandshake();
-            await using Stream stream = _security is null ? StreamOf(socket) : await _security.AcceptAsync(StreamOf(socket), limit.Token);
+            await using NetworkStream plain = Threads.Adopt(Tune(socket));
+            await using Stream stream = _security is null ? plain : await _security.AcceptAsync(plain, limit.Token);
             Hello peer = Remember(await Frames.ReadHelloAsync(stream, limit.Token));
             await stream.WriteAsync(Frames.Encode(Self, QuorumJson.Default.Hello), limit.Token);
             while (peer.SharesStoreWith(_self))
             {
-                if (await Frames.ReadAsync(stream, Frames.EnvelopeBytesMax, _stop.Token) is { Length: > 0 } body)
-                {
-                    sender = peer.MemberId;
-                    _receiver?.Receive(Frames.Decode(body, QuorumJson.Default.Envelope), peer);
-                }
-                else
-                {
-                    await stream.WriteAsync(Frames.Ping, _stop.Token);
-                }
+                byte[] body = await Frames.ReadAsync(stream, Frames.EnvelopeBytesMax, _stop.Token);
+                sender = peer.MemberId;
+                _receiver?.Receive(Frames.Decode(body, QuorumJson.Default.Envelope), peer);
             }
         }
         catch (Exception failure) when (Frames.IsConnectionFailure(failure))

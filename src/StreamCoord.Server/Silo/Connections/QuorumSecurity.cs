@@ -20,9 +20,10 @@ internal sealed class QuorumSecurity(OrleansSettings settings, TlsCertificates c
 
     public async Task<Stream> AcceptAsync(NetworkStream connection, CancellationToken cancellationToken)
     {
-        // A plaintext connection begins with the high byte of a short frame's length.
+        // A plaintext connection begins with the high byte of a short frame's length. The empty read waits until it has arrived.
         byte[] first = new byte[1];
-        await connection.Socket.ReceiveAsync(first, SocketFlags.Peek, cancellationToken);
+        _ = await connection.ReadAsync(Memory<byte>.Empty, cancellationToken);
+        connection.Socket.Receive(first, SocketFlags.Peek);
         if (first[0] == 0)
         {
             return settings.TakesPlaintext ? connection : throw new AuthenticationException("The connection does not use TLS.");
