@@ -1,13 +1,15 @@
-using System.Globalization;
-using System.Text;
+using System.Net.Sockets;
 using System.Text.RegularExpressions;
-using System.Xml.Linq;
+using System.Xml;
+using Amazon.Runtime;
+using Amazon.S3;
+using Amazon.S3.Model;
 using StreamCoord.Silo.Options;
 
 namespace StreamCoord.Silo.Backups;
 
-/// <summary>Stores archives in an S3 bucket. An upload holds one part in memory.</summary>
-internal sealed partial class BucketStore(S3Client client, string prefix) : IBackupStore
+/// <summary>Stores archives in an S3 bucket. An upload holds one part in memory. Failures are <see cref="IOException"/>s.</summary>
+internal sealed partial class BucketStore(IAmazonS3 client, string bucket, string prefix) : IBackupStore
 {
     // S3 allows 10,000 parts, and an archive's size is unknown in advance. Growing parts make room for 2.4 TiB.
     private const int FirstPartBytes = 8 * 1024 * 1024;
@@ -22,50 +24,27 @@ internal sealed partial class BucketStore(S3Client client, string prefix) : IBac
     public static BucketStore Parse(string location, S3Settings settings)
     {
         Match match = Location.Match(location);
+        string bucket = match.Groups["bucket"].Value;
         string[] folders = match.Groups["prefix"].Value.Split('/', StringSplitOptions.RemoveEmptyEntries);
         return match.Success && !folders.Any(folder => folder is "." or "..")
-            ? new BucketStore(
-                new S3Client(settings.Locate(match.Groups["bucket"].Value), settings, TimeProvider.System),
-                string.Concat(folders.Select(folder => $"{folder}/"))
-            )
+            ? new BucketStore(settings.CreateClient(bucket), bucket, string.Concat(folders.Select(folder => $"{folder}/")))
             : throw new StartRefusedException("The backup location must be a directory, or s3://bucket/prefix with a valid bucket name.");
     }
 
     /// <inheritdoc/>
     public async Task<IReadOnlyList<StoredBackup>> ListAsync(CancellationToken stop)
     {
-        List<StoredBackup> found = [];
-        (string, string)[] next = [];
-        do
-        {
-            XElement page = await client.QueryAsync(
-                new(HttpMethod.Get, "", [("list-type", "2"), ("prefix", prefix + StoredBackup.Prefix), .. next]),
-                stop
-            );
-            found.AddRange(
-                page.Elements(page.Name.Namespace + "Contents")
-                    .Select(entry =>
-                        StoredBackup.TryParse(
-                            Text(entry, "Key")[prefix.Length..],
-                            long.Parse(Text(entry, "Size"), CultureInfo.InvariantCulture)
-                        )
-                    )
-                    .OfType<StoredBackup>()
-            );
-            next = Text(page, "IsTruncated") == "true" ? [("continuation-token", Text(page, "NextContinuationToken"))] : [];
-        } while (next.Length > 0);
-        return found;
+        var request = new ListObjectsV2Request { BucketName = bucket, Prefix = prefix + StoredBackup.Prefix };
+        List<S3Object> found = await CallAsync(client.Paginators.ListObjectsV2(request).S3Objects.ToListAsync(stop).AsTask(), stop);
+        return [.. found.Select(entry => StoredBackup.TryParse(entry.Key[prefix.Length..], entry.Size ?? 0)).OfType<StoredBackup>()];
     }
 
     /// <inheritdoc/>
     public async Task WriteAsync(string name, Stream content, CancellationToken stop)
     {
         string key = prefix + name;
-        (string, string) upload = (
-            "uploadId",
-            Text(await client.QueryAsync(new(HttpMethod.Post, key, [("uploads", "")]), stop), "UploadId")
-        );
-        var parts = new XElement("CompleteMultipartUpload");
+        string upload = (await CallAsync(client.InitiateMultipartUploadAsync(bucket, key, stop), stop)).UploadId;
+        List<PartETag> parts = [];
         byte[] buffer = [];
         for (int number = 1; ; number++)
         {
@@ -75,50 +54,72 @@ internal sealed partial class BucketStore(S3Client client, string prefix) : IBac
             {
                 break;
             }
-            (string, string) part = ("partNumber", number.ToString(CultureInfo.InvariantCulture));
-            using HttpResponseMessage stored = await client.SendAsync(
-                new(HttpMethod.Put, key, [part, upload], buffer.AsMemory(0, sizeBytes)),
-                stop
-            );
-            parts.Add(
-                new XElement(
-                    "Part",
-                    new XElement("PartNumber", number),
-                    new XElement("ETag", stored.Headers.NonValidated["ETag"].ToString())
-                )
-            );
+            var part = new UploadPartRequest
+            {
+                BucketName = bucket,
+                Key = key,
+                UploadId = upload,
+                PartNumber = number,
+                InputStream = new MemoryStream(buffer, 0, sizeBytes),
+                // Not all S3-compatible servers accept chunks.
+                UseChunkEncoding = false,
+            };
+            parts.Add(new PartETag(number, (await CallAsync(client.UploadPartAsync(part, stop), stop)).ETag));
         }
-        await client.QueryAsync(
-            new(HttpMethod.Post, key, [upload], Encoding.UTF8.GetBytes(parts.ToString(SaveOptions.DisableFormatting))),
-            stop
-        );
+        var completion = new CompleteMultipartUploadRequest
+        {
+            BucketName = bucket,
+            Key = key,
+            UploadId = upload,
+            PartETags = parts,
+        };
+        await CallAsync(client.CompleteMultipartUploadAsync(completion, stop), stop);
     }
 
     /// <inheritdoc/>
     public async Task AbortAsync(string name, CancellationToken stop)
     {
         string key = prefix + name;
-        XElement page = await client.QueryAsync(new(HttpMethod.Get, "", [("uploads", ""), ("prefix", key)]), stop);
-        foreach (XElement upload in page.Elements(page.Name.Namespace + "Upload").Where(upload => Text(upload, "Key") == key))
+        ListMultipartUploadsResponse open = await CallAsync(client.ListMultipartUploadsAsync(bucket, key, stop), stop);
+        foreach (MultipartUpload upload in open.MultipartUploads?.Where(upload => upload.Key == key) ?? [])
         {
-            (await client.SendAsync(new(HttpMethod.Delete, key, [("uploadId", Text(upload, "UploadId"))]), stop)).Dispose();
+            await CallAsync(client.AbortMultipartUploadAsync(bucket, key, upload.UploadId, stop), stop);
         }
     }
 
     /// <inheritdoc/>
-    public async Task<Stream> OpenAsync(string name, CancellationToken stop)
-    {
-        HttpResponseMessage response = await client.SendAsync(
-            new(HttpMethod.Get, prefix + name, [], Completion: HttpCompletionOption.ResponseHeadersRead),
-            stop
-        );
-        return await response.Content.ReadAsStreamAsync(stop);
-    }
+    public async Task<Stream> OpenAsync(string name, CancellationToken stop) =>
+        (await CallAsync(client.GetObjectAsync(bucket, prefix + name, stop), stop)).ResponseStream;
 
     /// <inheritdoc/>
-    public async Task DeleteAsync(string name, CancellationToken stop) =>
-        (await client.SendAsync(new(HttpMethod.Delete, prefix + name, []), stop)).Dispose();
+    public Task DeleteAsync(string name, CancellationToken stop) => CallAsync(client.DeleteObjectAsync(bucket, prefix + name, stop), stop);
 
-    private static string Text(XElement parent, string name) =>
-        parent.Element(parent.Name.Namespace + name)?.Value ?? throw new IOException($"The S3 response has no {name}. Check the endpoint.");
+    private async Task<T> CallAsync<T>(Task<T> call, CancellationToken stop)
+    {
+        try
+        {
+            return await call;
+        }
+        catch (AmazonS3Exception refusal) when (refusal.ErrorCode is not null)
+        {
+            throw new IOException($"The bucket '{bucket}' refused a request: {refusal.ErrorCode}: {refusal.Message}", refusal);
+        }
+        catch (Exception failure)
+            when (failure
+                    is AmazonServiceException
+                        or AmazonClientException
+                        or HttpRequestException
+                        or SocketException
+                        or XmlException
+                        or TimeoutException
+                        or OperationCanceledException
+                && !stop.IsCancellationRequested
+            )
+        {
+            throw new IOException(
+                $"The bucket '{bucket}' cannot be reached. Check the endpoint and the region. Cause: {failure.GetBaseException().Message}",
+                failure
+            );
+        }
+    }
 }

@@ -1,8 +1,16 @@
+using Amazon;
+using Amazon.Runtime;
+using Amazon.S3;
+
 namespace StreamCoord.Silo.Options;
 
 /// <summary>How to reach a bucket. Immutable. Not a record, which would print the keys.</summary>
 internal sealed class S3Settings
 {
+    private const int RetriesMax = 3;
+
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromMinutes(10);
+
     /// <summary><c>Backup:S3:Endpoint</c>: an S3-compatible server; otherwise AWS_ENDPOINT_URL_S3, AWS_ENDPOINT_URL or Amazon S3.</summary>
     public string? Endpoint { get; init; }
 
@@ -34,9 +42,9 @@ internal sealed class S3Settings
         };
     }
 
-    /// <summary>Checks the values, and returns the URL of a bucket with a final slash.</summary>
+    /// <summary>Checks the values, and returns a client for a bucket. Does not access it.</summary>
     /// <exception cref="StartRefusedException">A value is wrong or missing.</exception>
-    public Uri Locate(string bucket)
+    public IAmazonS3 CreateClient(string bucket)
     {
         if (AccessKeyId is null || SecretAccessKey is null)
         {
@@ -49,23 +57,38 @@ internal sealed class S3Settings
         {
             throw SettingsReader.Refuse("Backup:S3:Region", Region, "expected a name such as eu-west-1");
         }
+        var config = new AmazonS3Config
+        {
+            // Many S3-compatible servers reject the SDK's own checksums. The signature covers the body anyway.
+            RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED,
+            ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED,
+            DefaultConfigurationMode = DefaultConfigurationMode.Standard,
+            Timeout = RequestTimeout,
+            MaxErrorRetry = RetriesMax,
+        };
         if (Endpoint is null)
         {
-            // Amazon's wildcard certificate does not cover names with dots.
-            return new Uri(
-                bucket.Contains('.', StringComparison.Ordinal)
-                    ? $"https://s3.{Region}.amazonaws.com/{bucket}/"
-                    : $"https://{bucket}.s3.{Region}.amazonaws.com/"
-            );
+            config.RegionEndpoint = RegionEndpoint.GetBySystemName(Region);
         }
-        return
-            Uri.TryCreate(Endpoint, UriKind.Absolute, out Uri? url)
-            && url is { Scheme: "http" or "https", UserInfo: "", Query: "", Fragment: "" }
-            ? new Uri($"{url.AbsoluteUri.TrimEnd('/')}/{bucket}/")
+        else
+        {
+            (config.ServiceURL, config.AuthenticationRegion, config.ForcePathStyle) = (CheckEndpoint(Endpoint), Region, true);
+        }
+        return new AmazonS3Client(
+            SessionToken is null
+                ? new BasicAWSCredentials(AccessKeyId, SecretAccessKey)
+                : new SessionAWSCredentials(AccessKeyId, SecretAccessKey, SessionToken),
+            config
+        );
+    }
+
+    private static string CheckEndpoint(string endpoint) =>
+        Uri.TryCreate(endpoint, UriKind.Absolute, out Uri? url)
+        && url is { Scheme: "http" or "https", UserInfo: "", Query: "", Fragment: "" }
+            ? url.AbsoluteUri
             : throw new StartRefusedException(
                 "StreamCoord:Backup:S3:Endpoint, or AWS_ENDPOINT_URL, must be an http:// or https:// URL without credentials."
             );
-    }
 
     private static string? Variable(string name) =>
         Environment.GetEnvironmentVariable(name)?.Trim() is { Length: > 0 } value ? value : null;
