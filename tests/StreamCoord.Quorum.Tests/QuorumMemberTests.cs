@@ -89,6 +89,22 @@ public sealed class QuorumMemberTests : IAsyncLifetime
         }
     }
 
+    [Fact]
+    public async Task Write_FromAGrain_DoesNotMoveTheLinkToItsScheduler()
+    {
+        await AppendAsync(_leader + 1);
+        CancellationToken cancelled = TestContext.Current.CancellationToken;
+
+        await Task.Factory.StartNew(
+            () => _quorum.Members[(_leader + 1) % 3].WriteAsync(_ => [new Write("t", "k", "xx")]).Wait(cancelled),
+            cancelled,
+            TaskCreationOptions.None,
+            new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler
+        );
+
+        Assert.Equal(2, await CountAsync(_leader));
+    }
+
     [Theory]
     [InlineData("GET ")]
     [InlineData("\0\0\0\u0002{}")]

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using StreamCoord.Quorum.Raft;
 
@@ -29,38 +30,41 @@ internal sealed class PeerLink
 
     public void Send(Envelope envelope) => _queue.Writer.TryWrite(envelope);
 
+    // No await may capture the scheduler: the loop can be running inside a grain's call to Send.
     private async Task RunAsync(Func<int, Task<Stream>> connect, CancellationToken stop)
     {
-        // Not cancelable, because a channel resumes such a reader on the thread pool.
+        // The waits are not cancelable, because a channel resumes such a reader on the thread pool.
         using CancellationTokenRegistration stopping = stop.Register(() => _queue.Writer.TryComplete());
-        for (int attempt = 0; await _queue.Reader.WaitToReadAsync(CancellationToken.None); attempt++)
+        for (int attempt = 0; await _queue.Reader.WaitToReadAsync(CancellationToken.None).ConfigureAwait(false); attempt++)
         {
-            await Task.Yield();
+            await LeaveSenderAsync();
             try
             {
-                await using Stream stream = await connect(attempt);
-                await WriteAllAsync(stream, stop);
+                using Stream stream = await connect(attempt).ConfigureAwait(false);
+                await WriteAllAsync(stream, stop).ConfigureAwait(false);
             }
             catch (Exception failure) when (Frames.IsConnectionFailure(failure))
             {
                 while (_queue.Reader.TryRead(out _)) { }
-                await Task.Delay(RetryDelay, _time, stop);
+                await Task.Delay(RetryDelay, _time, stop).ConfigureAwait(false);
             }
         }
     }
 
     private async Task WriteAllAsync(Stream stream, CancellationToken stop)
     {
-        await foreach (Envelope envelope in _queue.Reader.ReadAllAsync(CancellationToken.None))
+        await foreach (Envelope envelope in _queue.Reader.ReadAllAsync(CancellationToken.None).ConfigureAwait(false))
         {
             // The sender holds the member's lock, so rows are encoded on another thread.
             if (envelope.Message is Message.Propose or Message.Append { Entries.Count: > 0 } or Message.Append { Snapshot: not null })
             {
-                await Task.Yield();
+                await LeaveSenderAsync();
             }
             byte[] frame = Frames.Encode(envelope, QuorumJson.Default.Envelope);
             TimeSpan timeout = WriteTimeoutMin + TimeSpan.FromSeconds(frame.Length / BytesPerSecondMin);
-            await stream.WriteAsync(frame, stop).AsTask().WaitAsync(timeout, _time, stop);
+            await stream.WriteAsync(frame, stop).AsTask().WaitAsync(timeout, _time, stop).ConfigureAwait(false);
         }
     }
+
+    private static ConfiguredTaskAwaitable LeaveSenderAsync() => Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
 }
