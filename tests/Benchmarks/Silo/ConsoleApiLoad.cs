@@ -12,6 +12,8 @@ internal static class ConsoleApiLoad
     private const int Topics = 10_000;
     private const int Rounds = 5;
 
+    private static readonly ParallelOptions Concurrency = new() { MaxDegreeOfParallelism = 32 };
+
     public static async Task RunAsync(string assembly)
     {
         SiloProcess.Assembly = Path.GetFullPath(assembly);
@@ -25,12 +27,11 @@ internal static class ConsoleApiLoad
         await MeasureAsync(silo, "/v1/records:search?topic=orders&json=$.customer.id==999999", "event: hit");
         await MeasureAsync(silo, "/v1/topics/orders/records?limit=500", "999999");
 
-        var parallel = new ParallelOptions { MaxDegreeOfParallelism = 32 };
-        await Parallel.ForAsync(0, Topics, parallel, async (i, _) => await ImportAsync(silo, $"topic-{i}", "one"));
+        await CreateTopicsAsync(silo, Topics);
         await MeasureAsync(silo, "/v1/topics", $"\"total\":{Topics + 1}", isCold: true);
 
         Console.WriteLine("With one lagging group for each topic:");
-        await Parallel.ForAsync(0, Topics, parallel, async (i, _) => await CommitAsync(silo, i));
+        await Parallel.ForAsync(0, Topics, Concurrency, async (i, _) => await CommitAsync(silo, i));
         await MeasureAsync(silo, "/v1/topics", $"\"total\":{Topics + 1}", isCold: true);
         await MeasureAsync(silo, "/v1/topics?filter=c-77", "\"total\":111");
         await MeasureAsync(silo, "/v1/topics?sort=-size_bytes", "orders");
@@ -38,6 +39,10 @@ internal static class ConsoleApiLoad
         await MeasureAsync(silo, "/v1/groups?filter=p-77", "\"total\":111");
         await MeasureAsync(silo, "/v1/overview", $"\"groups\":{Topics}");
     }
+
+    /// <summary>Creates topic-0, topic-1 and so on, with one record each.</summary>
+    public static Task CreateTopicsAsync(SiloProcess silo, int count) =>
+        Parallel.ForAsync(0, count, Concurrency, async (i, _) => await ImportAsync(silo, $"topic-{i}", "one"));
 
     private static async Task ImportAsync(SiloProcess silo, string topic, string lines)
     {

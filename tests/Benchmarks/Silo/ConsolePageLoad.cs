@@ -14,6 +14,24 @@ internal static class ConsolePageLoad
 {
     private const string Loaded = "#app:has(h1):not(:has([aria-busy], [data-rounds='0']))";
     private const string Topic = "load";
+    private const int Topics = 10_000;
+
+    // Clicks on Topics and then types a filter, and returns the milliseconds until each shows its rows.
+    private const string ListScript = """
+        async () => {
+            const time = async (act, total) => {
+                const started = performance.now();
+                act();
+                while (!document.body.textContent.includes(`1 to 50 of ${total}`)) await new Promise(requestAnimationFrame);
+                return performance.now() - started;
+            };
+            const type = (field) => { field.value = "c-77"; field.dispatchEvent(new Event("input", { bubbles: true })); };
+            return [
+                await time(() => [...document.querySelectorAll("nav a")].find(link => link.textContent.includes("Topics")).click(), "10"),
+                await time(() => type(document.querySelector("input.filter")), "111"),
+            ];
+        }
+        """;
 
     private static readonly TimeSpan Window = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan Refresh = TimeSpan.FromSeconds(1);
@@ -42,6 +60,7 @@ internal static class ConsolePageLoad
         {
             await MeasureFreshAsync(browser, results);
         }
+        await MeasureListAsync(browser, results);
         await MeasureLiveAsync(browser, results);
         foreach (IGrouping<string, double> row in results.GroupBy(result => result.Row, result => result.Value))
         {
@@ -69,6 +88,25 @@ internal static class ConsolePageLoad
         results.Add(("One page open, added MB", AddedMegabytes()));
 
         double AddedMegabytes() => new ProcessTree(on.Id).ResidentMegabytes() - new ProcessTree(off.Id).ResidentMegabytes();
+    }
+
+    private static async Task MeasureListAsync(IBrowser browser, List<(string, double)> results)
+    {
+        using var directory = new TemporaryDirectory();
+        await using SiloProcess silo = await SiloProcess.StartAsync(directory.Path);
+        await ConsoleApiLoad.CreateTopicsAsync(silo, Topics);
+        await Task.Delay(Window);
+        await using IBrowserContext context = await browser.NewContextAsync();
+        IPage page = await context.NewPageAsync();
+        for (int round = 0; round < 8; round++)
+        {
+            await OpenAsync(page, silo, "");
+            await Task.Delay(Refresh * 1.3);
+            double[] ms = await page.EvaluateAsync<double[]>(ListScript).WaitAsync(TimeSpan.FromMinutes(1));
+            string visit = round == 0 ? "first visit" : "later visits";
+            results.Add(($"{Topics:N0} topics, {visit}: first rows, ms", ms[0]));
+            results.Add(($"{Topics:N0} topics, {visit}: filter, ms", ms[1]));
+        }
     }
 
     private static async Task MeasureLiveAsync(IBrowser browser, List<(string, double)> results)
