@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Http.Json;
 using System.Net.ServerSentEvents;
+using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
@@ -137,8 +138,18 @@ public class ApiClient(Uri address, HttpMessageHandler handler) : IDisposable
     }
 
     /// <summary>Sends a request and waits for the response headers.</summary>
-    protected virtual Task<HttpResponseMessage> AskAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
-        _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
+    protected virtual async Task<HttpResponseMessage> AskAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
+        }
+        catch (SocketException reset)
+        {
+            // HttpClient does not wrap a reset that arrives just after it has connected.
+            throw new HttpRequestException(HttpRequestError.ConnectionError, reset.Message, reset);
+        }
+    }
 
     /// <summary>Creates the exception for a rejected request.</summary>
     protected virtual Exception Refusal(HttpStatusCode status, string message, JsonNode? problem) =>

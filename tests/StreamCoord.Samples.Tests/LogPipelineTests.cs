@@ -1,4 +1,5 @@
 using System.Net.Http.Json;
+using System.Net.Sockets;
 using StreamCoord.Client.Tests.Clusters;
 using StreamCoord.Samples.Tests.Running;
 using StreamCoord.TestSupport;
@@ -65,7 +66,7 @@ public sealed class LogPipelineTests(SiloFixture coord)
         {
             return (await http.GetFromJsonAsync<Dictionary<string, long>>($"/levels/{level}?minutes=10", Stop))!.Values.Sum();
         }
-        catch (HttpRequestException)
+        catch (Exception failure) when (failure is HttpRequestException or SocketException)
         {
             return -1; // The sample is not listening yet, or its tasks have not started.
         }

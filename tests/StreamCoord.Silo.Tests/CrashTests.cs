@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net.Http.Json;
+using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using StreamCoord.TestSupport;
@@ -125,7 +126,7 @@ public sealed class CrashTests(ITestOutputHelper output)
             JsonElement partition = document.RootElement.GetProperty("partitions")[0];
             return (partition.GetProperty("first_offset").GetInt64(), partition.GetProperty("last_offset").GetInt64());
         }
-        catch (HttpRequestException)
+        catch (Exception failure) when (failure is HttpRequestException or SocketException)
         {
             return null;
         }

@@ -1,6 +1,7 @@
 using System.Buffers.Text;
 using System.Diagnostics;
 using System.Net;
+using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
@@ -199,6 +200,7 @@ internal sealed class TestCluster : IAsyncDisposable
         catch (Exception failure)
             when (failure
                     is HttpRequestException
+                        or SocketException
                         or OperationCanceledException
                         or ObjectDisposedException
                         or InvalidOperationException

@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using StreamCoord.TestSupport;
@@ -140,7 +141,7 @@ public sealed class TreeKillTests(ITestOutputHelper output) : IDisposable
         {
             answer = await user.SendAsync(method, $"/v1/znodes{target}", body);
         }
-        catch (Exception exception) when (exception is HttpRequestException or IOException)
+        catch (Exception exception) when (exception is HttpRequestException or IOException or SocketException)
         {
             // The silo died.
         }
