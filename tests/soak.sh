@@ -10,6 +10,7 @@ readonly schedules=${1:-100}
 readonly results=TestResults/soak
 readonly schedule_time_limit=240 # seconds; on average, so that a schedule that hangs ends the run
 mkdir -p "$results"
+unset CI # With it, a seed would run only three schedules.
 dotnet build tests/StreamCoord.Cluster.Tests -c Release -nologo -v quiet -clp:NoSummary || exit 1
 code=0
 for store in ${STREAMCOORD_TEST_STORE:-quorum postgresql}; do

@@ -23,7 +23,7 @@ public sealed class GoldenComparisonTests
     public static TheoryData<int> Seeds =>
         Number("STREAMCOORD_TEST_SEED", 0) is var seed and not 0
             ? [seed]
-            : [.. Enumerable.Range(1, Number("STREAMCOORD_CONFORMANCE_SEEDS", 5))];
+            : [.. Enumerable.Range(1, Number("STREAMCOORD_CONFORMANCE_SEEDS", TestEffort.Samples(5)))];
 
     [Theory]
     [MemberData(nameof(Seeds), DisableDiscoveryEnumeration = true)]

@@ -8,8 +8,9 @@ namespace StreamCoord.Log.Tests;
 [Trait("Category", "Long")]
 public sealed class PartitionLogModelTests
 {
-    private const int Runs = 60;
     private const int Steps = 120;
+
+    private static readonly int Runs = TestEffort.Samples(60);
 
     [Theory]
     [InlineData("delete", "1")]

@@ -9,8 +9,9 @@ namespace StreamCoord.Log.Tests;
 [Trait("Category", "Long")]
 public sealed class ReplicationModelTests
 {
-    private const int Runs = 40;
     private const int Steps = 150;
+
+    private static readonly int Runs = TestEffort.Samples(40);
 
     [Theory]
     [InlineData("delete", "1")]

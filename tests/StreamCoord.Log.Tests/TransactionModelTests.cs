@@ -9,8 +9,9 @@ namespace StreamCoord.Log.Tests;
 [Trait("Category", "Long")]
 public sealed class TransactionModelTests
 {
-    private const int Runs = 60;
     private const int Steps = 150;
+
+    private static readonly int Runs = TestEffort.Samples(60);
 
     [Theory]
     [InlineData("delete", "1")]

@@ -15,9 +15,10 @@ namespace StreamCoord.Silo.Tests;
 [Trait("Category", "Long")]
 public sealed class CrashTests(ITestOutputHelper output)
 {
-    private const int Kills = 20;
     private const int Clients = 4;
     private const string Topic = "crash";
+
+    private static readonly int Kills = TestEffort.Samples(20);
 
     [Fact]
     public async Task KilledWhileProducing_LosesDoublesAndMovesNothing()
