@@ -14,7 +14,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit 1
 readonly project_time_limit=1800 # seconds
 readonly long_trait='Trait("Category", "Long")'
 # These projects only compute. They run at a lower priority beside the others, which often wait for timeouts and clients.
-readonly computing='^StreamCoord\.(Packaging|Log|Replication|Groups|Coordination|Records|Protocol\..*)\.Tests$'
+readonly computing='^StreamCoord\.(Log|Replication|Groups|Coordination|Records|Protocol\..*)\.Tests$'
 passed=0 failed=0 skipped=0
 
 finish() {

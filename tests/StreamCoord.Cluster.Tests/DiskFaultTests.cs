@@ -18,16 +18,6 @@ public sealed class DiskFaultTests(SharedCluster shared, ITestOutputHelper outpu
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    public static TheoryData<DiskDamageKind> Damages
-    {
-        get
-        {
-            DiskDamageKind[] kinds = Enum.GetValues<DiskDamageKind>();
-            new Random(TestSeed.Next()).Shuffle(kinds);
-            return [.. kinds.Take(TestEffort.Samples(kinds.Length))];
-        }
-    }
-
     [Fact]
     public Task AFullDisk_OfTheLeaderOfTheTreeAndOfAPartition_StopsNoOtherSilo() =>
         shared.RunAsync(async cluster =>
@@ -60,7 +50,11 @@ public sealed class DiskFaultTests(SharedCluster shared, ITestOutputHelper outpu
         });
 
     [Theory]
-    [MemberData(nameof(Damages), DisableDiscoveryEnumeration = true)]
+    [InlineData(DiskDamageKind.BitsFlippedInAFinishedSegment)]
+    [InlineData(DiskDamageKind.BitsFlippedInTheActiveSegment)]
+    [InlineData(DiskDamageKind.FinishedSegmentDeleted)]
+    [InlineData(DiskDamageKind.ActiveSegmentDeleted)]
+    [InlineData(DiskDamageKind.EverySegmentDeleted)]
     public Task ADamagedFollower_LosesNothingThatWasAcknowledged(DiskDamageKind kind) =>
         shared.RunAsync(async cluster =>
         {

@@ -33,8 +33,7 @@ internal sealed class Shell(string directory, params (string Name, string Value)
     public async Task<(int Code, string Output)> TryRunAsync(string program, params string[] arguments)
     {
         using Process process = Start(program, arguments);
-        // Only ends a hang. Beside the cluster tests, at the low priority of tests/run.sh, packing alone can take ten minutes.
-        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(20));
+        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(10));
         using CancellationTokenRegistration kill = limit.Token.Register(() => process.Kill(entireProcessTree: true));
         string[] output = await Task.WhenAll(process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
         await process.WaitForExitAsync();
