@@ -5,8 +5,8 @@ using StreamCoord.Benchmarks.Measuring;
 namespace StreamCoord.Benchmarks.Comparing;
 
 /// <summary>
-/// Runs a suite against several servers, one at a time. Every round starts new processes on empty directories and reverses their order, so
-/// that a drift in the machine's speed affects all servers alike.
+/// Runs a suite against several servers. Every round starts them all on empty directories, and they take turns at each workload, so that
+/// the two figures of a ratio are seconds apart. Their order is reversed in the next round.
 /// </summary>
 internal static class Comparison
 {
@@ -46,11 +46,7 @@ internal static class Comparison
             var table = new ResultTable();
             for (int round = 0; round < parsed.GetValue(rounds); round++)
             {
-                foreach ((string name, string startCommand) in pairs.Select(pair => (pair[0], pair[1])))
-                {
-                    using var server = new ServerProcess(startCommand, suite.Protocol);
-                    RunTrial(suite, selected, new Trial(server, table, name, TimeSpan.FromSeconds(parsed.GetValue(seconds))));
-                }
+                RunRound(suite, selected, pairs, table, TimeSpan.FromSeconds(parsed.GetValue(seconds)));
                 Array.Reverse(pairs);
             }
             table.Print("Workload");
@@ -58,28 +54,55 @@ internal static class Comparison
         return command.Parse(arguments).Invoke(new InvocationConfiguration { EnableDefaultExceptionHandler = false });
     }
 
-    private static void RunTrial(Suite suite, string[] selected, Trial trial)
+    private static void RunRound(Suite suite, string[] selected, string[][] servers, ResultTable table, TimeSpan duration)
     {
-        trial.Report("Startup to first write, s", trial.Server.Start(suite.FirstWrite).TotalSeconds);
+        List<Trial> trials = [];
+        try
+        {
+            trials.AddRange(servers.Select(pair => new Trial(new ServerProcess(pair[1], suite.Protocol), table, pair[0], duration)));
+            foreach (Action<Trial> step in StepsOf(suite, selected))
+            {
+                foreach (Trial trial in trials)
+                {
+                    BareDisk.FlushAll();
+                    step(trial);
+                }
+            }
+        }
+        finally
+        {
+            trials.ForEach(trial => trial.Server.Dispose());
+        }
+    }
+
+    private static IEnumerable<Action<Trial>> StepsOf(Suite suite, string[] selected)
+    {
+        yield return trial => Start(trial, suite, "Startup to first write, s");
         if (selected.Contains(Idle))
         {
-            trial.MeasureIdle(TimeSpan.FromSeconds(Math.Max(IdleSecondsMin, 2 * trial.Duration.TotalSeconds)));
+            yield return trial => trial.MeasureIdle(TimeSpan.FromSeconds(Math.Max(IdleSecondsMin, 2 * trial.Duration.TotalSeconds)));
         }
         Workload[] workloads = [.. suite.Workloads.Where(workload => selected.Contains(workload.Name))];
         if (workloads.Length > 0)
         {
-            suite.WarmUp(trial);
+            yield return suite.WarmUp;
         }
         foreach (Workload workload in workloads)
         {
-            BareDisk.FlushAll();
-            workload.Run(trial);
+            yield return workload.Run;
         }
-        trial.Report("Peak memory, MB", trial.Server.Tree.PeakResidentMegabytes());
+        yield return trial => trial.Report("Peak memory, MB", trial.Server.Tree.PeakResidentMegabytes());
         if (selected.Contains(Restart))
         {
-            trial.Report("Restart after kill -9 to first write, s", trial.Server.Start(suite.FirstWrite).TotalSeconds);
+            yield return trial => Start(trial, suite, "Restart after kill -9 to first write, s");
         }
+    }
+
+    private static void Start(Trial trial, Suite suite, string row)
+    {
+        trial.Report(row, trial.Server.Start(suite.FirstWrite).TotalSeconds);
+        // Its background compilation would slow the start of the next server.
+        Thread.Sleep(TimeSpan.FromSeconds(1));
     }
 
     private static void Require(bool condition, string message)

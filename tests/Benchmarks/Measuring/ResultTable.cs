@@ -18,8 +18,9 @@ internal sealed class ResultTable
         Console.Error.WriteLine($"{column}: {row}: {Format(value)}");
     }
 
-    /// <summary>The median of a cell divided by the median of the first cell in its row.</summary>
-    public double Ratio(string row, string column) => Median(Sorted(row, column)) / Median(Sorted(row, Columns[0]));
+    /// <summary>The median of the rounds' ratios to the first column. It cancels changes in the machine's speed between rounds.</summary>
+    public double Ratio(string row, string column) =>
+        Median([.. Values(row, column).Zip(Values(row, Columns[0]), (value, first) => value / first).Order()]);
 
     /// <summary>Writes Markdown with medians, ranges and ratios to the first column.</summary>
     public void Print(string heading)
@@ -31,13 +32,13 @@ internal sealed class ResultTable
         foreach (string row in Rows)
         {
             IEnumerable<string> ratios = columns[1..].Select(column => $"{Ratio(row, column):N2}");
-            PrintLine([row, .. columns.Select(column => Summarize(Sorted(row, column))), .. ratios]);
+            PrintLine([row, .. columns.Select(column => Summarize([.. Values(row, column).Order()])), .. ratios]);
         }
         Console.WriteLine();
     }
 
-    private double[] Sorted(string row, string column) =>
-        [.. _figures.Where(figure => figure.Row == row && figure.Column == column).Select(figure => figure.Value).Order()];
+    private IEnumerable<double> Values(string row, string column) =>
+        _figures.Where(figure => figure.Row == row && figure.Column == column).Select(figure => figure.Value);
 
     private static double Median(double[] sorted) => (sorted[(sorted.Length - 1) / 2] + sorted[sorted.Length / 2]) / 2;
 
