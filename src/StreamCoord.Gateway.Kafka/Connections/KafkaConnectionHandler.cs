@@ -33,6 +33,10 @@ internal sealed partial class KafkaConnectionHandler(
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!ready.IsCompletedSuccessfully)
         {
+            if (!connection.ConnectionClosed.IsCancellationRequested)
+            {
+                LogNotLoaded(logger, clientHost);
+            }
             return;
         }
         if (security.Identify(connection.Features.Get<ITlsConnectionFeature>()?.ClientCertificate, listener.Security) is not { } principal)
@@ -62,4 +66,11 @@ internal sealed partial class KafkaConnectionHandler(
         "The Kafka connection from {ClientHost} is closed: no rule in Kafka:PrincipalMappingRules matches its certificate."
     )]
     private static partial void LogNobody(ILogger logger, string clientHost);
+
+    [LoggerMessage(
+        5113,
+        LogLevel.Warning,
+        "The Kafka connection from {ClientHost} is closed: users and ACLs are not loaded. Check /health/ready for the cause."
+    )]
+    private static partial void LogNotLoaded(ILogger logger, string clientHost);
 }
