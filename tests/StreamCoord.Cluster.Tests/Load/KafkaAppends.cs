@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Text;
 using Confluent.Kafka;
 using StreamCoord.Cluster.Tests.Running;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Cluster.Tests.Load;
 
@@ -9,7 +10,7 @@ namespace StreamCoord.Cluster.Tests.Load;
 internal sealed class KafkaAppends(TestCluster cluster, AppendHistory history, int partitions, int seed)
 {
     private const int InFlightMax = 50;
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan Pause = TestEffort.Pause(5);
     private static readonly TimeSpan MetadataLimit = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan FlushLimit = TimeSpan.FromSeconds(60);
 

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Net;
 using System.Text.Json;
 using StreamCoord.Cluster.Tests.Running;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Cluster.Tests.Load;
 
@@ -13,7 +14,7 @@ internal sealed class ZNodeWrites(TestCluster cluster, string prefix, int seed)
 {
     private const int PathCount = 3;
     private const int ClientCount = 3;
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan Pause = TestEffort.Pause(20);
 
     private readonly ConcurrentQueue<ZNodeObservation> _observations = new();
     private readonly ConcurrentDictionary<string, int> _failures = new();
