@@ -1,4 +1,5 @@
 using Confluent.Kafka;
+using Confluent.Kafka.Admin;
 using StreamCoord.Cluster.Tests.Faults;
 using StreamCoord.Cluster.Tests.Load;
 using StreamCoord.Cluster.Tests.Running;
@@ -49,49 +50,75 @@ public sealed class DiskFaultTests(SharedCluster shared, ITestOutputHelper outpu
             await StartAsync(cluster, node);
         });
 
-    [Theory]
-    [InlineData(DiskDamageKind.BitsFlippedInAFinishedSegment)]
-    [InlineData(DiskDamageKind.BitsFlippedInTheActiveSegment)]
-    [InlineData(DiskDamageKind.FinishedSegmentDeleted)]
-    [InlineData(DiskDamageKind.ActiveSegmentDeleted)]
-    [InlineData(DiskDamageKind.EverySegmentDeleted)]
-    public Task ADamagedFollower_LosesNothingThatWasAcknowledged(DiskDamageKind kind) =>
+    /// <summary>Applies each kind of damage to a partition of its own, so that one restart tests them all.</summary>
+    [Fact]
+    public Task ADamagedFollower_LosesNothingThatWasAcknowledged() =>
         shared.RunAsync(async cluster =>
         {
-            using Traffic traffic = await Traffic.BeginAsync(cluster, $"damaged-{kind}", TestSeed.Next(), ("segment.bytes", SegmentBytes));
-            // This is the preferred leader, so an election can restore its leadership.
-            ClusterNode damaged = await cluster.FindLeaderAsync(traffic.TopicId, 0);
-            while (damaged.FindSegments(traffic.TopicId, 0).Length < SegmentsMin)
+            const string Topic = "damaged";
+            int seed = TestSeed.Next();
+            ClusterNode damaged = cluster.Nodes[new Random(seed).Next(TestCluster.NodeCount)];
+            output.WriteLine($"STREAMCOORD_TEST_SEED={seed} damages node {damaged.Number}.");
+            // It is the preferred leader, so an election can restore its leadership.
+            await CreateTopicsAsync(cluster, [Topic, Traffic.KafkaTopicOf(Topic)], damaged);
+            using Traffic traffic = await Traffic.BeginAsync(cluster, Topic, seed);
+            (string Topic, string TopicId, int Index)[] partitions =
+            [
+                .. Enumerable.Range(0, Traffic.Partitions).Select(index => (Topic, traffic.TopicId, index)),
+                .. Enumerable.Range(0, Traffic.Partitions).Select(index => (traffic.Kafka.Topic, traffic.KafkaTopicId, index)),
+            ];
+            while (partitions.Any(partition => damaged.FindSegments(partition.TopicId, partition.Index).Length < SegmentsMin))
             {
                 await Task.Delay(20, Cancelled);
             }
+
             await damaged.KillAsync();
-            DiskDamage.Do(kind, damaged, traffic.TopicId, 0);
+            foreach ((int i, DiskDamageKind kind) in Enum.GetValues<DiskDamageKind>().Index())
+            {
+                DiskDamage.Do(kind, damaged, partitions[i].TopicId, partitions[i].Index);
+                output.WriteLine($"{partitions[i]}: {kind}");
+            }
             await traffic.AwaitProgressAsync();
             await StartAsync(cluster, damaged);
             await traffic.EndAsync();
 
-            await ElectPreferredAsync(cluster, traffic.Http.Topic);
-            output.WriteLine($"Node {damaged.Number} was damaged, and {(await cluster.FindLeaderAsync(traffic.TopicId, 0)).Number} leads.");
+            await ElectPreferredAsync(cluster, [.. partitions.Select(each => new Confluent.Kafka.TopicPartition(each.Topic, each.Index))]);
             await traffic.CheckAsync();
             await traffic.CheckDisksAsync();
         });
 
-    // A node may decline leadership.
-    private static async Task ElectPreferredAsync(TestCluster cluster, string topic)
-    {
-        using IAdminClient admin = new AdminClientBuilder(
-            new AdminClientConfig { BootstrapServers = string.Join(',', cluster.Nodes.Select(node => node.Kafka)) }
-        )
+    private static IAdminClient Connect(TestCluster cluster) =>
+        new AdminClientBuilder(new AdminClientConfig { BootstrapServers = string.Join(',', cluster.Nodes.Select(node => node.Kafka)) })
             .SetLogHandler((_, _) => { })
             .Build();
+
+    private static async Task CreateTopicsAsync(TestCluster cluster, string[] names, ClusterNode preferredLeader)
+    {
+        List<int> replicas = [.. cluster.Nodes.OrderBy(node => node != preferredLeader).Select(node => node.Number)];
+        await KafkaAppends.AwaitBrokersAsync(cluster);
+        using IAdminClient admin = Connect(cluster);
+        await admin.CreateTopicsAsync(
+            names.Select(name => new TopicSpecification
+            {
+                Name = name,
+                NumPartitions = Traffic.Partitions,
+                ReplicationFactor = -1,
+                ReplicasAssignments = Enumerable.Range(0, Traffic.Partitions).ToDictionary(index => index, _ => replicas),
+                Configs = new() { ["segment.bytes"] = SegmentBytes, ["min.insync.replicas"] = "2" },
+            })
+        );
+    }
+
+    private static async Task ElectPreferredAsync(TestCluster cluster, Confluent.Kafka.TopicPartition[] partitions)
+    {
+        using IAdminClient admin = Connect(cluster);
         try
         {
-            await admin.ElectLeadersAsync(ElectionType.Preferred, [new Confluent.Kafka.TopicPartition(topic, 0)]);
+            await admin.ElectLeadersAsync(ElectionType.Preferred, partitions);
         }
         catch (KafkaException)
         {
-            // The node is already the leader, or declined.
+            // The node already leads a partition, or declined it.
         }
     }
 

@@ -26,7 +26,7 @@ internal sealed class Traffic : IDisposable
     private Traffic(TestCluster cluster, string topic, string topicId, string kafkaTopicId, int seed)
     {
         (_cluster, TopicId, KafkaTopicId) = (cluster, topicId, kafkaTopicId);
-        (Http, Kafka) = (new AppendHistory(topic), new AppendHistory($"{topic}-kafka"));
+        (Http, Kafka) = (new AppendHistory(topic), new AppendHistory(KafkaTopicOf(topic)));
         _leaderships = new LeadershipWatch(cluster);
         _highWatermarks = new HighWatermarkWatch(cluster, topic, Partitions, seed);
         ZNodes = new ZNodeWrites(cluster, $"{topic}-znode", seed);
@@ -58,16 +58,19 @@ internal sealed class Traffic : IDisposable
     /// <summary>The topic of <see cref="Http"/>.</summary>
     public string TopicId { get; }
 
-    private string KafkaTopicId { get; }
+    /// <summary>The topic of <see cref="Kafka"/>.</summary>
+    public string KafkaTopicId { get; }
+
+    public static string KafkaTopicOf(string topic) => $"{topic}-kafka";
 
     /// <summary>
-    /// Creates the topics with the additional configurations and starts the load. Returns once every partition has acknowledged a record.
+    /// Creates the topics unless they exist, and starts the load. Returns once every partition has acknowledged a record.
     /// </summary>
-    public static async Task<Traffic> BeginAsync(TestCluster cluster, string topic, int seed, params (string Name, string Value)[] configs)
+    public static async Task<Traffic> BeginAsync(TestCluster cluster, string topic, int seed)
     {
         await KafkaAppends.AwaitBrokersAsync(cluster);
-        string topicId = await cluster.CreateTopicAsync(topic, Partitions, configs);
-        string kafkaTopicId = await cluster.CreateTopicAsync($"{topic}-kafka", Partitions, configs);
+        string topicId = await cluster.CreateTopicAsync(topic, Partitions);
+        string kafkaTopicId = await cluster.CreateTopicAsync(KafkaTopicOf(topic), Partitions);
         await cluster.CreateTopicAsync(FencedTopicOf(topic), 1, [LockHolders.ConfigOf($"{topic}-lock")]);
         var traffic = new Traffic(cluster, topic, topicId, kafkaTopicId, seed);
         await traffic.AwaitProgressAsync();
