@@ -73,10 +73,11 @@ count_project() {
     skipped=$((skipped + not_run))
 }
 
-# Prints the test projects, the slowest first, so that none of them runs alone at the end.
+# Prints the test projects, the slowest first, so that none of them runs alone at the end. Packaging starts before the
+# idle compiler process exits.
 list_projects() {
     {
-        printf 'StreamCoord.%s.Tests\n' Cluster Conformance Silo Packaging Console Grains Gateway.Kafka Cli Client Streaming Samples
+        printf 'StreamCoord.%s.Tests\n' Cluster Packaging Conformance Silo Console Grains Gateway.Kafka Cli Client Streaming Samples
         basename -a tests/*.Tests
     } | awk '!seen[$0]++'
 }
@@ -125,12 +126,10 @@ rm -rf "$results" && mkdir -p "$results"
 export DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0 DOTNET_TieredPGO=0 DOTNET_EnableWriteXorExecute=0
 
 echo "Building ..."
-# One compiler process serves all projects: starting it takes longer than compiling most of them.
+# One compiler process serves all projects and the packaging tests: starting it takes longer than compiling most of them.
+trap 'dotnet build-server shutdown --vbcscompiler >/dev/null 2>&1' EXIT
 dotnet build "$target" -c Release -warnaserror -warnNotAsError:NU1900,NU1901,NU1902,NU1903,NU1904,NU1905 \
-    -nologo -v quiet -clp:NoSummary -p:UseSharedCompilation=true
-built=$?
-dotnet build-server shutdown --vbcscompiler >/dev/null 2>&1
-[[ $built -eq 0 ]] || { fail "the build"; finish; }
+    -nologo -v quiet -clp:NoSummary -p:UseSharedCompilation=true || { fail "the build"; finish; }
 
 if [[ $suite == fast || $suite == all ]]; then
     echo "Checking the format ..."
