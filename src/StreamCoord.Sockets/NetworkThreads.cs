@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net.Sockets;
+using StreamCoord.Threads;
 
 namespace StreamCoord.Sockets;
 
@@ -7,10 +8,14 @@ namespace StreamCoord.Sockets;
 /// Threads that wait for sockets and then run their readers and writers, without passing them to the thread pool (ADR 0028). Thread-safe.
 /// Like the thread pool, they live as long as the process.
 /// </summary>
-/// <remarks>Any thread takes any socket, one event at a time, so a slow request delays no other connection.</remarks>
+/// <remarks>
+/// Any thread takes any socket, one event at a time, so a slow request delays no other connection. Up to half of the threads may be
+/// borrowed for disk writes.
+/// </remarks>
 internal sealed class NetworkThreads(string name, int threadCount)
 {
     private readonly ConcurrentDictionary<int, PolledStream> _streams = new();
+    private readonly SpareThreads _spare = new(threadCount / 2);
 
     // Guards the start of the threads, which may fail for lack of file descriptors and is then repeated.
     private readonly Lock _starting = new();
@@ -65,6 +70,8 @@ internal sealed class NetworkThreads(string name, int threadCount)
     private void ResumeNext()
     {
         (int id, Readiness ready) = _epoll!.Wait();
+        _spare.Offer();
         _streams.GetValueOrDefault(id)?.Resume(ready);
+        _spare.RunBorrowed();
     }
 }

@@ -11,7 +11,7 @@ public sealed class ReferenceTableTests
         ["StreamCoord.Abstractions"] = [],
         ["StreamCoord.Records"] = ["StreamCoord.Abstractions"],
         ["StreamCoord.Log"] = ["StreamCoord.Records"],
-        ["StreamCoord.Sockets"] = [],
+        ["StreamCoord.Sockets"] = ["StreamCoord.Abstractions"],
         ["StreamCoord.Quorum"] = ["StreamCoord.Log", "StreamCoord.Sockets"],
         ["StreamCoord.Replication"] = ["StreamCoord.Abstractions"],
         ["StreamCoord.Coordination"] = ["StreamCoord.Abstractions"],

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using StreamCoord.TestSupport;
+using StreamCoord.Threads;
 
 namespace StreamCoord.Sockets.Tests;
 
@@ -133,6 +134,34 @@ public sealed class PolledStreamTests : IDisposable
 
             Assert.InRange(await unread.WaitAsync(Limit, Cancelled), 1, 1_000);
             await await reading;
+        }
+    }
+
+    [Fact]
+    public async Task HalfOfTheThreads_CannotBeBorrowed_AndKeepServing()
+    {
+        (NetworkStream client, NetworkStream server) = Connect(new NetworkThreads("test-two", 2));
+        var release = new TaskCompletionSource();
+        var blocked = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using (client)
+        await using (server)
+        {
+            Task<bool> first = AfterReadAsync(server, () => SpareThreads.TryBorrow(Block));
+            client.WriteByte(1);
+            await blocked.Task.WaitAsync(Limit, Cancelled);
+            await server.ReadExactlyAsync(new byte[1], Cancelled);
+
+            Task<(bool, bool)> second = AfterReadAsync(server, () => (SpareThreads.IsOffered, SpareThreads.TryBorrow(Block)));
+            client.WriteByte(1);
+
+            Assert.Equal((true, (true, false)), (await first, await second.WaitAsync(Limit, Cancelled)));
+            release.SetResult();
+        }
+
+        void Block()
+        {
+            blocked.SetResult();
+            SpinWait.SpinUntil(() => release.Task.IsCompleted, Limit);
         }
     }
 

@@ -7,8 +7,9 @@ namespace StreamCoord.Log.Appending;
 /// written. At most one group per partition is in flight, so queue order is log order.
 /// </summary>
 /// <remarks>
-/// Owns the bounded queue. Thread-safe. <c>write</c> runs on an append thread with one group at a time, is responsible for completing its
-/// appends, and returns whether it flushed. Holds no thread or buffer while the queue is empty or <c>gate</c> is closed.
+/// Owns the bounded queue. Thread-safe. <c>write</c> runs with one group at a time, on an append thread or a thread borrowed in its place.
+/// It is responsible for completing its appends, and returns whether it flushed. Holds no thread or buffer while the queue is empty or
+/// <c>gate</c> is closed.
 /// </remarks>
 internal sealed class AppendQueue(
     IoThreadPool threads,
@@ -28,7 +29,7 @@ internal sealed class AppendQueue(
     // Bounds the wait if the clock does not advance. Normally GatherMax elapses long before.
     private const int YieldsMax = 10_000;
 
-    // Guards _queue, _queuedBytes and _running. Never held during disk I/O.
+    // Guards _queue, _queuedBytes, _running and _deferred. Never held during disk I/O.
     private readonly Lock _gate = new();
 
     // The appends that are not yet in a group, in log order.
@@ -46,8 +47,11 @@ internal sealed class AppendQueue(
     // The duration of the last group's write and flush. Used only by Run.
     private TimeSpan _lastWrite;
 
-    // True while Run is posted, parked or executing, so it never runs twice at once. Always true if _queue is not empty.
+    // True while Run is posted, deferred, parked or executing, so it never runs twice at once. Always true if _queue is not empty.
     private bool _running;
+
+    // The Run that the last append left to its own thread, or null.
+    private IoThreadPool.DeferredWork? _deferred;
 
     /// <summary>True while an append is queued or being written.</summary>
     public bool IsBusy
@@ -65,6 +69,8 @@ internal sealed class AppendQueue(
     public bool TryEnqueue(PendingAppend append)
     {
         append.QueuedTimestamp = time.GetTimestamp();
+        IoThreadPool.DeferredWork? earlier;
+        bool needsThread;
         lock (_gate)
         {
             if (_queuedBytes > 0 && _queuedBytes + append.SizeBytes > queuedBytesMax)
@@ -73,13 +79,15 @@ internal sealed class AppendQueue(
             }
             _queue.Enqueue(append);
             _queuedBytes += append.SizeBytes;
-            if (_running)
-            {
-                return true;
-            }
-            _running = true;
+            (earlier, _deferred) = (_deferred, _running ? null : threads.TryDefer(this));
+            (needsThread, _running) = (!_running && _deferred is null, true);
         }
-        threads.Post(this);
+        // This append must not wait for the thread of an earlier one, which may be busy with other requests.
+        earlier?.PostNow();
+        if (needsThread)
+        {
+            threads.Post(this);
+        }
         return true;
     }
 
@@ -98,8 +106,8 @@ internal sealed class AppendQueue(
                 _running = _queue.Count > 0;
                 isIdle = !_running;
             }
-            // With nothing else to write, this thread sends the responses itself instead of waking another.
-            if (isIdle && !threads.IsContended)
+            // With nothing else to write to this log, this thread sends the responses itself instead of waking another.
+            if (isIdle)
             {
                 Resume(answered);
             }

@@ -1,3 +1,5 @@
+using StreamCoord.Threads;
+
 namespace StreamCoord.Log.Storage;
 
 /// <summary>A work item for an I/O thread, which may block.</summary>
@@ -17,7 +19,7 @@ internal sealed class IoThreadPool : IDisposable
     // The pending work. Its monitor guards the queue, _idle and _isClosed.
     private readonly Queue<IIoWork> _queue = new();
 
-    // The signals of the sleeping threads. Each is set once by the caller that pops it, outside the lock, which the thread needs next.
+    // The signals of the sleeping threads. Popping one reserves its thread. Set it outside the lock, which the thread needs next.
     private readonly Stack<AutoResetEvent> _idle = new();
     private readonly Thread[] _threads;
 
@@ -62,6 +64,32 @@ internal sealed class IoThreadPool : IDisposable
         idle?.Set();
     }
 
+    /// <summary>
+    /// Schedules work on the calling thread, in place of an idle thread of this pool. Returns null unless there is one and the caller is
+    /// one of the <see cref="SpareThreads"/>.
+    /// </summary>
+    public DeferredWork? TryDefer(IIoWork work)
+    {
+        if (!SpareThreads.IsOffered)
+        {
+            return null;
+        }
+        lock (_queue)
+        {
+            if (!_idle.TryPeek(out AutoResetEvent? idle))
+            {
+                return null;
+            }
+            var deferred = new DeferredWork(this, work, idle);
+            if (!SpareThreads.TryBorrow(deferred.RunHere))
+            {
+                return null;
+            }
+            _idle.Pop();
+            return deferred;
+        }
+    }
+
     /// <summary>Queues a function; its result or exception comes through the task, whose continuations run elsewhere.</summary>
     public Task<T> RunAsync<T>(Func<T> function)
     {
@@ -99,15 +127,38 @@ internal sealed class IoThreadPool : IDisposable
         using var signal = new AutoResetEvent(initialState: false);
         while (Take(signal) is { } work)
         {
-            try
+            Run(work);
+        }
+    }
+
+    private void Run(IIoWork work)
+    {
+        try
+        {
+            work.Run();
+        }
+        catch (Exception failure) when (Failed is { } report)
+        {
+            report(failure);
+        }
+    }
+
+    // Ends the reservation of a sleeping thread. It takes the given work even after Dispose, because that work was accepted before.
+    private void Release(AutoResetEvent reserved, IIoWork? work)
+    {
+        lock (_queue)
+        {
+            if (work is not null)
             {
-                work.Run();
+                _queue.Enqueue(work);
             }
-            catch (Exception failure) when (Failed is { } report)
+            if (_queue.Count == 0 && !_isClosed)
             {
-                report(failure);
+                _idle.Push(reserved);
+                return;
             }
         }
+        reserved.Set();
     }
 
     private IIoWork? Take(AutoResetEvent signal)
@@ -124,6 +175,35 @@ internal sealed class IoThreadPool : IDisposable
             }
         } while (signal.WaitOne());
         return null;
+    }
+
+    /// <summary>
+    /// Work that waits for a borrowed thread, and runs exactly once. A thread of the pool stays asleep meanwhile, so the pool's size still
+    /// limits concurrency and <see cref="Dispose"/> waits for the work. Thread-safe.
+    /// </summary>
+    internal sealed class DeferredWork(IoThreadPool pool, IIoWork work, AutoResetEvent reserved)
+    {
+        // Set atomically by the first of PostNow and RunHere.
+        private bool _isTaken;
+
+        /// <summary>Passes the work to the pool, unless it has started.</summary>
+        public void PostNow()
+        {
+            if (!Interlocked.Exchange(ref _isTaken, true))
+            {
+                pool.Release(reserved, work);
+            }
+        }
+
+        /// <summary>Runs the work on the calling thread, unless the pool has it.</summary>
+        public void RunHere()
+        {
+            if (!Interlocked.Exchange(ref _isTaken, true))
+            {
+                pool.Run(work);
+                pool.Release(reserved, work: null);
+            }
+        }
     }
 
     private sealed class FunctionWork<T>(Func<T> function) : IIoWork

@@ -1,0 +1,59 @@
+namespace StreamCoord.Threads;
+
+/// <summary>
+/// Lends a group of threads for blocking work, which saves waking another thread (ADR 0028). A thread offers itself while it handles an
+/// event, and runs the work afterwards. Thread-safe.
+/// </summary>
+/// <param name="borrowedMax">How many threads of the group may be borrowed at once. The rest stay free even if the work hangs.</param>
+internal sealed class SpareThreads(int borrowedMax)
+{
+    // The group of this thread, from Offer until the thread is borrowed or calls RunBorrowed.
+    [ThreadStatic]
+    private static SpareThreads? _offering;
+
+    // The work for which this thread is borrowed.
+    [ThreadStatic]
+    private static Action? _work;
+
+    // The threads of this group that have work. Updated atomically.
+    private int _borrowed;
+
+    /// <summary>True if <see cref="TryBorrow"/> may succeed on this thread.</summary>
+    public static bool IsOffered => _offering is not null;
+
+    /// <summary>Schedules work on the calling thread, after its current event. Returns false if the thread is not available.</summary>
+    public static bool TryBorrow(Action work)
+    {
+        (SpareThreads? group, _offering) = (_offering, null);
+        if (group?.TryReserve() != true)
+        {
+            return false;
+        }
+        _work = work;
+        return true;
+    }
+
+    /// <summary>Makes the calling thread available for one piece of work. It must then call <see cref="RunBorrowed"/>.</summary>
+    public void Offer() => _offering = this;
+
+    /// <summary>Withdraws the calling thread's offer, and runs the work for which it was borrowed, if any.</summary>
+    public void RunBorrowed()
+    {
+        (Action? work, _work, _offering) = (_work, null, null);
+        if (work is not null)
+        {
+            work();
+            Interlocked.Decrement(ref _borrowed);
+        }
+    }
+
+    private bool TryReserve()
+    {
+        if (Interlocked.Increment(ref _borrowed) <= borrowedMax)
+        {
+            return true;
+        }
+        Interlocked.Decrement(ref _borrowed);
+        return false;
+    }
+}
