@@ -6,8 +6,8 @@ using StreamCoord.Benchmarks.Measuring;
 namespace StreamCoord.Benchmarks.Kafka;
 
 /// <summary>
-/// The workloads of <c>compare-kafka</c>. Each has its own topic with one partition and the server's default durability. Raw workloads
-/// count the bytes of batches; librdkafka workloads count the bytes of values.
+/// The workloads of <c>compare-kafka</c>. Each has its own topic, with one partition unless noted, and the server's default durability. Raw
+/// workloads count the bytes of batches; librdkafka workloads count the bytes of values.
 /// </summary>
 internal static class KafkaWorkloads
 {
@@ -26,6 +26,7 @@ internal static class KafkaWorkloads
                 OnTopic("java", topic => Produce(topic, "Java-like produce 1 KiB", ProduceFrame.Batch(16 * 1024, 1024))),
                 OnTopic("batch-64k", topic => Produce(topic, "Produce 64 KiB batches", ProduceFrame.Batch(64 * 1024))),
                 OnTopic("batch-1m", topic => Produce(topic, "Produce 1 MB batches", ProduceFrame.Batch(1_000_000))),
+                new("partitions", ProduceToPartitions),
                 OnTopic("fetch", Fetch),
                 OnTopic("small", ProduceSmall),
                 OnTopic("end-to-end", EndToEnd),
@@ -80,9 +81,21 @@ internal static class KafkaWorkloads
         ReportRecords(topic.Trial, row, records, valueBytes, cost);
     }
 
-    private static void Produce(Topic topic, string row, byte[] batch)
+    private static void Produce(Topic topic, string row, byte[] batch) => Produce(topic, row, new ProduceFrame(topic.Name, batch));
+
+    private static void ProduceToPartitions(Trial trial)
     {
-        var frame = new ProduceFrame(topic.Name, batch);
+        const int Partitions = 48;
+        using var link = new KafkaLink(trial.Server.Endpoint);
+        var topic = new Topic(trial, link, "partitions");
+        var frame = new ProduceFrame(topic.Name, ProduceFrame.Batch(1024), [.. Enumerable.Range(0, Partitions)]);
+        link.EnsureTopic(topic.Name, Partitions);
+        link.Produce(frame);
+        Produce(topic, $"Produce 1 KiB batches to {Partitions} partitions", frame);
+    }
+
+    private static void Produce(Topic topic, string row, ProduceFrame frame)
+    {
         (Latencies latencies, Cost cost) = topic.Trial.Measure(limit => topic.Link.Produce(frame, InFlight, limit));
         new Transfer(latencies.Count * frame.PayloadBytes, latencies).Report(row, cost, topic.Trial.Report);
     }
