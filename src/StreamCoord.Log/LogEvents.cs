@@ -11,4 +11,7 @@ internal static class LogEvents
     public const int Retained = 1006;
     public const int CloseFailed = 1007;
     public const int WriterBroken = 1008;
+    public const int WalReplayed = 1009;
+    public const int WalDamaged = 1010;
+    public const int WalFailed = 1011;
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using StreamCoord.Log.Segments;
 
 namespace StreamCoord.Log;
@@ -12,12 +13,27 @@ public static class LogLayout
     /// <summary>The subdirectory of the data directory that contains all logs.</summary>
     public const string Root = "logs";
 
+    /// <summary>The write-ahead log in the data directory.</summary>
+    public const string WalFileName = "wal";
+
+    /// <summary>The file in the data directory that holds its format version, as a line of text.</summary>
+    public const string FormatFileName = "format-version";
+
+    /// <summary>The format version of a data directory whose records are all in segments.</summary>
+    public const int FormatVersion = 1;
+
+    /// <summary>The format version while the data directory has a write-ahead log, which must be replayed.</summary>
+    public const int FormatVersionWithWal = 2;
+
     /// <summary>The name of the state file, whose content <see cref="StateOf"/> returns.</summary>
     public const string StateFileName = LogState.FileName;
 
     /// <summary>A partition's directory, relative to the data directory, with forward slashes.</summary>
     public static string DirectoryOf(TopicId topicId, int partition) =>
         string.Create(CultureInfo.InvariantCulture, $"{Root}/{topicId}/{partition}");
+
+    /// <summary>Returns the content of <see cref="FormatFileName"/>.</summary>
+    public static byte[] FormatFileOf(int version) => Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{version}\n"));
 
     /// <summary>The name of a segment whose first batch begins at an offset.</summary>
     public static string SegmentName(Offset baseOffset) => SegmentFileName.Log(baseOffset);

@@ -4,17 +4,19 @@ using StreamCoord.Figures;
 using StreamCoord.Log.Appending;
 using StreamCoord.Log.Maintenance;
 using StreamCoord.Log.Storage;
+using StreamCoord.Log.WriteAhead;
 using StreamCoord.Partitions;
 
 namespace StreamCoord.Log;
 
 /// <summary>
-/// All logs of a silo. Owns the disk threads and the directory <c>logs</c> of the data directory, where each partition has
-/// <c>&lt;topic id&gt;/&lt;partition&gt;</c>. Safe for concurrent use. Disposing it makes everything durable and closes all files.
+/// All logs of a silo. Owns the disk threads, the write-ahead log and the directory <c>logs</c> of the data directory, where each
+/// partition has <c>&lt;topic id&gt;/&lt;partition&gt;</c>. Thread-safe. Disposing it makes everything durable and closes all files.
 /// </summary>
 public sealed class LogManager : ILogDirectory, IAsyncDisposable
 {
     private readonly LogContext _context;
+    private readonly WriteAheadLog _wal;
     private readonly string _dataDirectory;
     private readonly ConcurrentDictionary<(TopicId, int), PartitionLog> _logs = new();
     private readonly ConcurrentQueue<LogActivity> _active = new();
@@ -51,9 +53,11 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
         (_fellIdle, _ungated) = (fellIdle, ungated);
         _dataDirectory = dataDirectory;
         Path = System.IO.Path.Combine(dataDirectory, LogLayout.Root);
+        var io = new LogIo(options.AppendThreads, options.ReadThreads);
+        _wal = new WriteAheadLog(disk, dataDirectory, options.WalBytes, io.Flushes, time, logger);
         _context = new LogContext(
-            disk,
-            new LogIo(options.AppendThreads, options.ReadThreads),
+            new WriteAheadDisk(disk, dataDirectory, _wal),
+            io,
             options,
             time,
             logger,
@@ -138,6 +142,7 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
         Gate.Retire();
         await _idleTimer.DisposeAsync();
         await Task.WhenAll(_logs.Values.Where(log => log.IsInUse).Select(log => log.CloseAsync()));
+        await _context.Io.Flushes.RunAsync(_wal.Dispose);
         _context.Io.Dispose();
         _context.Metrics.Dispose();
     }

@@ -22,6 +22,10 @@ public sealed class LogOptions
     /// <value>64 MiB, sixteen groups. 1 MiB to 1 GiB.</value>
     public int QueuedBytesMax { get; set; } = 64 * 1024 * 1024;
 
+    /// <summary>The size of the write-ahead log, which speeds up frequent small flushes; 0 to always flush the segments. Bytes.</summary>
+    /// <value>16 MiB, thousands of flushes per checkpoint. 0, or 1 MiB to 256 MiB.</value>
+    public int WalBytes { get; set; } = 16 * 1024 * 1024;
+
     /// <summary>Idle time before a partition closes its files. Milliseconds.</summary>
     /// <value>10,000: low-traffic partitions stay open, idle ones use no resources. 100 or more.</value>
     public int IdleCloseMs { get; set; } = 10_000;

@@ -3,6 +3,7 @@ using System.Net.Http.Json;
 using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
+using StreamCoord.Log.Storage;
 using StreamCoord.TestSupport;
 using StreamCoord.TestSupport.Processes;
 
@@ -19,6 +20,8 @@ public sealed class CrashTests(ITestOutputHelper output)
     private const string Topic = "crash";
 
     private static readonly int Kills = TestEffort.Samples(20);
+
+    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task KilledWhileProducing_LosesDoublesAndMovesNothing()
@@ -40,6 +43,51 @@ public sealed class CrashTests(ITestOutputHelper output)
         Assert.True(acknowledged.Count > Kills * 10, $"only {acknowledged.Count} records were acknowledged");
         output.WriteLine($"{acknowledged.Count} records acknowledged of {sent.Count} sent");
         Assert.Equal(0, await last.StopAsync());
+    }
+
+    [Fact]
+    public async Task ARecordThatAPowerFailureTookFromItsSegment_ReturnsFromTheWriteAheadLog()
+    {
+        using var directory = new TemporaryDirectory();
+        Dictionary<long, string> acknowledged = [];
+        string format = directory.Combine("format-version");
+        // Repeats if a checkpoint came between the last record and the kill.
+        do
+        {
+            await using SiloProcess silo = await SiloProcess.StartAsync(directory.Path);
+            using (ILogFile probe = new PhysicalDisk().OpenRead(format))
+            {
+                Assert.SkipUnless(probe.TryReadCached([0], 0), "This file system gets no write-ahead log.");
+            }
+            // The format version changes just before the log takes its first record.
+            for (int inLog = 0; inLog < 10; inLog += await File.ReadAllTextAsync(format, Cancelled) == "2\n" ? 1 : 0)
+            {
+                Assert.InRange(acknowledged.Count, 0, 20_000);
+                string line = $"record-{acknowledged.Count}";
+                acknowledged.Add((await ImportAsync(silo.Http, [line]))!.Value.First, line);
+            }
+            await silo.KillAsync();
+        } while (!IsInWriteAheadLog(directory.Combine("wal"), Newest()));
+        string segment = Directory
+            .GetFiles(directory.Combine("logs"), "*.log", SearchOption.AllDirectories)
+            .Single(path => File.ReadAllBytes(path).AsSpan().IndexOf(Newest()) >= 0);
+        await File.WriteAllBytesAsync(segment, (await File.ReadAllBytesAsync(segment, Cancelled))[..^10], Cancelled);
+
+        await using SiloProcess next = await SiloProcess.StartAsync(directory.Path);
+
+        await CheckAsync(next, acknowledged, [.. acknowledged.Values]);
+        Assert.Equal(0, await next.StopAsync());
+        Assert.Equal(("1\n", false), (await File.ReadAllTextAsync(format, Cancelled), File.Exists(directory.Combine("wal"))));
+
+        byte[] Newest() => Encoding.UTF8.GetBytes(acknowledged[acknowledged.Count - 1]);
+    }
+
+    // True if the value is in a one-page block of the current generation.
+    private static bool IsInWriteAheadLog(string path, byte[] value)
+    {
+        byte[] log = File.ReadAllBytes(path);
+        int at = log.AsSpan().IndexOf(value);
+        return at >= 0 && log.AsSpan(at / 4096 * 4096 + 16, 8).SequenceEqual(log.AsSpan(16, 8));
     }
 
     private static async Task ProduceUntilKilledAsync(

@@ -239,7 +239,8 @@ public sealed class StartTests : IDisposable
     }
 
     [Theory]
-    [InlineData("format-version", "2\n", "format version 2")]
+    [InlineData("format-version", "3\n", "format version 3")]
+    [InlineData("format-version", "2\n", "'wal' is missing")]
     [InlineData("format-version", "", "damaged")]
     [InlineData("identity.json", "{}", "damaged")]
     [InlineData("identity.json", "null", "damaged")]

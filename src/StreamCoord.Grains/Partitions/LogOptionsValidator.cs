@@ -18,6 +18,10 @@ internal sealed class LogOptionsValidator : IValidateOptions<LogOptions>
         Check(nameof(LogOptions.ReadThreads), options.ReadThreads, 1, 256);
         Check(nameof(LogOptions.GroupBytesMax), options.GroupBytesMax, 64 * KiB, GiB);
         Check(nameof(LogOptions.QueuedBytesMax), options.QueuedBytesMax, 1024 * KiB, GiB);
+        if (options.WalBytes != 0)
+        {
+            Check(nameof(LogOptions.WalBytes), options.WalBytes, 1024 * KiB, GiB / 4, "0 (off) or ");
+        }
         Check(nameof(LogOptions.IdleCloseMs), options.IdleCloseMs, 100, int.MaxValue);
         Check(nameof(LogOptions.MaintenanceIntervalMs), options.MaintenanceIntervalMs, 100, int.MaxValue);
         Check(nameof(LogOptions.CompactionIntervalMs), options.CompactionIntervalMs, 100, int.MaxValue);

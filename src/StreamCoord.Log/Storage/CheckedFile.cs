@@ -20,7 +20,7 @@ internal static class CheckedFile
     public static void Write(ILogDisk disk, string path, uint kind, ushort version, ReadOnlySpan<byte> content) =>
         Write(disk, path, ToBytes(kind, version, content));
 
-    /// <summary>Writes the output of <see cref="ToBytes"/>; durable on return.</summary>
+    /// <summary>Writes the bytes as they are, such as the output of <see cref="ToBytes"/>; durable on return.</summary>
     public static void Write(ILogDisk disk, string path, ReadOnlySpan<byte> bytes)
     {
         string temporary = path + TemporarySuffix;
@@ -77,7 +77,8 @@ internal static class CheckedFile
         return version <= versionMax ? content.ToArray() : throw new NewerFormatException(path, version, versionMax);
     }
 
-    private static byte[]? ReadAll(ILogDisk disk, string path)
+    /// <summary>Returns the bytes of a small file without checking them, or null if it is missing or too large.</summary>
+    public static byte[]? ReadAll(ILogDisk disk, string path)
     {
         if (!disk.Exists(path))
         {

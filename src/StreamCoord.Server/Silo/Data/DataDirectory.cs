@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text;
 using System.Text.Json;
 using StreamCoord.Grains.Backups;
 using StreamCoord.Grains.Cluster;
@@ -19,13 +18,13 @@ internal sealed class DataDirectory : IDisposable
     public const string DatabaseName = "streamcoord.db";
 
     /// <summary>The newest directory format that this build supports.</summary>
-    private const int FormatVersion = 1;
+    private const int FormatVersionMax = LogLayout.FormatVersionWithWal;
 
     /// <summary>The free space needed for the embedded database, the first records of a log and a checkpoint.</summary>
     private const long RoomBytesMin = 4 * 1_048_576;
 
     private const string RoomProbeFileName = "room.tmp";
-    private const string FormatFileName = "format-version";
+    private const string FormatFileName = LogLayout.FormatFileName;
     private const string IdentityFileName = "identity.json";
     private const string EndpointsFileName = "endpoints.json";
 
@@ -169,12 +168,19 @@ internal sealed class DataDirectory : IDisposable
                 $"'{file}' is damaged: it holds no version number. Restore it from a backup of the data directory."
             );
         }
-        if (version > FormatVersion)
+        if (version > FormatVersionMax)
         {
             throw new StartRefusedException(
-                $"The data directory '{path}' has format version {version}, but this build supports versions up to {FormatVersion}. "
+                $"The data directory '{path}' has format version {version}, but this build supports versions up to {FormatVersionMax}. "
                     + "Run the newer build that wrote it (dotnet tool update --global streamcoord), "
                     + "or restore a backup from before the upgrade into an empty directory."
+            );
+        }
+        if (version == LogLayout.FormatVersionWithWal && !File.Exists(System.IO.Path.Combine(path, LogLayout.WalFileName)))
+        {
+            throw new StartRefusedException(
+                $"The data directory '{path}' has format version {version}, but its write-ahead log '{LogLayout.WalFileName}' is missing. "
+                    + $"Restore that file. To start without the records that only it holds, write {LogLayout.FormatVersion} to '{file}'."
             );
         }
     }
@@ -229,10 +235,7 @@ internal sealed class DataDirectory : IDisposable
             );
         }
         var identity = new DirectoryIdentity(clusterId, node.NodeId.Value, Guid.NewGuid());
-        AtomicFile.Write(
-            System.IO.Path.Combine(path, FormatFileName),
-            Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{FormatVersion}\n"))
-        );
+        AtomicFile.Write(System.IO.Path.Combine(path, FormatFileName), LogLayout.FormatFileOf(LogLayout.FormatVersion));
         AtomicFile.Write(
             System.IO.Path.Combine(path, IdentityFileName),
             JsonSerializer.SerializeToUtf8Bytes(identity, DataJson.Default.DirectoryIdentity)

@@ -1,0 +1,107 @@
+using System.Buffers.Binary;
+using System.Text;
+using StreamCoord.Log.Storage;
+using StreamCoord.Records;
+
+namespace StreamCoord.Log.WriteAhead;
+
+/// <summary>A copy of bytes that were appended to a segment.</summary>
+/// <param name="Name">The segment's path, relative to the data directory.</param>
+/// <param name="Position">Where the bytes belong.</param>
+/// <param name="Bytes">The bytes.</param>
+internal readonly record struct WalEntry(string Name, long Position, ReadOnlyMemory<byte> Bytes);
+
+/// <summary>
+/// The entries that one flush of the write-ahead log makes durable. Not thread-safe. Layout: docs/internals/log-files.md.
+/// </summary>
+/// <param name="buffer">Holds the block while it is built, and limits its size.</param>
+internal sealed class WalBlock(byte[] buffer)
+{
+    public const int HeaderSizeBytes = 24;
+    public const int SizeBytesMax = 1024 * 1024;
+
+    private const uint Kind = 0x5343_574C; // "SCWL"
+    private const int Version = 1;
+    private const int VersionAt = 4;
+    private const int CrcAt = 8;
+    private const int SizeAt = 12;
+    private const int GenerationAt = 16;
+
+    // The lengths of the name (2) and the bytes (4), and the position (8).
+    private const int EntryHeaderSizeBytes = 14;
+
+    public int SizeBytes { get; private set; } = HeaderSizeBytes;
+
+    public bool IsEmpty => SizeBytes == HeaderSizeBytes;
+
+    /// <summary>Whether the block reached the disk; null until that is known.</summary>
+    public bool? IsDurable { get; set; }
+
+    /// <summary>Returns the size and generation that a header declares, or null if it is not a valid header.</summary>
+    public static (int SizeBytes, long Generation)? ReadHeader(ReadOnlySpan<byte> header)
+    {
+        int sizeBytes = BinaryPrimitives.ReadInt32BigEndian(header[SizeAt..]);
+        return BinaryPrimitives.ReadUInt32BigEndian(header) == Kind && sizeBytes is >= HeaderSizeBytes and <= SizeBytesMax
+            ? (sizeBytes, BinaryPrimitives.ReadInt64BigEndian(header[GenerationAt..]))
+            : null;
+    }
+
+    /// <summary>Returns a block's entries, which point into it, or null if it is torn or corrupt.</summary>
+    /// <exception cref="NewerFormatException">A newer release wrote the file at <paramref name="path"/>.</exception>
+    public static List<WalEntry>? ReadEntries(ReadOnlyMemory<byte> block, string path)
+    {
+        if (BinaryPrimitives.ReadUInt32BigEndian(block.Span[CrcAt..]) != Crc32C.Compute(block.Span[SizeAt..]))
+        {
+            return null;
+        }
+        if (BinaryPrimitives.ReadInt32BigEndian(block.Span[VersionAt..]) is > Version and var version)
+        {
+            throw new NewerFormatException(path, version, Version);
+        }
+        List<WalEntry> entries = [];
+        for (ReadOnlyMemory<byte> rest = block[HeaderSizeBytes..]; !rest.IsEmpty; )
+        {
+            int bytesAt = EntryHeaderSizeBytes + BinaryPrimitives.ReadUInt16BigEndian(rest.Span);
+            int end = bytesAt + BinaryPrimitives.ReadInt32BigEndian(rest.Span[2..]);
+            string name = Encoding.UTF8.GetString(rest.Span[EntryHeaderSizeBytes..bytesAt]);
+            entries.Add(new WalEntry(name, BinaryPrimitives.ReadInt64BigEndian(rest.Span[6..]), rest[bytesAt..end]));
+            rest = rest[end..];
+        }
+        return entries;
+    }
+
+    /// <summary>The space that an entry takes.</summary>
+    public static int SizeOf(string name, int sizeBytes) => EntryHeaderSizeBytes + Encoding.UTF8.GetByteCount(name) + sizeBytes;
+
+    /// <summary>Copies a range of a file from the page cache. Returns false if the range is not cached or does not fit.</summary>
+    public bool TryAdd(string name, ILogFile file, long position, int sizeBytes)
+    {
+        int entryBytes = SizeOf(name, sizeBytes);
+        if (entryBytes > buffer.Length - SizeBytes)
+        {
+            return false;
+        }
+        Span<byte> entry = buffer.AsSpan(SizeBytes, entryBytes);
+        if (!file.TryReadCached(entry[^sizeBytes..], position))
+        {
+            return false;
+        }
+        BinaryPrimitives.WriteUInt16BigEndian(entry, (ushort)Encoding.UTF8.GetBytes(name, entry[EntryHeaderSizeBytes..]));
+        BinaryPrimitives.WriteInt32BigEndian(entry[2..], sizeBytes);
+        BinaryPrimitives.WriteInt64BigEndian(entry[6..], position);
+        SizeBytes += entryBytes;
+        return true;
+    }
+
+    /// <summary>Completes the header and returns the block's bytes.</summary>
+    public ReadOnlySpan<byte> Seal(long generation)
+    {
+        Span<byte> block = buffer.AsSpan(0, SizeBytes);
+        BinaryPrimitives.WriteUInt32BigEndian(block, Kind);
+        BinaryPrimitives.WriteInt32BigEndian(block[VersionAt..], Version);
+        BinaryPrimitives.WriteInt32BigEndian(block[SizeAt..], SizeBytes);
+        BinaryPrimitives.WriteInt64BigEndian(block[GenerationAt..], generation);
+        BinaryPrimitives.WriteUInt32BigEndian(block[CrcAt..], Crc32C.Compute(block[SizeAt..]));
+        return block;
+    }
+}

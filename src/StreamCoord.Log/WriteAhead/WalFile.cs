@@ -1,0 +1,159 @@
+using System.Globalization;
+using System.Security.Cryptography;
+using StreamCoord.Log.Storage;
+
+namespace StreamCoord.Log.WriteAhead;
+
+/// <summary>
+/// The file of the write-ahead log: blocks that start on page boundaries. The first two are empty and name the generation; blocks of
+/// other generations are obsolete. Owns its handle. Not thread-safe.
+/// </summary>
+/// <remarks>
+/// The file counts only while the directory has <see cref="LogLayout.FormatVersionWithWal"/>, which older releases refuse. They therefore
+/// never miss its entries, and never change a segment that it would later overwrite.
+/// </remarks>
+internal sealed class WalFile : IDisposable
+{
+    // Each block starts a new page, so a torn write cannot damage an earlier block.
+    private const int PageBytes = 4096;
+
+    private readonly ILogFile _file;
+    private readonly string _path;
+    private readonly long _lengthBytes;
+
+    // Random, so that a client cannot plant a valid block in a record.
+    private long _generation;
+
+    // Where the next block goes.
+    private long _position;
+
+    private WalFile(ILogFile file, string path, long lengthBytes) => (_file, _path, _lengthBytes) = (file, path, lengthBytes);
+
+    /// <summary>The space for further blocks. Each takes its size, rounded up by <see cref="Pad"/>.</summary>
+    public long FreeBytes => _lengthBytes - _position;
+
+    /// <summary>True if <see cref="Read"/> met corruption, as opposed to a torn last block.</summary>
+    public bool IsDamaged { get; private set; }
+
+    public static int Pad(int sizeBytes) => (sizeBytes + PageBytes - 1) / PageBytes * PageBytes;
+
+    /// <summary>Creates an empty log; durable on return. After a failure, the caller must call <see cref="Delete"/>.</summary>
+    public static WalFile Create(ILogDisk disk, string directory, int lengthBytes)
+    {
+        // An earlier log is empty, but still counts if its deletion failed.
+        Delete(disk, directory);
+        string path = Path.Combine(directory, LogLayout.WalFileName);
+        var created = new WalFile(disk.Open(path), path, lengthBytes / PageBytes * PageBytes);
+        try
+        {
+            // Real zeros, not reserved space: overwriting them changes no metadata, which is what makes the flush fast.
+            byte[] zeros = new byte[16 * PageBytes];
+            for (long at = 0; at < created._lengthBytes; at += zeros.Length)
+            {
+                created._file.Write(zeros.AsSpan(0, (int)Math.Min(zeros.Length, created._lengthBytes - at)), at);
+            }
+            created.Reset();
+            disk.FlushDirectory(directory);
+            WriteFormatVersion(disk, directory, LogLayout.FormatVersionWithWal);
+            return created;
+        }
+        catch
+        {
+            created.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Opens the log that an earlier process left, for <see cref="Read"/>. Returns null if there is none.</summary>
+    public static WalFile? TryOpen(ILogDisk disk, string directory)
+    {
+        if (!IsInUse(disk, directory))
+        {
+            return null;
+        }
+        string path = Path.Combine(directory, LogLayout.WalFileName);
+        ILogFile file = disk.OpenRead(path);
+        return new WalFile(file, path, file.LengthBytes);
+    }
+
+    /// <summary>Durably restores the directory's format version, and deletes the log if it exists.</summary>
+    public static void Delete(ILogDisk disk, string directory)
+    {
+        string path = Path.Combine(directory, LogLayout.WalFileName);
+        if (!disk.Exists(path))
+        {
+            return;
+        }
+        if (IsInUse(disk, directory))
+        {
+            WriteFormatVersion(disk, directory, LogLayout.FormatVersion);
+        }
+        // An earlier attempt may have failed before its new version was durable.
+        disk.FlushDirectory(directory);
+        disk.Delete(path);
+    }
+
+    /// <summary>Makes all blocks obsolete; durable on return.</summary>
+    public void Reset()
+    {
+        _generation = BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long)));
+        // The second copy stands in if the first is torn or corrupt. If it is still the old one, so are the entries, which is harmless.
+        _file.Write(new WalBlock(new byte[WalBlock.HeaderSizeBytes]).Seal(_generation), position: 0);
+        _position = PageBytes;
+        Append(new WalBlock(new byte[WalBlock.HeaderSizeBytes]));
+    }
+
+    /// <summary>Writes a block; durable on return. After a failure, the next call must be <see cref="Reset"/>.</summary>
+    public void Append(WalBlock block)
+    {
+        Invariant.Holds(Pad(block.SizeBytes) <= FreeBytes);
+        _file.Write(block.Seal(_generation), _position);
+        _file.Flush();
+        _position += Pad(block.SizeBytes);
+    }
+
+    /// <summary>Returns the valid entries, oldest first. Each is valid until the next is read.</summary>
+    public IEnumerable<WalEntry> Read()
+    {
+        byte[] buffer = new byte[WalBlock.SizeBytesMax];
+        if ((TryReadBlock(buffer, 0, generation: null) ?? TryReadBlock(buffer, PageBytes, generation: null)) is not { } first)
+        {
+            IsDamaged = true;
+            yield break;
+        }
+        bool isAfterInvalid = false;
+        for (long at = 2 * PageBytes; at < _lengthBytes; )
+        {
+            Block? block = TryReadBlock(buffer, at, first.Generation);
+            // Each block was flushed before the next was written, so only the last can be torn.
+            IsDamaged |= isAfterInvalid && block is not null;
+            isAfterInvalid |= block is null;
+            at += Pad(block?.SizeBytes ?? 1);
+            foreach (WalEntry entry in block?.Entries ?? [])
+            {
+                yield return entry;
+            }
+        }
+    }
+
+    public void Dispose() => _file.Dispose();
+
+    private static void WriteFormatVersion(ILogDisk disk, string directory, int version) =>
+        CheckedFile.Write(disk, Path.Combine(directory, LogLayout.FormatFileName), LogLayout.FormatFileOf(version));
+
+    private static bool IsInUse(ILogDisk disk, string directory) =>
+        CheckedFile.ReadAll(disk, Path.Combine(directory, LogLayout.FormatFileName)) is { } text
+        && int.TryParse(text, CultureInfo.InvariantCulture, out int version)
+        && version == LogLayout.FormatVersionWithWal;
+
+    private Block? TryReadBlock(byte[] buffer, long position, long? generation) =>
+        _file.Read(buffer.AsSpan(0, WalBlock.HeaderSizeBytes), position) == WalBlock.HeaderSizeBytes
+        && WalBlock.ReadHeader(buffer) is var (sizeBytes, found)
+        && found == (generation ?? found)
+        && _file.Read(buffer.AsSpan(0, sizeBytes), position) == sizeBytes
+        && WalBlock.ReadEntries(buffer.AsMemory(0, sizeBytes), _path) is { } entries
+            ? new Block(sizeBytes, found, entries)
+            : null;
+
+    private sealed record Block(int SizeBytes, long Generation, List<WalEntry> Entries);
+}

@@ -1,0 +1,112 @@
+using StreamCoord.Log.Storage;
+
+namespace StreamCoord.Log.WriteAhead;
+
+/// <summary>
+/// Group commit across partitions: while one block is flushed, the entries of other threads accumulate in the next. One of the waiting
+/// threads then writes it. Thread-safe; blocks its callers.
+/// </summary>
+/// <param name="file">An empty log, which only this writer uses until <see cref="Close"/> returns.</param>
+/// <param name="buffers">Two block buffers, which are used in turn.</param>
+/// <param name="ended">Called once if the log fills up or fails, with the failure. Must not block.</param>
+internal sealed class WalWriter(WalFile file, byte[][] buffers, Action<IOException?> ended)
+{
+    // Guards all fields and the blocks' IsDurable. A monitor rather than a Lock, because callers wait on it. Not held during a flush.
+    private readonly object _gate = new();
+
+    // The block that takes new entries, in buffers[_blockCount % 2].
+    private WalBlock _next = new(buffers[0]);
+    private int _blockCount;
+
+    // The space left for _next and later blocks.
+    private long _freeBytes = file.FreeBytes;
+
+    // True while a thread writes a block.
+    private bool _isWriting;
+
+    // True once entries are refused. Those already accepted are still written.
+    private bool _isClosed;
+
+    /// <summary>Makes a cached range of a segment durable. Returns false if the caller must flush the segment instead.</summary>
+    public bool TryCommit(string name, ILogFile segment, long position, int sizeBytes)
+    {
+        WalBlock block;
+        lock (_gate)
+        {
+            block = _next;
+            if (WalFile.Pad(block.SizeBytes + WalBlock.SizeOf(name, sizeBytes)) > _freeBytes)
+            {
+                End(failure: null);
+            }
+            if (_isClosed || !block.TryAdd(name, segment, position, sizeBytes))
+            {
+                return false;
+            }
+            WaitWhile(() => _isWriting && block.IsDurable is null);
+            if (block.IsDurable is { } isDurable)
+            {
+                return isDurable;
+            }
+            (_isWriting, _next) = (true, new WalBlock(buffers[++_blockCount % 2]));
+            _freeBytes -= WalFile.Pad(block.SizeBytes);
+        }
+        return Write(block);
+    }
+
+    /// <summary>Refuses further entries, and waits until the accepted ones are written. Idempotent.</summary>
+    public void Close()
+    {
+        lock (_gate)
+        {
+            _isClosed = true;
+            WaitWhile(() => _isWriting || (!_next.IsEmpty && _next.IsDurable is null));
+        }
+    }
+
+    private bool Write(WalBlock block)
+    {
+        (bool isDurable, IOException? failure) = (false, null);
+        try
+        {
+            file.Append(block);
+            isDurable = true;
+        }
+        catch (IOException exception)
+        {
+            failure = exception;
+        }
+        finally
+        {
+            lock (_gate)
+            {
+                (block.IsDurable, _isWriting) = (isDurable, false);
+                Monitor.PulseAll(_gate);
+                if (!isDurable)
+                {
+                    _next.IsDurable = false;
+                    End(failure);
+                }
+            }
+        }
+        return isDurable;
+    }
+
+    private void End(IOException? failure)
+    {
+        if (!_isClosed)
+        {
+            _isClosed = true;
+            ended(failure);
+        }
+    }
+
+    private void WaitWhile(Func<bool> condition)
+    {
+        while (condition())
+        {
+#pragma warning disable RS0030 // Runs on a disk thread.
+            Monitor.Wait(_gate);
+#pragma warning restore RS0030
+        }
+    }
+}

@@ -1,0 +1,142 @@
+using System.Net.Sockets;
+using StreamCoord.Log.Segments;
+using StreamCoord.Log.Storage;
+using StreamCoord.Partitions;
+
+namespace StreamCoord.Log.WriteAhead;
+
+/// <summary>
+/// A disk whose segments flush small appends through the <see cref="WriteAheadLog"/>. It keeps every guarantee of <see cref="ILogDisk"/>,
+/// provided that the files are next opened through this class too, so logs need not know about it.
+/// </summary>
+internal sealed class WriteAheadDisk(ILogDisk disk, string directory, WriteAheadLog wal) : ILogDisk
+{
+    /// <summary>For larger appends, writing the bytes twice costs more than the faster flush saves.</summary>
+    public const int AppendBytesMax = 128 * 1024;
+
+    /// <summary>A segment is flushed itself after this many bytes, so that no later flush has much to write.</summary>
+    private const int UnflushedBytesMax = LargeFiles.StepBytes;
+
+    public bool IsNearFileLimit => disk.IsNearFileLimit;
+
+    private ILogDisk Recovered
+    {
+        get
+        {
+            wal.EnsureRecovered();
+            return disk;
+        }
+    }
+
+    public ILogFile Open(string path) => IsSegment(path) ? new SegmentFile(Recovered.Open(path), NameOf(path), wal) : Recovered.Open(path);
+
+    public ILogFile OpenRead(string path) => Recovered.OpenRead(path);
+
+    public bool Exists(string path) => Recovered.Exists(path);
+
+    public void Rename(string path, string newPath)
+    {
+        Uncover(path);
+        Uncover(newPath);
+        Recovered.Rename(path, newPath);
+    }
+
+    public void Delete(string path)
+    {
+        Uncover(path);
+        Recovered.Delete(path);
+    }
+
+    public void CreateDirectory(string path) => Recovered.CreateDirectory(path);
+
+    public void DeleteDirectory(string path)
+    {
+        wal.Uncover(NameOf(path), isDirectory: true);
+        Recovered.DeleteDirectory(path);
+    }
+
+    public void FlushDirectory(string path) => Recovered.FlushDirectory(path);
+
+    public IReadOnlyList<DiskEntry> List(string path) => Recovered.List(path);
+
+    public VolumeSize MeasureVolume(string path) => disk.MeasureVolume(path);
+
+    private static bool IsSegment(string path) => path.EndsWith(SegmentFileName.LogSuffix, StringComparison.Ordinal);
+
+    private string NameOf(string path) => Path.GetRelativePath(directory, path);
+
+    private void Uncover(string path)
+    {
+        if (IsSegment(path))
+        {
+            wal.Uncover(NameOf(path));
+        }
+    }
+
+    /// <summary>A file that is only appended to, unless it is truncated first. One flush at a time may run alongside a write.</summary>
+    private sealed class SegmentFile(ILogFile file, string name, WriteAheadLog wal) : ILogFile
+    {
+        private const long Unknown = -1;
+
+        // The end of the last write through this handle. Volatile, because a flush may read it during the next write.
+        private long _end = Unknown;
+
+        // The bytes below _flushedTo are durable in the file, and those below _durableTo in the file or the log.
+        private long _flushedTo = Unknown;
+        private long _durableTo = Unknown;
+
+        public long LengthBytes => file.LengthBytes;
+
+        public long? ModifiedMs => file.ModifiedMs;
+
+        public int Read(Span<byte> buffer, long position) => file.Read(buffer, position);
+
+        public bool TryReadCached(Span<byte> buffer, long position) => file.TryReadCached(buffer, position);
+
+        public bool CanSend(long position, int sizeBytes) => file.CanSend(position, sizeBytes);
+
+        public int SendTo(SafeSocketHandle socket, long position, int sizeBytes) => file.SendTo(socket, position, sizeBytes);
+
+        public void Write(ReadOnlySpan<byte> bytes, long position)
+        {
+            Invariant.Holds(position >= _end);
+            file.Write(bytes, position);
+            Volatile.Write(ref _end, position + bytes.Length);
+        }
+
+        public void Write(IReadOnlyList<ReadOnlyMemory<byte>> buffers, long position)
+        {
+            Invariant.Holds(position >= _end);
+            file.Write(buffers, position);
+            for (int i = 0; i < buffers.Count; i++)
+            {
+                position += buffers[i].Length;
+            }
+            Volatile.Write(ref _end, position);
+        }
+
+        public void SetLength(long lengthBytes)
+        {
+            wal.Uncover(name);
+            _end = _flushedTo = _durableTo = Unknown;
+            file.SetLength(lengthBytes);
+        }
+
+        public void Flush()
+        {
+            long end = Volatile.Read(ref _end);
+            bool isSmall = _durableTo != Unknown && end > _durableTo && end - _durableTo <= AppendBytesMax;
+            bool isInLog =
+                isSmall && end - _flushedTo <= UnflushedBytesMax && wal.TryCommit(name, file, _durableTo, (int)(end - _durableTo));
+            if (!isInLog)
+            {
+                wal.Segments.Flush(name, file);
+            }
+            // Also if the bytes are in the log: the next checkpoint would not write pages that a failed one left clean.
+            wal.Segments.ThrowIfFailed(name);
+            (_flushedTo, _durableTo) = (isInLog ? _flushedTo : end, end);
+        }
+
+        public void Dispose() => file.Dispose();
+    }
+}

@@ -1,0 +1,240 @@
+using System.Text;
+using StreamCoord.Log.Storage;
+using StreamCoord.Log.WriteAhead;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Disk;
+
+namespace StreamCoord.Log.Tests.WriteAhead;
+
+public sealed class WalTests : IDisposable
+{
+    private const string Segment = "/data/0.log";
+
+    private readonly WalHarness _process = new(new SimulatedDisk());
+
+    private SimulatedDisk Simulated => _process.Simulated;
+
+    public void Dispose() => _process.Dispose();
+
+    [Fact]
+    public async Task TheLogExists_OnlyWhileFlushesAreFrequent()
+    {
+        using ILogFile file = Open(Segment, "a");
+        Append(file, "b");
+        Assert.False(Simulated.Exists(WalHarness.WalPath));
+
+        await _process.BusyAsync();
+        await _process.EndPeriodAsync();
+        Append(file, "c");
+        Assert.Equal((true, "2\n"), (Simulated.Exists(WalHarness.WalPath), _process.FormatVersion));
+
+        await _process.EndPeriodAsync();
+        Assert.Equal((false, "1\n"), (Simulated.Exists(WalHarness.WalPath), _process.FormatVersion));
+        Assert.Equal("abc", Text(LoseUnflushed().Read(Segment)));
+    }
+
+    [Fact]
+    public async Task ACleanStop_LeavesEverythingInTheSegments_InTheFormatOfOlderReleases()
+    {
+        await CoverAsync("b");
+
+        _process.Wal.Dispose();
+
+        Assert.Equal((false, "1\n", 0), (Simulated.Exists(WalHarness.WalPath), _process.FormatVersion, Simulated.OpenFiles));
+        Assert.Equal("ab", Text(LoseUnflushed().Read(Segment)));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(65_536)]
+    public async Task APowerFailure_IsRepairedFromTheLog_EvenIfItIsNowTurnedOff(int sizeBytes)
+    {
+        await CoverAsync("b", "c");
+        using var next = new WalHarness(LoseUnflushed(), sizeBytes);
+        Assert.Equal("a", Text(next.Simulated.Read(Segment)));
+
+        Assert.Equal("abc", Text(next.Read(Segment)));
+
+        Assert.Equal([LogEvents.WalReplayed], next.Events);
+        Assert.Equal((false, "1\n"), (next.Simulated.Exists(WalHarness.WalPath), next.FormatVersion));
+    }
+
+    [Theory]
+    [InlineData(new[] { 0 }, "abcd", false)]
+    [InlineData(new[] { 0, 1 }, "a", true)]
+    [InlineData(new[] { 3 }, "ab", true)]
+    [InlineData(new[] { 4 }, "abc", false)]
+    public async Task CorruptBlocks_AreReported_UnlessACrashCanCauseThem(int[] blocks, string restored, bool isReported)
+    {
+        await CoverAsync("b", "c", "d");
+        using var next = new WalHarness(LoseUnflushed());
+        byte[] log = next.Simulated.Read(WalHarness.WalPath);
+        Array.ForEach(blocks, block => log[block * 4096 + WalBlock.HeaderSizeBytes - 1] ^= 1);
+        next.Simulated.Overwrite(WalHarness.WalPath, log);
+
+        Assert.Equal(restored, Text(next.Read(Segment)));
+        Assert.Equal(isReported, next.Events.Contains(LogEvents.WalDamaged));
+    }
+
+    [Fact]
+    public async Task ALogOfANewerRelease_IsRefusedAndKept()
+    {
+        await CoverAsync("b");
+        using var next = new WalHarness(LoseUnflushed());
+        byte[] log = next.Simulated.Read(WalHarness.WalPath);
+        log[7] = 2;
+        next.Simulated.Overwrite(WalHarness.WalPath, log);
+
+        Assert.Throws<NewerFormatException>(() => next.Read(Segment));
+        Assert.Equal(log, next.Simulated.Read(WalHarness.WalPath));
+    }
+
+    [Fact]
+    public async Task ASegmentThatWasDeletedByHand_IsNotRestored()
+    {
+        await CoverAsync("b");
+        using var next = new WalHarness(LoseUnflushed());
+        next.Simulated.Delete(Segment);
+
+        Assert.False(next.Disk.Exists(Segment));
+    }
+
+    [Fact]
+    public async Task AFailureOfTheLog_FailsNoFlush()
+    {
+        await _process.BusyAsync();
+        using ILogFile file = Open(Segment, "a");
+        Simulated.FlushFailures = 1;
+
+        Append(file, "b");
+
+        await _process.SettleAsync();
+        Assert.Equal([LogEvents.WalFailed], _process.Events);
+        Assert.Equal("ab", Text(LoseUnflushed().Read(Segment)));
+    }
+
+    [Theory]
+    [InlineData(200_000, true)]
+    [InlineData(long.MaxValue, false)]
+    public async Task ThereIsNoLog_OnANearlyFullDisk_OrWithoutCachedReads(long capacityBytes, bool isCached)
+    {
+        (Simulated.CapacityBytes, Simulated.IsCached) = (capacityBytes, isCached);
+
+        await _process.BusyAsync();
+
+        Assert.False(Simulated.Exists(WalHarness.WalPath));
+    }
+
+    [Fact]
+    public async Task AFullLog_IsEmptiedAndUsedAgain()
+    {
+        await _process.BusyAsync();
+        using ILogFile file = Open(Segment, "a");
+        for (int i = 0; i <= WalHarness.BlocksMax; i++)
+        {
+            Append(file, "b");
+        }
+        await _process.SettleAsync();
+
+        Append(file, "c");
+
+        using var next = new WalHarness(LoseUnflushed());
+        Assert.EndsWith("b", Text(next.Simulated.Read(Segment)), StringComparison.Ordinal);
+        Assert.Equal($"a{new string('b', WalHarness.BlocksMax + 1)}c", Text(next.Read(Segment)));
+    }
+
+    [Fact]
+    public async Task AReplay_FlushesABoundedNumberOfSegments()
+    {
+        await _process.BusyAsync();
+        for (int i = 1; i < CoveredSegments.CountMax; i++)
+        {
+            Assert.True(_process.Wal.Segments.TryAdd($"other{i}.log"));
+        }
+
+        Append(Open("/data/last.log", "a"), "b");
+        Append(Open("/data/excess.log", "a"), "b");
+
+        SimulatedDisk crashed = LoseUnflushed();
+        Assert.Equal(("a", "ab"), (Text(crashed.Read("/data/last.log")), Text(crashed.Read("/data/excess.log"))));
+    }
+
+    [Fact]
+    public async Task SegmentsThatWaitTogether_ShareOneFlush()
+    {
+        await _process.BusyAsync();
+        ILogFile[] files = [.. Enumerable.Range(0, 8).Select(i => Open($"/data/{i}.log", "a"))];
+        (int flushes, long readBytes) = (Simulated.FlushCount, Simulated.ReadBytes);
+        // The first flush lasts until every file's byte is in a block.
+        Simulated.OnFlush = () => Assert.True(SpinWait.SpinUntil(() => Simulated.ReadBytes == readBytes + 8, TimeSpan.FromMinutes(1)));
+        using var threads = new IoThreadPool("test-append", files.Length);
+
+        await Task.WhenAll(files.Select(file => threads.RunAsync(() => Append(file, "b"))));
+
+        Assert.Equal(2, Simulated.FlushCount - flushes);
+    }
+
+    [Fact]
+    public async Task ConcurrentFlushesAndCheckpoints_LoseNothingInAPowerFailure()
+    {
+        int seed = TestSeed.Next();
+        var random = new Random(seed);
+        await _process.BusyAsync();
+        int[] flushedBytes = new int[4];
+        using var threads = new IoThreadPool("test-append", flushedBytes.Length);
+        var writing = Task.WhenAll(Enumerable.Range(0, flushedBytes.Length).Select(i => threads.RunAsync(() => Write(i))));
+
+        do
+        {
+            int[] before = [.. flushedBytes];
+            using WalHarness next = _process.Crash(random);
+            for (int i = 0; i < before.Length; i++)
+            {
+                byte[] found = next.Read($"/data/{i}.log");
+                Assert.True(found.Length >= before[i] && !found.AsSpan().ContainsAnyExcept((byte)('a' + i)), $"seed {seed}");
+            }
+        } while (!writing.IsCompleted);
+        await writing;
+
+        void Write(int i)
+        {
+            using ILogFile file = _process.Disk.Open($"/data/{i}.log");
+            for (int count = 1; count <= 1_000; count++)
+            {
+                Append(file, $"{(char)('a' + i)}");
+                Volatile.Write(ref flushedBytes[i], count);
+            }
+        }
+    }
+
+    private static void Append(ILogFile file, string text)
+    {
+        file.Write(Encoding.ASCII.GetBytes(text), file.LengthBytes);
+        file.Flush();
+    }
+
+    private static string Text(byte[] bytes) => Encoding.ASCII.GetString(bytes);
+
+    // The first flush of a handle always goes to the segment.
+    private ILogFile Open(string path, string text)
+    {
+        ILogFile file = _process.Disk.Open(path);
+        Append(file, text);
+        return file;
+    }
+
+    // Leaves "a" in the segment, and the given appends only in the log.
+    private async Task CoverAsync(params string[] appends)
+    {
+        await _process.BusyAsync();
+        using ILogFile file = Open(Segment, "a");
+        Array.ForEach(appends, text => Append(file, text));
+    }
+
+    private SimulatedDisk LoseUnflushed() => Simulated.Crash(new NoSurvivors());
+
+    private sealed class NoSurvivors : Random
+    {
+        public override int Next(int maxValue) => 0;
+    }
+}
