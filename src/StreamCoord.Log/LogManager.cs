@@ -54,7 +54,7 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
         _dataDirectory = dataDirectory;
         Path = System.IO.Path.Combine(dataDirectory, LogLayout.Root);
         var io = new LogIo(options.AppendThreads, options.ReadThreads);
-        _wal = new WriteAheadLog(disk, dataDirectory, options.WalBytes, io.Flushes, time, logger);
+        _wal = new WriteAheadLog(disk, dataDirectory, options, io.Flushes, time, logger);
         _context = new LogContext(
             new WriteAheadDisk(disk, dataDirectory, _wal),
             io,

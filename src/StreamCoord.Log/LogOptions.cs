@@ -26,6 +26,9 @@ public sealed class LogOptions
     /// <value>16 MiB, thousands of flushes per checkpoint. 0, or 1 MiB to 256 MiB.</value>
     public int WalBytes { get; set; } = 16 * 1024 * 1024;
 
+    /// <summary>This many small flushes in ten seconds start the write-ahead log. It stops below a tenth of that.</summary>
+    internal int WalFlushesMin { get; init; } = 500;
+
     /// <summary>Idle time before a partition closes its files. Milliseconds.</summary>
     /// <value>10,000: low-traffic partitions stay open, idle ones use no resources. 100 or more.</value>
     public int IdleCloseMs { get; set; } = 10_000;

@@ -168,7 +168,7 @@ internal sealed class LogHarness : IAsyncDisposable
     /// <summary>Closes the log cleanly and reopens it.</summary>
     public async Task RestartAsync()
     {
-        await Log.CloseAsync();
+        await _managers[^1].DisposeAsync();
         await OpenAsync();
     }
 

@@ -14,6 +14,9 @@ internal sealed class LogModel(LogHarness harness, Random random)
     private long _compactedTo;
     private bool _maintained;
 
+    /// <summary>Omits the steps that expect exact file counts and failures, since the write-ahead log uses the disk too.</summary>
+    public bool HasWal { get; init; }
+
     /// <summary>Applies one random operation to the model and the log.</summary>
     public async Task StepAsync()
     {
@@ -28,7 +31,7 @@ internal sealed class LogModel(LogHarness harness, Random random)
     }
 
     private Task RandomStepAsync() =>
-        random.Next(100) switch
+        random.Next(HasWal ? 91 : 100) switch
         {
             < 45 => AppendAsync(RequiredAcks.All),
             < 60 => AppendAsync(RequiredAcks.Leader),

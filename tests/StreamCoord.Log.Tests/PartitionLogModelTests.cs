@@ -3,7 +3,8 @@ using StreamCoord.TestSupport;
 namespace StreamCoord.Log.Tests;
 
 /// <summary>
-/// Checks random operations on a log against a list model. A failed run prints its seed; set STREAMCOORD_TEST_SEED to repeat it.
+/// Checks random operations on a log against a list model, a third of the runs with a write-ahead log. A failed run prints its seed; set
+/// STREAMCOORD_TEST_SEED to repeat it.
 /// </summary>
 [Trait("Category", "Long")]
 public sealed class PartitionLogModelTests
@@ -36,7 +37,16 @@ public sealed class PartitionLogModelTests
     private static async Task RunAsync(int seed, string cleanupPolicy, string flushMessages)
     {
         var random = new Random(seed);
+        bool hasWal = seed % 3 == 0;
         await using LogHarness harness = await LogHarness.StartAsync(
+            options: new LogOptions
+            {
+                AppendThreads = 1,
+                ReadThreads = 1,
+                MaintenanceBytesPerSecond = 0,
+                WalBytes = hasWal ? 32 * 1024 : 0,
+                WalFlushesMin = 1,
+            },
             configs:
             [
                 ("cleanup.policy", cleanupPolicy),
@@ -50,7 +60,7 @@ public sealed class PartitionLogModelTests
                 ("file.delete.delay.ms", "1000"),
             ]
         );
-        var model = new LogModel(harness, random);
+        var model = new LogModel(harness, random) { HasWal = hasWal };
         for (int step = 0; step < Steps; step++)
         {
             await model.StepAsync();

@@ -13,15 +13,12 @@ namespace StreamCoord.Log.WriteAhead;
 /// </remarks>
 internal sealed partial class WriteAheadLog : IDisposable
 {
-    /// <summary>This many small flushes in one <see cref="Period"/> start the log. It stops below a tenth of that.</summary>
-    public const int FlushesMin = 500;
-
     /// <summary>The longest time between checkpoints.</summary>
     public static readonly TimeSpan Period = TimeSpan.FromSeconds(10);
 
     private readonly ILogDisk _disk;
     private readonly string _directory;
-    private readonly int _sizeBytes;
+    private readonly LogOptions _options;
     private readonly IoThreadPool _threads;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
@@ -51,13 +48,13 @@ internal sealed partial class WriteAheadLog : IDisposable
     /// <summary>Creates the log's state without touching the disk.</summary>
     /// <param name="disk">The file system.</param>
     /// <param name="directory">The data directory.</param>
-    /// <param name="sizeBytes">The size of the file; 0 to only replay an existing one.</param>
+    /// <param name="options">The log options. With a size of 0, an existing file is still replayed.</param>
     /// <param name="threads">Runs checkpoints in the background.</param>
     /// <param name="time">The clock.</param>
     /// <param name="logger">Where failures and recoveries are reported.</param>
-    public WriteAheadLog(ILogDisk disk, string directory, int sizeBytes, IoThreadPool threads, TimeProvider time, ILogger logger)
+    public WriteAheadLog(ILogDisk disk, string directory, LogOptions options, IoThreadPool threads, TimeProvider time, ILogger logger)
     {
-        (_disk, _directory, _sizeBytes, _threads, _time, _logger) = (disk, directory, sizeBytes, threads, time, logger);
+        (_disk, _directory, _options, _threads, _time, _logger) = (disk, directory, options, threads, time, logger);
         Segments = new CoveredSegments(disk, directory);
         _countedSince = time.GetTimestamp();
         _timer = time.CreateTimer(_ => InBackground(EndPeriod), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
@@ -164,7 +161,7 @@ internal sealed partial class WriteAheadLog : IDisposable
     // Requires _gate. Entries are copied from the page cache, so the log is useless where that cannot be read without blocking.
     private void StartIfBusy(ILogFile segment, long position)
     {
-        if (_flushCount == FlushesMin && _sizeBytes > 0 && segment.TryReadCached([0], position))
+        if (_flushCount == _options.WalFlushesMin && _options.WalBytes > 0 && segment.TryReadCached([0], position))
         {
             InBackground(Start);
         }
@@ -186,14 +183,14 @@ internal sealed partial class WriteAheadLog : IDisposable
     private void Start()
     {
         // The last free space is left to the records.
-        if (_file is not null || _disk.MeasureVolume(_directory).UsableBytes < 4L * _sizeBytes)
+        if (_file is not null || _disk.MeasureVolume(_directory).UsableBytes < 4L * _options.WalBytes)
         {
             return;
         }
         _timer.Change(Period, Period);
         try
         {
-            _file = WalFile.Create(_disk, _directory, _sizeBytes);
+            _file = WalFile.Create(_disk, _directory, _options.WalBytes);
         }
         catch (IOException)
         {
@@ -206,7 +203,7 @@ internal sealed partial class WriteAheadLog : IDisposable
 
     private void EndPeriod()
     {
-        if (RestartCount() < FlushesMin / 10 || _file is null)
+        if (RestartCount() < _options.WalFlushesMin / 10 || _file is null)
         {
             Stop();
         }

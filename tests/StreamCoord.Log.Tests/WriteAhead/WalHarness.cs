@@ -14,6 +14,8 @@ internal sealed class WalHarness : IDisposable, ILogger
     public const string WalPath = $"{Root}/{LogLayout.WalFileName}";
     public const int BlocksMax = 14;
 
+    private const int FlushesMin = 50;
+
     private readonly IoThreadPool _threads = new("test-wal", 1);
     private readonly FakeTimeProvider _time = new();
 
@@ -21,7 +23,14 @@ internal sealed class WalHarness : IDisposable, ILogger
     {
         Simulated = simulated;
         simulated.CreateDirectory(Root);
-        Wal = new WriteAheadLog(simulated, Root, sizeBytes, _threads, _time, this);
+        Wal = new WriteAheadLog(
+            simulated,
+            Root,
+            new LogOptions { WalBytes = sizeBytes, WalFlushesMin = FlushesMin },
+            _threads,
+            _time,
+            this
+        );
         Disk = new WriteAheadDisk(simulated, Root, Wal);
     }
 
@@ -43,7 +52,7 @@ internal sealed class WalHarness : IDisposable, ILogger
         Simulated.Overwrite($"{Root}/busy", [1]);
         using (ILogFile file = Simulated.Open($"{Root}/busy"))
         {
-            for (int i = 0; i < WriteAheadLog.FlushesMin; i++)
+            for (int i = 0; i < FlushesMin; i++)
             {
                 Assert.False(Wal.TryCommit("busy", file, position: 0, sizeBytes: 2));
             }
