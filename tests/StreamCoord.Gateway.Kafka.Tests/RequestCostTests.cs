@@ -9,11 +9,17 @@ namespace StreamCoord.Gateway.Kafka.Tests;
 /// <summary>Counts what a request costs a silo process, so that a slower path fails without a timed test.</summary>
 public sealed class RequestCostTests
 {
-    [Fact]
-    public async Task ProduceAndFetch_StayWithinTheirBudgets()
+    /// <summary>A produce writes its segment and index. The write-ahead log adds one cached read and one write.</summary>
+    [Theory]
+    [InlineData(0, 2.9)]
+    [InlineData(16 * 1024 * 1024, 4.9)]
+    public async Task ProduceAndFetch_StayWithinTheirBudgets(int walBytes, double produceFileCallsMax)
     {
         using var directory = new TemporaryDirectory();
-        await using SiloProcess silo = await SiloProcess.StartAsync(directory.Path);
+        await using SiloProcess silo = await SiloProcess.StartAsync(
+            directory.Path,
+            FormattableString.Invariant($"--StreamCoord:Log:WalBytes={walBytes}")
+        );
         await using KafkaClient client = await KafkaClient.ConnectAsync(silo.Kafka);
         await client.CreateTopicAsync("costs");
         byte[] batch = Requests.Batch([.. Enumerable.Repeat(new string('v', 100), 150)]);
@@ -28,7 +34,7 @@ public sealed class RequestCostTests
         TestContext.Current.TestOutputHelper?.WriteLine($"produce {produce}, fetch {fetch}");
         Assert.InRange(produce.AllocatedBytes, 1, 6_000);
         Assert.InRange(produce.WorkItems, 0, 0.9);
-        Assert.InRange(produce.FileCalls, 1, 2.9);
+        Assert.InRange(produce.FileCalls, 1, produceFileCallsMax);
         Assert.InRange(fetch.AllocatedBytes, 1, 6_000);
         Assert.InRange(fetch.WorkItems, 0, 0.9);
         Assert.InRange(fetch.FileCalls, 1, 16);

@@ -10,6 +10,8 @@ internal static class DiskDamage
     {
         string[] segments = node.FindSegments(topicId, partition);
         Assert.True(segments.Length > 2, $"Node {node.Number} has only {segments.Length} segments of {topicId}/{partition}.");
+        // Discards the write-ahead log, which would repair recent damage. Without a power failure, the segments have all its records.
+        File.WriteAllText(Path.Combine(node.DataDirectory, "format-version"), "1\n");
         switch (kind)
         {
             case DiskDamageKind.BitsFlippedInAFinishedSegment:

@@ -159,6 +159,7 @@ internal sealed class SiloOptionsSet
         {
             AppendThreads = settings.Number("Log:AppendThreads", defaults.AppendThreads, int.MinValue, int.MaxValue),
             ReadThreads = settings.Number("Log:ReadThreads", defaults.ReadThreads, int.MinValue, int.MaxValue),
+            WalBytes = settings.Number("Log:WalBytes", defaults.WalBytes, int.MinValue, int.MaxValue),
             GroupBytesMax = settings.Number("Log:GroupBytesMax", defaults.GroupBytesMax, int.MinValue, int.MaxValue),
             QueuedBytesMax = settings.Number("Log:QueuedBytesMax", defaults.QueuedBytesMax, int.MinValue, int.MaxValue),
             IdleCloseMs = settings.Number("Log:IdleCloseMs", defaults.IdleCloseMs, int.MinValue, int.MaxValue),
