@@ -84,6 +84,8 @@ public sealed class ProducerIdsTests
     {
         await using TreeSilo silo = await StartAsync();
         long before = await ClaimTwoBlocksAsync(silo);
+        // The running silo's startup may have read the first block, and could still copy that one.
+        await silo.RestartAsync();
         await silo.MustAsync(new DeleteOperation(Copy), ZNodeCaller.Service);
 
         await silo.RestartAsync();

@@ -5,7 +5,7 @@ namespace StreamCoord.Conformance.Tests.Kafka.Librdkafka;
 /// <summary>Tests a librdkafka consumer without a group: start positions and information about the log.</summary>
 public sealed class ConsumerTests(SharedSilo silo)
 {
-    private const long Start = 1_700_000_000_000;
+    private static readonly long Start = SharedSilo.AnHourAgoMs;
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
 
     [Fact]

@@ -69,7 +69,7 @@ public sealed class ProducerTests(SharedSilo silo)
     public async Task HeadersAndTimestamps_ComeBack()
     {
         string topic = await silo.CreateTopicAsync();
-        var time = new Timestamp(1_700_000_000_123, TimestampType.CreateTime);
+        var time = new Timestamp(SharedSilo.AnHourAgoMs, TimestampType.CreateTime);
         var headers = new Headers
         {
             { "first", "1"u8.ToArray() },
@@ -110,7 +110,7 @@ public sealed class ProducerTests(SharedSilo silo)
             {
                 Key = "k",
                 Value = "v",
-                Timestamp = new Timestamp(1_700_000_000_123, TimestampType.CreateTime),
+                Timestamp = new Timestamp(SharedSilo.AnHourAgoMs, TimestampType.CreateTime),
             }
         );
 
@@ -118,7 +118,7 @@ public sealed class ProducerTests(SharedSilo silo)
         Timestamp read = NextRecord(consumer).Message.Timestamp;
 
         Assert.Equal(TimestampType.LogAppendTime, read.Type);
-        Assert.True(read.UnixTimestampMs > 1_700_000_000_123);
+        Assert.True(read.UnixTimestampMs > SharedSilo.AnHourAgoMs);
         Assert.Equal(read.UnixTimestampMs, delivered.Timestamp.UnixTimestampMs);
     }
 

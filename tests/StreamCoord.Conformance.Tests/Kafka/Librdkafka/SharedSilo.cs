@@ -19,6 +19,9 @@ public sealed class SharedSilo : IAsyncLifetime
     /// <summary>The bootstrap servers.</summary>
     public string Servers => Silo.Kafka;
 
+    /// <summary>A record timestamp in the past that retention, which runs every five minutes, does not delete.</summary>
+    public static long AnHourAgoMs { get; } = TimeProvider.System.GetUtcNow().AddHours(-1).ToUnixTimeMilliseconds();
+
     public async ValueTask InitializeAsync() => Silo = await SiloProcess.StartAsync(_directory.Path);
 
     public async ValueTask DisposeAsync()
