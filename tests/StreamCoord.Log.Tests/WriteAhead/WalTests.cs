@@ -143,6 +143,25 @@ public sealed class WalTests : IDisposable
         Assert.Equal($"a{new string('b', WalHarness.BlocksMax + 1)}c", Text(next.Read(Segment)));
     }
 
+    [Theory]
+    [InlineData(WriteAheadDisk.AppendBytesMax, 16, false)]
+    [InlineData(WriteAheadDisk.AppendBytesMax, 17, true)]
+    [InlineData(WriteAheadDisk.AppendBytesMax + 1, 1, true)]
+    public async Task ALargeAppend_OrOneAfterTwoMegabytes_FlushesItsSegment(int sizeBytes, int count, bool isFlushed)
+    {
+        using var process = new WalHarness(new SimulatedDisk(), sizeBytes: 3 * 1024 * 1024);
+        await process.BusyAsync();
+        using ILogFile file = process.Disk.Open(Segment);
+        Append(file, "a");
+
+        for (int i = 0; i < count; i++)
+        {
+            Append(file, new string('b', sizeBytes));
+        }
+
+        Assert.Equal(isFlushed ? file.LengthBytes : 1, process.Simulated.Crash(new NoSurvivors()).Read(Segment).Length);
+    }
+
     [Fact]
     public async Task AReplay_FlushesABoundedNumberOfSegments()
     {
