@@ -17,10 +17,11 @@ public sealed class RestartTests(TopicsFixture topics)
     {
         (string topic, string group, string key) = (topics.NewName("implied"), topics.NewName("group"), topics.NewName());
         await using Producer producer = topics.Client.CreateProducer();
+        using var deliveries = new Deliveries(topic, key);
         await using (AppCluster before = await topics.StartAppAsync(Configure))
         {
             await producer.ProduceAsync(topic, OutgoingRecord.Of(key, "before"), Stop);
-            await Received.By(key).TakeAsync(1);
+            await deliveries.WaitForAsync(1);
         }
         await producer.ProduceAsync(topic, OutgoingRecord.Of(key, "meanwhile"), Stop);
 

@@ -144,15 +144,37 @@ public sealed class ZNodeStreamTests(TopicsFixture topics)
         (string path, string subscriber) = ($"/{topics.NewName()}", topics.NewName());
         await using AppCluster app = await topics.StartWatchingAsync(1, path);
         await using ZNodeSession session = await topics.Client.OpenSessionAsync(cancellationToken: Stop);
+        using var deliveries = new Deliveries(ZNodeStreamOptions.Namespace, path);
         await app.Watcher(subscriber).SubscribeAsync(path);
         string[] before = await ChangeAsync(session, path, 3);
-        await Received.By(subscriber).TakeAsync(before.Length);
+        await deliveries.WaitForAsync(before.Length);
 
         await app.Cluster.StopSiloAsync(app.Cluster.Silos[0], Stop);
         string[] meanwhile = await ChangeAsync(session, $"{path}/below", 3);
         await app.Cluster.StartAdditionalSiloAsync();
 
         Assert.Equal([.. before, .. meanwhile], await Received.By(subscriber).TakeAsync(before.Length + meanwhile.Length));
+    }
+
+    [Fact]
+    public async Task AnAppThatStopsDuringADelivery_GetsThatTransactionAgain()
+    {
+        (string path, string subscriber) = ($"/{topics.NewName()}", topics.NewName());
+        await using AppCluster app = await topics.StartWatchingAsync(1, path);
+        await using ZNodeSession session = await topics.Client.OpenSessionAsync(cancellationToken: Stop);
+        using var deliveries = new Deliveries(ZNodeStreamOptions.Namespace, path);
+        var isDelivering = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        Received.By(subscriber).Before = change =>
+            change == $"Deleted {path}/0" && isDelivering.TrySetResult() ? deliveries.AgentStopped : Task.CompletedTask;
+        await app.Watcher(subscriber).SubscribeAsync(path);
+        string[] changes = await ChangeAsync(session, path, 3);
+        await isDelivering.Task.WaitAsync(ConsumerReads.Limit, Stop);
+
+        await app.Cluster.StopSiloAsync(app.Cluster.Silos[0], Stop);
+        await app.Cluster.StartAdditionalSiloAsync();
+
+        // The last transaction has three changes, and the silo stopped during the second.
+        Assert.Equal([.. changes[..^1], .. changes[^3..]], await Received.By(subscriber).TakeAsync(changes.Length + 2));
     }
 
     [Fact]
