@@ -1,3 +1,6 @@
+using Microsoft.Extensions.Time.Testing;
+using StreamCoord.Log.Appending;
+using StreamCoord.Log.Storage;
 using StreamCoord.Partitions;
 
 namespace StreamCoord.Log.Tests;
@@ -15,7 +18,7 @@ public sealed class AppendGateTests
         await using LogHarness harness = await LogHarness.StartAsync();
         Assert.True(harness.Gate.TryClose(_holder, Limit));
         Task<AppendReply>[] appends = [.. Enumerable.Range(0, 5).Select(i => harness.AppendAsync(harness.Record($"value {i}")))];
-        await PassAppendThreadAsync(harness);
+        await PassAsync(harness.Io.Appends);
         Assert.All(appends, append => Assert.False(append.IsCompleted));
         Assert.Equal(Offset.Zero, harness.Log.EndOffset);
 
@@ -25,12 +28,50 @@ public sealed class AppendGateTests
     }
 
     [Fact]
+    public async Task AnAppendAfterItCloses_DoesNotJoinAGroupThatIsGathering()
+    {
+        using var threads = new IoThreadPool("append", 1);
+        var gate = new AppendGate(new FakeTimeProvider());
+        var clock = new WatchedClock();
+        List<PendingAppend> written = [];
+        PendingAppend[] appends = [.. Enumerable.Range(0, 3).Select(_ => new PendingAppend([], 1, RequiredAcks.All, -1, default))];
+        AppendQueue queue = null!;
+        queue = new AppendQueue(threads, clock, 1_000, 1_000, Write, gate);
+
+        queue.TryEnqueue(appends[0]);
+        await PassAsync(threads);
+
+        Assert.Equal([appends[0]], written);
+        Assert.True(gate.Open(_holder));
+        await PassAsync(threads);
+        Assert.Equal(appends, written);
+
+        bool Write(IReadOnlyList<PendingAppend> group)
+        {
+            written.AddRange(group);
+            if (written.Count == 1)
+            {
+                queue.TryEnqueue(appends[1]);
+                // The queue reads the clock once when this write ends, and again when it starts to gather the next group.
+                clock.OnRead = () => clock.OnRead = CloseAndAppend;
+            }
+            return true;
+        }
+
+        void CloseAndAppend()
+        {
+            gate.TryClose(_holder, Limit);
+            queue.TryEnqueue(appends[2]);
+        }
+    }
+
+    [Fact]
     public async Task ItOpensByItself_AndSaysSoToItsHolder()
     {
         await using LogHarness harness = await LogHarness.StartAsync();
         Assert.True(harness.Gate.TryClose(_holder, Limit));
         Task<AppendReply> append = harness.AppendAsync(harness.Record("value"));
-        await PassAppendThreadAsync(harness);
+        await PassAsync(harness.Io.Appends);
         Assert.False(append.IsCompleted);
 
         harness.Time.Advance(Limit);
@@ -65,9 +106,22 @@ public sealed class AppendGateTests
     }
 
     // Waits for all work already queued on the append thread.
-    private static async Task PassAppendThreadAsync(LogHarness harness)
+    private static async Task PassAsync(IoThreadPool threads)
     {
-        await harness.Io.Appends.RunAsync(() => { });
-        await harness.Io.Appends.RunAsync(() => { });
+        await threads.RunAsync(() => { });
+        await threads.RunAsync(() => { });
+    }
+
+    private sealed class WatchedClock : TimeProvider
+    {
+        /// <summary>Runs once, at the next reading.</summary>
+        public Action? OnRead { get; set; }
+
+        public override long GetTimestamp()
+        {
+            (Action? action, OnRead) = (OnRead, null);
+            action?.Invoke();
+            return 0;
+        }
     }
 }

@@ -8,7 +8,7 @@ namespace StreamCoord.Log.Appending;
 /// </summary>
 /// <remarks>
 /// Owns the bounded queue. Thread-safe. <c>write</c> runs with one group at a time, on an append thread or a thread borrowed in its place.
-/// It is responsible for completing its appends, and returns whether it flushed. Holds no thread or buffer while the queue is empty or
+/// It is responsible for completing its appends, and returns whether it flushed. Holds no thread while the queue is empty or
 /// <c>gate</c> is closed.
 /// </remarks>
 internal sealed class AppendQueue(
@@ -35,7 +35,7 @@ internal sealed class AppendQueue(
     // The appends that are not yet in a group, in log order.
     private readonly Queue<PendingAppend> _queue = [];
 
-    // The group being written. Used only by Run.
+    // The group being written, or waiting at the gate. Used only by Run.
     private readonly List<PendingAppend> _group = [];
 
     // The total size of _queue. Exceeds queuedBytesMax only for a single oversized append.
@@ -95,11 +95,17 @@ internal sealed class AppendQueue(
     {
         do
         {
+            if (_group.Count == 0)
+            {
+                AwaitReturningCallers();
+                TakeGroup();
+            }
+            // Checked after the group is complete, so that it has no append from after the gate closed.
             if (gate is not null && gate.TryPark(() => threads.Post(this)))
             {
                 return;
             }
-            List<PendingAppend> answered = WriteOneGroup();
+            List<PendingAppend> answered = WriteGroup();
             bool isIdle;
             lock (_gate)
             {
@@ -124,10 +130,8 @@ internal sealed class AppendQueue(
     }
 
     // Returns the appends whose callers must still be resumed.
-    private List<PendingAppend> WriteOneGroup()
+    private List<PendingAppend> WriteGroup()
     {
-        AwaitReturningCallers();
-        TakeGroup();
         long started = time.GetTimestamp();
         bool flushed = write(_group);
         _lastWrite = time.GetElapsedTime(started);
