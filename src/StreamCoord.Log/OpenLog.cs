@@ -32,6 +32,10 @@ internal sealed class OpenLog
     // When the active segment was created or opened, on the steady clock. Guarded by the log's lock.
     private long _activeSinceMs;
 
+    // True if recovery found the active segment empty, so its creation may have been interrupted. A segment with data has a durable name.
+    // Guarded by the log's lock.
+    private bool _isActiveNameInDoubt;
+
     // Set under the log's lock, before the segments are retired; any thread may read it.
     private volatile bool _isReleased;
 
@@ -106,6 +110,7 @@ internal sealed class OpenLog
         StartOffset = startOffset;
         EndOffset = endOffset;
         (FlushedOffset, _flushedPosition) = (endOffset, Segments is [.., Segment active] ? active.SizeBytes : 0);
+        _isActiveNameInDoubt = Segments is [.., { SizeBytes: 0 }];
         CleanedTo = state?.CleanedTo ?? Offset.Zero;
         GapsBelow = state?.GapsBelow ?? Offset.Zero;
     }
@@ -165,6 +170,17 @@ internal sealed class OpenLog
             _context.Metrics.Flushed(_context.Time.GetElapsedTime(started));
             (FlushedOffset, _flushedPosition) = (end, Segments[^1].SizeBytes);
         }
+    }
+
+    /// <summary>Returns the active segment for a write, after making its name durable if necessary.</summary>
+    public Segment PrepareWrite()
+    {
+        if (_isActiveNameInDoubt)
+        {
+            _context.Disk.FlushDirectory(Directory);
+            _isActiveNameInDoubt = false;
+        }
+        return Segments[^1];
     }
 
     /// <summary>Seals the active segment and starts a new one, unless it is empty.</summary>

@@ -183,7 +183,7 @@ internal sealed class BatchAppender(OpenLog log)
         }
         try
         {
-            Segment active = log.Segments[^1];
+            Segment active = log.PrepareWrite();
             active.MarkTail(_gatheredHeaders[0].BaseOffset);
             active.Write(_gathered);
             active.Validated.Add(active.SizeBytes, active.SizeBytes + _gatheredBytes);

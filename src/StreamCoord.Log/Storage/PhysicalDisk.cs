@@ -13,8 +13,14 @@ public sealed class PhysicalDisk : ILogDisk
     // The files opened and not yet disposed. Updated atomically.
     private int _openFiles;
 
+    // The parent of the last directory created, which is durable. Saves listing a topic's partitions for each new one.
+    private volatile string? _lastParent;
+
     /// <summary>False selects the portable .NET calls, as on Windows and macOS. Tests set it to run them on Linux.</summary>
     internal bool UsesLinuxCalls { get; init; } = OperatingSystem.IsLinux();
+
+    /// <summary>Called after each <see cref="FlushDirectory"/>, which tests cannot observe otherwise.</summary>
+    internal Action<string>? DirectoryFlushed { get; init; }
 
     /// <inheritdoc/>
     public bool IsNearFileLimit => Volatile.Read(ref _openFiles) > OpenFilesMax;
@@ -60,17 +66,24 @@ public sealed class PhysicalDisk : ILogDisk
     /// <inheritdoc/>
     public void CreateDirectory(string path)
     {
-        if (!Directory.Exists(path) && Path.GetDirectoryName(path) is { } parent)
+        // Existence does not prove durability: another thread, or a killed process, may not have flushed the parent. An entry does,
+        // because entries are added only after this method returns.
+        if (!HasEntries(path) && Path.GetDirectoryName(Path.GetFullPath(path)) is { } parent)
         {
-            CreateDirectory(parent);
+            if (parent != _lastParent)
+            {
+                CreateDirectory(parent);
+            }
             Directory.CreateDirectory(path);
             FlushDirectory(parent);
+            _lastParent = parent;
         }
     }
 
     /// <inheritdoc/>
     public void DeleteDirectory(string path)
     {
+        _lastParent = null;
         if (Directory.Exists(path))
         {
             Directory.Delete(path, recursive: true);
@@ -91,6 +104,7 @@ public sealed class PhysicalDisk : ILogDisk
                 RandomAccess.FlushToDisk(handle);
             }
         }
+        DirectoryFlushed?.Invoke(path);
     }
 
     /// <inheritdoc/>
@@ -113,6 +127,8 @@ public sealed class PhysicalDisk : ILogDisk
             return [];
         }
     }
+
+    private static bool HasEntries(string path) => Directory.Exists(path) && Directory.EnumerateFileSystemEntries(path).Any();
 
     private PhysicalFile Track(SafeFileHandle handle)
     {

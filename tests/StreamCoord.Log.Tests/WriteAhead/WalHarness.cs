@@ -60,6 +60,16 @@ internal sealed class WalHarness : IDisposable, ILogger
         await SettleAsync();
     }
 
+    /// <summary>Opens or creates a segment and makes its name durable, as a partition's log does before it writes.</summary>
+    public ILogFile OpenSegment(string path)
+    {
+        string directory = Path.GetDirectoryName(path)!;
+        Disk.CreateDirectory(directory);
+        ILogFile file = Disk.Open(path);
+        Disk.FlushDirectory(directory);
+        return file;
+    }
+
     /// <summary>Waits for the background work that was started so far.</summary>
     public Task SettleAsync() => _threads.RunAsync(() => { });
 

@@ -126,8 +126,7 @@ public sealed class WalModelTests
         public void Open(WalHarness process)
         {
             _file?.Dispose();
-            process.Disk.CreateDirectory(System.IO.Path.GetDirectoryName(path)!);
-            _file = process.Disk.Open(path);
+            _file = process.OpenSegment(path);
         }
 
         public void Recover(WalHarness process)

@@ -151,7 +151,7 @@ public sealed class WalTests : IDisposable
     {
         using var process = new WalHarness(new SimulatedDisk(), sizeBytes: 3 * 1024 * 1024);
         await process.BusyAsync();
-        using ILogFile file = process.Disk.Open(Segment);
+        using ILogFile file = process.OpenSegment(Segment);
         Append(file, "a");
 
         for (int i = 0; i < count; i++)
@@ -217,7 +217,7 @@ public sealed class WalTests : IDisposable
 
         void Write(int i)
         {
-            using ILogFile file = _process.Disk.Open($"/data/{i}.log");
+            using ILogFile file = _process.OpenSegment($"/data/{i}.log");
             for (int count = 1; count <= 1_000; count++)
             {
                 Append(file, $"{(char)('a' + i)}");
@@ -237,7 +237,7 @@ public sealed class WalTests : IDisposable
     // The first flush of a handle always goes to the segment.
     private ILogFile Open(string path, string text)
     {
-        ILogFile file = _process.Disk.Open(path);
+        ILogFile file = _process.OpenSegment(path);
         Append(file, text);
         return file;
     }

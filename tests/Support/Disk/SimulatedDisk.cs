@@ -4,14 +4,18 @@ using StreamCoord.Partitions;
 namespace StreamCoord.TestSupport.Disk;
 
 /// <summary>
-/// An in-memory file system with fault injection: it can fill up, fail a flush, and lose any unflushed data in a crash. File names are
-/// durable immediately (as with kill -9), contents only after a flush (as with a power failure). Thread-safe.
+/// An in-memory file system with fault injection: it can fill up, fail a flush, and lose any unflushed data in a crash. A file's
+/// contents are durable after its flush, and a new file's name after its directory's. Renames, deletions and directories are durable
+/// immediately. Thread-safe.
 /// </summary>
 public sealed class SimulatedDisk : ILogDisk
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<string, SimulatedFile> _files = [];
     private readonly HashSet<string> _directories = [];
+
+    // The files created since their directory was last flushed.
+    private readonly HashSet<string> _unflushedNames = [];
 
     /// <summary>The limit on the total size of all files. A write that exceeds it is truncated and fails.</summary>
     public long CapacityBytes { get; set; } = long.MaxValue;
@@ -63,7 +67,7 @@ public sealed class SimulatedDisk : ILogDisk
     public long ReadBytes { get; private set; }
 
     /// <summary>
-    /// Returns the disk after a crash: all flushed data, plus the unflushed bytes that <paramref name="random"/> selects.
+    /// Returns the disk after a crash: all flushed data, plus the unflushed files and bytes that <paramref name="random"/> selects.
     /// </summary>
     public SimulatedDisk Crash(Random random)
     {
@@ -73,7 +77,10 @@ public sealed class SimulatedDisk : ILogDisk
             next._directories.UnionWith(_directories);
             foreach ((string path, SimulatedFile file) in _files.OrderBy(pair => pair.Key, StringComparer.Ordinal))
             {
-                next._files[path] = new SimulatedFile(file.ContentAfterCrash(random));
+                if (!_unflushedNames.Contains(path) || random.Next(2) == 0)
+                {
+                    next._files[path] = new SimulatedFile(file.ContentAfterCrash(random));
+                }
             }
             return next;
         }
@@ -94,6 +101,7 @@ public sealed class SimulatedDisk : ILogDisk
         lock (_gate)
         {
             _files[path] = new SimulatedFile(content);
+            _unflushedNames.Remove(path);
         }
     }
 
@@ -119,6 +127,7 @@ public sealed class SimulatedDisk : ILogDisk
                 SpendChange();
                 file = new SimulatedFile([]);
                 _files.Add(path, file);
+                _unflushedNames.Add(path);
             }
             return OpenExisting(file);
         }
@@ -146,6 +155,7 @@ public sealed class SimulatedDisk : ILogDisk
         {
             SpendChange();
             _files[newPath] = _files.Remove(path, out SimulatedFile? file) ? file : throw new FileNotFoundException(path);
+            _unflushedNames.Remove(newPath);
         }
     }
 
@@ -189,6 +199,8 @@ public sealed class SimulatedDisk : ILogDisk
             {
                 throw new DirectoryNotFoundException(path);
             }
+            SpendChange();
+            _unflushedNames.RemoveWhere(file => Path.GetDirectoryName(file) == path);
         }
     }
 

@@ -1,0 +1,82 @@
+using StreamCoord.Log.Storage;
+using StreamCoord.TestSupport;
+
+namespace StreamCoord.Log.Tests;
+
+/// <summary>A record is acknowledged only when the names of its segment and directories are durable too.</summary>
+public sealed class DirectoryDurabilityTests : IDisposable
+{
+    private readonly TemporaryDirectory _root = new();
+    private readonly List<string> _flushed = [];
+
+    public DirectoryDurabilityTests() => File.WriteAllText(_root.Combine("identity"), "");
+
+    [Fact]
+    public void CreateDirectory_FlushesTheParentOfEachNewDirectory_Once()
+    {
+        PhysicalDisk disk = NewDisk();
+
+        disk.CreateDirectory(_root.Combine("logs/topic/0"));
+        disk.CreateDirectory(_root.Combine("logs/topic/1"));
+
+        Assert.Equal([".", "logs", "logs/topic", "logs/topic"], _flushed);
+    }
+
+    // Another thread or a killed process has created the directory, but not flushed its parent.
+    [Theory]
+    [InlineData("logs", ".", "logs", "logs/topic")]
+    [InlineData("logs/topic", "logs", "logs/topic")]
+    [InlineData("logs/topic/0", "logs/topic")]
+    public void CreateDirectory_FinishesAnInterruptedCreation(string created, params string[] expected)
+    {
+        Directory.CreateDirectory(_root.Combine(created));
+
+        NewDisk().CreateDirectory(_root.Combine("logs/topic/0"));
+
+        Assert.Equal(expected, _flushed);
+    }
+
+    [Fact]
+    public void CreateDirectory_AfterADeletion_FlushesAgain()
+    {
+        PhysicalDisk disk = NewDisk();
+        disk.CreateDirectory(_root.Combine("topic/0"));
+        disk.CreateDirectory(_root.Combine("topic/1"));
+        disk.DeleteDirectory(_root.Combine("topic"));
+        Directory.CreateDirectory(_root.Combine("topic"));
+        _flushed.Clear();
+
+        disk.CreateDirectory(_root.Combine("topic/0"));
+
+        Assert.Equal([".", "topic"], _flushed);
+    }
+
+    [Fact]
+    public async Task AnAppendAfterAKill_SurvivesAPowerFailure()
+    {
+        int seed = TestSeed.Next();
+        // Each append starts a segment, so the kills hit every step of creating the first and a later one.
+        for (int changes = 0; changes < 24; changes++)
+        {
+            await using LogHarness harness = await LogHarness.StartAsync(configs: ("segment.bytes", "100"));
+            harness.Simulated.ChangesLeft = changes;
+            await harness.AppendAsync(harness.Record("first"));
+            await harness.AppendAsync(harness.Record("second"));
+            harness.Simulated.ChangesLeft = long.MaxValue;
+            await harness.OpenAsync();
+
+            Assert.Equal(ErrorCode.None, (await harness.AppendAsync(harness.Record("last"))).Error);
+
+            for (int crash = 0; crash < 8; crash++)
+            {
+                await using LogHarness after = await LogHarness.StartAsync(harness.Simulated.Crash(new Random(seed + crash)));
+                Assert.True(await after.ReadAllAsync() is [.., (_, { Value: "last" })], $"seed {seed}, killed after {changes} changes");
+            }
+        }
+    }
+
+    public void Dispose() => _root.Dispose();
+
+    private PhysicalDisk NewDisk() =>
+        new() { DirectoryFlushed = path => _flushed.Add(Path.GetRelativePath(_root.Path, path).Replace('\\', '/')) };
+}
