@@ -128,6 +128,11 @@ public sealed partial class PartitionLog
     /// </summary>
     public Action? Moved { get; set; }
 
+    /// <summary>
+    /// Called when an offset, <see cref="DamagedFrom"/> or <see cref="IsDiskFailing"/> may have changed. Must not block.
+    /// </summary>
+    public Action? Changed { get; set; }
+
     /// <summary>The highest epoch ever stored or started in this log. Known after <see cref="RecoverAsync"/>.</summary>
     public LeaderEpoch LastEpoch => Term.LastEpoch;
 
@@ -573,6 +578,7 @@ public sealed partial class PartitionLog
         bool isMoved = Positions.Show(log, Config.WaitsForFlush);
         Activity?.Touch();
         SettleCommitted();
+        Changed?.Invoke();
         if (isMoved)
         {
             UnchangedSegments = null;
@@ -830,6 +836,7 @@ public sealed partial class PartitionLog
     {
         bool isMoved = Positions.LowerTo(end);
         Term.Uncommitted.RefuseFrom(end, error, message);
+        Changed?.Invoke();
         if (isMoved)
         {
             UnchangedSegments = null;

@@ -21,6 +21,13 @@ public sealed class FollowerReplica
     // When the lease granted to the leader expires, on the local clock. No takeover starts earlier.
     private long _grantedUntilMs;
 
+    // The shared lease that this replica has joined, or null. Its renewals extend the granted lease too. The leader counts on that until
+    // it sends another push, so leaving it at any other time must end it.
+    private LeaseGrant? _grant;
+
+    // The highest push number seen in this epoch. Only that push decides about _grant.
+    private long _newestNumber = -1;
+
     // While true, all pushes are fenced.
     private bool _isTakingOver;
 
@@ -43,6 +50,15 @@ public sealed class FollowerReplica
 
     /// <summary>This replica.</summary>
     public ReplicaId Self { get; }
+
+    /// <summary>The node's shared leases. If null, this replica joins none.</summary>
+    public LeaseGrants? Grants { get; init; }
+
+    /// <summary>True if a shared lease replaces the leader's heartbeats. Nothing is then due until it ends or the log changes.</summary>
+    public bool IsIdle => _grant is { IsActive: true } && !HasLostRecords && !IsReleased;
+
+    /// <summary>True if a failed flush has removed records that the leader takes for replicated.</summary>
+    public bool HasLostRecords => _log.EndOffset < _matchedTo;
 
     /// <summary>The highest known leader epoch.</summary>
     public LeaderEpoch Epoch { get; private set; }
@@ -71,7 +87,11 @@ public sealed class FollowerReplica
             return PushVerdict.Refused(PushOutcome.Fenced);
         }
         Learn(push.Epoch);
-        _grantedUntilMs = Math.Max(_grantedUntilMs, nowMs + _options.LeaseMs + _options.ClockDriftMs);
+        _grantedUntilMs = GrantedUntilMs(renewedMs: nowMs);
+        if (push.Number > _newestNumber)
+        {
+            (_newestNumber, _grant) = (push.Number, null);
+        }
         // A reset push also keeps matching batches, because it may be a delayed push and they may have been acknowledged since.
         return push.IsReset || Matches(push) ? Compare(push) : PushVerdict.Refused(PushOutcome.Diverged);
     }
@@ -85,7 +105,10 @@ public sealed class FollowerReplica
         Offset acknowledged = result == PushOutcome.Accepted ? Accept(push) : Offset.None;
         Offset resumeAt = result == PushOutcome.Diverged ? ResumePoint(push) : Offset.None;
         LeaderEpoch resumeEpoch = resumeAt == Offset.None ? LeaderEpoch.Unknown : _log.EpochBefore(resumeAt);
-        return new PushReply(result, Self, Epoch, push.Number, push.SentAtMs, acknowledged, _log.EndOffset, resumeAt, resumeEpoch);
+        return new PushReply(result, Self, Epoch, push.Number, push.SentAtMs, acknowledged, _log.EndOffset, resumeAt, resumeEpoch)
+        {
+            Grant = result == PushOutcome.Accepted ? TryJoinSharedLease(push)?.Id : null,
+        };
     }
 
     /// <summary>Builds the reply to an accepted push that could not be written because the disk is failing.</summary>
@@ -103,7 +126,7 @@ public sealed class FollowerReplica
         );
 
     /// <summary>True if no lease that this replica may have granted prevents a takeover.</summary>
-    public bool MayTakeOver(long nowMs) => _isTakingOver || nowMs >= _grantedUntilMs;
+    public bool MayTakeOver(long nowMs) => _isTakingOver || nowMs >= GrantedUntilMs(_grant?.RenewedMs ?? long.MinValue);
 
     /// <summary>
     /// Starts a takeover if the granted lease has expired. The replica then rejects all pushes, and so grants no new lease, until it leads
@@ -111,8 +134,26 @@ public sealed class FollowerReplica
     /// </summary>
     public bool TryBeginTakeOver(long nowMs)
     {
-        _isTakingOver |= MayTakeOver(nowMs);
+        if (MayTakeOver(nowMs))
+        {
+            EndSharedLease();
+            // A renewal may have arrived since the first check.
+            _isTakingOver = MayTakeOver(nowMs);
+        }
         return _isTakingOver;
+    }
+
+    /// <summary>
+    /// Ends the shared lease that this replica has joined, so that the leader sends heartbeats again. Call it when their replies would have
+    /// changed, and before discarding this instance.
+    /// </summary>
+    public void EndSharedLease()
+    {
+        if (_grant is { } grant)
+        {
+            grant.End();
+            (_grantedUntilMs, _grant) = (GrantedUntilMs(grant.RenewedMs), null);
+        }
     }
 
     /// <summary>Returns the epoch to claim.</summary>
@@ -154,7 +195,8 @@ public sealed class FollowerReplica
     {
         if (tableEpoch > Epoch)
         {
-            (Epoch, _matchedTo, IsReleased) = (tableEpoch, Offset.Zero, false);
+            EndSharedLease();
+            (Epoch, _matchedTo, _newestNumber, IsReleased) = (tableEpoch, Offset.Zero, -1, false);
         }
     }
 
@@ -163,9 +205,14 @@ public sealed class FollowerReplica
     {
         if (epoch == Epoch)
         {
-            (_grantedUntilMs, IsReleased) = (long.MinValue, true);
+            (_grantedUntilMs, _grant, IsReleased) = (long.MinValue, null, true);
         }
     }
+
+    private long GrantedUntilMs(long renewedMs) => Math.Max(_grantedUntilMs, renewedMs + _options.LeaseMs + _options.ClockDriftMs);
+
+    private LeaseGrant? TryJoinSharedLease(Push push) =>
+        push.IdleLeader is { } leader && push.Number == _newestNumber && !_isTakingOver ? _grant ??= Grants?.To(leader) : null;
 
     private bool Matches(Push push) =>
         push.From <= CommittedFloor || (push.From <= _log.EndOffset && _log.EpochBefore(push.From) == push.EpochBefore);

@@ -76,6 +76,9 @@ public sealed class LeaderReplica
     /// <summary>The leader epoch.</summary>
     public LeaderEpoch Epoch { get; }
 
+    /// <summary>The node's shared leases. If null, an idle partition keeps sending its own heartbeats.</summary>
+    public SharedLeases? Leases { get; init; }
+
     /// <summary>The last in-sync set seen in the table.</summary>
     public InSyncSet InSync { get; private set; }
 
@@ -178,6 +181,12 @@ public sealed class LeaderReplica
             member == Self || (ProgressOf(member)?.AnsweredSentMs is { } sentMs && nowMs < sentMs + _options.LeaseMs)
         );
 
+    /// <summary>
+    /// True if shared leases replace all heartbeats, and nothing else is due. That stays so until the log or this instance is changed, or
+    /// one of those leases ends.
+    /// </summary>
+    public bool IsIdle(long nowMs) => !IsDeposed && !HasEligible && Pending is null && _peers.Values.All(IsIdle) && !IsChangeDue(nowMs);
+
     /// <summary>True if the node is not in sync, so commits do not wait for it.</summary>
     public bool IsCatchingUp(NodeId node) => !Possible.Any(member => member.Node == node);
 
@@ -206,13 +215,17 @@ public sealed class LeaderReplica
         }
         bool isReset = peer.NextOffset < _log.StartOffset;
         Offset from = isReset ? _log.StartOffset : peer.NextOffset;
+        bool isIdle = Leases is not null && nowMs >= peer.DueMs && HasEverything(peer);
         return new PushPlan(
             node,
             peer.Begin(nowMs + _options.HeartbeatMs),
             from,
             HasBatches: isReset || (!peer.IsProbing && from < _log.EndOffset),
             isReset
-        );
+        )
+        {
+            IsIdle = isIdle,
+        };
     }
 
     /// <summary>Builds a planned push.</summary>
@@ -221,9 +234,11 @@ public sealed class LeaderReplica
     /// <param name="nowMs">The monotonic clock, read before the push is sent.</param>
     public Push Send(PushPlan plan, IReadOnlyList<BatchMark> batches, long nowMs)
     {
+        // Read once, because retention does not take the owner's lock.
+        Offset start = _log.StartOffset;
         if (_peers.TryGetValue(plan.Node, out PeerProgress? peer))
         {
-            peer.Sent(batches.Count > 0 ? batches[^1].NextOffset : peer.NextOffset, HighWatermark);
+            peer.Sent(batches.Count > 0 ? batches[^1].NextOffset : peer.NextOffset, HighWatermark, start);
         }
         return new Push
         {
@@ -235,7 +250,8 @@ public sealed class LeaderReplica
             IsReset = plan.IsReset,
             Batches = batches,
             HighWatermark = HighWatermark,
-            StartOffset = _log.StartOffset,
+            StartOffset = start,
+            IdleLeader = plan.IsIdle ? Self : null,
         };
     }
 
@@ -274,6 +290,10 @@ public sealed class LeaderReplica
         Offset from = reply.Outcome == PushOutcome.Diverged ? Offset.Min(plan.From, _log.EndOf(reply.ResumeEpoch)) : plan.From;
         peer.Answered(reply, from, nowMs);
         peer.NoteEnd(_log.EndOffset, nowMs);
+        if (reply.Grant is { } grant && reply.Number == peer.NextNumber - 1 && HasEverything(peer))
+        {
+            peer.Lease = Leases?.Of(plan.Node, grant, nowMs);
+        }
         Advance();
     }
 
@@ -364,8 +384,19 @@ public sealed class LeaderReplica
     private bool IsDue(PeerProgress peer, long nowMs)
     {
         bool hasNews = !peer.IsProbing && peer.NextOffset < _log.EndOffset && peer.InFlightCount < _options.PushesUnderWayMax;
-        return hasNews || OwesCommits(peer) || (peer.InFlightCount == 0 && nowMs >= peer.DueMs);
+        return hasNews || OwesCommits(peer) || (peer.InFlightCount == 0 && nowMs >= peer.DueMs && !IsIdle(peer));
     }
+
+    private bool HasEverything(PeerProgress peer) =>
+        peer is { IsProbing: false, IsUnreachable: false, IsImpaired: false, InFlightCount: 0 }
+        && peer.AcknowledgedOffset == _log.EndOffset
+        && HighWatermark == _log.EndOffset;
+
+    // A heartbeat would repeat the last one.
+    private bool IsIdle(PeerProgress peer) =>
+        peer.Lease is { IsEnded: false }
+        && HasEverything(peer)
+        && (peer.SentHighWatermark, peer.SentStartOffset) == (HighWatermark, _log.StartOffset);
 
     private bool OwesCommits(PeerProgress peer) =>
         (peer.HasReaders || _options.IsReadEverywhere)

@@ -20,6 +20,10 @@ internal sealed class PeerProgress
     private Offset _endAtLastReply = Offset.None;
     private long _lastReplyMs;
 
+    // Like their properties, but without the renewals of Lease.
+    private long? _answeredSentMs;
+    private long _caughtUpMs;
+
     public PeerProgress(Offset next, long nowMs, long firstNumber)
     {
         (NextOffset, DueMs, CaughtUpMs, FirstNumber, NextNumber) = (next, nowMs, nowMs, firstNumber, firstNumber);
@@ -48,11 +52,18 @@ internal sealed class PeerProgress
     /// <summary>When the next push is due even without new records.</summary>
     public long DueMs { get; private set; }
 
-    /// <summary>The send time of the newest push that got a reply, on the leader's clock.</summary>
-    public long? AnsweredSentMs { get; private set; }
+    /// <summary>The shared lease that the follower joined in reply to the latest push, or null.</summary>
+    public SharedLease? Lease { get; set; }
+
+    /// <summary>The send time of the newest push or renewal that got a reply, on the leader's clock.</summary>
+    public long? AnsweredSentMs => Lease?.ConfirmedSentMs > _answeredSentMs ? Lease.ConfirmedSentMs : _answeredSentMs;
 
     /// <summary>When the follower was last known to be caught up; <see cref="long.MinValue"/> if its new replica never was.</summary>
-    public long CaughtUpMs { get; set; }
+    public long CaughtUpMs
+    {
+        get => Math.Max(_caughtUpMs, Lease?.ConfirmedSentMs ?? long.MinValue);
+        set => _caughtUpMs = value;
+    }
 
     /// <summary>True if the node was declared dead and has not replied since.</summary>
     public bool IsUnreachable { get; set; }
@@ -66,6 +77,9 @@ internal sealed class PeerProgress
     /// <summary>The last high watermark sent, whether or not it arrived.</summary>
     public Offset SentHighWatermark { get; private set; } = Offset.None;
 
+    /// <summary>The last log start offset sent, whether or not it arrived.</summary>
+    public Offset SentStartOffset { get; private set; } = Offset.None;
+
     /// <summary>The next push's number.</summary>
     public long NextNumber { get; private set; }
 
@@ -75,13 +89,15 @@ internal sealed class PeerProgress
     /// <summary>Registers a push as in flight and returns its number.</summary>
     public long Begin(long dueMs)
     {
-        DueMs = dueMs;
+        // The follower leaves the shared lease when this push arrives, so later renewals must not count.
+        (_answeredSentMs, _caughtUpMs, Lease, DueMs) = (AnsweredSentMs, CaughtUpMs, null, dueMs);
         _inFlight.Add(NextNumber);
         return NextNumber++;
     }
 
-    /// <summary>Records the end offset and high watermark of a sent push.</summary>
-    public void Sent(Offset next, Offset highWatermark) => (NextOffset, SentHighWatermark) = (Offset.Max(NextOffset, next), highWatermark);
+    /// <summary>Records the offsets of a sent push.</summary>
+    public void Sent(Offset next, Offset highWatermark, Offset start) =>
+        (NextOffset, SentHighWatermark, SentStartOffset) = (Offset.Max(NextOffset, next), highWatermark, start);
 
     /// <summary>Rewinds and starts probing after a push failed or timed out.</summary>
     public void Failed(long number, Offset from, long dueMs)
@@ -102,7 +118,7 @@ internal sealed class PeerProgress
         }
         (Replica, IsUnreachable) = (reply.Replica, false);
         _inFlight.Remove(reply.Number);
-        AnsweredSentMs = Math.Max(AnsweredSentMs ?? long.MinValue, reply.SentAtMs);
+        _answeredSentMs = Math.Max(_answeredSentMs ?? long.MinValue, reply.SentAtMs);
         if (reply.Number < _newestReply)
         {
             return;
@@ -155,7 +171,7 @@ internal sealed class PeerProgress
     // The node has a new data directory, so its earlier acknowledgments no longer apply.
     private void Forget()
     {
-        (AcknowledgedOffset, IsImpaired, AnsweredSentMs, CaughtUpMs) = (Offset.None, false, null, long.MinValue);
+        (AcknowledgedOffset, IsImpaired, Lease, _answeredSentMs, CaughtUpMs) = (Offset.None, false, null, null, long.MinValue);
         _endAtLastReply = Offset.None;
     }
 }

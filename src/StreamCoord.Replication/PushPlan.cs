@@ -6,4 +6,8 @@ namespace StreamCoord.Replication;
 /// <param name="From">The start offset.</param>
 /// <param name="HasBatches">False for a heartbeat, or for a probe that checks whether the logs match at <paramref name="From"/>.</param>
 /// <param name="IsReset">See <see cref="Push.IsReset"/>.</param>
-public sealed record PushPlan(NodeId Node, long Number, Offset From, bool HasBatches, bool IsReset);
+public sealed record PushPlan(NodeId Node, long Number, Offset From, bool HasBatches, bool IsReset)
+{
+    /// <summary>True for a heartbeat to a follower that has everything. See <see cref="Push.IdleLeader"/>.</summary>
+    public bool IsIdle { get; init; }
+}

@@ -48,6 +48,29 @@ public sealed class FailOverTests(SharedCluster shared, ITestOutputHelper output
         });
 
     [Fact]
+    public Task IdlePartitions_SendNoHeartbeats_AndStillFailOver() =>
+        shared.RunAsync(async cluster =>
+        {
+            string topicId = await cluster.CreateTopicAsync("idle", 6);
+            ClusterNode leader = await cluster.FindLeaderAsync(topicId, 0);
+            foreach (ClusterNode node in cluster.Nodes)
+            {
+                await TestCluster.AwaitAnswerAsync(node, "/metrics", @"streamcoord_replication_active\{[^}]*\} 0\b");
+            }
+            long since = Stopwatch.GetTimestamp();
+
+            await leader.KillAsync();
+
+            while ((await cluster.ReadRowsAsync()).Any(row => row.TopicId == topicId && row.Leader == leader.Number))
+            {
+                Assert.InRange(Stopwatch.GetElapsedTime(since), TimeSpan.Zero, FailOverLimit);
+                await Task.Delay(100, Cancelled);
+            }
+            leader.Start();
+            await cluster.AwaitWholeAsync();
+        });
+
+    [Fact]
     public Task APausedLeader_AcknowledgesNothingThatIsLost() =>
         shared.RunAsync(async cluster =>
         {

@@ -27,6 +27,7 @@ public sealed class ReplicationSimulationTests(ITestOutputHelper output)
         int first = TestSeed.Next();
         long acknowledged = 0;
         long read = 0;
+        long idleReads = 0;
         long takeOvers = 0;
         long moves = 0;
         long elections = 0;
@@ -35,18 +36,20 @@ public sealed class ReplicationSimulationTests(ITestOutputHelper output)
             SimulatedCluster cluster = Run(unchecked(first + i));
             Interlocked.Add(ref acknowledged, cluster.Checker.AcknowledgedCount);
             Interlocked.Add(ref read, cluster.Checker.ReadCount);
+            Interlocked.Add(ref idleReads, cluster.IdleReadCount);
             Interlocked.Add(ref takeOvers, cluster.TakeOverCount);
             Interlocked.Add(ref moves, cluster.MoveCount);
             Interlocked.Add(ref elections, cluster.EligibleElectionCount);
         });
         output.WriteLine(
-            $"{ScheduleCount} schedules from seed {first}: {acknowledged} acknowledgements, {read} reads, {takeOvers} take-overs, "
-                + $"{moves} moves, {elections} elections of eligible replicas."
+            $"{ScheduleCount} schedules from seed {first}: {acknowledged} acknowledgements, {read} reads ({idleReads} idle), "
+                + $"{takeOvers} take-overs, {moves} moves, {elections} elections of eligible replicas."
         );
         // The schedules must have enough activity to be meaningful.
         Assert.True(
             acknowledged > 100L * ScheduleCount
                 && read > 100L * ScheduleCount
+                && idleReads > 50L * ScheduleCount
                 && takeOvers > 2L * ScheduleCount
                 && moves > ScheduleCount / 2
                 && elections > ScheduleCount / 100

@@ -45,4 +45,11 @@ public sealed record Push
     /// <summary>The leader's log start offset. The replica deletes earlier records once it knows they are committed.</summary>
     [Id(8)]
     public Offset StartOffset { get; init; } = Offset.Zero;
+
+    /// <summary>
+    /// The leader, if it has nothing more to send. It asks the replica to join the lease that its idle partitions share; see
+    /// <see cref="PushReply.Grant"/>. Any later push ends that membership.
+    /// </summary>
+    [Id(9)]
+    public ReplicaId? IdleLeader { get; init; }
 }

@@ -23,4 +23,9 @@ public sealed record PushReply(
     [property: Id(6)] Offset EndOffset,
     [property: Id(7)] Offset ResumeAt,
     [property: Id(8)] LeaderEpoch ResumeEpoch
-);
+)
+{
+    /// <summary>The shared lease that the replica has joined, or null. Older silos never join one, and keep getting heartbeats.</summary>
+    [Id(9)]
+    public Guid? Grant { get; init; }
+}

@@ -8,6 +8,9 @@ internal interface IPeers
     /// <summary>Sends a push. The result is reported to the replica that created it.</summary>
     void Send(NodeId node, OutgoingPush push);
 
+    /// <summary>Renews a shared lease. Returns false if the node has ended it or is offline.</summary>
+    Task<bool> RenewAsync(NodeId node, Guid grant);
+
     /// <summary>Announces changed rows to the other silos. A silo that misses this sees them on its next table read.</summary>
     Task AnnounceAsync(IReadOnlyList<LeadershipRow> rows);
 

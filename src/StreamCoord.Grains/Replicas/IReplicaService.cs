@@ -15,6 +15,10 @@ internal interface IReplicaService : IGrainService
     [Alias("Push"), ResponseTimeout("00:00:05")]
     Task<IReadOnlyList<PushReply?>> Push(IReadOnlyList<ReplicaPush> pushes);
 
+    /// <summary>Renews the shared lease that a <see cref="PushReply"/> named. Returns false if it has ended.</summary>
+    [Alias("Renew"), ResponseTimeout("00:00:05")]
+    Task<bool> Renew(Guid grant);
+
     /// <summary>Announces changed leadership rows.</summary>
     [Alias("Announce"), ResponseTimeout("00:00:05")]
     Task Announce(IReadOnlyList<LeadershipNews> rows);

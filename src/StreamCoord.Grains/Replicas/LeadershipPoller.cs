@@ -19,6 +19,15 @@ internal sealed class LeadershipPoller(
     /// <summary>Otherwise, the table is read once per this many intervals (every 3 s).</summary>
     private const int IntervalsPerRead = 6;
 
+    private volatile bool _isConfirming;
+
+    /// <summary>Set while a local leader needs the table to confirm its epoch.</summary>
+    public bool IsConfirming
+    {
+        get => _isConfirming;
+        set => _isConfirming = value;
+    }
+
     /// <summary>Polls until cancelled.</summary>
     public async Task RunAsync(CancellationToken stopping)
     {
@@ -27,7 +36,7 @@ internal sealed class LeadershipPoller(
         {
             for (int tick = 1; await timer.WaitForNextTickAsync(stopping); tick++)
             {
-                if (tick % IntervalsPerRead == 0 || replicas.Values.Any(replica => replica.NeedsTable))
+                if (tick % IntervalsPerRead == 0 || IsConfirming)
                 {
                     await TryReadOnceAsync();
                 }

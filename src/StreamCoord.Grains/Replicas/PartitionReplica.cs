@@ -58,6 +58,10 @@ internal sealed partial class PartitionReplica : IDisposable
     // True from ResignAsync until ResumeAsync; prevents claiming a new epoch. Not locked.
     private volatile bool _isHandedOver;
 
+    // True while ReplicaTicks skips this replica. Interlocked. Set before the state is checked and cleared after it changes, so that no
+    // change is missed.
+    private bool _isSkipped;
+
     /// <summary>Creates the replica as a follower.</summary>
     /// <param name="row">The partition's row, read after this process started.</param>
     /// <param name="log">The replica's log.</param>
@@ -77,7 +81,8 @@ internal sealed partial class PartitionReplica : IDisposable
             row.LeaderNode is null || row.LeaderNode == Self.Node
                 ? long.MinValue
                 : context.Clock.NowMs + _options.LeaseMs + _options.ClockDriftMs;
-        _follower = new FollowerReplica(Self, _view, _options, row.LeaderEpoch, grantedUntilMs);
+        _follower = new FollowerReplica(Self, _view, _options, row.LeaderEpoch, grantedUntilMs) { Grants = context.Ticks.Grants };
+        log.Changed = Wake;
         if (!row.HasOneCopy)
         {
             log.CommitLimit = Offset.Zero;
@@ -131,6 +136,9 @@ internal sealed partial class PartitionReplica : IDisposable
 
     /// <summary>True while it follows a leader that has been silent for longer than a lease.</summary>
     public bool HasSilentLeader => !IsLeading && Row is { LeaderNode: not null } row && row.InSync.Contains(Self) && MayBegin();
+
+    /// <summary>True while a shared lease replaces this replica's heartbeats and ticks.</summary>
+    public bool IsIdle => Volatile.Read(ref _isSkipped);
 
     private ReplicaId Self => _context.Self;
 
@@ -322,6 +330,7 @@ internal sealed partial class PartitionReplica : IDisposable
         {
             _follower?.Released(epoch);
         }
+        Wake();
     }
 
     /// <summary>True if this replica should claim leadership now.</summary>
@@ -416,8 +425,10 @@ internal sealed partial class PartitionReplica : IDisposable
         lock (_gate)
         {
             _isRemoved = true;
+            _follower?.EndSharedLease();
             (_leader, _isAlone, Log.Moved) = (null, false, null);
         }
+        Wake();
         await _turn.WaitAsync();
         _turn.Release();
     }
@@ -437,12 +448,44 @@ internal sealed partial class PartitionReplica : IDisposable
                 if (_leader is not null)
                 {
                     StepDown(_row.LeaderEpoch);
+                    Wake();
                 }
             }
         }
         finally
         {
             _turn.Release();
+        }
+    }
+
+    /// <summary>Resumes the ticks after a change. Does not block.</summary>
+    internal void Wake()
+    {
+        if (Interlocked.Exchange(ref _isSkipped, false))
+        {
+            _context.Ticks.Schedule(this);
+        }
+    }
+
+    /// <summary>Schedules the next tick, unless the replica is idle.</summary>
+    internal void EndTick()
+    {
+        Interlocked.Exchange(ref _isSkipped, true);
+        lock (_gate)
+        {
+            bool isDamaged = Log.DamagedFrom is not null;
+            if (isDamaged || _follower is { HasLostRecords: true })
+            {
+                // The reply to the next heartbeat reports it.
+                _follower?.EndSharedLease();
+            }
+            bool isIdle = _leader is { } leader
+                ? !_isChanging && !_row.Assignment.IsMoving && _row.IsToLead(Self.Node) && leader.IsIdle(_context.Clock.NowMs)
+                : _follower is { IsIdle: true };
+            if (!isIdle || isDamaged || Log.IsDiskFailing || _isRemoved)
+            {
+                Wake();
+            }
         }
     }
 
@@ -532,7 +575,10 @@ internal sealed partial class PartitionReplica : IDisposable
         lock (_gate)
         {
             (_follower, _commits) = (null, default);
-            var leader = new LeaderReplica(Self, won.LeaderEpoch, _view, won.InSync, won.Replicas, _options, _context.Clock.NowMs);
+            var leader = new LeaderReplica(Self, won.LeaderEpoch, _view, won.InSync, won.Replicas, _options, _context.Clock.NowMs)
+            {
+                Leases = _context.Ticks.Leases,
+            };
             if (previous is not null)
             {
                 leader.InheritLag(previous);
@@ -611,6 +657,7 @@ internal sealed partial class PartitionReplica : IDisposable
     // Applies the state machine's decisions to the log. Call under _gate after each state change.
     private void Settle()
     {
+        Wake();
         if (_leader is { IsDeposed: true })
         {
             StepDown(_row.LeaderEpoch);
@@ -660,7 +707,10 @@ internal sealed partial class PartitionReplica : IDisposable
         Volatile.Write(ref _leader, null);
         Log.CommitLimit = Log.HighWatermark;
         Log.EndEpoch(error, message);
-        _follower = new FollowerReplica(Self, _view, _options, LeaderEpoch.Max(newer, _row.LeaderEpoch), long.MinValue);
+        _follower = new FollowerReplica(Self, _view, _options, LeaderEpoch.Max(newer, _row.LeaderEpoch), long.MinValue)
+        {
+            Grants = _context.Ticks.Grants,
+        };
     }
 
     private async Task ChangeAsync(Func<Task<LeadershipRow?>> change)

@@ -26,6 +26,9 @@ internal sealed partial class Peers(IServiceProvider services, IClusterNodes nod
     public IReplicaService? Find(NodeId node) => nodes.Find(node) is { } silo ? _client.Value.Of(silo) : null;
 
     /// <inheritdoc/>
+    public Task<bool> RenewAsync(NodeId node, Guid grant) => Find(node)?.Renew(grant) ?? Task.FromResult(false);
+
+    /// <inheritdoc/>
     public Task AnnounceAsync(IReadOnlyList<LeadershipRow> rows) => Task.WhenAll(Others.Select(node => NewsFor(node).NotifyAsync(rows)));
 
     /// <inheritdoc/>

@@ -38,6 +38,9 @@ internal sealed record ReplicaContext(
 
     public PartitionEvents? Events { get; init; }
 
+    /// <summary>Schedules the replicas' periodic work.</summary>
+    public ReplicaTicks Ticks { get; } = new(Peers, Clock);
+
     /// <summary>
     /// True if the last or initial leader may be starting along with this node. It gets the first chance to claim the partition, because
     /// competing claims only add delay.

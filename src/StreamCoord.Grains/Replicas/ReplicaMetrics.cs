@@ -96,6 +96,9 @@ internal sealed class ReplicaMetrics : IDisposable
         Count("streamcoord.replication.replicas", "{replica}", "Replicas on this silo.", () =>
             rows.All.Count(row => row.Replicas.Contains(self))
         );
+        Count("streamcoord.replication.active", "{replica}", "Replicas of replicated partitions on this silo that are not idle.", () =>
+            copies().Count(copy => !copy.Row.HasOneCopy && !copy.IsIdle)
+        );
         Count("streamcoord.replication.leaders", "{partition}", "Partitions that this silo leads.", () =>
             rows.All.Count(row => IsLedBy(self, row))
         );
@@ -174,7 +177,7 @@ internal sealed class ReplicaMetrics : IDisposable
         long lag = 0;
         foreach (PartitionReplica copy in copies.Where(copy => copy.IsLeading && copy.Row.Replicas.Count > 1))
         {
-            copy.UnderGate(leader => lag = Math.Max(lag, leader.FollowerLagMax));
+            lag = Math.Max(lag, copy.Decide((leader, _) => leader?.FollowerLagMax ?? 0));
         }
         return lag;
     }

@@ -14,7 +14,7 @@ namespace StreamCoord.Grains.Replicas;
 /// </summary>
 /// <remarks>
 /// For single-replica partitions, epochs are claimed in batches at startup and logs are opened on first use. All other partitions are
-/// checked several times per second.
+/// checked several times per second, unless they are idle.
 /// </remarks>
 internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifecycle>, IDisposable
 {
@@ -27,12 +27,6 @@ internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifec
 
     // The local replicas by topic id and partition. Each dictionary is updated independently.
     private readonly ConcurrentDictionary<(TopicId, int), PartitionReplica> _replicas = new();
-
-    // The replicas that have had peers. Only these need ticks, so unreplicated partitions cost nothing while idle.
-    private readonly ConcurrentDictionary<PartitionReplica, bool> _replicated = new();
-
-    // Completes when _replicated gets its first entry, which starts the ticks.
-    private readonly TaskCompletionSource _hasReplicated = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     // The set of replicas with a takeover in progress; TryAdd allows one per replica.
     private readonly ConcurrentDictionary<PartitionReplica, bool> _takingOver = new();
@@ -180,6 +174,9 @@ internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifec
     public async Task<PushReply?> PushAsync(ReplicaPush push) =>
         await FindAsync(push.TopicId, push.Partition) is { } replica ? await replica.FollowAsync(push.Push, push.Data) : null;
 
+    /// <summary>Renews a shared lease that this silo has granted. Returns false if it has ended.</summary>
+    public bool TryRenew(Guid grant) => _context.Ticks.TryRenew(grant);
+
     /// <summary>Starts a takeover after a leader has resigned in favor of the local replica.</summary>
     public void Released(ReleasedTerm term)
     {
@@ -271,9 +268,9 @@ internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifec
         lock (_creating)
         {
             PartitionReplica replica = _replicas.GetOrAdd((row.TopicId, row.Partition), _ => Create(row));
-            if (!row.HasOneCopy && _replicated.TryAdd(replica, true))
+            if (!row.HasOneCopy)
             {
-                _hasReplicated.TrySetResult();
+                _context.Ticks.Add(replica);
             }
             Added?.Invoke();
             return replica;
@@ -296,37 +293,40 @@ internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifec
         }
         try
         {
-            await _hasReplicated.Task.WaitAsync(_stopping.Token);
+            await _context.Ticks.Started.WaitAsync(_stopping.Token);
             using var timer = new PeriodicTimer(TickInterval, _context.Clock.Time);
             while (await timer.WaitForNextTickAsync(_stopping.Token))
             {
-                foreach ((PartitionReplica replica, _) in _replicated)
+                bool needsTable = false;
+                _context.Ticks.Tick(replica =>
                 {
-                    if (replica.IsRemoved)
-                    {
-                        _replicated.TryRemove(replica, out _);
-                        continue;
-                    }
-                    replica.Tick();
-                    if (replica.IsTakeOverDue())
-                    {
-                        BeginTakeOver(replica);
-                    }
-                    else if (
-                        !_handingOver.IsCancellationRequested
-                        && replica.IsLeading
-                        && (!replica.Row.IsToLead(Self) || replica.Impairment.IsMoveDue())
-                    )
-                    {
-                        // The replica was reassigned, or its disk is failing or corrupt.
-                        _ = _moves.TryMoveAsync(replica, wanted: null);
-                    }
-                }
+                    Tick(replica);
+                    needsTable |= replica.NeedsTable;
+                });
+                _poller.IsConfirming = needsTable;
             }
         }
         catch (OperationCanceledException)
         {
             // The silo is shutting down.
+        }
+    }
+
+    private void Tick(PartitionReplica replica)
+    {
+        replica.Tick();
+        if (replica.IsTakeOverDue())
+        {
+            BeginTakeOver(replica);
+        }
+        else if (
+            !_handingOver.IsCancellationRequested
+            && replica.IsLeading
+            && (!replica.Row.IsToLead(Self) || replica.Impairment.IsMoveDue())
+        )
+        {
+            // The replica was reassigned, or its disk is failing or corrupt.
+            _ = _moves.TryMoveAsync(replica, wanted: null);
         }
     }
 

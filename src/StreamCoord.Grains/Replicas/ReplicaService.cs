@@ -20,6 +20,9 @@ internal sealed class ReplicaService(GrainId id, Silo silo, ILoggerFactory loggi
         await Task.WhenAll(pushes.Select(push => Replicas.PushAsync(push)));
 
     /// <inheritdoc/>
+    public Task<bool> Renew(Guid grant) => Task.FromResult(Replicas.TryRenew(grant));
+
+    /// <inheritdoc/>
     public Task Announce(IReadOnlyList<LeadershipNews> rows)
     {
         foreach (LeadershipNews row in rows)

@@ -128,6 +128,7 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
     {
         context.Metrics.Damaged();
         owner.Health.NoteDamage(damage.From);
+        owner.Changed?.Invoke();
     }
 
     private static ReplicaRead ForReplica(RecordData data)

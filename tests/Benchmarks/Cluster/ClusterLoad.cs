@@ -61,18 +61,28 @@ internal static class ClusterLoad
     private static async Task MeasureIdleAsync(BenchmarkCluster cluster, bool usesDatabase)
     {
         const int Seconds = 20;
-        await using BenchmarkCluster other = await StartAsync(!usesDatabase);
-        var quorum = new ProcessTree((usesDatabase ? other : cluster).ProcessIds);
-        var database = new ProcessTree((usesDatabase ? cluster : other).ProcessIds);
+        await using BenchmarkCluster other = await StartAsync(usesDatabase);
+        await CreateManyPartitionsAsync(other);
+        (ProcessTree few, ProcessTree many) = (new(cluster.ProcessIds), new(other.ProcessIds));
         for (int round = 0; round < IdleRounds; round++)
         {
-            (TimeSpan quorumBefore, TimeSpan databaseBefore) = (quorum.CpuTime(), database.CpuTime());
+            (TimeSpan fewBefore, TimeSpan manyBefore) = (few.CpuTime(), many.CpuTime());
             await Task.Delay(TimeSpan.FromSeconds(Seconds));
             Console.WriteLine(
-                $"idle CPU of three silos, ms/s: quorum {(quorum.CpuTime() - quorumBefore).TotalMilliseconds / Seconds:N1}, "
-                    + $"PostgreSQL {(database.CpuTime() - databaseBefore).TotalMilliseconds / Seconds:N1}"
+                $"idle CPU of three silos, ms/s: one partition {(few.CpuTime() - fewBefore).TotalMilliseconds / Seconds:N1}, "
+                    + $"5,000 more {(many.CpuTime() - manyBefore).TotalMilliseconds / Seconds:N1}"
             );
         }
+    }
+
+    private static async Task<string[]> CreateManyPartitionsAsync(BenchmarkCluster cluster)
+    {
+        string[] topics = [.. Enumerable.Range(0, 5).Select(i => $"many{i}")];
+        foreach (string topic in topics)
+        {
+            await cluster.CreateTopicAsync(topic, 1_000);
+        }
+        return topics;
     }
 
     private static Task MeasureLatencyAsync(BenchmarkCluster cluster)
@@ -210,11 +220,7 @@ internal static class ClusterLoad
 
     private static async Task MeasurePartitionsAsync(BenchmarkCluster cluster)
     {
-        string[] topics = [.. Enumerable.Range(0, 5).Select(i => $"many{i}")];
-        foreach (string topic in topics)
-        {
-            await cluster.CreateTopicAsync(topic, 1_000);
-        }
+        string[] topics = await CreateManyPartitionsAsync(cluster);
         foreach (int node in Enumerable.Range(1, BenchmarkCluster.NodeCount))
         {
             await cluster.KillAsync(node);

@@ -15,7 +15,7 @@ public sealed class ImpairmentTests
     {
         await using ReplicaTrio trio = await StartAsync();
         TrioNode follower = trio.Nodes[1];
-        await DamageAsync(follower);
+        await DamageAsync(trio, follower);
 
         await trio.UntilAsync(
             () =>
@@ -43,7 +43,7 @@ public sealed class ImpairmentTests
         await using ReplicaTrio trio = await StartAsync();
         TrioNode leader = trio.Nodes[0];
         Assert.False(leader.Replica.Impairment.IsMoveDue());
-        await DamageAsync(leader);
+        await DamageAsync(trio, leader);
 
         Assert.True(leader.Replica.Impairment.IsMoveDue());
         Assert.False(leader.Replica.Impairment.IsMoveDue(), "Appends would wait again and again.");
@@ -103,14 +103,15 @@ public sealed class ImpairmentTests
         return trio;
     }
 
-    // Flips a bit in the node's first record, then reads the record.
-    private static async Task DamageAsync(TrioNode node)
+    // Once the partition is idle, flips a bit in the node's first record, then reads the record.
+    private static async Task DamageAsync(ReplicaTrio trio, TrioNode node)
     {
         await node.Replica.Log.CloseAsync();
         string path = Assert.Single(node.Disk.Find(".log"));
         byte[] content = node.Disk.Read(path);
         content[FirstValue] ^= 1;
         node.Disk.Overwrite(path, content);
+        await trio.BecomeIdleAsync();
         Assert.Equal(ErrorCode.CorruptMessage, (await node.Replica.Log.ReadForReplicaAsync(Offset.Zero, 1_000)).Error);
     }
 }

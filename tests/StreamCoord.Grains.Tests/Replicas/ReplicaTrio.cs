@@ -89,8 +89,15 @@ internal sealed class ReplicaTrio : IAsyncDisposable
     {
         foreach (TrioNode node in Nodes)
         {
-            node.Replica.Tick();
+            node.Tick();
         }
+    }
+
+    /// <summary>Advances the clock until a tick skips every replica.</summary>
+    public async Task BecomeIdleAsync()
+    {
+        int ticks = -1;
+        await UntilAsync(() => ticks == (ticks = Nodes.Sum(node => node.TickCount)), tick: true);
     }
 
     /// <summary>Waits for a condition. The clock advances only if <paramref name="tick"/> is set.</summary>
@@ -137,6 +144,7 @@ internal sealed class TrioNode : IPeers, IAsyncDisposable
 {
     private readonly ReplicaTrio _trio;
     private readonly LogManager _logs;
+    private int _pushCount;
 
     public TrioNode(ReplicaTrio trio, ReplicaId id, LeadershipRow row, int inSyncMin)
     {
@@ -165,6 +173,7 @@ internal sealed class TrioNode : IPeers, IAsyncDisposable
         );
         LogConfig config = LogConfig.From(new Dictionary<string, string> { ["min.insync.replicas"] = $"{inSyncMin}" });
         Replica = new PartitionReplica(row, _logs.Get(row.TopicId, 0, config), new UnusedEpochs(Context), Context, isInternal: false);
+        Context.Ticks.Add(Replica);
         Rows.See(row);
         Metrics.Observe(
             id.Node,
@@ -195,6 +204,11 @@ internal sealed class TrioNode : IPeers, IAsyncDisposable
 
     public ReplicaMetrics Metrics { get; } = new();
 
+    /// <summary>The ticks in which the replica was not skipped.</summary>
+    public int TickCount { get; private set; }
+
+    public int PushCount => Volatile.Read(ref _pushCount);
+
     public Task<AppendReply> AppendAsync(string value, RequiredAcks acks = RequiredAcks.All)
     {
         using var builder = new RecordBatchBuilder();
@@ -202,7 +216,21 @@ internal sealed class TrioNode : IPeers, IAsyncDisposable
         return Replica.Log.AppendAsync(builder.Build(), acks);
     }
 
-    public void Send(NodeId node, OutgoingPush push) =>
+    public void Tick() =>
+        Context.Ticks.Tick(replica =>
+        {
+            TickCount++;
+            replica.Tick();
+        });
+
+    public Task<bool> RenewAsync(NodeId node, Guid grant) =>
+        Membership.Find(node) is null ? Task.FromResult(false)
+        : _trio.IsCut(Id.Node, node) ? Task.FromException<bool>(new TimeoutException())
+        : Task.FromResult(_trio.Nodes[node.Value - 1].Context.Ticks.TryRenew(grant));
+
+    public void Send(NodeId node, OutgoingPush push)
+    {
+        Interlocked.Increment(ref _pushCount);
         _ = Task.Run(async () =>
         {
             PushReply? reply = null;
@@ -212,6 +240,7 @@ internal sealed class TrioNode : IPeers, IAsyncDisposable
             }
             push.End(_trio.IsCut(node, Id.Node) ? null : reply);
         });
+    }
 
     public Task AnnounceAsync(IReadOnlyList<LeadershipRow> rows)
     {

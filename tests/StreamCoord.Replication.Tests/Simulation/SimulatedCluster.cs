@@ -17,6 +17,9 @@ internal sealed class SimulatedCluster
     private readonly Dictionary<NodeId, SimulatedNode> _nodes = [];
     private readonly ReplicationOptions _options;
 
+    // Clients do not write to this leader for now, so its partition becomes idle. They would write to a successor.
+    private SimulatedNode? _unused;
+
     public SimulatedCluster(int seed)
     {
         _world = new SimulatedWorld(seed);
@@ -56,13 +59,16 @@ internal sealed class SimulatedCluster
 
     public int MoveCount => _table.MoveCount;
 
+    public int IdleReadCount => _nodes.Values.Sum(node => node.IdleReadCount);
+
     public void Run()
     {
         foreach (SimulatedNode node in _nodes.Values)
         {
             node.Start();
         }
-        Repeat(2, () => Any().Append());
+        Repeat(2, Append);
+        Repeat(500, () => _unused = _world.Chance(50) ? _nodes.Values.FirstOrDefault(node => node.Leader is not null) : null);
         Repeat(4, () => Any().Read());
         Repeat(400, () => Any().Trim());
         Repeat(20, Notice);
@@ -92,6 +98,14 @@ internal sealed class SimulatedCluster
                 Repeat(everyMs, action);
             }
         });
+
+    private void Append()
+    {
+        if (Any() is var node && node != _unused)
+        {
+            node.Append();
+        }
+    }
 
     // A failure detector that is late, and sometimes wrong.
     private void Notice()

@@ -15,6 +15,8 @@ internal sealed class SimulatedNode
     private readonly double _clockRate;
     private readonly Queue<Action> _pushes = [];
     private readonly List<Offset> _unanswered = [];
+    private SharedLeases _leases;
+    private LeaseGrants _grants;
     private ReplicaId _self;
     private LeaderReplica? _leader;
     private FollowerReplica? _follower;
@@ -39,7 +41,7 @@ internal sealed class SimulatedNode
     )
     {
         (_world, _table, _checker, _nodes, _options) = (world, table, checker, nodes, options);
-        _self = FirstReplica(number);
+        (_self, _leases, _grants) = (FirstReplica(number), new SharedLeases(options), new LeaseGrants(options));
         _clockRate = 0.99 + (world.Random.NextDouble() * 0.02);
         _nextValue = number * 1_000_000L;
     }
@@ -57,6 +59,9 @@ internal sealed class SimulatedNode
 
     public LeaderReplica? Leader => _leader;
 
+    /// <summary>The reads that were served under shared leases.</summary>
+    public int IdleReadCount { get; private set; }
+
     private long NowMs => (long)(_world.NowMicroseconds * _clockRate / 1_000);
 
     public static ReplicaId FirstReplica(int number) => new(new NodeId(number), new Incarnation(new Guid(number, 0, 0, new byte[8])));
@@ -66,6 +71,7 @@ internal sealed class SimulatedNode
         IsUp = true;
         _life++;
         _tableBusyUntilMs = 0;
+        (_leases, _grants) = (new SharedLeases(_options), new LeaseGrants(_options));
         Tick();
     }
 
@@ -135,6 +141,7 @@ internal sealed class SimulatedNode
             if (_leader is { } leader && leader.HoldsLease(NowMs) && leader.HighWatermark != Offset.None)
             {
                 _checker.Reads(Log, leader.HighWatermark);
+                IdleReadCount += leader.Peers.Count > 0 && leader.IsIdle(NowMs) ? 1 : 0;
             }
         });
 
@@ -204,8 +211,25 @@ internal sealed class SimulatedNode
         });
     }
 
+    // Runs in every role, because a silo renews its shared leases for its other partitions too.
+    private void RenewSharedLeases()
+    {
+        _leases.RemoveEnded(NowMs);
+        _grants.RemoveEnded(NowMs);
+        foreach (SharedLease lease in _leases.TakeDue(NowMs))
+        {
+            (long sentMs, SimulatedNode other) = (NowMs, _nodes[lease.Node]);
+            _world.Send(_self.Node.Value, lease.Node.Value, () => other.Run(() =>
+                {
+                    bool isRenewed = other._grants.TryRenew(lease.Grant, other.NowMs);
+                    _world.Send(lease.Node.Value, _self.Node.Value, () => Run(isRenewed ? () => lease.Confirm(sentMs) : lease.End));
+                }));
+        }
+    }
+
     private void Work()
     {
+        RenewSharedLeases();
         if (_leader is { } leader)
         {
             Lead(leader);
@@ -227,6 +251,12 @@ internal sealed class SimulatedNode
         {
             Leave(leader);
         }
+        Assert.False(
+            leader.HoldsLease(NowMs) && _nodes.Values.Any(other => other.Succeeds(leader)),
+            $"The leader of epoch {leader.Epoch} holds its lease while another replica takes over."
+        );
+        // A silo does not run an idle leader's periodic work.
+        Assert.True(!leader.IsIdle(NowMs) || (leader.FindDue(NowMs).Count == 0 && leader.ProposeChange(NowMs) is null));
         foreach (NodeId node in leader.Peers)
         {
             if (Suspects.Contains(node))
@@ -265,6 +295,9 @@ internal sealed class SimulatedNode
             AskTable(answer => _table.Read(_self.Node.Value, answer), row => See(leader, row, sentMs));
         }
     }
+
+    private bool Succeeds(LeaderReplica leader) =>
+        _leader?.Epoch > leader.Epoch || (_follower is { IsTakingOver: true } && leader.InSync.Contains(_self));
 
     private void See(LeaderReplica leader, SimulatedRow row, long sentMs)
     {
@@ -420,7 +453,7 @@ internal sealed class SimulatedNode
         {
             // Leases granted before the restart are no longer known.
             long grantedUntilMs = row.Leader == _self.Node ? 0 : NowMs + _options.LeaseMs + _options.ClockDriftMs;
-            _follower = new FollowerReplica(_self, Log, _options, row.Epoch, grantedUntilMs);
+            _follower = new FollowerReplica(_self, Log, _options, row.Epoch, grantedUntilMs) { Grants = _grants };
         }
         _follower.TableSays(row.Epoch, row.Leader == _self.Node, row.InSync.MayLead(_self));
         if (_claim is { } claim)
@@ -451,6 +484,7 @@ internal sealed class SimulatedNode
     // Stops answering pushes, confirms that the replica was not assigned again, then deletes it.
     private void Drop()
     {
+        _follower?.EndSharedLease();
         (_isDropping, _follower, _claim) = (true, null, null);
         _pushes.Clear();
         _isHandlingPush = false;
@@ -485,7 +519,7 @@ internal sealed class SimulatedNode
         {
             _follower = null;
             _checker.Leads(claim.Next, _self.Node);
-            _leader = new LeaderReplica(_self, claim.Next, Log, row.InSync, row.Assignment.Replicas, _options, NowMs);
+            _leader = new LeaderReplica(_self, claim.Next, Log, row.InSync, row.Assignment.Replicas, _options, NowMs) { Leases = _leases };
             Note(row);
             _resignedUntilMs = long.MaxValue;
         }
@@ -499,7 +533,7 @@ internal sealed class SimulatedNode
     {
         (_leader, _resignedUntilMs) = (null, long.MaxValue);
         _unanswered.Clear();
-        _follower = new FollowerReplica(_self, Log, _options, leader.Epoch, grantedUntilMs: 0);
+        _follower = new FollowerReplica(_self, Log, _options, leader.Epoch, grantedUntilMs: 0) { Grants = _grants };
     }
 
     private void Changed(LeaderReplica leader)

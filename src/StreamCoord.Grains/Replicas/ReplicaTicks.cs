@@ -1,0 +1,96 @@
+using System.Collections.Concurrent;
+using StreamCoord.Replication;
+
+namespace StreamCoord.Grains.Replicas;
+
+/// <summary>
+/// Selects the replicas that need periodic work, and renews the leases that the idle ones share (ADR 0030). An idle replica costs nothing
+/// until it changes or a shared lease ends. One per silo; thread-safe, but only one caller may tick.
+/// </summary>
+internal sealed class ReplicaTicks(IPeers peers, MonotonicClock clock)
+{
+    // The lease period and the heartbeat interval are the same for all partitions.
+    private static readonly ReplicationOptions Timing = new();
+
+    // The replicas that have had peers. Unreplicated partitions need no ticks.
+    private readonly ConcurrentDictionary<PartitionReplica, bool> _all = new();
+
+    // Those that are not idle, each at most once.
+    private readonly ConcurrentQueue<PartitionReplica> _due = new();
+
+    private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>The shared leases of the local leaders.</summary>
+    public SharedLeases Leases { get; } = new(Timing);
+
+    /// <summary>The shared leases that the local followers have granted.</summary>
+    public LeaseGrants Grants { get; } = new(Timing);
+
+    /// <summary>Completes when the first replica is added.</summary>
+    public Task Started => _started.Task;
+
+    /// <summary>Starts to tick a replica. Idempotent.</summary>
+    public void Add(PartitionReplica replica)
+    {
+        if (_all.TryAdd(replica, true))
+        {
+            _due.Enqueue(replica);
+            _started.TrySetResult();
+        }
+    }
+
+    /// <summary>Includes a replica in the next tick. Only the replica calls this, which knows that it is not included yet.</summary>
+    public void Schedule(PartitionReplica replica) => _due.Enqueue(replica);
+
+    /// <summary>Handles another node's renewal. Returns false if the lease has ended.</summary>
+    public bool TryRenew(Guid grant) => Grants.TryRenew(grant, clock.NowMs);
+
+    /// <summary>Sends the due renewals, then runs an action for each replica that is not idle.</summary>
+    public void Tick(Action<PartitionReplica> work)
+    {
+        long nowMs = clock.NowMs;
+        foreach (SharedLease lease in Leases.TakeDue(nowMs))
+        {
+            _ = RenewAsync(lease, nowMs);
+        }
+        (bool hasLeaseEnded, bool hasGrantEnded) = (Leases.RemoveEnded(nowMs), Grants.RemoveEnded(nowMs));
+        if (hasLeaseEnded || hasGrantEnded)
+        {
+            foreach ((PartitionReplica replica, _) in _all)
+            {
+                replica.Wake();
+            }
+        }
+        for (int left = _due.Count; left > 0 && _due.TryDequeue(out PartitionReplica? replica); left--)
+        {
+            if (replica.IsRemoved)
+            {
+                _all.TryRemove(replica, out _);
+                continue;
+            }
+            work(replica);
+            replica.EndTick();
+        }
+    }
+
+    private async Task RenewAsync(SharedLease lease, long sentMs)
+    {
+        try
+        {
+            if (await peers.RenewAsync(lease.Node, lease.Grant))
+            {
+                lease.Confirm(sentMs);
+            }
+            else
+            {
+                lease.End();
+            }
+        }
+#pragma warning disable CA1031 // A later renewal succeeds, or the lease expires.
+        catch (Exception)
+#pragma warning restore CA1031
+        {
+            // The partitions report an unreachable follower.
+        }
+    }
+}

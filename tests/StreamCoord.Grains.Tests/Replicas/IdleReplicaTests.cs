@@ -1,0 +1,114 @@
+namespace StreamCoord.Grains.Tests.Replicas;
+
+/// <summary>An idle partition gets no ticks and no pushes. Each test but the first causes an event that must end that.</summary>
+public sealed class IdleReplicaTests : IAsyncLifetime
+{
+    private ReplicaTrio _trio = null!;
+
+    private TrioNode Leader => _trio.Nodes[0];
+
+    private TrioNode Follower => _trio.Nodes[1];
+
+    public async ValueTask InitializeAsync()
+    {
+        _trio = await ReplicaTrio.StartAsync();
+        Assert.Equal(ErrorCode.None, (await Leader.AppendAsync("first")).Error);
+        await _trio.BecomeIdleAsync();
+    }
+
+    public ValueTask DisposeAsync() => _trio.DisposeAsync();
+
+    [Fact]
+    public async Task AnIdlePartition_CostsNothing_AndKeepsItsLease()
+    {
+        // Closing the idle files later would cause one tick.
+        await Task.WhenAll(_trio.Nodes.Select(node => node.Replica.Log.CloseAsync()));
+        await _trio.BecomeIdleAsync();
+        (int Ticks, int Pushes)[] before = [.. _trio.Nodes.Select(node => (node.TickCount, node.PushCount))];
+
+        _trio.Advance(60_000);
+
+        Assert.Equal(before, _trio.Nodes.Select(node => (node.TickCount, node.PushCount)));
+        Assert.Null(Leader.Replica.CheckRead());
+        Assert.False(Follower.Replica.HasSilentLeader);
+        Assert.All(_trio.Nodes, node => Assert.Equal(new Offset(1), node.Replica.Log.HighWatermark));
+    }
+
+    [Fact]
+    public async Task AnAppend_IsCommitted_AndThePartitionBecomesIdleAgain()
+    {
+        _trio.Advance(60_000);
+
+        Assert.Equal(ErrorCode.None, (await Leader.AppendAsync("second")).Error);
+
+        Assert.Null(Leader.Replica.CheckRead());
+        await _trio.BecomeIdleAsync();
+        Assert.All(_trio.Nodes, node => Assert.Equal(new Offset(2), node.Replica.Log.HighWatermark));
+    }
+
+    [Fact]
+    public async Task DeletedRecords_AreDeletedOnTheFollowers()
+    {
+        await Leader.Replica.Log.DeleteRecordsAsync(new Offset(1));
+
+        await _trio.BecomeIdleAsync();
+
+        Assert.All(_trio.Nodes, node => Assert.Equal(new Offset(1), node.Replica.Log.StartOffset));
+    }
+
+    [Fact]
+    public async Task ASilentFollower_LeavesTheInSyncSet_AndTheLeaderLosesItsLeaseUntilThen()
+    {
+        _trio.Cut(Leader, Follower);
+
+        _trio.Advance(ReplicaTrio.LeaseMs);
+
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, Leader.Replica.CheckRead()?.Error);
+        await _trio.UntilAsync(() => !Leader.Replica.InSync.Contains(Follower.Id) && Leader.Replica.CheckRead() is null, tick: true);
+    }
+
+    [Fact]
+    public async Task AnOfflineFollower_LeavesTheInSyncSet_BeforeTheLeaseExpires()
+    {
+        _trio.Cut(Leader, Follower);
+        Leader.Membership.Set([Leader.Id, _trio.Nodes[2].Id]);
+
+        _trio.Advance(700);
+
+        await _trio.UntilAsync(() => !Leader.Replica.InSync.Contains(Follower.Id));
+    }
+
+    [Fact]
+    public void AnOfflineLeader_IsReplaced_OnceItsLeaseHasExpired()
+    {
+        _trio.Cut(Leader, Follower);
+        Follower.Membership.Set([Follower.Id, _trio.Nodes[2].Id]);
+        int ticks = Follower.TickCount;
+
+        for (int passedMs = 0; passedMs <= ReplicaTrio.LeaseMs && !Follower.Replica.IsTakeOverDue(); passedMs += 100)
+        {
+            _trio.Advance(100);
+        }
+
+        Assert.True(Follower.Replica.IsTakeOverDue() && Follower.TickCount > ticks);
+        Assert.NotNull(Leader.Replica.CheckRead());
+    }
+
+    [Fact]
+    public async Task ARemovedFollower_NoLongerGrantsTheLease()
+    {
+        await Follower.Replica.RemoveAsync();
+
+        _trio.Advance(ReplicaTrio.LeaseMs);
+
+        Assert.NotNull(Leader.Replica.CheckRead());
+    }
+
+    [Fact]
+    public async Task AFollowerThatLostRecords_GetsThemAgain()
+    {
+        await Follower.Replica.Log.TruncateAsync(Offset.Zero);
+
+        await _trio.UntilAsync(() => Follower.Replica.Log.EndOffset == new Offset(1), tick: true);
+    }
+}
