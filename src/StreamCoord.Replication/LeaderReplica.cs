@@ -390,6 +390,7 @@ public sealed class LeaderReplica
     private bool HasEverything(PeerProgress peer) =>
         peer is { IsProbing: false, IsUnreachable: false, IsImpaired: false, InFlightCount: 0 }
         && peer.AcknowledgedOffset == _log.EndOffset
+        && peer.NextOffset == _log.EndOffset
         && HighWatermark == _log.EndOffset;
 
     // A heartbeat would repeat the last one.

@@ -135,6 +135,8 @@ internal sealed class PeerProgress
         if (reply.Outcome == PushOutcome.Accepted)
         {
             (IsProbing, AcknowledgedOffset) = (false, Offset.Max(AcknowledgedOffset, reply.AcknowledgedOffset));
+            // A reset without batches has not advanced it, and would be sent again and again.
+            NextOffset = Offset.Max(NextOffset, reply.AcknowledgedOffset);
         }
         else
         {

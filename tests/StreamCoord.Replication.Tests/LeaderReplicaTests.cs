@@ -323,6 +323,21 @@ public sealed class LeaderReplicaTests
         Assert.Equal([A, B, replaced], leader.ProposeChange(200)!.Members);
     }
 
+    [Fact]
+    public void AResetWithoutRecords_IsSentOnce()
+    {
+        var log = new FixedLog { StartOffset = new Offset(10) };
+        var leader = new LeaderReplica(A, new LeaderEpoch(5), log, new InSyncSet([A], 0), [A.Node, B.Node], Options, nowMs: 0);
+        PushPlan probe = leader.PlanPush(B.Node, 0)!;
+        leader.PushAnswered(probe, Reply(B, probe, PushOutcome.Diverged, Offset.None, end: 4, resumeAt: 4), 0);
+        PushPlan reset = leader.PlanPush(B.Node, 0)!;
+        Assert.True(leader.Send(reset, [], 0).IsReset);
+
+        leader.PushAnswered(reset, Reply(B, reset, PushOutcome.Accepted, new Offset(10), end: 10), 0);
+
+        Assert.Null(leader.PlanPush(B.Node, 0));
+    }
+
     private static LeaderReplica Lead(ReplicaId[] inSync, ReplicationOptions? options = null) =>
         new(A, new LeaderEpoch(5), new FixedLog((3, 10)), new InSyncSet(inSync, 0), [A.Node, B.Node, C.Node], options ?? Options, nowMs: 0);
 
