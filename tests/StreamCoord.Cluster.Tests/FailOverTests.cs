@@ -52,22 +52,30 @@ public sealed class FailOverTests(SharedCluster shared, ITestOutputHelper output
         shared.RunAsync(async cluster =>
         {
             string topicId = await cluster.CreateTopicAsync("idle", 6);
+            await AwaitLeadersAsync(except: null);
             ClusterNode leader = await cluster.FindLeaderAsync(topicId, 0);
             foreach (ClusterNode node in cluster.Nodes)
             {
                 await TestCluster.AwaitAnswerAsync(node, "/metrics", @"streamcoord_replication_active\{[^}]*\} 0\b");
             }
-            long since = Stopwatch.GetTimestamp();
 
             await leader.KillAsync();
 
-            while ((await cluster.ReadRowsAsync()).Any(row => row.TopicId == topicId && row.Leader == leader.Number))
-            {
-                Assert.InRange(Stopwatch.GetElapsedTime(since), TimeSpan.Zero, FailOverLimit);
-                await Task.Delay(100, Cancelled);
-            }
+            await AwaitLeadersAsync(except: leader);
             leader.Start();
             await cluster.AwaitWholeAsync();
+
+            async Task AwaitLeadersAsync(ClusterNode? except)
+            {
+                long since = Stopwatch.GetTimestamp();
+                while (
+                    (await cluster.ReadRowsAsync()).Any(row => row.TopicId == topicId && (row.Leader < 1 || row.Leader == except?.Number))
+                )
+                {
+                    Assert.InRange(Stopwatch.GetElapsedTime(since), TimeSpan.Zero, FailOverLimit);
+                    await Task.Delay(100, Cancelled);
+                }
+            }
         });
 
     [Fact]
