@@ -83,9 +83,10 @@ public sealed class BadInputTests : IAsyncLifetime
 
         await GreetAsync(bystander);
         Assert.InRange(await _silo.ResidentKilobytesAsync() - before, long.MinValue, GrowthKilobytesMax);
+        // All at once: a connection may be waiting for the memory limit, which a later one holds.
+        clients.ForEach(client => client.EndSending());
         foreach (KafkaClient client in clients)
         {
-            client.EndSending();
             Assert.Equal(0, await client.ReadToEndAsync());
             await client.DisposeAsync();
         }
