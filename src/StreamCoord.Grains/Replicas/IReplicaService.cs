@@ -48,7 +48,7 @@ internal interface IReplicaService : IGrainService
 [GenerateSerializer, Immutable, Alias("StreamCoord.ReplicaEnd")]
 internal readonly record struct ReplicaEnd([property: Id(0)] LeaderEpoch LastEpoch, [property: Id(1)] Offset EndOffset);
 
-/// <summary>A push addressed to one replica. Immutable.</summary>
+/// <summary>A push addressed to one replica. Immutable. <see cref="PooledPushCodec"/> must handle every member.</summary>
 /// <param name="TopicId">The topic id.</param>
 /// <param name="Partition">The partition index.</param>
 /// <param name="Push">The push.</param>

@@ -62,6 +62,7 @@ internal static class ReplicaHosting
         services.AddSingleton<IHostedService, EarlyHandOver>();
         services.AddPlacementDirector<NodePlacement, NodePlacementDirector>();
         silo.AddGrainService<ReplicaService>();
+        PooledPushCodec.Register(services);
         if (store.IsShared)
         {
             services.AddSingleton<ClusterNodes>();

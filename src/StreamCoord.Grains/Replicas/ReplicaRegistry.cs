@@ -4,6 +4,7 @@ using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Log;
+using StreamCoord.Partitions;
 using StreamCoord.Replication;
 
 namespace StreamCoord.Grains.Replicas;
@@ -170,9 +171,12 @@ internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifec
         return _context.Peers.AnnounceAsync(rows);
     }
 
-    /// <summary>Applies a push to the local replica. Returns null if there is none.</summary>
-    public async Task<PushReply?> PushAsync(ReplicaPush push) =>
-        await FindAsync(push.TopicId, push.Partition) is { } replica ? await replica.FollowAsync(push.Push, push.Data) : null;
+    /// <summary>Applies a push to the local replica, and disposes its data. Returns null if there is no replica.</summary>
+    public async Task<PushReply?> PushAsync(ReplicaPush push)
+    {
+        using RecordData data = push.Data;
+        return await FindAsync(push.TopicId, push.Partition) is { } replica ? await replica.FollowAsync(push.Push, data) : null;
+    }
 
     /// <summary>Renews a shared lease that this silo has granted. Returns false if it has ended.</summary>
     public bool TryRenew(Guid grant) => _context.Ticks.TryRenew(grant);
