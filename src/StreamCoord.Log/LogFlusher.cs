@@ -90,6 +90,15 @@ internal sealed class LogFlusher
         FlushIfWanted();
     }
 
+    /// <summary>Flushes on the calling thread, unless the log was closed. Requires the log's lock.</summary>
+    public void FlushHere()
+    {
+        if (_owner.Current is { } log)
+        {
+            Finish(log, log.Flush);
+        }
+    }
+
     /// <summary>
     /// Signals that a reader is waiting at the flushed offset. Unflushed data, or else the next group, is flushed promptly instead of after
     /// <c>flush.ms</c>. If a group is being written, the writer handles the request.

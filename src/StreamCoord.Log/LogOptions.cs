@@ -6,7 +6,7 @@ public sealed class LogOptions
     private static readonly int AutomaticDecompressedBytesMax = (int)
         Math.Clamp(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 32, 64 * 1024 * 1024, 512 * 1024 * 1024);
 
-    /// <summary>Maximum partitions written and flushed concurrently.</summary>
+    /// <summary>The threads that write and flush partitions.</summary>
     /// <value>8, as Kafka's <c>num.io.threads</c>; flushes are disk-bound. 1 to 256.</value>
     public int AppendThreads { get; set; } = 8;
 

@@ -69,6 +69,9 @@ internal sealed class OpenLog
     /// <summary>The size of the batches from <see cref="FlushedOffset"/> on, which are all in the active segment.</summary>
     public int UnflushedBytes => FlushedOffset == EndOffset ? 0 : Segments[^1].SizeBytes - _flushedPosition;
 
+    /// <summary>True if <see cref="TryShareFlush"/> is likely to succeed after a small write. Any thread.</summary>
+    public bool SharesFlushes => Segments is [.., { SharesFlushes: true }];
+
     /// <summary>The log is compacted below this offset.</summary>
     public Offset CleanedTo { get; private set; }
 
@@ -171,6 +174,9 @@ internal sealed class OpenLog
             (FlushedOffset, _flushedPosition) = (end, Segments[^1].SizeBytes);
         }
     }
+
+    /// <summary>Adds the unflushed batches to a flush of several logs. Returns true if <see cref="Flush"/> will only wait for that.</summary>
+    public bool TryShareFlush() => FlushedOffset == EndOffset || (_flushing is null && Segments[^1].Log.TryShareFlush());
 
     /// <summary>Returns the active segment for a write, after making its name durable if necessary.</summary>
     public Segment PrepareWrite()

@@ -72,7 +72,7 @@ public sealed partial class PartitionLog
         (_context, Directory, _config) = (context, directory, config);
         Health = new LogHealth(context.Time);
         _flusher = new LogFlusher(context, this);
-        _follower = new LogFollower(this, _flusher);
+        _follower = new LogFollower(context, this, _flusher);
         _queries = new LogQueries(context, this);
         var writer = new GroupWriter(context, this, _flusher);
         _queue = new AppendQueue(
@@ -82,7 +82,10 @@ public sealed partial class PartitionLog
             context.Options.QueuedBytesMax,
             writer.Write,
             gate
-        );
+        )
+        {
+            Shared = writer,
+        };
     }
 
     /// <summary>The first offset that may be read. Known after <see cref="RecoverAsync"/>.</summary>
@@ -234,7 +237,7 @@ public sealed partial class PartitionLog
     /// </summary>
     /// <exception cref="InvalidDataException">A batch is corrupt or does not continue the log. Nothing was changed.</exception>
     /// <exception cref="IOException">The disk failed and the log was truncated to a known good offset.</exception>
-    public Task FollowAsync(FollowedChange change) => _context.Io.Appends.RunAsync(() => _follower.Follow(change));
+    public Task FollowAsync(FollowedChange change) => _follower.FollowAsync(change);
 
     /// <summary>
     /// Reads batches for a follower, including uncommitted and unflushed ones, starting with the batch that contains
@@ -494,6 +497,9 @@ public sealed partial class PartitionLog
 
     /// <summary>The open log, or null. Does not reset the idle time. Any thread.</summary>
     internal OpenLog? Current => Volatile.Read(ref _open);
+
+    /// <summary>True if a write of this size should take part in <see cref="WriteRounds"/>. Any thread.</summary>
+    internal bool FitsRound(long sizeBytes) => sizeBytes <= WriteRounds.WriteBytesMax && Current is { SharesFlushes: true };
 
     /// <summary>Closes the files unless the log is in use. Never waits for the lock, so the caller may hold another log's.</summary>
     internal void CloseUnlessBusy()

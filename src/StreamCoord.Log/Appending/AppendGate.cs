@@ -25,6 +25,9 @@ public sealed class AppendGate(TimeProvider time)
     // True while there is a holder. The append fast path reads it without the lock.
     private volatile bool _isClosed;
 
+    /// <summary>True while appends must wait.</summary>
+    internal bool IsClosed => _isClosed;
+
     /// <summary>Closes the gate. Returns false if it is already held or the silo is stopping.</summary>
     /// <param name="holder">The id required to reopen the gate.</param>
     /// <param name="limit">The timeout after which the gate reopens automatically.</param>

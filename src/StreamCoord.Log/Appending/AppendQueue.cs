@@ -18,7 +18,7 @@ internal sealed class AppendQueue(
     int queuedBytesMax,
     Func<IReadOnlyList<PendingAppend>, bool> write,
     AppendGate? gate = null
-) : IIoWork
+) : IRoundWork
 {
     // The operating system takes at most 1,024 buffers in one gathered write (IOV_MAX).
     private const int GroupRequestsMax = 1_000;
@@ -35,23 +35,29 @@ internal sealed class AppendQueue(
     // The appends that are not yet in a group, in log order.
     private readonly Queue<PendingAppend> _queue = [];
 
-    // The group being written, or waiting at the gate. Used only by Run.
+    // The group being written, or waiting at the gate. Used only while running.
     private readonly List<PendingAppend> _group = [];
 
     // The total size of _queue. Exceeds queuedBytesMax only for a single oversized append.
     private long _queuedBytes;
 
-    // The number of appends in flight when the last group was flushed, or 0 if it was not. Used only by Run.
+    // The number of appends in flight when the last group was flushed, or 0 if it was not. Used only while running.
     private int _expectedCount;
 
-    // The duration of the last group's write and flush. Used only by Run.
+    // The duration of the last group's write and flush. Used only while running.
     private TimeSpan _lastWrite;
 
-    // True while Run is posted, deferred, parked or executing, so it never runs twice at once. Always true if _queue is not empty.
+    // True if Write found the gate closed, and left the group to Run. Used only while running.
+    private bool _isHeldBack;
+
+    // True while the queue is posted, deferred, parked or running, so it never runs twice at once. Always true if _queue is not empty.
     private bool _running;
 
     // The Run that the last append left to its own thread, or null.
     private IoThreadPool.DeferredWork? _deferred;
+
+    /// <summary>Writes small groups in rounds with other logs. If null, every group has a thread of its own.</summary>
+    public GroupWriter? Shared { get; init; }
 
     /// <summary>True while an append is queued or being written.</summary>
     public bool IsBusy
@@ -79,15 +85,12 @@ internal sealed class AppendQueue(
             }
             _queue.Enqueue(append);
             _queuedBytes += append.SizeBytes;
-            (earlier, _deferred) = (_deferred, _running ? null : threads.TryDefer(this));
+            (earlier, _deferred) = (_deferred, _running || FindRounds() is not null ? null : threads.TryDefer(this));
             (needsThread, _running) = (!_running && _deferred is null, true);
         }
         // This append must not wait for the thread of an earlier one, which may be busy with other requests.
         earlier?.PostNow();
-        if (needsThread)
-        {
-            threads.Post(this);
-        }
+        ObjectDisposedException.ThrowIf(needsThread && !TryPost(), threads);
         return true;
     }
 
@@ -100,45 +103,82 @@ internal sealed class AppendQueue(
                 AwaitReturningCallers();
                 TakeGroup();
             }
-            // Checked after the group is complete, so that it has no append from after the gate closed.
-            if (gate is not null && gate.TryPark(() => threads.Post(this)))
+            if (TryPark())
             {
                 return;
             }
-            List<PendingAppend> answered = WriteGroup();
-            bool isIdle;
-            lock (_gate)
-            {
-                _running = _queue.Count > 0;
-                isIdle = !_running;
-            }
-            // With nothing else to write to this log, this thread sends the responses itself instead of waking another.
-            if (isIdle)
-            {
-                Resume(answered);
-            }
-            else if (answered.Count > 0)
-            {
-                ThreadPool.UnsafeQueueUserWorkItem(Resume, answered, preferLocal: false);
-            }
-            if (isIdle)
+            WriteGroup();
+            if (!EndGroup())
             {
                 return;
             }
-        } while (!threads.IsContended);
-        threads.Post(this);
+        } while ((!threads.IsContended && FindRounds() is null) || !TryPost());
     }
 
-    // Returns the appends whose callers must still be resumed.
-    private List<PendingAppend> WriteGroup()
+    public bool Write()
+    {
+        TakeGroup();
+        _isHeldBack = gate is { IsClosed: true };
+        return _isHeldBack || Shared!.WriteShared(_group);
+    }
+
+    public void Flush()
+    {
+        if (_isHeldBack)
+        {
+            ContinueUnless(threads.TryPost(this));
+            return;
+        }
+        Shared!.FlushShared();
+        _expectedCount = 0;
+        ContinueUnless(!EndGroup() || TryPost());
+    }
+
+    // While the threads stop, they take no new work, so this one writes what is left.
+    private void ContinueUnless(bool isDone)
+    {
+        if (!isDone)
+        {
+            Run();
+        }
+    }
+
+    // The rounds in which the next group should be written, or null if it should have a thread of its own.
+    private WriteRounds? FindRounds() => Shared?.RoundsFor(Volatile.Read(ref _queuedBytes)) is { IsNeeded: true } rounds ? rounds : null;
+
+    private bool TryPost() => FindRounds()?.TryPost(this) ?? threads.TryPost(this);
+
+    // Call it after the group is complete, so that the group has no append from after the gate closed.
+    private bool TryPark() => gate is not null && gate.TryPark(() => threads.Post(this));
+
+    private void WriteGroup()
     {
         long started = time.GetTimestamp();
         bool flushed = write(_group);
         _lastWrite = time.GetElapsedTime(started);
         _expectedCount = flushed ? _group.Count + QueuedCount() : 0;
+    }
+
+    // Resumes the group's callers. Returns true if more appends are queued.
+    private bool EndGroup()
+    {
         List<PendingAppend> answered = _group.FindAll(append => append.IsAnswered && !append.Reply.IsCompleted);
         _group.Clear();
-        return answered;
+        bool hasMore;
+        lock (_gate)
+        {
+            hasMore = _running = _queue.Count > 0;
+        }
+        // With nothing else to write to this log, this thread sends the responses itself instead of waking another.
+        if (!hasMore)
+        {
+            Resume(answered);
+        }
+        else if (answered.Count > 0)
+        {
+            ThreadPool.UnsafeQueueUserWorkItem(Resume, answered, preferLocal: false);
+        }
+        return hasMore;
     }
 
     // Last first: a connection waits for its oldest append, then finds all its responses ready and sends them together.

@@ -11,8 +11,41 @@ namespace StreamCoord.Log.Appending;
 /// <remarks>Called on an append thread with one group at a time; holds the log's lock meanwhile.</remarks>
 internal sealed partial class GroupWriter(LogContext context, PartitionLog owner, LogFlusher flusher)
 {
+    // Set by a write that leaves its flush to FlushShared. Guarded by the log's lock.
+    private long? _unflushedSince;
+
+    /// <summary>The rounds in which a group can be written; null if it is too large or the log does not share its flushes.</summary>
+    public WriteRounds? RoundsFor(long sizeBytes) => owner.Config.WaitsForFlush && owner.FitsRound(sizeBytes) ? context.Io.Rounds : null;
+
     /// <summary>Writes a group; true when it waited for a flush.</summary>
-    public bool Write(IReadOnlyList<PendingAppend> group)
+    public bool Write(IReadOnlyList<PendingAppend> group) => Write(group, isInRound: false);
+
+    /// <summary>Writes a group without flushing. <see cref="FlushShared"/> must follow. See <see cref="IRoundWork.Write"/>.</summary>
+    public bool WriteShared(IReadOnlyList<PendingAppend> group)
+    {
+        Write(group, isInRound: true);
+        lock (owner.Writer)
+        {
+            return _unflushedSince is null || owner.Current?.TryShareFlush() != false;
+        }
+    }
+
+    /// <summary>Flushes the group of <see cref="WriteShared"/>, which commits its appends unless they wait for followers.</summary>
+    public void FlushShared()
+    {
+        lock (owner.Writer)
+        {
+            if (_unflushedSince is { } queued)
+            {
+                _unflushedSince = null;
+                flusher.FlushHere();
+                flusher.EndWrite();
+                context.Metrics.Written(context.Time.GetElapsedTime(queued));
+            }
+        }
+    }
+
+    private bool Write(IReadOnlyList<PendingAppend> group, bool isInRound)
     {
         flusher.YieldToFlush();
         lock (owner.Writer)
@@ -28,7 +61,7 @@ internal sealed partial class GroupWriter(LogContext context, PartitionLog owner
                     group.RefuseAll(ErrorCode.NotLeaderOrFollower, "The partition is waiting for a new leader epoch. Retry.");
                     return false;
                 }
-                return WriteAndFlush(owner.EnsureOpen(), group.WithoutFenced(epoch), epoch);
+                return WriteAndFlush(owner.EnsureOpen(), group.WithoutFenced(epoch), epoch, isInRound);
             }
             catch (IOException exception)
             {
@@ -50,12 +83,16 @@ internal sealed partial class GroupWriter(LogContext context, PartitionLog owner
             }
             finally
             {
-                flusher.EndWrite();
+                // Otherwise, a waiting reader would start a flush of its own.
+                if (_unflushedSince is null)
+                {
+                    flusher.EndWrite();
+                }
             }
         }
     }
 
-    private bool WriteAndFlush(OpenLog log, IReadOnlyList<PendingAppend> group, LeaderEpoch epoch)
+    private bool WriteAndFlush(OpenLog log, IReadOnlyList<PendingAppend> group, LeaderEpoch epoch, bool isInRound)
     {
         LogConfig config = owner.Config;
         Offset before = log.EndOffset;
@@ -67,6 +104,18 @@ internal sealed partial class GroupWriter(LogContext context, PartitionLog owner
         bool isFlushDue = config.WaitsForFlush
             ? group.Any(append => append.Acks == RequiredAcks.All && !append.IsAnswered)
             : log.EndOffset - log.FlushedOffset >= config.FlushMessages;
+        if (isInRound)
+        {
+            // An append that needs no flush must not wait for those of other logs.
+            Acknowledge(group, static (append, start) => append.Acknowledge(start));
+        }
+        if (isInRound && isFlushDue && config.WaitsForFlush)
+        {
+            // The lock is released before the flush, so the appends wait for the high watermark. A truncation rejects them there.
+            _unflushedSince = group[0].QueuedTimestamp;
+            QueueUncommitted(group);
+            return false;
+        }
         bool isOverlapped = isFlushDue && config.WaitsForFlush && flusher.TryOverlap(log, group[0].QueuedTimestamp);
         bool flushesHere = isFlushDue && !isOverlapped;
         if (flushesHere)

@@ -1,11 +1,21 @@
 namespace StreamCoord.Log.Following;
 
 /// <summary>Applies a leader's push to a follower's log.</summary>
-/// <remarks>Runs on an I/O thread and holds the log's lock for the entire change.</remarks>
-internal sealed class LogFollower(PartitionLog owner, LogFlusher flusher)
+/// <remarks>Except for <see cref="FollowAsync"/>, its methods run on an I/O thread and take the log's lock.</remarks>
+internal sealed class LogFollower(LogContext context, PartitionLog owner, LogFlusher flusher)
 {
     /// <summary>See <see cref="PartitionLog.FollowAsync"/>.</summary>
-    public void Follow(FollowedChange change)
+    public Task FollowAsync(FollowedChange change)
+    {
+        var work = new PendingFollow(this, change);
+        bool isPlainAppend = change.BeginAt == Offset.None && change.CutTo == Offset.None;
+        bool isInRound = change.MustFlush && isPlainAppend && owner.FitsRound(change.Batches.Length);
+        ObjectDisposedException.ThrowIf(!(isInRound ? context.Io.Rounds.TryPost(work) : context.Io.Appends.TryPost(work)), owner);
+        return work.Applied;
+    }
+
+    /// <summary>Applies a change without flushing it. Returns the log end offset.</summary>
+    public Offset Apply(FollowedChange change)
     {
         FollowedBatches batches = FollowedBatches.Read(change.Batches);
         lock (owner.Writer)
@@ -15,7 +25,39 @@ internal sealed class LogFollower(PartitionLog owner, LogFlusher flusher)
             owner.Term.End(ErrorCode.NotLeaderOrFollower, "This replica is now a follower. Refresh metadata and retry.");
             log = CutEnd(CutBeginning(log, change.BeginAt), change.CutTo);
             Append(log, batches);
-            Flush(log, change.MustFlush);
+            if (!change.MustFlush)
+            {
+                flusher.Arm(log);
+            }
+            return log.EndOffset;
+        }
+    }
+
+    /// <summary>See <see cref="OpenLog.TryShareFlush"/>.</summary>
+    public bool TryShareFlush()
+    {
+        lock (owner.Writer)
+        {
+            return owner.Current?.TryShareFlush() != false;
+        }
+    }
+
+    /// <summary>Makes the records below an offset durable.</summary>
+    /// <exception cref="IOException">This flush failed, or one since <see cref="Apply"/>.</exception>
+    public void FlushTo(Offset end)
+    {
+        lock (owner.Writer)
+        {
+            // Closing a log flushes it.
+            if (owner.Current is { } log)
+            {
+                owner.GuardDisk(log.FlushedOffset, log.Flush);
+                owner.Publish(log);
+            }
+            if (owner.FlushedOffset < end)
+            {
+                throw new IOException($"The log was truncated to offset {owner.EndOffset} before the pushed batches were flushed.");
+            }
         }
     }
 
@@ -66,15 +108,5 @@ internal sealed class LogFollower(PartitionLog owner, LogFlusher flusher)
         owner.GuardDisk(log.EndOffset, () => log.Appender.AppendFollowed(batches, owner.Config));
         owner.Term.Observe(batches.Headers[^1].LeaderEpoch);
         owner.Publish(log);
-    }
-
-    private void Flush(OpenLog log, bool isAwaited)
-    {
-        if (isAwaited)
-        {
-            owner.GuardDisk(log.FlushedOffset, log.Flush);
-            owner.Publish(log);
-        }
-        flusher.Arm(log);
     }
 }

@@ -76,6 +76,9 @@ internal sealed class Segment(ILogDisk disk, string directory, Offset baseOffset
     /// <summary>True if both files are open, so that <see cref="Log"/> and <see cref="Index"/> do not wait for the disk.</summary>
     public bool IsOpen => Volatile.Read(ref _log) is not null && Volatile.Read(ref _index) is not null;
 
+    /// <summary>See <see cref="ILogFile.SharesFlushes"/>. Does not open the file.</summary>
+    public bool SharesFlushes => Volatile.Read(ref _log) is { SharesFlushes: true };
+
     public ILogFile Log
     {
         get

@@ -11,6 +11,9 @@ public interface ILogFile : IDisposable
     /// <summary>The time of the last write, in milliseconds since 1970; null if the disk does not record it.</summary>
     long? ModifiedMs => null;
 
+    /// <summary>True if <see cref="TryShareFlush"/> is likely to succeed after a small write. Any thread; does not block.</summary>
+    bool SharesFlushes => false;
+
     /// <summary>Reads up to the length of <paramref name="buffer"/>; fewer bytes only at the end of the file.</summary>
     int Read(Span<byte> buffer, long position);
 
@@ -40,4 +43,10 @@ public interface ILogFile : IDisposable
     /// flush instead of retrying.
     /// </summary>
     void Flush();
+
+    /// <summary>
+    /// Adds all earlier writes to a flush that several files share, without waiting for it. They are durable only after <see cref="Flush"/>,
+    /// which must not run concurrently. Returns false if they need a flush of their own.
+    /// </summary>
+    bool TryShareFlush() => false;
 }

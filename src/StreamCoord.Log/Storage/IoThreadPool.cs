@@ -51,17 +51,36 @@ internal sealed class IoThreadPool : IDisposable
         }
     }
 
+    /// <summary>True if new work would start at once.</summary>
+    public bool HasIdleThread
+    {
+        get
+        {
+            lock (_queue)
+            {
+                return _idle.Count > 0;
+            }
+        }
+    }
+
     /// <summary>Queues work; <see cref="ObjectDisposedException"/> after <see cref="Dispose"/>.</summary>
-    public void Post(IIoWork work)
+    public void Post(IIoWork work) => ObjectDisposedException.ThrowIf(!TryPost(work), this);
+
+    /// <summary>Queues work; false after <see cref="Dispose"/>.</summary>
+    public bool TryPost(IIoWork work)
     {
         AutoResetEvent? idle;
         lock (_queue)
         {
-            ObjectDisposedException.ThrowIf(_isClosed, this);
+            if (_isClosed)
+            {
+                return false;
+            }
             _queue.Enqueue(work);
             _idle.TryPop(out idle);
         }
         idle?.Set();
+        return true;
     }
 
     /// <summary>

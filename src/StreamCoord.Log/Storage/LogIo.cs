@@ -8,17 +8,20 @@ namespace StreamCoord.Log.Storage;
 public sealed class LogIo : IDisposable
 {
     /// <summary>Starts the threads.</summary>
-    /// <param name="appendThreads">How many partitions can be written and flushed at the same time; 1 or more.</param>
+    /// <param name="appendThreads">The threads that write and flush partitions; 1 or more.</param>
     /// <param name="readThreads">The maximum number of concurrent reads; 1 or more.</param>
     public LogIo(int appendThreads, int readThreads)
     {
         Appends = new IoThreadPool("log-append", appendThreads);
+        Rounds = new WriteRounds(Appends);
         Flushes = new IoThreadPool("log-flush", appendThreads);
         Reads = new IoThreadPool("log-read", readThreads);
         Maintenance = new IoThreadPool("log-maintenance", 1);
     }
 
     internal IoThreadPool Appends { get; }
+
+    internal WriteRounds Rounds { get; }
 
     internal IoThreadPool Flushes { get; }
 

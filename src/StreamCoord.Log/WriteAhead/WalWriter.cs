@@ -2,6 +2,16 @@ using StreamCoord.Log.Storage;
 
 namespace StreamCoord.Log.WriteAhead;
 
+/// <summary>An entry that is durable once its block is.</summary>
+/// <param name="Writer">The writer that accepted it.</param>
+/// <param name="Block">Its block.</param>
+/// <param name="End">The position in the segment after its bytes.</param>
+internal readonly record struct WalCommit(WalWriter Writer, WalBlock Block, long End)
+{
+    /// <summary>Blocks until the entry is durable. Returns false if the caller must flush the segment instead.</summary>
+    public bool Wait() => Writer.Commit(Block);
+}
+
 /// <summary>
 /// Group commit across partitions: while one block is flushed, the entries of other threads accumulate in the next. One of the waiting
 /// threads then writes it. Thread-safe; blocks its callers.
@@ -27,39 +37,50 @@ internal sealed class WalWriter(WalFile file, byte[][] buffers, Action<IOExcepti
     // True once entries are refused. Those already accepted are still written.
     private bool _isClosed;
 
-    /// <summary>Makes a cached range of a segment durable. Returns false if the caller must flush the segment instead.</summary>
-    public bool TryCommit(string name, ILogFile segment, long position, int sizeBytes)
+    /// <summary>Copies a cached range of a segment into the next block. Returns null if the caller must flush the segment instead.</summary>
+    public WalCommit? TryAdd(string name, ILogFile segment, long position, int sizeBytes)
     {
-        WalBlock block;
         lock (_gate)
         {
-            block = _next;
-            if (WalFile.Pad(block.SizeBytes + WalBlock.SizeOf(name, sizeBytes)) > _freeBytes)
+            if (WalFile.Pad(_next.SizeBytes + WalBlock.SizeOf(name, sizeBytes)) > _freeBytes)
             {
                 End(failure: null);
             }
-            if (_isClosed || !block.TryAdd(name, segment, position, sizeBytes))
-            {
-                return false;
-            }
+            return !_isClosed && _next.TryAdd(name, segment, position, sizeBytes) ? new WalCommit(this, _next, position + sizeBytes) : null;
+        }
+    }
+
+    /// <summary>Waits until a block is written, or writes it if no other thread does. Returns whether it is durable.</summary>
+    public bool Commit(WalBlock block)
+    {
+        lock (_gate)
+        {
             WaitWhile(() => _isWriting && block.IsDurable is null);
             if (block.IsDurable is { } isDurable)
             {
                 return isDurable;
             }
+            Invariant.Holds(block == _next);
             (_isWriting, _next) = (true, new WalBlock(buffers[++_blockCount % 2]));
             _freeBytes -= WalFile.Pad(block.SizeBytes);
         }
         return Write(block);
     }
 
-    /// <summary>Refuses further entries, and waits until the accepted ones are written. Idempotent.</summary>
+    /// <summary>Refuses further entries, and writes the accepted ones. Idempotent.</summary>
     public void Close()
     {
+        WalBlock last;
         lock (_gate)
         {
             _isClosed = true;
-            WaitWhile(() => _isWriting || (!_next.IsEmpty && _next.IsDurable is null));
+            WaitWhile(() => _isWriting);
+            last = _next;
+        }
+        // Its entries' owners may never ask for it, or only after the checkpoint.
+        if (!last.IsEmpty)
+        {
+            Commit(last);
         }
     }
 

@@ -85,6 +85,11 @@ internal sealed class WriteAheadDisk(ILogDisk disk, string directory, WriteAhead
         private long _flushedTo = Unknown;
         private long _durableTo = Unknown;
 
+        // The entry that TryShareFlush added and the next Flush waits for. It starts at _durableTo.
+        private WalCommit? _shared;
+
+        public bool SharesFlushes => wal.IsOpen;
+
         public long LengthBytes => file.LengthBytes;
 
         public long? ModifiedMs => file.ModifiedMs;
@@ -118,16 +123,16 @@ internal sealed class WriteAheadDisk(ILogDisk disk, string directory, WriteAhead
         public void SetLength(long lengthBytes)
         {
             wal.Uncover(name);
-            _end = _flushedTo = _durableTo = Unknown;
+            (_end, _flushedTo, _durableTo, _shared) = (Unknown, Unknown, Unknown, null);
             file.SetLength(lengthBytes);
         }
 
         public void Flush()
         {
             long end = Volatile.Read(ref _end);
-            bool isSmall = _durableTo != Unknown && end > _durableTo && end - _durableTo <= AppendBytesMax;
-            bool isInLog =
-                isSmall && end - _flushedTo <= UnflushedBytesMax && wal.TryCommit(name, file, _durableTo, (int)(end - _durableTo));
+            (WalCommit? shared, _shared) = (_shared, null);
+            long durableTo = shared?.Wait() == true ? shared.Value.End : _durableTo;
+            bool isInLog = (shared is not null && durableTo == end) || TryAdd(durableTo, end)?.Wait() == true;
             if (!isInLog)
             {
                 wal.Segments.Flush(name, file);
@@ -137,6 +142,13 @@ internal sealed class WriteAheadDisk(ILogDisk disk, string directory, WriteAhead
             (_flushedTo, _durableTo) = (isInLog ? _flushedTo : end, end);
         }
 
+        public bool TryShareFlush() => (_shared ??= TryAdd(_durableTo, _end))?.End == _end;
+
         public void Dispose() => file.Dispose();
+
+        private WalCommit? TryAdd(long from, long end) =>
+            from != Unknown && end > from && end - from <= AppendBytesMax && end - _flushedTo <= UnflushedBytesMax
+                ? wal.TryAdd(name, file, from, (int)(end - from))
+                : null;
     }
 }

@@ -62,6 +62,9 @@ internal sealed partial class WriteAheadLog : IDisposable
 
     public CoveredSegments Segments { get; }
 
+    /// <summary>True while the log takes entries. Does not block.</summary>
+    public bool IsOpen => Volatile.Read(ref _writer) is not null;
+
     /// <summary>Restores the appends that the previous process left in its log. Call it before reading any segment. Idempotent.</summary>
     public void EnsureRecovered()
     {
@@ -80,8 +83,8 @@ internal sealed partial class WriteAheadLog : IDisposable
         }
     }
 
-    /// <summary>Makes a range of a segment durable, if all before it is. Returns false if the caller must flush the segment.</summary>
-    public bool TryCommit(string name, ILogFile segment, long position, int sizeBytes)
+    /// <summary>Adds a range of a segment, all before which is durable. Returns null if the caller must flush the segment.</summary>
+    public WalCommit? TryAdd(string name, ILogFile segment, long position, int sizeBytes)
     {
         WalWriter? writer;
         lock (_gate)
@@ -91,14 +94,14 @@ internal sealed partial class WriteAheadLog : IDisposable
             if (writer is null)
             {
                 StartIfBusy(segment, position);
-                return false;
+                return null;
             }
             if (!Segments.TryAdd(name))
             {
-                return false;
+                return null;
             }
         }
-        return writer.TryCommit(name, segment, position, sizeBytes);
+        return writer.TryAdd(name, segment, position, sizeBytes);
     }
 
     /// <summary>Removes the entries of a file or directory, so that it can be truncated, replaced or deleted.</summary>

@@ -54,7 +54,7 @@ internal sealed class WalHarness : IDisposable, ILogger
         {
             for (int i = 0; i < FlushesMin; i++)
             {
-                Assert.False(Wal.TryCommit("busy", file, position: 0, sizeBytes: 2));
+                Assert.Null(Wal.TryAdd("busy", file, position: 0, sizeBytes: 2));
             }
         }
         await SettleAsync();

@@ -103,7 +103,11 @@ public sealed class WalModelTests
             case 9:
                 segment.Append(random, WriteAheadDisk.AppendBytesMax / random.Next(1, 20) + 1);
                 break;
-            case < 16:
+            case < 14:
+                segment.Append(random, random.Next(1, 100));
+                segment.ShareFlush();
+                break;
+            case < 20:
                 segment.Append(random, random.Next(1, 100));
                 break;
             default:
@@ -146,6 +150,8 @@ public sealed class WalModelTests
             _written = [.. _written, .. bytes];
             _file!.Write(bytes, _written.Length - sizeBytes);
         }
+
+        public void ShareFlush() => _file!.TryShareFlush();
 
         public void Flush(WalHarness process)
         {

@@ -179,6 +179,24 @@ public sealed class WalTests : IDisposable
     }
 
     [Fact]
+    public async Task ACheckpoint_WritesTheEntriesThatNoOneWaitsForYet()
+    {
+        await _process.BusyAsync();
+        using ILogFile file = Open("/data/0.log", "a");
+        file.Write("b"u8, 1);
+        Assert.True(file.TryShareFlush());
+
+        await _process.EndPeriodAsync();
+        file.Write("c"u8, 2);
+        Assert.False(file.TryShareFlush());
+        file.Flush();
+        Append(file, "d");
+
+        using WalHarness crashed = _process.Crash(new Random(TestSeed.Next()));
+        Assert.Equal("abcd", Text(crashed.Read("/data/0.log")));
+    }
+
+    [Fact]
     public async Task SegmentsThatWaitTogether_ShareOneFlush()
     {
         await _process.BusyAsync();

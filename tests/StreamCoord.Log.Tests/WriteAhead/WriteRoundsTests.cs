@@ -1,0 +1,256 @@
+using StreamCoord.Log.Storage;
+using StreamCoord.Partitions;
+using StreamCoord.Records;
+using StreamCoord.TestSupport;
+
+namespace StreamCoord.Log.Tests.WriteAhead;
+
+/// <summary>Small writes to more logs than there are append threads share their flushes, and fail like any other write.</summary>
+public sealed class WriteRoundsTests : IAsyncLifetime
+{
+    private static readonly LeaderEpoch Epoch = new(1);
+
+    // The first write creates the segment and starts the write-ahead log.
+    private static readonly Offset Start = new(1);
+
+    private LogHarness _harness = null!;
+
+    public async ValueTask InitializeAsync() =>
+        _harness = await LogHarness.StartAsync(
+            options: new LogOptions
+            {
+                AppendThreads = 1,
+                ReadThreads = 1,
+                WalBytes = 1024 * 1024,
+                WalFlushesMin = 1,
+            }
+        );
+
+    public ValueTask DisposeAsync() => _harness.DisposeAsync();
+
+    [Theory]
+    [InlineData(true, WriteRounds.WritesMax, 1)]
+    [InlineData(false, WriteRounds.WritesMax, 1)]
+    [InlineData(true, WriteRounds.WritesMax + 1, 2)]
+    public async Task WritesThatWaitTogether_ShareAFlush_AndSurviveAPowerFailure(bool leads, int logCount, int flushCount)
+    {
+        PartitionLog[] logs = await OpenAsync(logCount, leads);
+        int before = _harness.Simulated.FlushCount;
+
+        bool[] written = await Task.WhenAll(await InOneRoundAsync(() => logs.Select(log => WriteAsync(log, leads))));
+
+        Assert.All(written, Assert.True);
+        Assert.Equal(flushCount, _harness.Simulated.FlushCount - before);
+        Assert.All(await CrashAsync(logCount), end => Assert.Equal(Start + 1, end));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task AWrite_CompletesOnlyAfterTheFlush_UnlessItNeedsNone(bool leads)
+    {
+        PartitionLog[] logs = await OpenAsync(2, leads);
+        using var flush = new Hold();
+        _harness.Simulated.OnFlush = flush.Block;
+
+        Task[] writes = await InOneRoundAsync<Task>(() =>
+            [WriteAsync(logs[0], leads), _harness.Log.AppendAsync(Batch(), RequiredAcks.Leader), WriteAsync(logs[1], leads)]
+        );
+        await flush.Reached;
+
+        await writes[1];
+        Assert.False(writes[0].IsCompleted || writes[2].IsCompleted);
+        Assert.All(logs, log => Assert.Equal((Start + 1, Start), (log.EndOffset, log.HighWatermark)));
+        flush.Release();
+        await Task.WhenAll(writes);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task WhenTheSharedFlushFails_EachLogFlushesItself_AndOnlyItsOwnFailureCounts(bool leads)
+    {
+        PartitionLog[] logs = await OpenAsync(3, leads);
+        _harness.Simulated.FlushFailures = 2;
+
+        bool[] written = await Task.WhenAll(await InOneRoundAsync(() => logs.Select(log => WriteAsync(log, leads))));
+
+        Assert.Equal([false, true, true], written);
+        Assert.Equal([Start, Start + 1, Start + 1], await CrashAsync(logs.Length));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task ATruncationBeforeTheFlush_FailsTheWrite(bool leads)
+    {
+        PartitionLog log = (await OpenAsync(1, leads))[0];
+
+        Task<bool>[] writes = await InOneRoundAsync<Task<bool>>(() =>
+        {
+            Task<bool> write = WriteAsync(log, leads);
+            _harness.Io.Rounds.TryPost(new Truncation(log));
+            return [write];
+        });
+
+        Assert.False(await writes[0]);
+        // The append is rejected before the files are truncated.
+        await _harness.Io.Appends.RunAsync(() => { });
+        Assert.Equal([Start], await CrashAsync(1));
+    }
+
+    [Fact]
+    public async Task AClosedGate_HoldsBackTheAppendsOfARound()
+    {
+        PartitionLog[] logs = await OpenAsync(2, leads: true);
+        var holder = Guid.NewGuid();
+
+        Task<bool>[] writes = await InOneRoundAsync(() =>
+        {
+            Assert.True(_harness.Gate.TryClose(holder, TimeSpan.FromMinutes(1)));
+            return logs.Select(log => WriteAsync(log, leads: true));
+        });
+        await _harness.Io.Appends.RunAsync(() => { });
+
+        Assert.All(logs, log => Assert.Equal(Start, log.EndOffset));
+        Assert.True(_harness.Gate.Open(holder));
+        Assert.All(await Task.WhenAll(writes), Assert.True);
+    }
+
+    [Fact]
+    public async Task ConcurrentWriters_LoseNothingAcknowledged_InAPowerFailure()
+    {
+        const int LogCount = 12;
+        int seed = TestSeed.Next();
+        TestContext.Current.TestOutputHelper?.WriteLine($"STREAMCOORD_TEST_SEED={seed}");
+        var random = new Random(seed);
+        for (int life = 0; life < TestEffort.Samples(20); life++)
+        {
+            await using LogHarness harness = await LogHarness.StartAsync(
+                options: new LogOptions
+                {
+                    AppendThreads = 3,
+                    WalBytes = 64 * 1024,
+                    WalFlushesMin = 1,
+                },
+                configs: ("segment.bytes", "3000")
+            );
+            harness.Simulated.ChangesLeft = random.Next(100, 3_000);
+
+            Offset[] acknowledged = await Task.WhenAll(
+                Enumerable.Range(1, LogCount).Select(partition => WriteUntilFailureAsync(harness.LogOf(partition), partition % 2 == 0))
+            );
+
+            await harness.CrashAsync(random);
+            for (int i = 0; i < LogCount; i++)
+            {
+                await harness.LogOf(i + 1).RecoverAsync();
+                Assert.InRange(harness.LogOf(i + 1).EndOffset - acknowledged[i], 0, 1);
+            }
+        }
+    }
+
+    private static RecordData Batch() => TestRecord.Batch([new TestRecord(null, "value", 0)]);
+
+    // Appends one record as a leader or follower. Returns whether it was acknowledged.
+    private static async Task<bool> WriteAsync(PartitionLog log, bool leads)
+    {
+        RecordData batch = Batch();
+        if (leads)
+        {
+            return (await log.AppendAsync(batch, RequiredAcks.All)).Error == ErrorCode.None;
+        }
+        BatchPatch.SetBaseOffset(batch.Bytes.Span, log.EndOffset);
+        BatchPatch.SetLeaderEpoch(batch.Bytes.Span, Epoch);
+        try
+        {
+            await log.FollowAsync(new FollowedChange { Batches = batch.Bytes, MustFlush = true });
+            return true;
+        }
+        catch (IOException)
+        {
+            return false;
+        }
+    }
+
+    private static async Task<Offset> WriteUntilFailureAsync(PartitionLog log, bool leads)
+    {
+        await log.BeginEpochAsync(Epoch);
+        Offset acknowledged = Offset.Zero;
+        while (await WriteAsync(log, leads))
+        {
+            acknowledged += 1;
+        }
+        return acknowledged;
+    }
+
+    private async Task<PartitionLog[]> OpenAsync(int count, bool leads)
+    {
+        await _harness.AppendAsync(_harness.Record("creates the segment"));
+        await _harness.AppendAsync(_harness.Record("starts the write-ahead log"));
+        await _harness.Io.Flushes.RunAsync(() => { });
+        PartitionLog[] logs = [.. Enumerable.Range(1, count).Select(_harness.LogOf)];
+        foreach (PartitionLog log in logs)
+        {
+            await log.BeginEpochAsync(Epoch);
+            Assert.True(await WriteAsync(log, leads));
+        }
+        return logs;
+    }
+
+    // Starts writes while the only append thread is busy.
+    private async Task<T[]> InOneRoundAsync<T>(Func<IEnumerable<T>> start)
+    {
+        using var thread = new Hold();
+        Task held = _harness.Io.Appends.RunAsync(thread.Block);
+        await thread.Reached;
+        T[] started = [.. start()];
+        thread.Release();
+        await held;
+        return started;
+    }
+
+    private async Task<Offset[]> CrashAsync(int logCount)
+    {
+        await _harness.CrashAsync(new Random(TestSeed.Next()));
+        PartitionLog[] logs = [.. Enumerable.Range(1, logCount).Select(_harness.LogOf)];
+        await Task.WhenAll(logs.Select(log => log.RecoverAsync()));
+        return [.. logs.Select(log => log.EndOffset)];
+    }
+
+    // Blocks a disk thread until it is released.
+    private sealed class Hold : IDisposable
+    {
+        private readonly TaskCompletionSource _reached = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        private readonly TaskCompletionSource _released = new();
+
+        public Task Reached => _reached.Task;
+
+        public void Block()
+        {
+            _reached.TrySetResult();
+            _released.Task.Wait();
+        }
+
+        public void Release() => _released.TrySetResult();
+
+        public void Dispose() => Release();
+    }
+
+    // Runs between the write and the flush of the work before it.
+    private sealed class Truncation(PartitionLog log) : IRoundWork
+    {
+        public bool Write()
+        {
+            lock (log.Writer)
+            {
+                log.Truncate(Start, ErrorCode.NotLeaderOrFollower, "The log was truncated.");
+            }
+            return true;
+        }
+
+        public void Flush() { }
+
+        public void Run() => Write();
+    }
+}
