@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging;
 using StreamCoord.Gateway.Kafka.Clients;
 using StreamCoord.Gateway.Kafka.Dispatch;
 using StreamCoord.Memory;
+using StreamCoord.Sockets;
 
 namespace StreamCoord.Gateway.Kafka.Connections;
 

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
@@ -24,57 +23,6 @@ internal sealed class PolledTransport(IOptions<SocketTransportOptions> options, 
 
     public bool CanBind(EndPoint endpoint) => NetworkThreads.IsSupported && endpoint is IPEndPoint && _claimed.TryGetValue(endpoint, out _);
 
-    public ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken = default)
-    {
-        try
-        {
-            Socket socket = options.Value.CreateBoundListenSocket(endpoint);
-            socket.Listen(options.Value.Backlog);
-            return new(new Listener(socket, time));
-        }
-        catch (SocketException failure) when (failure.SocketErrorCode == SocketError.AddressAlreadyInUse)
-        {
-            throw new AddressInUseException(failure.Message, failure);
-        }
-    }
-
-    private sealed class Listener(Socket socket, TimeProvider time) : IConnectionListener
-    {
-        private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(10);
-
-        public EndPoint EndPoint { get; } = socket.LocalEndPoint!;
-
-        public async ValueTask<ConnectionContext?> AcceptAsync(CancellationToken cancellationToken = default)
-        {
-            while (true)
-            {
-                Socket? accepted = null;
-                try
-                {
-                    accepted = await socket.AcceptAsync(cancellationToken);
-                    accepted.NoDelay = true;
-                    return new PolledConnection((accepted.LocalEndPoint, accepted.RemoteEndPoint), (PolledStream)Threads.Adopt(accepted));
-                }
-                catch (Exception end)
-                    when (end is ObjectDisposedException or SocketException { SocketErrorCode: SocketError.OperationAborted })
-                {
-                    return null;
-                }
-                catch (Exception failure) when (failure is SocketException or IOException)
-                {
-                    // The client has left, or the process has no free file descriptor.
-                    accepted?.Dispose();
-                    await Task.Delay(RetryDelay, time, cancellationToken);
-                }
-            }
-        }
-
-        public ValueTask UnbindAsync(CancellationToken cancellationToken = default) => DisposeAsync();
-
-        public ValueTask DisposeAsync()
-        {
-            socket.Dispose();
-            return default;
-        }
-    }
+    public ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken = default) =>
+        new(PolledListener.Start(() => options.Value.CreateBoundListenSocket(endpoint), options.Value.Backlog, Threads, time));
 }

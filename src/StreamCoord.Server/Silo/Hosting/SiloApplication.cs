@@ -211,7 +211,7 @@ internal static class SiloApplication
             listeners.GatewayPort = endpoints.Gateway.Port;
             listeners.GatewayListeningEndpoint = endpoints.Gateway;
         });
-        silo.UseExclusivePorts();
+        SiloTransport.Register(silo.Services, endpoints.Silo);
         silo.AnswerOtherClusters();
         silo.AddSecureConnections(options.Orleans, certificates);
         store.AddProviders(silo);

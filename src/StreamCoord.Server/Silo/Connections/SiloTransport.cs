@@ -1,0 +1,83 @@
+using System.Net;
+using System.Net.Sockets;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
+using Orleans.Networking.Shared;
+using StreamCoord.Sockets;
+
+namespace StreamCoord.Silo.Connections;
+
+/// <summary>
+/// Orleans' sockets. Connections between silos run on <see cref="NetworkThreads"/> where the platform has them (ADR 0028). Other listeners
+/// use Kestrel's sockets: Orleans' own let another process of the same user, such as an Orleans app on the default ports, bind the same
+/// port and receive a random share of the connections. Thread-safe.
+/// </summary>
+/// <param name="siloEndpoint">Where this silo listens for other silos.</param>
+/// <param name="logging">The loggers of Kestrel's sockets.</param>
+internal sealed class SiloTransport(IPEndPoint siloEndpoint, ILoggerFactory logging) : IConnectionFactory, IConnectionListenerFactory
+{
+    private static readonly NetworkThreads Threads = new("silo-net", Math.Clamp(Environment.ProcessorCount, 2, 8));
+
+    private readonly SocketTransportOptions _sockets = new();
+
+    /// <summary>Replaces Orleans' transports. Call it after Orleans has registered its own.</summary>
+    public static void Register(IServiceCollection services, IPEndPoint siloEndpoint)
+    {
+        // Their keys are internal to Orleans.
+        foreach (ServiceDescriptor service in services.Where(IsReplaced).ToArray())
+        {
+            services.AddKeyedSingleton(service.ServiceType, service.ServiceKey, (provider, _) =>
+                new SiloTransport(siloEndpoint, provider.GetRequiredService<ILoggerFactory>())
+            );
+        }
+    }
+
+    public async ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken = default) =>
+        NetworkThreads.IsSupported && endpoint.Equals(siloEndpoint)
+            ? PolledListener.Start(() => _sockets.CreateBoundListenSocket(endpoint), _sockets.Backlog, Threads, TimeProvider.System)
+            : await new SocketTransportFactory(Microsoft.Extensions.Options.Options.Create(_sockets), logging).BindAsync(
+                endpoint,
+                cancellationToken
+            );
+
+    public async ValueTask<ConnectionContext> ConnectAsync(EndPoint endpoint, CancellationToken cancellationToken = default)
+    {
+        var socket = new Socket(endpoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+        try
+        {
+            ApplyOrleansDefaults(socket);
+            // An asynchronous connect would register the socket with .NET's polling thread, which every later packet would wake.
+            await Task
+                .Factory.StartNew(() => socket.Connect(endpoint), cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default)
+                .WaitAsync(cancellationToken);
+            return new PolledConnection(socket, Threads);
+        }
+        catch (Exception failure)
+        {
+            // Also ends a connect that still blocks its thread.
+            socket.Dispose();
+            if (failure is SocketException refused)
+            {
+                throw new SocketConnectionException($"Could not connect to the silo at {endpoint}: {refused.SocketErrorCode}.", refused);
+            }
+            throw;
+        }
+    }
+
+    private static bool IsReplaced(ServiceDescriptor service) =>
+        service.IsKeyedService
+        && (
+            service.ServiceType == typeof(IConnectionListenerFactory)
+            || (service.ServiceType == typeof(IConnectionFactory) && NetworkThreads.IsSupported)
+        );
+
+    private static void ApplyOrleansDefaults(Socket socket)
+    {
+        var defaults = new SocketConnectionOptions();
+        socket.LingerState = new LingerOption(enable: true, seconds: 0);
+        socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, defaults.KeepAlive);
+        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, defaults.KeepAliveTimeSeconds);
+        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, defaults.KeepAliveIntervalSeconds);
+        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, defaults.KeepAliveRetryCount);
+    }
+}
