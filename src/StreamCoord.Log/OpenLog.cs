@@ -175,7 +175,7 @@ internal sealed class OpenLog
         }
     }
 
-    /// <summary>Adds the unflushed batches to a flush of several logs. Returns true if <see cref="Flush"/> will only wait for that.</summary>
+    /// <summary>Adds the unflushed batches to a shared flush. Returns true if <see cref="Flush"/> will only wait for that.</summary>
     public bool TryShareFlush() => FlushedOffset == EndOffset || (_flushing is null && Segments[^1].Log.TryShareFlush());
 
     /// <summary>Returns the active segment for a write, after making its name durable if necessary.</summary>

@@ -22,6 +22,20 @@ public sealed class DirectoryDurabilityTests : IDisposable
         Assert.Equal([".", "logs", "logs/topic", "logs/topic"], _flushed);
     }
 
+    [Theory]
+    [InlineData("empty")]
+    [InlineData("empty/data", "empty")]
+    [InlineData("empty/a/data/", "empty/a", "empty")]
+    public void CreateRoot_FlushesOnlyTheDirectoriesThatItChanges(string path, params string[] expected)
+    {
+        Directory.CreateDirectory(_root.Combine("empty"));
+
+        NewDisk().CreateRoot(_root.Combine(path));
+
+        Assert.True(Directory.Exists(_root.Combine(path)));
+        Assert.Equal(expected, _flushed);
+    }
+
     // Another thread or a killed process has created the directory, but not flushed its parent.
     [Theory]
     [InlineData("logs", ".", "logs", "logs/topic")]

@@ -17,9 +17,9 @@ internal static partial class BackupUnpacker
     /// <summary>Durable on completion. A failure leaves the directory empty.</summary>
     public static async Task<RestoredBackup> UnpackAsync(Stream archive, string directory, CancellationToken stop)
     {
-        DirectoryInfo root = OperatingSystem.IsWindows()
-            ? Directory.CreateDirectory(directory)
-            : Directory.CreateDirectory(directory, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        var disk = new PhysicalDisk();
+        disk.CreateRoot(directory);
+        var root = new DirectoryInfo(directory);
         if (root.EnumerateFileSystemInfos().Any(entry => entry.Name != "lost+found"))
         {
             throw new CliException(ExitCodes.Refused, $"'{directory}' is not empty. Restore into a new or empty directory.");
@@ -29,7 +29,6 @@ internal static partial class BackupUnpacker
         {
             await ExtractAsync(archive, directory, stop);
             RestoredBackup backup = RestoredBackup.Find(directory) ?? throw new InvalidDataException("It ends before its manifest.");
-            var disk = new PhysicalDisk();
             foreach (DirectoryInfo written in logs.EnumerateDirectories("*", SearchOption.AllDirectories).Concat([logs, root]))
             {
                 disk.FlushDirectory(written.FullName);

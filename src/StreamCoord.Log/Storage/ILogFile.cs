@@ -45,8 +45,8 @@ public interface ILogFile : IDisposable
     void Flush();
 
     /// <summary>
-    /// Adds all earlier writes to a flush that several files share, without waiting for it. They are durable only after <see cref="Flush"/>,
-    /// which must not run concurrently. Returns false if they need a flush of their own.
+    /// Adds all earlier writes to a flush that several files share, without waiting for it. They are durable only after
+    /// <see cref="Flush"/>, which must not run concurrently. Returns false if they need a flush of their own.
     /// </summary>
     bool TryShareFlush() => false;
 }

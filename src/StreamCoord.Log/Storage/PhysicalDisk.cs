@@ -80,6 +80,24 @@ public sealed class PhysicalDisk : ILogDisk
         }
     }
 
+    /// <summary>
+    /// Durably creates a data or backup directory that only this user can open, unless it exists. Unlike <see cref="CreateDirectory"/>, it
+    /// flushes only the parents that it changes, because others may be unreadable or on a read-only file system.
+    /// </summary>
+    public void CreateRoot(string path)
+    {
+        var root = new DirectoryInfo(Path.TrimEndingDirectorySeparator(path));
+        List<string> changed = [];
+        for (DirectoryInfo missing = root; missing is { Exists: false, Parent: { } parent }; missing = parent)
+        {
+            changed.Add(parent.FullName);
+        }
+        _ = OperatingSystem.IsWindows()
+            ? Directory.CreateDirectory(path)
+            : Directory.CreateDirectory(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        changed.ForEach(FlushDirectory);
+    }
+
     /// <inheritdoc/>
     public void DeleteDirectory(string path)
     {

@@ -37,7 +37,7 @@ internal sealed class WalWriter(WalFile file, byte[][] buffers, Action<IOExcepti
     // True once entries are refused. Those already accepted are still written.
     private bool _isClosed;
 
-    /// <summary>Copies a cached range of a segment into the next block. Returns null if the caller must flush the segment instead.</summary>
+    /// <summary>Copies a cached range of a segment into the next block. Returns null if the caller must flush the segment.</summary>
     public WalCommit? TryAdd(string name, ILogFile segment, long position, int sizeBytes)
     {
         lock (_gate)

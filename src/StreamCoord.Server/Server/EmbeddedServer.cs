@@ -57,14 +57,6 @@ internal sealed partial class EmbeddedServer(
     {
         EmbeddedNode node = app.GetRequiredService<EmbeddedNode>();
         SiloOptionsSet options = EmbeddedSettings.Read(app.GetRequiredService<IConfiguration>(), own.Value);
-        if (!OperatingSystem.IsWindows())
-        {
-            // The process's umask belongs to the app.
-            Directory.CreateDirectory(
-                options.Node.DataDirectory,
-                UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute
-            );
-        }
         await using SiloResources resources = await SiloResources.OpenAsync(options, logging, stopping);
         try
         {

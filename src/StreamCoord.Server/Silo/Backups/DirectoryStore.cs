@@ -25,14 +25,15 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
         RunAsync(
             () =>
             {
-                Directory.CreateDirectory(directory);
+                var disk = new PhysicalDisk();
+                disk.CreateRoot(directory);
                 using (FileStream file = PrivateFile.Create(PartialPath(name)))
                 {
                     content.CopyTo(file);
                     file.Flush(flushToDisk: true);
                 }
                 File.Move(PartialPath(name), Path.Combine(directory, name));
-                new PhysicalDisk().FlushDirectory(directory);
+                disk.FlushDirectory(directory);
             },
             stop
         );

@@ -80,7 +80,7 @@ internal sealed class DataDirectory : IDisposable
         string path = node.DataDirectory;
         try
         {
-            Directory.CreateDirectory(path);
+            new PhysicalDisk().CreateRoot(path);
             DirectoryLock @lock = DirectoryLock.Take(path, time);
             try
             {
