@@ -21,6 +21,10 @@ internal sealed class GuardedLeadershipTable(ILeadershipTable table, KnownLeader
         return rows;
     }
 
+    // Also changes when newer rows are stored. Otherwise, a rollback to the rows of the last full read would look like no change.
+    public async Task<string?> ReadFingerprintAsync() =>
+        await table.ReadFingerprintAsync() is { } fingerprint ? $"{fingerprint} {known.Now}" : null;
+
     public Task<IReadOnlyList<LeadershipRow>> ReadAsync(TopicId topicId) => GuardAsync(() => table.ReadAsync(topicId));
 
     public Task<LeadershipRow?> FindAsync(TopicId topicId, int partition) => GuardAsync(() => table.FindAsync(topicId, partition));

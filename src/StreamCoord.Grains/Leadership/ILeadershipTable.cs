@@ -21,6 +21,11 @@ public interface ILeadershipTable
     /// <summary>Reads all rows, in no particular order.</summary>
     Task<IReadOnlyList<LeadershipRow>> ReadAllAsync();
 
+    /// <summary>
+    /// Returns a value that differs whenever the rows do, and is much cheaper to read than they are. Null if the table has none.
+    /// </summary>
+    Task<string?> ReadFingerprintAsync() => Task.FromResult<string?>(null);
+
     /// <summary>Reads a topic's rows in partition order; empty if it has none.</summary>
     Task<IReadOnlyList<LeadershipRow>> ReadAsync(TopicId topicId);
 

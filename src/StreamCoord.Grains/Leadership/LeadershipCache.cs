@@ -10,8 +10,14 @@ internal sealed class LeadershipCache
 {
     private readonly ConcurrentDictionary<TopicId, TopicRows> _topics = new();
 
+    // The value of Changes. Incremented atomically, after the change.
+    private long _changes;
+
     /// <summary>Raised when a newer row is cached. Handlers must not block.</summary>
     public event Action<LeadershipRow>? Changed;
+
+    /// <summary>A counter that increases whenever rows are cached or removed.</summary>
+    public long Changes => Interlocked.Read(ref _changes);
 
     /// <summary>The topics with cached rows.</summary>
     public IEnumerable<TopicId> Topics => _topics.Keys;
@@ -43,12 +49,17 @@ internal sealed class LeadershipCache
             topic.Rows[row.Partition] = row;
             topic.Changes++;
         }
+        Interlocked.Increment(ref _changes);
         Changed?.Invoke(row);
         return true;
     }
 
     /// <summary>Removes a deleted topic.</summary>
-    public void Forget(TopicId topicId) => _topics.TryRemove(topicId, out _);
+    public void Forget(TopicId topicId)
+    {
+        _topics.TryRemove(topicId, out _);
+        Interlocked.Increment(ref _changes);
+    }
 
     /// <summary>Removes a deleted partition.</summary>
     public void Forget(TopicId topicId, int partition)
@@ -57,6 +68,7 @@ internal sealed class LeadershipCache
         {
             Forget(topicId);
         }
+        Interlocked.Increment(ref _changes);
     }
 
     private sealed class TopicRows

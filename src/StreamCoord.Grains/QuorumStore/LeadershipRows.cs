@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using StreamCoord.Grains.Leadership;
@@ -11,8 +12,26 @@ internal static class LeadershipRows
 {
     private const string Prefix = "leadership/";
 
-    // Every silo reads all rows every few seconds, and few of them change.
+    // Every silo reads all rows after any of them has changed.
     private static readonly ConditionalWeakTable<Row, LeadershipRow> Parsed = [];
+
+    // The newest revision in each topic's rows, which are immutable.
+    private static readonly ConditionalWeakTable<ImmutableDictionary<string, Row>, StrongBox<long>> Revisions = [];
+
+    /// <summary>The number of rows and their newest revision. A write raises the revision, and a deletion lowers the number.</summary>
+    public static string FingerprintOf(StoreState state)
+    {
+        (long count, long revision) = (0, 0);
+        foreach ((string table, ImmutableDictionary<string, Row> rows) in state.Tables)
+        {
+            if (table.StartsWith(Prefix, StringComparison.Ordinal))
+            {
+                count += rows.Count;
+                revision = Math.Max(revision, Revisions.GetOrAdd(rows, all => new(all.Values.Max(row => row.Revision))).Value);
+            }
+        }
+        return $"{count} {revision}";
+    }
 
     public static IEnumerable<LeadershipRow> All(StoreState state) =>
         state

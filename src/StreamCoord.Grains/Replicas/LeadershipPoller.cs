@@ -16,10 +16,13 @@ internal sealed class LeadershipPoller(
     /// <summary>How often the table is read while a leader needs it to confirm its epoch: several times per lease.</summary>
     private static readonly TimeSpan ConfirmInterval = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Otherwise, the table is read once per this many intervals (every 3 s).</summary>
+    /// <summary>Otherwise, the table is checked for changes once per this many intervals (every 3 s).</summary>
     private const int IntervalsPerRead = 6;
 
     private volatile bool _isConfirming;
+
+    // Describes the table and the cache before the last successful read; null if unknown. While neither changes, a read finds nothing new.
+    private volatile string? _lastRead;
 
     /// <summary>Set while a local leader needs the table to confirm its epoch.</summary>
     public bool IsConfirming
@@ -48,22 +51,17 @@ internal sealed class LeadershipPoller(
         }
     }
 
-    /// <summary>Reads the table once. Records a failure as a database outage.</summary>
+    /// <summary>Reads the table once, unless that would change nothing. Records a failure as a database outage.</summary>
     public async Task TryReadOnceAsync()
     {
         try
         {
-            TopicId[] known = [.. context.Rows.Topics];
-            long sentMs = context.Clock.NowMs;
-            IReadOnlyList<LeadershipRow> rows = await context.Table.ReadAllAsync();
-            foreach (LeadershipRow row in rows)
+            string? state =
+                !IsConfirming && await context.Table.ReadFingerprintAsync() is { } table ? $"{table} {context.Rows.Changes}" : null;
+            if (state is null || state != _lastRead)
             {
-                context.Rows.See(row);
-                replicas.GetValueOrDefault((row.TopicId, row.Partition))?.TableConfirms(row, sentMs);
-            }
-            foreach (TopicId gone in known.Except(rows.Select(row => row.TopicId)))
-            {
-                forget(gone);
+                await ReadAsync();
+                _lastRead = state;
             }
             outage.Answered();
         }
@@ -72,6 +70,22 @@ internal sealed class LeadershipPoller(
 #pragma warning restore CA1031
         {
             outage.Failed(failure.Message);
+        }
+    }
+
+    private async Task ReadAsync()
+    {
+        TopicId[] known = [.. context.Rows.Topics];
+        long sentMs = context.Clock.NowMs;
+        IReadOnlyList<LeadershipRow> rows = await context.Table.ReadAllAsync();
+        foreach (LeadershipRow row in rows)
+        {
+            context.Rows.See(row);
+            replicas.GetValueOrDefault((row.TopicId, row.Partition))?.TableConfirms(row, sentMs);
+        }
+        foreach (TopicId gone in known.Except(rows.Select(row => row.TopicId)))
+        {
+            forget(gone);
         }
     }
 }

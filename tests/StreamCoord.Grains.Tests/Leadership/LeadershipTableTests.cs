@@ -14,6 +14,7 @@ public abstract class LeadershipTableTests(IDatabaseSource? source) : IAsyncLife
 
     private readonly TopicId _topic = TopicId.NewId();
     private readonly TestStore _store = new(source);
+    private readonly bool _isEmbedded = source is SqliteFile;
     private ILeadershipTable _table = null!;
 
     public async ValueTask InitializeAsync() => _table = (await _store.OpenAsync()).Leadership;
@@ -40,6 +41,35 @@ public abstract class LeadershipTableTests(IDatabaseSource? source) : IAsyncLife
         Assert.Equal([One.Node, Two.Node], rows[1].Replicas);
         Assert.Equal([One], rows[1].InSync.Members);
         Assert.Equal([Two.Node], rows[3].Replicas);
+    }
+
+    [Fact]
+    public async Task Fingerprint_DiffersExactlyWhenTheRowsDo()
+    {
+        var other = TopicId.NewId();
+        Func<Task>[] changes =
+        [
+            () => CreateAsync(2, [One.Node, Two.Node], One),
+            // The same number of rows with the same versions.
+            () => Task.WhenAll(_table.DeleteAsync(_topic), _table.CreateAsync(other, 0, [new([One.Node], [One]), new([One.Node], [One])])),
+            () => CreateAsync(1, [One.Node, Two.Node], One),
+            () => TryClaimAsync(0, -1, 5, One),
+            () => _table.AssignAsync(_topic, 0, 1, Assignment.Of([One.Node])),
+            () => _table.DeleteAsync(other),
+        ];
+        HashSet<string?> seen = [await _table.ReadFingerprintAsync()];
+        if (_isEmbedded)
+        {
+            Assert.Equal([null], seen);
+            return;
+        }
+        foreach (Func<Task> change in changes)
+        {
+            await change();
+            Assert.True(seen.Add(await _table.ReadFingerprintAsync()));
+            await _table.ClaimAsync([new Claim(_topic, 0, new LeaderEpoch(77), new LeaderEpoch(78))], One);
+            Assert.Contains(await _table.ReadFingerprintAsync(), seen);
+        }
     }
 
     [Fact]
