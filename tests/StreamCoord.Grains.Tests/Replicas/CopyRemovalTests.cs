@@ -138,7 +138,10 @@ public sealed class CopyRemovalTests : IAsyncLifetime
             EpochBefore = LeaderEpoch.Unknown,
             Batches = read.Batches,
         };
-        return await _silo.PushAsync(new ReplicaPush(Before.TopicId, 0, push, new RecordData(read.Data.Bytes.ToArray())));
+        PushReply? reply = await _silo.PushAsync(new ReplicaPush(Before.TopicId, 0, push, read.Data));
+        // The pooled memory is returned whether or not there is a replica.
+        Assert.True(read.Data.Bytes.IsEmpty);
+        return reply;
     }
 
     private async Task<LeadershipRow> SendAwayAsync()

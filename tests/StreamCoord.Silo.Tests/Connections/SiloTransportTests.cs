@@ -3,8 +3,11 @@ using System.IO.Pipelines;
 using System.Net;
 using System.Net.Sockets;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Orleans.Networking.Shared;
+using Orleans.Serialization.Serializers;
+using StreamCoord.Server;
 using StreamCoord.Silo.Connections;
 using StreamCoord.TestSupport;
 
@@ -68,6 +71,17 @@ public sealed class SiloTransportTests : IAsyncLifetime
 
         Assert.True(_inbound.ConnectionClosed.IsCancellationRequested);
         await _outbound.Transport.Input.CopyToAsync(Stream.Null, Cancelled);
+    }
+
+    // Without them a cluster still works, only slower, so no other test would fail.
+    [Fact]
+    public async Task ASilo_UsesThisTransport_AndThePooledCodecForPushes()
+    {
+        await using StreamCoordServer server = await StreamCoordServer.StartAsync(cancellationToken: Cancelled);
+        Type push = Type.GetType("StreamCoord.Grains.Replicas.ReplicaPush, StreamCoord.Grains", throwOnError: true)!;
+
+        Assert.IsType<SiloTransport>(server.Services.GetKeyedServices<IConnectionFactory>(KeyedService.AnyKey).Last());
+        Assert.Equal("PooledPushCodec", server.Services.GetRequiredService<CodecProvider>().GetCodec(push).GetType().Name);
     }
 
     [Fact]
