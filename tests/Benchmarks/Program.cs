@@ -64,6 +64,9 @@ static async Task<int> RunAsync(string[] args)
             return Comparison.Run(KafkaWorkloads.Suite, args[1..]);
         case "compare-zookeeper":
             return Comparison.Run(ZooKeeperWorkloads.Suite, args[1..]);
+        case "compare-cluster" when args is [_, _, _] or [_, _, _, "postgresql"]:
+            await ReplicationLoad.CompareAsync(args[1], args[2], usesDatabase: args.Length > 3);
+            return 0;
         case "client" when args.Length > 1:
             await ClientLoad.RunAsync(args[1]);
             await ClientLoad.RunInsideAsync(args.Length > 2 ? args[2] : Path.GetTempPath());
@@ -106,6 +109,7 @@ static async Task<int> RunAsync(string[] args)
                 test-servers             startup and memory of in-process servers
                 compare-kafka OPTIONS    any servers over the Kafka protocol; see its --help
                 compare-zookeeper OPTIONS   the same over the ZooKeeper protocol
+                compare-cluster BASELINE_SILO SILO [postgresql]   two builds, with three replicas each
                 compaction SILO          produce latency while 1 GB is compacted
                 client SILO [DIRECTORY]  produce and consume with the client library, outside and inside a silo
                 recipes SILO             locks, and watches of 10,000 sessions

@@ -10,7 +10,7 @@ using Partition = StreamCoord.Protocol.Kafka.Messages.MetadataResponse.MetadataR
 namespace StreamCoord.Benchmarks.Cluster;
 
 /// <summary>Three silos on one machine and disk, with a quorum or PostgreSQL. Owns their processes. Not thread-safe.</summary>
-internal sealed partial class BenchmarkCluster : IAsyncDisposable
+internal sealed partial class BenchmarkCluster(string assembly) : IAsyncDisposable
 {
     public const int NodeCount = 3;
 
@@ -23,9 +23,9 @@ internal sealed partial class BenchmarkCluster : IAsyncDisposable
 
     public int[] ProcessIds => [.. _silos.OfType<SiloProcess>().Select(silo => silo.Id)];
 
-    public static async Task<BenchmarkCluster> StartAsync(bool usesDatabase)
+    public static async Task<BenchmarkCluster> StartAsync(string assembly, bool usesDatabase)
     {
-        var cluster = new BenchmarkCluster();
+        var cluster = new BenchmarkCluster(Path.GetFullPath(assembly));
         if (usesDatabase)
         {
             string database = await cluster._server.CreateDatabaseAsync(
@@ -43,8 +43,12 @@ internal sealed partial class BenchmarkCluster : IAsyncDisposable
 
     public SiloProcess Silo(int node) => _silos[node - 1]!;
 
-    public async Task StartAsync(int node) =>
-        _silos[node - 1] = await SiloProcess.StartAsync(_directory.Combine($"data{node}"), _store, $"--StreamCoord:NodeId={node}");
+    public async Task StartAsync(int node)
+    {
+        string data = _directory.Combine($"data{node}");
+        _silos[node - 1] = SiloProcess.Launch(assembly, SiloPlace.Loopback, data, _store, $"--StreamCoord:NodeId={node}");
+        await Silo(node).AwaitServingAsync(data);
+    }
 
     public async Task StartAllAsync() => await Task.WhenAll(Enumerable.Range(1, NodeCount).Select(StartAsync));
 

@@ -51,7 +51,7 @@ internal static class ClusterLoad
 
     private static async Task<BenchmarkCluster> StartAsync(bool usesDatabase)
     {
-        BenchmarkCluster cluster = await BenchmarkCluster.StartAsync(usesDatabase);
+        BenchmarkCluster cluster = await BenchmarkCluster.StartAsync(SiloProcess.Assembly, usesDatabase);
         await cluster.CreateTopicAsync(Topic, 1);
         await AppendAsync(cluster);
         return cluster;
@@ -60,18 +60,27 @@ internal static class ClusterLoad
     // Both clusters run at the same time, so that the machine's noise affects them equally. The first rounds include JIT compilation.
     private static async Task MeasureIdleAsync(BenchmarkCluster cluster, bool usesDatabase)
     {
-        const int Seconds = 20;
         await using BenchmarkCluster other = await StartAsync(usesDatabase);
         await CreateManyPartitionsAsync(other);
-        (ProcessTree few, ProcessTree many) = (new(cluster.ProcessIds), new(other.ProcessIds));
-        for (int round = 0; round < IdleRounds; round++)
+        await ReportAsync("three silos", IdleRounds);
+        await Task.WhenAll(cluster.KillAsync(BenchmarkCluster.NodeCount), other.KillAsync(BenchmarkCluster.NodeCount));
+        await ReportAsync("two silos while the third is down", IdleRounds / 2);
+        await cluster.StartAsync(BenchmarkCluster.NodeCount);
+        await cluster.AwaitInSyncAsync(Topic);
+
+        async Task ReportAsync(string what, int rounds)
         {
-            (TimeSpan fewBefore, TimeSpan manyBefore) = (few.CpuTime(), many.CpuTime());
-            await Task.Delay(TimeSpan.FromSeconds(Seconds));
-            Console.WriteLine(
-                $"idle CPU of three silos, ms/s: one partition {(few.CpuTime() - fewBefore).TotalMilliseconds / Seconds:N1}, "
-                    + $"5,000 more {(many.CpuTime() - manyBefore).TotalMilliseconds / Seconds:N1}"
-            );
+            const int Seconds = 20;
+            (ProcessTree few, ProcessTree many) = (new(cluster.ProcessIds), new(other.ProcessIds));
+            for (int round = 0; round < rounds; round++)
+            {
+                (TimeSpan fewBefore, TimeSpan manyBefore) = (few.CpuTime(), many.CpuTime());
+                await Task.Delay(TimeSpan.FromSeconds(Seconds));
+                Console.WriteLine(
+                    $"idle CPU of {what}, ms/s: one partition {(few.CpuTime() - fewBefore).TotalMilliseconds / Seconds:N1}, "
+                        + $"5,000 more {(many.CpuTime() - manyBefore).TotalMilliseconds / Seconds:N1}"
+                );
+            }
         }
     }
 

@@ -7,63 +7,78 @@ using StreamCoord.TestSupport.Processes;
 namespace StreamCoord.Benchmarks.Cluster;
 
 /// <summary>
-/// Compares producing to three replicas with acks=all against a standalone silo. Like the Java client, it uses one connection per leader
-/// with five requests in flight, each with a batch for all of that leader's partitions. The standalone silo gets the same connections and
-/// requests. CPU time excludes PostgreSQL.
+/// Compares producing to three replicas with acks=all against a standalone silo, or against another build. Like the Java client, it uses
+/// one connection per leader with five requests in flight, each with a batch for all of that leader's partitions. The standalone silo gets
+/// the same connections and requests. CPU time excludes PostgreSQL.
 /// </summary>
 internal static class ReplicationLoad
 {
-    private const int Rounds = 3;
+    // Many short rounds, because the machine's speed changes within seconds.
+    private const int Rounds = 21;
     private const int InFlight = 5;
 
-    private static readonly TimeSpan Duration = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Duration = TimeSpan.FromSeconds(0.5);
     private static readonly TimeSpan WarmUpPerSilo = TimeSpan.FromSeconds(4);
 
+    private static readonly Load[] Loads =
+    [
+        new("1 partition, 64 KiB batches", 1, 64 * 1024),
+        new("48 partitions, 1 KiB batches", 48, 1024),
+    ];
+
+    /// <summary>Compares a cluster against a standalone silo.</summary>
     public static async Task RunAsync(BenchmarkCluster cluster)
     {
         using var data = new TemporaryDirectory();
         await using SiloProcess single = await SiloProcess.StartAsync(data.Path);
+        using var link = new KafkaLink(single.Kafka);
         var table = new ResultTable();
-        await CompareAsync(cluster, single, table, "1 partition, 64 KiB batches", 1, ProduceFrame.Batch(64 * 1024));
-        await CompareAsync(cluster, single, table, "48 partitions, 1 KiB batches", 48, ProduceFrame.Batch(1024));
+        foreach (Load load in Loads)
+        {
+            link.EnsureTopic(load.Topic, load.Partitions);
+            Target replicated = await PrepareAsync("Three replicas", cluster, load);
+            Producer[] producers = [.. replicated.Producers.Select(producer => producer with { Endpoint = single.Kafka })];
+            Alternate(table, load, [new Target("One silo", [single.Id], producers, Cluster: null), replicated]);
+        }
         table.Print("Workload");
     }
 
-    private static async Task CompareAsync(
-        BenchmarkCluster cluster,
-        SiloProcess single,
-        ResultTable table,
-        string row,
-        int partitions,
-        byte[] batch
-    )
+    /// <summary>Compares clusters of two builds, which run at the same time and take turns at the load.</summary>
+    public static async Task CompareAsync(string baseline, string candidate, bool usesDatabase)
     {
-        string topic = $"rate{partitions}";
-        using var link = new KafkaLink(single.Kafka);
-        link.EnsureTopic(topic, partitions);
-        await cluster.CreateTopicAsync(topic, partitions);
-        Producer[] producers =
-        [
-            .. cluster
-                .Describe(topic)
-                .GroupBy(partition => partition.LeaderId, partition => partition.PartitionIndex)
-                .Select(leader => new Producer(cluster.Silo(leader.Key).Kafka, new ProduceFrame(topic, batch, [.. leader]))),
-        ];
-        Target[] targets =
-        [
-            new("One silo", [single.Id], [.. producers.Select(producer => producer with { Endpoint = single.Kafka })]),
-            new("Three replicas", cluster.ProcessIds, producers),
-        ];
+        await using BenchmarkCluster first = await BenchmarkCluster.StartAsync(baseline, usesDatabase);
+        await using BenchmarkCluster second = await BenchmarkCluster.StartAsync(candidate, usesDatabase);
+        var table = new ResultTable();
+        foreach (Load load in Loads)
+        {
+            Alternate(table, load, [await PrepareAsync("Baseline", first, load), await PrepareAsync("Candidate", second, load)]);
+        }
+        table.Print("Workload");
+    }
+
+    private static async Task<Target> PrepareAsync(string name, BenchmarkCluster cluster, Load load)
+    {
+        await cluster.CreateTopicAsync(load.Topic, load.Partitions);
+        byte[] batch = ProduceFrame.Batch(load.BatchBytes);
+        IEnumerable<Producer> producers = cluster
+            .Describe(load.Topic)
+            .GroupBy(partition => partition.LeaderId, partition => partition.PartitionIndex)
+            .Select(leader => new Producer(cluster.Silo(leader.Key).Kafka, new ProduceFrame(load.Topic, batch, [.. leader])));
+        return new Target(name, cluster.ProcessIds, [.. producers], cluster);
+    }
+
+    private static void Alternate(ResultTable table, Load load, Target[] targets)
+    {
         Array.ForEach(targets, target => Produce(target, target.ProcessIds.Length * WarmUpPerSilo));
         for (int round = 0; round < Rounds; round++)
         {
             foreach (Target target in targets)
             {
                 (Transfer transfer, Cost cost) = Cost.Of(new ProcessTree(target.ProcessIds), () => Produce(target, Duration));
-                transfer.Report(row, cost, (name, value) => table.Add(name, target.Name, value));
-                if (!cluster.IsInSync(topic))
+                transfer.Report(load.Row, cost, (name, value) => table.Add(name, target.Name, value));
+                if (target.Cluster?.IsInSync(load.Topic) == false)
                 {
-                    throw new InvalidOperationException($"A replica of {topic} fell out of sync, so the result is invalid.");
+                    throw new InvalidOperationException($"A replica of {load.Topic} fell out of sync, so the result is invalid.");
                 }
             }
             Array.Reverse(targets);
@@ -82,7 +97,12 @@ internal static class ReplicationLoad
         return new Transfer(threads.Sum(thread => thread.Result.SizeBytes), latencies);
     }
 
-    private sealed record Target(string Name, int[] ProcessIds, Producer[] Producers);
+    private sealed record Load(string Row, int Partitions, int BatchBytes)
+    {
+        public string Topic => $"rate{Partitions}";
+    }
+
+    private sealed record Target(string Name, int[] ProcessIds, Producer[] Producers, BenchmarkCluster? Cluster);
 
     private sealed record Producer(string Endpoint, ProduceFrame Frame)
     {
