@@ -182,10 +182,17 @@ public sealed class LeaderReplica
         );
 
     /// <summary>
-    /// True if shared leases replace all heartbeats, and nothing else is due. That stays so until the log or this instance is changed, or
-    /// one of those leases ends.
+    /// True if shared leases replace all heartbeats, and nothing else is due. That stays so until the log or this instance is changed, one
+    /// of those leases ends, or an offline node returns.
     /// </summary>
-    public bool IsIdle(long nowMs) => !IsDeposed && !HasEligible && Pending is null && _peers.Values.All(IsIdle) && !IsChangeDue(nowMs);
+    /// <param name="nowMs">The monotonic clock.</param>
+    /// <param name="isOffline">Whether pushes to a node cannot be sent. It needs no heartbeats once it has left the in-sync set.</param>
+    public bool IsIdle(long nowMs, Func<NodeId, bool>? isOffline = null) =>
+        !IsDeposed
+        && !HasEligible
+        && Pending is null
+        && _peers.All(pair => IsIdle(pair.Value) || (isOffline?.Invoke(pair.Key) == true && CanDoWithout(pair.Key)))
+        && !IsChangeDue(nowMs);
 
     /// <summary>True if the node is not in sync, so commits do not wait for it.</summary>
     public bool IsCatchingUp(NodeId node) => !Possible.Any(member => member.Node == node);
@@ -398,6 +405,8 @@ public sealed class LeaderReplica
         peer.Lease is { IsEnded: false }
         && HasEverything(peer)
         && (peer.SentHighWatermark, peer.SentStartOffset) == (HighWatermark, _log.StartOffset);
+
+    private bool CanDoWithout(NodeId node) => IsCatchingUp(node) && HighWatermark == _log.EndOffset;
 
     private bool OwesCommits(PeerProgress peer) =>
         (peer.HasReaders || _options.IsReadEverywhere)

@@ -133,6 +133,22 @@ public sealed class SharedLeaseTests
         Assert.Empty(_leases.TakeDue(500));
     }
 
+    [Fact]
+    public void AnOfflineFollower_NeedsNoHeartbeats_OnceItIsOutOfSyncAndAllIsCommitted()
+    {
+        var partition = new Partition(_leases, _grants);
+        LeaderReplica leader = partition.Leader;
+        partition.Exchange(0);
+        Assert.False(leader.IsIdle(0, isOffline: _ => true));
+
+        leader.TableSays(Epoch, new InSyncSet([A], 1));
+        leader.Unreachable(B.Node);
+
+        Assert.Equal((true, false), (leader.IsIdle(0, isOffline: _ => true), leader.IsIdle(0, isOffline: _ => false)));
+        partition.Terms[0].End = 20;
+        Assert.False(leader.IsIdle(0, isOffline: _ => true));
+    }
+
     // The first push finds the high watermark, and the next heartbeat joins the lease.
     private Partition Idle()
     {

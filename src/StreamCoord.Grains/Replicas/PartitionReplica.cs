@@ -480,7 +480,10 @@ internal sealed partial class PartitionReplica : IDisposable
                 _follower?.EndSharedLease();
             }
             bool isIdle = _leader is { } leader
-                ? !_isChanging && !_row.Assignment.IsMoving && _row.IsToLead(Self.Node) && leader.IsIdle(_context.Clock.NowMs)
+                ? !_isChanging
+                    && !_row.Assignment.IsMoving
+                    && _row.IsToLead(Self.Node)
+                    && leader.IsIdle(_context.Clock.NowMs, _context.IsOffline)
                 : _follower is { IsIdle: true };
             if (!isIdle || isDamaged || Log.IsDiskFailing || _isRemoved)
             {

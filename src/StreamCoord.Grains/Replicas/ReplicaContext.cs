@@ -39,7 +39,7 @@ internal sealed record ReplicaContext(
     public PartitionEvents? Events { get; init; }
 
     /// <summary>Schedules the replicas' periodic work.</summary>
-    public ReplicaTicks Ticks { get; } = new(Peers, Clock);
+    public ReplicaTicks Ticks { get; } = new(Peers, Nodes, Clock);
 
     /// <summary>
     /// True if the last or initial leader may be starting along with this node. It gets the first chance to claim the partition, because
@@ -47,12 +47,15 @@ internal sealed record ReplicaContext(
     /// </summary>
     public bool AwaitsLeader(LeadershipRow row) => (row.LeaderNode ?? row.Replicas[0]) != Self.Node && !Nodes.IsSettled;
 
+    /// <summary>True if nothing can be sent to a node.</summary>
+    public bool IsOffline(NodeId node) => Nodes.Find(node) is null;
+
     /// <summary>Marks offline peers as unreachable. Call under the replica's lock.</summary>
     public void MarkUnreachable(LeaderReplica leader)
     {
         foreach (NodeId node in leader.Peers)
         {
-            if (Nodes.Find(node) is null)
+            if (IsOffline(node))
             {
                 leader.Unreachable(node);
             }

@@ -1,16 +1,20 @@
 using System.Collections.Concurrent;
+using StreamCoord.Grains.Cluster;
 using StreamCoord.Replication;
 
 namespace StreamCoord.Grains.Replicas;
 
 /// <summary>
 /// Selects the replicas that need periodic work, and renews the leases that the idle ones share (ADR 0030). An idle replica costs nothing
-/// until it changes or a shared lease ends. One per silo; thread-safe, but only one caller may tick.
+/// until it changes, a shared lease ends or the live nodes change. One per silo; thread-safe, but only one caller may tick.
 /// </summary>
-internal sealed class ReplicaTicks(IPeers peers, MonotonicClock clock)
+internal sealed class ReplicaTicks
 {
     // The lease period and the heartbeat interval are the same for all partitions.
     private static readonly ReplicationOptions Timing = new();
+
+    private readonly IPeers _peers;
+    private readonly MonotonicClock _clock;
 
     // The replicas that have had peers. Unreplicated partitions need no ticks.
     private readonly ConcurrentDictionary<PartitionReplica, bool> _all = new();
@@ -19,6 +23,15 @@ internal sealed class ReplicaTicks(IPeers peers, MonotonicClock clock)
     private readonly ConcurrentQueue<PartitionReplica> _due = new();
 
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    // Set after the live nodes change. The tick clears it, so that it also wakes a replica that became idle during the change.
+    private bool _haveNodesChanged;
+
+    public ReplicaTicks(IPeers peers, IClusterNodes nodes, MonotonicClock clock)
+    {
+        (_peers, _clock) = (peers, clock);
+        nodes.Changed += () => Volatile.Write(ref _haveNodesChanged, true);
+    }
 
     /// <summary>The shared leases of the local leaders.</summary>
     public SharedLeases Leases { get; } = new(Timing);
@@ -43,18 +56,18 @@ internal sealed class ReplicaTicks(IPeers peers, MonotonicClock clock)
     public void Schedule(PartitionReplica replica) => _due.Enqueue(replica);
 
     /// <summary>Handles another node's renewal. Returns false if the lease has ended.</summary>
-    public bool TryRenew(Guid grant) => Grants.TryRenew(grant, clock.NowMs);
+    public bool TryRenew(Guid grant) => Grants.TryRenew(grant, _clock.NowMs);
 
     /// <summary>Sends the due renewals, then runs an action for each replica that is not idle.</summary>
     public void Tick(Action<PartitionReplica> work)
     {
-        long nowMs = clock.NowMs;
+        long nowMs = _clock.NowMs;
         foreach (SharedLease lease in Leases.TakeDue(nowMs))
         {
             _ = RenewAsync(lease, nowMs);
         }
         (bool hasLeaseEnded, bool hasGrantEnded) = (Leases.RemoveEnded(nowMs), Grants.RemoveEnded(nowMs));
-        if (hasLeaseEnded || hasGrantEnded)
+        if (Interlocked.Exchange(ref _haveNodesChanged, false) || hasLeaseEnded || hasGrantEnded)
         {
             foreach ((PartitionReplica replica, _) in _all)
             {
@@ -77,7 +90,7 @@ internal sealed class ReplicaTicks(IPeers peers, MonotonicClock clock)
     {
         try
         {
-            if (await peers.RenewAsync(lease.Node, lease.Grant))
+            if (await _peers.RenewAsync(lease.Node, lease.Grant))
             {
                 lease.Confirm(sentMs);
             }

@@ -1,6 +1,6 @@
 namespace StreamCoord.Grains.Tests.Replicas;
 
-/// <summary>An idle partition gets no ticks and no pushes. Each test but the first causes an event that must end that.</summary>
+/// <summary>An idle partition gets no ticks and no pushes. Most tests cause an event that must end that.</summary>
 public sealed class IdleReplicaTests : IAsyncLifetime
 {
     private ReplicaTrio _trio = null!;
@@ -76,6 +76,41 @@ public sealed class IdleReplicaTests : IAsyncLifetime
         _trio.Advance(700);
 
         await _trio.UntilAsync(() => !Leader.Replica.InSync.Contains(Follower.Id));
+    }
+
+    [Fact]
+    public async Task APartitionWithAnOfflineFollower_CostsNothing_UntilItReturns()
+    {
+        _trio.Cut(Leader, Follower);
+        Leader.Membership.Set([Leader.Id, _trio.Nodes[2].Id]);
+        await _trio.UntilAsync(() => !Leader.Replica.InSync.Contains(Follower.Id), tick: true);
+        Assert.Equal(ErrorCode.None, (await Leader.AppendAsync("second")).Error);
+        await Leader.Replica.Log.CloseAsync();
+        await _trio.UntilAsync(() => Leader.Replica.IsIdle, tick: true);
+        int before = Leader.TickCount + Leader.PushCount;
+
+        _trio.Advance(60_000);
+
+        // The last push may still be failing, which causes a tick. Without idleness, there would be 600.
+        Assert.InRange(Leader.TickCount + Leader.PushCount - before, 0, 10);
+        Assert.Null(Leader.Replica.CheckRead());
+        _trio.Heal();
+        _trio.SetAlive([.. _trio.Nodes]);
+        await _trio.UntilAsync(() => Leader.Replica.InSync.Contains(Follower.Id), tick: true);
+        Assert.Equal(new Offset(2), Follower.Replica.Log.EndOffset);
+    }
+
+    [Fact]
+    public async Task AFollowerThatIsCutOffButOnline_IsRetried()
+    {
+        _trio.Cut(Leader, Follower);
+        await _trio.UntilAsync(() => !Leader.Replica.InSync.Contains(Follower.Id), tick: true);
+        await Leader.Replica.Log.CloseAsync();
+        await _trio.LiveAsync(5_000);
+
+        _trio.Heal();
+
+        await _trio.UntilAsync(() => Leader.Replica.InSync.Contains(Follower.Id), tick: true);
     }
 
     [Fact]
