@@ -22,9 +22,12 @@ public sealed class LogOptions
     /// <value>64 MiB, sixteen groups. 1 MiB to 1 GiB.</value>
     public int QueuedBytesMax { get; set; } = 64 * 1024 * 1024;
 
-    /// <summary>The size of the write-ahead log, which speeds up frequent small flushes; 0 to always flush the segments. Bytes.</summary>
-    /// <value>16 MiB, thousands of flushes per checkpoint. 0, or 1 MiB to 256 MiB.</value>
-    public int WalBytes { get; set; } = 16 * 1024 * 1024;
+    /// <summary>Maximum bytes of the write-ahead log, which speeds up frequent small flushes; 0 to always flush the segments.</summary>
+    /// <value>128 MiB. It starts at 16 MiB, and grows to 1 MiB for each busy partition. 0, or 1 MiB to 256 MiB.</value>
+    public int WalBytes { get; set; } = 128 * 1024 * 1024;
+
+    /// <summary>The size at which the write-ahead log starts: thousands of flushes per checkpoint.</summary>
+    internal int WalFirstBytes { get; init; } = 16 * 1024 * 1024;
 
     /// <summary>This many small flushes in ten seconds start the write-ahead log. It stops below a tenth of that.</summary>
     internal int WalFlushesMin { get; init; } = 500;

@@ -116,7 +116,7 @@ static async Task<int> RunAsync(string[] args)
                 streams SILO             Orleans stream events from grain to grain
                 processing SILO          windowed counts over a backlog and at 200,000 events/s
                 cluster SILO [postgresql] [start|idle|rate|latency|kill|stop|catchup|partitions|move ...]   three silos
-                growth SILO [partitions|wide|producers|groups|watches|topic ...]    costs at three sizes; writes growth.svg
+                growth SILO [partitions|wide|busy|producers|groups|watches|topic ...]   costs at three sizes; writes growth.svg
                 micro [OPTIONS]          BenchmarkDotNet on the codec, for example --filter '*'
                 """
             );

@@ -39,6 +39,8 @@ internal sealed class IoThreadPool : IDisposable
     /// <summary>Receives an exception that posted work did not handle. If null, it ends the process. Set before the first work.</summary>
     public Action<Exception>? Failed { get; set; }
 
+    public int ThreadCount => _threads.Length;
+
     /// <summary>True if work is waiting for a thread. A long-running work item should then yield.</summary>
     public bool IsContended
     {

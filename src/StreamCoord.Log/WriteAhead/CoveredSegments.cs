@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Collections.Concurrent;
 using StreamCoord.Log.Storage;
 
@@ -7,42 +8,63 @@ namespace StreamCoord.Log.WriteAhead;
 /// The segments that may have entries in the write-ahead log, and their flushes. After a failed flush, the kernel treats the unwritten
 /// pages as clean, so the entries must be written to the segment again. Thread-safe. Names are relative to the data directory.
 /// </summary>
-internal sealed class CoveredSegments(ILogDisk disk, string directory)
+internal sealed class CoveredSegments(ILogDisk disk, string directory, IoThreadPool threads)
 {
     /// <summary>Bounds the flushes of a checkpoint, and of a replay, for which all partitions wait.</summary>
-    public const int CountMax = 512;
+    public const int CountMax = 8_192;
+
+    /// <summary>
+    /// Beyond this count, only busy segments are covered. Others would save few flushes, and only move them all to the same moment.
+    /// </summary>
+    public const int QuietCountMax = 512;
 
     private readonly ConcurrentDictionary<string, Covered> _covered = new();
 
     // The segments whose flush failed in a checkpoint. Their writers must learn of it, because it also lost bytes that have no entry.
     private readonly ConcurrentDictionary<string, IOException> _unreported = new();
 
+    /// <summary>The number of covered segments. Changed only by <see cref="TryAdd"/> and <see cref="Clear"/>, one at a time.</summary>
+    public int Count { get; private set; }
+
     /// <summary>
-    /// Writes entries to their segments and flushes those. Skips entries whose segment is missing or too short, which only external
+    /// Writes a log's entries to their segments and flushes those. Skips entries whose segment is missing or too short, which only external
     /// changes or a damaged log can cause. Returns the number of entries applied and skipped.
     /// </summary>
-    public (int Applied, int Skipped) Replay(IEnumerable<WalEntry> entries)
+    public (int Applied, int Skipped) Replay(WalFile log)
     {
-        // Bounded by the size of the log. Grouped, so that only one segment is open at a time.
-        ILookup<string, WalEntry> bySegment = entries.ToLookup(entry => entry.Name, entry => entry with { Bytes = entry.Bytes.ToArray() });
+        ILookup<string, WalEntry> entries = log.Read();
         int applied = 0;
-        foreach (IGrouping<string, WalEntry> group in bySegment.Where(group => disk.Exists(PathOf(group.Key))))
+        ForEachExisting(entries.Select(group => group.Key), name =>
         {
-            using ILogFile segment = disk.Open(PathOf(group.Key));
-            applied += Rewrite(segment, group);
+            using ILogFile segment = disk.Open(PathOf(name));
+            Interlocked.Add(ref applied, Rewrite(segment, log, entries[name]));
             segment.Flush();
-        }
-        return (applied, bySegment.Sum(group => group.Count()) - applied);
+        });
+        return (applied, entries.Sum(group => group.Count()) - applied);
     }
 
     /// <summary>Registers a segment before its entry can reach the disk, unless there are too many. One caller at a time.</summary>
-    public bool TryAdd(string name) => _covered.ContainsKey(name) || (_covered.Count < CountMax && _covered.TryAdd(name, new Covered()));
+    public bool TryAdd(string name, bool isBusy)
+    {
+        if (_covered.ContainsKey(name))
+        {
+            return true;
+        }
+        if (Count >= (isBusy ? CountMax : QuietCountMax))
+        {
+            return false;
+        }
+        _covered[name] = new Covered();
+        Count++;
+        return true;
+    }
 
     /// <summary>Whether a segment, or any segment in a directory, is covered.</summary>
-    public bool Contains(string name, bool isDirectory) =>
-        isDirectory
-            ? _covered.Any(pair => pair.Key.StartsWith(name + Path.DirectorySeparatorChar, StringComparison.Ordinal))
-            : _covered.ContainsKey(name);
+    public bool Contains(string name, bool isDirectory)
+    {
+        string prefix = name + Path.DirectorySeparatorChar;
+        return isDirectory ? _covered.Any(pair => pair.Key.StartsWith(prefix, StringComparison.Ordinal)) : _covered.ContainsKey(name);
+    }
 
     /// <summary>Flushes a segment for its writer.</summary>
     public void Flush(string name, ILogFile segment)
@@ -74,8 +96,10 @@ internal sealed class CoveredSegments(ILogDisk disk, string directory)
     /// <summary>Makes every entry of the log durable in its segment. Nothing may be added meanwhile.</summary>
     public void FlushAll(WalFile log)
     {
-        foreach ((string name, Covered covered) in _covered.Where(pair => disk.Exists(PathOf(pair.Key))))
+        Lazy<ILookup<string, WalEntry>> entries = new(log.Read);
+        ForEachExisting(_covered.Keys, name =>
         {
+            Covered covered = _covered[name];
             lock (covered.Flushing)
             {
                 using ILogFile segment = disk.Open(PathOf(name));
@@ -83,7 +107,7 @@ internal sealed class CoveredSegments(ILogDisk disk, string directory)
                 {
                     if (covered.NeedsRewrite)
                     {
-                        Rewrite(segment, log.Read().Where(entry => entry.Name == name));
+                        Rewrite(segment, log, entries.Value[name]);
                     }
                     segment.Flush();
                     covered.NeedsRewrite = false;
@@ -94,23 +118,39 @@ internal sealed class CoveredSegments(ILogDisk disk, string directory)
                     throw;
                 }
             }
-        }
+        });
     }
 
     /// <summary>Forgets all segments, once the log is durably empty.</summary>
-    public void Clear() => _covered.Clear();
-
-    // Returns the number of entries written.
-    private static int Rewrite(ILogFile segment, IEnumerable<WalEntry> entries)
+    public void Clear()
     {
-        int count = 0;
-        foreach (WalEntry entry in entries.Where(entry => entry.Position <= segment.LengthBytes))
+        _covered.Clear();
+        Count = 0;
+    }
+
+    // Returns the number of entries written. Adjacent ones are written together.
+    private static int Rewrite(ILogFile segment, WalFile log, IEnumerable<WalEntry> entries)
+    {
+        using IMemoryOwner<byte> memory = MemoryPool<byte>.Shared.Rent(WalBlock.SizeBytesMax);
+        Span<byte> buffer = memory.Memory.Span;
+        (long lengthBytes, long start, int filled, int count) = (segment.LengthBytes, 0, 0, 0);
+        foreach (WalEntry entry in entries.Where(entry => entry.Position <= lengthBytes))
         {
-            segment.Write(entry.Bytes.Span, entry.Position);
-            count++;
+            if (entry.Position != start + filled || entry.SizeBytes > buffer.Length - filled)
+            {
+                segment.Write(buffer[..filled], start);
+                (start, filled) = (entry.Position, 0);
+            }
+            log.Copy(entry, buffer[filled..]);
+            (filled, count) = (filled + entry.SizeBytes, count + 1);
+            lengthBytes = Math.Max(lengthBytes, start + filled);
         }
+        segment.Write(buffer[..filled], start);
         return count;
     }
+
+    private void ForEachExisting(IEnumerable<string> names, Action<string> action) =>
+        new ParallelWork<string>(threads, names.Where(name => disk.Exists(PathOf(name))), action).Complete();
 
     private string PathOf(string name) => Path.Combine(directory, name);
 

@@ -5,11 +5,11 @@ using StreamCoord.Records;
 
 namespace StreamCoord.Log.WriteAhead;
 
-/// <summary>A copy of bytes that were appended to a segment.</summary>
-/// <param name="Name">The segment's path, relative to the data directory.</param>
-/// <param name="Position">Where the bytes belong.</param>
-/// <param name="Bytes">The bytes.</param>
-internal readonly record struct WalEntry(string Name, long Position, ReadOnlyMemory<byte> Bytes);
+/// <summary>Locates a copy of bytes that were appended to a segment.</summary>
+/// <param name="Position">Where the bytes belong in the segment.</param>
+/// <param name="WalPosition">Where the copy is in the write-ahead log.</param>
+/// <param name="SizeBytes">Its size.</param>
+internal readonly record struct WalEntry(long Position, long WalPosition, int SizeBytes);
 
 /// <summary>
 /// The entries that one flush of the write-ahead log makes durable. Not thread-safe. Layout: docs/internals/log-files.md.
@@ -46,26 +46,27 @@ internal sealed class WalBlock(byte[] buffer)
             : null;
     }
 
-    /// <summary>Returns a block's entries, which point into it, or null if it is torn or corrupt.</summary>
+    /// <summary>Returns the entries of the block at a position, with their segments' names, or null if it is torn or corrupt.</summary>
     /// <exception cref="NewerFormatException">A newer release wrote the file at <paramref name="path"/>.</exception>
-    public static List<WalEntry>? ReadEntries(ReadOnlyMemory<byte> block, string path)
+    public static List<(string Name, WalEntry Entry)>? ReadEntries(ReadOnlySpan<byte> block, long position, string path)
     {
-        if (BinaryPrimitives.ReadUInt32BigEndian(block.Span[CrcAt..]) != Crc32C.Compute(block.Span[SizeAt..]))
+        if (BinaryPrimitives.ReadUInt32BigEndian(block[CrcAt..]) != Crc32C.Compute(block[SizeAt..]))
         {
             return null;
         }
-        if (BinaryPrimitives.ReadInt32BigEndian(block.Span[VersionAt..]) is > Version and var version)
+        if (BinaryPrimitives.ReadInt32BigEndian(block[VersionAt..]) is > Version and var version)
         {
             throw new NewerFormatException(path, version, Version);
         }
-        List<WalEntry> entries = [];
-        for (ReadOnlyMemory<byte> rest = block[HeaderSizeBytes..]; !rest.IsEmpty; )
+        List<(string, WalEntry)> entries = [];
+        for (int at = HeaderSizeBytes; at < block.Length; )
         {
-            int bytesAt = EntryHeaderSizeBytes + BinaryPrimitives.ReadUInt16BigEndian(rest.Span);
-            int end = bytesAt + BinaryPrimitives.ReadInt32BigEndian(rest.Span[2..]);
-            string name = Encoding.UTF8.GetString(rest.Span[EntryHeaderSizeBytes..bytesAt]);
-            entries.Add(new WalEntry(name, BinaryPrimitives.ReadInt64BigEndian(rest.Span[6..]), rest[bytesAt..end]));
-            rest = rest[end..];
+            ReadOnlySpan<byte> rest = block[at..];
+            int bytesAt = EntryHeaderSizeBytes + BinaryPrimitives.ReadUInt16BigEndian(rest);
+            int sizeBytes = BinaryPrimitives.ReadInt32BigEndian(rest[2..]);
+            string name = Encoding.UTF8.GetString(rest[EntryHeaderSizeBytes..bytesAt]);
+            entries.Add((name, new WalEntry(BinaryPrimitives.ReadInt64BigEndian(rest[6..]), position + at + bytesAt, sizeBytes)));
+            at += bytesAt + sizeBytes;
         }
         return entries;
     }

@@ -19,7 +19,6 @@ internal sealed class WalFile : IDisposable
 
     private readonly ILogFile _file;
     private readonly string _path;
-    private readonly long _lengthBytes;
 
     // Random, so that a client cannot plant a valid block in a record.
     private long _generation;
@@ -27,10 +26,12 @@ internal sealed class WalFile : IDisposable
     // Where the next block goes.
     private long _position;
 
-    private WalFile(ILogFile file, string path, long lengthBytes) => (_file, _path, _lengthBytes) = (file, path, lengthBytes);
+    private WalFile(ILogFile file, string path, long lengthBytes) => (_file, _path, LengthBytes) = (file, path, lengthBytes);
+
+    public long LengthBytes { get; private set; }
 
     /// <summary>The space for further blocks. Each takes its size, rounded up by <see cref="Pad"/>.</summary>
-    public long FreeBytes => _lengthBytes - _position;
+    public long FreeBytes => LengthBytes - _position;
 
     /// <summary>True if <see cref="Read"/> met corruption, as opposed to a torn last block.</summary>
     public bool IsDamaged { get; private set; }
@@ -43,15 +44,10 @@ internal sealed class WalFile : IDisposable
         // An earlier log is empty, but still counts if its deletion failed.
         Delete(disk, directory);
         string path = Path.Combine(directory, LogLayout.WalFileName);
-        var created = new WalFile(disk.Open(path), path, lengthBytes / PageBytes * PageBytes);
+        var created = new WalFile(disk.Open(path), path, lengthBytes: 0);
         try
         {
-            // Real zeros, not reserved space: overwriting them changes no metadata, which is what makes the flush fast.
-            byte[] zeros = new byte[16 * PageBytes];
-            for (long at = 0; at < created._lengthBytes; at += zeros.Length)
-            {
-                created._file.Write(zeros.AsSpan(0, (int)Math.Min(zeros.Length, created._lengthBytes - at)), at);
-            }
+            created.GrowTo(lengthBytes);
             created.Reset();
             disk.FlushDirectory(directory);
             WriteFormatVersion(disk, directory, LogLayout.FormatVersionWithWal);
@@ -93,6 +89,23 @@ internal sealed class WalFile : IDisposable
         disk.Delete(path);
     }
 
+    /// <summary>Adds space at the end; durable on return. After a failure, the next call must be <see cref="Reset"/>.</summary>
+    public void GrowTo(long lengthBytes)
+    {
+        // Real zeros, not reserved space: overwriting them changes no metadata, which is what makes the flush fast.
+        byte[] zeros = new byte[16 * PageBytes];
+        while (LengthBytes + PageBytes <= lengthBytes)
+        {
+            long end = Math.Min(LengthBytes + LargeFiles.StepBytes, lengthBytes / PageBytes * PageBytes);
+            for (long at = LengthBytes; at < end; at += zeros.Length)
+            {
+                _file.Write(zeros.AsSpan(0, (int)Math.Min(zeros.Length, end - at)), at);
+            }
+            _file.Flush();
+            LengthBytes = end;
+        }
+    }
+
     /// <summary>Makes all blocks obsolete; durable on return.</summary>
     public void Reset()
     {
@@ -112,8 +125,21 @@ internal sealed class WalFile : IDisposable
         _position += Pad(block.SizeBytes);
     }
 
-    /// <summary>Returns the valid entries, oldest first. Each is valid until the next is read.</summary>
-    public IEnumerable<WalEntry> Read()
+    /// <summary>Returns the valid entries, oldest first, by the segment's path relative to the data directory.</summary>
+    public ILookup<string, WalEntry> Read() => ReadEntries().ToLookup(found => found.Name, found => found.Entry);
+
+    /// <summary>Copies the bytes of an entry to the start of a buffer. Several threads may call it at once.</summary>
+    public void Copy(WalEntry entry, Span<byte> buffer)
+    {
+        if (_file.Read(buffer[..entry.SizeBytes], entry.WalPosition) < entry.SizeBytes)
+        {
+            throw new IOException($"{_path} was truncated while it was read.");
+        }
+    }
+
+    public void Dispose() => _file.Dispose();
+
+    private IEnumerable<(string Name, WalEntry Entry)> ReadEntries()
     {
         byte[] buffer = new byte[WalBlock.SizeBytesMax];
         if ((TryReadBlock(buffer, 0, generation: null) ?? TryReadBlock(buffer, PageBytes, generation: null)) is not { } first)
@@ -122,21 +148,19 @@ internal sealed class WalFile : IDisposable
             yield break;
         }
         bool isAfterInvalid = false;
-        for (long at = 2 * PageBytes; at < _lengthBytes; )
+        for (long at = 2 * PageBytes; at < LengthBytes; )
         {
             Block? block = TryReadBlock(buffer, at, first.Generation);
             // Each block was flushed before the next was written, so only the last can be torn.
             IsDamaged |= isAfterInvalid && block is not null;
             isAfterInvalid |= block is null;
             at += Pad(block?.SizeBytes ?? 1);
-            foreach (WalEntry entry in block?.Entries ?? [])
+            foreach ((string, WalEntry) entry in block?.Entries ?? [])
             {
                 yield return entry;
             }
         }
     }
-
-    public void Dispose() => _file.Dispose();
 
     private static void WriteFormatVersion(ILogDisk disk, string directory, int version) =>
         CheckedFile.Write(disk, Path.Combine(directory, LogLayout.FormatFileName), LogLayout.FormatFileOf(version));
@@ -151,9 +175,9 @@ internal sealed class WalFile : IDisposable
         && WalBlock.ReadHeader(buffer) is var (sizeBytes, found)
         && found == (generation ?? found)
         && _file.Read(buffer.AsSpan(0, sizeBytes), position) == sizeBytes
-        && WalBlock.ReadEntries(buffer.AsMemory(0, sizeBytes), _path) is { } entries
+        && WalBlock.ReadEntries(buffer.AsSpan(0, sizeBytes), position, _path) is { } entries
             ? new Block(sizeBytes, found, entries)
             : null;
 
-    private sealed record Block(int SizeBytes, long Generation, List<WalEntry> Entries);
+    private sealed record Block(int SizeBytes, long Generation, List<(string Name, WalEntry Entry)> Entries);
 }

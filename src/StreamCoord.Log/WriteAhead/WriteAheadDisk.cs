@@ -85,6 +85,9 @@ internal sealed class WriteAheadDisk(ILogDisk disk, string directory, WriteAhead
         private long _flushedTo = Unknown;
         private long _durableTo = Unknown;
 
+        // When the last Flush ended.
+        private long _lastFlushed;
+
         // The entry that TryShareFlush added and the next Flush waits for. It starts at _durableTo.
         private WalCommit? _shared;
 
@@ -139,7 +142,7 @@ internal sealed class WriteAheadDisk(ILogDisk disk, string directory, WriteAhead
             }
             // Also if the bytes are in the log: the next checkpoint would not write pages that a failed one left clean.
             wal.Segments.ThrowIfFailed(name);
-            (_flushedTo, _durableTo) = (isInLog ? _flushedTo : end, end);
+            (_flushedTo, _durableTo, _lastFlushed) = (isInLog ? _flushedTo : end, end, wal.Timestamp);
         }
 
         public bool TryShareFlush() => (_shared ??= TryAdd(_durableTo, _end))?.End == _end;
@@ -148,7 +151,7 @@ internal sealed class WriteAheadDisk(ILogDisk disk, string directory, WriteAhead
 
         private WalCommit? TryAdd(long from, long end) =>
             from != Unknown && end > from && end - from <= AppendBytesMax && end - _flushedTo <= UnflushedBytesMax
-                ? wal.TryAdd(name, file, from, (int)(end - from))
+                ? wal.TryAdd(name, file, from, (int)(end - from), _lastFlushed)
                 : null;
     }
 }

@@ -16,6 +16,12 @@ internal sealed partial class WriteAheadLog : IDisposable
     /// <summary>The longest time between checkpoints.</summary>
     public static readonly TimeSpan Period = TimeSpan.FromSeconds(10);
 
+    /// <summary>A segment is busy if it is flushed again within this time.</summary>
+    public static readonly TimeSpan BusyInterval = TimeSpan.FromSeconds(1);
+
+    // A checkpoint flushes every covered segment, so a full file grows to this much for each.
+    private const long BytesPerSegment = 1024 * 1024;
+
     private readonly ILogDisk _disk;
     private readonly string _directory;
     private readonly LogOptions _options;
@@ -55,7 +61,7 @@ internal sealed partial class WriteAheadLog : IDisposable
     public WriteAheadLog(ILogDisk disk, string directory, LogOptions options, IoThreadPool threads, TimeProvider time, ILogger logger)
     {
         (_disk, _directory, _options, _threads, _time, _logger) = (disk, directory, options, threads, time, logger);
-        Segments = new CoveredSegments(disk, directory);
+        Segments = new CoveredSegments(disk, directory, threads);
         _countedSince = time.GetTimestamp();
         _timer = time.CreateTimer(_ => InBackground(EndPeriod), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
@@ -64,6 +70,9 @@ internal sealed partial class WriteAheadLog : IDisposable
 
     /// <summary>True while the log takes entries. Does not block.</summary>
     public bool IsOpen => Volatile.Read(ref _writer) is not null;
+
+    /// <summary>The monotonic clock, for <see cref="TryAdd"/>.</summary>
+    public long Timestamp => _time.GetTimestamp();
 
     /// <summary>Restores the appends that the previous process left in its log. Call it before reading any segment. Idempotent.</summary>
     public void EnsureRecovered()
@@ -84,8 +93,14 @@ internal sealed partial class WriteAheadLog : IDisposable
     }
 
     /// <summary>Adds a range of a segment, all before which is durable. Returns null if the caller must flush the segment.</summary>
-    public WalCommit? TryAdd(string name, ILogFile segment, long position, int sizeBytes)
+    /// <param name="name">The segment's path, relative to the data directory.</param>
+    /// <param name="segment">Its file.</param>
+    /// <param name="position">The start of the range.</param>
+    /// <param name="sizeBytes">Its size.</param>
+    /// <param name="lastFlushed">The <see cref="Timestamp"/> of the segment's previous flush.</param>
+    public WalCommit? TryAdd(string name, ILogFile segment, long position, int sizeBytes, long lastFlushed)
     {
+        bool isBusy = _time.GetElapsedTime(lastFlushed) < BusyInterval;
         WalWriter? writer;
         lock (_gate)
         {
@@ -96,7 +111,7 @@ internal sealed partial class WriteAheadLog : IDisposable
                 StartIfBusy(segment, position);
                 return null;
             }
-            if (!Segments.TryAdd(name))
+            if (!Segments.TryAdd(name, isBusy))
             {
                 return null;
             }
@@ -153,7 +168,7 @@ internal sealed partial class WriteAheadLog : IDisposable
         {
             return;
         }
-        (int applied, int skipped) = Segments.Replay(left.Read());
+        (int applied, int skipped) = Segments.Replay(left);
         LogReplayed(_logger, _directory, applied, skipped);
         if (left.IsDamaged)
         {
@@ -185,15 +200,15 @@ internal sealed partial class WriteAheadLog : IDisposable
 
     private void Start()
     {
-        // The last free space is left to the records.
-        if (_file is not null || _disk.MeasureVolume(_directory).UsableBytes < 4L * _options.WalBytes)
+        int lengthBytes = Math.Min(_options.WalFirstBytes, _options.WalBytes);
+        if (_file is not null || !HasRoomFor(lengthBytes))
         {
             return;
         }
         _timer.Change(Period, Period);
         try
         {
-            _file = WalFile.Create(_disk, _directory, _options.WalBytes);
+            _file = WalFile.Create(_disk, _directory, lengthBytes);
         }
         catch (IOException)
         {
@@ -203,6 +218,9 @@ internal sealed partial class WriteAheadLog : IDisposable
         _buffers = [new byte[WalBlock.SizeBytesMax], new byte[WalBlock.SizeBytesMax]];
         StartWriter(_file);
     }
+
+    // The last free space is left to the records.
+    private bool HasRoomFor(long lengthBytes) => _disk.MeasureVolume(_directory).UsableBytes >= 4 * lengthBytes;
 
     private void EndPeriod()
     {
@@ -221,6 +239,20 @@ internal sealed partial class WriteAheadLog : IDisposable
         if (_file is { } file)
         {
             Empty(file);
+            StartWriter(file);
+        }
+    }
+
+    private void CheckpointAndGrow()
+    {
+        if (_file is { } file)
+        {
+            long wantedBytes = Math.Min(Segments.Count * BytesPerSegment, _options.WalBytes);
+            Empty(file);
+            if (wantedBytes > file.LengthBytes && HasRoomFor(wantedBytes))
+            {
+                file.GrowTo(wantedBytes);
+            }
             StartWriter(file);
         }
     }
@@ -264,7 +296,7 @@ internal sealed partial class WriteAheadLog : IDisposable
 
     // After a failure, the timer retries, so a failing disk is not kept busy.
     private void OnWriterEnded(IOException? failure) =>
-        InBackground(failure is null ? Checkpoint : () => LogFailed(_logger, failure, _directory));
+        InBackground(failure is null ? CheckpointAndGrow : () => LogFailed(_logger, failure, _directory));
 
     private void InBackground(Action action)
     {

@@ -13,20 +13,26 @@ internal sealed class WalHarness : IDisposable, ILogger
     public const string Root = "/data";
     public const string WalPath = $"{Root}/{LogLayout.WalFileName}";
     public const int BlocksMax = 14;
+    public const int FirstBytes = (BlocksMax + 2) * 4096;
 
     private const int FlushesMin = 50;
 
     private readonly IoThreadPool _threads = new("test-wal", 1);
     private readonly FakeTimeProvider _time = new();
 
-    public WalHarness(SimulatedDisk simulated, int sizeBytes = (BlocksMax + 2) * 4096)
+    public WalHarness(SimulatedDisk simulated, int sizeBytes = FirstBytes, int? grownBytes = null)
     {
         Simulated = simulated;
         simulated.CreateDirectory(Root);
         Wal = new WriteAheadLog(
             simulated,
             Root,
-            new LogOptions { WalBytes = sizeBytes, WalFlushesMin = FlushesMin },
+            new LogOptions
+            {
+                WalBytes = grownBytes ?? sizeBytes,
+                WalFirstBytes = sizeBytes,
+                WalFlushesMin = FlushesMin,
+            },
             _threads,
             _time,
             this
@@ -54,7 +60,7 @@ internal sealed class WalHarness : IDisposable, ILogger
         {
             for (int i = 0; i < FlushesMin; i++)
             {
-                Assert.Null(Wal.TryAdd("busy", file, position: 0, sizeBytes: 2));
+                Assert.Null(Wal.TryAdd("busy", file, position: 0, sizeBytes: 2, lastFlushed: 0));
             }
         }
         await SettleAsync();
@@ -73,9 +79,11 @@ internal sealed class WalHarness : IDisposable, ILogger
     /// <summary>Waits for the background work that was started so far.</summary>
     public Task SettleAsync() => _threads.RunAsync(() => { });
 
-    public Task EndPeriodAsync()
+    public Task EndPeriodAsync() => AdvanceAsync(WriteAheadLog.Period);
+
+    public Task AdvanceAsync(TimeSpan time)
     {
-        _time.Advance(WriteAheadLog.Period);
+        _time.Advance(time);
         return SettleAsync();
     }
 

@@ -39,7 +39,7 @@ public sealed class WalModelTests
         Segment[] segments = [new("/data/a/0.log"), new("/data/a/1.log"), new("/data/ab/0.log")];
         for (int life = 0; life < 4; life++)
         {
-            using var process = new WalHarness(disk);
+            using var process = new WalHarness(disk, sizeBytes: 8 * 4096, grownBytes: WalHarness.FirstBytes);
             disk.ChangesLeft = random.Next(4) == 0 ? random.Next(12) : random.Next(300);
             try
             {

@@ -9,6 +9,7 @@ namespace StreamCoord.Log.Tests.WriteAhead;
 public sealed class WalTests : IDisposable
 {
     private const string Segment = "/data/0.log";
+    private const int MiB = 1024 * 1024;
 
     private readonly WalHarness _process = new(new SimulatedDisk());
 
@@ -149,7 +150,7 @@ public sealed class WalTests : IDisposable
     [InlineData(WriteAheadDisk.AppendBytesMax + 1, 1, true)]
     public async Task ALargeAppend_OrOneAfterTwoMegabytes_FlushesItsSegment(int sizeBytes, int count, bool isFlushed)
     {
-        using var process = new WalHarness(new SimulatedDisk(), sizeBytes: 3 * 1024 * 1024);
+        using var process = new WalHarness(new SimulatedDisk(), sizeBytes: 3 * MiB);
         await process.BusyAsync();
         using ILogFile file = process.OpenSegment(Segment);
         Append(file, "a");
@@ -162,20 +163,68 @@ public sealed class WalTests : IDisposable
         Assert.Equal(isFlushed ? file.LengthBytes : 1, process.Simulated.Crash(new NoSurvivors()).Read(Segment).Length);
     }
 
-    [Fact]
-    public async Task AReplay_FlushesABoundedNumberOfSegments()
+    [Theory]
+    [InlineData(CoveredSegments.QuietCountMax, false)]
+    [InlineData(CoveredSegments.CountMax, true)]
+    public async Task AReplay_FlushesABoundedNumberOfSegments_WhichIsHigherForBusyOnes(int countMax, bool areBusy)
     {
         await _process.BusyAsync();
-        for (int i = 1; i < CoveredSegments.CountMax; i++)
+        for (int i = 1; i < countMax; i++)
         {
-            Assert.True(_process.Wal.Segments.TryAdd($"other{i}.log"));
+            Assert.True(_process.Wal.Segments.TryAdd($"other{i}.log", areBusy));
         }
+        ILogFile[] files = [Open("/data/last.log", "a"), Open("/data/excess.log", "a")];
+        await _process.AdvanceAsync(areBusy ? WriteAheadLog.BusyInterval / 2 : WriteAheadLog.BusyInterval);
 
-        Append(Open("/data/last.log", "a"), "b");
-        Append(Open("/data/excess.log", "a"), "b");
+        Array.ForEach(files, file => Append(file, "b"));
 
         SimulatedDisk crashed = LoseUnflushed();
         Assert.Equal(("a", "ab"), (Text(crashed.Read("/data/last.log")), Text(crashed.Read("/data/excess.log"))));
+        await _process.EndPeriodAsync();
+        Assert.True(_process.Wal.Segments.TryAdd("next.log", isBusy: false));
+    }
+
+    [Theory]
+    [InlineData(2, long.MaxValue, 2 * MiB)]
+    [InlineData(5, long.MaxValue, 3 * MiB)]
+    [InlineData(2, 8 * MiB, WalHarness.FirstBytes)]
+    public async Task AFullLog_GrowsWithItsSegments_WithinItsLimitAndTheFreeSpace(int segmentCount, long capacityBytes, int grownBytes)
+    {
+        using var process = new WalHarness(new SimulatedDisk { CapacityBytes = capacityBytes }, grownBytes: 3 * MiB);
+        await process.BusyAsync();
+        ILogFile[] files = [.. Enumerable.Range(0, segmentCount).Select(i => process.OpenSegment($"/data/{i}.log"))];
+        Array.ForEach(files, file => Append(file, "a"));
+
+        for (int i = 0; i <= WalHarness.BlocksMax; i++)
+        {
+            Append(files[i % segmentCount], "b");
+        }
+        await process.SettleAsync();
+
+        Assert.Equal(grownBytes, process.Simulated.Crash(new NoSurvivors()).Read(WalHarness.WalPath).Length);
+    }
+
+    [Fact]
+    public async Task AGrownLog_IsReplayedToItsEnd()
+    {
+        using var process = new WalHarness(new SimulatedDisk(), grownBytes: 2 * MiB);
+        await process.BusyAsync();
+        using ILogFile other = process.OpenSegment("/data/other.log");
+        using ILogFile file = process.OpenSegment(Segment);
+        for (int i = 0; i <= WalHarness.BlocksMax; i++)
+        {
+            Array.ForEach([other, file], each => Append(each, "a"));
+            await process.SettleAsync();
+        }
+        for (int i = 0; i < 12; i++)
+        {
+            Append(file, new string((char)('b' + i), WriteAheadDisk.AppendBytesMax));
+        }
+
+        using var next = new WalHarness(process.Simulated.Crash(new NoSurvivors()));
+
+        Assert.InRange(next.Simulated.Read(Segment).Length, 1, WalHarness.BlocksMax + 1);
+        Assert.Equal(process.Read(Segment), next.Read(Segment));
     }
 
     [Fact]
