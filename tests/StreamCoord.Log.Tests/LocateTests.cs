@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using StreamCoord.Log.Storage;
 using StreamCoord.Partitions;
@@ -76,6 +77,24 @@ public sealed class LocateTests
         Assert.False(CanLocate(harness));
         await harness.ReadAllAsync(maxBytes: MaxBytes);
         Assert.True(CanLocate(harness));
+    }
+
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(1, true)]
+    public async Task ASend_ChecksThePageCacheAgain_OnlyAfterADelay(int delayMs, bool isEvictionNoticed)
+    {
+        await using LogHarness harness = await StartAsync();
+        using RecordData data = harness.Log.TryLocate(Offset.Zero, MaxBytes, IsolationLevel.ReadUncommitted)!.Data;
+        Assert.True(MemoryMarshal.TryGetMemoryManager<byte, FileRecords>(data.Bytes, out FileRecords? records));
+        using var socket = new SafeSocketHandle();
+        harness.Time.Advance(TimeSpan.FromMilliseconds(delayMs));
+
+        harness.Simulated.IsCached = false;
+        records.TrySend(socket, at: 0);
+        harness.Simulated.IsCached = true;
+
+        Assert.Equal(isEvictionNoticed, !CanLocate(harness));
     }
 
     [Fact]

@@ -77,7 +77,7 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
             && (range.IsCommitted ? AbortedSearch.TryFindLoaded(log, from, batches.End) : []) is { } aborted
         )
         {
-            var records = new SegmentRecords(owner, truncations, segment, batches, context.Io.Reads);
+            var records = new SegmentRecords(owner, truncations, segment, batches, context);
             return Reply(new RecordData(records, records.SizeBytes), range, aborted);
         }
         segment.Release();

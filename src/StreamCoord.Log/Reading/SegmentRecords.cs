@@ -8,15 +8,22 @@ namespace StreamCoord.Log.Reading;
 /// <summary>
 /// A range of batches in a segment. Owns one reference to the segment. Valid while the log has had <c>truncations</c> truncations.
 /// </summary>
-internal sealed class SegmentRecords(PartitionLog owner, int truncations, Segment segment, BatchRange range, IoThreadPool reads)
+internal sealed class SegmentRecords(PartitionLog owner, int truncations, Segment segment, BatchRange range, LogContext context)
     : FileRecords(range.SizeBytes)
 {
+    // Checking again this soon would cost a tenth of a fetch, and hardly narrow the race with an eviction.
+    private static readonly TimeSpan CheckValidity = TimeSpan.FromMilliseconds(1);
+
+    // When the range was found in the page cache.
+    private readonly long _locatedTimestamp = context.Time.GetTimestamp();
+
     public override int TrySend(SafeSocketHandle socket, int at)
     {
         ThrowIfTruncated();
         // A slow client gives the kernel time to evict the pages, and sendfile would then wait for the disk.
         (int position, int leftBytes) = (range.Position + at, SizeBytes - at);
-        return segment.IsCached(position, leftBytes) ? segment.Log.SendTo(socket, position, leftBytes) : 0;
+        bool isCached = context.Time.GetElapsedTime(_locatedTimestamp) < CheckValidity || segment.IsCached(position, leftBytes);
+        return isCached ? segment.Log.SendTo(socket, position, leftBytes) : 0;
     }
 
     public override async ValueTask ReadAsync(Memory<byte> buffer, int at)
@@ -24,7 +31,7 @@ internal sealed class SegmentRecords(PartitionLog owner, int truncations, Segmen
         int position = range.Position + at;
         if (
             !segment.TryReadCached(buffer.Span, position)
-            && await reads.RunAsync(() => segment.Log.Read(buffer.Span, position)) < buffer.Length
+            && await context.Io.Reads.RunAsync(() => segment.Log.Read(buffer.Span, position)) < buffer.Length
         )
         {
             throw new IOException($"{segment.LogPath} was deleted while it was sent.");
