@@ -25,7 +25,7 @@ internal static class KafkaWorkloads
                 OnTopic("consume-1k", topic => ConsumeWithLibrdkafka(topic, "librdkafka consume 1 KiB", 1024, 500_000_000)),
                 OnTopic("java", topic => Produce(topic, "Java-like produce 1 KiB", ProduceFrame.Batch(16 * 1024, 1024))),
                 OnTopic("batch-64k", topic => Produce(topic, "Produce 64 KiB batches", ProduceFrame.Batch(64 * 1024))),
-                OnTopic("batch-1m", topic => Produce(topic, "Produce 1 MB batches", ProduceFrame.Batch(1_000_000))),
+                OnTopic("batch-1m", ProduceLarge),
                 new("partitions", ProduceToPartitions),
                 OnTopic("fetch", Fetch),
                 OnTopic("small", ProduceSmall),
@@ -82,6 +82,14 @@ internal static class KafkaWorkloads
     }
 
     private static void Produce(Topic topic, string row, byte[] batch) => Produce(topic, row, new ProduceFrame(topic.Name, batch));
+
+    private static void ProduceLarge(Topic topic)
+    {
+        byte[] batch = ProduceFrame.Batch(1_000_000);
+        Produce(topic, "Produce 1 MB batches", batch);
+        Latencies bare = BareDisk.Append(batch.Length, Limit.FromNow(topic.Trial.Duration / 2));
+        topic.Trial.Report("Bare append and fdatasync of 1 MB, MB/s", batch.Length / bare.MeanMs / 1e3);
+    }
 
     private static void ProduceToPartitions(Trial trial)
     {

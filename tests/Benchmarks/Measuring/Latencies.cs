@@ -7,6 +7,8 @@ internal sealed class Latencies
 
     public int Count => _milliseconds.Count;
 
+    public double MeanMs => _milliseconds.Average();
+
     public void Add(TimeSpan latency) => _milliseconds.Add(latency.TotalMilliseconds);
 
     public void Add(Latencies other) => _milliseconds.AddRange(other._milliseconds);
