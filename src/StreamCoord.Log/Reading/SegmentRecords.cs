@@ -1,6 +1,5 @@
 using System.Net.Sockets;
 using StreamCoord.Log.Segments;
-using StreamCoord.Log.Storage;
 using StreamCoord.Partitions;
 
 namespace StreamCoord.Log.Reading;
