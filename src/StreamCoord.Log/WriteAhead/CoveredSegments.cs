@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Collections.Concurrent;
 using StreamCoord.Log.Storage;
+using StreamCoord.Memory;
 
 namespace StreamCoord.Log.WriteAhead;
 
@@ -131,7 +132,7 @@ internal sealed class CoveredSegments(ILogDisk disk, string directory, IoThreadP
     // Returns the number of entries written. Adjacent ones are written together.
     private static int Rewrite(ILogFile segment, WalFile log, IEnumerable<WalEntry> entries)
     {
-        using IMemoryOwner<byte> memory = MemoryPool<byte>.Shared.Rent(WalBlock.SizeBytesMax);
+        using IMemoryOwner<byte> memory = ByteArrays.RentOwned(WalBlock.SizeBytesMax);
         Span<byte> buffer = memory.Memory.Span;
         (long lengthBytes, long start, int filled, int count) = (segment.LengthBytes, 0, 0, 0);
         foreach (WalEntry entry in entries.Where(entry => entry.Position <= lengthBytes))
