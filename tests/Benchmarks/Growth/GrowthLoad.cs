@@ -26,7 +26,7 @@ internal static class GrowthLoad
             PartitionGrowth.SiloOptions
         ),
         new(Optional, "Partitions of one topic", [100, 1_000, 10_000], PartitionGrowth.MeasureOneTopic, PartitionGrowth.SiloOptions),
-        new("busy", "Partitions written at once", [40, 400, 4_000], PartitionGrowth.MeasureBusy),
+        new("busy", "Partitions written at once", [50, 500, 5_000], PartitionGrowth.MeasureBusy),
         new("producers", "Idempotent producers", [50, 500, 5_000], ClientGrowth.MeasureProducers),
         new("groups", "Consumer groups", [10, 100, 1_000], ClientGrowth.MeasureGroups),
         new("watches", "Watches on one znode", [1_000, 10_000, 100_000], WatchGrowth.Measure),
