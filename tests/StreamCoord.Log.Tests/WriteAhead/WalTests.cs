@@ -228,6 +228,25 @@ public sealed class WalTests : IDisposable
     }
 
     [Fact]
+    public void ACheckpoint_FlushesSeveralSegmentsAtOnce()
+    {
+        using var threads = new IoThreadPool("test-checkpoint", 2);
+        using var together = new Barrier(2);
+        using var log = WalFile.Create(Simulated, WalHarness.Root, WalHarness.FirstBytes);
+        var segments = new CoveredSegments(Simulated, WalHarness.Root, threads);
+        foreach (string name in new[] { "0.log", "1.log" })
+        {
+            Simulated.Overwrite($"{WalHarness.Root}/{name}", [1]);
+            Assert.True(segments.TryAdd(name, isBusy: false));
+        }
+        Simulated.OnFlush = () => Assert.True(together.SignalAndWait(TimeSpan.FromMinutes(1)), "The other flush did not start.");
+
+        segments.FlushAll(log);
+
+        Assert.Equal(1, together.CurrentPhaseNumber);
+    }
+
+    [Fact]
     public async Task ACheckpoint_WritesTheEntriesThatNoOneWaitsForYet()
     {
         await _process.BusyAsync();
