@@ -14,7 +14,7 @@ internal readonly record struct WalEntry(long Position, long WalPosition, int Si
 /// <summary>
 /// The entries that one flush of the write-ahead log makes durable. Not thread-safe. Layout: docs/internals/log-files.md.
 /// </summary>
-/// <param name="buffer">Holds the block while it is built, and limits its size.</param>
+/// <param name="buffer">Holds the block while it is built, and limits its size. Has a whole number of pages.</param>
 internal sealed class WalBlock(byte[] buffer)
 {
     public const int HeaderSizeBytes = 24;
@@ -94,7 +94,7 @@ internal sealed class WalBlock(byte[] buffer)
         return true;
     }
 
-    /// <summary>Completes the header and returns the block's bytes.</summary>
+    /// <summary>Completes the header and returns the block's bytes, with zeros up to the end of its last page.</summary>
     public ReadOnlySpan<byte> Seal(long generation)
     {
         Span<byte> block = buffer.AsSpan(0, SizeBytes);
@@ -103,6 +103,9 @@ internal sealed class WalBlock(byte[] buffer)
         BinaryPrimitives.WriteInt32BigEndian(block[SizeAt..], SizeBytes);
         BinaryPrimitives.WriteInt64BigEndian(block[GenerationAt..], generation);
         BinaryPrimitives.WriteUInt32BigEndian(block[CrcAt..], Crc32C.Compute(block[SizeAt..]));
-        return block;
+        // To write a part of a page that is no longer cached, the kernel would first read it from the disk.
+        Span<byte> pages = buffer.AsSpan(0, WalFile.Pad(SizeBytes));
+        pages[SizeBytes..].Clear();
+        return pages;
     }
 }

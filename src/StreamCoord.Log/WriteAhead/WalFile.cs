@@ -111,9 +111,9 @@ internal sealed class WalFile : IDisposable
     {
         _generation = BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long)));
         // The second copy stands in if the first is torn or corrupt. If it is still the old one, so are the entries, which is harmless.
-        _file.Write(new WalBlock(new byte[WalBlock.HeaderSizeBytes]).Seal(_generation), position: 0);
+        _file.Write(new WalBlock(new byte[PageBytes]).Seal(_generation), position: 0);
         _position = PageBytes;
-        Append(new WalBlock(new byte[WalBlock.HeaderSizeBytes]));
+        Append(new WalBlock(new byte[PageBytes]));
     }
 
     /// <summary>Writes a block; durable on return. After a failure, the next call must be <see cref="Reset"/>.</summary>

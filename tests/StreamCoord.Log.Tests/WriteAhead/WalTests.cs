@@ -34,6 +34,20 @@ public sealed class WalTests : IDisposable
         Assert.Equal("abc", Text(LoseUnflushed().Read(Segment)));
     }
 
+    [Theory]
+    [InlineData(1, 4096)]
+    [InlineData(5_000, 8192)]
+    public void ABlock_IsWrittenInWholePages_WithoutOlderBytes(int sizeBytes, int writtenBytes)
+    {
+        using ILogFile file = Open(Segment, new string('a', sizeBytes));
+        var block = new WalBlock([.. Enumerable.Repeat((byte)'x', 3 * 4096)]);
+        Assert.True(block.TryAdd("0.log", file, 0, sizeBytes));
+
+        byte[] written = [.. block.Seal(generation: 1)];
+
+        Assert.Equal(new byte[writtenBytes - block.SizeBytes], written[block.SizeBytes..]);
+    }
+
     [Fact]
     public async Task ACleanStop_LeavesEverythingInTheSegments_InTheFormatOfOlderReleases()
     {
