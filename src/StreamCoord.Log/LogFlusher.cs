@@ -1,3 +1,5 @@
+using StreamCoord.Log.Appending;
+
 namespace StreamCoord.Log;
 
 /// <summary>
@@ -186,6 +188,8 @@ internal sealed class LogFlusher
         {
             _context.Metrics.Written(_context.Time.GetElapsedTime(queued));
         }
+        var answered = new AnsweredAppends();
+        using (answered.Collect())
         using (EnterBeforeWriter())
         {
             _isFlushing = false;
@@ -196,6 +200,7 @@ internal sealed class LogFlusher
                 Finish(log, !_isRequested || TryStart() ? log.SettleFlush : log.Flush);
             }
         }
+        answered.ResumeHere();
     }
 
     private Lock.Scope EnterBeforeWriter()

@@ -53,7 +53,7 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
         (_fellIdle, _ungated) = (fellIdle, ungated);
         _dataDirectory = dataDirectory;
         Path = System.IO.Path.Combine(dataDirectory, LogLayout.Root);
-        var io = new LogIo(options.AppendThreads, options.ReadThreads);
+        var io = new LogIo(options.AppendThreads, options.ReadThreads, time);
         _wal = new WriteAheadLog(disk, dataDirectory, options, io.Flushes, time, logger);
         _context = new LogContext(
             new WriteAheadDisk(disk, dataDirectory, _wal),

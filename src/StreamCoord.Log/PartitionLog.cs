@@ -6,6 +6,7 @@ using StreamCoord.Log.Maintenance;
 using StreamCoord.Log.Producers;
 using StreamCoord.Log.Reading;
 using StreamCoord.Log.Storage;
+using StreamCoord.Log.WriteAhead;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
 
@@ -499,7 +500,9 @@ public sealed partial class PartitionLog
     internal OpenLog? Current => Volatile.Read(ref _open);
 
     /// <summary>True if a write of this size should take part in <see cref="WriteRounds"/>. Any thread.</summary>
-    internal bool FitsRound(long sizeBytes) => sizeBytes <= WriteRounds.WriteBytesMax && Current is { SharesFlushes: true };
+    internal bool FitsRound(long sizeBytes) =>
+        sizeBytes <= (CommitLimit == LogPositions.NoLimit ? WriteAheadDisk.AppendBytesMax : WriteRounds.ReplicatedWriteBytesMax)
+        && Current is { SharesFlushes: true };
 
     /// <summary>Closes the files unless the log is in use. Never waits for the lock, so the caller may hold another log's.</summary>
     internal void CloseUnlessBusy()

@@ -50,8 +50,7 @@ public sealed class IoThreadPoolTests
     {
         await using LogHarness harness = await LogHarness.StartAsync();
         var spare = new SpareThreads(1);
-        Defer(harness.Io.Appends, spare, new CountedWork());
-        spare.RunBorrowed();
+        IdleThreads.Await(harness.Io.Appends);
 
         spare.Offer();
         Task<AppendReply> first = harness.AppendAsync(harness.Record("deferred"));
@@ -63,13 +62,11 @@ public sealed class IoThreadPoolTests
         Assert.Equal((true, true, 0, 1), (isBorrowed, isWritten, (await first).BaseOffset.Value, (await second).BaseOffset.Value));
     }
 
-    // Repeats until the pool's thread is asleep.
     private static IoThreadPool.DeferredWork Defer(IoThreadPool pool, SpareThreads spare, IIoWork work)
     {
-        IoThreadPool.DeferredWork? deferred = null;
+        IdleThreads.Await(pool);
         spare.Offer();
-        Assert.True(SpinWait.SpinUntil(() => (deferred = pool.TryDefer(work)) is not null, TimeSpan.FromMinutes(1)));
-        return deferred!;
+        return pool.TryDefer(work)!;
     }
 
     private sealed class CountedWork : IIoWork

@@ -1,4 +1,5 @@
 using StreamCoord.Log.Storage;
+using StreamCoord.Partitions;
 
 namespace StreamCoord.Log.Appending;
 
@@ -23,13 +24,7 @@ internal sealed class AppendQueue(
     // The operating system takes at most 1,024 buffers in one gathered write (IOV_MAX).
     private const int GroupRequestsMax = 1_000;
 
-    // A caller whose append just completed usually sends the next one within this time, or much later.
-    private static readonly TimeSpan GatherMax = TimeSpan.FromMicroseconds(500);
-
-    // Bounds the wait if the clock does not advance. Normally GatherMax elapses long before.
-    private const int YieldsMax = 10_000;
-
-    // Guards _queue, _queuedBytes, _running and _deferred. Never held during disk I/O.
+    // Guards _queue, _queuedBytes, _needsFlush, _running and _deferred. Never held during disk I/O.
     private readonly Lock _gate = new();
 
     // The appends that are not yet in a group, in log order.
@@ -41,11 +36,17 @@ internal sealed class AppendQueue(
     // The total size of _queue. Exceeds queuedBytesMax only for a single oversized append.
     private long _queuedBytes;
 
-    // The number of appends in flight when the last group was flushed, or 0 if it was not. Used only while running.
-    private int _expectedCount;
+    // What the next group waits for, if it has a thread of its own. Used only while running.
+    private ReturningCallers _returning;
 
-    // The duration of the last group's write and flush. Used only while running.
-    private TimeSpan _lastWrite;
+    // The appends that Flush answered and Complete resumes. Used only while running.
+    private AnsweredAppends? _flushed;
+
+    // The size of the last group, which predicts that of the next. Written under _gate, and only while running.
+    private long _lastGroupBytes;
+
+    // True if the newest append needs a flush. Otherwise, an idle thread is faster than a round.
+    private bool _needsFlush;
 
     // True if Write found the gate closed, and left the group to Run. Used only while running.
     private bool _isHeldBack;
@@ -71,11 +72,16 @@ internal sealed class AppendQueue(
         }
     }
 
+    public bool IsUrgent => false;
+
+    public long WrittenBytes => _lastGroupBytes;
+
     /// <summary>Queues an append. Returns false if the queue is full.</summary>
     public bool TryEnqueue(PendingAppend append)
     {
         append.QueuedTimestamp = time.GetTimestamp();
         IoThreadPool.DeferredWork? earlier;
+        WriteRounds? rounds;
         bool needsThread;
         lock (_gate)
         {
@@ -85,34 +91,41 @@ internal sealed class AppendQueue(
             }
             _queue.Enqueue(append);
             _queuedBytes += append.SizeBytes;
-            (earlier, _deferred) = (_deferred, _running || FindRounds() is not null ? null : threads.TryDefer(this));
+            _needsFlush = append.Acks == RequiredAcks.All;
+            rounds = FindRounds();
+            (earlier, _deferred) = (_deferred, _running || rounds is not null ? null : threads.TryDefer(this));
             (needsThread, _running) = (!_running && _deferred is null, true);
         }
         // This append must not wait for the thread of an earlier one, which may be busy with other requests.
         earlier?.PostNow();
-        ObjectDisposedException.ThrowIf(needsThread && !TryPost(), threads);
+        rounds?.NoteAppend();
+        ObjectDisposedException.ThrowIf(needsThread && !TryPost(rounds), threads);
         return true;
     }
 
     public void Run()
     {
+        WriteRounds? rounds;
         do
         {
             if (_group.Count == 0)
             {
-                AwaitReturningCallers();
+                _returning.Await(time, QueuedCount);
                 TakeGroup();
             }
             if (TryPark())
             {
                 return;
             }
-            WriteGroup();
-            if (!EndGroup())
+            AnsweredAppends answered = WriteGroup();
+            if (!EndGroup(out rounds))
             {
+                // With nothing else to write to this log, this thread sends the responses itself instead of waking another.
+                answered.ResumeHere();
                 return;
             }
-        } while ((!threads.IsContended && FindRounds() is null) || !TryPost());
+            answered.ResumeOnPool();
+        } while ((!threads.IsContended && rounds is null) || !TryPost(rounds));
     }
 
     public bool Write()
@@ -126,83 +139,56 @@ internal sealed class AppendQueue(
     {
         if (_isHeldBack)
         {
-            ContinueUnless(threads.TryPost(this));
             return;
         }
-        Shared!.FlushShared();
-        _expectedCount = 0;
-        ContinueUnless(!EndGroup() || TryPost());
+        (_flushed, _returning) = (new AnsweredAppends(), default);
+        using (_flushed.Collect())
+        {
+            Shared!.FlushShared();
+        }
     }
 
-    // While the threads stop, they take no new work, so this one writes what is left.
-    private void ContinueUnless(bool isDone)
+    public void Complete()
     {
+        (AnsweredAppends? answered, _flushed) = (_flushed, null);
+        bool isDone = _isHeldBack ? threads.TryPost(this) : !EndGroup(out WriteRounds? rounds) || TryPost(rounds);
+        answered?.ResumeHere();
+        // While the threads stop, they take no new work, so this one writes what is left.
         if (!isDone)
         {
             Run();
         }
     }
 
-    // The rounds in which the next group should be written, or null if it should have a thread of its own.
-    private WriteRounds? FindRounds() => Shared?.RoundsFor(Volatile.Read(ref _queuedBytes)) is { IsNeeded: true } rounds ? rounds : null;
+    // The rounds in which the next group should be written, or null if it should have a thread of its own. Requires _gate.
+    private WriteRounds? FindRounds() =>
+        _needsFlush || !threads.HasIdleThread ? Shared?.RoundsFor(Math.Max(_queuedBytes, _lastGroupBytes)) : null;
 
-    private bool TryPost() => FindRounds()?.TryPost(this) ?? threads.TryPost(this);
+    private bool TryPost(WriteRounds? rounds) => rounds?.TryPost(this) ?? threads.TryPost(this);
 
     // Call it after the group is complete, so that the group has no append from after the gate closed.
     private bool TryPark() => gate is not null && gate.TryPark(() => threads.Post(this));
 
-    private void WriteGroup()
+    private AnsweredAppends WriteGroup()
     {
+        var answered = new AnsweredAppends();
         long started = time.GetTimestamp();
-        bool flushed = write(_group);
-        _lastWrite = time.GetElapsedTime(started);
-        _expectedCount = flushed ? _group.Count + QueuedCount() : 0;
+        using (answered.Collect())
+        {
+            _returning = write(_group) ? new ReturningCallers(_group.Count + QueuedCount(), time.GetElapsedTime(started)) : default;
+        }
+        return answered;
     }
 
-    // Resumes the group's callers. Returns true if more appends are queued.
-    private bool EndGroup()
+    // Returns true if more appends are queued. Otherwise, another thread may run the queue from now on.
+    private bool EndGroup(out WriteRounds? next)
     {
-        List<PendingAppend> answered = _group.FindAll(append => append.IsAnswered && !append.Reply.IsCompleted);
         _group.Clear();
-        bool hasMore;
         lock (_gate)
         {
-            hasMore = _running = _queue.Count > 0;
-        }
-        // With nothing else to write to this log, this thread sends the responses itself instead of waking another.
-        if (!hasMore)
-        {
-            Resume(answered);
-        }
-        else if (answered.Count > 0)
-        {
-            ThreadPool.UnsafeQueueUserWorkItem(Resume, answered, preferLocal: false);
-        }
-        return hasMore;
-    }
-
-    // Last first: a connection waits for its oldest append, then finds all its responses ready and sends them together.
-    private static void Resume(List<PendingAppend> answered)
-    {
-        for (int i = answered.Count - 1; i >= 0; i--)
-        {
-            answered[i].Execute();
-        }
-    }
-
-    // The callers of the last group resume one by one. Without a short wait, the first would get a flush to itself and the rest would wait
-    // for the next. The wait is at most half the last flush time, and is skipped for a single caller or an unflushed group.
-    private void AwaitReturningCallers()
-    {
-        if (_expectedCount < 2)
-        {
-            return;
-        }
-        long started = time.GetTimestamp();
-        TimeSpan patience = _lastWrite / 2 < GatherMax ? _lastWrite / 2 : GatherMax;
-        for (int i = 0; i < YieldsMax && QueuedCount() < _expectedCount && time.GetElapsedTime(started) < patience; i++)
-        {
-            Thread.Yield();
+            _running = _queue.Count > 0;
+            next = _running ? FindRounds() : null;
+            return _running;
         }
     }
 
@@ -230,7 +216,7 @@ internal sealed class AppendQueue(
                 _group.Add(_queue.Dequeue());
                 groupBytes += next.SizeBytes;
             }
-            _queuedBytes -= groupBytes;
+            (_queuedBytes, _lastGroupBytes) = (_queuedBytes - groupBytes, groupBytes);
         }
     }
 }

@@ -104,11 +104,7 @@ internal sealed partial class GroupWriter(LogContext context, PartitionLog owner
         bool isFlushDue = config.WaitsForFlush
             ? group.Any(append => append.Acks == RequiredAcks.All && !append.IsAnswered)
             : log.EndOffset - log.FlushedOffset >= config.FlushMessages;
-        if (isInRound)
-        {
-            // An append that needs no flush must not wait for those of other logs.
-            Acknowledge(group, static (append, start) => append.Acknowledge(start));
-        }
+        Acknowledge(group);
         if (isInRound && isFlushDue && config.WaitsForFlush)
         {
             // The lock is released before the flush, so the appends wait for the high watermark. A truncation rejects them there.
@@ -120,11 +116,11 @@ internal sealed partial class GroupWriter(LogContext context, PartitionLog owner
         bool flushesHere = isFlushDue && !isOverlapped;
         if (flushesHere)
         {
-            Acknowledge(group, static (append, start) => append.Acknowledge(start));
+            AnsweredAppends.HandOver();
             owner.GuardDisk(log.FlushedOffset, log.Flush);
             owner.Publish(log);
+            Acknowledge(group);
         }
-        Acknowledge(group, static (append, start) => append.AcknowledgeWithGroup(start));
         if (group.Count > 0 && !isOverlapped)
         {
             context.Metrics.Written(context.Time.GetElapsedTime(group[0].QueuedTimestamp));
@@ -135,13 +131,13 @@ internal sealed partial class GroupWriter(LogContext context, PartitionLog owner
     }
 
     // An acks=all append is done below the high watermark, which waits for the flush if the topic requires that.
-    private void Acknowledge(IReadOnlyList<PendingAppend> group, Action<PendingAppend, Offset> acknowledge)
+    private void Acknowledge(IReadOnlyList<PendingAppend> group)
     {
         foreach (PendingAppend append in group)
         {
             if (!append.IsAnswered && (append.Acks != RequiredAcks.All || append.LastOffset < owner.HighWatermark))
             {
-                acknowledge(append, owner.StartOffset);
+                append.Acknowledge(owner.StartOffset);
             }
         }
     }

@@ -59,10 +59,7 @@ internal sealed class PendingAppend(AdmittedBatch[] batches, int sizeBytes, Requ
     /// <summary>Fails the append with an exception that has no error code.</summary>
     public void Fail(Exception exception) => Complete(exception);
 
-    /// <summary>Like <see cref="Acknowledge"/>, but leaves resuming the caller to <see cref="AppendQueue"/>.</summary>
-    public void AcknowledgeWithGroup(Offset logStartOffset) => Complete(Success(logStartOffset), isDeferred: true);
-
-    /// <summary>Resumes the caller of an answered append. Idempotent.</summary>
+    /// <summary>Resumes the caller of an answered append.</summary>
     public void Execute() =>
         _ = _outcome is AppendReply reply ? _completion.TrySetResult(reply) : _completion.TrySetException((Exception)_outcome!);
 
@@ -70,19 +67,19 @@ internal sealed class PendingAppend(AdmittedBatch[] batches, int sizeBytes, Requ
         new(ErrorCode.None, null, BaseOffset, LastOffset, logAppendTimeMs, logStartOffset);
 
     // Called under locks, so it never runs the caller's continuation itself.
-    private void Complete(object outcome, bool isDeferred = false)
+    private void Complete(object outcome)
     {
         if (Interlocked.CompareExchange(ref _outcome, outcome, null) is not null)
         {
             return;
         }
-        if (!origin.ResumesInline)
+        if (origin.ResumesInline)
+        {
+            AnsweredAppends.Add(this);
+        }
+        else
         {
             Execute();
-        }
-        else if (!isDeferred)
-        {
-            ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
         }
     }
 }

@@ -14,10 +14,16 @@ internal sealed class PendingFollow(LogFollower follower, FollowedChange change)
     /// <summary>Completes once the change is as durable as it requires.</summary>
     public Task Applied => _completion.Task;
 
+    /// <summary>Producers send their next appends only after this write is durable.</summary>
+    public bool IsUrgent => true;
+
+    public long WrittenBytes => change.Batches.Length;
+
     public void Run()
     {
         Try(() => _end = follower.Apply(change));
         Flush();
+        Complete();
     }
 
     public bool Write()
@@ -32,8 +38,9 @@ internal sealed class PendingFollow(LogFollower follower, FollowedChange change)
         {
             Try(() => follower.FlushTo(_end));
         }
-        _ = _failure is null ? _completion.TrySetResult() : _completion.TrySetException(_failure);
     }
+
+    public void Complete() => _ = _failure is null ? _completion.TrySetResult() : _completion.TrySetException(_failure);
 
     private void Try(Action step)
     {

@@ -207,6 +207,11 @@ internal sealed class IoThreadPool : IDisposable
         // Set atomically by the first of PostNow and RunHere.
         private bool _isTaken;
 
+        private readonly int _threadId = Environment.CurrentManagedThreadId;
+
+        /// <summary>True on the thread that the work waits for.</summary>
+        public bool IsForThisThread => _threadId == Environment.CurrentManagedThreadId;
+
         /// <summary>Passes the work to the pool, unless it has started.</summary>
         public void PostNow()
         {

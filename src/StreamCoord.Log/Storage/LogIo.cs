@@ -11,9 +11,12 @@ public sealed class LogIo : IDisposable
     /// <param name="appendThreads">The threads that write and flush partitions; 1 or more.</param>
     /// <param name="readThreads">The maximum number of concurrent reads; 1 or more.</param>
     public LogIo(int appendThreads, int readThreads)
+        : this(appendThreads, readThreads, TimeProvider.System) { }
+
+    internal LogIo(int appendThreads, int readThreads, TimeProvider time)
     {
         Appends = new IoThreadPool("log-append", appendThreads);
-        Rounds = new WriteRounds(Appends);
+        Rounds = new WriteRounds(Appends, time);
         Flushes = new IoThreadPool("log-flush", appendThreads);
         Reads = new IoThreadPool("log-read", readThreads);
         Maintenance = new IoThreadPool("log-maintenance", 1);

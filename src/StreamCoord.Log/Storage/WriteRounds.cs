@@ -1,52 +1,91 @@
 namespace StreamCoord.Log.Storage;
 
 /// <summary>
-/// A small write and its flush. Either <see cref="IIoWork.Run"/> does both, or <see cref="Write"/> is followed by <see cref="Flush"/>,
-/// possibly on another thread. No lock is held in between.
+/// A small write and its flush. Either <see cref="IIoWork.Run"/> does everything, or <see cref="Write"/>, <see cref="Flush"/> and
+/// <see cref="Complete"/> run in this order, possibly on different threads. No lock is held in between.
 /// </summary>
 internal interface IRoundWork : IIoWork
 {
+    /// <summary>True if a round must not wait for more appends before it writes this.</summary>
+    bool IsUrgent { get; }
+
+    /// <summary>The size of the last <see cref="Write"/>.</summary>
+    long WrittenBytes { get; }
+
     /// <summary>Writes without flushing. Returns true if <see cref="Flush"/> will only wait for the shared flush.</summary>
     bool Write();
 
-    /// <summary>Makes the write durable and reports its result.</summary>
+    /// <summary>Makes the write durable.</summary>
     void Flush();
+
+    /// <summary>Reports the result.</summary>
+    void Complete();
 }
 
 /// <summary>
-/// Lets one thread write to many logs and then wait once for the flush that they share (ADR 0029). With a thread for each log, only as many
-/// logs as there are threads could share a flush, and each would cost two thread switches. Thread-safe.
+/// Lets one thread write to many logs and then wait once for the flush that they share (ADR 0029). With a thread for each log, the first
+/// would start a flush of its own, and each would cost two thread switches. Thread-safe.
 /// </summary>
-/// <remarks>One round at a time takes work. The next can start on another thread while it waits for its flush.</remarks>
-internal sealed class WriteRounds(IoThreadPool threads) : IIoWork
+/// <remarks>
+/// One round at a time takes work, unless it is stalled. The next can start on another thread while it waits for its flush. A network
+/// thread that starts a round runs it itself, once it has read the requests that have arrived (ADR 0028).
+/// </remarks>
+internal sealed class WriteRounds(IoThreadPool threads, TimeProvider time) : IIoWork
 {
-    /// <summary>Larger writes are faster on threads of their own, where they overlap each other's flushes.</summary>
-    public const int WriteBytesMax = 8 * 1024;
-
     /// <summary>Bounds how long the first write of a round waits for the others.</summary>
     public const int WritesMax = 64;
 
-    // The work that no round has taken. Its monitor guards the queue and _isTaking.
+    /// <summary>A round takes no more work after this many bytes, so that they fit in one shared flush.</summary>
+    public const int BytesMax = 512 * 1024;
+
+    /// <summary>Larger writes to replicated logs are faster on threads of their own, where none delays the push of another.</summary>
+    public const int ReplicatedWriteBytesMax = 8 * 1024;
+
+    /// <summary>A round is stalled if one write takes longer, for example because its log rolls. New work then starts another.</summary>
+    public static readonly TimeSpan StallTime = TimeSpan.FromMilliseconds(2);
+
+    // The work that no round has taken. Its monitor guards the queue and all fields.
     private readonly Queue<IRoundWork> _waiting = new();
 
-    // True while a round is posted or takes work. Always true if _waiting is not empty.
+    // True while a round is posted, deferred or takes work. Always true if _waiting is not empty.
     private bool _isTaking;
 
-    // The rounds that are posted or running. Updated atomically.
-    private int _roundCount;
+    // When a round last took work; null once it stops taking, or another is started in its place.
+    private long? _tookAt;
 
-    /// <summary>True while a round is in progress or no thread is idle. Otherwise, a log is faster with a thread of its own.</summary>
-    public bool IsNeeded => Volatile.Read(ref _roundCount) > 0 || !threads.HasIdleThread;
+    // The last round that was left to the thread that posted its first work, or null.
+    private IoThreadPool.DeferredWork? _deferred;
+
+    // The appends noted since the last round began to take work.
+    private int _arrivedCount;
+
+    // What the next round waits for.
+    private ReturningCallers _returning;
+
+    /// <summary>Counts a producer's append that is queued for a round. Call it before <see cref="TryPost"/>, which may start that.</summary>
+    public void NoteAppend()
+    {
+        lock (_waiting)
+        {
+            _arrivedCount++;
+            EndDeferralIfDue();
+        }
+    }
 
     /// <summary>Adds work to the next round; false once the threads are stopped.</summary>
     public bool TryPost(IRoundWork work)
     {
         lock (_waiting)
         {
-            _isTaking = _isTaking || TryStart();
+            if (_tookAt is { } tookAt && time.GetElapsedTime(tookAt) > StallTime && threads.TryPost(this))
+            {
+                _tookAt = null;
+            }
+            _isTaking = _isTaking || (_deferred = threads.TryDefer(this)) is not null || threads.TryPost(this);
             if (_isTaking)
             {
                 _waiting.Enqueue(work);
+                EndDeferralIfDue();
             }
             return _isTaking;
         }
@@ -55,46 +94,80 @@ internal sealed class WriteRounds(IoThreadPool threads) : IIoWork
     /// <summary>Runs a round.</summary>
     public void Run()
     {
+        int appendCount = AwaitAppends();
+        long started = time.GetTimestamp();
         List<IRoundWork> written = [];
-        while (Take(written) is { } work)
+        long writtenBytes = 0;
+        while (Take(isFull: written.Count >= WritesMax || writtenBytes >= BytesMax) is { } work)
         {
             // A log that needs a flush of its own must not delay the others.
             if (work.Write() || !threads.TryPost(new OwnFlush(work)))
             {
                 written.Add(work);
+                writtenBytes += work.WrittenBytes;
             }
         }
         written.ForEach(work => work.Flush());
-        Interlocked.Decrement(ref _roundCount);
+        lock (_waiting)
+        {
+            _returning = appendCount == 0 ? default : new ReturningCallers(appendCount + _arrivedCount, time.GetElapsedTime(started));
+        }
+        written.ForEach(work => work.Complete());
     }
 
-    private IRoundWork? Take(List<IRoundWork> written)
+    // Requires the lock. Work from another thread must not wait for the deferring one, which may be busy with other requests.
+    private void EndDeferralIfDue()
+    {
+        if (_deferred is { } deferred && (!deferred.IsForThisThread || _waiting.Count >= WritesMax))
+        {
+            _deferred = null;
+            deferred.PostNow();
+        }
+    }
+
+    // Returns the number of appends in this round. It is an estimate, because some may belong to a log that the last round still has.
+    private int AwaitAppends()
+    {
+        ReturningCallers returning;
+        lock (_waiting)
+        {
+            (returning, _returning) = (_returning, default);
+        }
+        returning.Await(time, CountArrived);
+        lock (_waiting)
+        {
+            (int count, _arrivedCount) = (_arrivedCount, 0);
+            return count;
+        }
+    }
+
+    // A full or urgent round does not wait.
+    private int CountArrived()
     {
         lock (_waiting)
         {
-            if (_waiting.Count == 0)
-            {
-                _isTaking = false;
-                return null;
-            }
-            // While the threads stop, this round takes all that is left.
-            return written.Count >= WritesMax && TryStart() ? null : _waiting.Dequeue();
+            return _waiting.Count >= WritesMax || _waiting.Any(work => work.IsUrgent) ? int.MaxValue : _arrivedCount;
         }
     }
 
-    // Requires the lock, which keeps the new round from ending before it is counted.
-    private bool TryStart()
+    private IRoundWork? Take(bool isFull)
     {
-        bool isPosted = threads.TryPost(this);
-        if (isPosted)
+        lock (_waiting)
         {
-            Interlocked.Increment(ref _roundCount);
+            _isTaking = _waiting.Count > 0;
+            // While the threads stop, this round takes all that is left.
+            bool takes = _isTaking && !(isFull && threads.TryPost(this));
+            _tookAt = takes ? time.GetTimestamp() : null;
+            return takes ? _waiting.Dequeue() : null;
         }
-        return isPosted;
     }
 
     private sealed class OwnFlush(IRoundWork work) : IIoWork
     {
-        public void Run() => work.Flush();
+        public void Run()
+        {
+            work.Flush();
+            work.Complete();
+        }
     }
 }

@@ -2,10 +2,11 @@ using StreamCoord.Log.Storage;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
 using StreamCoord.TestSupport;
+using StreamCoord.Threads;
 
 namespace StreamCoord.Log.Tests.WriteAhead;
 
-/// <summary>Small writes to more logs than there are append threads share their flushes, and fail like any other write.</summary>
+/// <summary>Small writes to several logs share their flushes, and fail like any other write.</summary>
 public sealed class WriteRoundsTests : IAsyncLifetime
 {
     private static readonly LeaderEpoch Epoch = new(1);
@@ -100,6 +101,73 @@ public sealed class WriteRoundsTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task ANetworkThread_WritesItsAppendsWithOneFlush_AndResumesTheirCallers()
+    {
+        PartitionLog[] logs = await OpenAsync(3, leads: true);
+        (var spare, int before) = (new SpareThreads(1), _harness.Simulated.FlushCount);
+        IdleThreads.Await(_harness.Io.Appends);
+
+        spare.Offer();
+        Task<Thread>[] resumers = [.. logs.Concat(logs).Select(log => FindResumerAsync(log, Batch()))];
+        spare.RunBorrowed();
+
+        Assert.Equal(Enumerable.Repeat(Thread.CurrentThread, 6), await Task.WhenAll(resumers));
+        Assert.Equal(1, _harness.Simulated.FlushCount - before);
+        Assert.All(await CrashAsync(logs.Length), end => Assert.Equal(Start + 2, end));
+    }
+
+    [Fact]
+    public async Task TheThreadOfAnOverlappedFlush_ResumesItsCallers()
+    {
+        PartitionLog log = (await OpenAsync(1, leads: true))[0];
+        using var flush = new Hold();
+        _harness.Simulated.OnFlush = flush.Block;
+
+        Task<Thread> resumer = FindResumerAsync(log, Batch(LogFlusher.OverlapBytesMin));
+        await flush.Reached;
+        flush.Release();
+
+        Assert.Equal("log-flush-0", (await resumer).Name);
+    }
+
+    [Theory]
+    [InlineData(false, 10_000, 1)]
+    [InlineData(false, 100_000, 2)]
+    [InlineData(true, 1_000, 1)]
+    [InlineData(true, 10_000, 7)]
+    public async Task ARound_IsLimitedByTheSizeOfItsWrites(bool isReplicated, int valueBytes, int flushCount)
+    {
+        PartitionLog[] logs = await OpenAsync(7, leads: true);
+        Array.ForEach(logs, log => log.CommitLimit = isReplicated ? Start + 1 : log.CommitLimit);
+        int before = _harness.Simulated.FlushCount;
+
+        await Task.WhenAll(await InOneRoundAsync(() => logs.Select(log => log.AppendAsync(Batch(valueBytes), RequiredAcks.All))));
+
+        Assert.Equal(flushCount, _harness.Simulated.FlushCount - before);
+        Assert.All(await CrashAsync(logs.Length), end => Assert.Equal(Start + 1, end));
+    }
+
+    [Fact]
+    public async Task AnAppendThatNeedsNoFlush_DoesNotWaitForItsOwnGroupsFlush()
+    {
+        PartitionLog log = (await OpenAsync(1, leads: true))[0];
+        using var flush = new Hold();
+        _harness.Simulated.OnFlush = flush.Block;
+
+        Task<AppendReply>[] appends = await InOneRoundAsync<Task<AppendReply>>(() =>
+            [
+                log.AppendInlineAsync(new AppendRequest(Batch(200_000), RequiredAcks.All)),
+                log.AppendInlineAsync(new AppendRequest(Batch(), RequiredAcks.Leader)),
+            ]
+        );
+
+        Assert.Equal(Start + 1, (await appends[1].WaitAsync(TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken)).BaseOffset);
+        Assert.False(appends[0].IsCompleted);
+        flush.Release();
+        await appends[0];
+    }
+
+    [Fact]
     public async Task AClosedGate_HoldsBackTheAppendsOfARound()
     {
         PartitionLog[] logs = await OpenAsync(2, leads: true);
@@ -150,7 +218,17 @@ public sealed class WriteRoundsTests : IAsyncLifetime
         }
     }
 
-    private static RecordData Batch() => TestRecord.Batch([new TestRecord(null, "value", 0)]);
+    private static RecordData Batch(int valueBytes = 5) => TestRecord.Batch([new TestRecord(null, new string('v', valueBytes), 0)]);
+
+    // Appends as the Kafka gateway does. Returns the thread that delivers the result.
+    private static Task<Thread> FindResumerAsync(PartitionLog log, RecordData batch) =>
+        log.AppendInlineAsync(new AppendRequest(batch, RequiredAcks.All))
+            .ContinueWith(
+                _ => Thread.CurrentThread,
+                CancellationToken.None,
+                TaskContinuationOptions.ExecuteSynchronously,
+                TaskScheduler.Default
+            );
 
     // Appends one record as a leader or follower. Returns whether it was acknowledged.
     private static async Task<bool> WriteAsync(PartitionLog log, bool leads)
@@ -240,6 +318,10 @@ public sealed class WriteRoundsTests : IAsyncLifetime
     // Runs between the write and the flush of the work before it.
     private sealed class Truncation(PartitionLog log) : IRoundWork
     {
+        public bool IsUrgent => false;
+
+        public long WrittenBytes => 0;
+
         public bool Write()
         {
             lock (log.Writer)
@@ -250,6 +332,8 @@ public sealed class WriteRoundsTests : IAsyncLifetime
         }
 
         public void Flush() { }
+
+        public void Complete() { }
 
         public void Run() => Write();
     }

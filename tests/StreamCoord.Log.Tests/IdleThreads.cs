@@ -1,0 +1,21 @@
+using StreamCoord.Log.Storage;
+using StreamCoord.Threads;
+
+namespace StreamCoord.Log.Tests;
+
+internal static class IdleThreads
+{
+    /// <summary>Waits until a thread of the pool is asleep, so that work can be deferred in its place.</summary>
+    public static void Await(IoThreadPool pool)
+    {
+        var spare = new SpareThreads(1);
+        spare.Offer();
+        Assert.True(SpinWait.SpinUntil(() => pool.TryDefer(new NoWork()) is not null, TimeSpan.FromMinutes(1)));
+        spare.RunBorrowed();
+    }
+
+    private sealed class NoWork : IIoWork
+    {
+        public void Run() { }
+    }
+}
