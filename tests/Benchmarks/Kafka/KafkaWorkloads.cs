@@ -26,7 +26,8 @@ internal static class KafkaWorkloads
                 OnTopic("java", topic => Produce(topic, "Java-like produce 1 KiB", ProduceFrame.Batch(16 * 1024, 1024))),
                 OnTopic("batch-64k", topic => Produce(topic, "Produce 64 KiB batches", ProduceFrame.Batch(64 * 1024))),
                 OnTopic("batch-1m", ProduceLarge),
-                new("partitions", ProduceToPartitions),
+                new("few-partitions", trial => ProduceToPartitions(trial, 6)),
+                new("partitions", trial => ProduceToPartitions(trial, 48)),
                 OnTopic("fetch", Fetch),
                 OnTopic("small", ProduceSmall),
                 OnTopic("end-to-end", EndToEnd),
@@ -91,15 +92,14 @@ internal static class KafkaWorkloads
         topic.Trial.Report("Bare append and fdatasync of 1 MB, MB/s", batch.Length / bare.MeanMs / 1e3);
     }
 
-    private static void ProduceToPartitions(Trial trial)
+    private static void ProduceToPartitions(Trial trial, int count)
     {
-        const int Partitions = 48;
         using var link = new KafkaLink(trial.Server.Endpoint);
-        var topic = new Topic(trial, link, "partitions");
-        var frame = new ProduceFrame(topic.Name, ProduceFrame.Batch(1024), [.. Enumerable.Range(0, Partitions)]);
-        link.EnsureTopic(topic.Name, Partitions);
+        var topic = new Topic(trial, link, $"partitions-{count}");
+        var frame = new ProduceFrame(topic.Name, ProduceFrame.Batch(1024), [.. Enumerable.Range(0, count)]);
+        link.EnsureTopic(topic.Name, count);
         link.Produce(frame);
-        Produce(topic, $"Produce 1 KiB batches to {Partitions} partitions", frame);
+        Produce(topic, $"Produce 1 KiB batches to {count} partitions", frame);
     }
 
     private static void Produce(Topic topic, string row, ProduceFrame frame)
