@@ -1,8 +1,8 @@
 namespace StreamCoord.Log.Appending;
 
 /// <summary>
-/// The appends that a disk thread answered while it held locks. It can resume their callers afterwards, which saves waking a pool thread.
-/// Not thread-safe.
+/// The appends that a thread answered while it held locks. A disk thread can resume their callers afterwards, which saves waking a pool
+/// thread. Not thread-safe.
 /// </summary>
 internal sealed class AnsweredAppends : IThreadPoolWorkItem
 {
@@ -23,6 +23,22 @@ internal sealed class AnsweredAppends : IThreadPoolWorkItem
         {
             ThreadPool.UnsafeQueueUserWorkItem(append, preferLocal: false);
         }
+    }
+
+    /// <summary>Answers several appends. One thread resumes their callers: this one if it is collecting, otherwise a pool thread.</summary>
+    public static void Together<T>(Action<T> answer, T argument)
+    {
+        if (_collecting is not null)
+        {
+            answer(argument);
+            return;
+        }
+        var answered = new AnsweredAppends();
+        using (answered.Collect())
+        {
+            answer(argument);
+        }
+        answered.ResumeOnPool();
     }
 
     /// <summary>Passes what this thread has collected to the pool. Call it before a wait that those callers do not need.</summary>

@@ -57,11 +57,9 @@ internal sealed class UncommittedAppends
     {
         lock (_gate)
         {
-            while (_waiting.TryPeek(out PendingAppend? append, out long lastOffset) && lastOffset < highWatermark.Value)
+            if (HasCommitted(highWatermark))
             {
-                _waiting.Dequeue();
-                _sizeBytes -= append.SizeBytes;
-                append.Acknowledge(logStart);
+                AnsweredAppends.Together(Acknowledge, (highWatermark, logStart));
             }
         }
     }
@@ -107,6 +105,18 @@ internal sealed class UncommittedAppends
         lock (_gate)
         {
             _ended = null;
+        }
+    }
+
+    private bool HasCommitted(Offset highWatermark) => _waiting.TryPeek(out _, out long lastOffset) && lastOffset < highWatermark.Value;
+
+    private void Acknowledge((Offset HighWatermark, Offset Start) log)
+    {
+        while (HasCommitted(log.HighWatermark))
+        {
+            PendingAppend append = _waiting.Dequeue();
+            _sizeBytes -= append.SizeBytes;
+            append.Acknowledge(log.Start);
         }
     }
 }

@@ -62,7 +62,7 @@ internal sealed class WriteRounds(IoThreadPool threads, TimeProvider time) : IIo
     // What the next round waits for.
     private ReturningCallers _returning;
 
-    /// <summary>Counts a producer's append that is queued for a round. Call it before <see cref="TryPost"/>, which may start that.</summary>
+    /// <summary>Counts a producer's append that is queued for a round. Call it before <see cref="TryPost"/> starts the round.</summary>
     public void NoteAppend()
     {
         lock (_waiting)

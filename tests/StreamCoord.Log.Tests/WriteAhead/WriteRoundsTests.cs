@@ -117,6 +117,22 @@ public sealed class WriteRoundsTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task AppendsThatFollowersCommitTogether_AreResumedLastFirst()
+    {
+        PartitionLog log = (await OpenAsync(1, leads: true))[0];
+        log.CommitLimit = Start;
+        Task<AppendReply>[] appends = await InOneRoundAsync(() =>
+            Enumerable.Range(0, 50).Select(_ => log.AppendInlineAsync(new AppendRequest(Batch(), RequiredAcks.All)))
+        );
+        await _harness.Io.Appends.RunAsync(() => { });
+        Task<bool> findsAllReady = WhenResumed(appends[0], () => appends.All(append => append.IsCompleted));
+
+        log.CommitLimit = log.EndOffset;
+
+        Assert.True(await findsAllReady);
+    }
+
+    [Fact]
     public async Task TheThreadOfAnOverlappedFlush_ResumesItsCallers()
     {
         PartitionLog log = (await OpenAsync(1, leads: true))[0];
@@ -222,13 +238,10 @@ public sealed class WriteRoundsTests : IAsyncLifetime
 
     // Appends as the Kafka gateway does. Returns the thread that delivers the result.
     private static Task<Thread> FindResumerAsync(PartitionLog log, RecordData batch) =>
-        log.AppendInlineAsync(new AppendRequest(batch, RequiredAcks.All))
-            .ContinueWith(
-                _ => Thread.CurrentThread,
-                CancellationToken.None,
-                TaskContinuationOptions.ExecuteSynchronously,
-                TaskScheduler.Default
-            );
+        WhenResumed(log.AppendInlineAsync(new AppendRequest(batch, RequiredAcks.All)), () => Thread.CurrentThread);
+
+    private static Task<T> WhenResumed<T>(Task append, Func<T> look) =>
+        append.ContinueWith(_ => look(), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
 
     // Appends one record as a leader or follower. Returns whether it was acknowledged.
     private static async Task<bool> WriteAsync(PartitionLog log, bool leads)
