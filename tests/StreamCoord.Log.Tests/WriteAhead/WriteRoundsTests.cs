@@ -117,6 +117,39 @@ public sealed class WriteRoundsTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task AnAppendFromAnotherThread_DoesNotWaitForTheNetworkThread()
+    {
+        PartitionLog log = (await OpenAsync(1, leads: true))[0];
+        var spare = new SpareThreads(1);
+        IdleThreads.Await(_harness.Io.Appends);
+
+        spare.Offer();
+        Task<bool> deferred = WriteAsync(log, leads: true);
+        new Thread(() => _ = WriteAsync(log, leads: true)).Start();
+        bool isWritten = SpinWait.SpinUntil(() => log.HighWatermark == Start + 2, TimeSpan.FromMinutes(1));
+        spare.RunBorrowed();
+
+        Assert.True(isWritten && await deferred);
+    }
+
+    [Fact]
+    public async Task AnAppendThatNeedsNoFlush_UsesNoRound_WhileAThreadIsIdle()
+    {
+        PartitionLog log = (await OpenAsync(1, leads: true))[0];
+        var spare = new SpareThreads(1);
+        IdleThreads.Await(_harness.Io.Appends);
+
+        spare.Offer();
+        Task<Thread> resumer = WhenResumed(log.AppendInlineAsync(new AppendRequest(Batch(), RequiredAcks.Leader)), () =>
+            Thread.CurrentThread
+        );
+        spare.RunBorrowed();
+
+        // A round would pass the caller to the pool.
+        Assert.Equal((true, Thread.CurrentThread), (resumer.IsCompleted, await resumer));
+    }
+
+    [Fact]
     public async Task AppendsThatFollowersCommitTogether_AreResumedLastFirst()
     {
         PartitionLog log = (await OpenAsync(1, leads: true))[0];
@@ -125,11 +158,12 @@ public sealed class WriteRoundsTests : IAsyncLifetime
             Enumerable.Range(0, 50).Select(_ => log.AppendInlineAsync(new AppendRequest(Batch(), RequiredAcks.All)))
         );
         await _harness.Io.Appends.RunAsync(() => { });
-        Task<bool> findsAllReady = WhenResumed(appends[0], () => appends.All(append => append.IsCompleted));
+        int count = 0;
+        Task<int>[] turns = [.. appends.Select(append => WhenResumed(append, () => Interlocked.Increment(ref count)))];
 
         log.CommitLimit = log.EndOffset;
 
-        Assert.True(await findsAllReady);
+        Assert.Equal(Enumerable.Range(1, 50).Reverse(), await Task.WhenAll(turns));
     }
 
     [Fact]
