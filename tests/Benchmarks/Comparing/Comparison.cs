@@ -5,8 +5,8 @@ using StreamCoord.Benchmarks.Measuring;
 namespace StreamCoord.Benchmarks.Comparing;
 
 /// <summary>
-/// Runs a suite against several servers. Every round starts them all on empty directories, and they take turns at each workload, so that
-/// the two figures of a ratio are seconds apart. Their order is reversed in the next round.
+/// Runs a suite against several servers. Every round starts them all on empty directories, and they take short turns at each workload, so
+/// that the two figures of a ratio are seconds apart. Their order is reversed after each turn.
 /// </summary>
 internal static class Comparison
 {
@@ -15,7 +15,8 @@ internal static class Comparison
     private const string Restart = "restart";
 
     // A new process keeps compiling for a few seconds.
-    private const int IdleSecondsMin = 4;
+    private static readonly TimeSpan IdlePeriod = TimeSpan.FromSeconds(8);
+    private static readonly TimeSpan WarmUpDuration = TimeSpan.FromSeconds(3);
 
     /// <summary>Parses the options, prints the table and returns the exit code.</summary>
     public static int Run(Suite suite, string[] arguments)
@@ -31,9 +32,10 @@ internal static class Comparison
                 + "For a silo, '[VARIABLE=VALUE ...] SILO [OPTION ...]' is enough.",
         };
         Option<int> rounds = new("--rounds") { DefaultValueFactory = _ => 3, Description = "How often each server is started." };
-        Option<double> seconds = new("--seconds") { DefaultValueFactory = _ => 2, Description = "The duration of one measurement." };
+        Option<int> turns = new("--turns") { DefaultValueFactory = _ => 4, Description = "How often a round measures each workload." };
+        Option<double> seconds = new("--seconds") { DefaultValueFactory = _ => 0.5, Description = "The duration of one measurement." };
         Option<string> only = new("--only") { Description = $"Workloads, separated by commas: {string.Join(", ", all)}." };
-        RootCommand command = new($"Compares servers over the {suite.Protocol} protocol.") { servers, rounds, seconds, only };
+        RootCommand command = new($"Compares servers over the {suite.Protocol} protocol.") { servers, rounds, turns, seconds, only };
         command.SetAction(parsed =>
         {
             string[] selected = parsed.GetValue(only)?.Split(',') ?? defaults;
@@ -42,11 +44,13 @@ internal static class Comparison
             Require(pairs.All(pair => pair.Length == 2), "--server must have the form NAME=COMMAND.");
             Require(pairs.DistinctBy(pair => pair[0]).Count() == pairs.Length, "Each --server needs its own name.");
             Require(parsed.GetValue(rounds) > 0 && parsed.GetValue(seconds) > 0, "--rounds and --seconds must be positive.");
+            Require(parsed.GetValue(turns) > 0, "--turns must be positive.");
 
             var table = new ResultTable();
             for (int round = 0; round < parsed.GetValue(rounds); round++)
             {
-                RunRound(suite, selected, pairs, table, TimeSpan.FromSeconds(parsed.GetValue(seconds)));
+                IEnumerable<Action<Trial>> steps = StepsOf(suite, selected, parsed.GetValue(turns));
+                RunRound(suite.Protocol, steps, pairs, table, TimeSpan.FromSeconds(parsed.GetValue(seconds)));
                 Array.Reverse(pairs);
             }
             table.Print("Workload");
@@ -54,19 +58,26 @@ internal static class Comparison
         return command.Parse(arguments).Invoke(new InvocationConfiguration { EnableDefaultExceptionHandler = false });
     }
 
-    private static void RunRound(Suite suite, string[] selected, string[][] servers, ResultTable table, TimeSpan duration)
+    private static void RunRound(
+        string protocol,
+        IEnumerable<Action<Trial>> steps,
+        string[][] servers,
+        ResultTable table,
+        TimeSpan duration
+    )
     {
         List<Trial> trials = [];
         try
         {
-            trials.AddRange(servers.Select(pair => new Trial(new ServerProcess(pair[1], suite.Protocol), table, pair[0], duration)));
-            foreach (Action<Trial> step in StepsOf(suite, selected))
+            trials.AddRange(servers.Select(pair => new Trial(new ServerProcess(pair[1], protocol), table, pair[0], duration)));
+            foreach (Action<Trial> step in steps)
             {
                 foreach (Trial trial in trials)
                 {
                     BareDisk.FlushAll();
                     step(trial);
                 }
+                trials.Reverse();
             }
         }
         finally
@@ -75,19 +86,19 @@ internal static class Comparison
         }
     }
 
-    private static IEnumerable<Action<Trial>> StepsOf(Suite suite, string[] selected)
+    private static IEnumerable<Action<Trial>> StepsOf(Suite suite, string[] selected, int turns)
     {
         yield return trial => Start(trial, suite, "Startup to first write, s");
         if (selected.Contains(Idle))
         {
-            yield return trial => trial.MeasureIdle(TimeSpan.FromSeconds(Math.Max(IdleSecondsMin, 2 * trial.Duration.TotalSeconds)));
+            yield return trial => trial.MeasureIdle(IdlePeriod);
         }
         Workload[] workloads = [.. suite.Workloads.Where(workload => selected.Contains(workload.Name))];
         if (workloads.Length > 0)
         {
-            yield return suite.WarmUp;
+            yield return trial => suite.WarmUp(trial with { Duration = WarmUpDuration });
         }
-        foreach (Workload workload in workloads)
+        foreach (Workload workload in workloads.SelectMany(workload => Enumerable.Repeat(workload, workload.RunsOnce ? 1 : turns)))
         {
             yield return workload.Run;
         }

@@ -15,6 +15,14 @@ internal sealed record Trial(ServerProcess Server, ResultTable Table, string Col
         return Cost.Of(Server.Tree, () => load(Limit.FromNow(Duration)));
     }
 
+    /// <summary>Like <see cref="Measure"/>, for a load that fills the page cache.</summary>
+    public (T Result, Cost Cost) MeasureWrites<T>(Func<Limit, T> load)
+    {
+        load(Limit.FromNow(Duration / 2));
+        PageCache.PrepareFor(Duration);
+        return Cost.Of(Server.Tree, () => load(Limit.FromNow(Duration)));
+    }
+
     /// <summary>Waits one period for background work to finish, then measures CPU and memory use for another.</summary>
     public void MeasureIdle(TimeSpan period)
     {

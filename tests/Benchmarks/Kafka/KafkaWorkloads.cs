@@ -64,7 +64,7 @@ internal static class KafkaWorkloads
     private static void ProduceWithLibrdkafka(Topic topic, string row, int valueBytes)
     {
         using var producer = Librdkafka.Producer(topic.Trial.Server.Endpoint, topic.Name, valueBytes);
-        (long records, Cost cost) = topic.Trial.Measure(limit =>
+        (long records, Cost cost) = topic.Trial.MeasureWrites(limit =>
         {
             long start = topic.Link.EndOffset(topic.Name);
             long sent = producer.Produce(limit);
@@ -88,6 +88,7 @@ internal static class KafkaWorkloads
     {
         byte[] batch = ProduceFrame.Batch(1_000_000);
         Produce(topic, "Produce 1 MB batches", batch);
+        PageCache.PrepareFor(topic.Trial.Duration / 2);
         Latencies bare = BareDisk.Append(batch.Length, Limit.FromNow(topic.Trial.Duration / 2));
         topic.Trial.Report("Bare append and fdatasync of 1 MB, MB/s", batch.Length / bare.MeanMs / 1e3);
     }
@@ -104,7 +105,7 @@ internal static class KafkaWorkloads
 
     private static void Produce(Topic topic, string row, ProduceFrame frame)
     {
-        (Latencies latencies, Cost cost) = topic.Trial.Measure(limit => topic.Link.Produce(frame, InFlight, limit));
+        (Latencies latencies, Cost cost) = topic.Trial.MeasureWrites(limit => topic.Link.Produce(frame, InFlight, limit));
         new Transfer(latencies.Count * frame.PayloadBytes, latencies).Report(row, cost, topic.Trial.Report);
     }
 
@@ -147,7 +148,7 @@ internal static class KafkaWorkloads
     {
         using var consumer = new KafkaLink(topic.Trial.Server.Endpoint);
         var frame = new ProduceFrame(topic.Name, ProduceFrame.Batch());
-        long offset = 0;
+        long offset = topic.Link.EndOffset(topic.Name);
         (Latencies measured, _) = topic.Trial.Measure(limit =>
         {
             var latencies = new Latencies();
@@ -167,11 +168,14 @@ internal static class KafkaWorkloads
         topic.Trial.Report("Producer to waiting consumer, p99 ms", measured.PercentileMs(99));
     }
 
-    // Returns the end offset.
+    // Fills the topic in the first turn. Returns the end offset.
     private static long Fill(Topic topic, byte[] batch, long totalBytes)
     {
-        topic.Link.Produce(new ProduceFrame(topic.Name, batch), InFlight, Limit.Requests(totalBytes / batch.Length));
-        BareDisk.FlushAll();
+        if (topic.Link.EndOffset(topic.Name) == 0)
+        {
+            topic.Link.Produce(new ProduceFrame(topic.Name, batch), InFlight, Limit.Requests(totalBytes / batch.Length));
+            BareDisk.FlushAll();
+        }
         return topic.Link.EndOffset(topic.Name);
     }
 
@@ -179,6 +183,7 @@ internal static class KafkaWorkloads
     {
         trial.Report($"{row}, k/s", records / cost.Elapsed.TotalSeconds / 1e3);
         trial.Report($"{row}, server CPU s per GB", cost.Cpu.TotalSeconds / (records * valueBytes / 1e9));
+        trial.Report($"{row}, client CPU s per GB", cost.ClientCpu.TotalSeconds / (records * valueBytes / 1e9));
     }
 
     private sealed record Topic(Trial Trial, KafkaLink Link, string Name);

@@ -30,9 +30,9 @@ internal static class ZooKeeperWorkloads
                 .. Operations(sessions: 64, inFlight: 960, creates: 150_000),
                 .. Operations(sessions: 8, inFlight: 64, creates: 60_000),
                 .. Operations(sessions: 1, inFlight: 1, creates: 5_000),
-                new("watches", NotifyWatchers),
-                new("sessions", OpenSessions, IsOptional: true),
-                new("million", trial => CreateMany(trial, "Create a million znodes", 64, 960, 1_000_000), IsOptional: true),
+                new("watches", NotifyWatchers, RunsOnce: true),
+                new("sessions", OpenSessions, IsOptional: true, RunsOnce: true),
+                new("million", trial => CreateMany(trial, "Create a million znodes", 64, 960, 1_000_000), IsOptional: true, RunsOnce: true),
             ]
         );
 
@@ -41,7 +41,7 @@ internal static class ZooKeeperWorkloads
         string shape = $"{sessions}x{inFlight}";
         return
         [
-            new($"create-{shape}", trial => CreateMany(trial, $"Create {shape}", sessions, inFlight, creates)),
+            new($"create-{shape}", trial => CreateMany(trial, $"Create {shape}", sessions, inFlight, creates), RunsOnce: true),
             new($"set-{shape}", trial => Repeat(trial, $"Set {shape}", sessions, inFlight, Set)),
             new($"get-{shape}", trial => Repeat(trial, $"Get {shape}", sessions, inFlight, Get)),
         ];
