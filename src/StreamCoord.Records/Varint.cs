@@ -30,9 +30,10 @@ internal static class Varint
             at += 2;
             return true;
         }
-        bool read = TryReadSlow(bytes, ref at, uint.MaxValue, Int32SizeBytesMax, out ulong raw);
-        value = (int)((uint)raw >> 1) ^ -(int)(raw & 1);
-        return read;
+        (long number, int sizeBytes) = ReadSlow(bytes, at, uint.MaxValue, Int32SizeBytesMax);
+        value = (int)number;
+        at += sizeBytes;
+        return sizeBytes > 0;
     }
 
     /// <summary>As <see cref="TryReadInt32"/>, for 64 bits.</summary>
@@ -45,9 +46,9 @@ internal static class Varint
             at++;
             return true;
         }
-        bool read = TryReadSlow(bytes, ref at, ulong.MaxValue, Int64SizeBytesMax, out ulong raw);
-        value = (long)(raw >> 1) ^ -(long)(raw & 1);
-        return read;
+        (value, int sizeBytes) = ReadSlow(bytes, at, ulong.MaxValue, Int64SizeBytesMax);
+        at += sizeBytes;
+        return sizeBytes > 0;
     }
 
     /// <summary>Writes a number at the start of <paramref name="target"/> and returns its size in bytes.</summary>
@@ -69,24 +70,24 @@ internal static class Varint
 
     private static ulong ZigZag(long value) => (ulong)((value << 1) ^ (value >> 63));
 
-    private static bool TryReadSlow(ReadOnlySpan<byte> bytes, ref int at, ulong max, int sizeBytesMax, out ulong raw)
+    // Returns a size of 0 on failure. Takes no references, which would keep the callers' variables out of registers.
+    private static (long Value, int SizeBytes) ReadSlow(ReadOnlySpan<byte> bytes, int at, ulong max, int sizeBytesMax)
     {
-        raw = 0;
+        ulong raw = 0;
         for (int i = 0; i < sizeBytesMax && (uint)(at + i) < (uint)bytes.Length; i++)
         {
             byte b = bytes[at + i];
             ulong part = (ulong)(b & 0x7f);
             if (part > max >> (7 * i))
             {
-                return false;
+                return default;
             }
             raw |= part << (7 * i);
             if (b < 0x80)
             {
-                at += i + 1;
-                return true;
+                return ((long)(raw >> 1) ^ -(long)(raw & 1), i + 1);
             }
         }
-        return false;
+        return default;
     }
 }
