@@ -62,6 +62,9 @@ static async Task<int> RunAsync(string[] args)
             return 0;
         case "compare-kafka":
             return Comparison.Run(KafkaWorkloads.Suite, args[1..]);
+        case "null-kafka" when args is [_, string text] && ushort.TryParse(text, out ushort port):
+            new NullServer(port).Run();
+            return 0;
         case "compare-zookeeper":
             return Comparison.Run(ZooKeeperWorkloads.Suite, args[1..]);
         case "compare-cluster" when args is [_, _, _] or [_, _, _, "postgresql"]:
@@ -108,6 +111,7 @@ static async Task<int> RunAsync(string[] args)
                 schema-validation        produce with and without schema validation
                 test-servers             startup and memory of in-process servers
                 compare-kafka OPTIONS    any servers over the Kafka protocol; see its --help
+                null-kafka PORT          a server for compare-kafka that stores nothing, to show the client's limit
                 compare-zookeeper OPTIONS   the same over the ZooKeeper protocol
                 compare-cluster BASELINE_SILO SILO [postgresql]   two builds, with three replicas each
                 compaction SILO          produce latency while 1 GB is compacted
