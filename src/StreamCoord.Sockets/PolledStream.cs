@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using StreamCoord.Threads;
 
 namespace StreamCoord.Sockets;
 
@@ -36,7 +37,7 @@ internal sealed class PolledStream : NetworkStream
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        int? count = ++_readsInTurn > ReadsInTurnMax ? null : TryReceive(buffer.Span);
+        int? count = ++_readsInTurn > ReadsInTurnMax ? null : TryReceiveExpected(buffer.Span);
         while (count is null)
         {
             _readsInTurn = 0;
@@ -104,6 +105,17 @@ internal sealed class PolledStream : NetworkStream
         };
 
     private static IOException Failed(Exception cause) => new($"The connection is closed: {cause.Message}", cause);
+
+    // This thread would otherwise wait for the same requests, while each of them wakes another thread.
+    private int? TryReceiveExpected(Span<byte> buffer)
+    {
+        int? count;
+        while ((count = TryReceive(buffer)) is null && SpareThreads.ExpectsMore())
+        {
+            Thread.Yield();
+        }
+        return count;
+    }
 
     private int? TryReceive(Span<byte> buffer)
     {

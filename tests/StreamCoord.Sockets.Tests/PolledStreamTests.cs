@@ -146,12 +146,12 @@ public sealed class PolledStreamTests : IDisposable
         await using (client)
         await using (server)
         {
-            Task<bool> first = AfterReadAsync(server, () => SpareThreads.TryBorrow(Block));
+            Task<bool> first = AfterReadAsync(server, () => SpareThreads.TryBorrow(new Borrower(Block)));
             client.WriteByte(1);
             await blocked.Task.WaitAsync(Limit, Cancelled);
             await server.ReadExactlyAsync(new byte[1], Cancelled);
 
-            Task<(bool, bool)> second = AfterReadAsync(server, () => (SpareThreads.IsOffered, SpareThreads.TryBorrow(Block)));
+            Task<(bool, bool)> second = AfterReadAsync(server, () => (SpareThreads.IsOffered, SpareThreads.TryBorrow(new Borrower(Block))));
             client.WriteByte(1);
 
             Assert.Equal((true, (true, false)), (await first, await second.WaitAsync(Limit, Cancelled)));
@@ -162,6 +162,42 @@ public sealed class PolledStreamTests : IDisposable
         {
             blocked.SetResult();
             SpinWait.SpinUntil(() => release.Task.IsCompleted, Limit);
+        }
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task ABorrowedThread_KeepsReading_WhileItsWorkExpectsMore(bool arrivesInTime)
+    {
+        (NetworkStream client, NetworkStream server) = Connect(new NetworkThreads("test-borrowed", 2));
+        int checkCount = 0;
+        await using (client)
+        await using (server)
+        {
+            Task<(bool IsRead, Task Reading)> borrowed = AfterReadAsync(server, () =>
+            {
+                Assert.True(SpareThreads.TryBorrow(new Borrower(() => { }, ExpectsMore)));
+                Task reading = ReadBytewiseAsync(server, 2);
+                return (reading.IsCompleted, reading);
+            });
+            client.WriteByte(1);
+
+            (bool isRead, Task reading) = await borrowed.WaitAsync(Limit, Cancelled);
+            client.WriteByte(2);
+            await reading.WaitAsync(Limit, Cancelled);
+
+            Assert.Equal((arrivesInTime, 3), (isRead, checkCount));
+        }
+
+        bool ExpectsMore()
+        {
+            if (++checkCount == 3 && arrivesInTime)
+            {
+                client.WriteByte(2);
+                return server.Socket.Poll(Limit, SelectMode.SelectRead);
+            }
+            return checkCount < 3;
         }
     }
 
@@ -192,5 +228,12 @@ public sealed class PolledStreamTests : IDisposable
     {
         byte[] one = new byte[1];
         return await _server.ReadAsync(one).AsTask().WaitAsync(Limit) == 0 ? -1 : one[0];
+    }
+
+    private sealed class Borrower(Action run, Func<bool>? expectsMore = null) : IBorrower
+    {
+        public bool ExpectsMore() => expectsMore?.Invoke() == true;
+
+        public void RunHere() => run();
     }
 }

@@ -1,5 +1,15 @@
 namespace StreamCoord.Threads;
 
+/// <summary>Blocking work for which a thread is borrowed.</summary>
+internal interface IBorrower
+{
+    /// <summary>True while the work would wait for requests that are about to arrive. It becomes false within a short time.</summary>
+    bool ExpectsMore();
+
+    /// <summary>Runs the work on the borrowed thread.</summary>
+    void RunHere();
+}
+
 /// <summary>
 /// Lends a group of threads for blocking work, which saves waking another thread (ADR 0028). A thread offers itself while it handles an
 /// event, and runs the work afterwards. Thread-safe.
@@ -13,7 +23,7 @@ internal sealed class SpareThreads(int borrowedMax)
 
     // The work for which this thread is borrowed.
     [ThreadStatic]
-    private static Action? _work;
+    private static IBorrower? _work;
 
     // The threads of this group that have work. Updated atomically.
     private int _borrowed;
@@ -21,8 +31,11 @@ internal sealed class SpareThreads(int borrowedMax)
     /// <summary>True if <see cref="TryBorrow"/> may succeed on this thread.</summary>
     public static bool IsOffered => _offering is not null;
 
+    /// <summary>True while this thread should keep reading, because the work for which it is borrowed expects more requests.</summary>
+    public static bool ExpectsMore() => _work?.ExpectsMore() == true;
+
     /// <summary>Schedules work on the calling thread, after its current event. Returns false if the thread is not available.</summary>
-    public static bool TryBorrow(Action work)
+    public static bool TryBorrow(IBorrower work)
     {
         (SpareThreads? group, _offering) = (_offering, null);
         if (group?.TryReserve() != true)
@@ -39,10 +52,10 @@ internal sealed class SpareThreads(int borrowedMax)
     /// <summary>Withdraws the calling thread's offer, and runs the work for which it was borrowed, if any.</summary>
     public void RunBorrowed()
     {
-        (Action? work, _work, _offering) = (_work, null, null);
+        (IBorrower? work, _work, _offering) = (_work, null, null);
         if (work is not null)
         {
-            work();
+            work.RunHere();
             Interlocked.Decrement(ref _borrowed);
         }
     }

@@ -24,7 +24,7 @@ internal sealed class AppendQueue(
     // The operating system takes at most 1,024 buffers in one gathered write (IOV_MAX).
     private const int GroupRequestsMax = 1_000;
 
-    // Guards _queue, _queuedBytes, _needsFlush, _running and _deferred. Never held during disk I/O.
+    // Guards _queue, _queuedBytes, _needsFlush, _running, _returning and _deferred. Never held during disk I/O.
     private readonly Lock _gate = new();
 
     // The appends that are not yet in a group, in log order.
@@ -36,8 +36,8 @@ internal sealed class AppendQueue(
     // The total size of _queue. Exceeds queuedBytesMax only for a single oversized append.
     private long _queuedBytes;
 
-    // What the next group waits for, if it has a thread of its own. Used only while running.
-    private ReturningCallers _returning;
+    // What the next group waits for, if it has a thread of its own.
+    private readonly ReturningCallers _returning = new(time);
 
     // The appends that Flush answered and Complete resumes. Used only while running.
     private AnsweredAppends? _flushed;
@@ -80,7 +80,7 @@ internal sealed class AppendQueue(
     public bool TryEnqueue(PendingAppend append)
     {
         append.QueuedTimestamp = time.GetTimestamp();
-        IoThreadPool.DeferredWork? earlier;
+        IoThreadPool.DeferredWork? earlier = null;
         WriteRounds? rounds;
         bool needsThread;
         lock (_gate)
@@ -93,7 +93,11 @@ internal sealed class AppendQueue(
             _queuedBytes += append.SizeBytes;
             _needsFlush = append.Acks == RequiredAcks.All;
             rounds = FindRounds();
-            (earlier, _deferred) = (_deferred, _running || rounds is not null ? null : threads.TryDefer(this));
+            // An append that the group waits for stays with the thread that reads it.
+            if (_deferred is not { IsForThisThread: true } || !_running || !WaitsFor(_queue.Count - 1))
+            {
+                (earlier, _deferred) = (_deferred, _running || rounds is not null ? null : threads.TryDefer(this));
+            }
             (needsThread, _running) = (!_running && _deferred is null, true);
         }
         // This append must not wait for the thread of an earlier one, which may be busy with other requests.
@@ -103,6 +107,14 @@ internal sealed class AppendQueue(
         return true;
     }
 
+    public bool ExpectsMore()
+    {
+        lock (_gate)
+        {
+            return WaitsFor(_queue.Count);
+        }
+    }
+
     public void Run()
     {
         WriteRounds? rounds;
@@ -110,7 +122,10 @@ internal sealed class AppendQueue(
         {
             if (_group.Count == 0)
             {
-                _returning.Await(time, QueuedCount);
+                while (ExpectsMore())
+                {
+                    Thread.Yield();
+                }
                 TakeGroup();
             }
             if (TryPark())
@@ -118,9 +133,9 @@ internal sealed class AppendQueue(
                 return;
             }
             AnsweredAppends answered = WriteGroup();
-            if (!EndGroup(out rounds))
+            // This thread sends the responses itself if the next group is empty or waits for them. A pool thread would spin afterwards.
+            if (!EndGroup(out rounds) || (ExpectsMore() && TryPost(rounds)))
             {
-                // With nothing else to write to this log, this thread sends the responses itself instead of waking another.
                 answered.ResumeHere();
                 return;
             }
@@ -141,7 +156,7 @@ internal sealed class AppendQueue(
         {
             return;
         }
-        (_flushed, _returning) = (new AnsweredAppends(), default);
+        _flushed = new AnsweredAppends();
         using (_flushed.Collect())
         {
             Shared!.FlushShared();
@@ -175,7 +190,13 @@ internal sealed class AppendQueue(
         long started = time.GetTimestamp();
         using (answered.Collect())
         {
-            _returning = write(_group) ? new ReturningCallers(_group.Count + QueuedCount(), time.GetElapsedTime(started)) : default;
+            if (write(_group))
+            {
+                lock (_gate)
+                {
+                    _returning.Expect(_group.Count + _queue.Count, time.GetElapsedTime(started));
+                }
+            }
         }
         return answered;
     }
@@ -192,18 +213,14 @@ internal sealed class AppendQueue(
         }
     }
 
-    private int QueuedCount()
-    {
-        lock (_gate)
-        {
-            return _queue.Count;
-        }
-    }
+    // Whether the next group waits for more than this many appends. A full one does not. Requires _gate.
+    private bool WaitsFor(int queuedCount) => _queuedBytes < LogFlusher.OverlapBytesMin && _returning.ShouldWait(queuedCount);
 
     private void TakeGroup()
     {
         lock (_gate)
         {
+            _returning.Expect(count: 0, TimeSpan.Zero);
             long groupBytes = 0;
             while (
                 _queue.TryPeek(out PendingAppend? next)

@@ -7,6 +7,9 @@ internal interface IIoWork
 {
     /// <summary>Runs the work. Must not throw: report failures to the requester instead.</summary>
     void Run();
+
+    /// <summary>True while <see cref="Run"/> would first wait for more appends. Any thread.</summary>
+    bool ExpectsMore() => false;
 }
 
 /// <summary>A FIFO work queue with dedicated threads. Thread-safe.</summary>
@@ -102,7 +105,7 @@ internal sealed class IoThreadPool : IDisposable
                 return null;
             }
             var deferred = new DeferredWork(this, work, idle);
-            if (!SpareThreads.TryBorrow(deferred.RunHere))
+            if (!SpareThreads.TryBorrow(deferred))
             {
                 return null;
             }
@@ -202,7 +205,7 @@ internal sealed class IoThreadPool : IDisposable
     /// Work that waits for a borrowed thread, and runs exactly once. A thread of the pool stays asleep meanwhile, so the pool's size still
     /// limits concurrency and <see cref="Dispose"/> waits for the work. Thread-safe.
     /// </summary>
-    internal sealed class DeferredWork(IoThreadPool pool, IIoWork work, AutoResetEvent reserved)
+    internal sealed class DeferredWork(IoThreadPool pool, IIoWork work, AutoResetEvent reserved) : IBorrower
     {
         // Set atomically by the first of PostNow and RunHere.
         private bool _isTaken;
@@ -211,6 +214,8 @@ internal sealed class IoThreadPool : IDisposable
 
         /// <summary>True on the thread that the work waits for.</summary>
         public bool IsForThisThread => _threadId == Environment.CurrentManagedThreadId;
+
+        public bool ExpectsMore() => !Volatile.Read(ref _isTaken) && work.ExpectsMore();
 
         /// <summary>Passes the work to the pool, unless it has started.</summary>
         public void PostNow()

@@ -2,30 +2,42 @@ namespace StreamCoord.Log.Storage;
 
 /// <summary>
 /// Delays a write until the callers of the last flush have sent their next appends. They resume one by one, so the first would otherwise
-/// get a flush to itself, and the rest would wait for the next.
+/// get a flush to itself, and the rest would wait for the next. Not thread-safe.
 /// </summary>
-/// <param name="Count">The appends that were in flight when the flush ended.</param>
-/// <param name="LastWrite">The duration of that write and flush.</param>
-internal readonly record struct ReturningCallers(int Count, TimeSpan LastWrite)
+internal sealed class ReturningCallers(TimeProvider time)
 {
     // A caller whose append just completed usually sends the next one within this time, or much later.
     private static readonly TimeSpan WaitMax = TimeSpan.FromMicroseconds(500);
 
     // Bounds the wait if the clock does not advance. Normally WaitMax elapses long before.
-    private const int YieldsMax = 10_000;
+    private const int ChecksMax = 10_000;
 
-    /// <summary>Waits until as many appends are queued, for at most half the time of the last write. A single caller never waits.</summary>
-    public void Await(TimeProvider time, Func<int> countQueued)
+    // The appends that the next write waits for, and for how long.
+    private int _expectedCount;
+    private TimeSpan _patience;
+
+    // The calls of ShouldWait since Expect, and the time of the first.
+    private int _checkCount;
+    private long _started;
+
+    /// <summary>Lets the next write wait for at most half the time of the last. A single caller never waits.</summary>
+    /// <param name="count">The appends that were in flight when the flush ended.</param>
+    /// <param name="lastWrite">The duration of that write and flush.</param>
+    public void Expect(int count, TimeSpan lastWrite) =>
+        (_expectedCount, _patience, _checkCount) = (count < 2 ? 0 : count, lastWrite / 2 < WaitMax ? lastWrite / 2 : WaitMax, 0);
+
+    /// <summary>Returns true while appends are missing and time is left. Once false, it stays false until <see cref="Expect"/>.</summary>
+    public bool ShouldWait(int queuedCount)
     {
-        if (Count < 2)
+        if (queuedCount < _expectedCount && _checkCount < ChecksMax)
         {
-            return;
+            _started = _checkCount++ == 0 ? time.GetTimestamp() : _started;
+            if (time.GetElapsedTime(_started) < _patience)
+            {
+                return true;
+            }
         }
-        long started = time.GetTimestamp();
-        TimeSpan patience = LastWrite / 2 < WaitMax ? LastWrite / 2 : WaitMax;
-        for (int i = 0; i < YieldsMax && countQueued() < Count && time.GetElapsedTime(started) < patience; i++)
-        {
-            Thread.Yield();
-        }
+        _expectedCount = 0;
+        return false;
     }
 }

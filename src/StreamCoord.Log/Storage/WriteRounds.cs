@@ -60,7 +60,7 @@ internal sealed class WriteRounds(IoThreadPool threads, TimeProvider time) : IIo
     private int _arrivedCount;
 
     // What the next round waits for.
-    private ReturningCallers _returning;
+    private readonly ReturningCallers _returning = new(time);
 
     /// <summary>Counts a producer's append that is queued for a round. Call it before <see cref="TryPost"/> starts the round.</summary>
     public void NoteAppend()
@@ -91,6 +91,15 @@ internal sealed class WriteRounds(IoThreadPool threads, TimeProvider time) : IIo
         }
     }
 
+    /// <summary>A full or urgent round does not wait.</summary>
+    public bool ExpectsMore()
+    {
+        lock (_waiting)
+        {
+            return _returning.ShouldWait(_arrivedCount) && _waiting.Count < WritesMax && !_waiting.Any(work => work.IsUrgent);
+        }
+    }
+
     /// <summary>Runs a round.</summary>
     public void Run()
     {
@@ -110,7 +119,7 @@ internal sealed class WriteRounds(IoThreadPool threads, TimeProvider time) : IIo
         written.ForEach(work => work.Flush());
         lock (_waiting)
         {
-            _returning = appendCount == 0 ? default : new ReturningCallers(appendCount + _arrivedCount, time.GetElapsedTime(started));
+            _returning.Expect(appendCount == 0 ? 0 : appendCount + _arrivedCount, time.GetElapsedTime(started));
         }
         written.ForEach(work => work.Complete());
     }
@@ -128,25 +137,14 @@ internal sealed class WriteRounds(IoThreadPool threads, TimeProvider time) : IIo
     // Returns the number of appends in this round. It is an estimate, because some may belong to a log that the last round still has.
     private int AwaitAppends()
     {
-        ReturningCallers returning;
-        lock (_waiting)
+        while (ExpectsMore())
         {
-            (returning, _returning) = (_returning, default);
+            Thread.Yield();
         }
-        returning.Await(time, CountArrived);
         lock (_waiting)
         {
             (int count, _arrivedCount) = (_arrivedCount, 0);
             return count;
-        }
-    }
-
-    // A full or urgent round does not wait.
-    private int CountArrived()
-    {
-        lock (_waiting)
-        {
-            return _waiting.Count >= WritesMax || _waiting.Any(work => work.IsUrgent) ? int.MaxValue : _arrivedCount;
         }
     }
 

@@ -33,14 +33,23 @@ public sealed class RoundSchedulingTests : IDisposable
         Assert.Equal(steps, string.Join(", ", _steps));
     }
 
-    [Fact]
-    public void ARound_WaitsAtMostHalfAsLongAsTheLastTook()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void ARound_WaitsAtMostHalfAsLongAsTheLastTook_IncludingTheTimeThatItsThreadReads(bool reads)
     {
         RunHere(new Work("last", new()) { OnWrite = () => _clock.Advance(TimeSpan.FromMicroseconds(200)) }, appendCount: 2);
         long started = _clock.GetTimestamp();
 
-        RunHere(new Work("first", _steps), appendCount: 1);
+        SpareThreads spare = Defer(new Work("first", _steps), appendCount: 1);
+        int readCount = 0;
+        while (reads && SpareThreads.ExpectsMore())
+        {
+            readCount++;
+        }
+        spare.RunBorrowed();
 
+        Assert.Equal(reads, readCount > 0);
         Assert.InRange(_clock.GetElapsedTime(started).TotalMicroseconds, 100, 120);
     }
 
