@@ -21,7 +21,7 @@ internal sealed class CoveredSegments(ILogDisk disk, string directory, IoThreadP
 
     private readonly ConcurrentDictionary<string, Covered> _covered = new();
 
-    // The segments whose flush failed in a checkpoint. Their writers must learn of it, because it also lost bytes that have no entry.
+    // The segments whose flush failed without their writers, which must learn of it because it also lost bytes that have no entry.
     private readonly ConcurrentDictionary<string, IOException> _unreported = new();
 
     /// <summary>The number of covered segments. Changed only by <see cref="TryAdd"/> and <see cref="Clear"/>, one at a time.</summary>
@@ -85,7 +85,7 @@ internal sealed class CoveredSegments(ILogDisk disk, string directory, IoThreadP
         }
     }
 
-    /// <summary>Reports, once, that a checkpoint failed to flush a segment.</summary>
+    /// <summary>Reports, once, that a checkpoint or background flush failed for a segment.</summary>
     public void ThrowIfFailed(string name)
     {
         if (_unreported.TryRemove(name, out IOException? failure))
@@ -98,28 +98,16 @@ internal sealed class CoveredSegments(ILogDisk disk, string directory, IoThreadP
     public void FlushAll(WalFile log)
     {
         Lazy<ILookup<string, WalEntry>> entries = new(log.Read);
-        ForEachExisting(_covered.Keys, name =>
+        ForEachExisting(_covered.Keys, name => FlushWithoutWriter(name, segment => Rewrite(segment, log, entries.Value[name])));
+    }
+
+    /// <summary>Flushes a segment while entries are added. Must not run during a checkpoint, after which the file may be gone.</summary>
+    public void FlushIfCovered(string name)
+    {
+        if (_covered.ContainsKey(name) && disk.Exists(PathOf(name)))
         {
-            Covered covered = _covered[name];
-            lock (covered.Flushing)
-            {
-                using ILogFile segment = disk.Open(PathOf(name));
-                try
-                {
-                    if (covered.NeedsRewrite)
-                    {
-                        Rewrite(segment, log, entries.Value[name]);
-                    }
-                    segment.Flush();
-                    covered.NeedsRewrite = false;
-                }
-                catch (IOException failure)
-                {
-                    (covered.NeedsRewrite, _unreported[name]) = (true, failure);
-                    throw;
-                }
-            }
-        });
+            FlushWithoutWriter(name, rewrite: null);
+        }
     }
 
     /// <summary>Forgets all segments, once the log is durably empty.</summary>
@@ -148,6 +136,29 @@ internal sealed class CoveredSegments(ILogDisk disk, string directory, IoThreadP
         }
         segment.Write(buffer[..filled], start);
         return count;
+    }
+
+    private void FlushWithoutWriter(string name, Action<ILogFile>? rewrite)
+    {
+        Covered covered = _covered[name];
+        lock (covered.Flushing)
+        {
+            using ILogFile segment = disk.Open(PathOf(name));
+            try
+            {
+                if (covered.NeedsRewrite)
+                {
+                    rewrite?.Invoke(segment);
+                }
+                segment.Flush();
+                covered.NeedsRewrite &= rewrite is null;
+            }
+            catch (IOException failure)
+            {
+                (covered.NeedsRewrite, _unreported[name]) = (true, failure);
+                throw;
+            }
+        }
     }
 
     private void ForEachExisting(IEnumerable<string> names, Action<string> action) =>

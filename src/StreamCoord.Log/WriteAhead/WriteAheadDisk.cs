@@ -14,8 +14,11 @@ internal sealed class WriteAheadDisk(ILogDisk disk, string directory, WriteAhead
     /// <summary>For larger appends, writing the bytes twice costs more than the faster flush saves.</summary>
     public const int AppendBytesMax = 128 * 1024;
 
-    /// <summary>A segment is flushed itself after this many bytes, so that no later flush has much to write.</summary>
-    private const int UnflushedBytesMax = LargeFiles.StepBytes;
+    /// <summary>A segment is flushed in the background after this many bytes, so that no later flush has much to write.</summary>
+    private const int BackgroundFlushBytes = LargeFiles.StepBytes;
+
+    /// <summary>If that has not happened after this many, its writer flushes it.</summary>
+    private const int UnflushedBytesMax = 2 * BackgroundFlushBytes;
 
     public bool IsNearFileLimit => disk.IsNearFileLimit;
 
@@ -81,7 +84,7 @@ internal sealed class WriteAheadDisk(ILogDisk disk, string directory, WriteAhead
         // The end of the last write through this handle. Volatile, because a flush may read it during the next write.
         private long _end = Unknown;
 
-        // The bytes below _flushedTo are durable in the file, and those below _durableTo in the file or the log.
+        // The bytes below _flushedTo are in the file or its background flush. Those below _durableTo are durable in the file or the log.
         private long _flushedTo = Unknown;
         private long _durableTo = Unknown;
 
@@ -142,7 +145,11 @@ internal sealed class WriteAheadDisk(ILogDisk disk, string directory, WriteAhead
             }
             // Also if the bytes are in the log: the next checkpoint would not write pages that a failed one left clean.
             wal.Segments.ThrowIfFailed(name);
-            (_flushedTo, _durableTo, _lastFlushed) = (isInLog ? _flushedTo : end, end, wal.Timestamp);
+            if (!isInLog || (end - _flushedTo >= BackgroundFlushBytes && wal.TryFlushInBackground(name)))
+            {
+                _flushedTo = end;
+            }
+            (_durableTo, _lastFlushed) = (end, wal.Timestamp);
         }
 
         public bool TryShareFlush() => (_shared ??= TryAdd(_durableTo, _end))?.End == _end;

@@ -47,6 +47,9 @@ internal sealed partial class WriteAheadLog : IDisposable
     // The writer of the current generation. Null without a file, and from the start of a checkpoint until one succeeds.
     private WalWriter? _writer;
 
+    // True while a background flush of a segment is queued or running. Set atomically.
+    private bool _isFlushingSegment;
+
     // The flushes that asked for the log since _countedSince, whether or not it took them.
     private int _flushCount;
     private long _countedSince;
@@ -117,6 +120,31 @@ internal sealed partial class WriteAheadLog : IDisposable
             }
         }
         return writer.TryAdd(name, segment, position, sizeBytes);
+    }
+
+    /// <summary>Starts flushing a covered segment. Returns false while another is being flushed. Does not block.</summary>
+    public bool TryFlushInBackground(string name)
+    {
+        if (Interlocked.Exchange(ref _isFlushingSegment, true))
+        {
+            return false;
+        }
+        InBackground(() =>
+        {
+            try
+            {
+                Segments.FlushIfCovered(name);
+            }
+            catch (IOException)
+            {
+                // The log still has the entries. The segment's writer reports a failed flush, and the next checkpoint repairs it.
+            }
+            finally
+            {
+                Volatile.Write(ref _isFlushingSegment, false);
+            }
+        });
+        return true;
     }
 
     /// <summary>Removes the entries of a file or directory, so that it can be truncated, replaced or deleted.</summary>

@@ -79,6 +79,9 @@ internal sealed class WalHarness : IDisposable, ILogger
     /// <summary>Waits for the background work that was started so far.</summary>
     public Task SettleAsync() => _threads.RunAsync(() => { });
 
+    /// <summary>Delays background work until an event is set.</summary>
+    public void Stall(ManualResetEventSlim until) => _ = _threads.RunAsync(() => until.Wait(TimeSpan.FromMinutes(1)));
+
     public Task EndPeriodAsync() => AdvanceAsync(WriteAheadLog.Period);
 
     public Task AdvanceAsync(TimeSpan time)

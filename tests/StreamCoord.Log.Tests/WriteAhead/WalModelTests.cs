@@ -103,11 +103,15 @@ public sealed class WalModelTests
             case 9:
                 segment.Append(random, WriteAheadDisk.AppendBytesMax / random.Next(1, 20) + 1);
                 break;
-            case < 14:
+            case 10:
+            case 11:
+                process.Wal.TryFlushInBackground(Path.GetRelativePath(WalHarness.Root, segment.Path));
+                break;
+            case < 16:
                 segment.Append(random, random.Next(1, 100));
                 segment.ShareFlush();
                 break;
-            case < 20:
+            case < 22:
                 segment.Append(random, random.Next(1, 100));
                 break;
             default:

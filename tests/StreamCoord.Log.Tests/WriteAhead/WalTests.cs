@@ -159,22 +159,64 @@ public sealed class WalTests : IDisposable
     }
 
     [Theory]
-    [InlineData(WriteAheadDisk.AppendBytesMax, 16, false)]
-    [InlineData(WriteAheadDisk.AppendBytesMax, 17, true)]
-    [InlineData(WriteAheadDisk.AppendBytesMax + 1, 1, true)]
-    public async Task ALargeAppend_OrOneAfterTwoMegabytes_FlushesItsSegment(int sizeBytes, int count, bool isFlushed)
+    [InlineData(WriteAheadDisk.AppendBytesMax, 15, 0)]
+    [InlineData(WriteAheadDisk.AppendBytesMax, 31, 16)]
+    [InlineData(WriteAheadDisk.AppendBytesMax, 32, 32)]
+    [InlineData(WriteAheadDisk.AppendBytesMax + 1, 1, 1)]
+    public async Task ASegment_IsFlushedEveryTwoMegabytes_AndAfterALargeAppend(int sizeBytes, int count, int flushedCount)
     {
-        using var process = new WalHarness(new SimulatedDisk(), sizeBytes: 3 * MiB);
-        await process.BusyAsync();
-        using ILogFile file = process.OpenSegment(Segment);
-        Append(file, "a");
+        using var process = new WalHarness(new SimulatedDisk(), sizeBytes: 5 * MiB);
+        using ILogFile file = await OpenBusyAsync(process);
 
         for (int i = 0; i < count; i++)
         {
             Append(file, new string('b', sizeBytes));
+            await process.SettleAsync();
         }
 
-        Assert.Equal(isFlushed ? file.LengthBytes : 1, process.Simulated.Crash(new NoSurvivors()).Read(Segment).Length);
+        Assert.Equal(1 + (flushedCount * sizeBytes), FlushedBytes(process));
+    }
+
+    [Fact]
+    public async Task AWriter_FlushesItsSegmentOnlyAfterFourMegabytes_WhileTheBackgroundIsBusy()
+    {
+        using var process = new WalHarness(new SimulatedDisk(), sizeBytes: 5 * MiB);
+        using ILogFile file = await OpenBusyAsync(process);
+        using var resumed = new ManualResetEventSlim();
+        process.Stall(until: resumed);
+        Assert.True(process.Wal.TryFlushInBackground("other.log"));
+
+        AppendMany(file, 4 * MiB);
+        int flushedAtLimit = FlushedBytes(process);
+        Append(file, "c");
+        int flushedBeyond = FlushedBytes(process);
+        resumed.Set();
+        await process.SettleAsync();
+
+        Assert.Equal((1, (4 * MiB) + 2), (flushedAtLimit, flushedBeyond));
+    }
+
+    [Fact]
+    public async Task AFailedBackgroundFlush_IsReportedToTheWriter_AndRepairedByTheCheckpoint()
+    {
+        using var process = new WalHarness(new SimulatedDisk(), sizeBytes: 3 * MiB);
+        using ILogFile file = await OpenBusyAsync(process);
+        using var resumed = new ManualResetEventSlim();
+        process.Stall(until: resumed);
+        AppendMany(file, 2 * MiB);
+        string flushed = Text(process.Read(Segment));
+
+        process.Simulated.FlushFailures = 1;
+        resumed.Set();
+        await process.SettleAsync();
+        Assert.Throws<IOException>(() => Append(file, "c"));
+        // This one succeeds, but does not write the lost pages.
+        Assert.True(process.Wal.TryFlushInBackground("0.log"));
+        await process.EndPeriodAsync();
+
+        using var next = new WalHarness(process.Simulated.Crash(new NoSurvivors()));
+        Assert.StartsWith(flushed, Text(next.Read(Segment)), StringComparison.Ordinal);
+        Assert.Empty(process.Events);
     }
 
     [Theory]
@@ -331,6 +373,24 @@ public sealed class WalTests : IDisposable
         file.Write(Encoding.ASCII.GetBytes(text), file.LengthBytes);
         file.Flush();
     }
+
+    private static void AppendMany(ILogFile file, int totalBytes)
+    {
+        for (int i = 0; i < totalBytes / WriteAheadDisk.AppendBytesMax; i++)
+        {
+            Append(file, new string('b', WriteAheadDisk.AppendBytesMax));
+        }
+    }
+
+    private static async Task<ILogFile> OpenBusyAsync(WalHarness process)
+    {
+        await process.BusyAsync();
+        ILogFile file = process.OpenSegment(Segment);
+        Append(file, "a");
+        return file;
+    }
+
+    private static int FlushedBytes(WalHarness process) => process.Simulated.Crash(new NoSurvivors()).Read(Segment).Length;
 
     private static string Text(byte[] bytes) => Encoding.ASCII.GetString(bytes);
 
