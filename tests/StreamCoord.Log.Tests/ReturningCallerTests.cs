@@ -19,6 +19,7 @@ public sealed class ReturningCallerTests : IDisposable
     // Written by one thread at a time, and read after the queue is idle.
     private readonly List<(int Count, bool IsOnPool)> _groups = [];
     private Action? _duringNextWrite;
+    private bool _flushes = true;
 
     public ReturningCallerTests() => _queue = new AppendQueue(_threads, _time, int.MaxValue, int.MaxValue, Write);
 
@@ -66,6 +67,22 @@ public sealed class ReturningCallerTests : IDisposable
     }
 
     [Fact]
+    public void AGroup_DoesNotWait_IfTheLastOneNeededNoFlush()
+    {
+        WriteGroupOfThree();
+        _flushes = false;
+        Append(LogFlusher.OverlapBytesMin);
+        _spare.RunBorrowed();
+
+        _spare.Offer();
+        bool expectsMore = AppendAndAsk();
+        _spare.RunBorrowed();
+
+        Assert.False(expectsMore);
+        Assert.Equal([(1, false), (1, false)], AwaitGroups());
+    }
+
+    [Fact]
     public void ACallerOnAnotherThread_DoesNotWaitForTheThread()
     {
         WriteGroupOfThree();
@@ -75,6 +92,7 @@ public sealed class ReturningCallerTests : IDisposable
         other.Start();
         other.Join();
         bool expectsMore = SpareThreads.ExpectsMore();
+        _time.Advance(WriteTime);
         List<(int, bool)> groups = AwaitGroups();
         _spare.RunBorrowed();
 
@@ -91,6 +109,7 @@ public sealed class ReturningCallerTests : IDisposable
         _spare.Offer();
         Task<Thread> resumer = FindResumerAsync(Append());
         _spare.RunBorrowed();
+        _time.Advance(WriteTime);
 
         Assert.Equal((true, Thread.CurrentThread), (resumer.IsCompleted, await resumer));
         Assert.Equal([(1, false), (1, true)], AwaitGroups());
@@ -144,6 +163,6 @@ public sealed class ReturningCallerTests : IDisposable
         _time.Advance(WriteTime);
         Interlocked.Exchange(ref _duringNextWrite, null)?.Invoke();
         group.RefuseAll(ErrorCode.KafkaStorageError, "There is no log.");
-        return true;
+        return _flushes;
     }
 }

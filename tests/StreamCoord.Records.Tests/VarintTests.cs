@@ -24,6 +24,18 @@ public sealed class VarintTests
                     && (!fits || (back32 == number && at32 == size));
             });
 
+    [Theory]
+    [InlineData(int.MaxValue + 1L)]
+    [InlineData(int.MinValue - 1L)]
+    public void A_number_just_beyond_32_bits_consumes_nothing(long number)
+    {
+        Span<byte> bytes = stackalloc byte[Varint.Int32SizeBytesMax];
+        Varint.Write(bytes, number);
+        int at = 0;
+
+        Assert.Equal((false, 0), (Varint.TryReadInt32(bytes, ref at, out _), at));
+    }
+
     [Fact]
     public void A_number_cut_off_consumes_nothing()
     {

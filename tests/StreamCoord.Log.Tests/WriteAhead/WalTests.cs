@@ -115,6 +115,18 @@ public sealed class WalTests : IDisposable
     }
 
     [Fact]
+    public async Task ASegmentThatWasDeletedByHand_IsNotCreatedByABackgroundFlush()
+    {
+        await CoverAsync("b");
+        Simulated.Delete(Segment);
+
+        Assert.True(_process.Wal.TryFlushInBackground("0.log"));
+        await _process.SettleAsync();
+
+        Assert.False(Simulated.Exists(Segment));
+    }
+
+    [Fact]
     public async Task AFailureOfTheLog_FailsNoFlush()
     {
         await _process.BusyAsync();
