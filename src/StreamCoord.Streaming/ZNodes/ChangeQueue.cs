@@ -214,6 +214,11 @@ internal sealed class ChangeQueue(ZNodeStreamContext context) : IQueueAdapterRec
             }
             await foreach (WatchEvent change in session.ReadChangesAsync(context.Streams[stream], next.After, cancellationToken))
             {
+                // The checkpoint cannot pass this poll, so a restart would repeat a later change. Its watch triggers the next poll.
+                if (change.Zxid > now)
+                {
+                    break;
+                }
                 if (change.Zxid == next.Zxid && known-- > 0)
                 {
                     continue;
