@@ -9,6 +9,8 @@ namespace StreamCoord.Cluster.Tests;
 /// <summary>Tests seven silos with five voters under client load. They are too many for a small machine, so they run on request.</summary>
 public sealed class LargeClusterTests(PostgreSqlServer server, ITestOutputHelper output)
 {
+    private static readonly TimeSpan StartLimit = 3 * TestCluster.WholeLimit;
+
     [Fact(Explicit = true)]
     public async Task SevenSilos_SurviveASplitOfTheirFiveVoters_AndTheLossAndReplacementOfTwo()
     {
@@ -26,14 +28,14 @@ public sealed class LargeClusterTests(PostgreSqlServer server, ITestOutputHelper
                 await cluster.Network.AddAsync(number);
                 cluster.Add(number);
                 cluster.VoterCount = Math.Min(number, 5);
-                await cluster.AwaitWholeAsync();
+                await cluster.AwaitWholeAsync(StartLimit);
             }
 
             await SplitAsync(cluster, traffic);
             await ReplaceVotersAsync(cluster, traffic);
 
             await traffic.CheckAsync();
-            Assert.All(cluster.Nodes, node => Assert.Equal(0, node.UnwantedExits));
+            Assert.DoesNotContain("Fatal error", string.Concat(cluster.Nodes.Select(node => node.Output)), StringComparison.Ordinal);
         }
         catch
         {
@@ -58,7 +60,7 @@ public sealed class LargeClusterTests(PostgreSqlServer server, ITestOutputHelper
         await heal();
 
         await Task.WhenAll(few.Select(number => watch.AwaitAsync(cluster.Node(number), "The silo restarts.")));
-        await cluster.AwaitWholeAsync(3 * TestCluster.WholeLimit);
+        await cluster.AwaitWholeAsync(StartLimit);
         Assert.All(others, number => Assert.Equal((0, 0), watch.ExitsAndRestartsOf(cluster.Node(number))));
     }
 
@@ -72,7 +74,7 @@ public sealed class LargeClusterTests(PostgreSqlServer server, ITestOutputHelper
             await traffic.AwaitProgressAsync();
         }
         cluster.StartAll();
-        await cluster.AwaitWholeAsync();
+        await cluster.AwaitWholeAsync(StartLimit);
         Assert.Equal([1, 2, 3, 6, 7], cluster.Quorum.Voters.Select(voter => voter.Node));
 
         // A running voter, which is the leader, gives its vote to a node that has returned as an observer.

@@ -20,6 +20,9 @@ public abstract partial class RejoinTests
     private static TimeSpan FaultTimeMin =>
         TimeSpan.FromSeconds(int.TryParse(Environment.GetEnvironmentVariable("STREAMCOORD_TEST_FAULT_SECONDS"), out int set) ? set : 0);
 
+    /// <summary>A start needs seconds of CPU time, which other tests take. The short limit is for a run on an idle machine.</summary>
+    private static TimeSpan ReturnLimit => FaultTimeMin > TimeSpan.Zero ? TimeSpan.FromSeconds(15) : TestCluster.WholeLimit;
+
     [Fact]
     public Task PausedSilo_RestartsInItsProcess_AndCatchesUp() => _shared.RunAsync(_kind, async cluster =>
         {
@@ -125,6 +128,7 @@ public abstract partial class RejoinTests
         await watch.Cluster.AwaitWholeAsync();
 
         Report($"The silo is in sync {since.ElapsedMilliseconds} ms after the {fault}.");
+        Assert.InRange(since.Elapsed, TimeSpan.Zero, ReturnLimit);
         Assert.All(watch.Cluster.Nodes, each => Assert.Equal((0, each == node ? 1 : 0), watch.ExitsAndRestartsOf(each)));
         watch.AssertQuiet();
     }

@@ -4,6 +4,6 @@ namespace StreamCoord.Quorum.Raft;
 internal sealed class DivergedLogException(long index)
     : Exception(
         $"The quorum has lost changes that this silo knows were committed: the leader's log differs at entry {index}. "
-            + "A silo probably started on an older copy of its data while this one was down. "
-            + "Stop all silos, run 'streamcoord cluster recover --data DIRECTORY' on this one, and start it and then the others."
+            + "A silo probably started on an older copy of its data while another was down. "
+            + "Stop all silos, run 'streamcoord cluster recover --data DIRECTORY' on one of them, and start it and then the others."
     );

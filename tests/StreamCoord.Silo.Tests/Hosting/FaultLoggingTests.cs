@@ -15,7 +15,7 @@ public sealed class FaultLoggingTests : ILoggerFactory, ILogger
     [Fact]
     public void Fault_IsDebugFromOrleans_AndHasNoStackTraceFromTheSilo()
     {
-        var fault = new InvalidOperationException("It broke.", new TimeoutException());
+        var fault = new InvalidOperationException($"It broke.{Environment.NewLine}   at Orleans.Send()", new TimeoutException());
 
         Warn("Orleans.Grain", 1, fault);
         Warn("StreamCoord.Grains", 1, fault);

@@ -86,15 +86,21 @@ internal sealed class FaultLogging(ILoggerFactory loggers, TimeProvider time) : 
             {
                 inner.Log(LogLevel.Debug, eventId, state, exception, formatter);
             }
-            else if (isFault && logLevel is > LogLevel.Debug and < LogLevel.Critical)
+            else if (logLevel is > LogLevel.Debug and < LogLevel.Critical && (isFault || exception is null))
             {
-                inner.Log(logLevel, eventId, state, null, (same, _) => $"{formatter(same, exception)} {exception!.Message}");
+                inner.Log(logLevel, eventId, state, null, (same, _) =>
+                    WithoutStackTrace($"{formatter(same, exception)} {exception?.Message}")
+                );
             }
             else
             {
                 inner.Log(logLevel, eventId, state, exception, formatter);
             }
         }
+
+        // Orleans puts a whole exception into the message of a rejected call, which entries quote as their reason.
+        private static string WithoutStackTrace(string text) =>
+            text.Split([$"{Environment.NewLine}   at "], 2, StringSplitOptions.None)[0].TrimEnd();
 
         private bool IsNoise(EventId eventId, bool isFault) =>
             _reportsFaults
