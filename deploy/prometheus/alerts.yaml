@@ -130,6 +130,23 @@ groups:
 
   - name: streamcoord-disk
     rules:
+      - alert: StreamCoordDiskNearlyFull
+        expr: streamcoord_log_disk_free_bytes / streamcoord_log_disk_size_bytes < 0.1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The disk of {{ $labels.instance }} has {{ $value | humanizePercentage }} free."
+          description: Lower retention, delete topics or enlarge the disk before the silo refuses produce requests.
+      - alert: StreamCoordDiskFull
+        expr: streamcoord_log_disk_full == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: "The disk of {{ $labels.instance }} is full."
+          description: >-
+            The silo refuses produce requests, and passes its partitions to silos that have space. Reads, znode writes and deletions
+            continue. Lower retention, delete topics or free up space; produce requests resume automatically.
       - alert: StreamCoordDiskFailures
         expr: increase(streamcoord_log_disk_failures_total[10m]) > 0
         labels:

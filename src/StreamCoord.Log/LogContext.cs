@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using StreamCoord.Clocks;
 using StreamCoord.Log.Maintenance;
+using StreamCoord.Log.Space;
 using StreamCoord.Log.Storage;
 
 namespace StreamCoord.Log;
@@ -12,6 +13,7 @@ namespace StreamCoord.Log;
 /// <param name="Time">The clock.</param>
 /// <param name="Logger">Where failures and recoveries are reported.</param>
 /// <param name="Metrics">The log metrics.</param>
+/// <param name="Space">How full the disk is.</param>
 /// <param name="Pause">Pauses maintenance during backups.</param>
 /// <param name="LimitOpenFiles">Closes other logs if the process is nearing its file limit.</param>
 internal sealed record LogContext(
@@ -21,6 +23,7 @@ internal sealed record LogContext(
     TimeProvider Time,
     ILogger Logger,
     LogMetrics Metrics,
+    DiskSpace Space,
     MaintenancePause Pause,
     Action LimitOpenFiles
 )

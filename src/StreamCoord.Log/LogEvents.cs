@@ -14,4 +14,6 @@ internal static class LogEvents
     public const int WalReplayed = 1009;
     public const int WalDamaged = 1010;
     public const int WalFailed = 1011;
+    public const int Shrunk = 1012;
+    public const int DiskLevelChanged = 1013;
 }

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using StreamCoord.Figures;
 using StreamCoord.Log.Appending;
 using StreamCoord.Log.Maintenance;
+using StreamCoord.Log.Space;
 using StreamCoord.Log.Storage;
 using StreamCoord.Log.WriteAhead;
 using StreamCoord.Partitions;
@@ -54,6 +55,8 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
         _dataDirectory = dataDirectory;
         Path = System.IO.Path.Combine(dataDirectory, LogLayout.Root);
         var io = new LogIo(options.AppendThreads, options.ReadThreads, time);
+        var space = new DiskSpace(disk, dataDirectory, options, logger);
+        disk = new WatchedDisk(disk, space);
         _wal = new WriteAheadLog(disk, dataDirectory, options, io.Flushes, time, logger);
         _context = new LogContext(
             new WriteAheadDisk(disk, dataDirectory, _wal),
@@ -62,9 +65,11 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
             time,
             logger,
             new LogMetrics(),
+            space,
             new MaintenancePause(time),
             LimitOpenFiles
         );
+        _context.Metrics.Observe(space);
         Gate = new AppendGate(time);
         _idle = TimeSpan.FromMilliseconds(options.IdleCloseMs);
         _idleTimer = time.CreateTimer(_ => _ = CloseIdleAsync(), null, _idle / 2, _idle / 2);
@@ -75,6 +80,12 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
 
     /// <inheritdoc/>
     public Task<VolumeSize> MeasureAsync() => _context.Io.Reads.RunAsync(() => _context.Disk.MeasureVolume(_dataDirectory));
+
+    /// <summary>How full the disk is. It is watched from the first <see cref="CheckSpaceAsync"/> on.</summary>
+    public DiskSpace Space => _context.Space;
+
+    /// <summary>Measures the disk, and releases or refills its reserve. Call it periodically.</summary>
+    public Task CheckSpaceAsync() => _context.Io.Reads.RunAsync(Space.Check);
 
     /// <summary>Pauses appends during a backup.</summary>
     public AppendGate Gate { get; }
@@ -91,6 +102,9 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
         get => Io.Appends.Failed;
         init => Io.Appends.Failed = value;
     }
+
+    /// <summary>Returns a topic's name for log messages, or null if it is unknown. Must not block.</summary>
+    public Func<TopicId, string?>? FindTopicName { get; init; }
 
     internal LogIo Io => _context.Io;
 
@@ -122,6 +136,14 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
         return topics;
     }
 
+    /// <summary>Reads the stored high watermarks; none if they are missing or corrupt.</summary>
+    public Task<IReadOnlyList<TopicMarks>> ReadWatermarksAsync() =>
+        _context.Io.Reads.RunAsync(() => HighWatermarkFile.Read(_context.Disk, _dataDirectory));
+
+    /// <summary>Replaces the stored high watermarks; durable on completion. For one caller at a time.</summary>
+    public Task WriteWatermarksAsync(IReadOnlyList<TopicMarks> topics) =>
+        _context.Io.Appends.RunAsync(() => HighWatermarkFile.Write(_context.Disk, _dataDirectory, topics));
+
     /// <summary>Runs low-priority disk work on the maintenance thread, which also runs compaction.</summary>
     public Task RunMaintenanceAsync(Action action) => _context.Io.Maintenance.RunAsync(action);
 
@@ -151,6 +173,7 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
         new(_context, DirectoryOf(topicId, partition), config, topicId == _ungated ? null : Gate)
         {
             Activity = new LogActivity(topicId, _active),
+            FindName = () => FindTopicName?.Invoke(topicId) is { } topic ? $"{topic}-{partition}" : null,
         };
 
     private string DirectoryOf(TopicId topicId, int partition) =>

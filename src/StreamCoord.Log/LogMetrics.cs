@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using StreamCoord.Log.Space;
 
 namespace StreamCoord.Log;
 
@@ -71,6 +72,29 @@ public sealed class LogMetrics : IDisposable
 
     /// <inheritdoc/>
     public void Dispose() => _meter.Dispose();
+
+    internal void Observe(DiskSpace space)
+    {
+        _meter.CreateObservableGauge(
+            "streamcoord.log.disk_size",
+            () => space.Usage.TotalBytes,
+            "By",
+            "The capacity of the data directory's disk."
+        );
+        _meter.CreateObservableGauge(
+            "streamcoord.log.disk_free",
+            () => space.Usage.FreeBytes,
+            "By",
+            "Its free space, without the reserve."
+        );
+        _meter.CreateObservableGauge("streamcoord.log.disk_reserve", () => space.Usage.ReserveBytes, "By", "What is left of the reserve.");
+        _meter.CreateObservableGauge(
+            "streamcoord.log.disk_full",
+            () => space.Level >= DiskLevel.Full ? 1 : 0,
+            "{disk}",
+            "1 while produce requests are refused because the disk is full."
+        );
+    }
 
     internal void Appended(long sizeBytes, long records, int requests)
     {

@@ -32,6 +32,17 @@ public sealed class LogOptions
     /// <summary>This many small flushes in ten seconds start the write-ahead log. It stops below a tenth of that.</summary>
     internal int WalFlushesMin { get; init; } = 500;
 
+    /// <summary>Produce requests are refused while the disk has fewer free bytes; -1 means 1/16 of the disk, at most 256 MiB.</summary>
+    /// <value>-1, which leaves room for the writes in flight and for other programs. -1 or more.</value>
+    public long FreeBytesMin { get; set; } = -1;
+
+    /// <summary>
+    /// Bytes that the silo holds in placeholder files, and releases for its own state when the disk is full; -1 means 1/8 of the disk, at
+    /// most 64 MiB.
+    /// </summary>
+    /// <value>-1, enough for some 100,000 znode writes or offset commits. -1, 0 (no reserve), or 1 MiB to 16 GiB.</value>
+    public long ReserveBytes { get; set; } = -1;
+
     /// <summary>Idle time before a partition closes its files. Milliseconds.</summary>
     /// <value>10,000: low-traffic partitions stay open, idle ones use no resources. 100 or more.</value>
     public int IdleCloseMs { get; set; } = 10_000;

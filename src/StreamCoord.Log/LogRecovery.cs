@@ -21,16 +21,15 @@ internal static partial class LogRecovery
 
     /// <summary>Opens the log in a directory; an absent or empty directory is an empty log.</summary>
     /// <param name="context">The shared log services.</param>
-    /// <param name="directory">The directory.</param>
-    /// <param name="config">The topic's configuration.</param>
+    /// <param name="owner">The log's directory, configuration and label.</param>
     /// <param name="isFirst">True on the first open in this process, when the files may have been modified externally.</param>
     /// <param name="flushed">The offset below which this process has already flushed the log.</param>
-    public static OpenLog Open(LogContext context, string directory, LogConfig config, bool isFirst, Offset flushed)
+    public static OpenLog Open(LogContext context, PartitionLog owner, bool isFirst, Offset flushed)
     {
-        List<Segment> segments = SegmentFiles.FindSegments(context, directory, RemoveLeftovers(context, directory));
+        List<Segment> segments = SegmentFiles.FindSegments(context, owner.Directory, RemoveLeftovers(context, owner.Directory));
         try
         {
-            OpenLog log = Load(context, directory, config, segments, flushed);
+            OpenLog log = Load(context, owner, segments, flushed);
             if (isFirst)
             {
                 NoteHoles(context, log);
@@ -44,9 +43,10 @@ internal static partial class LogRecovery
         }
     }
 
-    private static OpenLog Load(LogContext context, string directory, LogConfig config, List<Segment> segments, Offset flushed)
+    private static OpenLog Load(LogContext context, PartitionLog owner, List<Segment> segments, Offset flushed)
     {
-        var log = new OpenLog(context, directory, flushed);
+        (string directory, LogConfig config) = (owner.Directory, owner.Config);
+        var log = new OpenLog(context, owner, flushed);
         LogState? state = LogState.TryRead(context.Disk, directory);
         Offset first = segments.Count == 0 ? Offset.Zero : segments[0].BaseOffset;
         Offset start = Offset.Max(first, state?.StartOffset ?? Offset.Zero);
@@ -246,7 +246,7 @@ internal static partial class LogRecovery
         active.WriteIndexIfThereIsRoom();
         if (result == ScanResult.Torn)
         {
-            LogTorn(context.Logger, log.Directory, lengthBytes - scanner.Position, active.FileName, active.NextOffset, scanner.Problem);
+            LogTorn(context.Logger, log.Label, lengthBytes - scanner.Position, active.FileName, active.NextOffset, scanner.Problem);
             context.Metrics.Recovered();
             active.Cut(active.SizeBytes);
         }
@@ -269,7 +269,7 @@ internal static partial class LogRecovery
 
     private static void NoteDamage(LogContext context, OpenLog log, DamagedRange damage)
     {
-        LogDamage(context.Logger, log.Directory, damage.From, damage.To, damage.File, damage.PositionBytes, damage.Reason);
+        LogDamage(context.Logger, log.Label, damage.From, damage.To, damage.File, damage.PositionBytes, damage.Reason);
         context.Metrics.Damaged();
         log.NoteDamage(damage.From);
     }

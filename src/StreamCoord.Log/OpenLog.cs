@@ -18,6 +18,7 @@ namespace StreamCoord.Log;
 internal sealed class OpenLog
 {
     private readonly LogContext _context;
+    private readonly PartitionLog _owner;
 
     // Sorted by base offset; the last is the active segment. Replaced under the log's lock; any thread may read it.
     private Segment[] _segments = [];
@@ -39,15 +40,18 @@ internal sealed class OpenLog
     // Set under the log's lock, before the segments are retired; any thread may read it.
     private volatile bool _isReleased;
 
-    public OpenLog(LogContext context, string directory, Offset flushed)
+    public OpenLog(LogContext context, PartitionLog owner, Offset flushed)
     {
         _context = context;
         _activeSinceMs = context.Now.SteadyMs;
-        (Directory, FlushedOffset) = (directory, flushed);
+        (_owner, FlushedOffset) = (owner, flushed);
         Appender = new BatchAppender(this);
     }
 
-    public string Directory { get; }
+    public string Directory => _owner.Directory;
+
+    /// <inheritdoc cref="PartitionLog.Label"/>
+    public string Label => _owner.Label;
 
     public BatchAppender Appender { get; }
 

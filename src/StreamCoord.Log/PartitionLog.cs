@@ -5,6 +5,7 @@ using StreamCoord.Log.Following;
 using StreamCoord.Log.Maintenance;
 using StreamCoord.Log.Producers;
 using StreamCoord.Log.Reading;
+using StreamCoord.Log.Space;
 using StreamCoord.Log.Storage;
 using StreamCoord.Log.WriteAhead;
 using StreamCoord.Partitions;
@@ -160,6 +161,9 @@ public sealed partial class PartitionLog
 
     /// <summary>True if the last write failed because the disk is full or faulty.</summary>
     public bool IsDiskFailing => SinceDiskFailure is not null;
+
+    /// <summary>How full the log's disk is.</summary>
+    public DiskSpace Space => _context.Space;
 
     /// <summary>The time since the last disk failure; null unless the last write failed.</summary>
     public TimeSpan? SinceDiskFailure => Health.SinceDiskFailure;
@@ -481,6 +485,12 @@ public sealed partial class PartitionLog
 
     internal string Directory { get; }
 
+    /// <summary>Returns the topic and partition as Kafka writes them, or null if the topic's name is unknown.</summary>
+    internal Func<string?>? FindName { get; init; }
+
+    /// <summary>Identifies the log in messages.</summary>
+    internal string Label => FindName?.Invoke() is { } name ? $"{name} ({Directory})" : Directory;
+
     internal LogTerm Term { get; } = new();
 
     internal LogHealth Health { get; }
@@ -787,8 +797,7 @@ public sealed partial class PartitionLog
         }
         OpenLog log = LogRecovery.Open(
             _context,
-            Directory,
-            Config,
+            this,
             isFirst: end is null && !_recovered,
             flushed: end is null ? FlushedOffset : Offset.Zero
         );
@@ -798,6 +807,13 @@ public sealed partial class PartitionLog
             // Truncation removed the entire batch that contained the offset.
             Positions.LowerTo(log.EndOffset);
             Health.ForgetDamageFrom(log.EndOffset);
+        }
+        else if (log.EndOffset < EndOffset)
+        {
+            // Appending in the same epoch would give two different batches the same epoch and offset.
+            LogShrunk(_context.Logger, Label, log.EndOffset, EndOffset);
+            Term.Suspend();
+            Positions.LowerTo(log.EndOffset);
         }
         if (log.DamagedFrom is { } damaged)
         {
@@ -828,7 +844,7 @@ public sealed partial class PartitionLog
         _context.Metrics.DiskFailed();
         if (isFirstFailure)
         {
-            LogDiskFailed(_context.Logger, exception, Directory, certainEnd);
+            LogDiskFailed(_context.Logger, Label, certainEnd, _open!.EndOffset, exception.Message);
         }
         try
         {
@@ -867,9 +883,18 @@ public sealed partial class PartitionLog
     [LoggerMessage(
         LogEvents.DiskFailed,
         LogLevel.Error,
-        "{Directory}: the disk failed. The log was truncated to offset {CertainEnd}; unacknowledged records were discarded."
+        "{Directory}: the disk failed. The log was truncated to offset {CertainEnd}; unacknowledged records up to offset {EndOffset} "
+            + "were discarded. {Reason}"
     )]
-    private static partial void LogDiskFailed(ILogger logger, Exception exception, string directory, Offset certainEnd);
+    private static partial void LogDiskFailed(ILogger logger, string directory, Offset certainEnd, Offset endOffset, string reason);
+
+    [LoggerMessage(
+        LogEvents.Shrunk,
+        LogLevel.Error,
+        "{Directory}: offsets {From} up to {To} have disappeared from the log's files while the silo was running. "
+            + "Check the disk, and that no other program changes the data directory."
+    )]
+    private static partial void LogShrunk(ILogger logger, string directory, Offset from, Offset to);
 
     [LoggerMessage(
         LogEvents.CloseFailed,

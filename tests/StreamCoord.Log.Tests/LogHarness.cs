@@ -52,6 +52,8 @@ internal sealed class LogHarness : IAsyncDisposable
     /// <summary>Another partition of the same silo.</summary>
     public PartitionLog LogOf(int partition) => _managers[^1].Get(Topic, partition, Config);
 
+    public LogManager Manager => _managers[^1];
+
     public AppendGate Gate => _managers[^1].Gate;
 
     public MaintenancePause Pause => _managers[^1].Pause;

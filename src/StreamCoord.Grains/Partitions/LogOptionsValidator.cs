@@ -22,6 +22,14 @@ internal sealed class LogOptionsValidator : IValidateOptions<LogOptions>
         {
             Check(nameof(LogOptions.WalBytes), options.WalBytes, 1024 * KiB, GiB / 4, "0 (off) or ");
         }
+        if (options.FreeBytesMin != -1)
+        {
+            Check(nameof(LogOptions.FreeBytesMin), options.FreeBytesMin, 0, 1024L * GiB, "-1 (automatic) or ");
+        }
+        if (options.ReserveBytes is not (-1 or 0))
+        {
+            Check(nameof(LogOptions.ReserveBytes), options.ReserveBytes, 1024 * KiB, 16 * GiB, "-1 (automatic), 0 (off) or ");
+        }
         Check(nameof(LogOptions.IdleCloseMs), options.IdleCloseMs, 100, int.MaxValue);
         Check(nameof(LogOptions.MaintenanceIntervalMs), options.MaintenanceIntervalMs, 100, int.MaxValue);
         Check(nameof(LogOptions.CompactionIntervalMs), options.CompactionIntervalMs, 100, int.MaxValue);

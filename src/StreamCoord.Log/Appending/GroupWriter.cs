@@ -54,14 +54,15 @@ internal sealed partial class GroupWriter(LogContext context, PartitionLog owner
             flusher.BeginWrite();
             try
             {
-                // Read once: the term can end concurrently, without the writer lock.
+                // Opening the log can end the term. Read the epoch once: it can also end concurrently, without the writer lock.
+                OpenLog? log = owner.NeedsEpoch ? null : owner.EnsureOpen();
                 LeaderEpoch epoch = owner.Epoch;
-                if (epoch == LeaderEpoch.Unknown)
+                if (log is null || epoch == LeaderEpoch.Unknown)
                 {
                     group.RefuseAll(ErrorCode.NotLeaderOrFollower, "The partition is waiting for a new leader epoch. Retry.");
                     return false;
                 }
-                return WriteAndFlush(owner.EnsureOpen(), group.WithoutFenced(epoch), epoch, isInRound);
+                return WriteAndFlush(log, group.WithoutFenced(epoch), epoch, isInRound);
             }
             catch (IOException exception)
             {

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using StreamCoord.Clocks;
 using StreamCoord.Log.Segments;
+using StreamCoord.Log.Space;
 using StreamCoord.Log.Storage;
 
 namespace StreamCoord.Log.Maintenance;
@@ -12,6 +13,7 @@ internal sealed partial class LogMaintenance(LogContext context, PartitionLog ow
 {
     private readonly ClockReading _now = context.Now;
     private readonly LogConfig _config = owner.Config;
+    private readonly bool _isDiskFull = context.Space.Level >= DiskLevel.Full;
 
     /// <summary>
     /// Runs the tasks that are due, unless maintenance is paused. After a disk failure, logs it and leaves the work to the next round.
@@ -30,6 +32,10 @@ internal sealed partial class LogMaintenance(LogContext context, PartitionLog ow
             owner.UnderLock(open => open.Producers.Expire(context.Options.ProducerIdExpirationMs, _now));
             LearnTimes(log);
             owner.UnderLock(open => ApplyRetention(open, hasDeletedFiles));
+            if (_isDiskFull)
+            {
+                RemoveDeletedFiles(log);
+            }
             Compact();
         });
     }
@@ -84,7 +90,12 @@ internal sealed partial class LogMaintenance(LogContext context, PartitionLog ow
         foreach (DiskEntry entry in context.Disk.List(log.Directory))
         {
             bool isDeleted = SegmentFileName.TryParseDeleted(entry.Name, out long sinceMs);
-            if (isDeleted && _now.AgeMs(sinceMs) >= _config.FileDeleteDelayMs)
+            if (isDeleted && _isDiskFull)
+            {
+                // The space is needed now. Unlike shrinking, this does not disturb readers that still have the file open.
+                context.Disk.Delete(log.PathOf(entry.Name));
+            }
+            else if (isDeleted && _now.AgeMs(sinceMs) >= _config.FileDeleteDelayMs)
             {
                 context.Disk.DeleteInSteps(log.PathOf(entry.Name));
             }
@@ -131,12 +142,16 @@ internal sealed partial class LogMaintenance(LogContext context, PartitionLog ow
         }
         long sizeBytes = facts.Take(count).Sum(segment => segment.SizeBytes);
         log.DeleteOldest(count, _now.NowMs);
-        LogRetained(context.Logger, log.Directory, count, sizeBytes, log.StartOffset);
+        LogRetained(context.Logger, log.Label, count, sizeBytes, log.StartOffset);
     }
 
     private void Compact()
     {
-        if (!_config.Compacts)
+        // Compaction first writes a new segment, which must not take the space that the service's own state needs.
+        if (
+            !_config.Compacts
+            || (_isDiskFull && Math.Min(owner.EnsureOpen().SizeBytes, _config.SegmentBytes) > context.Space.Usage.FreeBytes / 2)
+        )
         {
             return;
         }

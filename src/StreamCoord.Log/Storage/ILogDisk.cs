@@ -42,6 +42,13 @@ public interface ILogDisk
     /// <summary>Returns the size of the volume that contains an existing directory.</summary>
     VolumeSize MeasureVolume(string path);
 
+    /// <summary>Creates or replaces a file that takes this much space. Its content does not matter, and it is not flushed.</summary>
+    void Allocate(string path, long sizeBytes)
+    {
+        using ILogFile file = Open(path);
+        file.Write(new byte[sizeBytes], 0);
+    }
+
     /// <summary>True if so many files are open that the process is nearing its limit. Does not block.</summary>
     bool IsNearFileLimit => false;
 }

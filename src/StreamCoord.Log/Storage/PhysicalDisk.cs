@@ -34,6 +34,21 @@ public sealed class PhysicalDisk : ILogDisk
         Track(File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete));
 
     /// <inheritdoc/>
+    public void Allocate(string path, long sizeBytes)
+    {
+        using SafeFileHandle file = File.OpenHandle(path, FileMode.Create, FileAccess.Write, preallocationSize: sizeBytes);
+        try
+        {
+            // Windows frees the space beyond the length when the file is closed.
+            RandomAccess.SetLength(file, sizeBytes);
+        }
+        catch (ArgumentOutOfRangeException exception)
+        {
+            throw DiskErrors.BeyondFileSizeLimit(exception);
+        }
+    }
+
+    /// <inheritdoc/>
     public bool Exists(string path) => File.Exists(path);
 
     /// <inheritdoc/>

@@ -88,7 +88,7 @@ public sealed partial class OptionsDocumentTests
                             setting.Accepted.Contains($"{int.MinValue}", StringComparison.Ordinal)
                             || setting.Accepted.Contains($"{long.MinValue}", StringComparison.Ordinal)
                         )
-                        .Select(setting => KeyValuePair.Create($"StreamCoord:{setting.Key}", (string?)"-1"))
+                        .Select(setting => KeyValuePair.Create($"StreamCoord:{setting.Key}", (string?)"-2"))
                 )
                 .Build()
         );

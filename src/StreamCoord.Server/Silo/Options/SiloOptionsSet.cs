@@ -162,6 +162,8 @@ internal sealed class SiloOptionsSet
             WalBytes = settings.Number("Log:WalBytes", defaults.WalBytes, int.MinValue, int.MaxValue),
             GroupBytesMax = settings.Number("Log:GroupBytesMax", defaults.GroupBytesMax, int.MinValue, int.MaxValue),
             QueuedBytesMax = settings.Number("Log:QueuedBytesMax", defaults.QueuedBytesMax, int.MinValue, int.MaxValue),
+            FreeBytesMin = settings.Number("Log:FreeBytesMin", defaults.FreeBytesMin, long.MinValue, long.MaxValue),
+            ReserveBytes = settings.Number("Log:ReserveBytes", defaults.ReserveBytes, long.MinValue, long.MaxValue),
             IdleCloseMs = settings.Number("Log:IdleCloseMs", defaults.IdleCloseMs, int.MinValue, int.MaxValue),
             MaintenanceIntervalMs = settings.Number(
                 "Log:MaintenanceIntervalMs",

@@ -1,0 +1,111 @@
+using System.Net.Sockets;
+using StreamCoord.Log.Storage;
+using StreamCoord.Partitions;
+
+namespace StreamCoord.Log.Space;
+
+/// <summary>
+/// A disk that reports its writes to <see cref="DiskSpace"/>. A write that finds the disk full is repeated with space from the reserve, so
+/// that clients do not notice when another program fills the disk. Flushes are never repeated.
+/// </summary>
+internal sealed class WatchedDisk(ILogDisk disk, DiskSpace space) : ILogDisk
+{
+    public bool IsNearFileLimit => disk.IsNearFileLimit;
+
+    public ILogFile Open(string path)
+    {
+        while (true)
+        {
+            try
+            {
+                return new WatchedFile(disk.Open(path), space);
+            }
+            catch (IOException failure) when (IsRepeatable(failure, space)) { }
+        }
+    }
+
+    public ILogFile OpenRead(string path) => disk.OpenRead(path);
+
+    public bool Exists(string path) => disk.Exists(path);
+
+    public void Rename(string path, string newPath) => disk.Rename(path, newPath);
+
+    public void Delete(string path) => disk.Delete(path);
+
+    public void CreateDirectory(string path)
+    {
+        while (true)
+        {
+            try
+            {
+                disk.CreateDirectory(path);
+                return;
+            }
+            catch (IOException failure) when (IsRepeatable(failure, space)) { }
+        }
+    }
+
+    public void DeleteDirectory(string path) => disk.DeleteDirectory(path);
+
+    public void FlushDirectory(string path) => disk.FlushDirectory(path);
+
+    public IReadOnlyList<DiskEntry> List(string path) => disk.List(path);
+
+    public VolumeSize MeasureVolume(string path) => disk.MeasureVolume(path);
+
+    private static bool IsRepeatable(IOException failure, DiskSpace space) => DiskErrors.IsFull(failure) && space.TryMakeRoom();
+
+    private sealed class WatchedFile(ILogFile file, DiskSpace space) : ILogFile
+    {
+        public long LengthBytes => file.LengthBytes;
+
+        public long? ModifiedMs => file.ModifiedMs;
+
+        public int Read(Span<byte> buffer, long position) => file.Read(buffer, position);
+
+        public bool TryReadCached(Span<byte> buffer, long position) => file.TryReadCached(buffer, position);
+
+        public bool CanSend(long position, int sizeBytes) => file.CanSend(position, sizeBytes);
+
+        public int SendTo(SafeSocketHandle socket, long position, int sizeBytes) => file.SendTo(socket, position, sizeBytes);
+
+        public void Write(ReadOnlySpan<byte> bytes, long position)
+        {
+            while (true)
+            {
+                try
+                {
+                    file.Write(bytes, position);
+                    break;
+                }
+                catch (IOException failure) when (IsRepeatable(failure, space)) { }
+            }
+            space.Written(bytes.Length);
+        }
+
+        public void Write(IReadOnlyList<ReadOnlyMemory<byte>> buffers, long position)
+        {
+            while (true)
+            {
+                try
+                {
+                    file.Write(buffers, position);
+                    break;
+                }
+                catch (IOException failure) when (IsRepeatable(failure, space)) { }
+            }
+            long sizeBytes = 0;
+            for (int i = 0; i < buffers.Count; i++)
+            {
+                sizeBytes += buffers[i].Length;
+            }
+            space.Written(sizeBytes);
+        }
+
+        public void SetLength(long lengthBytes) => file.SetLength(lengthBytes);
+
+        public void Flush() => file.Flush();
+
+        public void Dispose() => file.Dispose();
+    }
+}
