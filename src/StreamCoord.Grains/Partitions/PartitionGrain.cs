@@ -122,6 +122,14 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain
             ServeAsync,
             async replica =>
             {
+                if (replica.IsInternal || await parts.Topics.HoldsSchemasAsync(_partition.Topic, replica.TopicId))
+                {
+                    return new DeleteRecordsReply(
+                        replica.IsInternal ? ErrorCode.InvalidTopicException : ErrorCode.PolicyViolation,
+                        $"'{_partition.Topic}' is an internal topic: clients cannot delete its records.",
+                        Offset.None
+                    );
+                }
                 Offset start = replica.Log.StartOffset;
                 DeleteRecordsReply reply = await replica.Log.DeleteRecordsAsync(before);
                 if (reply.LogStartOffset > start)

@@ -11,6 +11,7 @@ namespace StreamCoord.Grains.Partitions;
 /// <param name="Replicas">The replicas on this silo.</param>
 /// <param name="InternalTopics">The topics that are not stored in the tree.</param>
 /// <param name="Lookups">Describes the other topics.</param>
+/// <param name="Topics">Reads their znodes.</param>
 /// <param name="Locals">The local leader replicas, by topic name.</param>
 /// <param name="Names">This silo's topic name cache; null if none is registered.</param>
 /// <param name="Appends">Appends to the leader replicas.</param>
@@ -22,6 +23,7 @@ internal sealed record PartitionServices(
     ReplicaRegistry Replicas,
     InternalTopics InternalTopics,
     TopicLookups Lookups,
+    TopicStore Topics,
     LocalPartitions Locals,
     Lazy<ITopicNames?> Names,
     LeaderAppends Appends,

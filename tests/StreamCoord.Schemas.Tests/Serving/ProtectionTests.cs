@@ -4,6 +4,7 @@ using Confluent.Kafka;
 using Confluent.Kafka.Admin;
 using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Cli.Tests;
+using StreamCoord.Partitions;
 using StreamCoord.TestSupport;
 using StreamCoord.TestSupport.Backups;
 using StreamCoord.Topics;
@@ -122,6 +123,15 @@ public sealed class ProtectionTests
 
     private static async Task AssertGrainsRefuseAsync(RegistryServer registry)
     {
+        IGrainFactory grains = registry.Server.Services.GetRequiredService<IGrainFactory>();
+        Assert.Equal(ErrorCode.PolicyViolation, (await grains.GetGrain<IPartitionGrain>("_schemas/0").DeleteRecords(Offset.None)).Error);
+        foreach (string partition in (string[])["__znodes/0", "__consumer_offsets/0", "__streamcoord_events/0"])
+        {
+            Assert.Equal(
+                ErrorCode.InvalidTopicException,
+                (await grains.GetGrain<IPartitionGrain>(partition).DeleteRecords(Offset.None)).Error
+            );
+        }
         ConfigChange[] harmful =
         [
             new("cleanup.policy", "compact,delete"),

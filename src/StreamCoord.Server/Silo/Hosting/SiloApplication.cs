@@ -79,7 +79,7 @@ internal static class SiloApplication
         builder.Services.AddSingleton(options.Authorization);
         if (options.OAuth.Issuer is not null)
         {
-            builder.Services.AddSingleton<ITokenVerifier>(_ => new OpenIdTokens(options.OAuth));
+            builder.Services.AddSingleton(options.OAuth).AddSingleton<ITokenVerifier, OpenIdTokens>();
         }
         builder.Services.AddSingleton(provider => new UserDirectory(
             options.KafkaUsers,
