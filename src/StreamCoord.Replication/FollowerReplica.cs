@@ -6,9 +6,9 @@ namespace StreamCoord.Replication;
 /// </summary>
 /// <remarks>
 /// Not thread-safe: each push is judged, applied and answered before the next. Invariant: <see cref="HighWatermark"/> &lt;= the offset
-/// known to match the leader &lt;= the log end offset, and the log is never truncated below the high watermark. The known epoch never
-/// decreases, even across restarts, because it is initialized from the leadership table, where every epoch is stored before its leader
-/// sends anything.
+/// known to match the leader &lt;= the log end offset, and committed records are truncated only after an unclean election. The known epoch
+/// never decreases, even across restarts, because it is initialized from the leadership table, where every epoch is stored before its
+/// leader sends anything.
 /// </remarks>
 public sealed class FollowerReplica
 {
@@ -33,6 +33,13 @@ public sealed class FollowerReplica
 
     // The table epoch that the latest claim tried to replace.
     private LeaderEpoch _claimedFrom = LeaderEpoch.Unknown;
+
+    // The values of Committed and IsVerified.
+    private CommitMark _committed = CommitMark.None;
+    private bool _isVerified = true;
+
+    // The replica is verified once it matches the leader up to here. Set by the first push of each epoch.
+    private Offset _verifiedAt = Offset.None;
 
     /// <summary>Creates the follower state.</summary>
     /// <param name="self">This replica.</param>
@@ -66,6 +73,29 @@ public sealed class FollowerReplica
     /// <summary>All records below this offset are committed and in the local log; <see cref="Offset.None"/> until known.</summary>
     public Offset HighWatermark { get; private set; } = Offset.None;
 
+    /// <summary>
+    /// What this replica knows to be committed. Unlike <see cref="HighWatermark"/>, it is kept across restarts and roles.
+    /// </summary>
+    public CommitMark Committed
+    {
+        get => _committed;
+        init => _committed = value.In(Epoch);
+    }
+
+    /// <summary>
+    /// True if the log is known to have everything that this replica has ever acknowledged. Initialize it to false after a restart. It
+    /// becomes true when the replica catches up with a leader, or an operator elects it. Until then, it may lead only after a
+    /// <see cref="LogComparison"/>.
+    /// </summary>
+    public bool IsVerified
+    {
+        get => _isVerified && _log.EndOffset >= _committed.Offset;
+        init => _isVerified = value;
+    }
+
+    /// <summary>True if this replica refuses the current leader, which lacks committed records that this log has.</summary>
+    public bool IsContesting { get; private set; }
+
     /// <summary>True from its decision to take over until the outcome is known.</summary>
     public bool IsTakingOver => _isTakingOver;
 
@@ -92,6 +122,16 @@ public sealed class FollowerReplica
         {
             (_newestNumber, _grant) = (push.Number, null);
         }
+        ForgetLostRecords();
+        if (_verifiedAt == Offset.None)
+        {
+            _verifiedAt = Offset.Max(push.EndOffset, push.HighWatermark);
+        }
+        IsContesting = IsContesting || ReplacesCommitted(push);
+        if (IsContesting)
+        {
+            return PushVerdict.Refused(PushOutcome.Refused);
+        }
         // A reset push also keeps matching batches, because it may be a delayed push and they may have been acknowledged since.
         return push.IsReset || Matches(push) ? Compare(push) : PushVerdict.Refused(PushOutcome.Diverged);
     }
@@ -108,6 +148,7 @@ public sealed class FollowerReplica
         return new PushReply(result, Self, Epoch, push.Number, push.SentAtMs, acknowledged, _log.EndOffset, resumeAt, resumeEpoch)
         {
             Grant = result == PushOutcome.Accepted ? TryJoinSharedLease(push)?.Id : null,
+            IsContesting = IsContesting,
         };
     }
 
@@ -184,6 +225,7 @@ public sealed class FollowerReplica
     public void TableSays(LeaderEpoch tableEpoch, bool isOwn, bool isInSync)
     {
         Learn(tableEpoch);
+        _isVerified |= isOwn && UncleanEpochs.Contains(tableEpoch);
         if (_isTakingOver && !isOwn && (tableEpoch != _claimedFrom || !isInSync))
         {
             EndTakeOver(tableEpoch);
@@ -197,6 +239,11 @@ public sealed class FollowerReplica
         {
             EndSharedLease();
             (Epoch, _matchedTo, _newestNumber, IsReleased) = (tableEpoch, Offset.Zero, -1, false);
+            (_verifiedAt, IsContesting) = (Offset.None, false);
+            if (_committed.In(tableEpoch) != _committed)
+            {
+                (_committed, HighWatermark) = (CommitMark.None, Offset.None);
+            }
         }
     }
 
@@ -213,6 +260,25 @@ public sealed class FollowerReplica
 
     private LeaseGrant? TryJoinSharedLease(Push push) =>
         push.IdleLeader is { } leader && push.Number == _newestNumber && !_isTakingOver ? _grant ??= Grants?.To(leader) : null;
+
+    private void ForgetLostRecords()
+    {
+        if (_log.EndOffset < _committed.Offset)
+        {
+            (_committed, HighWatermark) = (_committed.LimitTo(_log.EndOffset), Offset.Min(HighWatermark, _log.EndOffset));
+            (_isVerified, _verifiedAt) = (false, Offset.None);
+        }
+    }
+
+    // Epochs never decrease along a log, so the first record of a newer epoch may be in any batch or before the push.
+    private bool ReplacesCommitted(Push push) =>
+        push.Epoch > _committed.Epoch
+        && push.From <= _committed.Offset
+        && _log.StartOffset < _committed.Offset
+        && (
+            _committed.Excludes(push.From + -1, push.EpochBefore)
+            || push.Batches.Any(batch => _committed.Excludes(batch.BaseOffset, batch.Epoch))
+        );
 
     private bool Matches(Push push) =>
         push.From <= CommittedFloor || (push.From <= _log.EndOffset && _log.EpochBefore(push.From) == push.EpochBefore);
@@ -248,6 +314,8 @@ public sealed class FollowerReplica
         // A crash may have truncated the log below the matched offset.
         _matchedTo = Offset.Min(_matchedTo, _log.EndOffset);
         HighWatermark = Offset.Max(HighWatermark, Offset.Min(push.HighWatermark, _matchedTo));
+        _committed = _committed.Raise(HighWatermark, push.Epoch);
+        _isVerified |= _matchedTo >= _verifiedAt;
         return Offset.Min(_matchedTo, _options.Counting(_log));
     }
 

@@ -44,6 +44,9 @@ public sealed class LeaderReplica
     /// </summary>
     private long _confirmedSentMs = long.MinValue;
 
+    // What was known to be committed when the epoch began.
+    private readonly CommitMark _committedBefore = CommitMark.None;
+
     /// <summary>Begins a term.</summary>
     /// <param name="self">The leader.</param>
     /// <param name="epoch">The leader epoch.</param>
@@ -89,6 +92,15 @@ public sealed class LeaderReplica
     /// All records below this offset are committed; <see cref="Offset.None"/> until the in-sync replicas reach the start of this epoch.
     /// </summary>
     public Offset HighWatermark { get; private set; } = Offset.None;
+
+    /// <summary>
+    /// What this replica knows to be committed, also while the high watermark is unknown. Initialize it from the previous role.
+    /// </summary>
+    public CommitMark Committed
+    {
+        get => _committedBefore.Raise(HighWatermark, Epoch);
+        init => _committedBefore = value.In(Epoch).LimitTo(_epochStart);
+    }
 
     /// <summary>True if a follower that serves reads should be sent the new high watermark now.</summary>
     public bool HasNewsForReaders => (_hasReaders || _options.IsReadEverywhere) && !IsDeposed && _peers.Values.Any(OwesCommits);
@@ -243,8 +255,10 @@ public sealed class LeaderReplica
     {
         // Read once, because retention does not take the owner's lock.
         Offset start = _log.StartOffset;
+        Offset expected = Offset.Zero;
         if (_peers.TryGetValue(plan.Node, out PeerProgress? peer))
         {
+            expected = peer.IsProbing ? Offset.Max(peer.AcknowledgedOffset, CommittedOn(plan.Node)) : expected;
             peer.Sent(batches.Count > 0 ? batches[^1].NextOffset : peer.NextOffset, HighWatermark, start);
         }
         return new Push
@@ -259,6 +273,8 @@ public sealed class LeaderReplica
             HighWatermark = HighWatermark,
             StartOffset = start,
             IdleLeader = plan.IsIdle ? Self : null,
+            EndOffset = _log.EndOffset,
+            ExpectedOffset = expected,
         };
     }
 
@@ -297,6 +313,11 @@ public sealed class LeaderReplica
         Offset from = reply.Outcome == PushOutcome.Diverged ? Offset.Min(plan.From, _log.EndOf(reply.ResumeEpoch)) : plan.From;
         peer.Answered(reply, from, nowMs);
         peer.NoteEnd(_log.EndOffset, nowMs);
+        if (peer.EndOffset < Committed.Offset && InSync.Contains(reply.Replica))
+        {
+            // Without this, commits would wait until the replica is refilled or its lag expires.
+            peer.Impair(PeerProgress.LostRecords);
+        }
         if (reply.Grant is { } grant && reply.Number == peer.NextNumber - 1 && HasEverything(peer))
         {
             peer.Lease = Leases?.Of(plan.Node, grant, nowMs);
@@ -406,6 +427,8 @@ public sealed class LeaderReplica
         && HasEverything(peer)
         && (peer.SentHighWatermark, peer.SentStartOffset) == (HighWatermark, _log.StartOffset);
 
+    private Offset CommittedOn(NodeId node) => InSync.Members.Any(member => member.Node == node) ? Committed.Offset : Offset.Zero;
+
     private bool CanDoWithout(NodeId node) => IsCatchingUp(node) && HighWatermark == _log.EndOffset;
 
     private bool OwesCommits(PeerProgress peer) =>
@@ -482,7 +505,7 @@ public sealed class LeaderReplica
     private string WhyLeaves(ReplicaId member, long nowMs) =>
         IsLearner(member.Node) || !_peers.TryGetValue(member.Node, out PeerProgress? peer) ? "the partition was reassigned"
         : peer.IsUnreachable ? "it is offline"
-        : peer.IsImpaired ? "its disk is failing"
+        : peer.Impairment is { } impairment ? impairment
         : peer.CaughtUpMs < nowMs - _options.LagMsMax ? $"it has not caught up for {_options.LagMsMax} ms"
         : "its data directory was replaced";
 

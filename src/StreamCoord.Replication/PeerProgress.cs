@@ -7,6 +7,9 @@ namespace StreamCoord.Replication;
 /// </remarks>
 internal sealed class PeerProgress
 {
+    /// <summary>The <see cref="Impairment"/> of a follower whose log is shorter than it was.</summary>
+    public const string LostRecords = "its disk has lost records";
+
     // The numbers of the pushes in flight.
     private readonly HashSet<long> _inFlight = [];
 
@@ -68,8 +71,13 @@ internal sealed class PeerProgress
     /// <summary>True if the node was declared dead and has not replied since.</summary>
     public bool IsUnreachable { get; set; }
 
-    /// <summary>True if the follower lost acknowledged records or failed a write, and has not caught up since.</summary>
-    public bool IsImpaired { get; private set; }
+    /// <summary>
+    /// Why the follower cannot be in sync, if it lost records or refused a push and has not caught up since. Otherwise null.
+    /// </summary>
+    public string? Impairment { get; private set; }
+
+    /// <summary>True if there is an <see cref="Impairment"/>.</summary>
+    public bool IsImpaired => Impairment is not null;
 
     /// <summary>True if consumers read from the follower, so it gets each new high watermark immediately.</summary>
     public bool HasReaders { get; set; }
@@ -126,7 +134,7 @@ internal sealed class PeerProgress
         (_newestReply, EndOffset) = (reply.Number, reply.EndOffset);
         if (reply.EndOffset < AcknowledgedOffset)
         {
-            (AcknowledgedOffset, IsImpaired) = (reply.EndOffset, true);
+            (AcknowledgedOffset, Impairment) = (reply.EndOffset, LostRecords);
         }
         if (reply.Number < _ignoredBelow)
         {
@@ -149,9 +157,15 @@ internal sealed class PeerProgress
     public void Refused(PushReply reply, Offset from, Offset end, long nowMs, long dueMs)
     {
         Answered(reply with { Outcome = PushOutcome.Diverged, ResumeAt = from }, from, nowMs);
-        (IsImpaired, DueMs) = (true, dueMs);
+        (Impairment, DueMs) = (
+            reply.IsContesting ? "it has committed records that the leader lacks" : "its disk is failing or full",
+            dueMs
+        );
         (_endAtLastReply, _lastReplyMs) = (end, nowMs);
     }
+
+    /// <summary>Keeps the follower out of the in-sync set until it has caught up.</summary>
+    public void Impair(string reason) => Impairment = reason;
 
     /// <summary>
     /// Updates the caught-up time if the follower has reached the leader's log end, either the current one or the one at its previous
@@ -161,11 +175,11 @@ internal sealed class PeerProgress
     {
         if (AcknowledgedOffset >= end)
         {
-            (CaughtUpMs, IsImpaired) = (nowMs, false);
+            (CaughtUpMs, Impairment) = (nowMs, null);
         }
         else if (_endAtLastReply != Offset.None && AcknowledgedOffset >= _endAtLastReply)
         {
-            (CaughtUpMs, IsImpaired) = (Math.Max(CaughtUpMs, _lastReplyMs), false);
+            (CaughtUpMs, Impairment) = (Math.Max(CaughtUpMs, _lastReplyMs), null);
         }
         (_endAtLastReply, _lastReplyMs) = (end, nowMs);
     }
@@ -173,7 +187,7 @@ internal sealed class PeerProgress
     // The node has a new data directory, so its earlier acknowledgments no longer apply.
     private void Forget()
     {
-        (AcknowledgedOffset, IsImpaired, Lease, _answeredSentMs, CaughtUpMs) = (Offset.None, false, null, null, long.MinValue);
+        (AcknowledgedOffset, Impairment, Lease, _answeredSentMs, CaughtUpMs) = (Offset.None, null, null, null, long.MinValue);
         _endAtLastReply = Offset.None;
     }
 }

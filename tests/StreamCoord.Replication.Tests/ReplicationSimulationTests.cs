@@ -6,7 +6,7 @@ namespace StreamCoord.Replication.Tests;
 
 /// <summary>
 /// Runs thousands of fault schedules: crashes with and without loss of unflushed data, paused processes, partitioned and lossy networks, a
-/// slow leadership table, replaced disks, false failure detection and reassignments.
+/// slow leadership table, replaced and rolled-back disks, false failure detection and reassignments.
 /// </summary>
 [Trait("Category", "Long")]
 public sealed class ReplicationSimulationTests(ITestOutputHelper output)
@@ -31,6 +31,8 @@ public sealed class ReplicationSimulationTests(ITestOutputHelper output)
         long takeOvers = 0;
         long moves = 0;
         long elections = 0;
+        long rollBacks = 0;
+        long withdrawals = 0;
         Parallel.For(0, ScheduleCount, i =>
         {
             SimulatedCluster cluster = Run(unchecked(first + i));
@@ -40,10 +42,13 @@ public sealed class ReplicationSimulationTests(ITestOutputHelper output)
             Interlocked.Add(ref takeOvers, cluster.TakeOverCount);
             Interlocked.Add(ref moves, cluster.MoveCount);
             Interlocked.Add(ref elections, cluster.EligibleElectionCount);
+            Interlocked.Add(ref rollBacks, cluster.RollBackCount);
+            Interlocked.Add(ref withdrawals, cluster.WithdrawalCount);
         });
         output.WriteLine(
             $"{ScheduleCount} schedules from seed {first}: {acknowledged} acknowledgements, {read} reads ({idleReads} idle), "
-                + $"{takeOvers} take-overs, {moves} moves, {elections} elections of eligible replicas."
+                + $"{takeOvers} take-overs, {moves} moves, {elections} elections of eligible replicas, "
+                + $"{rollBacks} rolled-back disks, {withdrawals} withdrawals."
         );
         // The schedules must have enough activity to be meaningful.
         Assert.True(
@@ -53,6 +58,8 @@ public sealed class ReplicationSimulationTests(ITestOutputHelper output)
                 && takeOvers > 2L * ScheduleCount
                 && moves > ScheduleCount / 2
                 && elections > ScheduleCount / 100
+                && rollBacks > ScheduleCount / 2
+                && withdrawals > ScheduleCount / 10
         );
     }
 

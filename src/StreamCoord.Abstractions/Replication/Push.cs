@@ -52,4 +52,17 @@ public sealed record Push
     /// </summary>
     [Id(9)]
     public ReplicaId? IdleLeader { get; init; }
+
+    /// <summary>
+    /// The leader's log end offset. A restarted replica that reaches it has everything that it acknowledged before the restart. Older
+    /// silos send 0.
+    /// </summary>
+    [Id(10)]
+    public Offset EndOffset { get; init; }
+
+    /// <summary>
+    /// The replica is known to have had all records below this offset, so a shorter log has lost some. Older silos send 0.
+    /// </summary>
+    [Id(11)]
+    public Offset ExpectedOffset { get; init; }
 }

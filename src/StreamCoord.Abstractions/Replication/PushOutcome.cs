@@ -12,6 +12,9 @@ public enum PushOutcome
     /// <summary>The replica follows a newer epoch, or is about to become leader.</summary>
     Fenced,
 
-    /// <summary>The replica's disk rejects writes. Nothing changed, and the leader cannot wait for this replica.</summary>
+    /// <summary>
+    /// The replica's disk rejects writes, or the push would replace committed records. Nothing changed, and the leader cannot wait for
+    /// this replica.
+    /// </summary>
     Refused,
 }

@@ -28,4 +28,8 @@ public sealed record PushReply(
     /// <summary>The shared lease that the replica has joined, or null. Older silos never join one, and keep getting heartbeats.</summary>
     [Id(9)]
     public Guid? Grant { get; init; }
+
+    /// <summary>True if the replica refuses the push because the leader lacks committed records that the replica has.</summary>
+    [Id(10)]
+    public bool IsContesting { get; init; }
 }

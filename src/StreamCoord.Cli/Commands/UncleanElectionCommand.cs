@@ -14,7 +14,7 @@ internal static class UncleanElectionCommand
     public static Command Create() =>
         new(
             "elect-unclean",
-            "Last resort if all in-sync replicas are lost: elect the most recent other replica. "
+            "Last resort if a partition waits for replicas that are lost: elect the most recent one that runs. "
                 + "Without --accept-loss, only reports the loss."
         )
         {

@@ -58,6 +58,8 @@ public static class BrokerHosting
             services.GetService<QuorumHealth>()?.BlamesDisk == true ? null : services.GetRequiredService<DatabaseOutage>().Describe(),
         }
             .OfType<string>()
+            .Concat(services.GetRequiredService<DiskWatch>().Warnings)
+            .Concat(services.GetService<ReplicaProblems>()?.Describe() ?? [])
             .Concat(services.GetService<QuorumHealth>()?.Problems ?? []);
 
     internal static void AddMetadata(this IServiceCollection services)

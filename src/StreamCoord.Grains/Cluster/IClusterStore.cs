@@ -21,6 +21,9 @@ internal interface IClusterStore
     /// <summary>Only for a shared store.</summary>
     IRecoveryTable Recovery { get; }
 
+    /// <summary>Only for a shared store.</summary>
+    IFinalLogTable FinalLogs { get; }
+
     /// <inheritdoc cref="ClusterRegistry.EnterAsync"/>
     Task<Incarnation?> EnterAsync(string clusterId, ReplicaId replica);
 

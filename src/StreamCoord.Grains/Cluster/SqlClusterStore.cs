@@ -19,6 +19,8 @@ internal sealed class SqlClusterStore(Database database) : IClusterStore
 
     public IRecoveryTable Recovery { get; } = new RecoveryTable(database);
 
+    public IFinalLogTable FinalLogs { get; } = new SqlFinalLogTable(database);
+
     public Task<Incarnation?> EnterAsync(string clusterId, ReplicaId replica) =>
         new ClusterRegistry(database).EnterAsync(clusterId, replica);
 

@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using StreamCoord.Grains.Embedding;
 using StreamCoord.Grains.Partitions.Fencing;
+using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Log;
 using StreamCoord.Log.Storage;
@@ -40,10 +41,12 @@ public static class PartitionHosting
         )
         {
             WriterFailed = provider.GetService<CallbackGuard>()?.Failed,
+            FindTopicName = provider.GetRequiredService<TopicLabels>().FindName,
         });
         services.AddSingleton<ILogDirectory>(provider => provider.GetRequiredService<LogManager>());
         // Resolved lazily: the topic cache depends on the tree, which depends on the logs.
         services.AddSingleton(provider => new Lazy<ITopicNames?>(provider.GetService<ITopicNames>));
+        services.AddSingleton<TopicLabels>();
         services.AddSingleton<FenceHolders>();
         services.AddSingleton<LeaderAppends>();
         services.AddSingleton<LocalPartitions>();

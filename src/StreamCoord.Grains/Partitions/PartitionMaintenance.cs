@@ -5,17 +5,19 @@ using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Log;
+using StreamCoord.Log.Space;
 using StreamCoord.Topics;
 
 namespace StreamCoord.Grains.Partitions;
 
 /// <summary>
 /// Periodically runs retention and compaction on each local replica in turn, with its topic's current configuration. Never touches
-/// uncommitted records.
+/// uncommitted records. While the disk is full, the rounds are more frequent, so that a lower retention frees space at once.
 /// </summary>
 internal sealed partial class PartitionMaintenance(
     IGrainFactory grains,
     ReplicaRegistry replicas,
+    LogManager logs,
     InternalTopics internalTopics,
     BrokerSettingsInForce settings,
     IOptions<LogOptions> options,
@@ -23,10 +25,15 @@ internal sealed partial class PartitionMaintenance(
     ILogger<PartitionMaintenance> logger
 ) : BackgroundService
 {
+    private static readonly TimeSpan FullDiskInterval = TimeSpan.FromSeconds(3);
+
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(options.Value.MaintenanceIntervalMs), time);
+        var interval = TimeSpan.FromMilliseconds(options.Value.MaintenanceIntervalMs);
+        using var timer = new PeriodicTimer(interval, time);
+        logs.Space.Changed += Pace;
+        Pace();
         try
         {
             while (await timer.WaitForNextTickAsync(stoppingToken))
@@ -37,6 +44,27 @@ internal sealed partial class PartitionMaintenance(
         catch (OperationCanceledException)
         {
             // The silo is shutting down.
+        }
+        finally
+        {
+            logs.Space.Changed -= Pace;
+        }
+
+        void Pace()
+        {
+            TimeSpan period = logs.Space.Level >= DiskLevel.Full && FullDiskInterval < interval ? FullDiskInterval : interval;
+            try
+            {
+                // Setting it restarts the timer.
+                if (timer.Period != period)
+                {
+                    timer.Period = period;
+                }
+            }
+            catch (ObjectDisposedException)
+            {
+                // The level changed during shutdown.
+            }
         }
     }
 

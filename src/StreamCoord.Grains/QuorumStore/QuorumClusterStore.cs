@@ -36,6 +36,8 @@ internal sealed class QuorumClusterStore(QuorumMember quorum) : IClusterStore
 
     public IRecoveryTable Recovery { get; } = new QuorumRecoveryTable(quorum);
 
+    public IFinalLogTable FinalLogs { get; } = new QuorumFinalLogTable(quorum);
+
     public QuorumMembershipTable Membership { get; } = new(quorum);
 
     public static Write Register(ReplicaId replica) => new(Directories, replica.Node.ToString(), replica.Incarnation.ToString());

@@ -76,7 +76,14 @@ internal sealed record RecoveryPlan(
             }
             else if (FindNewestLog(row, known) is { } newest)
             {
-                rows.Add(row with { InSync = new InSyncSet([newest], row.InSync.Version + 1) });
+                // The operator has accepted the loss, so a lost node that returns after all must truncate its log.
+                rows.Add(
+                    row with
+                    {
+                        LeaderEpoch = UncleanEpochs.After(row.LeaderEpoch),
+                        InSync = new InSyncSet([newest], row.InSync.Version + 1),
+                    }
+                );
                 elected++;
             }
             else

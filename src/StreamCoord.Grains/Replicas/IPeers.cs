@@ -20,6 +20,12 @@ internal interface IPeers
     /// <summary>Notifies a node that it may take over. Does nothing if the node is offline.</summary>
     Task ReleaseAsync(NodeId node, IReadOnlyList<ReleasedTerm> terms);
 
+    /// <summary>Announces a row to a node, and then asks for the end of its log. Returns null if it is offline or has no replica.</summary>
+    Task<ReplicaEnd?> FindEndAsync(NodeId node, LeadershipRow row);
+
+    /// <summary>Tells the other silos that this one's disk is full or, with null, that it is not.</summary>
+    Task ReportDiskAsync(string? problem);
+
     /// <summary>Asks a leader to transfer a partition's leadership. Returns false if it is not the leader or the transfer failed.</summary>
     Task<bool> MoveLeadershipAsync(NodeId leader, TopicId topicId, int partition, NodeId wanted);
 }

@@ -40,13 +40,36 @@ internal interface IReplicaService : IGrainService
     /// <summary>Returns the end of the local replica's log, or null if there is no local replica.</summary>
     [Alias("FindEnd"), ResponseTimeout("00:00:30")]
     Task<ReplicaEnd?> FindEnd(TopicId topicId, int partition);
+
+    /// <summary>Reports that a node's disk is full or, with null, that it is not. Older silos do not have this method.</summary>
+    [Alias("ReportDisk"), ResponseTimeout("00:00:05")]
+    Task ReportDisk(NodeId node, string? problem);
 }
 
-/// <summary>The end of a replica's log. Immutable.</summary>
+/// <summary>
+/// The end of a replica's log, or of its part before any corruption. Immutable. Older silos send only the first two members.
+/// </summary>
 /// <param name="LastEpoch">The leader epoch of its last batch.</param>
 /// <param name="EndOffset">The log end offset.</param>
 [GenerateSerializer, Immutable, Alias("StreamCoord.ReplicaEnd")]
-internal readonly record struct ReplicaEnd([property: Id(0)] LeaderEpoch LastEpoch, [property: Id(1)] Offset EndOffset);
+internal readonly record struct ReplicaEnd([property: Id(0)] LeaderEpoch LastEpoch, [property: Id(1)] Offset EndOffset)
+{
+    /// <summary>The replica has all records below this offset, and knows that they are committed.</summary>
+    [Id(2)]
+    public Offset CommittedOffset { get; init; }
+
+    /// <summary>The newest leader epoch that the replica knows. It acknowledges no records of older ones.</summary>
+    [Id(3)]
+    public LeaderEpoch? KnownEpoch { get; init; }
+
+    /// <summary>True if the replica would lead, but waits for another to compare logs with.</summary>
+    [Id(4)]
+    public bool IsWaiting { get; init; }
+
+    /// <summary>True if the replica refuses its leader, which lacks committed records.</summary>
+    [Id(5)]
+    public bool IsContesting { get; init; }
+}
 
 /// <summary>A push addressed to one replica. Immutable. <see cref="PooledPushCodec"/> must handle every member.</summary>
 /// <param name="TopicId">The topic id.</param>

@@ -7,7 +7,7 @@ namespace StreamCoord.Grains.Replicas;
 
 /// <summary>
 /// Handles disk failures and corruption in a replicated partition. A leader whose disk rejects or has lost writes hands over leadership. A
-/// follower replicates the corrupt range again.
+/// follower replicates the corrupt range again, and logs what it has lost or truncates.
 /// </summary>
 internal sealed partial class Impairment(PartitionLog log, ReplicaContext context)
 {
@@ -22,11 +22,18 @@ internal sealed partial class Impairment(PartitionLog log, ReplicaContext contex
     private long _offeredMs = long.MinValue;
     private long _pushLoggedMs = long.MinValue;
 
+    // The end offset that the log had before its last reported loss. It is not reported again while the log is refilled.
+    private Offset _reportedEnd = Offset.Zero;
+
     /// <summary>True if this leader should hand over leadership now. Not thread-safe.</summary>
-    public bool IsMoveDue()
+    /// <param name="hasOtherCause">True if it should for a reason that the log does not know.</param>
+    public bool IsMoveDue(bool hasOtherCause = false)
     {
         long nowMs = context.Clock.NowMs;
-        if ((!log.IsDiskFailing && log.DamagedFrom is null) || (_offeredMs != long.MinValue && nowMs - _offeredMs < OfferIntervalMs))
+        if (
+            (!hasOtherCause && !log.IsDiskFailing && log.DamagedFrom is null)
+            || (_offeredMs != long.MinValue && nowMs - _offeredMs < OfferIntervalMs)
+        )
         {
             return false;
         }
@@ -68,9 +75,40 @@ internal sealed partial class Impairment(PartitionLog log, ReplicaContext contex
     {
         if (log.DamagedFrom is { } from && push.Epoch >= row.LeaderEpoch && !row.InSync.MayLead(context.Self))
         {
-            LogHeals(context.Logger, row.TopicId, row.Partition, from, log.EndOffset);
+            LogHeals(context.Logger, context.Topics.Of(row.TopicId), row.Partition, from, log.EndOffset);
+            _reportedEnd = log.EndOffset;
             await log.TruncateAsync(from);
         }
+    }
+
+    /// <summary>Logs if the log ends below an offset that it is known to have reached. Not thread-safe.</summary>
+    public void Expect(LeadershipRow row, Offset end)
+    {
+        // The leader may remember an earlier replica on this node.
+        bool isNewReplica = log.EndOffset == Offset.Zero && !row.InSync.MayLead(context.Self);
+        if (log.EndOffset < end && log.EndOffset >= _reportedEnd && !isNewReplica)
+        {
+            LogLost(context.Logger, context.Topics.Of(row.TopicId), row.Partition, log.EndOffset, _reportedEnd = end);
+        }
+    }
+
+    /// <summary>Logs the truncations that a verdict requires.</summary>
+    public void LogTruncations(LeadershipRow row, Push push, in PushVerdict verdict)
+    {
+        if (verdict.BeginAt > log.EndOffset && log.EndOffset > log.StartOffset)
+        {
+            Log(log.StartOffset, $"the leader's log starts at offset {verdict.BeginAt}");
+        }
+        else if (verdict.CutTo != Offset.None)
+        {
+            Log(
+                verdict.CutTo,
+                $"the leader of epoch {push.Epoch} has other records there. They were never committed, or an operator accepted their loss"
+            );
+        }
+
+        void Log(Offset from, string reason) =>
+            LogTruncates(context.Logger, context.Topics.Of(row.TopicId), row.Partition, from, log.EndOffset, reason);
     }
 
     /// <summary>Logs a push that could not be applied, at a limited rate. Not thread-safe.</summary>
@@ -80,22 +118,37 @@ internal sealed partial class Impairment(PartitionLog log, ReplicaContext contex
         if (_pushLoggedMs == long.MinValue || nowMs - _pushLoggedMs >= PushLogIntervalMs)
         {
             _pushLoggedMs = nowMs;
-            LogPushFailed(context.Logger, row.TopicId, row.Partition, failure.Message);
+            LogPushFailed(context.Logger, context.Topics.Of(row.TopicId), row.Partition, failure.Message);
         }
     }
 
     [LoggerMessage(
         2823,
         LogLevel.Warning,
-        "Replicated records for partition {Partition} of topic {TopicId} could not be written; the leader will resend them: {Reason}"
+        "Replicated records for partition {Partition} of topic {Topic} could not be written; the leader will resend them: {Reason}"
     )]
-    private static partial void LogPushFailed(ILogger logger, TopicId topicId, int partition, string reason);
+    private static partial void LogPushFailed(ILogger logger, string topic, int partition, string reason);
 
     [LoggerMessage(
         2827,
         LogLevel.Warning,
-        "The replica of partition {Partition} of topic {TopicId} is damaged at offset {From}. Truncating it there; "
+        "The replica of partition {Partition} of topic {Topic} is damaged at offset {From}. Truncating it there; "
             + "the leader will resend the records up to {End}."
     )]
-    private static partial void LogHeals(ILogger logger, TopicId topicId, int partition, Offset from, Offset end);
+    private static partial void LogHeals(ILogger logger, string topic, int partition, Offset from, Offset end);
+
+    [LoggerMessage(
+        2883,
+        LogLevel.Warning,
+        "The replica of partition {Partition} of topic {Topic} has lost offsets {From} up to {To}: this disk was restored from an older "
+            + "copy or has lost writes. The leader will refill it."
+    )]
+    private static partial void LogLost(ILogger logger, string topic, int partition, Offset from, Offset to);
+
+    [LoggerMessage(
+        2884,
+        LogLevel.Warning,
+        "Truncating offsets {From} up to {To} of partition {Partition} of topic {Topic}, because {Reason}."
+    )]
+    private static partial void LogTruncates(ILogger logger, string topic, int partition, Offset from, Offset to, string reason);
 }

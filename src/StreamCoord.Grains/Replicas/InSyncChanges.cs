@@ -14,7 +14,8 @@ internal sealed partial class InSyncChanges(
     ILeadershipTable table,
     MonotonicClock clock,
     ILogger<InSyncChanges> logger,
-    PartitionEvents? events = null
+    PartitionEvents? events = null,
+    TopicLabels? topics = null
 ) : IDisposable
 {
     private const int InFlightMax = 8;
@@ -43,7 +44,8 @@ internal sealed partial class InSyncChanges(
             : null;
     }
 
-    private async Task<LeadershipRow?> ChangeAsync(LeadershipRow row, InSyncChange change)
+    /// <summary>Changes an in-sync set, and returns the resulting row. Null if the row does not exist.</summary>
+    public async Task<LeadershipRow?> ChangeAsync(LeadershipRow row, InSyncChange change)
     {
         LeadershipRow? changed = await _members.AskAsync(new MemberChange(row.TopicId, row.Partition, change));
         if (change.Reason.Length > 0 && changed is not null && changed.InSync.Members.ToHashSet().SetEquals(change.Members))
@@ -87,7 +89,7 @@ internal sealed partial class InSyncChanges(
             // An outage of the database is reported once, and not for every partition.
             if (failure is not (DbException or TimeoutException))
             {
-                LogUnchanged(logger, before.TopicId, before.Partition, failure.Message);
+                LogUnchanged(logger, topics?.Of(before.TopicId) ?? before.TopicId.ToString(), before.Partition, failure.Message);
             }
             await Task.Delay(RetryDelay, clock.Time);
             return null;
@@ -104,7 +106,7 @@ internal sealed partial class InSyncChanges(
     [LoggerMessage(
         2826,
         LogLevel.Warning,
-        "The in-sync set or the replicas of partition {Partition} of topic {TopicId} could not be changed; retrying: {Reason}"
+        "The in-sync set or the replicas of partition {Partition} of topic {Topic} could not be changed; retrying: {Reason}"
     )]
-    private static partial void LogUnchanged(ILogger logger, TopicId topicId, int partition, string reason);
+    private static partial void LogUnchanged(ILogger logger, string topic, int partition, string reason);
 }

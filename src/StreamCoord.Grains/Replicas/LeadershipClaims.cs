@@ -7,10 +7,17 @@ namespace StreamCoord.Grains.Replicas;
 /// <summary>Claims leader epochs for one replica in the leadership table. For one caller at a time.</summary>
 /// <param name="replica">The replica.</param>
 /// <param name="unused">The epochs that this process has claimed but not used.</param>
+/// <param name="check">Compares the replica's log with others after a restart.</param>
 /// <param name="context">The silo's shared replication services.</param>
-internal sealed partial class LeadershipClaims(PartitionReplica replica, UnusedEpochs unused, ReplicaContext context)
+internal sealed partial class LeadershipClaims(PartitionReplica replica, UnusedEpochs unused, LogCheck check, ReplicaContext context)
 {
-    /// <summary>Claims the next epoch. If the row lists eligible replicas, also waits for the previous leader's lease to expire.</summary>
+    // An epoch that was won, but whose log comparison has not finished. The next attempt continues with it.
+    private LeaderEpoch? _unchecked;
+
+    /// <summary>
+    /// Claims the next epoch. If the row lists eligible replicas, also waits for the previous leader's lease to expire. After a restart,
+    /// also compares the log with those of the other replicas.
+    /// </summary>
     /// <param name="written">The newest epoch in the replica's log.</param>
     /// <param name="isNewTerm">Whether the epoch is for a coordinator term, which cannot use epoch 0.</param>
     /// <returns>The row, with the new epoch.</returns>
@@ -25,10 +32,34 @@ internal sealed partial class LeadershipClaims(PartitionReplica replica, UnusedE
         {
             return claimed;
         }
+        LeadershipRow won = replica.Row is var row && row.LeaderEpoch == _unchecked ? row : await WinAsync(written, isNewTerm);
+        _unchecked = won.LeaderEpoch;
+        Withdrawal? withdrawal = await check.CompareAsync(won);
+        // A withdrawal with an unknown outcome may still take effect, so its epoch is never used.
+        _unchecked = null;
+        if (withdrawal is null)
+        {
+            return won;
+        }
+        await check.WithdrawAsync(won, withdrawal);
+        throw new LeadershipRefusedException(
+            $"Node {context.Self} lacks records of partition {won.Partition}, so another replica will lead. Refresh metadata and retry."
+        );
+    }
+
+    private async Task<LeadershipRow> WinAsync(LeaderEpoch written, bool isNewTerm)
+    {
         while (true)
         {
             LeadershipRow row = replica.Row;
             InSyncSet? eligible = CheckMayLead(row);
+            if (!replica.IsLeading && check.FindAwaited(row) is [_, ..] awaited)
+            {
+                throw new LeadershipRefusedException(
+                    $"Node {context.Self} has restarted, and must compare its log of partition {row.Partition} with that of node "
+                        + $"{string.Join(" or ", awaited)} before it leads. Retry, and start that node if it is down."
+                );
+            }
             bool isLeader = replica.Decide((leader, _) => leader?.Epoch == row.LeaderEpoch);
             LeaderEpoch next = replica.Decide((leader, follower) => NextEpoch(row, leader, follower, written, isNewTerm));
             LeadershipRow? found = await context.Claims.ClaimAsync(
@@ -84,7 +115,7 @@ internal sealed partial class LeadershipClaims(PartitionReplica replica, UnusedE
         // end the takeover, which would otherwise keep rejecting pushes.
         EndTakeOver(row.LeaderEpoch);
         throw new LeadershipRefusedException(
-            $"Node {context.Self} cannot lead partition {row.Partition} of the topic with id {row.TopicId}: "
+            $"Node {context.Self} cannot lead partition {row.Partition} of topic {context.Topics.Of(row.TopicId)}: "
                 + $"its in-sync set is {string.Join(',', row.InSync.Members)}."
         );
     }
@@ -131,7 +162,7 @@ internal sealed partial class LeadershipClaims(PartitionReplica replica, UnusedE
     {
         if (isElected)
         {
-            LogElected(context.Logger, context.Self.Node, row.Partition, row.TopicId, row.LeaderEpoch);
+            LogElected(context.Logger, context.Self.Node, row.Partition, context.Topics.Of(row.TopicId), row.LeaderEpoch);
         }
         if (row.InSync.Eligible.Count > 0)
         {
@@ -142,7 +173,7 @@ internal sealed partial class LeadershipClaims(PartitionReplica replica, UnusedE
 
     [LoggerMessage(
         2824,
-        LogLevel.Information,
+        LogLevel.Debug,
         "Partition {Partition} of topic {TopicId} was claimed by another silo while it had epoch {Epoch}."
     )]
     private static partial void LogLostClaim(ILogger logger, int partition, TopicId topicId, LeaderEpoch epoch);
@@ -150,8 +181,8 @@ internal sealed partial class LeadershipClaims(PartitionReplica replica, UnusedE
     [LoggerMessage(
         2828,
         LogLevel.Warning,
-        "Node {Node} was elected leader of partition {Partition} of topic {TopicId} in epoch {Epoch} as an eligible replica: "
+        "Node {Node} was elected leader of partition {Partition} of topic {Topic} in epoch {Epoch} as an eligible replica: "
             + "no in-sync replica is alive. It has every record that was acknowledged with acks=all."
     )]
-    private static partial void LogElected(ILogger logger, NodeId node, int partition, TopicId topicId, LeaderEpoch epoch);
+    private static partial void LogElected(ILogger logger, NodeId node, int partition, string topic, LeaderEpoch epoch);
 }

@@ -26,6 +26,21 @@ internal sealed partial class LeadershipMoves(ReplicaContext context, ILogger<Le
     /// <inheritdoc/>
     public void Dispose() => _slots.Dispose();
 
+    /// <summary>
+    /// Starts a transfer if the leader was reassigned, or its disk is failing, corrupt or full. For one caller at a time.
+    /// </summary>
+    public void MoveIfDue(PartitionReplica replica)
+    {
+        NodeId? roomy = replica.IsFull ? FindRoomy(replica) : null;
+        if (
+            !replica.Row.IsToLead(context.Self.Node)
+            || replica.Impairment.IsMoveDue(hasOtherCause: roomy is not null || !replica.IsVerified)
+        )
+        {
+            _ = TryMoveAsync(replica, roomy);
+        }
+    }
+
     /// <summary>Transfers leadership to another silo. Returns true on success.</summary>
     /// <param name="replica">The leader replica.</param>
     /// <param name="wanted">The new leader; null for any assigned replica.</param>
@@ -51,7 +66,7 @@ internal sealed partial class LeadershipMoves(ReplicaContext context, ILogger<Le
         catch (Exception failure)
 #pragma warning restore CA1031
         {
-            LogNotMoved(logger, replica.Partition, replica.TopicId, failure.Message);
+            LogNotMoved(logger, replica.Partition, context.Topics.Of(replica.TopicId), failure.Message);
             return false;
         }
         finally
@@ -75,13 +90,16 @@ internal sealed partial class LeadershipMoves(ReplicaContext context, ILogger<Le
         }
     }
 
+    private NodeId? FindRoomy(PartitionReplica replica) =>
+        replica.Row.Replicas.Cast<NodeId?>().FirstOrDefault(node => HasCandidate(replica, node));
+
     // Avoids pausing appends when there is no possible successor.
     private bool HasCandidate(PartitionReplica replica, NodeId? wanted) =>
         replica.IsLeading
         && replica.InSync.Members.Any(member =>
             member != context.Self
             && replica.Row.Replicas.Take(replica.Row.InSyncMax).Contains(member.Node)
-            && (wanted is null || wanted == member.Node)
+            && (wanted is null || (wanted == member.Node && (replica.IsInternal || !context.FullDisks.Contains(member.Node))))
             && context.Nodes.Alive.Contains(member)
         );
 
@@ -99,7 +117,7 @@ internal sealed partial class LeadershipMoves(ReplicaContext context, ILogger<Le
     [LoggerMessage(
         2861,
         LogLevel.Warning,
-        "The leadership of partition {Partition} of topic {TopicId} could not be moved; this silo remains the leader: {Reason}"
+        "The leadership of partition {Partition} of topic {Topic} could not be moved; this silo remains the leader: {Reason}"
     )]
-    private static partial void LogNotMoved(ILogger logger, int partition, TopicId topicId, string reason);
+    private static partial void LogNotMoved(ILogger logger, int partition, string topic, string reason);
 }

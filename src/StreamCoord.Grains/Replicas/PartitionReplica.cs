@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Log;
+using StreamCoord.Log.Space;
 using StreamCoord.Partitions;
 using StreamCoord.Replication;
 
@@ -24,6 +25,7 @@ internal sealed partial class PartitionReplica : IDisposable
     private readonly ReplicaLogView _view;
     private readonly LeaderPushes _pushes;
     private readonly LeadershipClaims _claims;
+    private readonly LogCheck _check;
 
     // Completed once, when the high watermark is first known.
     private readonly TaskCompletionSource _committedKnown = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -68,11 +70,20 @@ internal sealed partial class PartitionReplica : IDisposable
     /// <param name="unused">The epochs that this process has claimed but not used.</param>
     /// <param name="context">The silo's shared replication services.</param>
     /// <param name="isInternal">Whether the topic is internal.</param>
-    public PartitionReplica(LeadershipRow row, PartitionLog log, UnusedEpochs unused, ReplicaContext context, bool isInternal)
+    /// <param name="committed">What was stored as committed before the restart.</param>
+    public PartitionReplica(
+        LeadershipRow row,
+        PartitionLog log,
+        UnusedEpochs unused,
+        ReplicaContext context,
+        bool isInternal,
+        CommitMark committed
+    )
     {
         (_row, Log, _context, IsInternal) = (row, log, context, isInternal);
-        _claims = new LeadershipClaims(this, unused, context);
         _view = new ReplicaLogView(log);
+        _check = new LogCheck(this, _view, context);
+        _claims = new LeadershipClaims(this, unused, _check, context);
         _pushes = new LeaderPushes(this, context);
         Impairment = new Impairment(log, context);
         _options = ReplicationRules.Make(Log.Config, _row, IsInternal);
@@ -81,7 +92,13 @@ internal sealed partial class PartitionReplica : IDisposable
             row.LeaderNode is null || row.LeaderNode == Self.Node
                 ? long.MinValue
                 : context.Clock.NowMs + _options.LeaseMs + _options.ClockDriftMs;
-        _follower = new FollowerReplica(Self, _view, _options, row.LeaderEpoch, grantedUntilMs) { Grants = context.Ticks.Grants };
+        _follower = new FollowerReplica(Self, _view, _options, row.LeaderEpoch, grantedUntilMs)
+        {
+            Grants = context.Ticks.Grants,
+            Committed = committed,
+            IsVerified = row.LeaderNode is null,
+        };
+        _follower.TableSays(row.LeaderEpoch, row.LeaderNode == Self.Node, row.InSync.MayLead(Self));
         log.Changed = Wake;
         if (!row.HasOneCopy)
         {
@@ -140,6 +157,21 @@ internal sealed partial class PartitionReplica : IDisposable
     /// <summary>True while a shared lease replaces this replica's heartbeats and ticks.</summary>
     public bool IsIdle => Volatile.Read(ref _isSkipped);
 
+    /// <summary>What this replica knows to be committed.</summary>
+    public CommitMark Committed => Decide(static (leader, follower) => leader?.Committed ?? follower?.Committed ?? CommitMark.None);
+
+    /// <summary>False if the log may lack records that this replica has acknowledged, as after a restart.</summary>
+    public bool IsVerified =>
+        Decide((leader, follower) => leader is null ? follower?.IsVerified == true : Log.EndOffset >= leader.Committed.Offset);
+
+    /// <summary>
+    /// True if the disk is too full for this replica to accept records as the leader. Internal topics may use the reserve.
+    /// </summary>
+    public bool IsFull => Log.Space.Level >= DiskLevel.Full && !IsInternal;
+
+    /// <inheritdoc cref="FollowerReplica.IsContesting"/>
+    public bool IsContesting => Decide(static (_, follower) => follower?.IsContesting == true);
+
     private ReplicaId Self => _context.Self;
 
     /// <summary>Applies the topic's configuration.</summary>
@@ -185,6 +217,10 @@ internal sealed partial class PartitionReplica : IDisposable
     /// <summary>Returns the reason why appends are rejected, or null.</summary>
     public (ErrorCode Error, string Message)? CheckAppend(RequiredAcks acks)
     {
+        if (IsFull && IsLeading)
+        {
+            return (ErrorCode.KafkaStorageError, $"Node {Self}: {Log.Space.Describe()}");
+        }
         int inSyncMin = InSyncMin;
         if (_isAlone && (inSyncMin == 1 || acks != RequiredAcks.All))
         {
@@ -255,6 +291,28 @@ internal sealed partial class PartitionReplica : IDisposable
         await RecoverAsync();
         return Log.EndOffset > Offset.Zero;
     }
+
+    /// <summary>Recovers the log and describes its end.</summary>
+    public async Task<ReplicaEnd> FindEndAsync()
+    {
+        await RecoverAsync();
+        // Read before the log, so that the log has everything that was acknowledged in older epochs.
+        LeaderEpoch? known = Decide(static (leader, follower) => leader?.Epoch ?? follower?.Epoch);
+        Offset end = Log.DamagedFrom ?? Log.EndOffset;
+        return new ReplicaEnd(Log.EpochBefore(end), end)
+        {
+            CommittedOffset = Committed.LimitTo(end).Offset,
+            KnownEpoch = known ?? LeaderEpoch.Unknown,
+            IsWaiting = FindAwaited().Count > 0,
+            IsContesting = IsContesting,
+        };
+    }
+
+    /// <summary>Returns the offline nodes that keep this replica from taking over, because it needs one of them to compare logs.</summary>
+    public IReadOnlyList<NodeId> FindAwaited() =>
+        Row is var row && !IsLeading && TakeOver.IsDue(Self, row.LeaderNode, row.InSync, row.Replicas, _context.Nodes.Alive)
+            ? _check.FindAwaited(row)
+            : [];
 
     /// <summary>Applies a push. Returns null on failure, and the leader retries.</summary>
     public async Task<PushReply?> FollowAsync(Push push, RecordData data)
@@ -342,12 +400,14 @@ internal sealed partial class PartitionReplica : IDisposable
             return false;
         }
         bool isBegun = _follower is { IsTakingOver: true } or { IsReleased: true };
-        return isBegun
+        bool isDue =
+            isBegun
             || (
                 !_context.AwaitsLeader(row)
                 && TakeOver.IsDue(Self, row.LeaderNode, row.InSync, row.Replicas, _context.Nodes.Alive)
                 && MayBegin()
             );
+        return isDue && _check.FindAwaited(row).Count == 0;
     }
 
     /// <summary>Runs a leader's periodic work: heartbeats, commit timeouts and in-sync changes.</summary>
@@ -482,6 +542,7 @@ internal sealed partial class PartitionReplica : IDisposable
             bool isIdle = _leader is { } leader
                 ? !_isChanging
                     && !_row.Assignment.IsMoving
+                    && !IsFull
                     && _row.IsToLead(Self.Node)
                     && leader.IsIdle(_context.Clock.NowMs, _context.IsOffline)
                 : _follower is { IsIdle: true };
@@ -577,10 +638,12 @@ internal sealed partial class PartitionReplica : IDisposable
         Invariant.Holds(won.LeaderNode == Self.Node && won.InSync.Contains(Self));
         lock (_gate)
         {
+            CommitMark committed = Committed;
             (_follower, _commits) = (null, default);
             var leader = new LeaderReplica(Self, won.LeaderEpoch, _view, won.InSync, won.Replicas, _options, _context.Clock.NowMs)
             {
                 Leases = _context.Ticks.Leases,
+                Committed = committed,
             };
             if (previous is not null)
             {
@@ -625,10 +688,16 @@ internal sealed partial class PartitionReplica : IDisposable
                 }
                 StepDown(push.Epoch);
             }
-            verdict = _follower!.Judge(push, _context.Clock.NowMs);
+            Impairment.Expect(_row, Offset.Max(push.ExpectedOffset, _follower!.Committed.Offset));
+            verdict = _follower.Judge(push, _context.Clock.NowMs);
             if (verdict.Outcome != PushOutcome.Fenced && Impairment.Answer(_row, push) is { } answer)
             {
                 return answer;
+            }
+            bool hasRecords = verdict.Outcome == PushOutcome.Accepted && verdict.SkippedCount < push.Batches.Count;
+            if (hasRecords && IsFull && Log.Space.Level >= DiskLevel.Scarce)
+            {
+                return _follower.AnswerRefused(push);
             }
         }
         if (
@@ -636,6 +705,7 @@ internal sealed partial class PartitionReplica : IDisposable
             && (verdict.BeginAt != Offset.None || verdict.CutTo != Offset.None || verdict.SkippedCount < push.Batches.Count)
         )
         {
+            Impairment.LogTruncations(Row, push, verdict);
             await Log.FollowAsync(FollowedPush.ChangeOf(push, verdict, data.Bytes, _options.CountsFlushed));
         }
         PushReply reply;
@@ -700,9 +770,11 @@ internal sealed partial class PartitionReplica : IDisposable
 
     private void StepDown(LeaderEpoch newer)
     {
-        if (!_isHandedOver)
+        LeaderReplica leader = _leader!;
+        bool succeedsItself = _row.LeaderEpoch == newer && _row.LeaderNode == Self.Node;
+        if (!_isHandedOver && !succeedsItself)
         {
-            LogStepsDown(_context.Logger, Self.Node, TopicId, Partition, _leader!.Epoch, newer);
+            LogStepsDown(_context.Logger, Self.Node, _context.Topics.Of(TopicId), Partition, leader.Epoch, newer);
         }
         (ErrorCode error, string message) = NotLeading();
         // Clear the leader before EndEpoch wakes readers, so that they see the leader change.
@@ -713,6 +785,7 @@ internal sealed partial class PartitionReplica : IDisposable
         _follower = new FollowerReplica(Self, _view, _options, LeaderEpoch.Max(newer, _row.LeaderEpoch), long.MinValue)
         {
             Grants = _context.Ticks.Grants,
+            Committed = leader.Committed,
         };
     }
 
@@ -735,12 +808,12 @@ internal sealed partial class PartitionReplica : IDisposable
     [LoggerMessage(
         2822,
         LogLevel.Information,
-        "Node {Node} is no longer the leader of partition {Partition} of topic {TopicId}: epoch {Epoch} was superseded by {Newer}."
+        "Node {Node} is no longer the leader of partition {Partition} of topic {Topic}: epoch {Epoch} was superseded by {Newer}."
     )]
     private static partial void LogStepsDown(
         ILogger logger,
         NodeId node,
-        TopicId topicId,
+        string topic,
         int partition,
         LeaderEpoch epoch,
         LeaderEpoch newer

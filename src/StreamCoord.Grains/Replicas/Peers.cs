@@ -41,6 +41,16 @@ internal sealed partial class Peers(IServiceProvider services, IClusterNodes nod
     public Task<bool> MoveLeadershipAsync(NodeId leader, TopicId topicId, int partition, NodeId wanted) =>
         Find(leader)?.MoveLeadership(topicId, partition, wanted) ?? Task.FromResult(false);
 
+    /// <inheritdoc/>
+    public async Task<ReplicaEnd?> FindEndAsync(NodeId node, LeadershipRow row)
+    {
+        await NewsFor(node).NotifyAsync([row]);
+        return Find(node) is { } service ? await service.FindEnd(row.TopicId, row.Partition) : null;
+    }
+
+    /// <inheritdoc/>
+    public Task ReportDiskAsync(string? problem) => NotifyAllAsync(service => service.ReportDisk(identity.NodeId, problem));
+
     private NewsBatcher NewsFor(NodeId node) =>
         _news.GetOrAdd(
             node,
@@ -67,6 +77,6 @@ internal sealed partial class Peers(IServiceProvider services, IClusterNodes nod
         }
     }
 
-    [LoggerMessage(2811, LogLevel.Debug, "Node {Node} could not be notified of a leadership change: {Reason}")]
+    [LoggerMessage(2811, LogLevel.Debug, "Node {Node} could not be notified of a change: {Reason}")]
     private static partial void LogNotNotified(ILogger logger, NodeId node, string reason);
 }

@@ -3,11 +3,12 @@ using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Embedding;
 using StreamCoord.Grains.Events;
 using StreamCoord.Grains.Leadership;
+using StreamCoord.Grains.Topics;
 using StreamCoord.Replication;
 
 namespace StreamCoord.Grains.Replicas;
 
-/// <summary>The services shared by all replicas on this silo. Immutable.</summary>
+/// <summary>The services shared by all replicas on this silo. Thread-safe.</summary>
 /// <param name="Self">This node and the incarnation of its data directory.</param>
 /// <param name="Nodes">The live nodes.</param>
 /// <param name="Rows">The cached leadership rows.</param>
@@ -38,6 +39,20 @@ internal sealed record ReplicaContext(
 
     public PartitionEvents? Events { get; init; }
 
+    /// <summary>Names topics in messages.</summary>
+    public TopicLabels Topics { get; init; } = new(new(() => null));
+
+    /// <summary>
+    /// Completes when this silo can read the znode tree, and so can serve clients. Set once, when its replica is created.
+    /// </summary>
+    public Task TreeReadable { get; set; } = Task.CompletedTask;
+
+    /// <summary>The logs of the silos that were stopped cleanly.</summary>
+    public FinalLogs FinalLogs { get; init; } = new(null);
+
+    /// <summary>The other nodes whose disks are full.</summary>
+    public FullDisks FullDisks { get; } = new(Clock);
+
     /// <summary>Schedules the replicas' periodic work.</summary>
     public ReplicaTicks Ticks { get; } = new(Peers, Nodes, Clock);
 
@@ -46,6 +61,9 @@ internal sealed record ReplicaContext(
     /// competing claims only add delay.
     /// </summary>
     public bool AwaitsLeader(LeadershipRow row) => (row.LeaderNode ?? row.Replicas[0]) != Self.Node && !Nodes.IsSettled;
+
+    /// <summary>True while the cluster is starting, so that no client can use this partition yet.</summary>
+    public bool IsStarting(LeadershipRow row) => !Nodes.IsSettled || (row.TopicId != InternalTopics.ZNodesId && !TreeReadable.IsCompleted);
 
     /// <summary>True if nothing can be sent to a node.</summary>
     public bool IsOffline(NodeId node) => Nodes.Find(node) is null;

@@ -48,9 +48,14 @@ internal static class ReplicaHosting
             provider.GetRequiredService<ILogger<PartitionReplica>>()
         )
         {
+            Topics = provider.GetRequiredService<TopicLabels>(),
+            FinalLogs = new FinalLogs(store.IsShared ? store.FinalLogs : null),
             Events = provider.GetService<PartitionEvents>(),
             Callbacks = provider.GetService<CallbackGuard>() ?? CallbackGuard.None,
         });
+        services.AddSingleton<DiskWatch>();
+        services.AddSingleton<IReadinessCheck>(provider => provider.GetRequiredService<DiskWatch>());
+        services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(provider => provider.GetRequiredService<DiskWatch>());
         services.AddSingleton<LeadershipMoves>();
         services.AddSingleton<PreferredLeaderElection>();
         services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(provider => provider.GetRequiredService<PreferredLeaderElection>());
@@ -65,6 +70,8 @@ internal static class ReplicaHosting
         PooledPushCodec.Register(services);
         if (store.IsShared)
         {
+            services.AddSingleton<ReplicaProblems>();
+            services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(provider => provider.GetRequiredService<ReplicaProblems>());
             services.AddSingleton<ClusterNodes>();
             services.AddSingleton<IClusterNodes>(provider => provider.GetRequiredService<ClusterNodes>());
             services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(provider => provider.GetRequiredService<ClusterNodes>());

@@ -125,7 +125,10 @@ internal sealed class ReplicaMetrics : IDisposable
             "streamcoord.replication.offline",
             "{partition}",
             "Partitions in the cluster without a live leader, as seen by this silo.",
-            () => CountOffline(rows, nodes.Alive) + (outage.Since is null ? 0 : copies().Count(copy => copy.HasSilentLeader))
+            () =>
+                CountOffline(rows, nodes.Alive)
+                + (outage.Since is null ? 0 : copies().Count(copy => copy.HasSilentLeader))
+                + copies().Count(copy => copy.Row.LeaderNode == self && copy.FindAwaited().Count > 0)
         );
         Meter.CreateObservableGauge(
             "streamcoord.replication.follower_lag",

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Data.Common;
 using Microsoft.Extensions.Logging;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Leadership;
@@ -47,6 +48,7 @@ internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifec
     // Cancelled after the final handover; see Left.
     private readonly CancellationTokenSource _left = new();
     private readonly UnusedEpochs _unused;
+    private readonly WatermarkCheckpoints _watermarks;
     private readonly LogManager _logs;
     private readonly InternalTopics _internalTopics;
     private readonly LeadershipMoves _moves;
@@ -55,9 +57,10 @@ internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifec
     private readonly ReplicaContext _context;
     private readonly ILogger<ReplicaRegistry> _logger;
 
-    // The two background loops. Only the silo lifecycle assigns and awaits them.
+    // The background loops. Only the silo lifecycle assigns and awaits them.
     private Task _ticking = Task.CompletedTask;
     private Task _reading = Task.CompletedTask;
+    private Task _saving = Task.CompletedTask;
 
     public ReplicaRegistry(
         LogManager logs,
@@ -70,6 +73,7 @@ internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifec
     {
         (_logs, _internalTopics, _moves, _outage, _context, _logger) = (logs, internalTopics, moves, outage, context, logger);
         _unused = new UnusedEpochs(context);
+        _watermarks = new WatermarkCheckpoints(logs, context);
         _poller = new LeadershipPoller(context, outage, _replicas, Forget);
         context.Rows.Changed += Adopt;
         context.Metrics.Observe(Self, context.Rows, context.Nodes, () => All, outage);
@@ -181,6 +185,9 @@ internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifec
     /// <summary>Renews a shared lease that this silo has granted. Returns false if it has ended.</summary>
     public bool TryRenew(Guid grant) => _context.Ticks.TryRenew(grant);
 
+    /// <summary>Stores another node's report about its disk.</summary>
+    public void ReportDisk(NodeId node, string? problem) => _context.FullDisks.Report(node, problem);
+
     /// <summary>Starts a takeover after a leader has resigned in favor of the local replica.</summary>
     public void Released(ReleasedTerm term)
     {
@@ -196,15 +203,8 @@ internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifec
         await FindAsync(topicId, partition) is { } replica && await _moves.TryMoveAsync(replica, wanted);
 
     /// <summary>Returns the end of the local replica's log, or null if there is no local replica.</summary>
-    public async Task<ReplicaEnd?> FindEndAsync(TopicId topicId, int partition)
-    {
-        if (await FindAsync(topicId, partition) is not { } replica)
-        {
-            return null;
-        }
-        await replica.HasRecordsAsync();
-        return new ReplicaEnd(replica.Log.LastEpoch, replica.Log.EndOffset);
-    }
+    public async Task<ReplicaEnd?> FindEndAsync(TopicId topicId, int partition) =>
+        await FindAsync(topicId, partition) is { } replica ? await replica.FindEndAsync() : null;
 
     /// <summary>Deletes the replicas of a deleted topic's partition on all live silos.</summary>
     public Task DeleteEverywhereAsync(TopicId topicId, int partition) =>
@@ -224,6 +224,8 @@ internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifec
 
     private async Task LoadAsync()
     {
+        await (IsAlone ? Task.CompletedTask : _watermarks.LoadAsync());
+        await _context.FinalLogs.LoadAsync(Self);
         IReadOnlyList<LeadershipRow> rows = await _context.Table.ReadAllAsync();
         Dictionary<(TopicId, int), LeadershipRow> claimed = (await _unused.ClaimAsync(rows)).ToDictionary(row =>
             (row.TopicId, row.Partition)
@@ -240,6 +242,7 @@ internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifec
     {
         _ticking = Task.Run(TickAsync, CancellationToken.None);
         _reading = IsAlone ? Task.CompletedTask : Task.Run(() => _poller.RunAsync(_stopping.Token), CancellationToken.None);
+        _saving = IsAlone ? Task.CompletedTask : Task.Run(() => _watermarks.RunAsync(() => All, _stopping.Token), CancellationToken.None);
         return Task.CompletedTask;
     }
 
@@ -247,7 +250,7 @@ internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifec
     {
         await _handingOver.CancelAsync();
         await _stopping.CancelAsync();
-        await Task.WhenAll(_ticking, _reading);
+        await Task.WhenAll(_ticking, _reading, _saving);
     }
 
     private void Adopt(LeadershipRow row)
@@ -285,7 +288,14 @@ internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifec
     {
         InternalTopicDefinition? internalTopic = _internalTopics.Find(row.TopicId);
         LogConfig config = internalTopic is null ? LogConfig.Default : LogConfig.From(internalTopic.Configs);
-        return new PartitionReplica(row, _logs.Get(row.TopicId, row.Partition, config), _unused, _context, internalTopic is not null);
+        PartitionLog log = _logs.Get(row.TopicId, row.Partition, config);
+        CommitMark committed = _watermarks.Take(row.TopicId, row.Partition);
+        var replica = new PartitionReplica(row, log, _unused, _context, internalTopic is not null, committed);
+        if (row.TopicId == InternalTopics.ZNodesId)
+        {
+            _context.TreeReadable = replica.CommittedKnown;
+        }
+        return replica;
     }
 
     private async Task TickAsync()
@@ -323,14 +333,9 @@ internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifec
         {
             BeginTakeOver(replica);
         }
-        else if (
-            !_handingOver.IsCancellationRequested
-            && replica.IsLeading
-            && (!replica.Row.IsToLead(Self) || replica.Impairment.IsMoveDue())
-        )
+        else if (!_handingOver.IsCancellationRequested && replica.IsLeading)
         {
-            // The replica was reassigned, or its disk is failing or corrupt.
-            _ = _moves.TryMoveAsync(replica, wanted: null);
+            _moves.MoveIfDue(replica);
         }
     }
 
@@ -356,7 +361,11 @@ internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifec
         catch (Exception failure)
 #pragma warning restore CA1031
         {
-            LogNotTakenOver(_logger, replica.TopicId, replica.Partition, failure.Message);
+            // An outage of the table is reported once, and not for every partition.
+            if (failure is not (DbException or TimeoutException))
+            {
+                LogNotTakenOver(_logger, _context.Topics.Of(replica.TopicId), replica.Partition, failure.Message);
+            }
             await Task.Delay(RetryDelay, _context.Clock.Time);
         }
         finally
@@ -388,7 +397,7 @@ internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifec
             catch (IOException failure)
             {
                 // The files stay until the next start.
-                LogNotFound(_logger, row.Partition, row.TopicId, failure.Message);
+                LogNotFound(_logger, row.Partition, _context.Topics.Of(row.TopicId), failure.Message);
             }
         }
     }
@@ -424,7 +433,7 @@ internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifec
                 if (!row.Keeps(_context.Self))
                 {
                     await _logs.RemoveAsync(topicId, partition);
-                    LogDropped(_logger, partition, topicId, string.Join(", ", row.Replicas));
+                    LogDropped(_logger, partition, _context.Topics.Of(topicId), string.Join(", ", row.Replicas));
                 }
             }
             return true;
@@ -433,7 +442,7 @@ internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifec
         catch (Exception failure)
 #pragma warning restore CA1031
         {
-            LogNotDropped(_logger, partition, topicId, failure.Message);
+            LogNotDropped(_logger, partition, _context.Topics.Of(topicId), failure.Message);
             return false;
         }
     }
@@ -454,27 +463,28 @@ internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifec
         await HandOverAsync();
         if (!IsAlone)
         {
+            await (_outage.Since is null ? _context.FinalLogs.SaveAsync(All, _context) : Task.CompletedTask);
             await _left.CancelAsync();
         }
     }
 
-    [LoggerMessage(2831, LogLevel.Warning, "Partition {Partition} of topic {TopicId} could not be taken over; retrying: {Reason}")]
-    private static partial void LogNotTakenOver(ILogger logger, TopicId topicId, int partition, string reason);
+    [LoggerMessage(2831, LogLevel.Warning, "Partition {Partition} of topic {Topic} could not be taken over; retrying: {Reason}")]
+    private static partial void LogNotTakenOver(ILogger logger, string topic, int partition, string reason);
 
     [LoggerMessage(
         2835,
         LogLevel.Information,
-        "Deleted the local replica of partition {Partition} of topic {TopicId}, which was reassigned to {Nodes}."
+        "Deleted the local replica of partition {Partition} of topic {Topic}, which was reassigned to {Nodes}."
     )]
-    private static partial void LogDropped(ILogger logger, int partition, TopicId topicId, string nodes);
+    private static partial void LogDropped(ILogger logger, int partition, string topic, string nodes);
 
     [LoggerMessage(
         2836,
         LogLevel.Warning,
-        "Could not delete the local replica of reassigned partition {Partition} of topic {TopicId}; retrying: {Reason}"
+        "Could not delete the local replica of reassigned partition {Partition} of topic {Topic}; retrying: {Reason}"
     )]
-    private static partial void LogNotDropped(ILogger logger, int partition, TopicId topicId, string reason);
+    private static partial void LogNotDropped(ILogger logger, int partition, string topic, string reason);
 
-    [LoggerMessage(2837, LogLevel.Warning, "Could not check for a leftover replica of partition {Partition} of topic {TopicId}: {Reason}")]
-    private static partial void LogNotFound(ILogger logger, int partition, TopicId topicId, string reason);
+    [LoggerMessage(2837, LogLevel.Warning, "Could not check for a leftover replica of partition {Partition} of topic {Topic}: {Reason}")]
+    private static partial void LogNotFound(ILogger logger, int partition, string topic, string reason);
 }

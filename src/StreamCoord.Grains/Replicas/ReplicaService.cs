@@ -43,6 +43,13 @@ internal sealed class ReplicaService(GrainId id, Silo silo, ILoggerFactory loggi
     public Task<ReplicaEnd?> FindEnd(TopicId topicId, int partition) => Replicas.FindEndAsync(topicId, partition);
 
     /// <inheritdoc/>
+    public Task ReportDisk(NodeId node, string? problem)
+    {
+        Replicas.ReportDisk(node, problem);
+        return Task.CompletedTask;
+    }
+
+    /// <inheritdoc/>
     public Task Release(IReadOnlyList<ReleasedTerm> terms)
     {
         foreach (ReleasedTerm term in terms)

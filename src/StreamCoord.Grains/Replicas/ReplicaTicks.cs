@@ -24,13 +24,16 @@ internal sealed class ReplicaTicks
 
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    // Set after the live nodes change. The tick clears it, so that it also wakes a replica that became idle during the change.
-    private bool _haveNodesChanged;
+    // Set by WakeAll. The tick clears it, so that it also wakes a replica that became idle during the change.
+    private bool _wakesAll;
+
+    // Set when a replica gets a tick, and cleared by TakeWasBusy.
+    private bool _wasBusy;
 
     public ReplicaTicks(IPeers peers, IClusterNodes nodes, MonotonicClock clock)
     {
         (_peers, _clock) = (peers, clock);
-        nodes.Changed += () => Volatile.Write(ref _haveNodesChanged, true);
+        nodes.Changed += WakeAll;
     }
 
     /// <summary>The shared leases of the local leaders.</summary>
@@ -55,8 +58,14 @@ internal sealed class ReplicaTicks
     /// <summary>Includes a replica in the next tick. Only the replica calls this, which knows that it is not included yet.</summary>
     public void Schedule(PartitionReplica replica) => _due.Enqueue(replica);
 
+    /// <summary>Includes all replicas in the next tick, after a change that may concern any of them.</summary>
+    public void WakeAll() => Volatile.Write(ref _wakesAll, true);
+
     /// <summary>Handles another node's renewal. Returns false if the lease has ended.</summary>
     public bool TryRenew(Guid grant) => Grants.TryRenew(grant, _clock.NowMs);
+
+    /// <summary>Returns whether any replica has had a tick since the last call. If not, none has changed.</summary>
+    public bool TakeWasBusy() => Interlocked.Exchange(ref _wasBusy, false);
 
     /// <summary>Sends the due renewals, then runs an action for each replica that is not idle.</summary>
     public void Tick(Action<PartitionReplica> work)
@@ -67,7 +76,7 @@ internal sealed class ReplicaTicks
             _ = RenewAsync(lease, nowMs);
         }
         (bool hasLeaseEnded, bool hasGrantEnded) = (Leases.RemoveEnded(nowMs), Grants.RemoveEnded(nowMs));
-        if (Interlocked.Exchange(ref _haveNodesChanged, false) || hasLeaseEnded || hasGrantEnded)
+        if (Interlocked.Exchange(ref _wakesAll, false) || hasLeaseEnded || hasGrantEnded)
         {
             foreach ((PartitionReplica replica, _) in _all)
             {
@@ -83,6 +92,7 @@ internal sealed class ReplicaTicks
             }
             work(replica);
             replica.EndTick();
+            Volatile.Write(ref _wasBusy, true);
         }
     }
 

@@ -1,104 +1,121 @@
 using Microsoft.Extensions.Logging;
 using StreamCoord.Events;
-using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Partitions;
 using StreamCoord.Replication;
-using StreamCoord.Topics;
 
 namespace StreamCoord.Grains.Replicas;
 
 /// <inheritdoc cref="IUncleanElection"/>
 /// <remarks>
-/// Marks the chosen replica as eligible. It is then elected like any other eligible replica, and waits out the lease of a leader that may
-/// still be running.
+/// Claims one of the <see cref="UncleanEpochs"/> for the chosen replica, which then takes over from itself. A replica that is out of sync
+/// is first marked as eligible, so that it waits out the lease of a leader that may still be running.
 /// </remarks>
-internal sealed partial class UncleanElection(
-    ILeadershipTable table,
-    ReplicaRegistry replicas,
-    Peers peers,
-    IClusterNodes nodes,
-    ILogger<UncleanElection> logger,
-    Lazy<ITopicNames?> names,
-    IEventLog? events = null
-) : IUncleanElection
+internal sealed partial class UncleanElection(ReplicaContext context, ILogger<UncleanElection> logger, IEventLog? events = null)
+    : IUncleanElection
 {
     /// <inheritdoc/>
     public async Task<UncleanElectionReply> ElectAsync(TopicId topicId, int partition, bool acceptLoss)
     {
-        if (await table.FindAsync(topicId, partition) is not { } row)
+        if (await context.Table.FindAsync(topicId, partition) is not { } row)
         {
             return Refuse(ErrorCode.UnknownTopicOrPartition, $"There is no partition {partition}.");
         }
-        ReplicaId[] complete = [.. row.InSync.Members.Concat(row.InSync.Eligible).Where(nodes.Alive.Contains)];
-        if (complete.Length > 0)
+        ReplicaId[] complete = [.. row.InSync.Members.Concat(row.InSync.Eligible).Where(context.Nodes.Alive.Contains)];
+        if (Choose(row, complete, await FindEndsAsync(row)) is not var (chosen, end, holders))
         {
-            return Refuse(
-                ErrorCode.ElectionNotNeeded,
-                $"Node {complete[0].Node} has every committed record and is running: it leads the partition, or will in a moment."
-            );
+            return complete.Length > 0
+                ? Refuse(
+                    ErrorCode.ElectionNotNeeded,
+                    $"Node {complete[0].Node} has every committed record and is running: it leads the partition, or will in a moment."
+                )
+                : Refuse(
+                    ErrorCode.EligibleLeadersNotAvailable,
+                    $"No replica of the partition is running. Start one of the nodes {string.Join(", ", row.Replicas)}; "
+                        + $"node {string.Join(", ", row.InSync.Members)} has every committed record."
+                );
         }
-        string lost = string.Join(", ", row.InSync.Members.Select(member => member.Node));
-        if (await FindNewestAsync(row) is not var (newest, end))
-        {
-            return Refuse(
-                ErrorCode.EligibleLeadersNotAvailable,
-                $"No replica of the partition is running. Start one of the nodes {string.Join(", ", row.Replicas)}; "
-                    + $"node {lost} has every committed record."
-            );
-        }
+        string lost = string.Join(", ", holders);
         if (!acceptLoss)
         {
             return new UncleanElectionReply(
                 ErrorCode.None,
-                $"Node {newest.Node} would lead: its log ends at offset {end.EndOffset}. "
-                    + $"Later records, which only node {lost} has, would be lost permanently.",
-                newest.Node,
-                end.EndOffset
+                $"Node {chosen.Node} would lead: its log ends at offset {end}. "
+                    + $"Records that only node {lost} has would be lost permanently.",
+                chosen.Node,
+                end
             );
         }
-        var change = new InSyncChange(row.LeaderEpoch, row.InSync.Version, row.InSync.Members) { Eligible = [newest] };
-        IReadOnlyList<LeadershipRow> changed = await table.ChangeInSyncAsync([new MemberChange(topicId, partition, change)]);
-        if (changed is not [{ } now] || !now.InSync.Eligible.Contains(newest))
+        if (await TryClaimAsync(row, chosen) is not { } elected)
         {
             return Refuse(ErrorCode.RequestTimedOut, "The partition's leadership changed during the request. Retry.");
         }
-        LogElects(logger, newest.Node, partition, topicId, end.EndOffset, lost);
+        LogElects(logger, chosen.Node, partition, context.Topics.Of(topicId), end, lost);
         events?.Changed(
             "Forced an unclean election in",
             SubjectKinds.Topic,
-            names.Value?.FindName(topicId) ?? topicId.ToString(),
-            $"partition={partition}\nin sync={lost}",
-            $"partition={partition}\nin sync={newest.Node}\nend offset={end.EndOffset}"
+            context.Topics.Of(topicId),
+            $"partition={partition}\nin sync={string.Join(", ", row.InSync.Members)}",
+            $"partition={partition}\nin sync={chosen.Node}\nend offset={end}"
         );
-        await replicas.NotifyAsync(changed);
+        context.Rows.See(elected);
+        await context.Peers.AnnounceAsync([elected]);
         return new UncleanElectionReply(
             ErrorCode.None,
-            $"Node {newest.Node} will become the leader in a few seconds, at offset {end.EndOffset}. "
-                + $"Later records, which only node {lost} has, are lost.",
-            newest.Node,
-            end.EndOffset
+            $"Node {chosen.Node} will become the leader in a few seconds, at offset {end}. "
+                + $"Records that only node {lost} has are lost.",
+            chosen.Node,
+            end
         );
     }
 
-    private async Task<(ReplicaId Replica, ReplicaEnd End)?> FindNewestAsync(LeadershipRow row)
+    // Returns the replica to elect, and those whose records would be lost. Null if no election is needed or possible.
+    private static (ReplicaId Chosen, Offset End, IEnumerable<ReplicaId> Holders)? Choose(
+        LeadershipRow row,
+        ReplicaId[] complete,
+        Dictionary<ReplicaId, ReplicaEnd> ends
+    )
     {
-        (ReplicaId Replica, ReplicaEnd? End)[] ends = await Task.WhenAll(
-            nodes
-                .Alive.Where(replica => row.Replicas.Contains(replica.Node))
-                .Select(async replica =>
-                    (
-                        replica,
-                        replica.Node == nodes.Self ? await replicas.FindEndAsync(row.TopicId, row.Partition)
-                        : peers.Find(replica.Node) is { } service ? await service.FindEnd(row.TopicId, row.Partition)
-                        : null
-                    )
-                )
-        );
-        return ends.Where(each => each.End is not null)
-            .OrderByDescending(each => (each.End!.Value.LastEpoch.Value, each.End.Value.EndOffset.Value))
-            .Select(each => ((ReplicaId, ReplicaEnd)?)(each.Replica, each.End!.Value))
-            .FirstOrDefault();
+        if (complete.Length == 0 && ends.Count > 0)
+        {
+            (ReplicaId newest, ReplicaEnd end) = ends.MaxBy(each => (each.Value.LastEpoch, each.Value.EndOffset));
+            return (newest, end.EndOffset, row.InSync.Members);
+        }
+        ReplicaId[] contesting = [.. ends.Keys.Where(replica => ends[replica].IsContesting)];
+        foreach (ReplicaId replica in complete.Where(ends.ContainsKey))
+        {
+            if (ends[replica].IsWaiting)
+            {
+                return (replica, ends[replica].EndOffset, row.InSync.Members.Concat(row.InSync.Eligible).Except(complete));
+            }
+            if (replica.Node == row.LeaderNode && contesting.Length > 0)
+            {
+                return (replica, ends[replica].EndOffset, contesting);
+            }
+        }
+        return null;
+    }
+
+    private async Task<LeadershipRow?> TryClaimAsync(LeadershipRow row, ReplicaId chosen)
+    {
+        var claim = new Claim(row.TopicId, row.Partition, row.LeaderEpoch, UncleanEpochs.After(row.LeaderEpoch));
+        if (!row.InSync.MayLead(chosen))
+        {
+            var change = new InSyncChange(row.LeaderEpoch, row.InSync.Version, row.InSync.Members) { Eligible = [chosen] };
+            row = await context.Changes.ChangeAsync(row, change) ?? row;
+        }
+        IReadOnlyList<LeadershipRow> rows =
+            row.InSync.Contains(chosen) ? await context.Table.ClaimAsync([claim], chosen)
+            : row.InSync.MayLead(chosen) ? await context.Table.ElectEligibleAsync([claim with { Eligible = row.InSync }], chosen)
+            : [];
+        return rows is [{ } claimed] && claimed.LeaderEpoch == claim.Next ? claimed : null;
+    }
+
+    private async Task<Dictionary<ReplicaId, ReplicaEnd>> FindEndsAsync(LeadershipRow row)
+    {
+        ReplicaId[] running = [.. context.Nodes.Alive.Where(row.Keeps)];
+        ReplicaEnd?[] ends = await Task.WhenAll(running.Select(replica => context.Peers.FindEndAsync(replica.Node, row)));
+        return running.Zip(ends).Where(each => each.Second is not null).ToDictionary(each => each.First, each => each.Second!.Value);
     }
 
     private static UncleanElectionReply Refuse(ErrorCode error, string message) => new(error, message, null, Offset.None);
@@ -106,8 +123,8 @@ internal sealed partial class UncleanElection(
     [LoggerMessage(
         2839,
         LogLevel.Warning,
-        "Unclean election requested by an operator: node {Node} will lead partition {Partition} of topic {TopicId} from offset "
-            + "{EndOffset}. Later records, which only node {Lost} has, are lost."
+        "Unclean election requested by an operator: node {Node} will lead partition {Partition} of topic {Topic} from offset "
+            + "{EndOffset}. Records that only node {Lost} has are lost."
     )]
-    private static partial void LogElects(ILogger logger, NodeId node, int partition, TopicId topicId, Offset endOffset, string lost);
+    private static partial void LogElects(ILogger logger, NodeId node, int partition, string topic, Offset endOffset, string lost);
 }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using StreamCoord.Grains.Replicas;
@@ -23,7 +24,9 @@ internal sealed class ReplicaTrio : IAsyncDisposable
 
     private readonly SqliteFile _file = new();
     private readonly ConcurrentDictionary<(NodeId From, NodeId To), bool> _cuts = new();
+    private readonly List<TrioNode> _stopped = [];
     private Database _database = null!;
+    private int _inSyncMin;
 
     private ReplicaTrio() { }
 
@@ -44,6 +47,47 @@ internal sealed class ReplicaTrio : IAsyncDisposable
         await trio.Nodes[0].Replica.LeadAsync(isNewTerm: false);
         await trio.UntilAsync(() => trio.Nodes[0].Replica.CheckRead() is null, tick: true);
         return trio;
+    }
+
+    /// <summary>
+    /// Replaces a node with a new process, on a copy of its disk or on another disk. It knows its former commit mark only then.
+    /// </summary>
+    public async Task<TrioNode> RestartAsync(TrioNode node, SimulatedDisk? olderDisk = null)
+    {
+        LeadershipRow row = (await Table.FindAsync(Topic, 0))!;
+        var restarted = new TrioNode(
+            this,
+            node.Id,
+            row,
+            _inSyncMin,
+            olderDisk ?? node.CopyDisk(),
+            olderDisk is null ? node.Replica.Committed : CommitMark.None
+        );
+        restarted.Membership.Set([.. node.Membership.Alive]);
+        await node.Replica.RemoveAsync();
+        Nodes = [.. Nodes.Select(each => each == node ? restarted : each)];
+        _stopped.Add(node);
+        return restarted;
+    }
+
+    /// <summary>Runs the takeovers that are due, as a silo does, until a leader serves reads. Returns that leader.</summary>
+    public async Task<TrioNode> ElectAsync()
+    {
+        List<Task> takeOvers = [];
+        await UntilAsync(
+            () =>
+            {
+                takeOvers.AddRange(
+                    Nodes.Where(node => node.IsAlive && node.Replica.IsTakeOverDue()).Select(node => node.Replica.LeadAsync(false))
+                );
+                return Nodes.Any(node => node.IsAlive && node.Replica.CheckRead() is null);
+            },
+            tick: true
+        );
+        Assert.All(takeOvers.Where(each => each.IsFaulted), each =>
+            Assert.IsType<LeadershipRefusedException>(each.Exception!.InnerException)
+        );
+        return Nodes.First(node => node.IsAlive && node.Replica.IsLeading);
     }
 
     /// <summary>Blocks traffic between two nodes in both directions.</summary>
@@ -117,7 +161,7 @@ internal sealed class ReplicaTrio : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        foreach (TrioNode node in Nodes)
+        foreach (TrioNode node in Nodes.Concat(_stopped))
         {
             await node.DisposeAsync();
         }
@@ -129,26 +173,26 @@ internal sealed class ReplicaTrio : IAsyncDisposable
 
     private async Task OpenAsync(int inSyncMin)
     {
-        _database = await _file.OpenAsync();
+        (_database, _inSyncMin) = (await _file.OpenAsync(), inSyncMin);
         Table = new LeadershipTable(_database);
         ReplicaId[] ids = [.. Enumerable.Range(1, 3).Select(i => new ReplicaId(new NodeId(i), new Incarnation(Guid.NewGuid())))];
         await Table.CreateAsync(Topic, 0, [new PartitionReplicas([.. ids.Select(id => id.Node)], ids)]);
         LeadershipRow row = (await Table.FindAsync(Topic, 0))!;
-        Nodes = [.. ids.Select(id => new TrioNode(this, id, row, inSyncMin))];
+        Nodes = [.. ids.Select(id => new TrioNode(this, id, row, inSyncMin, new SimulatedDisk(), CommitMark.None))];
         SetAlive([.. Nodes]);
     }
 }
 
 /// <summary>One of the three nodes: its disk, replica and membership view.</summary>
-internal sealed class TrioNode : IPeers, IAsyncDisposable
+internal sealed class TrioNode : IPeers, ILogger<PartitionReplica>, IAsyncDisposable
 {
     private readonly ReplicaTrio _trio;
     private readonly LogManager _logs;
     private int _pushCount;
 
-    public TrioNode(ReplicaTrio trio, ReplicaId id, LeadershipRow row, int inSyncMin)
+    public TrioNode(ReplicaTrio trio, ReplicaId id, LeadershipRow row, int inSyncMin, SimulatedDisk disk, CommitMark committed)
     {
-        (_trio, Id) = (trio, id);
+        (_trio, Id, Disk) = (trio, id, disk);
         _logs = new LogManager(
             Disk,
             $"/node{id}",
@@ -169,10 +213,21 @@ internal sealed class TrioNode : IPeers, IAsyncDisposable
             clock,
             new CatchUpLimit(trio.Time, trio.CatchUpBytesPerSecond),
             Metrics,
-            NullLogger<PartitionReplica>.Instance
-        );
+            this
+        )
+        {
+            Topics = new TopicLabels(new(() => null)),
+        };
+        Context.Topics.Remember(row.TopicId, "orders");
         LogConfig config = LogConfig.From(new Dictionary<string, string> { ["min.insync.replicas"] = $"{inSyncMin}" });
-        Replica = new PartitionReplica(row, _logs.Get(row.TopicId, 0, config), new UnusedEpochs(Context), Context, isInternal: false);
+        Replica = new PartitionReplica(
+            row,
+            _logs.Get(row.TopicId, 0, config),
+            new UnusedEpochs(Context),
+            Context,
+            isInternal: false,
+            committed
+        );
         Context.Ticks.Add(Replica);
         Rows.See(row);
         Metrics.Observe(
@@ -186,7 +241,13 @@ internal sealed class TrioNode : IPeers, IAsyncDisposable
 
     public ReplicaId Id { get; }
 
-    public SimulatedDisk Disk { get; } = new();
+    public SimulatedDisk Disk { get; }
+
+    /// <summary>What the replica has logged.</summary>
+    public ConcurrentQueue<string> Logged { get; } = new();
+
+    /// <summary>False if the test has removed the node from the membership.</summary>
+    public bool IsAlive => Membership.Alive.Contains(Id);
 
     /// <summary>The leadership table that this node sends its claims to.</summary>
     public ILeadershipTable Table { get; }
@@ -215,6 +276,22 @@ internal sealed class TrioNode : IPeers, IAsyncDisposable
         builder.Append(900_000_000_000, NullableBytes.Null, System.Text.Encoding.UTF8.GetBytes(value));
         return Replica.Log.AppendAsync(builder.Build(), acks);
     }
+
+    /// <summary>Returns what a snapshot of the disk would have: everything that is flushed.</summary>
+    public SimulatedDisk CopyDisk() => Disk.Crash(new Random(0));
+
+    public IDisposable? BeginScope<TState>(TState state)
+        where TState : notnull => null;
+
+    public bool IsEnabled(LogLevel logLevel) => true;
+
+    public void Log<TState>(
+        LogLevel logLevel,
+        EventId eventId,
+        TState state,
+        Exception? exception,
+        Func<TState, Exception?, string> formatter
+    ) => Logged.Enqueue(formatter(state, exception));
 
     public void Tick() =>
         Context.Ticks.Tick(replica =>
@@ -254,6 +331,19 @@ internal sealed class TrioNode : IPeers, IAsyncDisposable
         }
         return Task.CompletedTask;
     }
+
+    public async Task<ReplicaEnd?> FindEndAsync(NodeId node, LeadershipRow row)
+    {
+        if (_trio.IsCut(Id.Node, node))
+        {
+            throw new TimeoutException();
+        }
+        PartitionReplica other = _trio.Nodes[node.Value - 1].Replica;
+        other.See(row);
+        return await other.FindEndAsync();
+    }
+
+    public Task ReportDiskAsync(string? problem) => Task.CompletedTask;
 
     public Task DeleteAsync(TopicId topicId, int partition) => Task.CompletedTask;
 

@@ -15,17 +15,24 @@ internal sealed class CommitChecker
 
     public int ReadCount { get; private set; }
 
-    public void Leads(LeaderEpoch epoch, NodeId node) => Assert.True(_leaders.TryAdd(epoch, node), $"Term {epoch} has two leaders.");
-
-    /// <summary>Checks that the leader of a new epoch has every committed record.</summary>
-    public void Claims(LeaderEpoch epoch, SimulatedLog log)
+    /// <summary>Checks that a new epoch has one leader, which has every committed record.</summary>
+    public void Leads(LeaderEpoch epoch, NodeId node, SimulatedLog log)
     {
+        Assert.True(_leaders.TryAdd(epoch, node), $"Term {epoch} has two leaders.");
+        if (epoch < _leaders.Keys.Max())
+        {
+            return; // It learned of its epoch too late, and can commit nothing.
+        }
         Assert.True(
             log.EndOffset >= End,
             $"The leader of term {epoch} has a log up to {log.EndOffset}, and {End} was acknowledged or read."
         );
         Compare(log, End);
     }
+
+    /// <summary>True if a log ends in a record that a later leader has replaced.</summary>
+    public bool IsAbandoned(SimulatedLog log) =>
+        Offset.Min(log.EndOffset, End) is var end && end > log.StartOffset && _committed[(int)end.Value - 1].Epoch != log.EpochBefore(end);
 
     public void Writes(SimulatedBatch batch)
     {

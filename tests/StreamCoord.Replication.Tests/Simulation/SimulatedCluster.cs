@@ -20,6 +20,10 @@ internal sealed class SimulatedCluster
     // Clients do not write to this leader for now, so its partition becomes idle. They would write to a successor.
     private SimulatedNode? _unused;
 
+    // The one machine whose disk can go back in time, and the copies taken of it. Null if disks are lost instead.
+    private readonly SimulatedNode? _restored;
+    private readonly List<SimulatedSnapshot> _snapshots = [];
+
     public SimulatedCluster(int seed)
     {
         _world = new SimulatedWorld(seed);
@@ -49,6 +53,7 @@ internal sealed class SimulatedCluster
         {
             _nodes.Add(replica.Node, new SimulatedNode(replica.Node.Value, _world, _table, Checker, _nodes, _options));
         }
+        _restored = _world.Chance(50) ? _nodes[replicas[_world.Random.Next(2)].Node] : null;
     }
 
     public CommitChecker Checker { get; } = new();
@@ -60,6 +65,10 @@ internal sealed class SimulatedCluster
     public int MoveCount => _table.MoveCount;
 
     public int IdleReadCount => _nodes.Values.Sum(node => node.IdleReadCount);
+
+    public int RollBackCount { get; private set; }
+
+    public int WithdrawalCount => _nodes.Values.Sum(node => node.WithdrawalCount);
 
     public void Run()
     {
@@ -73,6 +82,12 @@ internal sealed class SimulatedCluster
         Repeat(400, () => Any().Trim());
         Repeat(20, Notice);
         Repeat(250, Disturb);
+        Repeat(100, () => Any().SaveMark());
+        if (_restored is { } restored)
+        {
+            Repeat(200, () => _snapshots.Add(restored.TakeSnapshot()));
+            Repeat(1_000, () => RollBack(restored));
+        }
         _world.RunUntil(FaultyMicroseconds);
         MakePeace();
         _world.RunUntil(FaultyMicroseconds + PeacefulMicroseconds);
@@ -147,7 +162,7 @@ internal sealed class SimulatedCluster
             case 6:
                 node.ShutDown();
                 break;
-            case 7 when node.IsUp && IsSpare(node):
+            case 7 when node.IsUp && (_restored ?? node) == node && IsSpare(node):
                 Kill(node);
                 node.Wipe();
                 break;
@@ -156,6 +171,26 @@ internal sealed class SimulatedCluster
                 break;
             default:
                 break;
+        }
+    }
+
+    // Often stops the others too, so that no replica remembers more than its disk does.
+    private void RollBack(SimulatedNode node)
+    {
+        if (!_world.IsFaulty || !node.IsUp || !IsSpare(node))
+        {
+            return;
+        }
+        bool stopsAll = _world.Chance(50);
+        foreach (SimulatedNode stopped in _nodes.Values.Where(each => each == node || (stopsAll && each.IsUp)))
+        {
+            Kill(stopped);
+        }
+        // Two replicas cannot always tell which of their logs ends in replaced records (ADR 0031).
+        if (_snapshots.Where(each => each.Replica == node.Self && !Checker.IsAbandoned(each.Log)).TakeLast(3).ToArray() is [_, ..] usable)
+        {
+            node.Restore(usable[_world.Random.Next(usable.Length)], isWhole: _world.Chance(50));
+            RollBackCount++;
         }
     }
 

@@ -3,6 +3,9 @@ namespace StreamCoord.Replication.Tests.Simulation;
 /// <summary>A batch and its values, which are unique across appends.</summary>
 internal sealed record SimulatedBatch(BatchMark Mark, long[] Values);
 
+/// <summary>A copy of a node's disk.</summary>
+internal sealed record SimulatedSnapshot(ReplicaId Replica, SimulatedLog Log, CommitMark Mark);
+
 /// <summary>A log that can lose unflushed data in a power failure.</summary>
 internal sealed class SimulatedLog : IReplicaLog
 {
@@ -47,6 +50,14 @@ internal sealed class SimulatedLog : IReplicaLog
         int first = IndexFrom(from);
         first -= first > 0 && _batches[first - 1].Mark.NextOffset > from ? 1 : 0;
         return _batches.GetRange(first, Math.Min(count, _batches.Count - first));
+    }
+
+    /// <summary>Returns a copy in which everything is flushed.</summary>
+    public SimulatedLog Copy()
+    {
+        var copy = new SimulatedLog { StartOffset = StartOffset, FlushedOffset = EndOffset };
+        copy._batches.AddRange(_batches);
+        return copy;
     }
 
     public void Flush() => FlushedOffset = EndOffset;

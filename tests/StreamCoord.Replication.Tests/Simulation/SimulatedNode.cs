@@ -30,6 +30,10 @@ internal sealed class SimulatedNode
     private long _tableBusyUntilMs;
     private long _nextValue;
     private bool _isHandlingPush;
+    private bool _isComparing;
+
+    // The commit mark on the disk, which lags behind the one in memory.
+    private CommitMark _savedMark = CommitMark.None;
 
     public SimulatedNode(
         int number,
@@ -62,6 +66,11 @@ internal sealed class SimulatedNode
     /// <summary>The reads that were served under shared leases.</summary>
     public int IdleReadCount { get; private set; }
 
+    /// <summary>How often it gave up an epoch after comparing logs.</summary>
+    public int WithdrawalCount { get; private set; }
+
+    private CommitMark Committed => _leader?.Committed ?? _follower?.Committed ?? _savedMark;
+
     private long NowMs => (long)(_world.NowMicroseconds * _clockRate / 1_000);
 
     public static ReplicaId FirstReplica(int number) => new(new NodeId(number), new Incarnation(new Guid(number, 0, 0, new byte[8])));
@@ -88,6 +97,7 @@ internal sealed class SimulatedNode
             false,
             null
         );
+        _isComparing = false;
         _pushes.Clear();
         _unanswered.Clear();
         if (isPowerFailure)
@@ -102,12 +112,22 @@ internal sealed class SimulatedNode
     /// <summary>Replaces the disk with an empty one.</summary>
     public void Wipe()
     {
-        Log = new SimulatedLog();
+        (Log, _savedMark) = (new SimulatedLog(), CommitMark.None);
         _self = _self with
         {
             Incarnation = new Incarnation(new Guid(_self.Node.Value, 0, 0, BitConverter.GetBytes(_world.NowMicroseconds))),
         };
     }
+
+    /// <summary>Copies the disk, as a volume snapshot does.</summary>
+    public SimulatedSnapshot TakeSnapshot() => new(_self, Log.Copy(), _savedMark);
+
+    /// <summary>Puts a copy back: of the whole disk, or of the log alone.</summary>
+    public void Restore(SimulatedSnapshot snapshot, bool isWhole) =>
+        (Log, _savedMark) = (snapshot.Log.Copy(), isWhole ? snapshot.Mark : _savedMark);
+
+    /// <summary>Simulates the periodic checkpoint of high watermarks.</summary>
+    public void SaveMark() => Run(() => _savedMark = Committed);
 
     /// <summary>Simulates a client write.</summary>
     public void Append() =>
@@ -328,16 +348,15 @@ internal sealed class SimulatedNode
         List<SimulatedBatch> batches = plan.HasBatches ? Log.Read(plan.From, PushBatchesMax) : [];
         Push push = leader.Send(plan, [.. batches.Select(batch => batch.Mark)], NowMs);
         bool isSettled = false;
-        _world.Send(_self.Node.Value, plan.Node.Value, () => _nodes[plan.Node]
-                .Receive(_self.Node, push, batches, reply => Run(() =>
+        Call(_nodes[plan.Node], other => other.Receive(_self.Node, push, batches, reply => Run(() =>
+                {
+                    if (_leader == leader && !isSettled)
                     {
-                        if (_leader == leader && !isSettled)
-                        {
-                            isSettled = true;
-                            leader.PushAnswered(plan, reply, NowMs);
-                            Changed(leader);
-                        }
-                    })));
+                        isSettled = true;
+                        leader.PushAnswered(plan, reply, NowMs);
+                        Changed(leader);
+                    }
+                })));
         Later(CallTimeoutMs, () =>
         {
             if (_leader == leader && !isSettled)
@@ -346,6 +365,19 @@ internal sealed class SimulatedNode
                 leader.PushFailed(plan, NowMs);
             }
         });
+    }
+
+    // A message is addressed to one process, so a restarted node does not get it.
+    private void Call(SimulatedNode other, Action<SimulatedNode> deliver)
+    {
+        int life = other._life;
+        _world.Send(_self.Node.Value, other._self.Node.Value, () => other.Run(() =>
+            {
+                if (life == other._life)
+                {
+                    deliver(other);
+                }
+            }));
     }
 
     private void Receive(NodeId from, Push push, List<SimulatedBatch> batches, Action<PushReply> answer) =>
@@ -395,6 +427,7 @@ internal sealed class SimulatedNode
         }
         _isHandlingPush = true;
         PushVerdict verdict = follower.Judge(push, NowMs);
+        Assert.False(follower.IsContesting, "A leader lacks committed records.");
         bool isRefused = verdict.Outcome == PushOutcome.Accepted && _world.IsFaulty && _world.Chance(2);
         if (!isRefused)
         {
@@ -453,39 +486,48 @@ internal sealed class SimulatedNode
         {
             // Leases granted before the restart are no longer known.
             long grantedUntilMs = row.Leader == _self.Node ? 0 : NowMs + _options.LeaseMs + _options.ClockDriftMs;
-            _follower = new FollowerReplica(_self, Log, _options, row.Epoch, grantedUntilMs) { Grants = _grants };
+            _follower = new FollowerReplica(_self, Log, _options, row.Epoch, grantedUntilMs)
+            {
+                Grants = _grants,
+                Committed = _savedMark,
+                IsVerified = row.Leader is null,
+            };
         }
         _follower.TableSays(row.Epoch, row.Leader == _self.Node, row.InSync.MayLead(_self));
         if (_claim is { } claim)
         {
             SettleClaim(_follower, claim, row);
         }
-        else if (IsMine(row) && _follower.TryBeginTakeOver(NowMs))
+        else if (IsMine(row) && !IsWaiting(row) && _follower.TryBeginTakeOver(NowMs))
         {
             _claim = (row.Epoch, _follower.NextEpoch(row.Epoch));
         }
         if (_claim is { } open)
         {
-            SimulatedLog log = Log;
             AskTable(
-                answer => _table.Claim(_self, row with { Epoch = open.Expected }, open.Next, () => _checker.Claims(open.Next, log), answer),
+                answer => _table.Claim(_self, row with { Epoch = open.Expected }, open.Next, answer),
                 found => SettleClaim(_follower, open, found)
             );
         }
     }
 
+    private HashSet<ReplicaId> FindAlive() =>
+        [_self, .. _nodes.Values.Select(node => node.Self).Where(replica => !Suspects.Contains(replica.Node))];
+
+    private bool IsWaiting(SimulatedRow row) =>
+        !_follower!.IsVerified && FindAlive() is var alive && LogComparison.LacksWitness(_self, row.InSync, alive, alive.Contains);
+
     private bool IsMine(SimulatedRow row)
     {
-        HashSet<ReplicaId> alive = [_self, .. _nodes.Values.Select(node => node.Self).Where(replica => !Suspects.Contains(replica.Node))];
         bool isReleased = _follower!.IsReleased && row.InSync.MayLead(_self);
-        return isReleased || TakeOver.IsDue(_self, row.Leader, row.InSync, row.Assignment.Replicas, alive);
+        return isReleased || TakeOver.IsDue(_self, row.Leader, row.InSync, row.Assignment.Replicas, FindAlive());
     }
 
     // Stops answering pushes, confirms that the replica was not assigned again, then deletes it.
     private void Drop()
     {
         _follower?.EndSharedLease();
-        (_isDropping, _follower, _claim) = (true, null, null);
+        (_isDropping, _follower, _claim, _servesFromMs) = (true, null, null, null);
         _pushes.Clear();
         _isHandlingPush = false;
         _tableBusyUntilMs = 0;
@@ -497,7 +539,7 @@ internal sealed class SimulatedNode
         {
             _isDropping = false;
             Note(row);
-            Log = row.Keeps(_self) ? Log : new SimulatedLog();
+            (Log, _savedMark) = (row.Keeps(_self) ? Log : new SimulatedLog(), CommitMark.None);
         }
     }
 
@@ -514,26 +556,94 @@ internal sealed class SimulatedNode
             // The previous leader may still hold the lease that the table gave it.
             return;
         }
-        (_claim, _servesFromMs) = (null, null);
-        if (isMine)
+        if (!isMine)
         {
-            _follower = null;
-            _checker.Leads(claim.Next, _self.Node);
-            _leader = new LeaderReplica(_self, claim.Next, Log, row.InSync, row.Assignment.Replicas, _options, NowMs) { Leases = _leases };
-            Note(row);
-            _resignedUntilMs = long.MaxValue;
-        }
-        else
-        {
+            (_claim, _servesFromMs) = (null, null);
             follower.EndTakeOver(row.Epoch);
         }
+        else if (follower.IsVerified)
+        {
+            BeginTerm(row);
+        }
+        else if (!_isComparing)
+        {
+            CompareLogs(follower, row);
+        }
+    }
+
+    // Uses the responses that arrive in time. Without a witness among them, the next look at the table tries again.
+    private void CompareLogs(FollowerReplica follower, SimulatedRow won)
+    {
+        Dictionary<NodeId, LogEnd> ends = [];
+        (LeaderEpoch, LeaderEpoch)? claim = _claim;
+        _isComparing = true;
+        foreach (SimulatedNode node in _nodes.Values.Where(node => node != this))
+        {
+            Call(node, other =>
+            {
+                if (other.Fence(won.Epoch) is { } end)
+                {
+                    _world.Send(end.Replica.Node.Value, _self.Node.Value, () => ends[end.Replica.Node] = end);
+                }
+            });
+        }
+        Later(TickMs, () =>
+        {
+            _isComparing = false;
+            bool lacksWitness = LogComparison.LacksWitness(_self, won.InSync, FindAlive(), each =>
+                ends.GetValueOrDefault(each.Node)?.Replica == each
+            );
+            if (_claim != claim || _follower != follower || lacksWitness)
+            {
+                return;
+            }
+            if (LogComparison.Decide(_self, Log, won.Epoch, won.InSync, [.. ends.Values]) is { } withdrawal)
+            {
+                (_claim, _servesFromMs) = (null, null);
+                WithdrawalCount++;
+                _table.Change(_self.Node.Value, withdrawal.Change, _ => { });
+            }
+            else
+            {
+                BeginTerm(won);
+            }
+        });
+    }
+
+    // Learns an epoch, so that it acknowledges no more records of older ones, and then reports its log.
+    private LogEnd? Fence(LeaderEpoch epoch)
+    {
+        if (_leader is { } leader && leader.Epoch < epoch)
+        {
+            StepDown(leader);
+        }
+        _follower?.Learn(epoch);
+        return _follower is null
+            ? null
+            : new LogEnd(_self, Log.EpochBefore(Log.EndOffset), Log.EndOffset, Committed.LimitTo(Log.EndOffset).Offset);
+    }
+
+    private void BeginTerm(SimulatedRow row)
+    {
+        _checker.Leads(row.Epoch, _self.Node, Log);
+        _leader = new LeaderReplica(_self, row.Epoch, Log, row.InSync, row.Assignment.Replicas, _options, NowMs)
+        {
+            Leases = _leases,
+            Committed = Committed,
+        };
+        (_follower, _claim, _servesFromMs, _resignedUntilMs) = (null, null, null, long.MaxValue);
+        Note(row);
     }
 
     private void StepDown(LeaderReplica leader)
     {
         (_leader, _resignedUntilMs) = (null, long.MaxValue);
         _unanswered.Clear();
-        _follower = new FollowerReplica(_self, Log, _options, leader.Epoch, grantedUntilMs: 0) { Grants = _grants };
+        _follower = new FollowerReplica(_self, Log, _options, leader.Epoch, grantedUntilMs: 0)
+        {
+            Grants = _grants,
+            Committed = leader.Committed,
+        };
     }
 
     private void Changed(LeaderReplica leader)

@@ -29,9 +29,8 @@ internal sealed class SimulatedTable(SimulatedWorld world, SimulatedRow row)
     /// <param name="replica">The claiming replica.</param>
     /// <param name="seen">The row that it has read.</param>
     /// <param name="next">The epoch that it wants.</param>
-    /// <param name="claimed">Called if the claim succeeds.</param>
     /// <param name="answer">Receives the resulting row.</param>
-    public void Claim(ReplicaId replica, SimulatedRow seen, LeaderEpoch next, Action claimed, Action<SimulatedRow> answer) =>
+    public void Claim(ReplicaId replica, SimulatedRow seen, LeaderEpoch next, Action<SimulatedRow> answer) =>
         Ask(
             replica.Node.Value,
             () =>
@@ -48,7 +47,6 @@ internal sealed class SimulatedTable(SimulatedWorld world, SimulatedRow row)
                     Row = Row with { Epoch = next, Leader = replica.Node, InSync = inSync };
                     TakeOverCount++;
                     EligibleElectionCount += isEligible ? 1 : 0;
-                    claimed();
                 }
             },
             answer

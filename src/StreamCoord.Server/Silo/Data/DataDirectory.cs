@@ -3,6 +3,7 @@ using System.Text.Json;
 using StreamCoord.Grains.Backups;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Log;
+using StreamCoord.Log.Space;
 using StreamCoord.Log.Storage;
 using StreamCoord.Quorum.Storage;
 using StreamCoord.Silo.Options;
@@ -21,7 +22,10 @@ internal sealed class DataDirectory : IDisposable
     private const int FormatVersionMax = LogLayout.FormatVersionWithWal;
 
     /// <summary>The free space needed for the embedded database, the first records of a log and a checkpoint.</summary>
-    private const long RoomBytesMin = 4 * 1_048_576;
+    private const long FirstRoomBytes = 4 * 1_048_576;
+
+    /// <summary>The free space needed for a restart, until the silo watches its disk and releases its reserve as needed.</summary>
+    private const long RestartRoomBytes = 1_048_576;
 
     private const string RoomProbeFileName = "room.tmp";
     private const string FormatFileName = LogLayout.FormatFileName;
@@ -81,11 +85,14 @@ internal sealed class DataDirectory : IDisposable
         try
         {
             new PhysicalDisk().CreateRoot(path);
-            DirectoryLock @lock = DirectoryLock.Take(path, time);
+            long roomBytes = HasIdentity(node) ? RestartRoomBytes : FirstRoomBytes;
+            DirectoryLock @lock = DirectoryLock.Take(path, time, () =>
+                new DiskReserve(new PhysicalDisk(), path).MakeRoom(roomBytes + roomBytes / 4)
+            );
             try
             {
                 CheckFormat(path);
-                CheckRoom(path);
+                CheckRoom(path, roomBytes);
                 var directory = new DataDirectory(
                     path,
                     @lock,
@@ -134,17 +141,17 @@ internal sealed class DataDirectory : IDisposable
     public void Dispose() => _lock.Dispose();
 
     // Check early, or a full disk would stop the silo after it had joined the cluster.
-    private static void CheckRoom(string path)
+    private static void CheckRoom(string path, long roomBytes)
     {
         string probe = System.IO.Path.Combine(path, RoomProbeFileName);
         try
         {
-            using (File.OpenHandle(probe, FileMode.Create, FileAccess.Write, preallocationSize: RoomBytesMin)) { }
+            using (File.OpenHandle(probe, FileMode.Create, FileAccess.Write, preallocationSize: roomBytes)) { }
         }
         catch (IOException failure)
         {
             throw new StartRefusedException(
-                $"The disk of the data directory '{path}' lacks the {RoomBytesMin / 1_048_576} MiB of free space needed to start: "
+                $"The disk of the data directory '{path}' lacks the {roomBytes / 1_048_576} MiB of free space needed to start: "
                     + $"{failure.Message} Free some space, or move the directory to a larger disk."
             );
         }

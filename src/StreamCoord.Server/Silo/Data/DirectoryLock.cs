@@ -16,8 +16,11 @@ internal sealed class DirectoryLock : IDisposable
     private DirectoryLock(FileStream file) => _file = file;
 
     /// <summary>Takes the lock.</summary>
+    /// <param name="directory">The data directory.</param>
+    /// <param name="time">The clock.</param>
+    /// <param name="makeRoom">Runs under the lock, before anything is written.</param>
     /// <exception cref="StartRefusedException">Another process holds the lock.</exception>
-    public static DirectoryLock Take(string directory, TimeProvider time)
+    public static DirectoryLock Take(string directory, TimeProvider time, Action? makeRoom = null)
     {
         string holder = Path.Combine(directory, HolderFileName);
         FileStream file;
@@ -33,6 +36,7 @@ internal sealed class DirectoryLock : IDisposable
                     + $"Stop that process, or set StreamCoord:DataDirectory to another directory."
             );
         }
+        makeRoom?.Invoke();
         File.WriteAllText(
             holder,
             string.Create(

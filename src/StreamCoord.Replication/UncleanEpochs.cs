@@ -1,0 +1,20 @@
+namespace StreamCoord.Replication;
+
+/// <summary>
+/// An unclean election raises the leader epoch to the next multiple of <see cref="Step"/>. A replica that returns at any later time can
+/// therefore tell from the epoch alone that an operator has accepted the loss of committed records. Pure.
+/// </summary>
+public static class UncleanEpochs
+{
+    /// <summary>Far more epochs than a partition normally has, and leaves room for 21,474 unclean elections.</summary>
+    public const int Step = 100_000;
+
+    /// <summary>Returns the epoch of an unclean election that follows this epoch.</summary>
+    public static LeaderEpoch After(LeaderEpoch epoch) => new(checked(((epoch.Value / Step) + 1) * Step));
+
+    /// <summary>True for the epoch of an unclean election.</summary>
+    public static bool Contains(LeaderEpoch epoch) => epoch.Value > 0 && epoch.Value % Step == 0;
+
+    /// <summary>True if there was an unclean election after one epoch, up to and including another.</summary>
+    public static bool IsBetween(LeaderEpoch older, LeaderEpoch newer) => newer.Value / Step > older.Value / Step;
+}
