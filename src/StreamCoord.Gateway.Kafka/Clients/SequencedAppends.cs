@@ -53,7 +53,7 @@ internal sealed class SequencedAppends
         AppendReply reply = await append;
         if (reply.Error != ErrorCode.OutOfOrderSequenceNumber || before is null)
         {
-            return new Outcome(reply, reply.Error.IsRetriable() ? 1 : 0);
+            return new Outcome(reply, IsRetried(reply.Error) ? 1 : 0);
         }
         Outcome earlier = await before;
         return earlier.RefusedCount is > 0 and < InFlightMax
@@ -63,6 +63,9 @@ internal sealed class SequencedAppends
             }
             : new Outcome(reply, 0);
     }
+
+    // Kafka's producers take an unknown partition for stale metadata.
+    private static bool IsRetried(ErrorCode error) => error.IsRetriable() || error == ErrorCode.UnknownTopicOrPartition;
 
     /// <param name="Reply">The reply for the producer.</param>
     /// <param name="RefusedCount">

@@ -27,6 +27,13 @@ public sealed class SequencedAppendsTests
     }
 
     [Fact]
+    public async Task GapAfterAnUnknownPartition_IsRetriedWithIt()
+    {
+        AppendReply unknown = await FollowAsync(AppendReply.Refused(ErrorCode.UnknownTopicOrPartition, "The topic is not loaded yet."));
+        Assert.Same(unknown, await FollowAsync(Gap));
+    }
+
+    [Fact]
     public async Task UnfilledGap_IsReported()
     {
         await FollowAsync(Refused);
