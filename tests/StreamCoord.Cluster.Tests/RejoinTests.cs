@@ -75,6 +75,7 @@ public abstract partial class RejoinTests
             Task lasted = Task.Delay(FaultTimeMin, TestContext.Current.CancellationToken);
 
             Func<Task> heal = await network.CutAsync([.. LinksOf(cluster)]);
+            await Task.WhenAll(cluster.Nodes.Select(AssertLostCallFailsAsync));
             await Task.WhenAll(cluster.Nodes.Select(AwaitNotReadyAsync));
             await lasted;
             await heal();
@@ -109,6 +110,20 @@ public abstract partial class RejoinTests
     {
         int[] places = [.. cluster.Nodes.Select(node => node.Number), ClusterNetwork.Database];
         return places.SelectMany(one => places.Where(other => other != one).Select(other => (one, other)));
+    }
+
+    // A heartbeat is a call to the leader of the tree. If the cut swallows it, it must fail with its connection, not after 30 s.
+    private static async Task AssertLostCallFailsAsync(ClusterNode node)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Put, "/v1/sessions/0x1");
+        request.Headers.Add("X-Session-Password", Convert.ToBase64String(new byte[16]));
+        var since = Stopwatch.StartNew();
+
+        using HttpResponseMessage answer = await node.Http!.SendAsync(request, TestContext.Current.CancellationToken);
+
+        // The leader itself rejects the password.
+        Assert.True(answer.StatusCode is HttpStatusCode.ServiceUnavailable or HttpStatusCode.Unauthorized, $"{answer}");
+        Assert.InRange(since.Elapsed, TimeSpan.Zero, TimeSpan.FromSeconds(25));
     }
 
     private static async Task AwaitNotReadyAsync(ClusterNode node)

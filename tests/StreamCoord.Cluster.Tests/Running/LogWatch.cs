@@ -24,10 +24,12 @@ internal sealed class LogWatch(TestCluster cluster)
 
     public Task AwaitAsync(ClusterNode node, string text) => AwaitAsync(() => TextOf(node), text);
 
-    /// <summary>Asserts that Orleans has logged no stack trace.</summary>
+    /// <summary>Asserts that Orleans has logged no stack trace, apart from the Debug entries that tests turn on.</summary>
     public void AssertQuiet() =>
         Assert.DoesNotContain(Text.Split('\n'), line =>
-            line.Contains(": Orleans.", StringComparison.Ordinal) && line.Contains("   at ", StringComparison.Ordinal)
+            line.Contains(": Orleans.", StringComparison.Ordinal)
+            && line.Contains("   at ", StringComparison.Ordinal)
+            && !line.Contains(" dbug: ", StringComparison.Ordinal)
         );
 
     private static async Task AwaitAsync(Func<string> read, string text)

@@ -221,6 +221,7 @@ internal static class SiloApplication
         SiloTransport.Register(silo.Services, endpoints.Silo, options.Cluster.FailureDetectionTime);
         silo.AnswerOtherClusters();
         silo.AddSecureConnections(options.Orleans, certificates);
+        silo.FailLostCalls();
         silo.AddZNodes();
     }
 
