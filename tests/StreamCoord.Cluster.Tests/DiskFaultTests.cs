@@ -1,3 +1,4 @@
+using System.Net;
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
 using StreamCoord.Cluster.Tests.Faults;
@@ -24,30 +25,33 @@ public sealed class DiskFaultTests(SharedCluster shared, ITestOutputHelper outpu
         shared.RunAsync(async cluster =>
         {
             ClusterNode node = cluster.Node(FullNode);
-            await node.KillAsync();
-            if (await node.LimitDiskAsync() is not { } disk)
+            await using var disks = new SmallDisks(cluster);
+            if (await disks.MoveAsync(node) is not [{ } disk])
             {
-                node.Start();
                 return;
             }
-            await StartAsync(cluster, node);
             await LeadTheTreeAsync(cluster, node);
             using Traffic traffic = await Traffic.BeginAsync(cluster, "full", TestSeed.Next());
 
             disk.Fill();
-            // Writes succeed until the last pages of the node's files are full.
-            await AwaitFailureAsync(node);
+            foreach (ClusterNode each in cluster.Nodes)
+            {
+                await TestCluster.AwaitAnswerAsync(each, "/health/problems", $"Node {FullNode}: The disk is full");
+            }
+            await traffic.AwaitProgressAsync();
+            await UseUpReserveAsync(node, disk);
+            disk.Fill();
             TimeSpan down = await traffic.AwaitProgressAsync();
             output.WriteLine(
                 $"With a full disk on node {node.Number} znodes and every partition are written again after {down.TotalMilliseconds:0} ms."
             );
+            await TestCluster.AwaitAnswerAsync(node, "/health/problems", "the reserve is used up");
+            Assert.Equal(HttpStatusCode.ServiceUnavailable, (await TestCluster.SendAsync(node, HttpMethod.Get, "/health/ready"))?.Status);
             disk.Free();
 
             await traffic.CheckAsync();
             await traffic.CheckDisksAsync();
-            await node.KillAsync();
-            await node.RemoveDiskAsync();
-            await StartAsync(cluster, node);
+            await disks.MoveBackAsync();
         });
 
     /// <summary>Applies each kind of damage to a partition of its own, so that one restart tests them all.</summary>
@@ -122,10 +126,16 @@ public sealed class DiskFaultTests(SharedCluster shared, ITestOutputHelper outpu
         }
     }
 
-    private static async Task AwaitFailureAsync(ClusterNode node)
+    // Takes whatever the node releases. Its writes then succeed until the last pages of its files are full.
+    private static async Task UseUpReserveAsync(ClusterNode node, LimitedDisk disk)
     {
-        while (!node.Log.Contains("the disk failed", StringComparison.Ordinal))
+        int before = node.Log.Length;
+        while (
+            !node.Log[before..].Contains("the disk failed", StringComparison.Ordinal)
+            || !node.Log[before..].Contains("the reserve is used up", StringComparison.Ordinal)
+        )
         {
+            disk.Fill();
             await Task.Delay(20, Cancelled);
         }
     }

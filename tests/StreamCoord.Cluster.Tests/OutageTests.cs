@@ -129,7 +129,7 @@ public sealed partial class OutageTests(SharedCluster shared)
 
             HttpAnswer asked = await SendAsync(others[0], Election, HttpStatusCode.OK);
             Assert.False(asked.Json.GetProperty("elected").GetBoolean());
-            Assert.Contains($"only node {last.Number} has, would be lost", asked.Body, StringComparison.Ordinal);
+            Assert.Contains($"only node {last.Number} has would be lost", asked.Body, StringComparison.Ordinal);
             Assert.Equal(1, asked.Json.GetProperty("end_offset").GetInt64());
             await SendAsync(others[0], $"{Election}?accept_loss=true", HttpStatusCode.OK);
 

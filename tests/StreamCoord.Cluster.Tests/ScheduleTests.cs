@@ -43,10 +43,12 @@ public sealed class ScheduleTests(SharedCluster shared, ITestOutputHelper output
         {
             output.WriteLine($"STREAMCOORD_TEST_STORE={store} STREAMCOORD_TEST_SEED={seed}");
             using Traffic traffic = await Traffic.BeginAsync(cluster, $"schedule-{seed}", seed);
+            await using var disks = new SmallDisks(cluster);
+            var logs = new LogWatch(cluster);
             var random = new Random(seed);
             for (int i = 0; i < schedules; i++)
             {
-                var schedule = new Schedule(cluster, traffic.Http.Topic, traffic.TopicId, random.Next());
+                var schedule = new Schedule(cluster, disks, traffic, random.Next());
                 await RunAsync(schedule, output);
                 await cluster.AwaitWholeAsync();
                 Task progress = traffic.AwaitProgressAsync();
@@ -54,7 +56,9 @@ public sealed class ScheduleTests(SharedCluster shared, ITestOutputHelper output
                 await progress;
             }
             await traffic.CheckAsync();
+            Assert.DoesNotContain("lacks committed records", logs.Text, StringComparison.Ordinal);
             await traffic.CheckDisksAsync();
+            await disks.MoveBackAsync();
         });
 
     private static async Task RunAsync(Schedule schedule, ITestOutputHelper output)

@@ -12,6 +12,15 @@ internal sealed class NetworkCuts(TestCluster cluster, string topicId)
 
     private bool HasQuorum => cluster.Kind == StoreKind.Quorum;
 
+    /// <summary>Both directions of the links between a silo and the other silos and the database.</summary>
+    public static (int From, int To)[] Isolate(int node) =>
+        [
+            .. Silos
+                .Append(ClusterNetwork.Database)
+                .Where(other => other != node)
+                .SelectMany(other => new[] { (node, other), (other, node) }),
+        ];
+
     public async Task<NetworkCut> DrawAsync(Random draw)
     {
         int kind = draw.Next(100);

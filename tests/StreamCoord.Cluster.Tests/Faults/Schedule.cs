@@ -1,20 +1,23 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Text.Json;
+using StreamCoord.Cluster.Tests.Load;
 using StreamCoord.Cluster.Tests.Running;
 
 namespace StreamCoord.Cluster.Tests.Faults;
 
 /// <summary>
-/// A seeded sequence of faults of every kind, some overlapping. Everything is running again when it ends. A disk is wiped only while all
-/// other replicas are in sync, because durability is not guaranteed otherwise. Not thread-safe.
+/// A seeded sequence of faults of every kind, some overlapping. Everything is running again when it ends. A disk is wiped or rolled
+/// back only while all other replicas are in sync, because durability is not guaranteed otherwise. Not thread-safe.
 /// </summary>
-internal sealed class Schedule(TestCluster cluster, string topic, string topicId, int seed)
+internal sealed class Schedule(TestCluster cluster, SmallDisks disks, Traffic traffic, int seed)
 {
     private const int FaultsMin = 2;
     private const int FaultsMax = 4;
     private const int PauseMsMax = 4_500;
     private const int CutMsMax = 5_000;
+    private const int EvictionMsMin = 6_000;
+    private const int EvictionMsMax = 12_000;
     private const int DatabaseMsMax = 3_000;
     private const int DownMsMax = 1_000;
     private const int ClockMsMax = 4_000;
@@ -23,7 +26,7 @@ internal sealed class Schedule(TestCluster cluster, string topic, string topicId
     private static readonly TimeSpan[] ClockSteps = [TimeSpan.FromSeconds(1), TimeSpan.FromHours(1), TimeSpan.FromDays(3_652)];
 
     private readonly DatabaseLoss _database = new(cluster);
-    private readonly NetworkCuts _cuts = new(cluster, topicId);
+    private readonly NetworkCuts _cuts = new(cluster, traffic.TopicId);
     private readonly List<Task> _under = [];
     private readonly ConcurrentDictionary<ClusterNode, bool> _paused = new();
     private readonly ConcurrentQueue<string> _done = new();
@@ -72,10 +75,15 @@ internal sealed class Schedule(TestCluster cluster, string topic, string topicId
 
     private Task HurtAsync(Random draw)
     {
-        int kind = draw.Next(100);
+        int kind = draw.Next(135);
         ClusterNode node = cluster.Nodes[draw.Next(TestCluster.NodeCount)];
         return kind switch
         {
+            >= 117 => WhileWholeAsync(faults =>
+                faults.RollBackAsync(node, [traffic.TopicId, traffic.KafkaTopicId, TestCluster.TreeTopicId], draw)
+            ),
+            >= 109 => WhileWholeAsync(faults => faults.FillAsync(node, draw)),
+            >= 100 => EvictAsync(node, draw),
             < 32 => CutAsync(draw),
             < 37 => SetClockAsync(node, draw),
             < 40 => DenyWritesAsync(draw),
@@ -102,7 +110,7 @@ internal sealed class Schedule(TestCluster cluster, string topic, string topicId
             _ when _paused.ContainsKey(node) => Task.CompletedTask,
             < 81 => KillAsync($"kill {node.Number}", [node], draw),
             < 89 => TerminateAsync(node, draw),
-            _ => PauseAsync(node, draw),
+            _ => PauseAsync(node, draw.Next(300, PauseMsMax)),
         };
     }
 
@@ -183,9 +191,36 @@ internal sealed class Schedule(TestCluster cluster, string topic, string topicId
     private Task TerminateAllAsync(Random draw) =>
         Task.WhenAll(cluster.Nodes.Where(node => !_paused.ContainsKey(node)).Select(node => TerminateAsync(node, draw)));
 
-    private Task PauseAsync(ClusterNode node, Random draw)
+    /// <summary>Pauses or isolates a node for so long that the others declare it dead. It must then rejoin.</summary>
+    private async Task EvictAsync(ClusterNode node, Random draw)
     {
-        int forMs = draw.Next(300, PauseMsMax);
+        int forMs = draw.Next(EvictionMsMin, EvictionMsMax);
+        if (draw.Next(2) == 0 && cluster.Network is { } network)
+        {
+            Note(FormattableString.Invariant($"isolate {node.Number} for {forMs} ms"));
+            Later(forMs, await network.CutAsync(NetworkCuts.Isolate(node.Number)));
+        }
+        else if (!_paused.ContainsKey(node))
+        {
+            await PauseAsync(node, forMs);
+        }
+    }
+
+    private async Task WhileWholeAsync(Func<DiskFaults, Task> hurt)
+    {
+        await SettleAsync();
+        await hurt(new DiskFaults(cluster, disks, Note));
+    }
+
+    private async Task SettleAsync()
+    {
+        await Task.WhenAll(_under);
+        cluster.StartAll();
+        await cluster.AwaitWholeAsync();
+    }
+
+    private Task PauseAsync(ClusterNode node, int forMs)
+    {
         Note(FormattableString.Invariant($"pause {node.Number} for {forMs} ms"));
         _paused[node] = true;
         node.Pause();
@@ -233,7 +268,7 @@ internal sealed class Schedule(TestCluster cluster, string topic, string topicId
     private async Task AllowWritesAsync() =>
         await cluster.SendUntilAsync(
             HttpMethod.Delete,
-            $"{await cluster.FindClusterPathAsync()}/acls?resource_type=TOPIC&resource_name={topic}"
+            $"{await cluster.FindClusterPathAsync()}/acls?resource_type=TOPIC&resource_name={traffic.Http.Topic}"
                 + "&pattern_type=LITERAL&operation=ANY&permission=ANY",
             null,
             HttpStatusCode.OK
@@ -243,7 +278,7 @@ internal sealed class Schedule(TestCluster cluster, string topic, string topicId
         new
         {
             resource_type = "TOPIC",
-            resource_name = topic,
+            resource_name = traffic.Http.Topic,
             pattern_type = "LITERAL",
             principal = "User:ANONYMOUS",
             host = "*",
@@ -253,9 +288,7 @@ internal sealed class Schedule(TestCluster cluster, string topic, string topicId
 
     private async Task WipeAsync(ClusterNode node)
     {
-        await Task.WhenAll(_under);
-        cluster.StartAll();
-        await cluster.AwaitWholeAsync();
+        await SettleAsync();
         Note($"wipe {node.Number}");
         await node.KillAsync();
         node.Wipe();
@@ -316,9 +349,7 @@ internal sealed class Schedule(TestCluster cluster, string topic, string topicId
     /// <summary>Stops all silos one at a time, in random order. Returns the last.</summary>
     private async Task<ClusterNode> StopAllAsync(Random draw)
     {
-        await Task.WhenAll(_under);
-        cluster.StartAll();
-        await cluster.AwaitWholeAsync();
+        await SettleAsync();
         ClusterNode[] nodes = [.. cluster.Nodes];
         draw.Shuffle(nodes);
         foreach (ClusterNode node in nodes)

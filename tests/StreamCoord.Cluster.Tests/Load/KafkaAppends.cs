@@ -47,9 +47,10 @@ internal sealed class KafkaAppends(TestCluster cluster, AppendHistory history, i
             SocketTimeoutMs = 10_000,
             ReconnectBackoffMaxMs = 500,
             TopicMetadataRefreshIntervalMs = 2_000,
+            Debug = "eos",
         };
         using IProducer<Null, byte[]> producer = new ProducerBuilder<Null, byte[]>(config)
-            .SetLogHandler((_, _) => { })
+            .SetLogHandler((_, line) => NoteEpochBump(line.Message))
             .SetErrorHandler((_, error) => history.Fail($"librdkafka: {error.Code}{(error.IsFatal ? ", FATAL" : "")}"))
             .Build();
         using var places = new SemaphoreSlim(InFlightMax, InFlightMax);
@@ -77,6 +78,16 @@ internal sealed class KafkaAppends(TestCluster cluster, AppendHistory history, i
             // Stop sending.
         }
         producer.Flush(FlushLimit);
+    }
+
+    // A new epoch resends the batches in flight with new sequence numbers, which doubles those that were stored. That is rare, so the cause
+    // counts as a failure too. Only a timeout of the client's own is no fault of the server.
+    private void NoteEpochBump(string line)
+    {
+        if (line.Contains("epoch bump", StringComparison.Ordinal) && !line.Contains("timed out", StringComparison.Ordinal))
+        {
+            history.Fail($"librdkafka, FATAL for idempotence: {line}");
+        }
     }
 
     private void Note(DeliveryReport<Null, byte[]> report, string value)

@@ -33,7 +33,6 @@ internal sealed class ClusterNode : IAsyncDisposable
     private volatile string? _kafka;
     private volatile string? _zooKeeper;
     private volatile string? _gateway;
-    private LimitedDisk? _disk;
 
     public ClusterNode(int number, string dataDirectory, SiloPlace place, WallClock clock, string[] options)
     {
@@ -222,25 +221,6 @@ internal sealed class ClusterNode : IAsyncDisposable
                 .Order(StringComparer.Ordinal),
         ];
 
-    /// <summary>
-    /// Mounts a small, empty disk for the stopped node. Reports the problem and returns null if the process lacks permission.
-    /// </summary>
-    public async Task<LimitedDisk?> LimitDiskAsync()
-    {
-        Wipe();
-        return _disk = await LimitedDisk.TryMountAsync(DataDirectory);
-    }
-
-    /// <summary>Removes the small disk and its data. The node must be stopped.</summary>
-    public async Task RemoveDiskAsync()
-    {
-        if (_disk is not null)
-        {
-            await _disk.DisposeAsync();
-            _disk = null;
-        }
-    }
-
     public async ValueTask DisposeAsync()
     {
         _isWanted = false;
@@ -254,7 +234,6 @@ internal sealed class ClusterNode : IAsyncDisposable
             }
             await process.DisposeAsync();
         }
-        await RemoveDiskAsync();
         _stopping.Dispose();
         _turn.Dispose();
     }

@@ -1,0 +1,66 @@
+using System.Net;
+using StreamCoord.Cluster.Tests.Faults;
+using StreamCoord.Cluster.Tests.Load;
+using StreamCoord.Cluster.Tests.Running;
+using StreamCoord.TestSupport;
+
+namespace StreamCoord.Cluster.Tests;
+
+/// <summary>Tests a machine that is restored from a snapshot while the whole cluster is down.</summary>
+[Collection(nameof(OneCluster))]
+public sealed class RollBackTests(SharedCluster shared)
+{
+    [Fact]
+    public Task ARestoredLeader_ThatStartsFirst_LosesNothingAndIsRefilled() =>
+        RunAsync(shared, TestCluster.SelectedStore ?? StoreKind.Quorum);
+
+    /// <summary>Only the last two to stop have every record, and each of them could be the one whose disk was restored.</summary>
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public Task AfterPlannedStops_TwoSilosServe_WithoutTheThird(int missing) =>
+        shared.RunAsync(async cluster =>
+        {
+            foreach (ClusterNode node in cluster.Nodes.Reverse())
+            {
+                await node.TerminateAsync();
+                await (node.Number == 3 ? WriteAsync(cluster, $"without-3-before-{missing}") : Task.CompletedTask);
+            }
+
+            Array.ForEach([.. cluster.Nodes.Where(node => node.Number != missing)], node => node.Start());
+
+            await cluster.SendUntilAsync(HttpMethod.Get, $"/v1/znodes/without-3-before-{missing}", null, HttpStatusCode.OK);
+            await WriteAsync(cluster, $"without-{missing}");
+            cluster.StartAll();
+            await cluster.AwaitWholeAsync();
+        });
+
+    internal static Task RunAsync(SharedCluster shared, StoreKind store) => shared.RunAsync(store, async cluster =>
+        {
+            using Traffic traffic = await Traffic.BeginAsync(cluster, "restored", TestSeed.Next());
+            ClusterNode restored = await cluster.FindLeaderAsync(TestCluster.TreeTopicId, 0);
+            ClusterNode[] others = [.. cluster.Nodes.Where(node => node != restored)];
+            using var snapshot = DiskSnapshot.Take(restored);
+            // A creation also changes the quorum's file.
+            await cluster.CreateTopicAsync("created-after-the-snapshot", 1);
+            await traffic.AwaitProgressAsync();
+            await cluster.KillAllAsync();
+            int loggedBefore = restored.Log.Length;
+
+            snapshot.Restore();
+            restored.Start();
+            others[0].Start();
+            // The two serve alone once Orleans stops waiting for the third, which takes half a minute. Once is enough.
+            await (store == StoreKind.Quorum ? TestCluster.AwaitAnswerAsync(others[0], "/health/ready", "ready") : Task.CompletedTask);
+            others[1].Start();
+
+            await cluster.AwaitWholeAsync();
+            await traffic.AwaitProgressAsync();
+            await traffic.CheckAsync();
+            await traffic.CheckDisksAsync();
+            Assert.Matches("of topic __znodes .* restored from an older copy", restored.Log[loggedBefore..]);
+        });
+
+    private static Task<HttpAnswer> WriteAsync(TestCluster cluster, string name) =>
+        cluster.SendUntilAsync(HttpMethod.Post, $"/v1/znodes/{name}", "", HttpStatusCode.Created, HttpStatusCode.Conflict);
+}
