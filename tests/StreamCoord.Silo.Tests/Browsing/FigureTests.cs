@@ -147,6 +147,8 @@ public sealed class FigureTests(BrowsedServer server) : IClassFixture<BrowsedSer
         await own.InitializeAsync();
         await own.ProduceAsync("sampled", Enumerable.Repeat(new { value = "v" }, 100));
         await own.CommitAsync("reader", "sampled", 40);
+        // A sample waits only briefly for the timestamp at a new position, so it must have been read before.
+        await own.AwaitAsync<TopicSummary>("/v1/topics/sampled", topic => topic.LagSeconds > 0);
         clock.Advance(TimeSpan.FromSeconds(10));
         Series before = await own.AwaitAsync<Series>("/v1/series?topic=sampled", series => series.Values["records_in"].Sum() > 0);
 
