@@ -38,6 +38,7 @@ public sealed class FullDiskTests(SharedCluster shared)
             } while (answer.Status == HttpStatusCode.OK || !await AreAllFullAsync(cluster));
             Assert.Matches(@"Node \d: The disk is full: .*data\d. has \d+ of 128 MiB free", answer.Json.GetProperty("detail").GetString());
             Assert.All(cluster.Nodes, node => Assert.Contains("The disk is nearly full", node.Log, StringComparison.Ordinal));
+            await TestCluster.AwaitAnswerAsync(cluster.Nodes[0], "/v1/overview", "Node 2: The disk is full");
 
             // Another program takes the last byte, before the restart and again before each request.
             await cluster.KillAllAsync();

@@ -40,6 +40,7 @@ public sealed class RollBackTests(SharedCluster shared)
             using Traffic traffic = await Traffic.BeginAsync(cluster, "restored", TestSeed.Next());
             ClusterNode restored = await cluster.FindLeaderAsync(TestCluster.TreeTopicId, 0);
             ClusterNode[] others = [.. cluster.Nodes.Where(node => node != restored)];
+            string pair = await CreateTopicWithTwoReplicasAsync(cluster, restored, others[1]);
             using var snapshot = DiskSnapshot.Take(restored);
             // A creation also changes the quorum's file.
             await cluster.CreateTopicAsync("created-after-the-snapshot", 1);
@@ -51,7 +52,13 @@ public sealed class RollBackTests(SharedCluster shared)
             restored.Start();
             others[0].Start();
             // The two serve alone once Orleans stops waiting for the third, which takes half a minute. Once is enough.
-            await (store == StoreKind.Quorum ? TestCluster.AwaitAnswerAsync(others[0], "/health/ready", "ready") : Task.CompletedTask);
+            if (store == StoreKind.Quorum)
+            {
+                string waiting = $"Node {restored.Number} has restarted, and waits for node {others[1].Number} .* leads 1 partition";
+                await TestCluster.AwaitAnswerAsync(others[0], "/health/ready", "ready");
+                await TestCluster.AwaitAnswerAsync(restored, "/health/problems", waiting);
+                await TestCluster.AwaitAnswerAsync(others[0], "/v1/overview", waiting);
+            }
             others[1].Start();
 
             await cluster.AwaitWholeAsync();
@@ -59,7 +66,20 @@ public sealed class RollBackTests(SharedCluster shared)
             await traffic.CheckAsync();
             await traffic.CheckDisksAsync();
             Assert.Matches("of topic __znodes .* restored from an older copy", restored.Log[loggedBefore..]);
+            await cluster.SendUntilAsync(HttpMethod.Delete, pair, null, HttpStatusCode.NoContent, HttpStatusCode.NotFound);
         });
+
+    // Returns the topic's path.
+    private static async Task<string> CreateTopicWithTwoReplicasAsync(TestCluster cluster, ClusterNode leader, ClusterNode follower)
+    {
+        string topics = $"{await cluster.FindClusterPathAsync()}/topics";
+        string body = $$"""
+            {"topic_name":"pair","replicas_assignments":[{"partition_id":0,"broker_ids":[{{leader.Number}},{{follower.Number}}]}]}
+            """;
+        await cluster.SendUntilAsync(HttpMethod.Post, topics, body, HttpStatusCode.Created, HttpStatusCode.BadRequest);
+        await cluster.SendUntilAsync(HttpMethod.Put, "/v1/topics/pair/records:import", "record", HttpStatusCode.OK);
+        return $"{topics}/pair";
+    }
 
     private static Task<HttpAnswer> WriteAsync(TestCluster cluster, string name) =>
         cluster.SendUntilAsync(HttpMethod.Post, $"/v1/znodes/{name}", "", HttpStatusCode.Created, HttpStatusCode.Conflict);

@@ -30,7 +30,12 @@ public sealed record NodeHealth(
     [property: Id(1)] long? DiskTotalBytes,
     [property: Id(2)] string? DatabaseOutage,
     [property: Id(3)] IReadOnlyList<TransactionAge> Transactions
-);
+)
+{
+    /// <summary>A sentence for each reason why the node refuses records or does not lead. Null from older silos.</summary>
+    [Id(4)]
+    public IReadOnlyList<string>? Problems { get; init; }
+}
 
 /// <summary>How long a transaction has been open.</summary>
 [GenerateSerializer, Immutable, Alias("StreamCoord.TransactionAge")]

@@ -17,6 +17,7 @@ internal sealed class ClusterProblems(HttpContext context, FigureView view)
         Problem[] all =
         [
             .. OfDatabase(),
+            .. OfNodes(),
             .. OfBrokers(),
             .. OfTopics(view.IsOffline, "offline, because the leader is down"),
             .. OfTopics(view.IsUnderReplicated, "under-replicated, because a replica is down or behind"),
@@ -33,6 +34,13 @@ internal sealed class ClusterProblems(HttpContext context, FigureView view)
             .Snapshot.Nodes.Values.Where(node => node.DatabaseOutage is not null && context.AllowsCluster(AclOperation.Describe))
             .Take(1)
             .Select(node => new Problem(new Subject("cluster", ""), node.DatabaseOutage!));
+
+    private IEnumerable<Problem> OfNodes() =>
+        from node in view.Snapshot.Nodes
+        where context.AllowsCluster(AclOperation.Describe)
+        orderby node.Key.Value
+        from problem in node.Value.Problems ?? []
+        select new Problem(new Subject("broker", $"{node.Key}"), problem);
 
     private IEnumerable<Problem> OfBrokers() =>
         from broker in view.ListBrokers()

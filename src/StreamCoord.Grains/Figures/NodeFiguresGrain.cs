@@ -20,7 +20,9 @@ internal sealed class NodeFiguresGrain(
     OffsetsPartitions offsets,
     TransactionPartitions transactions,
     DatabaseOutage outage,
-    TimeProvider time
+    DiskWatch watch,
+    TimeProvider time,
+    ReplicaProblems? replicas = null
 ) : Grain, INodeFiguresGrain
 {
     public const string TypeName = "node-figures";
@@ -43,7 +45,10 @@ internal sealed class NodeFiguresGrain(
                 .Select(pair => new TransactionAge(pair.Key, now.AgeMs(pair.Value.StartedMs))),
         ];
         return new NodeReport(
-            new NodeHealth(disk?.UsableBytes, disk?.TotalBytes, outage.Describe(), open),
+            new NodeHealth(disk?.UsableBytes, disk?.TotalBytes, outage.Describe(), open)
+            {
+                Problems = [.. (replicas?.Describe() ?? []).Prepend(watch.Refusal).OfType<string>()],
+            },
             rates.Current,
             [.. groupTerms.SelectMany(term => term?.Groups ?? []).Select(ReportOf)],
             !groupTerms.Contains(null)

@@ -25,6 +25,9 @@ internal sealed class DiskWatch(LogManager logs, ILogDisk disk, ReplicaContext c
     /// <summary>A silo with a full disk is ready for as long as its reserve lasts: clients need it to read, and to free space.</summary>
     public string? Problem => logs.Space.Level == DiskLevel.Exhausted ? Describe() : null;
 
+    /// <summary>Describes this silo's disk if it is too full for the records of clients; otherwise null.</summary>
+    public string? Refusal => logs.Space.Level >= DiskLevel.Full ? Describe() : null;
+
     /// <summary>
     /// Describes this silo's disk if it is short of space but has no <see cref="Problem"/>, and the full disks of the others.
     /// </summary>

@@ -17,31 +17,13 @@ internal sealed partial class ReplicaProblems(
     // The lines of the last round. Only the rounds use it.
     private IReadOnlyList<string> _logged = [];
 
-    /// <summary>Returns a sentence for each cause.</summary>
-    public IReadOnlyList<string> Describe()
-    {
-        PartitionReplica[] active = [.. replicas.All.Where(replica => !replica.IsIdle && !replica.Row.HasOneCopy)];
-        IEnumerable<string> waiting = active
-            .GroupBy(replica => string.Join(" or ", replica.FindAwaited()))
-            .Where(group => group.Key.Length > 0)
-            .Select(group =>
-                $"Node {replicas.Self} has restarted, and waits for node {group.Key} to compare logs before it leads {Name(group)}. "
-                + "Start that node, with an empty data directory if its disk is lost, or run 'streamcoord cluster elect-unclean'."
-            );
-        IEnumerable<string> contesting = active
-            .Where(replica => replica.IsContesting)
-            .GroupBy(replica => replica.Row.LeaderNode)
-            .Select(group =>
-                $"Node {replicas.Self} does not follow node {group.Key} in {Name(group)}, because that leader lacks committed records "
-                + "that this node has. Run 'streamcoord cluster elect-unclean' to discard them. To keep them, stop the leader first."
-            );
-        return [.. waiting, .. contesting];
-    }
+    /// <summary>Returns a sentence for each cause. It names no topic, because its readers may not be allowed to see them.</summary>
+    public IReadOnlyList<string> Describe() => Describe(Count);
 
     /// <inheritdoc/>
     protected override Task RunRoundAsync(CancellationToken stopping)
     {
-        IReadOnlyList<string> problems = Describe();
+        IReadOnlyList<string> problems = Describe(Name);
         foreach (string problem in problems.Except(_logged))
         {
             LogProblem(logger, problem);
@@ -49,6 +31,29 @@ internal sealed partial class ReplicaProblems(
         _logged = problems;
         return Task.CompletedTask;
     }
+
+    private IReadOnlyList<string> Describe(Func<IEnumerable<PartitionReplica>, string> name)
+    {
+        PartitionReplica[] active = [.. replicas.All.Where(replica => !replica.IsIdle && !replica.Row.HasOneCopy)];
+        IEnumerable<string> waiting = active
+            .GroupBy(replica => string.Join(" or ", replica.FindAwaited()))
+            .Where(group => group.Key.Length > 0)
+            .Select(group =>
+                $"Node {replicas.Self} has restarted, and waits for node {group.Key} to compare logs before it leads {name(group)}. "
+                + "Start that node, with an empty data directory if its disk is lost, or run 'streamcoord cluster elect-unclean'."
+            );
+        IEnumerable<string> contesting = active
+            .Where(replica => replica.IsContesting)
+            .GroupBy(replica => replica.Row.LeaderNode)
+            .Select(group =>
+                $"Node {replicas.Self} does not follow node {group.Key} in {name(group)}, because that leader lacks committed records "
+                + "that this node has. Run 'streamcoord cluster elect-unclean' to discard them. To keep them, stop the leader first."
+            );
+        return [.. waiting, .. contesting];
+    }
+
+    private static string Count(IEnumerable<PartitionReplica> partitions) =>
+        partitions.Count() is var count and > 1 ? $"{count} partitions (see its log)" : "1 partition (see its log)";
 
     private string Name(IEnumerable<PartitionReplica> partitions)
     {
