@@ -64,11 +64,12 @@ public static class LogComparison
 
     private static InSyncChange Withdraw(LogEnd own, LogEnd better, LeaderEpoch epoch, InSyncSet inSync, IReadOnlyList<LogEnd> others)
     {
-        // If the remaining witnesses are offline, the better replica needs this one as its witness, so it stays eligible. It is then sure
-        // to lose that comparison, and the two cannot take turns.
+        // This replica stays eligible in two cases. If the remaining witnesses are offline, the better replica needs it as its witness. If
+        // there are none, it may have the only other copy of the committed records. It must be sure to lose the next comparison, so that
+        // the two cannot take turns.
         ReplicaId[] remaining = [.. inSync.Members.Concat(inSync.Eligible).Except([own.Replica, better.Replica])];
         bool staysWitness =
-            remaining.Length > 0
+            (remaining.Length > 0 || better.CommittedOffset <= own.EndOffset)
             && !others.Any(other => remaining.Contains(other.Replica))
             && inSync.MayLead(better.Replica)
             && (Continues(better, own) || IsNewer(better, own));

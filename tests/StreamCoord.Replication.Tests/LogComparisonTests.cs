@@ -56,6 +56,16 @@ public sealed class LogComparisonTests
     }
 
     [Fact]
+    public void ReplicaThatYields_ToTheOnlyOther_StaysEligible_UnlessItLacksCommittedRecords()
+    {
+        (var log, var pair) = (new FixedLog((1, 10)), new InSyncSet(Ids[..2], 7));
+        LogEnd longer = End(1, epoch: 1, 11);
+
+        Assert.Equal([Ids[0]], Decide(log, pair, [longer])!.Change.Eligible);
+        Assert.Empty(Decide(log, pair, [longer with { CommittedOffset = new Offset(11) }])!.Change.Eligible);
+    }
+
+    [Fact]
     public void NodeWithANewDataDirectory_IsNoWitness_ButAnOfflineOneIs()
     {
         HashSet<ReplicaId> alive = [Ids[0], Ids[1] with { Incarnation = new Incarnation(Guid.NewGuid()) }];
