@@ -1,4 +1,6 @@
 using System.Net;
+using Confluent.Kafka;
+using Confluent.Kafka.Admin;
 using StreamCoord.Cluster.Tests.Faults;
 using StreamCoord.Cluster.Tests.Load;
 using StreamCoord.Cluster.Tests.Running;
@@ -72,13 +74,19 @@ public sealed class RollBackTests(SharedCluster shared)
     // Returns the topic's path.
     private static async Task<string> CreateTopicWithTwoReplicasAsync(TestCluster cluster, ClusterNode leader, ClusterNode follower)
     {
-        string topics = $"{await cluster.FindClusterPathAsync()}/topics";
-        string body = $$"""
-            {"topic_name":"pair","replicas_assignments":[{"partition_id":0,"broker_ids":[{{leader.Number}},{{follower.Number}}]}]}
-            """;
-        await cluster.SendUntilAsync(HttpMethod.Post, topics, body, HttpStatusCode.Created, HttpStatusCode.BadRequest);
+        using IAdminClient admin = new AdminClientBuilder(new AdminClientConfig { BootstrapServers = leader.Kafka })
+            .SetLogHandler((_, _) => { })
+            .Build();
+        await admin.CreateTopicsAsync([
+            new TopicSpecification
+            {
+                Name = "pair",
+                NumPartitions = 1,
+                ReplicasAssignments = new() { [0] = [leader.Number, follower.Number] },
+            },
+        ]);
         await cluster.SendUntilAsync(HttpMethod.Put, "/v1/topics/pair/records:import", "record", HttpStatusCode.OK);
-        return $"{topics}/pair";
+        return $"{await cluster.FindClusterPathAsync()}/topics/pair";
     }
 
     private static Task<HttpAnswer> WriteAsync(TestCluster cluster, string name) =>
