@@ -29,9 +29,11 @@ fail() {
 }
 
 run_project() {
-    local name=$1
+    local name=$1 niceness=3
     shift
-    timeout --kill-after=10 "$project_time_limit" dotnet "tests/$name/bin/Release/net10.0/$name.dll" \
+    # The cluster tests run one after the other and take longest. Their clients also use CPU time for as long as they run.
+    [[ $name == StreamCoord.Cluster.Tests ]] && niceness=0
+    nice -n "$niceness" timeout --kill-after=10 "$project_time_limit" dotnet "tests/$name/bin/Release/net10.0/$name.dll" \
         "$@" -noColor -result-xml "$results/$name.xml" >"$results/$name.log" 2>&1
     echo $? >"$results/$name.exit"
     echo "  $name: $(summary_of "$name")"

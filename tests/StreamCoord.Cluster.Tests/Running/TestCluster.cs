@@ -357,6 +357,9 @@ internal sealed class TestCluster : IAsyncDisposable
             [
                 .. Store.OptionsOf(number),
                 "--StreamCoord:ZNodes:TopicReadable=true",
+                // Each silo still leads one of each. The default of 50 would only make every restart cost more.
+                "--StreamCoord:Groups:OffsetsPartitions=3",
+                "--StreamCoord:Transactions:StatePartitions=3",
                 "--Logging:LogLevel:StreamCoord.Grains.Replicas=Debug",
                 .. _options,
             ]
