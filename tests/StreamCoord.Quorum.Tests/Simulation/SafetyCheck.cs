@@ -52,6 +52,10 @@ internal sealed class SafetyCheck(IReadOnlyList<SimulatedSilo> silos)
             Commit = log.Commit;
             CheckNoneCanWinWithout(new LogEnd(now.Term, Commit));
         }
+        if (silos.FirstOrDefault(silo => silo.Id == raft.Id)?.Saved is { } saved && EndOf(saved) == log.End)
+        {
+            Assert.True(log.Members.SequenceEqual(saved.Members()), "A member uses other members than its log lists.");
+        }
         if (raft.Leader == raft.Id)
         {
             Assert.True(_leaders.TryAdd(raft.Term, raft) || _leaders[raft.Term] == raft, "A term has two leaders.");

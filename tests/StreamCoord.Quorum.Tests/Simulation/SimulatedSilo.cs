@@ -44,6 +44,7 @@ internal sealed class SimulatedSilo(int node, bool hasFile)
     /// <summary>Writes a save and returns whether that succeeded. A write that fails may still reach the disk.</summary>
     public bool TryWrite(Save save, bool fails, Random random)
     {
+        Assert.True(save.Term != Saved.Term || Saved.Vote is null || save.Vote == Saved.Vote, "A member overwrote its vote.");
         if (_file is null)
         {
             Saved = !fails || random.Next(2) == 0 ? Save.Combine([Saved, save]) : Saved;
