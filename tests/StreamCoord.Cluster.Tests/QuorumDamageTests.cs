@@ -110,6 +110,9 @@ public sealed class QuorumDamageTests(SharedCluster shared)
 
             await cluster.KillAllAsync();
             await RecoverTool.RunAsync("--data", current.DataDirectory);
+            // The other two are a majority of the old quorum, and continue it unless they find the recovered one.
+            current.Start();
+            await watch.AwaitAsync(current, "The leadership table is being recovered");
             cluster.StartAll();
             await cluster.AwaitWholeAsync();
         });

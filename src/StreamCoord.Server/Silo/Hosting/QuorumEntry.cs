@@ -113,10 +113,7 @@ internal sealed partial class QuorumEntry : IAsyncDisposable
         {
             await RecoverAsync(without);
         }
-        if (_member?.Failure.IsCompleted == true && await _member.Failure is var failure)
-        {
-            throw new StartRefusedException(failure.Message);
-        }
+        await RefuseIfFailedAsync();
         Hello self = _network.Self;
         switch (StartPlan.Decide(self, _member?.Members ?? [], LastSurvey, _options.Cluster.InitialVoters))
         {
@@ -136,6 +133,15 @@ internal sealed partial class QuorumEntry : IAsyncDisposable
                 break;
         }
         return await TryEnterAsync() ? null : DescribeWait();
+    }
+
+    /// <exception cref="StartRefusedException">The member has stopped because of an error, which another start would not heal.</exception>
+    public async Task RefuseIfFailedAsync()
+    {
+        if (_member?.Failure is { IsCompleted: true } failure)
+        {
+            throw new StartRefusedException((await failure).Message);
+        }
     }
 
     public async ValueTask DisposeAsync()

@@ -74,7 +74,11 @@ internal sealed class SiloResources : IAsyncDisposable
         }
         catch
         {
-            await resources.DisposeAsync();
+            await using (resources)
+            {
+                // A member that has failed also fails the request in flight, but without the cause.
+                await (resources._quorum?.RefuseIfFailedAsync() ?? Task.CompletedTask);
+            }
             throw;
         }
     }
