@@ -1,7 +1,7 @@
 -- Eligible leader replicas (KIP-966) are those that left the in-sync set when it fell below min.insync.replicas. They are valid only while
 -- eligible_version equals the row's version, so an older build invalidates them when it increments the version.
 --
--- This script records a negative version, so older builds can still use the database. See src/StreamCoord.Grains/Storage/Schema.cs.
+-- This script records a negative version, so older builds can still use the database. See src/StreamCoord.Grains/Node/Storage/Schema.cs.
 --
 -- Apply the scripts in numeric order: psql --set ON_ERROR_STOP=1 --file <this file> <database>
 
@@ -22,7 +22,7 @@ CREATE TABLE recovery
     identity     text        NULL
 );
 
--- Each silo's report, as JSON. See src/StreamCoord.Grains/Recovery/RecoveryReport.cs.
+-- Each silo's report, as JSON. See src/StreamCoord.Grains/Node/Recovery/RecoveryReport.cs.
 CREATE TABLE recovery_report
 (
     node_id integer PRIMARY KEY,

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
-using StreamCoord.Grains.Coordinators;
+using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Tests.Replicas;
 
 namespace StreamCoord.Grains.Tests.Coordinators;

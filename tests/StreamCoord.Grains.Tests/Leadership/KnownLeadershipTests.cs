@@ -22,7 +22,7 @@ public sealed class KnownLeadershipTests : IAsyncLifetime
         _database = await _file.OpenAsync();
         _table = new LeadershipTable(_database);
         _known = await KnownLeadership.OpenAsync(_directory.Path);
-        await _table.CreateAsync(InternalTopics.ZNodesId, 0, [new PartitionReplicas([One.Node], [One])]);
+        await _table.CreateAsync(TreePartition.TopicId, 0, [new PartitionReplicas([One.Node], [One])]);
         await _table.CreateAsync(_topic, 0, [new PartitionReplicas([One.Node, Two.Node], [One, Two])]);
     }
 
@@ -81,7 +81,7 @@ public sealed class KnownLeadershipTests : IAsyncLifetime
         await guarded.ReadAllAsync();
         await _table.DeleteAsync(_topic);
         await guarded.ReadAllAsync();
-        Assert.Equal(InternalTopics.ZNodesId, Assert.Single(await _known.ReadAllAsync()).TopicId);
+        Assert.Equal(TreePartition.TopicId, Assert.Single(await _known.ReadAllAsync()).TopicId);
         await ExecuteAsync("DELETE FROM partition_leadership");
 
         await Assert.ThrowsAsync<DatabaseException>(guarded.ReadAllAsync);

@@ -33,7 +33,7 @@ internal sealed class PartitionSilo : IAsyncDisposable
 
     /// <summary>The segment files of user topics.</summary>
     public IReadOnlyList<string> TopicLogs =>
-        [.. Disk.Find(".log").Where(path => !path.Contains(InternalTopics.ZNodesId.ToString(), StringComparison.Ordinal))];
+        [.. Disk.Find(".log").Where(path => !path.Contains(TreePartition.TopicId.ToString(), StringComparison.Ordinal))];
 
     public static async Task<PartitionSilo> StartAsync()
     {

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using StreamCoord.Grains.InternalLogs;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Tests.Leadership;
 using StreamCoord.Log;

@@ -40,7 +40,7 @@ public sealed class NewsBatcherTests : IDisposable
 
     private static LeadershipRow Row(int partition) =>
         new(
-            InternalTopics.ZNodesId,
+            TreePartition.TopicId,
             partition,
             new Assignment([new NodeId(1)], [], []),
             new LeaderEpoch(1),

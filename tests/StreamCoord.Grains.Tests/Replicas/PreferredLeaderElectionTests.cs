@@ -1,4 +1,4 @@
-using StreamCoord.Grains.Replicas;
+using StreamCoord.Grains.Balancing;
 using StreamCoord.Replication;
 
 namespace StreamCoord.Grains.Tests.Replicas;

@@ -10,7 +10,7 @@ public sealed class ReplicationRulesTests
     [Fact]
     public void EverySiloReadsTheTree_AndNoOtherTopic()
     {
-        Assert.True(ReplicationRules.Make(LogConfig.Default, Row(InternalTopics.ZNodesId), isInternal: true).IsReadEverywhere);
+        Assert.True(ReplicationRules.Make(LogConfig.Default, Row(TreePartition.TopicId), isInternal: true).IsReadEverywhere);
         Assert.False(ReplicationRules.Make(LogConfig.Default, Row(TopicId.NewId()), isInternal: false).IsReadEverywhere);
     }
 

@@ -1,3 +1,4 @@
+using StreamCoord.Grains.Placement;
 using StreamCoord.Replication;
 
 namespace StreamCoord.Grains.Tests.Topics;
@@ -68,7 +69,7 @@ public sealed class DrainPlanTests
     [Fact]
     public void Tree_LeavesANode_WhenThatIsGone()
     {
-        LeadershipRow tree = Row(0, 1, 2, 3, 4) with { TopicId = InternalTopics.ZNodesId };
+        LeadershipRow tree = Row(0, 1, 2, 3, 4) with { TopicId = TreePartition.TopicId };
 
         Assert.Empty(DrainPlan.Make([tree], new NodeId(1), Placed(Alive))!);
         Assert.Equal(0, DrainPlan.CountLeft([tree], new NodeId(1), Alive));

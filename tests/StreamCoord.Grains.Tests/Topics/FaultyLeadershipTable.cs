@@ -6,7 +6,7 @@ namespace StreamCoord.Grains.Tests.Topics;
 internal sealed class FaultyLeadershipTable(LeadershipTable table, FaultPlan faults) : ILeadershipTable
 {
     public Task CreateAsync(TopicId topicId, int firstPartition, IReadOnlyList<PartitionReplicas> partitions) =>
-        topicId == InternalTopics.ZNodesId
+        topicId == TreePartition.TopicId
             ? table.CreateAsync(topicId, firstPartition, partitions)
             : faults.RunAsync(() => table.CreateAsync(topicId, firstPartition, partitions));
 

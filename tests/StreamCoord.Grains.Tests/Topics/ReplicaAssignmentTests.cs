@@ -1,3 +1,4 @@
+using StreamCoord.Grains.Placement;
 using StreamCoord.TestSupport;
 
 namespace StreamCoord.Grains.Tests.Topics;

@@ -73,7 +73,7 @@ public sealed class TopicSilo : IAsyncDisposable
     public async Task AssertNothingIsLeftAsync()
     {
         Assert.Empty(await TopicCatalogue.ListAsync(Grains));
-        Assert.Equal(0, await CountAsync($"partition_leadership WHERE topic_id <> '{InternalTopics.ZNodesId}'"));
+        Assert.Equal(0, await CountAsync($"partition_leadership WHERE topic_id <> '{TreePartition.TopicId}'"));
         foreach (string parent in new[] { TopicPaths.Topics, TopicPaths.Configs, TopicPaths.Records, TopicPaths.Deletions })
         {
             Assert.Empty(await ChildrenAsync(parent));

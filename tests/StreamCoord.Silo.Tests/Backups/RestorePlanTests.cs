@@ -1,7 +1,7 @@
 using System.Text;
 using StreamCoord.Grains.Backups;
 using StreamCoord.Grains.Leadership;
-using StreamCoord.Grains.Topics;
+using StreamCoord.Grains.Placement;
 using StreamCoord.Replication;
 
 namespace StreamCoord.Silo.Tests.Backups;

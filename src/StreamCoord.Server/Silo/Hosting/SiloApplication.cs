@@ -15,6 +15,7 @@ using StreamCoord.Grains.Embedding;
 using StreamCoord.Grains.Events;
 using StreamCoord.Grains.Figures;
 using StreamCoord.Grains.Groups;
+using StreamCoord.Grains.Health;
 using StreamCoord.Grains.Partitions;
 using StreamCoord.Grains.SchemaStore;
 using StreamCoord.Grains.Topics;

@@ -1,0 +1,177 @@
+using Microsoft.Extensions.Logging;
+using StreamCoord.Brokers;
+using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.Startup;
+using StreamCoord.ZNodes;
+
+namespace StreamCoord.Grains.Brokers;
+
+/// <summary>
+/// The registered brokers, kept current by a watch. Excludes brokers that cluster membership has declared dead, which happens before their
+/// sessions expire. One per silo; thread-safe.
+/// </summary>
+/// <remarks>If this silo has a gateway that knows its listen address, the silo is listed even before it registers.</remarks>
+internal sealed partial class BrokerDirectory : IBrokers, ILifecycleParticipant<ISiloLifecycle>, IDisposable
+{
+    /// <summary>The only work item: every change triggers a full refresh.</summary>
+    private const string Everything = BrokerPaths.Ids;
+
+    private readonly MetadataStart _start;
+    private readonly ServiceTree _tree;
+    private readonly ZNodeDamage _damage = new();
+    private readonly IClusterNodes _nodes;
+    private readonly NodeId _self;
+    private readonly Lazy<LiveBroker?> _own;
+    private readonly ILogger<BrokerDirectory> _logger;
+    private readonly WorkQueue<string> _changed;
+    private readonly SemaphoreSlim _turn = new(1);
+
+    // Guards _registered (the last read of the tree) and writes to _view (the snapshot that readers use without locking).
+    private readonly Lock _gate = new();
+    private Registered _registered = new([], null);
+    private volatile View? _view;
+
+    public BrokerDirectory(
+        MetadataWatch watch,
+        MetadataStart start,
+        ServiceTree tree,
+        IClusterNodes nodes,
+        Lazy<IEnumerable<IBroker>> own,
+        TimeProvider time,
+        ILogger<BrokerDirectory> logger
+    )
+    {
+        (_start, _tree, _nodes, _self, _logger) = (start, tree, nodes, nodes.Self, logger);
+        _own = new Lazy<LiveBroker?>(() =>
+            own
+                .Value.Select(broker => new LiveBroker(broker.NodeId, broker.Host, broker.Port, broker.Rack, null)
+                {
+                    Addresses = broker.Addresses,
+                })
+                .FirstOrDefault()
+        );
+        _changed = new WorkQueue<string>(_ => RefreshAsync(), time, logger);
+        watch.Changed += OnChanged;
+        watch.Interrupted += () => _changed.Add(Everything);
+        nodes.Changed += () => Show(null);
+    }
+
+    /// <inheritdoc/>
+    public IReadOnlyList<LiveBroker> Alive => Current.Alive;
+
+    /// <inheritdoc/>
+    public NodeId? Controller => Current.Controller;
+
+    private View Current => _view ?? Show(null);
+
+    /// <inheritdoc/>
+    public LiveBroker? Find(NodeId node) => Current.ByNode.GetValueOrDefault(node);
+
+    /// <inheritdoc/>
+    public void Participate(ISiloLifecycle lifecycle) => lifecycle.StartInBackground(nameof(BrokerDirectory), LoadAsync, _changed.Dispose);
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        _changed.Dispose();
+        _turn.Dispose();
+    }
+
+    private void OnChanged(WatchEvent change)
+    {
+        if (change.Path == BrokerPaths.Controller || change.Path.StartsWith(BrokerPaths.Ids, StringComparison.Ordinal))
+        {
+            _changed.Add(Everything);
+        }
+    }
+
+    private async Task LoadAsync()
+    {
+        try
+        {
+            await _start.Done;
+            _changed.Add(Everything);
+        }
+#pragma warning disable CA1031 // Silo startup fails with the same exception and reports it.
+        catch (Exception failure)
+#pragma warning restore CA1031
+        {
+            LogNotLoaded(_logger, failure.Message);
+        }
+    }
+
+    // Refreshes are serialized so that an older read never replaces a newer one.
+    private async Task RefreshAsync()
+    {
+        await _turn.WaitAsync();
+        try
+        {
+            List<LiveBroker> brokers = [];
+            foreach (string child in await _tree.ListAsync(BrokerPaths.Ids))
+            {
+                if (await ReadAsync($"{BrokerPaths.Ids}/{child}", data => BrokerNode.TryRead(child, data)) is { } broker)
+                {
+                    brokers.Add(broker);
+                }
+            }
+            Show(new Registered(brokers, await ReadAsync(BrokerPaths.Controller, data => ControllerNode.TryRead(data))));
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
+
+    private async Task<T?> ReadAsync<T>(string path, Func<ReadOnlyMemory<byte>, T?> read)
+    {
+        ZNodeReply node = await _tree.RequestAsync(ZNodeCaller.Service, new GetDataOperation(path));
+        T? value = read(node.Data ?? default);
+        if (node.IsOk && value is null && _damage.IsNew(path, node.Stat!.Value.Mzxid))
+        {
+            LogDamaged(_logger, path);
+        }
+        return value;
+    }
+
+    private View Show(Registered? registered)
+    {
+        lock (_gate)
+        {
+            _registered = registered ?? _registered;
+            return _view = View.Of(_registered, [.. _nodes.Alive.Select(replica => replica.Node)], _self, _own.Value);
+        }
+    }
+
+    [LoggerMessage(
+        2553,
+        LogLevel.Warning,
+        "The znode {Path} is not a valid broker registration and is ignored. A znode super user can delete it."
+    )]
+    private static partial void LogDamaged(ILogger logger, string path);
+
+    [LoggerMessage(2552, LogLevel.Warning, "The brokers could not be read from the znode tree: {Reason}")]
+    private static partial void LogNotLoaded(ILogger logger, string reason);
+
+    /// <summary>The brokers and the controller registered in the tree.</summary>
+    private sealed record Registered(IReadOnlyList<LiveBroker> Brokers, NodeId? Controller);
+
+    private sealed record View(IReadOnlyList<LiveBroker> Alive, IReadOnlyDictionary<NodeId, LiveBroker> ByNode, NodeId? Controller)
+    {
+        public static View Of(Registered registered, HashSet<NodeId> nodes, NodeId self, LiveBroker? own)
+        {
+            Dictionary<NodeId, LiveBroker> alive = registered
+                .Brokers.Where(broker => nodes.Contains(broker.NodeId))
+                .ToDictionary(broker => broker.NodeId);
+            if (own is not null)
+            {
+                // A registration left by a previous run of this silo may be stale.
+                alive[self] = own with { HttpAddress = alive.GetValueOrDefault(self)?.HttpAddress };
+            }
+            return new View(
+                [.. alive.Values.OrderBy(broker => broker.NodeId.Value)],
+                alive,
+                registered.Controller is { } controller && alive.ContainsKey(controller) ? controller : null
+            );
+        }
+    }
+}

@@ -1,0 +1,97 @@
+using Microsoft.Extensions.Logging;
+using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.Leadership;
+using StreamCoord.ZNodes;
+
+namespace StreamCoord.Grains.Brokers;
+
+/// <summary>Signals when the base znodes exist. One per silo; thread-safe.</summary>
+internal sealed partial class MetadataStart(IClusterNodes nodes, LeadershipCache rows, TimeProvider time, ILogger<MetadataStart> logger)
+{
+    /// <summary>
+    /// How long a starting silo waits for the others. Longer than it takes to declare dead the silos that were killed along with it.
+    /// </summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>How often an unchanged reason for waiting is logged again.</summary>
+    private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(30);
+
+    /// <summary>Long enough for silos that start together to find each other.</summary>
+    private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(3);
+
+    /// <summary>What was logged last, and when. Guarded by a lock on <see cref="_done"/>.</summary>
+    private (string? Reason, long At) _logged;
+
+    private readonly TaskCompletionSource _done = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Completes when the base znodes exist; fails if they cannot be created.</summary>
+    public Task Done => _done.Task;
+
+    /// <summary>A message naming the silos that startup is waiting for, or null if there are none.</summary>
+    public string? Awaited => _done.Task.IsCompleted ? null : TreeQuorum.FindMissing(rows.Find(TreePartition.TopicId, 0), nodes.Alive);
+
+    /// <summary>
+    /// Retries an idempotent operation. In a cluster, failures may be transient: the tree's log has too few in-sync replicas until other
+    /// silos start, or has just lost its leader. A standalone silo, or one whose replica of the tree is corrupt, does not retry.
+    /// </summary>
+    public async Task RetryAsync(Func<Task> attempt, CancellationToken stop)
+    {
+        long since = time.GetTimestamp();
+        while (true)
+        {
+            try
+            {
+                await attempt();
+                return;
+            }
+            catch (Exception failure) when (nodes is not LoneNode && MayHeal(failure) && time.GetElapsedTime(since) < Patience)
+            {
+                Log(failure.Message);
+                await Task.Delay(RetryDelay, time, stop);
+            }
+        }
+    }
+
+    /// <summary>Logs which silos startup is waiting for, until the base znodes exist.</summary>
+    public async Task ReportAsync(CancellationToken stop)
+    {
+        using var timer = new PeriodicTimer(ReportInterval, time);
+        while (!_done.Task.IsCompleted && await timer.WaitForNextTickAsync(stop))
+        {
+            if (Awaited is { } awaited)
+            {
+                Log(awaited);
+            }
+        }
+    }
+
+    public void Complete() => _done.TrySetResult();
+
+    public void Fail(Exception reason)
+    {
+        _done.TrySetException(reason);
+        // Marks the exception as observed, in case the task is never awaited.
+        _ = _done.Task.Exception;
+    }
+
+    private void Log(string reason)
+    {
+        lock (_done)
+        {
+            if (reason == _logged.Reason && time.GetElapsedTime(_logged.At) < LogInterval)
+            {
+                return;
+            }
+            _logged = (reason, time.GetTimestamp());
+        }
+        LogWaits(logger, reason);
+    }
+
+    private static bool MayHeal(Exception failure) =>
+        failure is not CoordinationUnavailableException { IsLasting: true } and (OrleansException or TimeoutException);
+
+    [LoggerMessage(2551, LogLevel.Information, "The znode tree cannot be served yet. {Reason}")]
+    private static partial void LogWaits(ILogger logger, string reason);
+}

@@ -1,0 +1,109 @@
+using System.Collections.Concurrent;
+using StreamCoord.Grains.Leadership;
+using StreamCoord.Grains.Replicas;
+using StreamCoord.Partitions;
+using StreamCoord.Transactions;
+
+namespace StreamCoord.Grains.Partitions;
+
+/// <summary>
+/// Looks up this silo's leader replicas, and the leaders of other partitions, by topic name. Partition grains populate it when they are
+/// called.
+/// </summary>
+internal sealed class LocalPartitions(IGrainFactory grains, LeadershipCache rows, LeaderAppends appends) : ILocalPartitions, ICopyProgress
+{
+    private readonly ConcurrentDictionary<TopicPartition, PartitionReplica> _replicas = new();
+    private readonly ConcurrentDictionary<string, TopicId> _topics = new();
+
+    /// <summary>Registers a local replica. Lookups return it only while it is the leader.</summary>
+    public void Add(TopicPartition partition, PartitionReplica replica) => _replicas[partition] = replica;
+
+    /// <summary>Records a topic's id; null if the topic does not exist.</summary>
+    public void Learn(string topic, TopicId? topicId)
+    {
+        if (topicId is { } known)
+        {
+            _topics[topic] = known;
+        }
+        else
+        {
+            _topics.TryRemove(topic, out _);
+        }
+    }
+
+    /// <inheritdoc/>
+    public PartitionLeader? FindLeader(TopicPartition partition) =>
+        _topics.TryGetValue(partition.Topic, out TopicId topicId) && rows.Find(topicId, partition.Partition) is { } row
+            ? new PartitionLeader(row.LeaderNode ?? row.InSync.Members[0].Node, row.LeaderEpoch)
+            : null;
+
+    // Returns null if the log needs a new epoch, which the grain claims.
+    public Task<AppendReply>? TryAppend(TopicPartition partition, AppendRequest request) =>
+        Find(partition) is { Log.NeedsEpoch: false } replica
+            ? PartitionFailures.GuardAsync(partition, () => appends.AppendAsync(partition, replica, request), AppendReply.Refused)
+            : null;
+
+    /// <inheritdoc/>
+    public ValueTask<TransactionReply> AdmitAsync(
+        TopicPartition partition,
+        string transactionalId,
+        ReadOnlyMemory<byte> batch,
+        bool enters
+    ) =>
+        Find(partition) is { } replica
+            ? TransactionInquiry.AdmitAsync(replica.Log.Transactions, grains, transactionalId, batch, partition, enters)
+            : new(new TransactionReply(ErrorCode.NotLeaderOrFollower, $"This node is not the leader of {partition}."));
+
+    /// <inheritdoc/>
+    public Task<FetchReply>? TryFetch(TopicPartition partition, Offset from, int maxBytes, IsolationLevel isolation) =>
+        TryFetch(partition, from, maxBytes, int.MaxValue, isolation);
+
+    /// <inheritdoc/>
+    public Task<FetchReply>? TryFetch(TopicPartition partition, Offset from, int maxBytes, int batchBytesMax, IsolationLevel isolation) =>
+        FindReadable(partition) is { } replica
+            ? PartitionFailures.GuardAsync(
+                partition,
+                () => replica.Log.ReadAsync(from, maxBytes, isolation, batchBytesMax),
+                PartitionFailures.RefuseFetch
+            )
+            : null;
+
+    public FetchReply? TryLocate(TopicPartition partition, Offset from, int maxBytes, IsolationLevel isolation) =>
+        FindReadable(partition)?.Log.TryLocate(from, maxBytes, isolation);
+
+    /// <inheritdoc/>
+    public PartitionRange? TryGetRange(TopicPartition partition)
+    {
+        if (FindReadable(partition)?.Log is not { } log)
+        {
+            return null;
+        }
+        // The offsets advance concurrently. Reading them in this order keeps each at or below the next.
+        (Offset start, Offset stable) = (log.StartOffset, log.LastStableOffset);
+        return new PartitionRange(start, stable, log.HighWatermark, log.Epoch);
+    }
+
+    /// <inheritdoc/>
+    public Task? TryWait(TopicPartition partition, Offset above, IsolationLevel isolation, CancellationToken cancellationToken) =>
+        FindReadable(partition)?.Log.WaitForRecordsAsync(above, isolation, cancellationToken);
+
+    /// <inheritdoc/>
+    public IReadOnlyList<CopyEnd> FindInSync(TopicPartition partition)
+    {
+        List<CopyEnd> found = [];
+        if (Find(partition) is { Row.HasOneCopy: false } replica)
+        {
+            replica.UnderGate(leader => found.AddRange(leader.InSyncPeers.Select(peer => new CopyEnd(peer.Node, peer.AcknowledgedOffset))));
+        }
+        return found;
+    }
+
+    /// <inheritdoc/>
+    public void SendReaders(TopicPartition partition, NodeId node) => Find(partition)?.UnderGate(leader => leader.ReadFrom(node));
+
+    private PartitionReplica? Find(TopicPartition partition) =>
+        _replicas.TryGetValue(partition, out PartitionReplica? replica) && replica.IsLeading ? replica : null;
+
+    private PartitionReplica? FindReadable(TopicPartition partition) =>
+        Find(partition) is { } replica && replica.CheckRead() is null ? replica : null;
+}

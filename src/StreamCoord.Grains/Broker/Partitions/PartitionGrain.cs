@@ -1,0 +1,448 @@
+using System.Data.Common;
+using Orleans.Concurrency;
+using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.Coordinators;
+using StreamCoord.Grains.Leadership;
+using StreamCoord.Grains.Replicas;
+using StreamCoord.Grains.Topics;
+using StreamCoord.Log;
+using StreamCoord.Log.Epochs;
+using StreamCoord.Log.Storage;
+using StreamCoord.Partitions;
+using StreamCoord.Topics;
+
+namespace StreamCoord.Grains.Partitions;
+
+/// <summary>
+/// Routes calls for one partition to the local replica if it is the leader, and otherwise to the leader's silo. Contains no record logic.
+/// </summary>
+/// <remarks>
+/// Reentrant, so that an append does not wait for the previous append's flush. Interleaved calls share <c>_topicId</c> and <c>_replica</c>,
+/// which can change across any await. Duplicate activations are harmless: leadership belongs to the silo's <see cref="PartitionReplica"/>
+/// and is granted by the leadership table.
+/// </remarks>
+[Reentrant, SiloLocalPlacement, GrainType(IPartitionGrain.GrainType)]
+internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain
+{
+    private TopicPartition _partition;
+    private PartitionReplica? _replica;
+    private TopicId? _topicId;
+
+    /// <summary>The part of the grain key that names the partition.</summary>
+    protected virtual string PartitionKey => this.GetPrimaryKeyString();
+
+    /// <summary>Whether calls may be forwarded to another silo.</summary>
+    protected virtual bool PassesOn => true;
+
+    /// <inheritdoc/>
+    public override Task OnActivateAsync(CancellationToken cancellationToken)
+    {
+        string key = PartitionKey;
+        _partition = TopicPartition.TryParse(key, out TopicPartition partition) ? partition : new TopicPartition(key, -1);
+        return LoadTopicAsync();
+    }
+
+    /// <inheritdoc/>
+    public Task<AppendReply> Append(AppendRequest request) =>
+        RunAsync(
+            LeadAsync,
+            replica => parts.Appends.AppendAsync(_partition, replica, request),
+            leader => leader.Append(request),
+            AppendReply.Refused
+        );
+
+    /// <inheritdoc/>
+    public async Task<TermReply> BeginTerm()
+    {
+        Access access = await LeadAsync(isNewTerm: true);
+        return access.Replica is null
+            ? new TermReply(access.Error, access.Message, LeaderEpoch.Unknown, Offset.None)
+            : new TermReply(ErrorCode.None, null, access.Epoch, access.EndOffset);
+    }
+
+    /// <inheritdoc/>
+    public Task<FetchReply> Fetch(FetchRequest request) =>
+        RunAsync(
+            ServeAsync,
+            async replica =>
+            {
+                PartitionLog log = replica.Log;
+                if (request.MaxWaitMs > 0 && request.From >= log.ReadableEnd(request.Isolation) && request.From <= log.HighWatermark)
+                {
+                    await WaitForRecordsAsync(log, request);
+                    if (parts.Replicas.HandingOver.IsCancellationRequested)
+                    {
+                        return PartitionFailures.RefuseFetch(
+                            ErrorCode.NotLeaderOrFollower,
+                            $"{_partition} has no new records, and node {parts.Replicas.Self} is stopping. Refresh metadata and retry."
+                        );
+                    }
+                }
+                return await log.ReadAsync(
+                    request.From,
+                    request.MaxBytes,
+                    request.Isolation,
+                    request.BatchBytesMax == 0 ? int.MaxValue : request.BatchBytesMax
+                );
+            },
+            leader => leader.Fetch(request),
+            PartitionFailures.RefuseFetch
+        );
+
+    /// <inheritdoc/>
+    public Task<OffsetReply> FindOffset(long timestampMs, IsolationLevel isolation = IsolationLevel.ReadUncommitted) =>
+        RunAsync(
+            ServeAsync,
+            replica => replica.Log.FindOffsetAsync(timestampMs, isolation),
+            leader => leader.FindOffset(timestampMs, isolation),
+            (error, message) => new OffsetReply(error, message, Offset.None, -1, LeaderEpoch.Unknown)
+        );
+
+    /// <inheritdoc/>
+    public Task<MarkerReply> WriteMarker(ProducerMarker marker) =>
+        FindMarked() is { } marked
+            ? marked.WriteMarkerAsync(_partition.Partition, marker)
+            : RunAsync(
+                LeadAsync,
+                async replica =>
+                {
+                    AppendReply reply = replica.CheckAppend(RequiredAcks.All) is var (error, message)
+                        ? AppendReply.Refused(error, message)
+                        : await replica.Log.AppendMarkerAsync(marker);
+                    return new MarkerReply(reply.Error, reply.Message);
+                },
+                leader => leader.WriteMarker(marker),
+                (error, message) => new MarkerReply(error, message)
+            );
+
+    /// <inheritdoc/>
+    public Task<DeleteRecordsReply> DeleteRecords(Offset before) =>
+        RunAsync(
+            ServeAsync,
+            async replica =>
+            {
+                if (replica.IsInternal || await parts.Topics.HoldsSchemasAsync(_partition.Topic, replica.TopicId))
+                {
+                    return new DeleteRecordsReply(
+                        replica.IsInternal ? ErrorCode.InvalidTopicException : ErrorCode.PolicyViolation,
+                        $"'{_partition.Topic}' is an internal topic: clients cannot delete its records.",
+                        Offset.None
+                    );
+                }
+                Offset start = replica.Log.StartOffset;
+                DeleteRecordsReply reply = await replica.Log.DeleteRecordsAsync(before);
+                if (reply.LogStartOffset > start)
+                {
+                    parts.Events?.RecordsDeleted(_partition, start, reply.LogStartOffset);
+                }
+                return reply;
+            },
+            leader => leader.DeleteRecords(before),
+            (error, message) => new DeleteRecordsReply(error, message, Offset.None)
+        );
+
+    /// <inheritdoc/>
+    public Task<EpochEndReply> FindEpochEnd(LeaderEpoch epoch, LeaderEpoch currentEpoch) =>
+        RunAsync(
+            ServeAsync,
+            async replica =>
+            {
+                PartitionLog log = replica.Log;
+                if (CheckEpoch(log, currentEpoch) is { } refusal)
+                {
+                    return refusal;
+                }
+                EpochStart end = await log.FindEpochEndAsync(epoch);
+                return new EpochEndReply(ErrorCode.None, null, end.Epoch, end.StartOffset);
+            },
+            leader => leader.FindEpochEnd(epoch, currentEpoch),
+            RefuseEpochEnd
+        );
+
+    /// <inheritdoc/>
+    public Task<ProducersReply> DescribeProducers() =>
+        RunAsync(
+            ServeAsync,
+            async replica => new ProducersReply(ErrorCode.None, null, await replica.Log.ReadProducersAsync()),
+            leader => leader.DescribeProducers(),
+            (error, message) => new ProducersReply(error, message, [])
+        );
+
+    /// <inheritdoc/>
+    public Task<PartitionDescription> Describe() =>
+        RunAsync(
+            ServeAsync,
+            async replica =>
+            {
+                PartitionLog log = replica.Log;
+                (long sizeBytes, int segmentCount) = await log.MeasureAsync();
+                return new PartitionDescription(
+                    ErrorCode.None,
+                    null,
+                    log.Epoch,
+                    log.StartOffset,
+                    log.HighWatermark,
+                    log.EndOffset,
+                    sizeBytes,
+                    segmentCount
+                );
+            },
+            leader => leader.Describe(),
+            (error, message) => new PartitionDescription(error, message, LeaderEpoch.Unknown, Offset.None, Offset.None, Offset.None, 0, 0)
+        );
+
+    /// <inheritdoc/>
+    public Task<VerifyReply> Verify() =>
+        RunAsync(
+            ServeAsync,
+            replica => replica.Log.VerifyAsync(),
+            leader => leader.Verify(),
+            (error, message) => new VerifyReply(error, message, 0, 0, [])
+        );
+
+    /// <inheritdoc/>
+    public Task Maintain() =>
+        RunAsync(
+            ServeAsync,
+            async replica =>
+            {
+                await replica.Log.MaintainAsync();
+                return true;
+            },
+            async leader =>
+            {
+                await leader.Maintain();
+                return true;
+            },
+            (_, _) => false
+        );
+
+    /// <inheritdoc/>
+    public Task Reconfigure() => LoadTopicAsync();
+
+    /// <inheritdoc/>
+    public async Task Remove(TopicId topicId)
+    {
+        if (topicId == _topicId)
+        {
+            (_topicId, _replica) = (null, null);
+            DelayDeactivation(TimeSpan.Zero);
+        }
+        await parts.Replicas.DeleteEverywhereAsync(topicId, _partition.Partition);
+    }
+
+    // After a disk failure, the leader has no epoch to compare until it claims the next one.
+    private EpochEndReply? CheckEpoch(PartitionLog log, LeaderEpoch currentEpoch)
+    {
+        LeaderEpoch serving = log.Epoch;
+        return serving == LeaderEpoch.Unknown || currentEpoch == LeaderEpoch.Unknown || currentEpoch == serving ? null
+            : currentEpoch < serving
+                ? RefuseEpochEnd(
+                    ErrorCode.FencedLeaderEpoch,
+                    $"{_partition} has leader epoch {serving}, which is newer than {currentEpoch}. Refresh metadata and retry."
+                )
+            : RefuseEpochEnd(
+                ErrorCode.UnknownLeaderEpoch,
+                $"{_partition} has leader epoch {serving}; epoch {currentEpoch} is not yet known on this node."
+            );
+    }
+
+    private static EpochEndReply RefuseEpochEnd(ErrorCode error, string message) => new(error, message, LeaderEpoch.Unknown, Offset.None);
+
+    private IMarkedTopic? FindMarked() =>
+        parts.MarkedTopics.FirstOrDefault(topic => topic.TopicName == _partition.Topic && _replica is { IsLeading: true });
+
+    private async Task LoadTopicAsync()
+    {
+        (_topicId, _replica) = (null, null);
+
+        // The topic's grain may be on a silo of a version that does not have this internal topic.
+        Task<TopicReply> asked = parts.InternalTopics.Describe(_partition.Topic) is { } own
+            ? Task.FromResult(TopicReply.Done(own))
+            : parts.Lookups.DescribeAsync(_partition.Topic, GrainFactory.GetGrain<ITopicGrain>(_partition.Topic).Describe);
+        if (await FindCachedAsync(asked) is { } heard)
+        {
+            await AdoptAsync(heard);
+            return;
+        }
+        TopicReply reply = await asked;
+        parts.Locals.Learn(_partition.Topic, reply.Topic?.TopicId);
+        if (reply.Topic is { } topic && _partition.Partition >= 0 && _partition.Partition < topic.Partitions.Count)
+        {
+            await AdoptAsync(topic.TopicId);
+            _replica?.Configure(LogConfig.From(_replica.IsInternal ? topic.Configs : parts.Settings.Current.Complete(topic.Configs)));
+        }
+    }
+
+    // Falls back to the cached topic id if the topic grain is unreachable (its silo failed, or the tree has no leader), so that leadership
+    // does not depend on the tree. This is safe: the replica picks up its config separately, and a deleted topic has no row.
+    private async Task<TopicId?> FindCachedAsync(Task<TopicReply> asked)
+    {
+        try
+        {
+            await asked.WaitAsync(HeardTopics.Patience, parts.Time);
+            return null;
+        }
+        catch (Exception failure) when (failure is OrleansException or TimeoutException)
+        {
+            return
+                parts.Names.Value?.FindId(_partition.Topic) is { } topicId
+                && await parts.Replicas.FindRowAsync(topicId, _partition.Partition) is not null
+                ? topicId
+                : null;
+        }
+    }
+
+    private async Task AdoptAsync(TopicId topicId)
+    {
+        _replica = await FindReplicaAsync(topicId);
+        _topicId = topicId;
+        // Keep existing partitions active. Activations for unknown partitions are collected when idle.
+        DelayDeactivation(Timeout.InfiniteTimeSpan);
+    }
+
+    // Registers the replica for lookup by topic name now, because it can become the leader without a call to this grain.
+    private async Task<PartitionReplica?> FindReplicaAsync(TopicId topicId)
+    {
+        PartitionReplica? replica = await parts.Replicas.FindAsync(topicId, _partition.Partition);
+        if (replica is not null)
+        {
+            parts.Locals.Add(_partition, replica);
+        }
+        return replica;
+    }
+
+    // The single place that converts expected failures to error replies.
+    private async Task<T> RunAsync<T>(
+        Func<ValueTask<Access>> enter,
+        Func<PartitionReplica, Task<T>> action,
+        Func<IPartitionGrain, Task<T>> passOn,
+        Func<ErrorCode, string, T> refuse
+    )
+    {
+        Access access = await enter();
+        if (access.Replica is { } replica)
+        {
+            return await PartitionFailures.GuardAsync(_partition, () => action(replica), refuse);
+        }
+        if (access.Leader is not { } leader || !PassesOn)
+        {
+            return refuse(access.Error, access.Message);
+        }
+        try
+        {
+            return await passOn(GrainFactory.GetGrain<ILedPartitionGrain>(NodeKey.Of(leader, _partition.ToString())));
+        }
+        catch (Exception failure) when (failure is OrleansException or TimeoutException)
+        {
+            return refuse(
+                ErrorCode.NotLeaderOrFollower,
+                $"Node {leader}, which leads {_partition}, could not be reached: {failure.Message}"
+            );
+        }
+    }
+
+    // For reads: a leader that cannot start a new epoch because its disk is full still serves them.
+    private async ValueTask<Access> ServeAsync()
+    {
+        Access access = _replica is { IsLeading: true } leading ? Access.To(leading) : await LeadAsync();
+        return access.Replica?.CheckRead() is var (error, message) ? Access.Refused(error, message) : access;
+    }
+
+    private ValueTask<Access> LeadAsync() =>
+        _replica is { IsLeading: true, Log.NeedsEpoch: false } leading ? new(Access.To(leading)) : LeadAsync(isNewTerm: false);
+
+    private async ValueTask<Access> LeadAsync(bool isNewTerm)
+    {
+        if (_topicId is null || _replica is { IsRemoved: true })
+        {
+            await LoadTopicAsync();
+        }
+        if (_topicId is not { } topicId)
+        {
+            return Access.Refused(
+                ErrorCode.UnknownTopicOrPartition,
+                $"There is no partition {_partition.Partition} of a topic '{_partition.Topic}'."
+            );
+        }
+        try
+        {
+            _replica ??= await FindReplicaAsync(topicId);
+            return _replica is { MayLead: true } replica ? await LeadAsync(replica, isNewTerm) : await FindLeaderAsync(topicId);
+        }
+        catch (IOException exception)
+        {
+            return Access.Refused(ErrorCode.KafkaStorageError, DiskErrors.Describe(exception));
+        }
+        catch (DbException exception)
+        {
+            return Access.Refused(
+                ErrorCode.KafkaStorageError,
+                $"The leadership table cannot be written: {exception.Message}. Retry when it is available."
+            );
+        }
+        catch (LeadershipRefusedException exception)
+        {
+            return Access.Refused(ErrorCode.NotLeaderOrFollower, exception.Message);
+        }
+    }
+
+    private async Task<Access> LeadAsync(PartitionReplica replica, bool isNewTerm)
+    {
+        (LeaderEpoch epoch, Offset end) = await replica.LeadAsync(isNewTerm);
+        parts.Locals.Add(_partition, replica);
+        return Access.To(replica) with { Epoch = epoch, EndOffset = end };
+    }
+
+    private async Task<Access> FindLeaderAsync(TopicId topicId)
+    {
+        LeadershipRow? row = await parts.Replicas.FindRowAsync(topicId, _partition.Partition);
+        if (row is null)
+        {
+            _topicId = null;
+        }
+        NodeId? leader = row?.LeaderNode ?? row?.InSync.Members[0].Node;
+        return new Access(
+            null,
+            leader == parts.Replicas.Self ? null : leader,
+            ErrorCode.NotLeaderOrFollower,
+            $"{_partition} is led by node {leader?.ToString() ?? "none"}, and this is node {parts.Replicas.Self}. "
+                + $"Refresh metadata and retry."
+        );
+    }
+
+    private async Task WaitForRecordsAsync(PartitionLog log, FetchRequest request)
+    {
+        using var timeout = new CancellationTokenSource(
+            TimeSpan.FromMilliseconds(Math.Min(request.MaxWaitMs, FetchRequest.MaxWaitMsLimit)),
+            parts.Time
+        );
+        // Cancel the wait at shutdown, because the silo waits for running grain calls.
+        using CancellationTokenRegistration stopping = parts.Replicas.HandingOver.UnsafeRegister(
+            source => ((CancellationTokenSource)source!).Cancel(),
+            timeout
+        );
+        try
+        {
+            await log.WaitForRecordsAsync(request.From, request.Isolation, timeout.Token);
+        }
+        catch (OperationCanceledException)
+        {
+            // No records arrived, so the reply is empty.
+        }
+    }
+
+    /// <summary>The routing result: the local leader replica, the remote leader, or an error.</summary>
+    private readonly record struct Access(PartitionReplica? Replica, NodeId? Leader, ErrorCode Error, string Message)
+    {
+        /// <summary>The leader epoch, if it was started for this call.</summary>
+        public LeaderEpoch Epoch { get; init; }
+
+        /// <summary>The log end offset at the start of that epoch.</summary>
+        public Offset EndOffset { get; init; }
+
+        public static Access To(PartitionReplica replica) => new(replica, null, ErrorCode.None, "");
+
+        public static Access Refused(ErrorCode error, string message) => new(null, null, error, message);
+    }
+}

@@ -1,0 +1,65 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+using StreamCoord.Grains.Embedding;
+using StreamCoord.Grains.Leadership;
+using StreamCoord.Grains.Partitions.Fencing;
+using StreamCoord.Grains.Replicas;
+using StreamCoord.Log;
+using StreamCoord.Log.Storage;
+using StreamCoord.Partitions;
+using StreamCoord.Topics;
+
+namespace StreamCoord.Grains.Partitions;
+
+/// <summary>Registers the services that partition grains need.</summary>
+public static class PartitionHosting
+{
+    /// <summary>
+    /// Registers this silo's logs, stored under <paramref name="dataDirectory"/>, and their maintenance. The caller binds
+    /// <see cref="LogOptions"/>. A previously registered file system replaces the physical one.
+    /// </summary>
+    public static IServiceCollection AddPartitions(this IServiceCollection services, string dataDirectory) =>
+        services.AddPartitions(dataDirectory, collectsWhenIdle: true);
+
+    /// <summary>Adds the logs, and optionally a full garbage collection whenever all of them have become idle.</summary>
+    public static IServiceCollection AddPartitions(this IServiceCollection services, string dataDirectory, bool collectsWhenIdle)
+    {
+        services.AddSingleton<IValidateOptions<LogOptions>, LogOptionsValidator>();
+        services.TryAddSingleton<ILogDisk, PhysicalDisk>();
+        services.TryAddSingleton(TimeProvider.System);
+        services.AddSingleton(provider => new LogManager(
+            provider.GetRequiredService<ILogDisk>(),
+            dataDirectory,
+            provider.GetRequiredService<IOptions<LogOptions>>().Value,
+            provider.GetRequiredService<TimeProvider>(),
+            provider.GetRequiredService<ILogger<LogManager>>(),
+            collectsWhenIdle ? GiveMemoryBack : null,
+            TreePartition.TopicId
+        )
+        {
+            WriterFailed = provider.GetService<CallbackGuard>()?.Failed,
+            FindTopicName = provider.GetRequiredService<TopicLabels>().FindName,
+        });
+        services.AddSingleton<ILogDirectory>(provider => provider.GetRequiredService<LogManager>());
+        // Resolved lazily: the topic cache depends on the tree, which depends on the logs.
+        services.AddSingleton(provider => new Lazy<ITopicNames?>(provider.GetService<ITopicNames>));
+        services.AddSingleton<TopicLabels>();
+        services.AddSingleton<FenceHolders>();
+        services.AddSingleton<LeaderAppends>();
+        services.AddSingleton<LocalPartitions>();
+        services.AddSingleton<TopicLookups>();
+        services.AddSingleton<PartitionServices>();
+        services.AddSingleton<ILocalPartitions>(provider => provider.GetRequiredService<LocalPartitions>());
+        services.AddSingleton<ICopyProgress>(provider => provider.GetRequiredService<LocalPartitions>());
+        services.AddSingleton<ILocalFollowers, LocalFollowers>();
+        services.AddSingleton<IHostedService, PartitionMaintenance>();
+        return services;
+    }
+
+    // An idle silo allocates too little to trigger a collection, so earlier garbage would stay in memory: about 70 MB after writing to
+    // 10,000 partitions.
+    private static void GiveMemoryBack() => GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+}

@@ -1,0 +1,112 @@
+using Microsoft.Extensions.Logging;
+using StreamCoord.Grains.Brokers;
+using StreamCoord.Grains.InternalLogs;
+using StreamCoord.Grains.Replicas;
+using StreamCoord.Log;
+using StreamCoord.Topics;
+using StreamCoord.ZNodes;
+
+namespace StreamCoord.Grains.Topics;
+
+/// <summary>
+/// User overrides of the segment and compaction configs of internal topics. Configs that the service's data depends on cannot be changed.
+/// One per silo; thread-safe.
+/// </summary>
+internal sealed class InternalTopicConfigs : ILifecycleParticipant<ISiloLifecycle>, IDisposable
+{
+    /// <summary>The parent znode of the overrides.</summary>
+    public const string Root = TopicPaths.ConfigRoot + "/internal_topics";
+
+    private const int AttemptsMax = 10;
+
+    private readonly ReplicaRegistry _replicas;
+    private readonly ConfigFolder _folder;
+
+    public InternalTopicConfigs(InternalTopics topics, ReplicaRegistry replicas, TreeFollowing parts, ILogger<InternalTopicConfigs> logger)
+    {
+        (Topics, _replicas) = (topics, replicas);
+        _folder = new ConfigFolder(Root, AclEntry.ReadOnly, Check, parts, logger);
+        _folder.Changed += Adopt;
+    }
+
+    /// <summary>The topics.</summary>
+    public InternalTopics Topics { get; }
+
+    /// <summary>Applies the changes atomically. Durable on completion.</summary>
+    public async Task<TopicReply> AlterAsync(string topic, IReadOnlyList<ConfigChange> changes, bool validateOnly)
+    {
+        if (topic == IZNodeTreeGrain.TreeName || Topics.Find(topic) is null)
+        {
+            return TopicReply.Refused(
+                ErrorCode.InvalidTopicException,
+                $"'{topic}' is an internal topic that can only be configured through silo options."
+            );
+        }
+        try
+        {
+            return await WriteAsync(topic, changes, validateOnly);
+        }
+        catch (TreeRefusedException failure)
+        {
+            return TopicReply.Refused(
+                ErrorCode.KafkaStorageError,
+                $"The configuration could not be stored in the znode tree: {failure.Message} Try again."
+            );
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Participate(ISiloLifecycle lifecycle) => _folder.Participate(lifecycle, nameof(InternalTopicConfigs));
+
+    /// <inheritdoc/>
+    public void Dispose() => _folder.Dispose();
+
+    private async Task<TopicReply> WriteAsync(string topic, IReadOnlyList<ConfigChange> changes, bool validateOnly)
+    {
+        for (int attempt = 1; attempt <= AttemptsMax; attempt++)
+        {
+            (IReadOnlyDictionary<string, string> present, int version) = await _folder.ReadAsync(topic);
+            if ((TopicRules.TryChange(present, changes, out Dictionary<string, string> changed) ?? Refuse(changed)) is { } refusal)
+            {
+                return refusal;
+            }
+            if (validateOnly || (changed.Count == 0 && version < 0) || await _folder.TryWriteAsync(topic, changed, version))
+            {
+                return TopicReply.Done(Topics.Describe(topic));
+            }
+        }
+        return TopicReply.Refused(
+            ErrorCode.RequestTimedOut,
+            $"The configuration of topic '{topic}' is being changed concurrently. Try again."
+        );
+    }
+
+    private static string? Check(IReadOnlyDictionary<string, string> configs) =>
+        TopicConfigs.Check(configs)
+        ?? (
+            configs.Keys.FirstOrDefault(name => !TopicConfigs.Find(name)!.IsForInternalTopics) is { } illegal
+                ? $"'{illegal}' cannot be set for an internal topic. Allowed configs: "
+                    + string.Join(
+                        ", ",
+                        TopicConfigs.All.Where(definition => definition.IsForInternalTopics).Select(definition => definition.Name)
+                    )
+                    + "."
+                : null
+        );
+
+    private static TopicReply? Refuse(IReadOnlyDictionary<string, string> configs) =>
+        Check(configs) is { } problem ? TopicReply.Refused(ErrorCode.InvalidConfig, problem) : null;
+
+    private void Adopt(string topic)
+    {
+        Topics.Configure(topic, _folder.Find(topic));
+        if (Topics.Describe(topic) is { } described)
+        {
+            var config = LogConfig.From(described.Configs);
+            foreach (PartitionReplica replica in _replicas.All.Where(replica => replica.TopicId == described.TopicId))
+            {
+                replica.Configure(config);
+            }
+        }
+    }
+}

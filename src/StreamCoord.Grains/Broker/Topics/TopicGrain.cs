@@ -1,0 +1,649 @@
+using System.Data.Common;
+using Microsoft.Extensions.Logging;
+using Orleans.Concurrency;
+using StreamCoord.Events;
+using StreamCoord.Grains.Brokers;
+using StreamCoord.Grains.Leadership;
+using StreamCoord.Grains.Storage;
+using StreamCoord.Partitions;
+using StreamCoord.Replication;
+using StreamCoord.Topics;
+using StreamCoord.ZNodes;
+
+namespace StreamCoord.Grains.Topics;
+
+/// <summary>
+/// Owns a topic's leadership rows and znodes; users can also write its config znode. Reentrant, so that <see cref="Describe"/> always
+/// responds immediately from memory. Changes run one at a time.
+/// </summary>
+/// <remarks>
+/// No transaction spans the tree and the table, so each change is ordered to be resumable after a crash.
+/// <para>Creation writes the znodes atomically, then the rows. The topic exists once the znodes do, and activation creates any missing
+/// rows.</para>
+/// <para>Deletion writes a request znode, removes the partitions and rows, then atomically removes the znodes and the request. While the
+/// request exists, the next change, a timer in the next activation or the controller resumes the deletion.</para>
+/// <para>A failed write deactivates the grain, because its state may then differ from the tree.</para>
+/// </remarks>
+[Reentrant, GrainType("topic")]
+internal sealed partial class TopicGrain(
+    TopicStore store,
+    TopicPlaces places,
+    ReplicaMoves moves,
+    BrokerSettingsInForce settings,
+    InternalTopicConfigs internalTopics,
+    MetadataStart start,
+    ILogger<TopicGrain> logger,
+    IEventLog? events = null
+) : Grain, ITopicGrain, ITopicKeeperGrain
+{
+    /// <summary>The maximum number of concurrent calls to partitions.</summary>
+    private const int PartitionCallsMax = 64;
+
+    private const int ConfigureAttemptsMax = 10;
+
+    private static readonly TimeSpan DeletionRetry = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan SettleRetry = TimeSpan.FromSeconds(1);
+
+    /// <summary>The topic as stored in the tree, or null.</summary>
+    private StoredTopic? _stored;
+
+    /// <summary>The topic, or null when there is none or its creation or deletion is not finished.</summary>
+    private TopicDescription? _topic;
+
+    /// <summary>The zxid of the last config change sent to the partitions. They also read the config on activation.</summary>
+    private Zxid _toldConfig;
+
+    /// <summary>The zxid of the last invalid configuration that was logged.</summary>
+    private Zxid _reportedConfig;
+
+    /// <summary>Completes when all changes queued so far have finished.</summary>
+    private Task _newestChange = Task.CompletedTask;
+
+    /// <summary>True after a change has failed; the grain is then deactivating.</summary>
+    private bool _hasFailed;
+
+    /// <summary>The retry timer; set while the topic's leadership rows cannot be read or created.</summary>
+    private IGrainTimer? _settling;
+
+    /// <summary>The leadership change count that <see cref="_topic"/> reflects.</summary>
+    private long _seenChanges;
+
+    private string Name => this.GetPrimaryKeyString();
+
+    private bool IsBeingDeleted => _stored is { IsBeingDeleted: true };
+
+    public override async Task OnActivateAsync(CancellationToken cancellationToken)
+    {
+        if (TopicName.IsInternal(Name))
+        {
+            _topic = internalTopics.Topics.Describe(Name);
+            return;
+        }
+        if (TopicName.Check(Name) is not null)
+        {
+            return;
+        }
+        await start.Done;
+        if (places.LiveNodes.Count > 1)
+        {
+            // The activation before this one may have written through another silo.
+            await store.SyncAsync();
+        }
+        _stored = await store.ReadAsync(Name);
+        if (IsBeingDeleted)
+        {
+            this.RegisterGrainTimer(RetryDeletionAsync, new GrainTimerCreationOptions(TimeSpan.Zero, DeletionRetry) { Interleave = true });
+        }
+        else if (_stored is not null)
+        {
+            await AdoptConfigAsync();
+            await TrySettleAsync();
+        }
+    }
+
+    public Task<TopicReply> Describe()
+    {
+        if (_topic is not null)
+        {
+            return Task.FromResult(WithDefaults(TopicReply.Done(Refresh(_topic))));
+        }
+        // An activation for an unknown topic is left to idle collection. Deactivating here would forward in-flight requests from one
+        // activation to the next, and a deleted and recreated topic would reject them.
+        return Task.FromResult(
+            TopicName.Check(Name) is { } problem ? TopicReply.Refused(ErrorCode.InvalidTopicException, problem) : Unknown()
+        );
+    }
+
+    public Task<TopicReply> DescribeOrCreate()
+    {
+        if (_topic is not null || !settings.AutoCreate)
+        {
+            return Describe();
+        }
+        var defaults = new CreateTopicRequest(null, null, new Dictionary<string, string>(), ValidateOnly: false);
+        return ChangeAsync(async () => WithDefaults(_topic is null ? await CreateAsync(defaults) : TopicReply.Done(_topic)));
+    }
+
+    public Task<TopicReply> Create(CreateTopicRequest request)
+    {
+        return ChangeAsync(async () =>
+            _topic is null
+                ? await CreateAsync(request)
+                : TopicReply.Refused(ErrorCode.TopicAlreadyExists, $"Topic '{Name}' exists already.")
+        );
+    }
+
+    public Task<TopicReply> SetPartitionCount(
+        int partitionCount,
+        bool validateOnly,
+        IReadOnlyList<IReadOnlyList<NodeId>>? assignments = null
+    )
+    {
+        return ChangeExistingAsync(async topic =>
+        {
+            if (
+                (
+                    TopicRules.CheckAtRest(Refresh(topic))
+                    ?? TopicRules.CheckGrowth(topic.Partitions.Count, partitionCount)
+                    ?? CheckPlaces(topic, partitionCount, assignments)
+                ) is
+                { } refusal
+            )
+            {
+                return refusal;
+            }
+            if (await store.HoldsSchemasAsync(Name, topic.TopicId))
+            {
+                return TopicReply.Refused(ErrorCode.PolicyViolation, SchemaTopicRules.RefuseGrowth(Name));
+            }
+            IReadOnlyList<Assignment> all = Extend(topic, partitionCount, assignments);
+            if (validateOnly)
+            {
+                return TopicReply.Done(Imagine(topic.TopicId, [.. all.Select(assignment => assignment.Replicas)], topic.Configs));
+            }
+            ZNodeReply grown = await store.GrowAsync(Name, _stored!, all);
+            if (!grown.IsOk)
+            {
+                return TopicRules.TooLarge(Name, partitionCount);
+            }
+            _stored = _stored! with { Assignments = all, Version = grown.Stat!.Value.Version };
+            _topic = await SettleAsync();
+            events?.TopicChanged("Added partitions to", topic, _topic);
+            return TopicReply.Done(_topic);
+        });
+    }
+
+    public Task<TopicReply> MoveReplicas(int partition, IReadOnlyList<NodeId>? target, bool keepsFactor) =>
+        MoveAsync(target is null ? "Cancelled a reassignment of" : "Reassigned a partition of", partition, topic =>
+            moves.MoveAsync(topic, partition, target, keepsFactor)
+        );
+
+    public Task<TopicReply> ElectPreferredLeader(int partition) =>
+        MoveAsync("Elected a preferred leader of", partition, topic => moves.ElectPreferredAsync(topic, partition));
+
+    public Task<TopicReply> AlterConfigs(IReadOnlyList<ConfigChange> changes, bool validateOnly)
+    {
+        return TopicName.IsInternal(Name)
+            ? AlterInternalAsync(changes, validateOnly)
+            : ChangeExistingAsync(async topic =>
+            {
+                for (int attempt = 1; ; attempt++)
+                {
+                    if (TopicRules.TryChange(_stored!.Configs, changes, out Dictionary<string, string> configs) is { } refusal)
+                    {
+                        return refusal;
+                    }
+                    if (
+                        SchemaTopicRules.CheckConfigs(Name, _stored.Configs, configs) is { } problem
+                        && await store.HoldsSchemasAsync(Name, topic.TopicId)
+                    )
+                    {
+                        return TopicReply.Refused(ErrorCode.PolicyViolation, problem);
+                    }
+                    if (validateOnly)
+                    {
+                        return TopicReply.Done(topic with { Configs = configs });
+                    }
+                    ZNodeReply written = await store.ConfigureAsync(Name, _stored, configs);
+                    if (written.IsOk)
+                    {
+                        var config = new WrittenConfig(configs, null, written.Results![0].Stat!.Value.Version, written.Zxid);
+                        _stored = _stored with { Configs = configs, Written = config };
+                        events?.TopicChanged("Configured", topic, topic with { Configs = configs });
+                        await NotifyPartitionsAsync();
+                        return TopicReply.Done(_topic);
+                    }
+                    // The znode was changed concurrently, so apply the changes to its new contents.
+                    if (attempt == ConfigureAttemptsMax || !await RereadAsync())
+                    {
+                        return TopicReply.Refused(
+                            ErrorCode.RequestTimedOut,
+                            $"The configuration of topic '{Name}' is being changed concurrently. Try again."
+                        );
+                    }
+                }
+            });
+    }
+
+    public Task<TopicReply> Delete() =>
+        ChangeExistingAsync(async topic =>
+            await store.HoldsSchemasAsync(Name, topic.TopicId)
+                ? TopicReply.Refused(ErrorCode.PolicyViolation, SchemaTopicRules.RefuseDeletion(Name))
+                : await DeleteAsync(topic)
+        );
+
+    public Task<TopicReply> FollowConfig(Zxid written)
+    {
+        return ChangeAsync(async () =>
+        {
+            if (_topic is not null && written > _toldConfig && await RereadAsync())
+            {
+                await NotifyPartitionsAsync();
+            }
+            return TopicReply.Done(_topic);
+        });
+    }
+
+    public Task<TopicReply> FinishDeletion()
+    {
+        return ChangeAsync(async () =>
+        {
+            _stored = await store.ReadAsync(Name);
+            if (_stored is null)
+            {
+                _topic = null;
+                await store.DropRequestAsync(Name);
+            }
+            else if (!IsBeingDeleted && await store.HoldsSchemasAsync(Name, _stored.TopicId))
+            {
+                LogRefusedDeletion(logger, TopicPaths.Deletion(Name), SchemaTopicRules.RefuseDeletion(Name));
+                await store.DropRequestAsync(Name);
+            }
+            return IsBeingDeleted ? await DeleteAsync(null) : TopicReply.Done(_topic);
+        });
+    }
+
+    public Task<TopicReply> Publish(ControllerTerm term, int partition)
+    {
+        return ChangeExistingAsync(async topic =>
+        {
+            IReadOnlyList<LeadershipRow> rows = await places.ReadAsync(topic.TopicId);
+            await new Publication(store).WriteAsync(Name, rows, term, partition);
+            await ShowMovesAsync([.. rows.Select(row => row.Assignment)]);
+            return TopicReply.Done(topic);
+        });
+    }
+
+    // Tools read replica assignments from the topic znode. If this write conflicts with another, the next row change corrects the znode.
+    private async Task ShowMovesAsync(IReadOnlyList<Assignment> assignments)
+    {
+        if (
+            _stored is { } stored
+            && assignments.Count == stored.PartitionCount
+            && !assignments.Zip(stored.Assignments).All(pair => pair.First.IsSameAs(pair.Second))
+        )
+        {
+            ZNodeReply shown = await store.AssignAsync(Name, stored, assignments);
+            _stored = shown.IsOk ? stored with { Assignments = assignments, Version = shown.Stat!.Value.Version } : stored;
+        }
+    }
+
+    private async Task<TopicReply> AlterInternalAsync(IReadOnlyList<ConfigChange> changes, bool validateOnly)
+    {
+        TopicDescription? before = internalTopics.Topics.Describe(Name);
+        TopicReply reply = await internalTopics.AlterAsync(Name, changes, validateOnly);
+        if (reply.Error == ErrorCode.None && !validateOnly)
+        {
+            events?.TopicChanged("Configured", before, reply.Topic);
+        }
+        return reply;
+    }
+
+    private async Task<TopicReply> MoveAsync(string action, int partition, Func<TopicId, Task<TopicReply?>> move)
+    {
+        if (_topic is not { } topic || partition < 0 || partition >= topic.Partitions.Count)
+        {
+            return Unknown();
+        }
+        try
+        {
+            topic = Refresh(topic);
+            if (await move(topic.TopicId) is { } refusal)
+            {
+                return refusal;
+            }
+            TopicDescription moved = Refresh(_topic ?? topic);
+            events?.PartitionChanged(action, partition, topic, moved);
+            return TopicReply.Done(moved);
+        }
+        catch (DbException failure)
+        {
+            return TopicReply.Refused(ErrorCode.KafkaStorageError, $"The leadership table could not be read or written: {failure.Message}");
+        }
+    }
+
+    private Task<TopicReply> ChangeExistingAsync(Func<TopicDescription, Task<TopicReply>> change) =>
+        ChangeAsync(async () => _topic is null ? Unknown() : await change(_topic));
+
+    /// <summary>Runs a change after all earlier ones, first completing any unfinished deletion.</summary>
+    private async Task<TopicReply> ChangeAsync(Func<Task<TopicReply>> change)
+    {
+        if (TopicRules.CheckName(Name) is { } refusal)
+        {
+            DeactivateOnIdle();
+            return refusal;
+        }
+        Task before = _newestChange;
+        var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _newestChange = done.Task;
+        await before;
+        try
+        {
+            if (_hasFailed)
+            {
+                // The in-memory state may be stale. Also, grains notified of the change would call back into this deactivating grain, which
+                // accepts no calls while one of its changes is running.
+                return TopicReply.Refused(ErrorCode.KafkaStorageError, $"The previous change to topic '{Name}' failed. Try again.");
+            }
+            await FinishDeletionAsync();
+            return await change();
+        }
+        catch (Exception failure)
+        {
+            _hasFailed = true;
+            DeactivateOnIdle();
+            LogFailedChange(logger, failure, Name);
+            return failure is DbException or TreeRefusedException or CoordinationUnavailableException
+                ? TopicReply.Refused(
+                    ErrorCode.KafkaStorageError,
+                    $"The znode tree or the leadership table failed while changing topic '{Name}': "
+                        + $"{failure.Message} Check the disk and the quorum or database, and retry."
+                )
+                : TopicReply.Refused(
+                    ErrorCode.UnknownServerError,
+                    $"A change to topic '{Name}' failed and may be partly applied. Check the silo log and retry."
+                );
+        }
+        finally
+        {
+            done.SetResult();
+        }
+    }
+
+    private async Task<TopicReply> CreateAsync(CreateTopicRequest request)
+    {
+        int partitionCount = request.Assignments?.Count ?? request.PartitionCount ?? settings.Partitions;
+        short replicationFactor = request.ReplicationFactor ?? settings.ReplicationFactor;
+        if (
+            (
+                request.Assignments is { } byHand
+                    ? TopicRules.CheckAssigned(byHand, places.LiveNodes, byHand is [var first, ..] ? first.Count : 0, request.Configs)
+                    : TopicRules.CheckNew(partitionCount, replicationFactor, places.RegisteredNodes.Count, request.Configs)
+            ) is
+            { } refusal
+        )
+        {
+            return refusal;
+        }
+        Dictionary<string, string> configs = TopicConfigs.Clean(request.Configs);
+        var topicId = TopicId.NewId();
+        IReadOnlyList<IReadOnlyList<NodeId>> assignment = request.Assignments
+            ?? places.Assign(topicId, 0, partitionCount, replicationFactor);
+        if (request.ValidateOnly)
+        {
+            return await store.FindNameAsync(Name) is { } taken
+                ? Collides(taken)
+                : TopicReply.Done(Imagine(new TopicId(Guid.Empty), assignment, configs));
+        }
+        // During a database outage, the znodes would be committed without the leadership rows that they need.
+        if (await places.FindOutageAsync() is { } outage)
+        {
+            return TopicReply.Refused(
+                ErrorCode.RequestTimedOut,
+                $"Topic '{Name}' was not created, because the quorum or database is unavailable: {outage} Retry when it is available."
+            );
+        }
+        ZNodeReply created = await store.CreateAsync(Name, topicId, assignment, configs);
+        if (created.Error == ZNodeError.NodeExists)
+        {
+            return Collides(await store.FindNameAsync(Name) ?? Name);
+        }
+        if (!created.IsOk)
+        {
+            return TopicRules.TooLarge(Name, partitionCount);
+        }
+        _stored = await store.ReadAsync(Name);
+        _toldConfig = created.Zxid;
+        events?.TopicChanged("Created", null, Imagine(topicId, assignment, configs));
+        _topic = await SettleAsync();
+        return TopicReply.Done(_topic);
+    }
+
+    private TopicReply Collides(string taken)
+    {
+        return taken == Name
+            ? TopicReply.Refused(ErrorCode.TopicAlreadyExists, $"Topic '{Name}' exists already.")
+            : TopicReply.Refused(
+                ErrorCode.InvalidTopicException,
+                $"'{Name}' collides with the topic '{taken}': '.' and '_' are equivalent in metric names. Choose another name."
+            );
+    }
+
+    /// <summary>Creates the topic's missing leadership rows and returns its description.</summary>
+    private async Task<TopicDescription> SettleAsync()
+    {
+        await places.SettleAsync(_stored!);
+        return Show(_stored!);
+    }
+
+    // Describe the topic even if its rows cannot be created, so that clients can still use other topics.
+    private async Task TrySettleAsync()
+    {
+        try
+        {
+            _topic = await SettleAsync();
+        }
+        catch (Exception failure) when (failure is DbException or DatabaseException or TimeoutException)
+        {
+            LogUnsettled(logger, Name, failure.Message);
+            _topic = Show(_stored!);
+            _settling ??= this.RegisterGrainTimer(
+                SettleLaterAsync,
+                new GrainTimerCreationOptions(SettleRetry, SettleRetry) { Interleave = true }
+            );
+        }
+    }
+
+    private async Task SettleLaterAsync()
+    {
+        if (_stored is null || IsBeingDeleted || await places.FindOutageAsync() is null)
+        {
+            _settling?.Dispose();
+            _settling = null;
+            await ChangeExistingAsync(async _ => TopicReply.Done(_topic = await SettleAsync()));
+        }
+    }
+
+    // Internal topics, which are not stored in the tree, do not inherit broker defaults.
+    private TopicReply WithDefaults(TopicReply reply) =>
+        reply.Topic is { } topic
+            ? reply with
+            {
+                EffectiveConfigs = _stored is null ? topic.Configs : settings.Current.Complete(topic.Configs),
+            }
+            : reply;
+
+    private TopicDescription Refresh(TopicDescription topic)
+    {
+        if (
+            places.ChangesOf(topic.TopicId) == _seenChanges
+            && (_stored is not null || topic.Configs == internalTopics.Topics.Find(topic.TopicId)!.Configs)
+        )
+        {
+            return topic;
+        }
+        _seenChanges = places.ChangesOf(topic.TopicId);
+        return _topic = _stored is { } stored ? Show(stored) : internalTopics.Topics.Describe(Name)!;
+    }
+
+    private TopicDescription Show(StoredTopic stored)
+    {
+        _seenChanges = places.ChangesOf(stored.TopicId);
+        return new TopicDescription(Name, stored.TopicId, places.Describe(stored), stored.ReplicationFactor, stored.Configs);
+    }
+
+    private TopicReply? CheckPlaces(TopicDescription topic, int partitionCount, IReadOnlyList<IReadOnlyList<NodeId>>? assignments)
+    {
+        int added = partitionCount - topic.Partitions.Count;
+        return assignments is null ? TopicRules.CheckNodes(topic.ReplicationFactor, places.RegisteredNodes.Count)
+            : assignments.Count != added
+                ? TopicReply.Refused(
+                    ErrorCode.InvalidReplicaAssignment,
+                    $"The request adds {added} partitions but assigns replicas for {assignments.Count}."
+                )
+            : TopicRules.CheckAssignments(assignments, places.LiveNodes, topic.ReplicationFactor);
+    }
+
+    private IReadOnlyList<Assignment> Extend(TopicDescription topic, int partitionCount, IReadOnlyList<IReadOnlyList<NodeId>>? assignments)
+    {
+        int added = partitionCount - topic.Partitions.Count;
+        return
+        [
+            .. _stored!.Assignments,
+            .. (assignments ?? places.Assign(topic.TopicId, topic.Partitions.Count, added, topic.ReplicationFactor)).Select(Assignment.Of),
+        ];
+    }
+
+    /// <summary>Builds the description for a validate-only request.</summary>
+    private TopicDescription Imagine(
+        TopicId topicId,
+        IReadOnlyList<IReadOnlyList<NodeId>> assignment,
+        IReadOnlyDictionary<string, string> configs
+    )
+    {
+        PartitionAssignment[] assignments =
+        [
+            .. assignment.Select((assigned, i) => new PartitionAssignment(i, assigned[0], assigned, assigned)),
+        ];
+        return new TopicDescription(Name, topicId, assignments, (short)assignment[0].Count, configs);
+    }
+
+    /// <summary>
+    /// Reloads the topic's znodes and applies their configuration. Returns false if the topic is deleted or being deleted.
+    /// </summary>
+    private async Task<bool> RereadAsync()
+    {
+        StoredTopic? stored = await store.ReadAsync(Name);
+        if (stored is null or { IsBeingDeleted: true })
+        {
+            return false;
+        }
+        _stored = stored;
+        await AdoptConfigAsync();
+        return true;
+    }
+
+    /// <summary>Applies the contents of the config znode. An invalid configuration is ignored entirely.</summary>
+    private async Task AdoptConfigAsync()
+    {
+        WrittenConfig written = _stored!.Written;
+        if (written.Configs is not { } configs)
+        {
+            if (written.Zxid > _reportedConfig || written.Zxid == Zxid.Zero)
+            {
+                _reportedConfig = written.Zxid;
+                LogIllegalConfig(logger, TopicPaths.Config(Name), Name, written.Problem!);
+            }
+        }
+        else if (!AreSame(configs, _stored.Configs) && (await store.AdoptAsync(Name, written)).IsOk)
+        {
+            // If the znode has changed again, the watch reports it.
+            _stored = _stored with { Configs = configs };
+        }
+    }
+
+    private static bool AreSame(IReadOnlyDictionary<string, string> left, IReadOnlyDictionary<string, string> right) =>
+        left.Count == right.Count && left.All(pair => right.GetValueOrDefault(pair.Key) == pair.Value);
+
+    private async Task NotifyPartitionsAsync()
+    {
+        StoredTopic stored = _stored!;
+        TopicDescription topic = _topic! with { Configs = stored.Configs };
+        _topic = topic;
+        _toldConfig = stored.Written.Zxid;
+        try
+        {
+            await ForEachPartitionAsync(topic.Partitions.Count, partition => partition.Reconfigure());
+        }
+        catch (Exception failure)
+        {
+            // The configuration is durable; a partition that missed it reads it when it is activated next.
+            LogFailedReconfiguration(logger, failure, Name);
+        }
+    }
+
+    private async Task<TopicReply> DeleteAsync(TopicDescription? audited)
+    {
+        await store.BeginDeletionAsync(Name);
+        if (audited is not null)
+        {
+            events?.TopicChanged("Deleted", audited, null);
+        }
+        _stored = _stored! with { IsBeingDeleted = true };
+        _topic = null;
+        await FinishDeletionAsync();
+        return TopicReply.Done(null);
+    }
+
+    private async Task FinishDeletionAsync()
+    {
+        if (IsBeingDeleted)
+        {
+            StoredTopic stored = _stored!;
+            await ForEachPartitionAsync(stored.PartitionCount, partition => partition.Remove(stored.TopicId));
+            await places.DeleteAsync(stored.TopicId);
+            await store.DeleteAsync(Name);
+            _stored = null;
+        }
+    }
+
+    private async Task RetryDeletionAsync()
+    {
+        await ChangeAsync(() => Task.FromResult(TopicReply.Done(null)));
+        if (_stored is null)
+        {
+            DeactivateOnIdle();
+        }
+    }
+
+    private async Task ForEachPartitionAsync(int partitionCount, Func<IPartitionGrain, Task> call)
+    {
+        foreach (int[] partitions in Enumerable.Range(0, partitionCount).Chunk(PartitionCallsMax))
+        {
+            await Task.WhenAll(
+                partitions.Select(i => call(GrainFactory.GetGrain<IPartitionGrain>(new TopicPartition(Name, i).ToString())))
+            );
+        }
+    }
+
+    private TopicReply Unknown() => TopicReply.Refused(ErrorCode.UnknownTopicOrPartition, $"There is no topic '{Name}'.");
+
+    [LoggerMessage(2201, LogLevel.Error, "A change to topic {Topic} failed and may be partly applied.")]
+    private static partial void LogFailedChange(ILogger logger, Exception failure, string topic);
+
+    [LoggerMessage(2204, LogLevel.Warning, "The leadership rows of topic {Topic} could not be checked; retrying: {Reason}")]
+    private static partial void LogUnsettled(ILogger logger, string topic, string reason);
+
+    [LoggerMessage(2205, LogLevel.Warning, "Rejected the request in the znode {Path}: {Problem}")]
+    private static partial void LogRefusedDeletion(ILogger logger, string path, string problem);
+
+    [LoggerMessage(2202, LogLevel.Warning, "Not every partition of topic {Topic} has applied the new configuration.")]
+    private static partial void LogFailedReconfiguration(ILogger logger, Exception failure, string topic);
+
+    [LoggerMessage(
+        2203,
+        LogLevel.Warning,
+        "The configuration in the znode {Path} is ignored, and topic {Topic} keeps its current configuration: {Problem}"
+    )]
+    private static partial void LogIllegalConfig(ILogger logger, string path, string topic, string problem);
+}

@@ -1,0 +1,44 @@
+using StreamCoord.Grains.Leadership;
+using StreamCoord.Grains.Placement;
+
+namespace StreamCoord.Grains.Backups;
+
+/// <summary>Places the partitions of a backup on a set of nodes. The same nodes always give the same placement. Immutable.</summary>
+internal sealed class RestorePlan(BackupManifest manifest)
+{
+    // A joining silo adds itself to the internal topics.
+    private readonly BackupManifest.Topic[] _topics =
+    [
+        .. manifest.Topics.Where(topic => topic.ReplicationFactor > 0 && !TopicName.IsInternal(topic.Name)),
+    ];
+
+    /// <summary>The number of nodes that gives every topic its replication factor; 0 if there is nothing to place.</summary>
+    public int NodesNeeded => _topics.Select(topic => topic.ReplicationFactor).DefaultIfEmpty().Max();
+
+    /// <summary>
+    /// Returns the replicas that partitions have in the last layout. Omits partitions that match no layout: an operator has moved those.
+    /// </summary>
+    public IEnumerable<(LeadershipRow Row, IReadOnlyList<NodeId> Target)> FindTargets(
+        IEnumerable<LeadershipRow> rows,
+        IReadOnlyList<PlacedNode[]> layouts
+    )
+    {
+        ILookup<Guid, LeadershipRow> byTopic = rows.ToLookup(row => row.TopicId.Value);
+        int start = 0;
+        foreach (BackupManifest.Topic topic in _topics)
+        {
+            int count = topic.Partitions.Count;
+            var placements = layouts
+                .Select(nodes => ReplicaAssignment.Make(nodes, count, Math.Min(topic.ReplicationFactor, nodes.Length), start))
+                .ToList();
+            foreach (LeadershipRow row in byTopic[topic.TopicId].Where(row => row.Partition < count))
+            {
+                if (placements.Exists(placement => placement[row.Partition].SequenceEqual(row.Assignment.Target)))
+                {
+                    yield return (row, placements[^1][row.Partition]);
+                }
+            }
+            start += count;
+        }
+    }
+}

@@ -1,0 +1,147 @@
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using StreamCoord.Brokers;
+using StreamCoord.Grains.Brokers;
+using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.Leadership;
+using StreamCoord.Grains.Placement;
+using StreamCoord.Grains.Replicas;
+using StreamCoord.Grains.Topics;
+
+namespace StreamCoord.Grains.Backups;
+
+/// <summary>Spreads restored partitions over the silos that join. Runs on the restored silo, and resumes after a restart.</summary>
+internal sealed partial class RestoreSpread(
+    string manifestPath,
+    ServiceTree tree,
+    ClusterIdentity identity,
+    MetadataStart start,
+    IClusterNodes nodes,
+    IBrokers brokers,
+    ILeadershipTable table,
+    ReplicaMoves moves,
+    TimeProvider time,
+    ILogger<RestoreSpread> logger
+) : BackgroundService
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    /// <summary>How long further silos count as part of the restore, once all topics have their replicas.</summary>
+    private static readonly TimeSpan JoinWindow = TimeSpan.FromHours(1);
+
+    private readonly ProgressNode<Progress> _node = new(tree, "/streamcoord/restore", identity.ClusterId);
+    private long _changedAt = time.GetTimestamp();
+
+    private enum Stage
+    {
+        Waiting,
+        Reassigning,
+        Electing,
+        Done,
+    }
+
+    /// <inheritdoc/>
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        using var timer = new PeriodicTimer(Interval, time);
+        RestorePlan? plan = null;
+        string? logged = null;
+        while (await timer.WaitForNextTickAsync(stoppingToken))
+        {
+            try
+            {
+                plan ??= new RestorePlan(BackupManifest.Read(await File.ReadAllBytesAsync(manifestPath, stoppingToken)));
+                if (plan.NodesNeeded == 0 || (start.Done.IsCompletedSuccessfully && await StepAsync(plan, stoppingToken) == Stage.Done))
+                {
+                    return;
+                }
+            }
+            catch (Exception failure)
+            {
+                if (failure.Message != logged && !stoppingToken.IsCancellationRequested)
+                {
+                    LogDelayed(logger, logged = failure.Message);
+                }
+            }
+        }
+    }
+
+    private async Task<Stage> StepAsync(RestorePlan plan, CancellationToken stop)
+    {
+        Progress progress = await _node.ReadAsync()
+            ?? new Progress(
+                Stage.Waiting,
+                [
+                    [new Member(nodes.Self.Value, null)],
+                ]
+            );
+        Member[] placed = progress.Layouts[^1];
+        // A silo's rack is unknown until it has registered.
+        Member[] live =
+        [
+            .. nodes
+                .Alive.Select(replica => brokers.Find(replica.Node) is { } broker ? new Member(replica.Node.Value, broker.Rack) : null)
+                .OfType<Member>(),
+        ];
+        bool hasJoined = live.Length >= placed.Length && live.ExceptBy(placed.Select(member => member.Node), member => member.Node).Any();
+        Progress next = progress.Stage switch
+        {
+            not Stage.Done when hasJoined => new Progress(Stage.Reassigning, [.. progress.Layouts, live]),
+            Stage.Reassigning => await ReassignAsync(plan, progress),
+            Stage.Electing => await ElectAsync(plan, progress, stop),
+            Stage.Waiting when placed.Length >= plan.NodesNeeded && time.GetElapsedTime(_changedAt) > JoinWindow => progress with
+            {
+                Stage = Stage.Done,
+            },
+            _ => progress,
+        };
+        if (next != progress)
+        {
+            await _node.WriteAsync(next);
+            _changedAt = time.GetTimestamp();
+        }
+        return next.Stage;
+    }
+
+    private async Task<Progress> ReassignAsync(RestorePlan plan, Progress progress)
+    {
+        var targets = plan.FindTargets(await table.ReadAllAsync(), progress.ToNodes());
+        return await moves.MoveAllAsync([.. targets.Where(move => !move.Target.SequenceEqual(move.Row.Assignment.Target))]) is { } refusal
+            ? throw new InvalidOperationException(refusal.Message)
+            : new Progress(Stage.Electing, [progress.Layouts[^1]]);
+    }
+
+    private async Task<Progress> ElectAsync(RestorePlan plan, Progress progress, CancellationToken stop)
+    {
+        LeadershipRow[] left =
+        [
+            .. plan.FindTargets(await table.ReadAllAsync(), progress.ToNodes())
+                .Select(move => move.Row)
+                .Where(row => row.Assignment.IsMoving || PartitionAssignments.Of(row).Leader != row.Replicas[0]),
+        ];
+        if (left.Length == 0)
+        {
+            LogSpread(logger, progress.Layouts[^1].Length);
+            return progress with { Stage = Stage.Waiting };
+        }
+        await Parallel.ForEachAsync(left.Where(row => !row.Assignment.IsMoving), stop, async (row, _) =>
+            await moves.ElectPreferredAsync(row.TopicId, row.Partition)
+        );
+        return progress;
+    }
+
+    [LoggerMessage(7420, LogLevel.Information, "The restored topics are spread over {Silos} silos.")]
+    private static partial void LogSpread(ILogger logger, int silos);
+
+    [LoggerMessage(7421, LogLevel.Warning, "The restored topics could not be spread over the silos; retrying: {Reason}")]
+    private static partial void LogDelayed(ILogger logger, string reason);
+
+    private sealed record Member(int Node, string? Rack);
+
+    // The last layout is the goal. Earlier ones are kept until no partition is assigned by them.
+    private sealed record Progress(Stage Stage, Member[][] Layouts)
+    {
+        public PlacedNode[][] ToNodes() =>
+            [.. Layouts.Select(layout => Array.ConvertAll(layout, member => new PlacedNode(new NodeId(member.Node), member.Rack)))];
+    }
+}

@@ -1,0 +1,117 @@
+using Microsoft.Extensions.Logging;
+using StreamCoord.Clocks;
+using StreamCoord.Figures;
+using StreamCoord.Grains.Groups;
+using StreamCoord.Grains.InternalLogs;
+using StreamCoord.Grains.Jobs;
+using StreamCoord.Grains.Replicas;
+using StreamCoord.Grains.Topics;
+
+namespace StreamCoord.Grains.Figures;
+
+/// <summary>
+/// On the node that leads the first partition of the figures topic, ends each sampling step and stores what has changed. Rounds do not
+/// overlap.
+/// </summary>
+internal sealed partial class FigureSampler(
+    IGrainFactory grains,
+    ReplicaRegistry replicas,
+    ClusterSurvey survey,
+    ClusterFigures figures,
+    TopicImages images,
+    InternalTopics internalTopics,
+    FigureOptions options,
+    TimeProvider time,
+    ILogger<FigureSampler> logger
+) : PeriodicMaintenance(SampleFrame.FineStepMs, time, logger)
+{
+    private readonly TimeProvider _time = time;
+
+    // The topics that were used since the last complete sample.
+    private readonly HashSet<TopicId> _used = [];
+
+    // Null until there is something to write, and after a failure or a leader change.
+    private (SampleStore Store, SampleLedger Ledger)? _loaded;
+    private long _stepMs;
+
+    protected override async Task RunRoundAsync(CancellationToken stopping)
+    {
+        bool isStartup = _stepMs == 0;
+
+        // Counts steps while they agree with the clock, so that a timer that fires near a boundary neither skips nor repeats one.
+        long nowMs = _time.Read().NowMs;
+        _stepMs += SampleFrame.FineStepMs;
+        _stepMs = nowMs - _stepMs is > -SeriesWindow.SlackMs and < SampleFrame.FineStepMs + SeriesWindow.SlackMs
+            ? _stepMs
+            : nowMs - (nowMs % SampleFrame.FineStepMs);
+        if (!isStartup && images.Ready.IsCompleted)
+        {
+            figures.Trim();
+            await SampleAsync();
+        }
+    }
+
+    private async Task SampleAsync()
+    {
+        if (await replicas.FindAsync(SampleStore.TopicId, 0) is not { MayLead: true })
+        {
+            _loaded = null;
+            return;
+        }
+        Dictionary<TopicId, Throughput> rates = await survey.EndStepAsync();
+        if (!options.KeepsHistory)
+        {
+            return;
+        }
+        _used.UnionWith(rates.Keys.Where(id => IsOfClients(id) || (id == GroupHosting.ConsumerOffsetsId && rates[id].RecordsIn > 0)));
+        try
+        {
+            if (_used.Count > 0 || _loaded?.Ledger.FindCoarse(_stepMs) is not null)
+            {
+                await WriteAsync(rates);
+            }
+        }
+        catch (IOException failure)
+        {
+            _loaded = null;
+            LogNotStored(logger, failure.Message);
+        }
+    }
+
+    private bool IsOfClients(TopicId topic) => internalTopics.Find(topic) is null;
+
+    private async Task WriteAsync(Dictionary<TopicId, Throughput> rates)
+    {
+        (SampleStore store, SampleLedger ledger) = _loaded ??= (new SampleStore(grains), new SampleLedger());
+        await store.CatchUpAsync(ledger.Apply);
+        if (ledger.FindCoarse(_stepMs) is { } coarse)
+        {
+            await store.AppendAsync(coarse, isCoarse: true);
+        }
+        (ClusterSnapshot now, bool isComplete) = await survey.TakeAsync(_used.Where(IsOfClients).Select(images.FindName).OfType<string>());
+        GroupFigures[] known = [.. now.Groups.Values.Where(group => group.Lags.All(lag => lag.Log is not null))];
+        Sample[] changes = ledger.FindChanges(
+            [.. _used.Where(IsOfClients).Select(id => (Sample.KeyOf(id), SizeOf(id, now), rates.GetValueOrDefault(id)))],
+            known.Select(group => Sample.OfGroup(group.Name, group.Lags)),
+            isComplete && known.Length == now.Groups.Count
+        );
+        if (changes.Length > 0)
+        {
+            await store.AppendAsync(new SampleFrame(_stepMs, changes), isCoarse: false);
+        }
+        await store.CatchUpAsync(ledger.Apply);
+        if (isComplete)
+        {
+            _used.Clear();
+        }
+    }
+
+    // 0 for a deleted topic, and null if a partition is not measured.
+    private long? SizeOf(TopicId id, ClusterSnapshot now) =>
+        images.FindName(id) is not { } name ? 0
+        : now.Topics.TryGetValue(name, out TopicFigures? topic) && !topic.Logs.Contains(null) ? topic.SizeBytes
+        : null;
+
+    [LoggerMessage(7201, LogLevel.Information, "The rates of one sampling step were not stored: {Reason}")]
+    private static partial void LogNotStored(ILogger logger, string reason);
+}

@@ -1,0 +1,37 @@
+using Microsoft.Extensions.Logging;
+using StreamCoord.Clocks;
+using StreamCoord.Grains.Coordinators;
+using StreamCoord.Grains.Jobs;
+using StreamCoord.Groups;
+
+namespace StreamCoord.Grains.Groups;
+
+/// <summary>
+/// Runs maintenance on groups whose offsets may expire, and on groups with members, whose sessions would otherwise never expire after a
+/// restart.
+/// </summary>
+internal sealed class GroupMaintenance(
+    OffsetsPartitions partitions,
+    IGrainFactory grains,
+    GroupOptions options,
+    TimeProvider time,
+    ILogger<GroupMaintenance> logger
+) : PeriodicMaintenance(options.RetentionCheckIntervalMs, time, logger)
+{
+    private readonly TimeProvider _time = time;
+
+    /// <inheritdoc/>
+    protected override async Task RunRoundAsync(CancellationToken stopping)
+    {
+        foreach (CoordinatorPartition<OffsetsTerm> partition in await partitions.FindUsedAsync())
+        {
+            OffsetsTerm term = await partition.GetTermAsync();
+            ClockReading now = _time.Read();
+            foreach (StoredGroup group in term.Groups.Where(group => group.NeedsMaintenance(options.OffsetsRetentionMs, now)))
+            {
+                stopping.ThrowIfCancellationRequested();
+                await grains.GetGrain<IConsumerGroupGrain>(GroupKey.Of(group.GroupId)).Maintain();
+            }
+        }
+    }
+}

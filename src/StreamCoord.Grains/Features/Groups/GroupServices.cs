@@ -1,0 +1,10 @@
+using StreamCoord.Events;
+using StreamCoord.Grains.Topics;
+
+namespace StreamCoord.Grains.Groups;
+
+/// <summary>The metadata that consumer groups track in the znode tree.</summary>
+/// <param name="Topics">The topics.</param>
+/// <param name="Configs">The group configurations.</param>
+/// <param name="Events">The audit, if the silo has one.</param>
+internal sealed record GroupServices(TopicImages Topics, GroupConfigStore Configs, IEventLog? Events = null);

@@ -1,0 +1,134 @@
+using System.Text.Json;
+using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.InternalLogs;
+using StreamCoord.Grains.Replicas;
+using StreamCoord.Grains.Topics;
+using StreamCoord.Schemas;
+using StreamCoord.Schemas.Registry;
+using StreamCoord.Schemas.Writing;
+using StreamCoord.Topics;
+
+namespace StreamCoord.Grains.SchemaStore;
+
+/// <summary>Answers reads from this silo's copy, and sends writes to the leader of the registry's topic.</summary>
+internal sealed class SchemaRegistry(
+    SchemaTopic topic,
+    SchemaWriter writer,
+    SchemaParser parser,
+    ReplicaRegistry replicas,
+    IClusterNodes nodes,
+    IClusterManifestProvider manifests,
+    IGrainFactory grains,
+    TopicOptions defaults,
+    TimeProvider time
+) : ISchemaRegistry
+{
+    /// <summary>Longer than a failover.</summary>
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
+
+    private static readonly RegistryState Empty = new();
+
+    public SchemaParser Parser => parser;
+
+    public RegistryState Current => topic.Loaded?.State ?? Empty;
+
+    public async Task<RegistryState> SyncAsync() => (await RetryAsync(topic.SyncAsync)).State;
+
+    public async Task<(RegistryState State, bool IsCurrent)> TrySyncAsync()
+    {
+        Task synced = topic.SyncAsync().WaitAsync(Patience, time);
+        await synced.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return topic.Loaded is { } loaded ? (loaded.State, synced.IsCompletedSuccessfully) : (await SyncAsync(), true);
+    }
+
+    public async Task<Outcome> WriteAsync(Command command)
+    {
+        // Repeating "delete the latest version" after an unknown outcome would delete another one.
+        if (command is Register or SetMode or SetConfig { Fields: not null })
+        {
+            return await RetryAsync(async () => await SendAsync(await FindWriterAsync(), command));
+        }
+        NodeId node = await RetryAsync(FindWriterAsync);
+        Outcome outcome = await CallAsync(() => SendAsync(node, command));
+        // Reads by id do not sync, and must not find what this silo has just deleted.
+        await TrySyncAsync();
+        return outcome;
+    }
+
+    private async Task<NodeId> FindWriterAsync()
+    {
+        TopicId topicId = (await topic.SyncAsync()).TopicId ?? await CreateTopicAsync();
+        Leadership.LeadershipRow? row = await replicas.FindRowAsync(topicId, 0);
+        return
+            (row?.LeaderNode ?? row?.InSync.Members[0].Node) is { } node
+            && (node == nodes.Self || nodes.WithGrain(manifests, SchemaWriterGrain.TypeName).Contains(node))
+            ? node
+            : throw new RegistryException(
+                RegistryError.NoLeader,
+                $"The leader of '{parser.Options.Topic}' is offline, or has not been upgraded. Retry later."
+            );
+    }
+
+    private async Task<TopicId> CreateTopicAsync()
+    {
+        short factor = Math.Max(defaults.DefaultReplicationFactor, (short)Math.Min(nodes.Alive.Count, InternalTopics.ReplicasMax));
+        var configs = new Dictionary<string, string>
+        {
+            [TopicConfigs.CleanupPolicy] = "compact",
+            [TopicConfigs.FlushMessages] = "1",
+            [TopicConfigs.MinInsyncReplicas] = factor == 2 ? "1" : "2",
+            [TopicConfigs.MaxMessageBytes] = $"{16 * 1024 * 1024}",
+        };
+        TopicReply reply = await topic.Topic.Create(new CreateTopicRequest(1, factor, configs, ValidateOnly: false));
+        reply = reply.Error == ErrorCode.TopicAlreadyExists ? await topic.Topic.Describe() : reply;
+        topic.Check(reply.Error, reply.Message);
+        return reply.Topic!.TopicId;
+    }
+
+    private async Task<Outcome> SendAsync(NodeId node, Command command)
+    {
+        if (node == nodes.Self)
+        {
+            return await writer.WriteAsync(command);
+        }
+        (int error, string text) = await grains
+            .GetGrain<ISchemaWriterGrain>(NodeKey.Of(node, ""))
+            .Write(JsonSerializer.Serialize(command, RegistryJson.Default.Command));
+        return error == 0
+            ? JsonSerializer.Deserialize(text, RegistryJson.Default.Outcome)!
+            : throw new RegistryException((RegistryError)error, text);
+    }
+
+    private async Task<T> RetryAsync<T>(Func<Task<T>> call)
+    {
+        for (long since = time.GetTimestamp(); ; await Task.Delay(RetryDelay, time))
+        {
+            try
+            {
+                return await CallAsync(call);
+            }
+            catch (RegistryException failure)
+                when (failure.Status >= 500 && time.GetElapsedTime(since) < Timeout && !replicas.HandingOver.IsCancellationRequested)
+            {
+                // The topic's leader may be changing.
+            }
+        }
+    }
+
+    private async Task<T> CallAsync<T>(Func<Task<T>> call)
+    {
+        try
+        {
+            return await call().WaitAsync(Timeout, time);
+        }
+        catch (Exception failure) when (failure is OrleansException or TimeoutException or System.Data.Common.DbException)
+        {
+            throw new RegistryException(
+                failure is TimeoutException ? RegistryError.Timeout : RegistryError.ForwardingFailed,
+                $"The leader of '{parser.Options.Topic}' did not respond: {failure.Message} Retry later."
+            );
+        }
+    }
+}

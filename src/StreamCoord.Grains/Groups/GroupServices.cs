@@ -1,9 +1,0 @@
-using StreamCoord.Events;
-
-namespace StreamCoord.Grains.Groups;
-
-/// <summary>The metadata that consumer groups track in the znode tree.</summary>
-/// <param name="Topics">The topics.</param>
-/// <param name="Configs">The group configurations.</param>
-/// <param name="Events">The audit, if the silo has one.</param>
-internal sealed record GroupServices(TopicImages Topics, GroupConfigStore Configs, IEventLog? Events = null);

@@ -1,0 +1,65 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using StreamCoord.Backups;
+using StreamCoord.Brokers;
+using StreamCoord.Grains.Balancing;
+using StreamCoord.Grains.Brokers;
+using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.Health;
+using StreamCoord.Grains.InternalLogs;
+using StreamCoord.Grains.Leadership;
+using StreamCoord.Grains.QuorumStore;
+using StreamCoord.Grains.Replicas;
+using StreamCoord.Grains.Startup;
+using StreamCoord.Grains.Storage;
+using StreamCoord.ZNodes;
+
+namespace StreamCoord.Grains.Topics;
+
+/// <summary>Registers the topic and partition leadership services.</summary>
+public static class TopicHosting
+{
+    /// <summary>
+    /// Registers the services that topic and partition grains need. They store state in the znode tree and in <paramref name="database"/>,
+    /// which the caller closes after the silo stops. The caller must also register a <see cref="ClusterIdentity"/>, the partition and znode
+    /// services and, for a shared database, a <see cref="KnownLeadership"/>.
+    /// </summary>
+    public static ISiloBuilder AddTopics(this ISiloBuilder silo, Database database, TopicOptions options) =>
+        silo.AddStreamCoordStorage(database).AddTopicServices(new SqlClusterStore(database), options);
+
+    /// <summary>Adds topics without the storage for stream subscriptions.</summary>
+    internal static ISiloBuilder AddTopicServices(this ISiloBuilder silo, IClusterStore store, TopicOptions options)
+    {
+        silo.Services.AddSingleton(store);
+        if (store is SqlClusterStore sql)
+        {
+            silo.Services.TryAddSingleton(sql.Database);
+            silo.Services.AddSingleton<TopicMigration>();
+        }
+        else if (store is QuorumClusterStore quorum)
+        {
+            silo.Services.AddSingleton<IQuorum>(provider =>
+                ActivatorUtilities.CreateInstance<QuorumAdministration>(provider, quorum.Member)
+            );
+            silo.Services.AddSingleton(provider => ActivatorUtilities.CreateInstance<QuorumHealth>(provider, quorum.Member));
+            silo.Services.AddHostedService(provider => provider.GetRequiredService<QuorumHealth>());
+        }
+        silo.Services.AddSingleton(options);
+        silo.Services.AddSingleton<BrokerSettingsInForce>();
+        silo.Services.AddSingleton<ILeadershipTable>(provider =>
+            provider.GetService<KnownLeadership>() is { } known ? new GuardedLeadershipTable(store.Leadership, known) : store.Leadership
+        );
+        silo.Services.TryAddSingleton(new ZNodeOptions());
+        silo.Services.AddParticipant<InternalTopics>();
+        silo.AddReplicas(store);
+        silo.Services.AddSingleton<TopicPlaces>();
+        silo.Services.AddSingleton<ReplicaMoves>();
+        silo.Services.AddParticipant<PreferredLeaderElection>();
+        silo.Services.AddSingleton<IBrokerDrain, BrokerDrain>();
+        silo.Services.AddSingleton<IReplicaIncrease, ReplicaIncrease>();
+        silo.Services.AddSingleton<Backups.PartitionEnds>();
+        silo.Services.AddSingleton<IBackups, Backups.Backups>();
+        silo.Services.AddMetadata();
+        return silo;
+    }
+}

@@ -1,0 +1,91 @@
+using Microsoft.Extensions.Logging;
+using StreamCoord.Grains.InternalLogs;
+using StreamCoord.Grains.Replicas;
+using StreamCoord.Grains.Startup;
+using StreamCoord.Groups;
+using StreamCoord.Partitions;
+using StreamCoord.Topics;
+
+namespace StreamCoord.Grains.Coordinators;
+
+/// <summary>
+/// The partitions of a coordinator topic on this silo. Ends their terms early in shutdown, so that no request is left waiting. One per silo
+/// and topic; thread-safe.
+/// </summary>
+internal abstract class CoordinatorPartitions<TTerm>(
+    string topicName,
+    InternalTopics topics,
+    ReplicaRegistry replicas,
+    IGrainFactory grains,
+    ILogger logger
+) : ILifecycleParticipant<ISiloLifecycle>
+    where TTerm : class, ICoordinatorTerm
+{
+    private readonly Lock _lock = new();
+    private CoordinatorPartition<TTerm>[]? _all;
+
+    private TopicDescription Topic => topics.Describe(topicName)!;
+
+    /// <summary>Returns the partition that stores the state for an id.</summary>
+    /// <param name="id">A group id or a transactional id.</param>
+    public CoordinatorPartition<TTerm> Of(string id)
+    {
+        CoordinatorPartition<TTerm>[] all = EnsureAll();
+        return all[CoordinatorTopics.PartitionOf(id, all.Length)];
+    }
+
+    /// <summary>Returns the partition with this index, or null.</summary>
+    public CoordinatorPartition<TTerm>? Find(int partition)
+    {
+        CoordinatorPartition<TTerm>[] all = EnsureAll();
+        return partition >= 0 && partition < all.Length ? all[partition] : null;
+    }
+
+    /// <summary>Returns the partitions that this silo leads and that have ever been written to.</summary>
+    public async Task<IReadOnlyList<CoordinatorPartition<TTerm>>> FindUsedAsync()
+    {
+        CoordinatorPartition<TTerm>[] all = EnsureAll();
+        TopicDescription topic = Topic;
+        List<CoordinatorPartition<TTerm>> used = [];
+        for (int partition = 0; partition < all.Length; partition++)
+        {
+            if (await replicas.FindAsync(topic.TopicId, partition) is { MayLead: true } replica && await replica.HasRecordsAsync())
+            {
+                used.Add(all[partition]);
+            }
+        }
+        return used;
+    }
+
+    /// <inheritdoc/>
+    public void Participate(ISiloLifecycle lifecycle) =>
+        lifecycle.Subscribe(topicName, StartupStage.Leadership, _ => Task.CompletedTask, _ => StopAsync());
+
+    /// <summary>Builds a term by reading the log up to an offset.</summary>
+    protected abstract Task<TTerm> LoadAsync(IPartitionGrain log, LeaderEpoch epoch, Offset end);
+
+    private Task StopAsync()
+    {
+        foreach (CoordinatorPartition<TTerm> partition in EnsureAll())
+        {
+            partition.Stop();
+        }
+        return Task.CompletedTask;
+    }
+
+    // Created lazily: the partition count comes from the leadership table, which is available only after the silo's storage starts.
+    private CoordinatorPartition<TTerm>[] EnsureAll()
+    {
+        lock (_lock)
+        {
+            return _all ??= [
+                .. Topic.Partitions.Select(each => new CoordinatorPartition<TTerm>(
+                    new TopicPartition(topicName, each.Partition),
+                    LoadAsync,
+                    grains,
+                    logger
+                )),
+            ];
+        }
+    }
+}

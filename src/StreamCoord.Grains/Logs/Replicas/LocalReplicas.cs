@@ -1,0 +1,37 @@
+using StreamCoord.Grains.InternalLogs;
+using StreamCoord.Grains.Leadership;
+using StreamCoord.Partitions;
+
+namespace StreamCoord.Grains.Replicas;
+
+/// <inheritdoc cref="ILocalReplicas"/>
+internal sealed class LocalReplicas(ReplicaRegistry replicas, LeadershipCache rows, ClusterIdentity identity, InternalTopics internalTopics)
+    : ILocalReplicas
+{
+    /// <inheritdoc/>
+    public async ValueTask<ReplicaSize?> MeasureAsync(TopicId topicId, int partition)
+    {
+        try
+        {
+            if (await replicas.FindAsync(topicId, partition) is not { } replica)
+            {
+                return null;
+            }
+            // Recovers the log if it has not been opened yet.
+            await replica.HasRecordsAsync();
+            (long sizeBytes, int _) = await replica.Log.MeasureAsync();
+            return new ReplicaSize(sizeBytes, Math.Max(replica.Log.HighWatermark.Value - replica.Log.EndOffset.Value, 0));
+        }
+        catch (ObjectDisposedException)
+        {
+            return null;
+        }
+    }
+
+    /// <inheritdoc/>
+    public int CountBehind() =>
+        // A journal that has lost its only replica must not stop a rolling restart.
+        rows.All.Count(row =>
+            row.IsToLead(identity.NodeId) && !row.InSync.Members.Contains(identity.Replica) && !internalTopics.IsJournal(row.TopicId)
+        );
+}

@@ -1,0 +1,66 @@
+using Microsoft.Extensions.Logging;
+using StreamCoord.Grains.Jobs;
+
+namespace StreamCoord.Grains.Replicas;
+
+/// <summary>Reports the local replicas that need an operator, with one line for each cause. One per silo; thread-safe.</summary>
+internal sealed partial class ReplicaProblems(
+    ReplicaRegistry replicas,
+    TopicLabels topics,
+    TimeProvider time,
+    ILogger<ReplicaProblems> logger
+) : PeriodicMaintenance(IntervalMs, time, logger)
+{
+    private const int IntervalMs = 10_000;
+    private const int NamesMax = 5;
+
+    // The lines of the last round. Only the rounds use it.
+    private IReadOnlyList<string> _logged = [];
+
+    /// <summary>Returns a sentence for each cause. It names no topic, because its readers may not be allowed to see them.</summary>
+    public IReadOnlyList<string> Describe() => Describe(Count);
+
+    /// <inheritdoc/>
+    protected override Task RunRoundAsync(CancellationToken stopping)
+    {
+        IReadOnlyList<string> problems = Describe(Name);
+        foreach (string problem in problems.Except(_logged))
+        {
+            LogProblem(logger, problem);
+        }
+        _logged = problems;
+        return Task.CompletedTask;
+    }
+
+    private IReadOnlyList<string> Describe(Func<IEnumerable<PartitionReplica>, string> name)
+    {
+        PartitionReplica[] active = [.. replicas.All.Where(replica => !replica.IsIdle && !replica.Row.HasOneCopy)];
+        IEnumerable<string> waiting = active
+            .GroupBy(replica => string.Join(" or ", replica.FindAwaited()))
+            .Where(group => group.Key.Length > 0)
+            .Select(group =>
+                $"Node {replicas.Self} has restarted, and waits for node {group.Key} to compare logs before it leads {name(group)}. "
+                + "Start that node, with an empty data directory if its disk is lost, or run 'streamcoord cluster elect-unclean'."
+            );
+        IEnumerable<string> contesting = active
+            .Where(replica => replica.IsContesting)
+            .GroupBy(replica => replica.Row.LeaderNode)
+            .Select(group =>
+                $"Node {replicas.Self} does not follow node {group.Key} in {name(group)}, because that leader lacks committed records "
+                + "that this node has. Run 'streamcoord cluster elect-unclean' to discard them. To keep them, stop the leader first."
+            );
+        return [.. waiting, .. contesting];
+    }
+
+    private static string Count(IEnumerable<PartitionReplica> partitions) =>
+        partitions.Count() is var count and > 1 ? $"{count} partitions (see its log)" : "1 partition (see its log)";
+
+    private string Name(IEnumerable<PartitionReplica> partitions)
+    {
+        string[] names = [.. partitions.Select(each => $"{topics.Of(each.TopicId)}-{each.Partition}").Order(StringComparer.Ordinal)];
+        return string.Join(", ", names.Take(NamesMax)) + (names.Length > NamesMax ? $" and {names.Length - NamesMax} more partitions" : "");
+    }
+
+    [LoggerMessage(2882, LogLevel.Warning, "{Problem}")]
+    private static partial void LogProblem(ILogger logger, string problem);
+}

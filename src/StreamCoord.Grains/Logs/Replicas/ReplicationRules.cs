@@ -1,0 +1,28 @@
+using StreamCoord.Grains.Leadership;
+using StreamCoord.Log;
+using StreamCoord.Replication;
+
+namespace StreamCoord.Grains.Replicas;
+
+/// <summary>Derives a partition's replication options from its topic config and assignment. Pure.</summary>
+internal static class ReplicationRules
+{
+    /// <summary>
+    /// Caps <c>min.insync.replicas</c> at the replica count (KIP-966). During a reassignment, that is the smaller of the original and
+    /// target counts.
+    /// </summary>
+    public static ReplicationOptions Make(LogConfig config, LeadershipRow row, bool isInternal)
+    {
+        int copies = Math.Min(row.Assignment.Origin.Count, row.Assignment.Target.Count);
+        int inSyncMin = isInternal ? (copies >= 3 ? 2 : 1) : Math.Min(config.MinInsyncReplicas, copies);
+        return new ReplicationOptions
+        {
+            InSyncMin = inSyncMin,
+            InSyncMax = row.InSyncMax,
+            CountsFlushed = config.WaitsForFlush,
+            PushesUnderWayMax = 1,
+            // Each silo holds the tree in memory, and responds to a write only after applying it locally.
+            IsReadEverywhere = row.TopicId == TreePartition.TopicId,
+        };
+    }
+}

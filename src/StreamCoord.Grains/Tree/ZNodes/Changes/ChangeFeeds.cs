@@ -1,0 +1,116 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
+using StreamCoord.Grains.Jobs;
+using StreamCoord.Grains.Replicas;
+using StreamCoord.ZNodes;
+
+namespace StreamCoord.Grains.ZNodes.Changes;
+
+/// <summary>
+/// Runs a change feed for each topic that sets <see cref="StreamCoord.Topics.TopicConfigs.ZNodesPath"/> and is led by this silo. One per
+/// silo.
+/// </summary>
+internal sealed partial class ChangeFeeds(ReplicaRegistry replicas, ICoordination tree, TimeProvider time, ILogger<ChangeFeeds> logger)
+    : PeriodicMaintenance(IntervalMs, time, logger)
+{
+    private const int IntervalMs = 1_000;
+
+    private readonly TimeProvider _time = time;
+
+    // The feeds by topic. Accessed only by RunRoundAsync.
+    private readonly Dictionary<TopicId, Feed> _feeds = [];
+
+    // The last error logged for each path, to suppress repeats.
+    private readonly ConcurrentDictionary<string, string> _problems = new();
+
+    /// <summary>Restarts feeds that have ended, and stops those whose path or leader epoch has changed.</summary>
+    protected override async Task RunRoundAsync(CancellationToken stopping)
+    {
+        PartitionReplica[] wanted =
+        [
+            .. replicas.FirstPartitions.Where(replica => replica is { IsInternal: false, MayLead: true, Log.Config.ZNodesPath: not null }),
+        ];
+        foreach ((TopicId topicId, Feed feed) in _feeds.ToArray())
+        {
+            if (
+                feed.Running.IsCompleted
+                || !wanted.Any(replica =>
+                    replica.TopicId == topicId && replica.Log.Config.ZNodesPath == feed.Path && replica.Log.Epoch == feed.Term
+                )
+            )
+            {
+                _feeds.Remove(topicId);
+                await feed.StopAsync();
+            }
+        }
+        foreach (PartitionReplica replica in wanted.Where(replica => !_feeds.ContainsKey(replica.TopicId)))
+        {
+            string path = replica.Log.Config.ZNodesPath!;
+            if (await TryLeadAsync(replica, path) is { } term)
+            {
+                var stop = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+                _feeds[replica.TopicId] = new Feed(
+                    path,
+                    term,
+                    RunFeedAsync(new ChangeFeed(replica.Log, term, path, tree, _time), path, stop.Token),
+                    stop
+                );
+            }
+        }
+    }
+
+    private async Task<LeaderEpoch?> TryLeadAsync(PartitionReplica replica, string path)
+    {
+        try
+        {
+            return (await replica.LeadAsync(isNewTerm: false)).Epoch;
+        }
+#pragma warning disable CA1031 // The next round retries after any failure.
+        catch (Exception failure)
+#pragma warning restore CA1031
+        {
+            LogProblem(path, failure.Message);
+            return null;
+        }
+    }
+
+    private async Task RunFeedAsync(ChangeFeed feed, string path, CancellationToken stop)
+    {
+        using ChangeFeed run = feed;
+        try
+        {
+            await run.RunAsync(stop);
+        }
+#pragma warning disable CA1031 // After any failure, a new feed resumes from the log. Failures while stopping are not logged.
+        catch (Exception failure)
+#pragma warning restore CA1031
+        {
+            if (!stop.IsCancellationRequested)
+            {
+                LogProblem(path, failure.Message);
+            }
+        }
+    }
+
+    private void LogProblem(string path, string reason)
+    {
+        if (!_problems.TryGetValue(path, out string? logged) || logged != reason)
+        {
+            _problems[path] = reason;
+            LogFailed(logger, path, reason);
+        }
+    }
+
+    [LoggerMessage(2871, LogLevel.Warning, "Failed to write changes under {Path} to their topic; retrying: {Reason}")]
+    private static partial void LogFailed(ILogger logger, string path, string reason);
+
+    private sealed record Feed(string Path, LeaderEpoch Term, Task Running, CancellationTokenSource Stop)
+    {
+        public async Task StopAsync()
+        {
+            await Stop.CancelAsync();
+            await Running;
+            Stop.Dispose();
+        }
+    }
+}

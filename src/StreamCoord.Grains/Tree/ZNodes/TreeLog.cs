@@ -1,0 +1,117 @@
+using StreamCoord.Grains.InternalLogs;
+using StreamCoord.Grains.Leadership;
+using StreamCoord.Grains.Replicas;
+using StreamCoord.Log;
+using StreamCoord.Partitions;
+using StreamCoord.Topics;
+using StreamCoord.ZNodes;
+
+namespace StreamCoord.Grains.ZNodes;
+
+/// <summary>Reads this silo's replica of <c>__znodes</c>. Returns only records below the high watermark. Thread-safe.</summary>
+/// <remarks>
+/// Records missing locally, because the disk rejects writes or has lost data, are read from the leader, so the silo can still serve the
+/// tree.
+/// </remarks>
+internal sealed class TreeLog
+{
+    /// <summary>The maximum wait of a fetch from the leader.</summary>
+    private const int LeaderWaitMs = 500;
+
+    private readonly PartitionLog _log;
+    private readonly ReplicaRegistry _replicas;
+    private readonly IGrainFactory _grains;
+    private PartitionReplica? _replica;
+
+    public TreeLog(LogManager logs, InternalTopics topics, ReplicaRegistry replicas, IGrainFactory grains)
+    {
+        (_replicas, _grains) = (replicas, grains);
+        TopicDescription topic = topics.Describe(IZNodeTreeGrain.TreeName)!;
+        _log = logs.Get(topic.TopicId, 0, LogConfig.From(topic.Configs));
+        // The whole log is needed until there is a checkpoint.
+        _log.CompactionLimit = Offset.Zero;
+    }
+
+    /// <summary>Cancelled when this silo stops receiving the log. See <see cref="ReplicaRegistry.Left"/>.</summary>
+    public CancellationToken Left => _replicas.Left;
+
+    public Offset StartOffset => _log.StartOffset;
+
+    public Offset EndOffset => _log.HighWatermark;
+
+    /// <summary>Recovers the log and waits until its high watermark is known. With several replicas, this requires a leader.</summary>
+    /// <exception cref="TreeLogMissingException">This node is not assigned a replica.</exception>
+    public async Task RecoverAsync(CancellationToken cancellationToken)
+    {
+        PartitionReplica replica = _replica = await _replicas.FindAsync(TreePartition.TopicId, 0).AsTask().WaitAsync(cancellationToken)
+            ?? throw new TreeLogMissingException(
+                $"The leadership table does not list this node as a replica of the znode log. "
+                    + $"Restore the row, or restart the silo so that it registers itself."
+            );
+        await _log.RecoverAsync();
+        if (!replica.Row.HasOneCopy)
+        {
+            await replica.CommittedKnown.WaitAsync(cancellationToken);
+        }
+    }
+
+    /// <summary>Completes when records may be available at an offset, or immediately if the local disk is failing.</summary>
+    public Task WaitForRecordsAsync(Offset offset, CancellationToken cancellationToken) =>
+        _log.IsDiskFailing ? Task.CompletedTask : _log.WaitForRecordsAsync(offset, cancellationToken);
+
+    /// <summary>Returns the log's size on disk, in bytes.</summary>
+    public async Task<long> MeasureAsync() => (await _log.MeasureAsync()).SizeBytes;
+
+    /// <summary>Reads whole batches from an offset; empty at the log end. The caller disposes the result.</summary>
+    /// <exception cref="TreeLogDamagedException">The batches are corrupt and this is the only replica.</exception>
+    /// <exception cref="CoordinationUnavailableException">This replica lacks the batches and the leader is unavailable.</exception>
+    public async Task<RecordData> ReadAsync(Offset from, int maxBytes)
+    {
+        if (from >= _log.HighWatermark)
+        {
+            return await ReadFromLeaderAsync(from, maxBytes);
+        }
+        FetchReply reply = await _log.ReadAsync(from, maxBytes);
+        return reply.Error == ErrorCode.None ? reply.Data
+            : _replica is { Row.HasOneCopy: false } ? await ReadFromLeaderAsync(from, maxBytes)
+            : throw new TreeLogDamagedException($"The log of the znode tree cannot be read at offset {from}: {reply.Message}");
+    }
+
+    /// <summary>Allows compaction below an offset. Recovery from the checkpoint needs every record from that offset on.</summary>
+    public void SetCompactionLimit(Offset below) => _log.CompactionLimit = below;
+
+    /// <summary>Raises the compaction limit after a checkpoint, and rolls the active segment so that it can be compacted soon.</summary>
+    public Task AllowCompactionAsync(Offset below)
+    {
+        SetCompactionLimit(below);
+        return _log.RollAsync();
+    }
+
+    private async Task<RecordData> ReadFromLeaderAsync(Offset from, int maxBytes)
+    {
+        FetchReply reply;
+        try
+        {
+            reply = await _grains
+                .GetGrain<IPartitionGrain>(new TopicPartition(IZNodeTreeGrain.TreeName, 0).ToString())
+                .Fetch(new FetchRequest(from, maxBytes, LeaderWaitMs));
+        }
+        catch (Exception failure) when (failure is OrleansException or TimeoutException)
+        {
+            throw new CoordinationUnavailableException(
+                $"This silo's replica of the znode log is incomplete, and its leader could not be reached: {failure.Message}"
+            );
+        }
+        return reply.Error == ErrorCode.None
+            ? reply.Data
+            : throw new CoordinationUnavailableException(
+                $"This silo's replica of the znode log is incomplete, and its leader rejected the fetch at offset {from}: {reply.Message}"
+            );
+    }
+}
+
+/// <summary>This node has no replica of the znode log.</summary>
+internal sealed class TreeLogMissingException(string message) : Exception(message);
+
+/// <summary>The znode log is corrupt, so the tree cannot be served from it.</summary>
+internal sealed class TreeLogDamagedException(string message) : Exception(message);

@@ -1,0 +1,200 @@
+using StreamCoord.Grains.ZNodes.Inspection;
+using StreamCoord.ZNodes;
+
+namespace StreamCoord.Grains.ZNodes;
+
+/// <summary>
+/// Batches this silo's writes to the sequencer, in arrival order. Writes accumulate while calls are in flight, so a single write is sent
+/// immediately and batches grow under load.
+/// </summary>
+/// <remarks>
+/// One per silo; thread-safe. A write completes when its transaction is durable and applied on this silo. If a call fails or the
+/// sequencer's term ends, in-flight writes fail with <see cref="ZNodeError.ConnectionLoss"/> and later writes go to the next term.
+/// Invariant: the zxids of successful writes are in call order.
+/// </remarks>
+internal sealed class WriteBatcher(ZNodeGrains grains, TreeFeed feed, ZNodeAudit? audit = null)
+{
+    private const int BatchesInFlightMax = 4;
+
+    private const int BatchRequestsMax = 4_096;
+
+    /// <summary>The queue limit. Further writes would only add latency, so they are rejected without being executed.</summary>
+    private const int WaitingMax = 100_000;
+
+    // Guards all fields below.
+    private readonly Lock _lock = new();
+
+    // Writes not yet sent, in arrival order.
+    private readonly Queue<PendingWrite> _waiting = [];
+
+    // Identifies the current sequence of batches to the sequencer. Renewed on each connect.
+    private Guid _sender = Guid.NewGuid();
+
+    // The sequencer's epoch. Unknown while disconnected; nothing is sent then.
+    private LeaderEpoch _term = LeaderEpoch.Unknown;
+
+    // The next batch number. Restarts at 0 with each new _sender.
+    private long _nextNumber;
+
+    // Batches in flight, including those of earlier terms.
+    private int _inFlight;
+
+    // True while ConnectAsync runs.
+    private bool _isConnecting;
+
+    /// <summary>The current sequencer.</summary>
+    public IZNodeTreeGrain Sequencer => grains.Sequencer;
+
+    /// <summary>Executes a write after all earlier ones.</summary>
+    public Task<ZNodeReply> WriteAsync(ZNodeCaller caller, WriteOperation operation)
+    {
+        var write = new AwaitedWrite(new WriteRequest(caller, operation));
+        Write(write);
+        return write.Reply;
+    }
+
+    /// <summary>Queues a write that completes through a callback instead of a task.</summary>
+    public void Write(PendingWrite write)
+    {
+        lock (_lock)
+        {
+            if (_waiting.Count < WaitingMax)
+            {
+                _waiting.Enqueue(write);
+                SendWaiting();
+                return;
+            }
+        }
+        write.Complete(ZNodeReply.Refused(ZNodeError.ThrottledOp, "Too many znode writes are queued. Retry later.", feed.Tree.Applied));
+    }
+
+    // The caller holds _lock.
+    private void SendWaiting()
+    {
+        // Otherwise an idle silo's first write after a failover would go to the ended term, and fail.
+        if (_inFlight == 0 && feed.Tree.Applied >= Zxid.FirstOf(new LeaderEpoch(_term.Value + 1)))
+        {
+            _term = LeaderEpoch.Unknown;
+        }
+        if (_term == LeaderEpoch.Unknown)
+        {
+            if (!_isConnecting && _waiting.Count > 0)
+            {
+                _isConnecting = true;
+                _ = ConnectAsync();
+            }
+            return;
+        }
+        while (_waiting.Count > 0 && _inFlight < BatchesInFlightMax)
+        {
+            var writes = new PendingWrite[Math.Min(_waiting.Count, BatchRequestsMax)];
+            var requests = new WriteRequest[writes.Length];
+            for (int i = 0; i < writes.Length; i++)
+            {
+                writes[i] = _waiting.Dequeue();
+                requests[i] = writes[i].Request;
+            }
+            _inFlight++;
+            _ = SendAsync(new WriteBatch(_sender, _nextNumber++, _term, requests), writes);
+        }
+    }
+
+    private async Task ConnectAsync()
+    {
+        LeaderEpoch term = LeaderEpoch.Unknown;
+        string problem = "";
+        try
+        {
+            term = await Task.Run(() => Sequencer.GetTerm());
+        }
+#pragma warning disable CA1031 // Any failure must be reported to the queued writes.
+        catch (Exception exception)
+#pragma warning restore CA1031
+        {
+            problem = exception.Message;
+        }
+        lock (_lock)
+        {
+            _isConnecting = false;
+            (_term, _sender, _nextNumber) = (term, Guid.NewGuid(), 0);
+            if (term == LeaderEpoch.Unknown)
+            {
+                // None of these writes has been sent.
+                ZNodeReply refusal = Untouched(problem);
+                while (_waiting.TryDequeue(out PendingWrite? write))
+                {
+                    write.Complete(refusal);
+                }
+            }
+            SendWaiting();
+        }
+    }
+
+    private async Task SendAsync(WriteBatch batch, PendingWrite[] writes)
+    {
+        // Leave the calling grain's scheduler before sending or completing. Batches are numbered, so reordering is harmless.
+        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        IReadOnlyList<ZNodeReply>? replies = null;
+        ZNodeReply? lost = null;
+        try
+        {
+            replies = (await Sequencer.Submit(batch)).Replies;
+            Zxid newest = Newest(replies);
+            await feed.WaitAppliedAsync(newest);
+            audit?.Record(batch.Requests, replies);
+        }
+        catch (CoordinationUnavailableException unavailable)
+        {
+            lost = Untouched(unavailable.Message);
+        }
+#pragma warning disable CA1031 // After any failure the outcome is unknown, and the callers must be notified.
+        catch (Exception exception)
+#pragma warning restore CA1031
+        {
+            lost = ZNodeReply.Refused(
+                ZNodeError.ConnectionLoss,
+                $"The outcome is not known: {exception.Message} Check the state before retrying."
+            );
+        }
+        bool isLost = lost is not null || replies is [{ Error: ZNodeError.ConnectionLoss }, ..];
+        lock (_lock)
+        {
+            _inFlight--;
+            // Reset before completing the writes: their callers may write again immediately, and must not use the lost term.
+            if (isLost && batch.Term == _term && batch.Sender == _sender)
+            {
+                _term = LeaderEpoch.Unknown;
+            }
+        }
+        for (int i = 0; i < writes.Length; i++)
+        {
+            writes[i].Complete(lost ?? replies![i]);
+        }
+        lock (_lock)
+        {
+            SendWaiting();
+        }
+    }
+
+    private ZNodeReply Untouched(string problem) =>
+        ZNodeReply.Refused(ZNodeError.RequestTimeout, $"The write was not executed: {problem}", feed.Tree.Applied);
+
+    private static Zxid Newest(IReadOnlyList<ZNodeReply> replies)
+    {
+        Zxid newest = Zxid.Zero;
+        for (int i = 0; i < replies.Count; i++)
+        {
+            newest = Zxid.Max(newest, replies[i].Zxid);
+        }
+        return newest;
+    }
+
+    private sealed class AwaitedWrite(WriteRequest request) : PendingWrite(request)
+    {
+        private readonly TaskCompletionSource<ZNodeReply> _completion = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public Task<ZNodeReply> Reply => _completion.Task;
+
+        public override void Complete(ZNodeReply reply) => _completion.TrySetResult(reply);
+    }
+}

@@ -1,0 +1,217 @@
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Orleans.Concurrency;
+using StreamCoord.Clocks;
+using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.ZNodes.Inspection;
+using StreamCoord.Partitions;
+using StreamCoord.ZNodes;
+
+namespace StreamCoord.Grains.ZNodes;
+
+/// <summary>Hosts the sequencer: starts a term when needed and forwards calls to it. Contains no znode logic.</summary>
+/// <remarks>
+/// Runs on the leader of the tree's log; a term can start only there. Reentrant, so that writes are sequenced while others are being
+/// appended. Interleaved calls share <c>_term</c> and <c>_beginning</c>, which change only between awaits. Orleans may create a duplicate
+/// activation. This is harmless: its term has a different epoch, and the log accepts only the newest.
+/// </remarks>
+[Reentrant, NodePlacement, GrainType("znodetree")]
+internal sealed partial class ZNodeTreeGrain(
+    TreeFeed feed,
+    ZNodeOptions options,
+    TreeMetrics metrics,
+    ServiceZNodeGuard guard,
+    IHostApplicationLifetime host,
+    TimeProvider time,
+    ILogger<ZNodeTreeGrain> logger,
+    SessionClients? clients = null
+) : Grain, IZNodeTreeGrain
+{
+    private const int ReapedMax = 10_000;
+
+    /// <summary>Long enough for live replicas to catch up.</summary>
+    private static readonly TimeSpan CatchUpLimit = TimeSpan.FromSeconds(5);
+
+    // The latest term, which may have ended. Null before the first one.
+    private SequencerTerm? _term;
+
+    // The term start in progress, shared by concurrent callers; otherwise null.
+    private Task<SequencerTerm>? _beginning;
+
+    /// <summary>
+    /// A granted epoch that is still unused because too few replicas are in sync. The next attempt reuses it, because each new epoch would
+    /// interrupt the replicas that are catching up.
+    /// </summary>
+    private TermReply? _waiting;
+
+    private IPartitionGrain Partition => GrainFactory.GetGrain<IPartitionGrain>(new TopicPartition(IZNodeTreeGrain.TreeName, 0).ToString());
+
+    /// <inheritdoc/>
+    public override Task OnActivateAsync(CancellationToken cancellationToken)
+    {
+        DelayDeactivation(Timeout.InfiniteTimeSpan);
+        // This timer must tick while idle: the tracker detects a process pause by the ticks that it misses.
+        AddTimer(ExpireAsync, options.TickTimeMs / 2);
+        AddTimer(ReapAsync, options.ContainerCheckMs);
+        return Task.CompletedTask;
+    }
+
+    /// <inheritdoc/>
+    public override Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken)
+    {
+        _term?.Dispose();
+        return Task.CompletedTask;
+    }
+
+    /// <inheritdoc/>
+    public async Task<LeaderEpoch> GetTerm() => (await EnsureTermAsync()).Epoch;
+
+    /// <inheritdoc/>
+    public Task<WriteBatchReply> Submit(WriteBatch batch)
+    {
+        return _term is { HasEnded: false } term ? term.SubmitAsync(batch) : SubmitToNextAsync(batch);
+    }
+
+    /// <inheritdoc/>
+    /// <remarks>
+    /// Waits for all sequenced transactions, as ZooKeeper does. Silos may apply a transaction before this grain receives its
+    /// acknowledgement, so a client may already have read it.
+    /// </remarks>
+    public async Task<Zxid> Sync()
+    {
+        while (true)
+        {
+            SequencerTerm term = await EnsureTermAsync();
+            Task<bool> committed = term.CommitAsync();
+            PartitionDescription log = await Partition.Describe();
+            if (log.LeaderEpoch != term.Epoch)
+            {
+                term.Dispose();
+            }
+            else if (await committed)
+            {
+                return term.CommittedZxid;
+            }
+        }
+    }
+
+    /// <inheritdoc/>
+    public async Task<IReadOnlyList<SessionId>> Touch(IReadOnlyList<SessionId> sessions) => (await EnsureTermAsync()).Touch(sessions);
+
+    /// <inheritdoc/>
+    public async Task<IReadOnlyList<SessionExpiry>> ListExpiries() => (await EnsureTermAsync()).ListExpiries();
+
+    /// <inheritdoc/>
+    public async Task<ZNodeReply> ResumeSession(SessionId session, ReadOnlyMemory<byte> password, int? timeoutMs) =>
+        (await EnsureTermAsync()).Resume(session, password.Span, timeoutMs);
+
+    private async Task<WriteBatchReply> SubmitToNextAsync(WriteBatch batch) => await (await EnsureTermAsync()).SubmitAsync(batch);
+
+    private async Task<SequencerTerm> EnsureTermAsync()
+    {
+        if (_term is { HasEnded: false } term)
+        {
+            return term;
+        }
+        Task<SequencerTerm> beginning = _beginning ??= BeginTermAsync();
+        try
+        {
+            return await beginning;
+        }
+        finally
+        {
+            if (ReferenceEquals(_beginning, beginning))
+            {
+                _beginning = null;
+            }
+        }
+    }
+
+    private async Task<SequencerTerm> BeginTermAsync()
+    {
+        _term?.Dispose();
+        // A leader does not describe its log until enough replicas are in sync, which is what the unused epoch waits for.
+        if (
+            _waiting is { } waiting
+            && await Partition.Describe() is { Error: not ErrorCode.OffsetNotAvailable } log
+            && log.LeaderEpoch != waiting.Epoch
+        )
+        {
+            // Another silo has been leader since, and may have truncated the log below the offset this epoch waits for.
+            _waiting = null;
+        }
+        TermReply granted = _waiting ?? await Partition.BeginTerm();
+        _waiting = null;
+        if (granted.Error != ErrorCode.None)
+        {
+            throw new CoordinationUnavailableException($"The znode log cannot accept writes: {granted.Message}");
+        }
+        await feed.Loaded;
+        await AwaitCommittedAsync(granted);
+        var context = new TermContext(Partition, options, time, metrics, logger, _term?.Sessions) { Guard = guard };
+        (SequencerTerm? term, ErrorCode error, string? message) = await SequencerTerm.BeginAsync(context, granted.Epoch, feed);
+        _waiting = error == ErrorCode.NotEnoughReplicas ? granted : null;
+        _term = term ?? throw new CoordinationUnavailableException($"The znode tree cannot accept writes: {message} Retry.");
+        LogBegun(logger, granted.Epoch);
+        return _term;
+    }
+
+    // Too few replicas may be in sync to commit the log end. Stop waiting at shutdown, because pending calls would block it.
+    private async Task AwaitCommittedAsync(TermReply granted)
+    {
+        using var limit = new CancellationTokenSource(CatchUpLimit, time);
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, host.ApplicationStopping);
+        try
+        {
+            await feed.WaitOffsetAsync(granted.EndOffset).WaitAsync(ended.Token);
+        }
+        catch (OperationCanceledException) when (ended.IsCancellationRequested)
+        {
+            _waiting = granted;
+            throw new CoordinationUnavailableException(
+                "The znode tree cannot accept writes: too few replicas of its log are in sync. Start the missing silos and retry."
+            );
+        }
+    }
+
+    private async Task ExpireAsync()
+    {
+        SequencerTerm term = await EnsureTermAsync();
+        await term.ExpireAsync(clients);
+    }
+
+    private async Task ReapAsync()
+    {
+        IReadOnlyList<string> due;
+        lock (feed.Tree.Gate)
+        {
+            due = feed.Tree.FindReapable(time.Read(), ReapedMax);
+        }
+        if (due.Count > 0)
+        {
+            SequencerTerm term = await EnsureTermAsync();
+            await term.ReapAsync(due);
+        }
+    }
+
+    private void AddTimer(Func<Task> action, int periodMs)
+    {
+        TimeSpan period = TimeSpan.FromMilliseconds(periodMs);
+        this.RegisterGrainTimer(_ => RunTimerAsync(action), new GrainTimerCreationOptions(period, period) { Interleave = true });
+    }
+
+    private static async Task RunTimerAsync(Func<Task> action)
+    {
+        try
+        {
+            await action();
+        }
+        catch (Exception exception) when (exception is CoordinationUnavailableException or OperationCanceledException)
+        {
+            // The next tick retries. The log failure was already reported at its source.
+        }
+    }
+
+    [LoggerMessage(2421, LogLevel.Information, "Sequencer epoch {Epoch} started.")]
+    private static partial void LogBegun(ILogger logger, LeaderEpoch epoch);
+}
