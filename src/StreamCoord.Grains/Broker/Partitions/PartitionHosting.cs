@@ -1,12 +1,12 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using StreamCoord.Grains.Embedding;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Partitions.Fencing;
 using StreamCoord.Grains.Replicas;
+using StreamCoord.Grains.Startup;
 using StreamCoord.Log;
 using StreamCoord.Log.Storage;
 using StreamCoord.Partitions;
@@ -55,7 +55,7 @@ public static class PartitionHosting
         services.AddSingleton<ILocalPartitions>(provider => provider.GetRequiredService<LocalPartitions>());
         services.AddSingleton<ICopyProgress>(provider => provider.GetRequiredService<LocalPartitions>());
         services.AddSingleton<ILocalFollowers, LocalFollowers>();
-        services.AddSingleton<IHostedService, PartitionMaintenance>();
+        services.AddParticipant<PartitionMaintenance>();
         return services;
     }
 

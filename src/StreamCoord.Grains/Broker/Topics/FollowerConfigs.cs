@@ -12,7 +12,7 @@ namespace StreamCoord.Grains.Topics;
 /// Applies topic configs to local replicas that are new or whose config has changed, including followers that receive no requests. One per
 /// silo.
 /// </summary>
-internal sealed partial class FollowerConfigs : PeriodicMaintenance
+internal sealed partial class FollowerConfigs : BackgroundJob
 {
     private const int IntervalMs = 1_000;
 
@@ -34,7 +34,7 @@ internal sealed partial class FollowerConfigs : PeriodicMaintenance
         TimeProvider time,
         ILogger<FollowerConfigs> logger
     )
-        : base(IntervalMs, time, logger)
+        : base(new JobSchedule(IntervalMs), time, logger)
     {
         (_replicas, _settings, _grains, _names, _logger) = (replicas, settings, grains, names, logger);
         replicas.Added += () => _isScanDue = true;

@@ -1,8 +1,8 @@
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using StreamCoord.Brokers;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Placement;
 using StreamCoord.Grains.Replicas;
@@ -22,14 +22,13 @@ internal sealed partial class RestoreSpread(
     ReplicaMoves moves,
     TimeProvider time,
     ILogger<RestoreSpread> logger
-) : BackgroundService
+) : BackgroundJob(new JobSchedule(IntervalMs: 1_000) { RunsAtStartup = false }, time, logger)
 {
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
-
     /// <summary>How long further silos count as part of the restore, once all topics have their replicas.</summary>
     private static readonly TimeSpan JoinWindow = TimeSpan.FromHours(1);
 
     private readonly ProgressNode<Progress> _node = new(tree, "/streamcoord/restore", identity.ClusterId);
+    private RestorePlan? _plan;
     private long _changedAt = time.GetTimestamp();
 
     private enum Stage
@@ -40,31 +39,16 @@ internal sealed partial class RestoreSpread(
         Done,
     }
 
-    /// <inheritdoc/>
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    protected override async Task RunRoundAsync(CancellationToken stopping)
     {
-        using var timer = new PeriodicTimer(Interval, time);
-        RestorePlan? plan = null;
-        string? logged = null;
-        while (await timer.WaitForNextTickAsync(stoppingToken))
+        _plan ??= new RestorePlan(BackupManifest.Read(await File.ReadAllBytesAsync(manifestPath, stopping)));
+        if (_plan.NodesNeeded == 0 || (start.Done.IsCompletedSuccessfully && await StepAsync(_plan, stopping) == Stage.Done))
         {
-            try
-            {
-                plan ??= new RestorePlan(BackupManifest.Read(await File.ReadAllBytesAsync(manifestPath, stoppingToken)));
-                if (plan.NodesNeeded == 0 || (start.Done.IsCompletedSuccessfully && await StepAsync(plan, stoppingToken) == Stage.Done))
-                {
-                    return;
-                }
-            }
-            catch (Exception failure)
-            {
-                if (failure.Message != logged && !stoppingToken.IsCancellationRequested)
-                {
-                    LogDelayed(logger, logged = failure.Message);
-                }
-            }
+            Finish();
         }
     }
+
+    protected override void LogFailure(Exception failure, TimeSpan retryDelay) => LogDelayed(logger, failure.Message);
 
     private async Task<Stage> StepAsync(RestorePlan plan, CancellationToken stop)
     {
@@ -89,7 +73,7 @@ internal sealed partial class RestoreSpread(
             not Stage.Done when hasJoined => new Progress(Stage.Reassigning, [.. progress.Layouts, live]),
             Stage.Reassigning => await ReassignAsync(plan, progress),
             Stage.Electing => await ElectAsync(plan, progress, stop),
-            Stage.Waiting when placed.Length >= plan.NodesNeeded && time.GetElapsedTime(_changedAt) > JoinWindow => progress with
+            Stage.Waiting when placed.Length >= plan.NodesNeeded && Time.GetElapsedTime(_changedAt) > JoinWindow => progress with
             {
                 Stage = Stage.Done,
             },
@@ -98,7 +82,7 @@ internal sealed partial class RestoreSpread(
         if (next != progress)
         {
             await _node.WriteAsync(next);
-            _changedAt = time.GetTimestamp();
+            _changedAt = Time.GetTimestamp();
         }
         return next.Stage;
     }

@@ -1,6 +1,7 @@
+using Microsoft.Extensions.Logging;
+using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Replicas;
-using StreamCoord.Grains.Startup;
 using StreamCoord.Grains.Topics;
 
 namespace StreamCoord.Grains.Balancing;
@@ -9,37 +10,18 @@ namespace StreamCoord.Grains.Balancing;
 /// Periodically returns leadership to preferred replicas, like Kafka's <c>auto.leader.rebalance.enable</c>. Without it, a restarted silo
 /// would lead nothing. Each silo handles the partitions that it leads.
 /// </summary>
-internal sealed class PreferredLeaderElection(ReplicaRegistry replicas, LeadershipMoves moves, ReplicaContext context, TopicOptions options)
-    : ILifecycleParticipant<ISiloLifecycle>,
-        IDisposable
+internal sealed class PreferredLeaderElection(
+    ReplicaRegistry replicas,
+    LeadershipMoves moves,
+    ReplicaContext context,
+    TopicOptions options,
+    ILogger<PreferredLeaderElection> logger
+) : BackgroundJob(new JobSchedule(options.LeaderBalanceIntervalMs) { RunsAtStartup = false }, context.Clock.Time, logger)
 {
     /// <summary>
     /// The percentage of a node's preferred partitions that other nodes may lead (Kafka's <c>leader.imbalance.per.broker.percentage</c>).
     /// </summary>
     private const int ImbalancePercentMax = 10;
-
-    private readonly CancellationTokenSource _stopping = new();
-    private Task _running = Task.CompletedTask;
-
-    /// <inheritdoc/>
-    public void Participate(ISiloLifecycle lifecycle) =>
-        lifecycle.Subscribe(
-            nameof(PreferredLeaderElection),
-            StartupStage.Leadership,
-            _ =>
-            {
-                _running = options.LeaderBalanceIntervalMs == 0 ? Task.CompletedTask : Task.Run(RunAsync, CancellationToken.None);
-                return Task.CompletedTask;
-            },
-            async _ =>
-            {
-                await _stopping.CancelAsync();
-                await _running;
-            }
-        );
-
-    /// <inheritdoc/>
-    public void Dispose() => _stopping.Dispose();
 
     /// <summary>Finds the nodes that lead too few of their preferred partitions. Pure.</summary>
     /// <param name="rows">Every partition.</param>
@@ -52,28 +34,17 @@ internal sealed class PreferredLeaderElection(ReplicaRegistry replicas, Leadersh
             .Select(preferring => preferring.Key)
             .ToHashSet();
 
-    private async Task RunAsync()
+    protected override async Task RunRoundAsync(CancellationToken stopping)
     {
-        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(options.LeaderBalanceIntervalMs), context.Clock.Time);
-        try
+        IReadOnlySet<NodeId> deprived = FindDeprived(context.Rows.Topics.SelectMany(context.Rows.RowsOf));
+        foreach (
+            PartitionReplica replica in replicas.All.Where(replica =>
+                replica.IsLeading && replica.Row.Replicas[0] != context.Self.Node && deprived.Contains(replica.Row.Replicas[0])
+            )
+        )
         {
-            while (await timer.WaitForNextTickAsync(_stopping.Token))
-            {
-                IReadOnlySet<NodeId> deprived = FindDeprived(context.Rows.Topics.SelectMany(context.Rows.RowsOf));
-                foreach (
-                    PartitionReplica replica in replicas.All.Where(replica =>
-                        replica.IsLeading && replica.Row.Replicas[0] != context.Self.Node && deprived.Contains(replica.Row.Replicas[0])
-                    )
-                )
-                {
-                    _stopping.Token.ThrowIfCancellationRequested();
-                    await moves.TryMoveAsync(replica, replica.Row.Replicas[0]);
-                }
-            }
-        }
-        catch (OperationCanceledException)
-        {
-            // The silo is shutting down.
+            stopping.ThrowIfCancellationRequested();
+            await moves.TryMoveAsync(replica, replica.Row.Replicas[0]);
         }
     }
 }

@@ -23,10 +23,8 @@ internal sealed partial class FigureSampler(
     FigureOptions options,
     TimeProvider time,
     ILogger<FigureSampler> logger
-) : PeriodicMaintenance(SampleFrame.FineStepMs, time, logger)
+) : BackgroundJob(new JobSchedule(SampleFrame.FineStepMs), time, logger)
 {
-    private readonly TimeProvider _time = time;
-
     // The topics that were used since the last complete sample.
     private readonly HashSet<TopicId> _used = [];
 
@@ -39,7 +37,7 @@ internal sealed partial class FigureSampler(
         bool isStartup = _stepMs == 0;
 
         // Counts steps while they agree with the clock, so that a timer that fires near a boundary neither skips nor repeats one.
-        long nowMs = _time.Read().NowMs;
+        long nowMs = Time.Read().NowMs;
         _stepMs += SampleFrame.FineStepMs;
         _stepMs = nowMs - _stepMs is > -SeriesWindow.SlackMs and < SampleFrame.FineStepMs + SeriesWindow.SlackMs
             ? _stepMs

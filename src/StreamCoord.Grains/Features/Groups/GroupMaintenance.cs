@@ -16,17 +16,15 @@ internal sealed class GroupMaintenance(
     GroupOptions options,
     TimeProvider time,
     ILogger<GroupMaintenance> logger
-) : PeriodicMaintenance(options.RetentionCheckIntervalMs, time, logger)
+) : BackgroundJob(new JobSchedule(options.RetentionCheckIntervalMs), time, logger)
 {
-    private readonly TimeProvider _time = time;
-
     /// <inheritdoc/>
     protected override async Task RunRoundAsync(CancellationToken stopping)
     {
         foreach (CoordinatorPartition<OffsetsTerm> partition in await partitions.FindUsedAsync())
         {
             OffsetsTerm term = await partition.GetTermAsync();
-            ClockReading now = _time.Read();
+            ClockReading now = Time.Read();
             foreach (StoredGroup group in term.Groups.Where(group => group.NeedsMaintenance(options.OffsetsRetentionMs, now)))
             {
                 stopping.ThrowIfCancellationRequested();

@@ -17,17 +17,15 @@ internal sealed class TransactionMaintenance(
     TransactionOptions options,
     TimeProvider time,
     ILogger<TransactionMaintenance> logger
-) : PeriodicMaintenance(options.CheckIntervalMs, time, logger)
+) : BackgroundJob(new JobSchedule(options.CheckIntervalMs), time, logger)
 {
-    private readonly TimeProvider _time = time;
-
     /// <inheritdoc/>
     protected override async Task RunRoundAsync(CancellationToken stopping)
     {
         foreach (CoordinatorPartition<TransactionsTerm> partition in await partitions.FindUsedAsync())
         {
             TransactionsTerm term = await partition.GetTermAsync();
-            ClockReading now = _time.Read();
+            ClockReading now = Time.Read();
             foreach ((string transactionalId, TransactionImage image) in term.All)
             {
                 if (

@@ -1,6 +1,6 @@
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Replicas;
 
 namespace StreamCoord.Grains.Health;
@@ -16,10 +16,10 @@ internal sealed partial class ClusterContact(
     IClusterMembershipService membership,
     TimeProvider time,
     ILogger<ClusterContact> logger
-) : BackgroundService, IReadinessCheck
+) : BackgroundJob(new JobSchedule(IntervalMs) { RunsAtStartup = false }, time, logger), IReadinessCheck
 {
     /// <summary>The interval between checks, and the timeout of each call.</summary>
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
+    private const int IntervalMs = 2_000;
 
     /// <summary>Longer than an interval and a check in which the store does not answer.</summary>
     private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(7);
@@ -28,30 +28,34 @@ internal sealed partial class ClusterContact(
     // from a long pause. Accessed with Interlocked.
     private long _contactAt = time.GetTimestamp();
 
+    // Whether the latest log line says that the silo is isolated. Only the rounds use it.
+    private bool _isLogged;
+
     public string? Problem =>
         IsIsolated
             ? $"This silo has had no contact with the {store.Name} or another silo, so it cannot serve. "
                 + "Check the network and the other silos. It resumes by itself."
             : null;
 
-    private bool IsIsolated => time.GetElapsedTime(Interlocked.Read(ref _contactAt)) > SilenceMax;
+    private bool IsIsolated => Time.GetElapsedTime(Interlocked.Read(ref _contactAt)) > SilenceMax;
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    protected override Task StartAsync()
     {
-        Interlocked.Exchange(ref _contactAt, time.GetTimestamp());
-        using var timer = new PeriodicTimer(Interval, time);
-        for (bool isLogged = false; await timer.WaitForNextTickAsync(stoppingToken); )
+        Interlocked.Exchange(ref _contactAt, Time.GetTimestamp());
+        return base.StartAsync();
+    }
+
+    protected override async Task RunRoundAsync(CancellationToken stopping)
+    {
+        if (await HasContactAsync(stopping))
         {
-            if (await HasContactAsync(stoppingToken))
-            {
-                Interlocked.Exchange(ref _contactAt, time.GetTimestamp());
-            }
-            stoppingToken.ThrowIfCancellationRequested();
-            if (isLogged != IsIsolated)
-            {
-                isLogged = !isLogged;
-                (isLogged ? (Action<ILogger, string>)LogIsolated : LogReconnected)(logger, store.Name);
-            }
+            Interlocked.Exchange(ref _contactAt, Time.GetTimestamp());
+        }
+        stopping.ThrowIfCancellationRequested();
+        if (_isLogged != IsIsolated)
+        {
+            _isLogged = !_isLogged;
+            (_isLogged ? (Action<ILogger, string>)LogIsolated : LogReconnected)(logger, store.Name);
         }
     }
 
@@ -83,7 +87,7 @@ internal sealed partial class ClusterContact(
     private async Task<bool> CompletesAsync(Task call, CancellationToken stopping)
     {
         call.Ignore();
-        await call.WaitAsync(Interval, time, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await call.WaitAsync(TimeSpan.FromMilliseconds(IntervalMs), Time, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return call.IsCompletedSuccessfully;
     }
 

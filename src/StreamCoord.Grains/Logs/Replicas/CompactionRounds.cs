@@ -11,7 +11,7 @@ internal sealed class CompactionRounds(
     IOptions<LogOptions> options,
     TimeProvider time,
     ILogger<CompactionRounds> logger
-) : PeriodicMaintenance(options.Value.CompactionIntervalMs, time, logger)
+) : BackgroundJob(new JobSchedule(options.Value.CompactionIntervalMs), time, logger)
 {
     /// <inheritdoc/>
     protected override async Task RunRoundAsync(CancellationToken stopping)

@@ -1,4 +1,6 @@
+using Microsoft.Extensions.Logging;
 using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Startup;
 using StreamCoord.Log;
 using StreamCoord.Log.Space;
@@ -10,17 +12,18 @@ namespace StreamCoord.Grains.Replicas;
 /// Checks this silo's disk every second, from before the first write on. While it is full, tells the other silos, so that they can name it
 /// and do not pass leadership to this one. A file system other than the physical one is not watched. One per silo.
 /// </summary>
-internal sealed class DiskWatch(LogManager logs, ILogDisk disk, ReplicaContext context)
-    : ILifecycleParticipant<ISiloLifecycle>,
-        IReadinessCheck,
-        IDisposable
+internal sealed class DiskWatch(LogManager logs, ILogDisk disk, ReplicaContext context, ILogger<DiskWatch> logger)
+    : BackgroundJob(disk is PhysicalDisk ? Schedule : new JobSchedule(IntervalMs: 0), context.Clock.Time, logger),
+        IReadinessCheck
 {
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+    private static readonly JobSchedule Schedule = new(IntervalMs: 1_000)
+    {
+        Stage = StartupStage.Disk,
+        RunsAtStartup = false,
+        DelaysShutdown = true,
+    };
 
-    private readonly CancellationTokenSource _stopping = new();
-    private Task _running = Task.CompletedTask;
-
-    // When the next report is due while the disk is full. Only the loop uses it.
+    // When the next report is due while the disk is full. Only the rounds use it.
     private long _reportDueMs;
 
     /// <summary>A silo with a full disk is ready for as long as its reserve lasts: clients need it to read, and to free space.</summary>
@@ -37,48 +40,30 @@ internal sealed class DiskWatch(LogManager logs, ILogDisk disk, ReplicaContext c
             ? context.FullDisks.Problems
             : context.FullDisks.Problems.Prepend(Describe());
 
-    /// <inheritdoc/>
-    public void Participate(ISiloLifecycle lifecycle)
-    {
-        if (disk is PhysicalDisk)
-        {
-            lifecycle.Subscribe(nameof(DiskWatch), StartupStage.Disk, _ => StartAsync(), _ => StopAsync());
-        }
-    }
-
-    /// <inheritdoc/>
-    public void Dispose() => _stopping.Dispose();
-
-    private string Describe() => $"Node {context.Self}: {logs.Space.Describe()}";
-
-    private async Task StartAsync()
+    protected override async Task StartAsync()
     {
         logs.Space.Changed += OnChanged;
         await CheckAsync();
-        _running = Task.Run(RunAsync, CancellationToken.None);
+        await base.StartAsync();
     }
 
-    private async Task StopAsync()
+    protected override Task StopAsync(CancellationToken limit)
     {
         logs.Space.Changed -= OnChanged;
-        await _stopping.CancelAsync();
-        await _running;
+        return base.StopAsync(limit);
     }
 
-    private async Task RunAsync()
+    protected override async Task RunRoundAsync(CancellationToken stopping)
     {
-        using var timer = new PeriodicTimer(Interval, context.Clock.Time);
-        using CancellationTokenRegistration stop = _stopping.Token.Register(timer.Dispose);
-        while (await timer.WaitForNextTickAsync())
+        await CheckAsync();
+        if (logs.Space.Level >= DiskLevel.Full && context.Clock.NowMs >= _reportDueMs)
         {
-            await CheckAsync();
-            if (logs.Space.Level >= DiskLevel.Full && context.Clock.NowMs >= _reportDueMs)
-            {
-                _reportDueMs = context.Clock.NowMs + FullDisks.ReportIntervalMs;
-                Report();
-            }
+            _reportDueMs = context.Clock.NowMs + FullDisks.ReportIntervalMs;
+            Report();
         }
     }
+
+    private string Describe() => $"Node {context.Self}: {logs.Space.Describe()}";
 
     private async Task CheckAsync()
     {

@@ -9,7 +9,7 @@ internal sealed partial class ReplicaProblems(
     TopicLabels topics,
     TimeProvider time,
     ILogger<ReplicaProblems> logger
-) : PeriodicMaintenance(IntervalMs, time, logger)
+) : BackgroundJob(new JobSchedule(IntervalMs), time, logger)
 {
     private const int IntervalMs = 10_000;
     private const int NamesMax = 5;

@@ -1,4 +1,5 @@
 using StreamCoord.Grains.Backups;
+using StreamCoord.Grains.Startup;
 using StreamCoord.Silo.Options;
 
 namespace StreamCoord.Silo.Backups;
@@ -11,13 +12,13 @@ internal static class BackupHosting
     {
         if (settings is not null)
         {
-            services.AddSingleton(settings).AddSingleton<ScheduledBackups>();
-            services.AddHostedService(provider => provider.GetRequiredService<ScheduledBackups>());
+            services.AddSingleton(settings).AddParticipant<ScheduledBackups>();
         }
         string manifest = Path.Combine(dataDirectory, RestoredBackup.DoneName);
         if (File.Exists(manifest) || File.Exists(Path.Combine(dataDirectory, RestoredBackup.FileName)))
         {
-            services.AddHostedService(provider => ActivatorUtilities.CreateInstance<RestoreSpread>(provider, manifest));
+            services.AddSingleton(provider => ActivatorUtilities.CreateInstance<RestoreSpread>(provider, manifest));
+            services.AddParticipant<RestoreSpread>();
         }
     }
 }

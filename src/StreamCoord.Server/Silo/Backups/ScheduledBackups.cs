@@ -2,9 +2,9 @@ using System.Diagnostics.Metrics;
 using StreamCoord.Backups;
 using StreamCoord.Grains.Backups;
 using StreamCoord.Grains.Brokers;
+using StreamCoord.Grains.Jobs;
 using StreamCoord.Silo.Hosting;
 using StreamCoord.Silo.Options;
-using StreamCoord.ZNodes;
 
 namespace StreamCoord.Silo.Backups;
 
@@ -18,71 +18,50 @@ internal sealed partial class ScheduledBackups(
     Readiness readiness,
     TimeProvider time,
     ILogger<ScheduledBackups> logger
-) : BackgroundService
+) : ControllerJob<BackupProgress>(Schedule, controller, new(tree, BackupProgress.Path, identity.ClusterId), time, logger)
 {
-    private const int IntervalSeconds = 1;
-    private const int RetrySecondsMax = 600;
+    // Shutdown waits, so that an interrupted upload is aborted.
+    private static readonly JobSchedule Schedule = new(IntervalMs: 1_000) { BackoffMsMax = 600_000, DelaysShutdown = true };
 
-    private readonly ProgressNode<BackupProgress> _node = new(tree, BackupProgress.Path, identity.ClusterId);
-
-    // Written by the loop; read by health checks and metrics.
-    private volatile BackupProgress _seen = new();
+    private Meter? _meter;
 
     /// <summary>Describes the failure of the last attempt; null if it succeeded.</summary>
-    public string? Problem => _seen.Error is { } error ? $"The scheduled backup failed and will be retried: {error}" : null;
+    public string? Problem => Progress?.Error is { } error ? $"The scheduled backup failed and will be retried: {error}" : null;
 
-    /// <inheritdoc/>
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    protected override Task StartAsync()
     {
-        using Meter meter = CreateMeter();
-        int delaySeconds = IntervalSeconds;
-        while (true)
+        _meter = CreateMeter();
+        return base.StartAsync();
+    }
+
+    protected override Task StopAsync(CancellationToken limit)
+    {
+        _meter?.Dispose();
+        return base.StopAsync(limit);
+    }
+
+    protected override Task RunRoundAsync(CancellationToken stopping) => readiness.IsReady ? base.RunRoundAsync(stopping) : Task.CompletedTask;
+
+    protected override async Task RunAsControllerAsync(Func<BackupProgress, Task> save, CancellationToken stopping)
+    {
+        BackupProgress progress = Progress ?? new BackupProgress();
+        bool isDue = progress is not { Pending: null, Error: null } || FindOverdue() is not null;
+        if (isDue && await new BackupRun(settings, backups, identity.ClusterId, progress, save, Time).RunAsync(stopping) is { } name)
         {
-            await Task.Delay(TimeSpan.FromSeconds(delaySeconds), time, stoppingToken);
-            try
-            {
-                if (readiness.IsReady)
-                {
-                    await StepAsync(stoppingToken);
-                }
-                delaySeconds = IntervalSeconds;
-            }
-            catch (Exception failure)
-            {
-                stoppingToken.ThrowIfCancellationRequested();
-                delaySeconds = Math.Min(2 * delaySeconds, RetrySecondsMax);
-                LogFailed(logger, delaySeconds, failure.Message);
-            }
+            LogStored(logger, name);
         }
     }
 
-    private async Task StepAsync(CancellationToken stop)
-    {
-        _seen = await _node.ReadAsync() ?? new BackupProgress();
-        if (controller.Term is { } term && (_seen is not { Pending: null, Error: null } || FindOverdue() is not null))
-        {
-            var run = new BackupRun(settings, backups, identity.ClusterId, _seen, progress => SaveAsync(progress, term), time);
-            if (await run.RunAsync(stop) is { } name)
-            {
-                LogStored(logger, name);
-            }
-        }
-    }
+    protected override void LogFailure(Exception failure, TimeSpan retryDelay) => LogFailed(logger, (int)retryDelay.TotalSeconds, failure.Message);
 
-    private async Task SaveAsync(BackupProgress progress, ControllerTerm term)
-    {
-        await _node.WriteAsync(progress, new CheckOperation(BrokerPaths.ControllerEpoch, term.EpochVersion));
-        _seen = progress;
-    }
-
-    private TimeSpan? FindOverdue() => settings.Schedule.FindOverdue(_seen.LastSuccess, time.GetUtcNow());
+    private TimeSpan? FindOverdue() => settings.Schedule.FindOverdue(Progress?.LastSuccess, Time.GetUtcNow());
 
     private Meter CreateMeter()
     {
         var meter = new Meter("StreamCoord.Backups");
         meter.CreateObservableGauge(
             "streamcoord.backup.last_success",
-            () => _seen.LastSuccess?.ToUnixTimeSeconds() ?? 0,
+            () => Progress?.LastSuccess?.ToUnixTimeSeconds() ?? 0,
             "s",
             "Unix time of the last scheduled backup, or 0."
         );
@@ -94,7 +73,7 @@ internal sealed partial class ScheduledBackups(
         );
         meter.CreateObservableGauge(
             "streamcoord.backup.failing",
-            () => _seen.Error is null ? 0 : 1,
+            () => Progress?.Error is null ? 0 : 1,
             description: "1 if the last attempt failed."
         );
         return meter;

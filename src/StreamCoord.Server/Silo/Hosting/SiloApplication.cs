@@ -18,6 +18,7 @@ using StreamCoord.Grains.Groups;
 using StreamCoord.Grains.Health;
 using StreamCoord.Grains.Partitions;
 using StreamCoord.Grains.SchemaStore;
+using StreamCoord.Grains.Startup;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Grains.Transactions;
 using StreamCoord.Grains.ZNodes;
@@ -121,9 +122,8 @@ internal static class SiloApplication
             .AddTransactions(options.Transactions);
         if (resources.Store.IsShared)
         {
-            builder.Services.AddSingleton<ClusterContact>();
+            builder.Services.AddParticipant<ClusterContact>();
             builder.Services.AddSingleton<IReadinessCheck>(services => services.GetRequiredService<ClusterContact>());
-            builder.Services.AddHostedService(services => services.GetRequiredService<ClusterContact>());
         }
         builder.Services.AddBackupJobs(options.Backup, directory.Path);
         setup.Configure(builder);

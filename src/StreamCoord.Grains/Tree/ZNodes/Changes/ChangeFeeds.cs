@@ -11,11 +11,9 @@ namespace StreamCoord.Grains.ZNodes.Changes;
 /// silo.
 /// </summary>
 internal sealed partial class ChangeFeeds(ReplicaRegistry replicas, ICoordination tree, TimeProvider time, ILogger<ChangeFeeds> logger)
-    : PeriodicMaintenance(IntervalMs, time, logger)
+    : BackgroundJob(new JobSchedule(IntervalMs), time, logger)
 {
     private const int IntervalMs = 1_000;
-
-    private readonly TimeProvider _time = time;
 
     // The feeds by topic. Accessed only by RunRoundAsync.
     private readonly Dictionary<TopicId, Feed> _feeds = [];
@@ -52,7 +50,7 @@ internal sealed partial class ChangeFeeds(ReplicaRegistry replicas, ICoordinatio
                 _feeds[replica.TopicId] = new Feed(
                     path,
                     term,
-                    RunFeedAsync(new ChangeFeed(replica.Log, term, path, tree, _time), path, stop.Token),
+                    RunFeedAsync(new ChangeFeed(replica.Log, term, path, tree, Time), path, stop.Token),
                     stop
                 );
             }
