@@ -1,4 +1,5 @@
 using StreamCoord.Grains.Placement;
+using StreamCoord.Replication;
 using StreamCoord.TestSupport;
 
 namespace StreamCoord.Grains.Tests.Topics;
@@ -61,6 +62,19 @@ public sealed class ReplicaAssignmentTests(ITestOutputHelper output)
         Assert.All(assignment.GroupBy(copies => copies[0]), led =>
             Assert.Equal([2, 2, 2], led.GroupBy(copies => copies[1]).Select(heir => heir.Count()))
         );
+    }
+
+    [Fact]
+    public void ARaisedFactor_KeepsTheReplicas_UsesOtherRacks_AndSpreadsTheLeaders()
+    {
+        PlacedNode[] nodes = [Node(0, "a"), Node(1, "a"), Node(2, "b"), Node(3, "b")];
+        NodeId first = nodes[0].Node;
+        var row = new LeadershipRow(TopicId.NewId(), 0, Assignment.Of([first]), new LeaderEpoch(0), first, new([new(first, default)], 0));
+
+        var plan = ReplicaAssignment.Raise([.. Enumerable.Range(0, 6).Select(partition => row with { Partition = partition })], nodes, 2);
+
+        Assert.Equal([0, 0, 0, 0, 0, 0, 6, 6, 6, 9, 9, 9], plan.SelectMany(move => move.Target).Select(node => node.Value).Order());
+        Assert.Equal([0, 0, 6, 6, 9, 9], plan.Select(move => move.Target[0].Value).Order());
     }
 
     private static PlacedNode Node(int number, string? rack) => new(new NodeId(number * 3), rack);

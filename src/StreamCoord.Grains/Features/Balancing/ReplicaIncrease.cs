@@ -29,7 +29,7 @@ internal sealed class ReplicaIncrease(
         {
             // A joining silo adds itself to the internal topics.
             LeadershipRow[] rows = [.. (await table.ReadAllAsync()).Where(row => internalTopics.Find(row.TopicId) is null)];
-            var plan = Plan(rows, live, factor);
+            var plan = ReplicaAssignment.Raise(rows, live, factor);
             if (await moves.MoveAllAsync(plan) is { } refusal)
             {
                 return new ReplicaIncreaseReply(refusal.Error, refusal.Message, 0);
@@ -53,35 +53,5 @@ internal sealed class ReplicaIncrease(
                 0
             );
         }
-    }
-
-    // Keeps the existing replicas, and spreads the preferred leaders.
-    private static List<(LeadershipRow Row, IReadOnlyList<NodeId> Target)> Plan(LeadershipRow[] rows, PlacedNode[] live, int factor)
-    {
-        Dictionary<NodeId, int> load = live.ToDictionary(
-            place => place.Node,
-            place => rows.Count(row => row.Replicas.Contains(place.Node))
-        );
-        LeadershipRow[] lacking = [.. rows.Where(row => !row.Assignment.IsMoving && row.Replicas.Count < factor)];
-        List<(LeadershipRow, IReadOnlyList<NodeId>)> plan = [];
-        Dictionary<NodeId, int> led = [];
-        foreach (LeadershipRow row in lacking)
-        {
-            List<NodeId> target = [.. row.Replicas];
-            while (target.Count < factor)
-            {
-                ILookup<bool, PlacedNode> hosts = live.ToLookup(place => target.Contains(place.Node));
-                NodeId next = hosts[false]
-                    .OrderBy(place => (hosts[true].Any(host => host.Rack == place.Rack), load[place.Node]))
-                    .First()
-                    .Node;
-                load[next]++;
-                target.Add(next);
-            }
-            NodeId[] ordered = [.. target.OrderBy(led.GetValueOrDefault)];
-            led[ordered[0]] = led.GetValueOrDefault(ordered[0]) + 1;
-            plan.Add((row, ordered));
-        }
-        return plan;
     }
 }

@@ -20,40 +20,33 @@ internal static class DrainPlan
     )
     {
         canServe ??= (_, _) => true;
-        Dictionary<NodeId, string?> racks = alive.ToDictionary(other => other.Node, other => other.Rack);
-        Dictionary<NodeId, int> copies = racks
-            .Keys.Where(other => other != node)
-            .ToDictionary(other => other, other => rows.Count(row => row.Assignment.Target.Contains(other)));
+        HashSet<NodeId> live = [.. alive.Select(other => other.Node)];
+        var planner = new PlacementPlanner(
+            [.. alive.Where(other => other.Node != node).OrderBy(other => other.Node.Value)],
+            rows.Select(row => row.Assignment.Target)
+        );
         List<(LeadershipRow, IReadOnlyList<NodeId>)> plan = [];
         foreach (LeadershipRow row in rows.Where(row => row.Assignment.Target.Contains(node)))
         {
             IReadOnlyList<NodeId> target = row.Assignment.Target;
+            NodeId[] kept = [.. target.Where(other => other != node)];
             if (IsOfTree(row))
             {
                 // Every live silo already has a replica of the tree.
-                plan.AddRange(racks.ContainsKey(node) || target.Count == 1 ? [] : [(row, target.Where(other => other != node).ToArray())]);
+                plan.AddRange(live.Contains(node) || target.Count == 1 ? [] : [(row, kept)]);
                 continue;
             }
-            string?[] taken = [.. target.Where(other => other != node && racks.ContainsKey(other)).Select(other => racks[other])];
-            NodeId? heir = copies
-                .Keys.Except(target)
-                .OrderByDescending(other => canServe(other, row.TopicId))
-                .ThenBy(other => taken.Contains(racks[other]))
-                .ThenBy(other => copies[other])
-                .ThenBy(other => other.Value)
-                .Select(other => (NodeId?)other)
-                .FirstOrDefault();
-            if (heir is not { } found)
+            if (planner.Choose(kept, other => canServe(other, row.TopicId)) is not { } found)
             {
                 return null;
             }
-            if (!canServe(found, row.TopicId) && taken.Length > 0)
+            if (!canServe(found, row.TopicId) && live.Overlaps(kept))
             {
                 // The older silo adds its own replica when it is upgraded. Only the last live replica moves to it, to keep the records.
-                plan.Add((row, [.. target.Where(other => other != node)]));
+                plan.Add((row, kept));
                 continue;
             }
-            copies[found]++;
+            planner.Count(found, kept);
             plan.Add((row, [.. target.Select(other => other == node ? found : other)]));
         }
         return plan;

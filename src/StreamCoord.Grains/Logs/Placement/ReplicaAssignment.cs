@@ -1,3 +1,5 @@
+using StreamCoord.Grains.Leadership;
+
 namespace StreamCoord.Grains.Placement;
 
 /// <summary>Assigns a topic's replicas to nodes. Pure.</summary>
@@ -17,9 +19,29 @@ internal static class ReplicaAssignment
         Invariant.Holds(factor >= 1 && factor <= nodes.Count);
         PlacedNode[] ring = [.. nodes.OrderBy(node => node.Node.Value)];
         int first = (int)((uint)start % ring.Length);
-        var copies = new ReplicaBalance([.. ring[first..], .. ring[..first]]);
-        int[][] placed = [.. Enumerable.Range(0, count).Select(_ => copies.Place(factor))];
-        ReplicaPlacement.Level(placed, ring.Length);
-        return [.. placed.Select(partition => partition.Select(place => copies.Nodes[place].Node).ToArray())];
+        ring = [.. ring[first..], .. ring[..first]];
+        var planner = new PlacementPlanner(ring, []);
+
+        // The first replica is on the start node, which varies by topic, so that single-partition topics spread across the nodes.
+        planner.Count(ring[0].Node, []);
+        NodeId[][] placed = [.. Enumerable.Range(0, count).Select(partition => planner.Fill(partition == 0 ? [ring[0].Node] : [], factor))];
+        return LeaderOrder.Level(placed, ring.Select(node => node.Node));
+    }
+
+    /// <summary>
+    /// Returns new replicas for the partitions that have too few and are not being reassigned. They keep the replicas that they have, and
+    /// their preferred leaders are spread.
+    /// </summary>
+    public static IReadOnlyList<(LeadershipRow Row, IReadOnlyList<NodeId> Target)> Raise(
+        IReadOnlyCollection<LeadershipRow> rows,
+        IReadOnlyList<PlacedNode> nodes,
+        int factor
+    )
+    {
+        var planner = new PlacementPlanner(nodes, rows.Select(row => row.Replicas));
+        LeadershipRow[] lacking = [.. rows.Where(row => !row.Assignment.IsMoving && row.Replicas.Count < factor)];
+        NodeId[][] placed = Array.ConvertAll(lacking, row => planner.Fill(row.Replicas, factor));
+        IEnumerable<IReadOnlyList<NodeId>> targets = LeaderOrder.Level(placed, placed.SelectMany(replicas => replicas).Distinct());
+        return [.. lacking.Zip(targets)];
     }
 }

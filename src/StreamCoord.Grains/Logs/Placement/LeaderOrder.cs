@@ -1,16 +1,20 @@
 namespace StreamCoord.Grains.Placement;
 
 /// <summary>Orders each partition's replicas so that leadership is balanced, both normally and after a node fails. Pure.</summary>
-internal static class ReplicaPlacement
+internal static class LeaderOrder
 {
     /// <summary>
     /// Puts each partition's preferred leader first and its failover successor second. Afterwards, no chain of leader swaps can narrow the
     /// gap between two nodes.
     /// </summary>
-    /// <param name="partitions">The node indexes of each partition's replicas.</param>
-    /// <param name="nodeCount">The number of nodes.</param>
-    public static void Level(int[][] partitions, int nodeCount)
+    /// <param name="replicas">The replicas of each partition.</param>
+    /// <param name="candidates">The nodes of all those replicas. Earlier nodes win ties.</param>
+    public static NodeId[][] Level(IEnumerable<NodeId[]> replicas, IEnumerable<NodeId> candidates)
     {
+        // The steps below identify a node by its index in this list.
+        List<NodeId> nodes = [.. candidates];
+        int[][] partitions = [.. replicas.Select(partition => Array.ConvertAll(partition, nodes.IndexOf))];
+        int nodeCount = nodes.Count;
         int[] led = Begin(partitions, nodeCount);
         foreach (int place in Enumerable.Range(0, nodeCount))
         {
@@ -20,6 +24,7 @@ internal static class ReplicaPlacement
             }
         }
         OrderHeirs(partitions, nodeCount);
+        return Array.ConvertAll(partitions, partition => Array.ConvertAll(partition, place => nodes[place]));
     }
 
     // Greedy pass: picks the replica that leads the fewest partitions. Ties go to the least used leader-successor pair.
