@@ -1,5 +1,6 @@
 using StreamCoord.Backups;
 using StreamCoord.Coordination.Tree;
+using StreamCoord.Grains.InternalLogs;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Log;
 using StreamCoord.Partitions;
@@ -20,14 +21,18 @@ internal sealed class PartitionCopy(
     TimeProvider time
 )
 {
-    private const int ReadBytesMax = 1024 * 1024;
     private const int SegmentBytesMax = 16 * 1024 * 1024;
 
     /// <summary>The same limit as for the log's own segments.</summary>
     private const long OffsetSpanMax = int.MaxValue;
 
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(200);
-    private static readonly TimeSpan RetryMax = TimeSpan.FromSeconds(60);
+    // The partition's leader may change while it is copied.
+    private readonly ReadRetries _retries = new(
+        error => error is not (ErrorCode.CorruptMessage or ErrorCode.UnknownTopicOrPartition),
+        Delay: TimeSpan.FromMilliseconds(200),
+        Limit: TimeSpan.FromSeconds(60),
+        time
+    );
 
     private readonly string _directory = LogLayout.DirectoryOf(cut.TopicId, cut.Partition.Partition);
     private Offset _base = Offset.None;
@@ -40,18 +45,9 @@ internal sealed class PartitionCopy(
     /// <exception cref="BackupFailedException">The partition could not be read.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        while (!_isComplete && _next < cut.End)
+        if (cut.Start < cut.End)
         {
-            using RecordData data = await ReadAsync(cancellationToken);
-            int taken = 0;
-            while (taken < data.Bytes.Length && !_isComplete)
-            {
-                taken += Take(data.Bytes.Span[taken..], out bool isFull);
-                if (isFull)
-                {
-                    await FinishSegmentAsync(cancellationToken);
-                }
-            }
+            await CopyBatchesAsync(cancellationToken);
         }
         await FinishSegmentAsync(cancellationToken);
         if (cut.End > Offset.Zero)
@@ -59,6 +55,33 @@ internal sealed class PartitionCopy(
             await files.WriteAsync($"{_directory}/{LogLayout.StateFileName}", LogLayout.StateOf(_start, _gapsBelow), cancellationToken);
         }
     }
+
+    private async Task CopyBatchesAsync(CancellationToken cancellationToken)
+    {
+        var log = new InternalLog(partition, (_, reason, _) => Unreadable(reason)) { Rules = new() { Retries = _retries } };
+        await foreach (LogChunk chunk in log.ReadAsync(cut.Start, cut.End, cancellationToken))
+        {
+            if (chunk.IsReset)
+            {
+                // Records were deleted while they were copied.
+                _next = _start = Offset.Min(chunk.Next, cut.End);
+            }
+            for (int taken = 0; taken < chunk.Batches.Length; )
+            {
+                taken += Take(chunk.Batches.Span[taken..], out bool isFull);
+                if (_isComplete)
+                {
+                    return;
+                }
+                if (isFull)
+                {
+                    await FinishSegmentAsync(cancellationToken);
+                }
+            }
+        }
+    }
+
+    private BackupFailedException Unreadable(string reason) => new($"{cut.Partition} could not be read at offset {_next}: {reason}");
 
     /// <summary>Copies batches until the segment is full. Returns the number of bytes consumed.</summary>
     private int Take(ReadOnlySpan<byte> bytes, out bool isFull)
@@ -88,9 +111,7 @@ internal sealed class PartitionCopy(
             _next = header.NextOffset;
             taken = sequence.ConsumedBytes;
         }
-        return sequence.Problem == BatchProblem.None
-            ? taken
-            : throw new BackupFailedException($"{cut.Partition} could not be read at offset {_next}: {sequence.Problem.Describe()}");
+        return taken;
     }
 
     private bool IsBehindThePoint(ReadOnlySpan<byte> batch)
@@ -110,47 +131,6 @@ internal sealed class PartitionCopy(
             var content = new ArraySegment<byte>(segment.GetBuffer(), 0, (int)segment.Length);
             await files.WriteAsync($"{_directory}/{LogLayout.SegmentName(_base)}", content, cancellationToken);
             segment.SetLength(0);
-        }
-    }
-
-    // Retries, because the partition's leader may be changing.
-    private async Task<RecordData> ReadAsync(CancellationToken cancellationToken)
-    {
-        long started = time.GetTimestamp();
-        while (true)
-        {
-            FetchReply reply = await FetchAsync();
-            if (reply.Error == ErrorCode.None && reply.Data.Bytes.Length > 0)
-            {
-                return reply.Data;
-            }
-            reply.Data.Dispose();
-            if (reply.Error == ErrorCode.OffsetOutOfRange && reply.LogStartOffset > _next)
-            {
-                // Records were deleted while they were copied.
-                _next = _start = Offset.Min(reply.LogStartOffset, cut.End);
-                _isComplete = _next == cut.End;
-                return RecordData.Empty;
-            }
-            if (reply.Error is ErrorCode.CorruptMessage or ErrorCode.UnknownTopicOrPartition || time.GetElapsedTime(started) > RetryMax)
-            {
-                throw new BackupFailedException(
-                    $"{cut.Partition} could not be read at offset {_next}: {reply.Message ?? "the records no longer exist."}"
-                );
-            }
-            await Task.Delay(RetryDelay, time, cancellationToken);
-        }
-    }
-
-    private async Task<FetchReply> FetchAsync()
-    {
-        try
-        {
-            return await partition.Fetch(new FetchRequest(_next, ReadBytesMax, MaxWaitMs: 0));
-        }
-        catch (Exception failure) when (failure is OrleansException or TimeoutException)
-        {
-            return new FetchReply(ErrorCode.NotLeaderOrFollower, failure.Message, RecordData.Empty, Offset.None, Offset.None, Offset.None);
         }
     }
 }

@@ -1,23 +1,19 @@
 using System.Collections.Concurrent;
 using StreamCoord.Grains.Coordinators;
 using StreamCoord.Groups.Storage;
-using StreamCoord.Partitions;
 using StreamCoord.Records;
 
 namespace StreamCoord.Grains.Groups;
 
 /// <summary>Reads one partition of <c>__consumer_offsets</c> into a view. Not safe for concurrent use.</summary>
-internal sealed class OffsetsLoader(TimeProvider time)
+internal sealed class OffsetsLoader
 {
     private readonly ConcurrentDictionary<string, StoredGroup> _groups = new();
 
     /// <summary>Reads everything below an offset.</summary>
-    /// <exception cref="CoordinatorUnavailableException">
-    /// The log cannot be read or parsed. An incomplete view would make consumers repeat or skip records.
-    /// </exception>
-    public async Task<ConcurrentDictionary<string, StoredGroup>> LoadAsync(IPartitionGrain log, Offset end)
+    public async Task<ConcurrentDictionary<string, StoredGroup>> LoadAsync(CoordinatorLog log, Offset end)
     {
-        await CoordinatorLogReader.ReadAsync(log, end, time, Take);
+        await log.LoadAsync(end, Take, (producerId, marker) => OffsetsTerm.EndTransaction(_groups.Values, producerId, marker.IsCommit));
         foreach ((string groupId, StoredGroup group) in _groups)
         {
             group.ListAsStored();
@@ -29,57 +25,29 @@ internal sealed class OffsetsLoader(TimeProvider time)
         return _groups;
     }
 
-    private void Take(in BatchHeader header, ReadOnlySpan<byte> batch)
+    private void Take(in BatchHeader batch, in RecordView record)
     {
-        if (header.IsControl)
+        if (ConsumerGroupRecords.Read(record.Key.Span, record.Value.Span, record.Value.IsNull) is { } consumers)
         {
-            if (TransactionMarker.TryRead(batch) is { } marker)
-            {
-                OffsetsTerm.EndTransaction(_groups.Values, header.ProducerId, marker.IsCommit);
-            }
+            _groups.GetOrAdd(consumers.GroupId, static groupId => new StoredGroup(groupId)).Apply([consumers.Change]);
             return;
         }
-        using var records = new RecordReader(batch);
-        while (records.MoveNext(out RecordView record))
+        if (GroupRecords.ReadKey(record.Key.Span) is not { } key)
         {
-            Take(record, header.IsTransactional ? header.ProducerId : null);
+            return;
         }
-        CoordinatorLogReader.Check(
-            records.Problem == BatchProblem.None ? ErrorCode.None : ErrorCode.CorruptMessage,
-            $"The batch at offset {header.BaseOffset} is malformed."
-        );
-    }
-
-    private void Take(in RecordView record, long? producerId)
-    {
-        try
+        StoredGroup group = _groups.GetOrAdd(key.GroupId, static groupId => new StoredGroup(groupId));
+        if (key.Partition is not { } partition)
         {
-            if (ConsumerGroupRecords.Read(record.Key.Span, record.Value.Span, record.Value.IsNull) is { } consumers)
-            {
-                _groups.GetOrAdd(consumers.GroupId, static groupId => new StoredGroup(groupId)).Apply([consumers.Change]);
-                return;
-            }
-            if (GroupRecords.ReadKey(record.Key.Span) is not { } key)
-            {
-                return;
-            }
-            StoredGroup group = _groups.GetOrAdd(key.GroupId, static groupId => new StoredGroup(groupId));
-            if (key.Partition is not { } partition)
-            {
-                group.Metadata = record.Value.IsNull ? null : GroupRecords.ReadMetadata(record.Value.Span);
-            }
-            else if (producerId is { } producer && !record.Value.IsNull)
-            {
-                group.Offsets.ApplyPending(producer, partition, GroupRecords.ReadOffset(record.Value.Span), record.Offset);
-            }
-            else
-            {
-                group.Offsets.Apply(partition, record.Value.IsNull ? null : GroupRecords.ReadOffset(record.Value.Span), record.Offset);
-            }
+            group.Metadata = record.Value.IsNull ? null : GroupRecords.ReadMetadata(record.Value.Span);
         }
-        catch (GroupFormatException malformed)
+        else if (batch.IsTransactional && !record.Value.IsNull)
         {
-            CoordinatorLogReader.Check(ErrorCode.CorruptMessage, $"The record at offset {record.Offset}: {malformed.Message}");
+            group.Offsets.ApplyPending(batch.ProducerId, partition, GroupRecords.ReadOffset(record.Value.Span), record.Offset);
+        }
+        else
+        {
+            group.Offsets.Apply(partition, record.Value.IsNull ? null : GroupRecords.ReadOffset(record.Value.Span), record.Offset);
         }
     }
 }

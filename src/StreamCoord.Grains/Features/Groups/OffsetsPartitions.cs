@@ -14,10 +14,8 @@ internal sealed class OffsetsPartitions(
     IGrainFactory grains,
     TimeProvider time,
     ILogger<OffsetsPartitions> logger
-) : CoordinatorPartitions<OffsetsTerm>(CoordinatorTopics.ConsumerOffsets, topics, replicas, grains, logger), IMarkedTopic
+) : CoordinatorPartitions<OffsetsTerm>(CoordinatorTopics.ConsumerOffsets, topics, replicas, grains, time, logger), IMarkedTopic
 {
-    private readonly TimeProvider _time = time;
-
     /// <inheritdoc/>
     public string TopicName => CoordinatorTopics.ConsumerOffsets;
 
@@ -40,6 +38,6 @@ internal sealed class OffsetsPartitions(
     }
 
     /// <inheritdoc/>
-    protected override async Task<OffsetsTerm> LoadAsync(IPartitionGrain log, LeaderEpoch epoch, Offset end) =>
-        new(new CoordinatorLog(log, epoch, _time, logger), await new OffsetsLoader(_time).LoadAsync(log, end));
+    protected override async Task<OffsetsTerm> LoadAsync(CoordinatorLog log, Offset end) =>
+        new(log, await new OffsetsLoader().LoadAsync(log, end));
 }

@@ -73,7 +73,7 @@ internal sealed partial class SchemaFollower(
                 .Log.WaitForRecordsAsync(next, limit.Token)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
         }
-        FetchReply reply = await topic.Log.Fetch(new FetchRequest(next, 1, WaitMs));
+        FetchReply reply = await topic.Leader.Fetch(new FetchRequest(next, 1, WaitMs));
         reply.Data.Dispose();
         topic.Check(reply.Error, reply.Message);
     }

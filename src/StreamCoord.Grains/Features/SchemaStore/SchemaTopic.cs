@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Text.Json;
 using Microsoft.Extensions.Logging;
+using StreamCoord.Grains.InternalLogs;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
 using StreamCoord.Schemas.Registry;
@@ -17,8 +18,6 @@ internal sealed partial class SchemaTopic(IGrainFactory grains, ITopicNames name
     /// </summary>
     public const string WriterHeader = "streamcoord.writer";
 
-    private const int FetchBytesMax = 1024 * 1024;
-
     // Guards the two tasks. One read runs at a time, and all callers that arrive meanwhile share the next.
     private readonly Lock _lock = new();
     private Task _reading = Task.CompletedTask;
@@ -29,7 +28,9 @@ internal sealed partial class SchemaTopic(IGrainFactory grains, ITopicNames name
     /// <summary>Null until the topic has been read to its end once.</summary>
     public Position? Loaded => _loaded;
 
-    public IPartitionGrain Log => field ??= grains.GetGrain<IPartitionGrain>(new TopicPartition(options.Topic, 0).ToString());
+    public IPartitionGrain Leader => field ??= grains.GetGrain<IPartitionGrain>(new TopicPartition(options.Topic, 0).ToString());
+
+    public InternalLog Log => field ??= new InternalLog(Leader, Fail);
 
     public ITopicGrain Topic => grains.GetGrain<ITopicGrain>(options.Topic);
 
@@ -51,18 +52,15 @@ internal sealed partial class SchemaTopic(IGrainFactory grains, ITopicNames name
         }
     }
 
-    public void Check(ErrorCode error, string? message)
-    {
-        if (error != ErrorCode.None)
-        {
-            throw new RegistryException(
-                error is ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge
-                    ? RegistryError.SchemaTooLarge
-                    : RegistryError.StoreFailed,
-                $"The registry's topic '{options.Topic}' returned an error: {message}"
-            );
-        }
-    }
+    public void Check(ErrorCode error, string? message) => Log.Check(error, message);
+
+    // A failed call is passed on as it is: SchemaRegistry reports those of all its calls alike.
+    private Exception Fail(ErrorCode error, string message, Exception? cause) =>
+        cause
+        ?? new RegistryException(
+            error is ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge ? RegistryError.SchemaTooLarge : RegistryError.StoreFailed,
+            $"The registry's topic '{options.Topic}' returned an error: {message}"
+        );
 
     private async Task<Position> ReadAfterAsync(Task earlier)
     {
@@ -73,21 +71,17 @@ internal sealed partial class SchemaTopic(IGrainFactory grains, ITopicNames name
         }
         TopicId? topicId = names.FindId(options.Topic) ?? await FindIdAsync();
         Position at = _loaded is { } known && known.TopicId == topicId ? known : new Position(topicId, Offset.Zero, new RegistryState());
-        for (bool isAtEnd = topicId is null; !isAtEnd; )
+        if (topicId is { } id)
         {
-            FetchReply reply = await Log.Fetch(new FetchRequest(at.Next, FetchBytesMax, 0));
-            using RecordData data = reply.Data;
-            if (reply.Error == ErrorCode.OffsetOutOfRange)
+            await foreach (LogChunk chunk in Log.ReadAsync(at.Next))
             {
-                // Records were deleted, or an unclean election shortened the log.
-                PartitionDescription log = await Log.Describe();
-                Check(log.Error, log.Message);
-                at = new Position(topicId, log.LogStartOffset, new RegistryState());
-                continue;
+                RegistryState state =
+                    chunk.IsReset ? new RegistryState()
+                    : chunk.Batches.IsEmpty ? at.State
+                    : at.State.Copy();
+                Log.Visit(chunk, (in _, in record) => Apply(state, id, record));
+                at = new Position(id, chunk.Next, state);
             }
-            Check(reply.Error, reply.Message);
-            at = data.Bytes.IsEmpty ? at with { Next = Offset.Max(at.Next, reply.HighWatermark) } : Apply(at, data.Bytes.Span);
-            isAtEnd = at.Next >= reply.HighWatermark;
         }
         return _loaded = at;
     }
@@ -98,25 +92,6 @@ internal sealed partial class SchemaTopic(IGrainFactory grains, ITopicNames name
         TopicReply reply = await Topic.Describe();
         Check(reply.Error == ErrorCode.UnknownTopicOrPartition ? ErrorCode.None : reply.Error, reply.Message);
         return reply.Topic?.TopicId;
-    }
-
-    private Position Apply(Position at, ReadOnlySpan<byte> bytes)
-    {
-        (RegistryState state, Offset next) = (at.State.Copy(), at.Next);
-        var batches = new BatchSequence(bytes);
-        while (batches.MoveNext(out BatchHeader header, out ReadOnlySpan<byte> batch))
-        {
-            using var records = new RecordReader(batch);
-            while (!header.IsControl && records.MoveNext(out RecordView record))
-            {
-                if (record.Offset >= next)
-                {
-                    Apply(state, at.TopicId!.Value, record);
-                }
-            }
-            next = header.NextOffset;
-        }
-        return at with { State = state, Next = next };
     }
 
     private void Apply(RegistryState state, TopicId topicId, in RecordView record)

@@ -108,7 +108,7 @@ internal sealed class SchemaWriter(SchemaTopic topic, SchemaLedger ledger, Schem
     private async Task<SchemaTopic.Position> PrepareAsync()
     {
         SchemaTopic.Position at = await topic.SyncAsync();
-        PartitionDescription log = await topic.Log.Describe();
+        PartitionDescription log = await topic.Leader.Describe();
         topic.Check(log.Error, log.Message);
         bool isNewTerm = _term != (at.TopicId, log.LeaderEpoch);
         if (isNewTerm || at.State.HasOtherWriter)
@@ -119,7 +119,7 @@ internal sealed class SchemaWriter(SchemaTopic topic, SchemaLedger ledger, Schem
         if (isNewTerm)
         {
             await ledger.LoadAsync();
-            TermReply term = await topic.Log.BeginTerm();
+            TermReply term = await topic.Leader.BeginTerm();
             topic.Check(term.Error, term.Message);
             (_term, end) = ((at.TopicId, term.Epoch), term.EndOffset);
         }
@@ -244,12 +244,10 @@ internal sealed class SchemaWriter(SchemaTopic topic, SchemaLedger ledger, Schem
 
     private async Task AppendAsync(RecordBatchBuilder batch, Offset expected)
     {
-        // Not pooled, because the log may still use the batch after a call has timed out.
-        using RecordData built = batch.Build();
-        using var data = new RecordData(built.Bytes.ToArray());
+        using RecordData data = batch.Build();
         (TopicId?, LeaderEpoch Epoch) term = _term!.Value;
         _term = null;
-        AppendReply reply = await topic.Log.Append(new AppendRequest(data, RequiredAcks.All, term.Epoch));
+        AppendReply reply = await topic.Log.AppendAsync(data.Bytes, term.Epoch);
         _term = reply.Error is ErrorCode.None or ErrorCode.NotEnoughReplicas or ErrorCode.MessageTooLarge ? term : null;
         topic.Check(reply.Error, reply.Message);
         if (reply.BaseOffset != expected)

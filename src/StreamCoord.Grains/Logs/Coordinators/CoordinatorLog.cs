@@ -1,11 +1,13 @@
 using Microsoft.Extensions.Logging;
+using StreamCoord.Grains.InternalLogs;
+using StreamCoord.Groups.Storage;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
 
 namespace StreamCoord.Grains.Coordinators;
 
 /// <summary>
-/// The single writer to a coordinator partition for one term. Records that arrive while an append is in flight are written together.
+/// Loads a coordinator partition, and is its single writer for one term. Records that arrive during an append are written together.
 /// </summary>
 /// <remarks>
 /// Thread-safe; shared by all groups or transactions in the partition. After a successful append, the records are durable on the in-sync
@@ -13,7 +15,7 @@ namespace StreamCoord.Grains.Coordinators;
 /// <para>A failed append ends the term, because its outcome is unknown. The next term reloads the log, and its epoch fences late writes
 /// from this one. Only an append rejected for a stale producer or coordinator epoch is known not to have been written.</para>
 /// </remarks>
-internal sealed partial class CoordinatorLog(IPartitionGrain log, LeaderEpoch epoch, TimeProvider time, ILogger logger) : IDisposable
+internal sealed partial class CoordinatorLog(IPartitionGrain partition, LeaderEpoch epoch, TimeProvider time, ILogger logger) : IDisposable
 {
     /// <summary>
     /// The size limit of one request's batch. Fits the offsets of a few hundred thousand partitions, or the metadata of ten thousand
@@ -22,6 +24,20 @@ internal sealed partial class CoordinatorLog(IPartitionGrain log, LeaderEpoch ep
     public const int BatchBytesMax = 16 * 1024 * 1024;
 
     private const int GroupBytesMax = BatchBytesMax;
+
+    // A leader serves no reads until the in-sync replicas have acknowledged its new epoch, so the load retries.
+    private readonly InternalLog _log = new(partition, (_, reason, _) => Unavailable(reason))
+    {
+        Rules = new()
+        {
+            Retries = new(
+                error => error is ErrorCode.NotLeaderOrFollower or ErrorCode.OffsetNotAvailable,
+                Delay: TimeSpan.FromMilliseconds(20),
+                Limit: TimeSpan.FromSeconds(5),
+                time
+            ),
+        },
+    };
 
     // Guards _waiting, _builder, _gathering and _isAppending.
     private readonly Lock _lock = new();
@@ -42,6 +58,34 @@ internal sealed partial class CoordinatorLog(IPartitionGrain log, LeaderEpoch ep
     public Task Ended => _ended.Task;
 
     public bool HasEnded => _ended.Task.IsCompleted;
+
+    /// <summary>Visits everything below an offset in order, waiting for it to be committed.</summary>
+    /// <exception cref="CoordinatorUnavailableException">
+    /// The log cannot be read or parsed completely. With partial state, consumers would repeat or skip records.
+    /// </exception>
+    public async Task LoadAsync(Offset end, RecordVisitor visit, Action<long, TransactionMarker>? visitMarker = null)
+    {
+        await foreach (LogChunk chunk in _log.ReadAsync(Offset.Zero, end))
+        {
+            if (chunk.IsReset && chunk.From > Offset.Zero)
+            {
+                throw Unavailable($"Offset {chunk.From} was deleted during the load.");
+            }
+            _log.Visit(chunk, Parse, visitMarker);
+        }
+
+        void Parse(in BatchHeader batch, in RecordView record)
+        {
+            try
+            {
+                visit(batch, record);
+            }
+            catch (GroupFormatException malformed)
+            {
+                throw Unavailable($"The record at offset {record.Offset}: {malformed.Message}");
+            }
+        }
+    }
 
     /// <summary>
     /// Appends records atomically. Returns <see cref="ErrorCode.None"/> once they are durable and <paramref name="apply"/> has run with the
@@ -127,6 +171,9 @@ internal sealed partial class CoordinatorLog(IPartitionGrain log, LeaderEpoch ep
     /// <summary>Ends the term. Queued appends fail with NOT_COORDINATOR.</summary>
     public void Dispose() => End(null);
 
+    private static CoordinatorUnavailableException Unavailable(string reason) =>
+        new(ErrorCode.CoordinatorNotAvailable, $"The coordinator's log is unavailable: {reason}");
+
     // A batch that the log can reject without ending the term is appended alone, so that no other batch fails with it.
     private AppendGroup Gather(int sizeBytes, bool isAlone)
     {
@@ -181,7 +228,7 @@ internal sealed partial class CoordinatorLog(IPartitionGrain log, LeaderEpoch ep
         using var data = new RecordData(group.Bytes, group.Bytes.WrittenBytes);
         try
         {
-            AppendReply reply = await log.Append(new AppendRequest(data, RequiredAcks.All, epoch));
+            AppendReply reply = await _log.AppendAsync(data.Bytes, epoch);
             if (group.IsAlone && reply.Error is ErrorCode.InvalidProducerEpoch or ErrorCode.TransactionCoordinatorFenced)
             {
                 return (reply.Error, null);

@@ -9,11 +9,13 @@ namespace StreamCoord.Grains.Coordinators;
 /// <param name="partition">The partition.</param>
 /// <param name="load">Builds the term for the granted epoch by reading the log up to an offset.</param>
 /// <param name="grains">Used to call the partition's leader.</param>
+/// <param name="time">The clock.</param>
 /// <param name="logger">Logs the start of each term.</param>
 internal sealed partial class CoordinatorPartition<TTerm>(
     TopicPartition partition,
-    Func<IPartitionGrain, LeaderEpoch, Offset, Task<TTerm>> load,
+    Func<CoordinatorLog, Offset, Task<TTerm>> load,
     IGrainFactory grains,
+    TimeProvider time,
     ILogger logger
 )
     where TTerm : class, ICoordinatorTerm
@@ -90,9 +92,18 @@ internal sealed partial class CoordinatorPartition<TTerm>(
                 $"{partition} cannot be written: {granted.Message}"
             );
         }
-        TTerm term = await load(log, granted.Epoch, granted.EndOffset);
-        LogBegun(logger, granted.Epoch, partition);
-        return term;
+        var records = new CoordinatorLog(log, granted.Epoch, time, logger);
+        try
+        {
+            TTerm term = await load(records, granted.EndOffset);
+            LogBegun(logger, granted.Epoch, partition);
+            return term;
+        }
+        catch
+        {
+            records.Dispose();
+            throw;
+        }
     }
 
     [LoggerMessage(2602, LogLevel.Debug, "The coordinator of {Partition} started in leader epoch {Epoch}.")]

@@ -3,7 +3,6 @@ using StreamCoord.Grains.InternalLogs;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Startup;
 using StreamCoord.Groups;
-using StreamCoord.Partitions;
 using StreamCoord.Topics;
 
 namespace StreamCoord.Grains.Coordinators;
@@ -17,6 +16,7 @@ internal abstract class CoordinatorPartitions<TTerm>(
     InternalTopics topics,
     ReplicaRegistry replicas,
     IGrainFactory grains,
+    TimeProvider time,
     ILogger logger
 ) : ILifecycleParticipant<ISiloLifecycle>
     where TTerm : class, ICoordinatorTerm
@@ -62,7 +62,7 @@ internal abstract class CoordinatorPartitions<TTerm>(
         lifecycle.Subscribe(topicName, StartupStage.Leadership, _ => Task.CompletedTask, _ => StopAsync());
 
     /// <summary>Builds a term by reading the log up to an offset.</summary>
-    protected abstract Task<TTerm> LoadAsync(IPartitionGrain log, LeaderEpoch epoch, Offset end);
+    protected abstract Task<TTerm> LoadAsync(CoordinatorLog log, Offset end);
 
     private Task StopAsync()
     {
@@ -83,6 +83,7 @@ internal abstract class CoordinatorPartitions<TTerm>(
                     new TopicPartition(topicName, each.Partition),
                     LoadAsync,
                     grains,
+                    time,
                     logger
                 )),
             ];

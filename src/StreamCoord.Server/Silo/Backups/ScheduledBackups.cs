@@ -1,6 +1,5 @@
 using System.Diagnostics.Metrics;
 using StreamCoord.Backups;
-using StreamCoord.Grains.Backups;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Jobs;
 using StreamCoord.Silo.Hosting;
@@ -40,7 +39,8 @@ internal sealed partial class ScheduledBackups(
         return base.StopAsync(limit);
     }
 
-    protected override Task RunRoundAsync(CancellationToken stopping) => readiness.IsReady ? base.RunRoundAsync(stopping) : Task.CompletedTask;
+    protected override Task RunRoundAsync(CancellationToken stopping) =>
+        readiness.IsReady ? base.RunRoundAsync(stopping) : Task.CompletedTask;
 
     protected override async Task RunAsControllerAsync(Func<BackupProgress, Task> save, CancellationToken stopping)
     {
@@ -52,7 +52,8 @@ internal sealed partial class ScheduledBackups(
         }
     }
 
-    protected override void LogFailure(Exception failure, TimeSpan retryDelay) => LogFailed(logger, (int)retryDelay.TotalSeconds, failure.Message);
+    protected override void LogFailure(Exception failure, TimeSpan retryDelay) =>
+        LogFailed(logger, (int)retryDelay.TotalSeconds, failure.Message);
 
     private TimeSpan? FindOverdue() => settings.Schedule.FindOverdue(Progress?.LastSuccess, Time.GetUtcNow());
 

@@ -1,4 +1,5 @@
 using System.Text;
+using StreamCoord.Grains.InternalLogs;
 using StreamCoord.Log;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
@@ -17,10 +18,14 @@ internal sealed class ChangeFeed(PartitionLog log, LeaderEpoch term, string path
     private const int ChangesMax = 100_000;
     private const int ChangesAtOnce = 500;
     private const int BatchBytes = 256 * 1024;
-    private const int ReadBytes = 1024 * 1024;
 
     /// <summary>The allowance for batch and record overhead, in addition to path and data.</summary>
     private const int OverheadBytes = 1_024;
+
+    private readonly InternalLog _records = new(log, (_, reason, _) => new IOException($"The topic is unavailable: {reason}"))
+    {
+        Rules = new() { SkipsDamage = true },
+    };
 
     private readonly RecordBatchBuilder _batch = new();
     private (Zxid Zxid, int Number) _last = (Zxid.Zero, 0);
@@ -67,7 +72,7 @@ internal sealed class ChangeFeed(PartitionLog log, LeaderEpoch term, string path
         ChangePosition? position = null;
         if (log.EndOffset > log.StartOffset)
         {
-            await VisitAsync(new Offset(log.EndOffset.Value - 1), (in RecordView record) => position = ChangeRecord.PositionBehind(record));
+            await VisitAsync(new Offset(log.EndOffset.Value - 1), (in _, in record) => position = ChangeRecord.PositionBehind(record));
         }
         return position;
     }
@@ -193,7 +198,7 @@ internal sealed class ChangeFeed(PartitionLog log, LeaderEpoch term, string path
     private async Task<HashSet<string>> ReadKeysAsync()
     {
         HashSet<string> keys = [];
-        await VisitAsync(log.StartOffset, (in RecordView record) =>
+        await VisitAsync(log.StartOffset, (in batch, in record) =>
         {
             string key = Encoding.UTF8.GetString(record.Key.Span);
             _ = record.Value.IsNull ? keys.Remove(key) : keys.Add(key);
@@ -203,31 +208,10 @@ internal sealed class ChangeFeed(PartitionLog log, LeaderEpoch term, string path
 
     private async Task VisitAsync(Offset from, RecordVisitor visit)
     {
-        for (Offset next = from; next < log.EndOffset; )
+        await foreach (LogChunk chunk in _records.ReadAsync(from, log.EndOffset))
         {
-            FetchReply reply = await log.ReadAsync(next, ReadBytes);
-            using RecordData data = reply.Data;
-            Offset read = reply.Error == ErrorCode.None ? Visit(data.Bytes.Span, next, visit) : reply.SkipTo;
-            next =
-                read > next
-                    ? read
-                    : throw new CoordinationUnavailableException($"Offset {next} of the topic cannot be read: {reply.Message}");
+            _records.Visit(chunk, visit);
         }
-    }
-
-    private static Offset Visit(ReadOnlySpan<byte> bytes, Offset next, RecordVisitor visit)
-    {
-        var batches = new BatchSequence(bytes);
-        while (batches.MoveNext(out BatchHeader header, out ReadOnlySpan<byte> batch))
-        {
-            using var records = new RecordReader(batch);
-            while (!header.IsControl && records.MoveNext(out RecordView record))
-            {
-                visit(record);
-            }
-            next = header.NextOffset;
-        }
-        return next;
     }
 
     private async Task AddAsync(string znode, ZNodeReply? found, RecordHeader[] headers)
@@ -255,13 +239,9 @@ internal sealed class ChangeFeed(PartitionLog log, LeaderEpoch term, string path
         {
             return;
         }
-        AppendReply reply = await log.AppendAsync(_batch.Build(), RequiredAcks.All, term);
+        using RecordData data = _batch.Build();
+        AppendReply reply = await _records.AppendAsync(data.Bytes, term);
         _batch.Reset();
-        if (reply.Error != ErrorCode.None)
-        {
-            throw new CoordinationUnavailableException($"The topic rejected the append: {reply.Message ?? reply.Error.WireName()}");
-        }
+        _records.Check(reply.Error, reply.Message);
     }
-
-    private delegate void RecordVisitor(in RecordView record);
 }
