@@ -1,28 +1,17 @@
-using System.Runtime.CompilerServices;
-using Microsoft.Extensions.DependencyInjection;
-using StreamCoord.Grains.Partitions.Fencing;
+using StreamCoord.Grains.Partitions.Checks;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Log;
 using StreamCoord.Partitions;
-using StreamCoord.Schemas;
-using StreamCoord.Topics;
 using StreamCoord.Transactions;
 
 namespace StreamCoord.Grains.Partitions;
 
 /// <summary>
-/// Appends to the partitions that this silo leads, for both the Kafka gateway and the grain. Enforces the topic's fencing lock
-/// (<see cref="TopicConfigs.FencePath"/>) and schema validation, and rejects client writes to internal topics and znode change feeds.
-/// One per silo; thread-safe.
+/// Appends to the partitions that this silo leads, for both the Kafka gateway and the grain. Admits an append to its partition and its
+/// transaction, and then passes it to the topic's checks. One per silo; thread-safe.
 /// </summary>
-internal sealed class LeaderAppends(IGrainFactory grains, FenceHolders holders, IServiceProvider services)
+internal sealed class LeaderAppends(IGrainFactory grains, AppendChecks checks)
 {
-    private readonly ConditionalWeakTable<PartitionLog, PartitionFence> _fences = [];
-    private readonly ConditionalWeakTable<PartitionLog, SchemaValidation> _validations = [];
-
-    // Resolved late, because the registry depends on the partitions.
-    private ISchemaRegistry? Registry => field ??= services.GetService<ISchemaRegistry>();
-
     /// <summary>See <see cref="IPartitionGrain.Append"/>. Without a transactional id, the batches are queued before this returns.</summary>
     public Task<AppendReply> AppendAsync(TopicPartition partition, PartitionReplica replica, AppendRequest request)
     {
@@ -64,28 +53,7 @@ internal sealed class LeaderAppends(IGrainFactory grains, FenceHolders holders, 
             : AppendReply.Refused(admitted.Error, admitted.Message ?? admitted.Error.WireName());
     }
 
+    // Only the service's own writers name an epoch. A topic's checks do not apply to them.
     private Task<AppendReply> ValidateAsync(string topic, PartitionLog log, AppendRequest request) =>
-        log.Config is { KeySubjectStrategy: null, ValueSubjectStrategy: null } || request.Term is not null ? EnqueueAsync(log, request)
-        : Registry is { } registry ? ValidationOf(topic, log, registry).AppendAsync(request)
-        : Task.FromResult(
-            AppendReply.Refused(ErrorCode.PolicyViolation, $"Topic '{topic}' validates schemas, but this silo has no schema registry.")
-        );
-
-    private SchemaValidation ValidationOf(string topic, PartitionLog log, ISchemaRegistry registry) =>
-        _validations.GetValue(log, _ => new SchemaValidation(topic, log, registry, request => EnqueueAsync(log, request)));
-
-    // Coordinator writes skip both checks.
-    private Task<AppendReply> EnqueueAsync(PartitionLog log, AppendRequest request) =>
-        log.Config switch
-        {
-            _ when request.Term is not null => log.AppendInlineAsync(request),
-            { ZNodesPath: { } path } => Task.FromResult(
-                AppendReply.Refused(
-                    ErrorCode.PolicyViolation,
-                    $"The topic is the change feed of the znodes under {path}. Only the service can write to it."
-                )
-            ),
-            { FencePath: { } path } => _fences.GetValue(log, fenced => new PartitionFence(fenced, holders)).AppendAsync(request, path),
-            _ => log.AppendInlineAsync(request),
-        };
+        request.Term is null ? checks.AppendAsync(topic, log, request) : log.AppendInlineAsync(request);
 }

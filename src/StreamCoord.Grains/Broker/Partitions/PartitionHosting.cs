@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using StreamCoord.Grains.Embedding;
 using StreamCoord.Grains.Leadership;
-using StreamCoord.Grains.Partitions.Fencing;
+using StreamCoord.Grains.Partitions.Checks;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Startup;
 using StreamCoord.Log;
@@ -47,7 +47,7 @@ public static class PartitionHosting
         // Resolved lazily: the topic cache depends on the tree, which depends on the logs.
         services.AddSingleton(provider => new Lazy<ITopicNames?>(provider.GetService<ITopicNames>));
         services.AddSingleton<TopicLabels>();
-        services.AddSingleton<FenceHolders>();
+        services.AddSingleton<AppendChecks>();
         services.AddSingleton<LeaderAppends>();
         services.AddSingleton<LocalPartitions>();
         services.AddSingleton<TopicLookups>();

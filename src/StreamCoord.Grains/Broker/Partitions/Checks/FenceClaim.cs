@@ -1,7 +1,7 @@
 using StreamCoord.Partitions;
 using StreamCoord.Records;
 
-namespace StreamCoord.Grains.Partitions.Fencing;
+namespace StreamCoord.Grains.Partitions.Checks;
 
 /// <summary>A producer's proof that it holds a lock: the same fencing token on all its records, or its client id. Immutable.</summary>
 /// <param name="Token">The token in the record headers, or null if they have none.</param>

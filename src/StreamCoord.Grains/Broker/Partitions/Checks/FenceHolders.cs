@@ -4,7 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Grains.ZNodes;
 using StreamCoord.ZNodes;
 
-namespace StreamCoord.Grains.Partitions.Fencing;
+namespace StreamCoord.Grains.Partitions.Checks;
 
 /// <summary>
 /// Finds and caches the holders of topic fencing locks. The holder is the lowest sequential child of the lock path, as in the lock and

@@ -4,7 +4,7 @@ using StreamCoord.Records;
 using StreamCoord.Schemas.Payloads;
 using StreamCoord.Schemas.Registry;
 
-namespace StreamCoord.Grains.Partitions;
+namespace StreamCoord.Grains.Partitions.Checks;
 
 /// <summary>Accepts the records of one append if they name schemas of the topic's subjects. Not thread-safe.</summary>
 internal sealed class SchemaFilter(string topic, LogConfig config, RegistryState state, SchemaParser parser) : IRecordFilter

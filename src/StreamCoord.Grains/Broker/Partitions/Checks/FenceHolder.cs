@@ -1,4 +1,4 @@
-namespace StreamCoord.Grains.Partitions.Fencing;
+namespace StreamCoord.Grains.Partitions.Checks;
 
 /// <summary>The holder of a lock, as read from this silo's tree. Immutable.</summary>
 /// <param name="AsOf">The pzxid of the lock znode. The holder cannot change unless this does.</param>

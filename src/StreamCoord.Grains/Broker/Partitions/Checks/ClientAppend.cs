@@ -1,0 +1,22 @@
+using StreamCoord.Log;
+using StreamCoord.Partitions;
+
+namespace StreamCoord.Grains.Partitions.Checks;
+
+/// <summary>An append on its way through the checks, with the topic's configuration at its arrival. Not thread-safe.</summary>
+internal sealed record ClientAppend(string Topic, PartitionLog Log, LogConfig Config, AppendRequest Request)
+{
+    /// <summary>Set by a check whose verdict holds only in one leader epoch.</summary>
+    public LeaderEpoch? OnlyEpoch { get; set; }
+
+    /// <summary>Queues the batches in the log before it returns.</summary>
+    public Task<AppendReply> EnterLogAsync() => OnlyEpoch is null ? Log.AppendInlineAsync(Request) : AppendInEpochAsync();
+
+    private async Task<AppendReply> AppendInEpochAsync()
+    {
+        AppendReply reply = await Log.AppendAsync(Request.Data, Request.Acks, OnlyEpoch).ConfigureAwait(false);
+        return reply.Error == ErrorCode.FencedLeaderEpoch
+            ? AppendReply.Refused(ErrorCode.NotLeaderOrFollower, "The partition's leader epoch changed. Retry the request.")
+            : reply;
+    }
+}
