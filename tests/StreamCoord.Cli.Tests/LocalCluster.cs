@@ -3,7 +3,6 @@ using System.Net;
 using System.Net.Sockets;
 using StreamCoord.Server;
 using StreamCoord.TestSupport;
-using StreamCoord.TestSupport.Backups;
 
 namespace StreamCoord.Cli.Tests;
 

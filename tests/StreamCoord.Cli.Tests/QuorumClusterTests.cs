@@ -2,7 +2,6 @@ using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using StreamCoord.Server;
 using StreamCoord.TestSupport;
-using StreamCoord.TestSupport.Backups;
 using StreamCoord.TestSupport.Databases;
 using StreamCoord.TestSupport.Security;
 

@@ -56,10 +56,10 @@ public sealed class RestartTests : IAsyncLifetime
             );
         HashSet<string> read = [];
         Task reader = ReadAsync(consumer, read, feeding.Token);
-        await Eventually.HoldsAsync(() => Settled() >= 500 && ReadCount() >= 250);
+        await Poll.UntilAsync(() => Settled() >= 500 && ReadCount() >= 250);
         await RestartAsync();
         int enough = Settled() + 500;
-        await Eventually.HoldsAsync(() => Settled() >= enough && ReadCount() >= enough);
+        await Poll.UntilAsync(() => Settled() >= enough && ReadCount() >= enough);
         await feeding.CancelAsync();
         await feeder;
         await reader;

@@ -35,7 +35,7 @@ public sealed class ServiceRootTests : IDisposable
             Assert.Equal(["apps", "sold", "zookeeper"], (await session.GetChildrenAsync("/", cancellationToken: Stop)).Order());
             Assert.Single((await client.Cluster.DescribeAsync(Stop)).Brokers);
             await session.EnsurePathAsync($"{Root}/admin/delete_topics/orders", Stop);
-            await Eventually.HoldsAsync(async () => await client.Topics.FindAsync("orders", Stop) is null);
+            await Poll.UntilAsync(async () => await client.Topics.FindAsync("orders", Stop) is null);
         });
 
     [Fact]

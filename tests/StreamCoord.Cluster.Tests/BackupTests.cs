@@ -64,10 +64,7 @@ public sealed class BackupTests(SharedCluster shared, PostgreSqlServer server)
 
     private static async Task AwaitRoundsAsync(CausalChains chains, int rounds)
     {
-        while (chains.Done.Min() < rounds)
-        {
-            await Task.Delay(10, Cancelled);
-        }
+        await Poll.UntilAsync(() => chains.Done.Min() >= rounds);
     }
 
     private static async Task<byte[]> BackUpAsync(TestCluster cluster)

@@ -35,10 +35,7 @@ public sealed class ClockTests : IDisposable
         for (int round = 0; round < 2; round++)
         {
             long end = await AppendAsync(ahead, Expiring);
-            while (await CountAsync(ahead, Expiring, end) > 0)
-            {
-                await Task.Delay(20, TestContext.Current.CancellationToken);
-            }
+            await Poll.UntilAsync(async () => await CountAsync(ahead, Expiring, end) == 0);
         }
 
         Assert.Equal(1, await CountAsync(ahead, Kept, 0));

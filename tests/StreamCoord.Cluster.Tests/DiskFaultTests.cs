@@ -71,10 +71,9 @@ public sealed class DiskFaultTests(SharedCluster shared, ITestOutputHelper outpu
                 .. Enumerable.Range(0, Traffic.Partitions).Select(index => (Topic, traffic.TopicId, index)),
                 .. Enumerable.Range(0, Traffic.Partitions).Select(index => (traffic.Kafka.Topic, traffic.KafkaTopicId, index)),
             ];
-            while (partitions.Any(partition => damaged.FindSegments(partition.TopicId, partition.Index).Length < SegmentsMin))
-            {
-                await Task.Delay(20, Cancelled);
-            }
+            await Poll.UntilAsync(() =>
+                !partitions.Any(partition => damaged.FindSegments(partition.TopicId, partition.Index).Length < SegmentsMin)
+            );
 
             await damaged.KillAsync();
             foreach ((int i, DiskDamageKind kind) in Enum.GetValues<DiskDamageKind>().Index())

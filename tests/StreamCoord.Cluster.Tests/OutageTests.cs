@@ -3,6 +3,7 @@ using System.Net;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using StreamCoord.Cluster.Tests.Running;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Cluster.Tests;
 
@@ -177,10 +178,7 @@ public sealed partial class OutageTests(SharedCluster shared)
     private static async Task<string> FindHttpAsync(ClusterNode node)
     {
         string file = Path.Combine(node.DataDirectory, "endpoints.json");
-        while (!File.Exists(file))
-        {
-            await Task.Delay(50, Cancelled);
-        }
+        await Poll.UntilAsync(() => File.Exists(file));
         using JsonDocument endpoints = JsonDocument.Parse(await File.ReadAllTextAsync(file, Cancelled));
         return endpoints.RootElement.GetProperty("http").GetString()!;
     }

@@ -13,7 +13,6 @@ public sealed class BadInputTests : IAsyncLifetime
 {
     private const int Count = 500;
     private const int GrowthKilobytesMax = 100_000;
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
 
     private readonly TemporaryDirectory _directory = new();
     private SiloProcess _silo = null!;
@@ -60,7 +59,7 @@ public sealed class BadInputTests : IAsyncLifetime
             Assert.Equal(0, await client.ReadToEndAsync());
         }
 
-        await UntilAsync(() => LinesOfClosedConnections() >= Count);
+        await Poll.UntilAsync(() => LinesOfClosedConnections() >= Count);
         await GreetAsync(bystander);
         Assert.Equal(Count, LinesOfClosedConnections());
         Assert.Contains("This looks like HTTP", _silo.Output, StringComparison.Ordinal);
@@ -139,15 +138,4 @@ public sealed class BadInputTests : IAsyncLifetime
 
     private static async Task GreetAsync(KafkaClient client) =>
         Assert.NotEmpty((await client.AskAsync<ApiVersionsRequest, ApiVersionsResponse>(new ApiVersionsRequest(), 0)).ApiKeys);
-
-    // Process output arrives with a short delay.
-    private static async Task UntilAsync(Func<bool> condition)
-    {
-        using var limit = new CancellationTokenSource(Limit);
-        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
-        while (!condition())
-        {
-            await timer.WaitForNextTickAsync(limit.Token);
-        }
-    }
 }

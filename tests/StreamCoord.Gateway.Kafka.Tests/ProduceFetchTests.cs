@@ -3,6 +3,7 @@ using StreamCoord.Gateway.Kafka.Tests.Client;
 using StreamCoord.Gateway.Kafka.Tests.Handlers;
 using StreamCoord.Protocol.Kafka.Messages;
 using StreamCoord.Records;
+using StreamCoord.TestSupport;
 using StreamCoord.Topics;
 
 namespace StreamCoord.Gateway.Kafka.Tests;
@@ -119,10 +120,9 @@ public sealed class ProduceFetchTests(SiloFixture fixture) : TopicTests(fixture)
             using Partitions.RecordData batch = builder.Build();
             Assert.Equal(0, (await Client.ProduceAsync(Requests.Produce(TopicName, batch.Bytes.ToArray()))).ErrorCode);
         }
-        while (BinaryPrimitives.ReadInt64BigEndian((await Client.FetchAsync(Requests.Fetch(TopicName, 0))).Records!.Value.Span) == 0)
-        {
-            await Task.Yield();
-        }
+        await Poll.UntilAsync(async () =>
+            BinaryPrimitives.ReadInt64BigEndian((await Client.FetchAsync(Requests.Fetch(TopicName, 0))).Records!.Value.Span) != 0
+        );
     }
 
     [Theory]

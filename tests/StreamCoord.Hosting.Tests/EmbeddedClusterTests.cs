@@ -21,7 +21,7 @@ public sealed class EmbeddedClusterTests
         await using OrleansApp first = await StartAsync(1, bug.Task);
         await using OrleansApp second = await StartAsync(2);
         await using OrleansApp third = await StartAsync(3);
-        await OrleansApp.UntilAsync(async () => (await third.Client.Cluster.DescribeAsync(token)).Brokers.Count == 3);
+        await Poll.UntilAsync(async () => (await third.Client.Cluster.DescribeAsync(token)).Brokers.Count == 3);
         await third.Client.Topics.CreateAsync("orders", 3, 3, cancellationToken: token);
         await third.ProduceAsync("a", partitions: 3);
 
@@ -50,7 +50,7 @@ public sealed class EmbeddedClusterTests
                 plain
             );
             using var http = new HttpClient { BaseAddress = (await app.Status.Ready).HttpAddress };
-            await OrleansApp.UntilAsync(async () => (await http.GetAsync("/health/in-sync", token)).IsSuccessStatusCode);
+            await Poll.UntilAsync(async () => (await http.GetAsync("/health/in-sync", token)).IsSuccessStatusCode);
             return app;
         }
     }

@@ -139,7 +139,7 @@ public sealed class EmbeddingTests : IDisposable
         await subscriber.Subscribe();
         await using ZNodeSession session = await first.Client.OpenSessionAsync(cancellationToken: token);
         await session.EnsurePathAsync("/changed", token);
-        await OrleansApp.UntilAsync(async () =>
+        await Poll.UntilAsync(async () =>
         {
             await session.SetAsync("/changed", new byte[1], cancellationToken: token);
             return await subscriber.HasSeen("/changed");

@@ -62,15 +62,6 @@ internal sealed class OrleansApp(WebApplication web, IPEndPoint endpoint) : IAsy
         return new OrleansApp(web, own);
     }
 
-    public static async Task UntilAsync(Func<Task<bool>> isMet)
-    {
-        using var poll = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
-        while (!await isMet())
-        {
-            await poll.WaitForNextTickAsync(Token);
-        }
-    }
-
     public async Task AssertAppServesAsync(HealthStatus streamCoord)
     {
         using var http = new HttpClient();

@@ -2,6 +2,7 @@ using StreamCoord.Log.Segments;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
 using StreamCoord.Replication;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Log.Tests;
 
@@ -209,10 +210,7 @@ public sealed class FollowTests
         Assert.Equal(3, (await harness.AppendAsync(harness.Record("led"))).BaseOffset.Value);
         harness.Log.CommitLimit = Offset.Zero;
         Task<AppendReply> waiting = harness.AppendAsync(harness.Record("not committed"));
-        while (harness.Log.FlushedOffset.Value < 5)
-        {
-            await Task.Yield();
-        }
+        await Poll.UntilAsync(() => harness.Log.FlushedOffset.Value >= 5);
         Assert.False(waiting.IsCompleted);
 
         await harness.Log.FollowAsync(new FollowedChange { CutTo = new Offset(4), Batches = Batch(4, 6, 7) });

@@ -271,10 +271,7 @@ public sealed class MaintenanceTests
         await harness.ReadAllAsync();
         Assert.False(await harness.Log.CloseIfIdleAsync(TimeSpan.FromSeconds(1)));
         harness.Time.Advance(TimeSpan.FromSeconds(2));
-        while (!await harness.Log.CloseIfIdleAsync(TimeSpan.FromSeconds(1)))
-        {
-            await Task.Yield();
-        }
+        await Poll.UntilAsync(async () => await harness.Log.CloseIfIdleAsync(TimeSpan.FromSeconds(1)));
         Assert.False(harness.Log.IsOpen);
         Assert.Equal(0, harness.Simulated.OpenFiles);
         Assert.Equal(10, (await harness.AppendAsync(harness.Record("again"))).BaseOffset.Value);

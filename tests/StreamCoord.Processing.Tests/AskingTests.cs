@@ -1,7 +1,7 @@
 using Orleans.TestingHost;
 using StreamCoord.Client;
-using StreamCoord.Client.Tests.Clusters;
 using StreamCoord.Processing.Tests.Clusters;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Processing.Tests;
 
@@ -38,7 +38,7 @@ public sealed class AskingTests(StreamCoordFixture coord)
 
         foreach (string key in keys)
         {
-            await Eventually.HoldsAsync(async () =>
+            await Poll.UntilAsync(async () =>
                 await app.Processing().GetAsync("asked", sessions, new Windowed<string>(key, 9_000, 14_000), Stop)
                 == new StoredValue<long>(3, 14_000)
             );
@@ -67,7 +67,7 @@ public sealed class AskingTests(StreamCoordFixture coord)
         await using Producer producer = coord.Client.CreateProducer();
         await producer.ProduceAsync("failing-in", OutgoingRecord.Of("key", "no number") with { Partition = 1 }, Stop);
 
-        await Eventually.HoldsAsync(async () =>
+        await Poll.UntilAsync(async () =>
             await app.Processing().DescribeTasksAsync("failing", Stop)
                 is [{ State: TaskState.Running, Problem: null }, { State: TaskState.Failed, Problem: { } problem }]
             && problem.StartsWith("The record at offset 0 of failing-in/1 cannot be read", StringComparison.Ordinal)

@@ -70,7 +70,7 @@ public sealed class ExactlyOnceTests(ITestOutputHelper output) : IAsyncLifetime
         await AwaitCopiesAsync(NumbersBetweenMax);
         await feeding.CancelAsync();
         await feeder;
-        await Eventually.HoldsAsync(() => _committed.Counts.Sum(count => count.Value) >= _sent && _committed.Copies.Length >= _sent);
+        await Poll.UntilAsync(() => _committed.Counts.Sum(count => count.Value) >= _sent && _committed.Copies.Length >= _sent);
         await _app.StopAsync();
         await CommittedOutput.MarkEndAsync(producer, Partitions, Stop);
         await reader.WaitAsync(ConsumerReads.Limit, Stop);
@@ -102,7 +102,7 @@ public sealed class ExactlyOnceTests(ITestOutputHelper output) : IAsyncLifetime
         _app = StartApp();
         await AwaitCopiesAsync(1);
         paused.Resume();
-        await Eventually.HoldsAsync(() => paused.Output.Contains("was fenced and is stopping", StringComparison.Ordinal));
+        await Poll.UntilAsync(() => paused.Output.Contains("was fenced and is stopping", StringComparison.Ordinal));
     }
 
     // Reuses the port so that the clients reconnect automatically.
@@ -116,7 +116,7 @@ public sealed class ExactlyOnceTests(ITestOutputHelper output) : IAsyncLifetime
     private async Task AwaitCopiesAsync(int more)
     {
         int enough = _committed.Copies.Length + more;
-        await Eventually.HoldsAsync(() => _committed.Copies.Length >= enough);
+        await Poll.UntilAsync(() => _committed.Copies.Length >= enough);
     }
 
     private async Task FeedAsync(Producer producer, CancellationToken stop)

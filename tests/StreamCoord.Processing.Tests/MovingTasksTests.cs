@@ -1,8 +1,8 @@
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.TestingHost;
 using StreamCoord.Client;
-using StreamCoord.Client.Tests.Clusters;
 using StreamCoord.Processing.Tests.Clusters;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Processing.Tests;
 
@@ -30,13 +30,13 @@ public sealed class MovingTasksTests(StreamCoordFixture coord)
 
         InProcessSiloHandle first = app.Silos[0];
         InProcessSiloHandle second = await app.StartAdditionalSiloAsync();
-        await Eventually.HoldsAsync(async () =>
+        await Poll.UntilAsync(async () =>
             (await PlacesAsync(second)).CountBy(silo => silo).Select(silo => silo.Value).SequenceEqual([Partitions / 2, Partitions / 2])
         );
         await CountOnceMoreAsync(2);
 
         await app.StopSiloAsync(first, Stop);
-        await Eventually.HoldsAsync(async () => (await PlacesAsync(second)).Count(silo => silo.Equals(second.SiloAddress)) == Partitions);
+        await Poll.UntilAsync(async () => (await PlacesAsync(second)).Count(silo => silo.Equals(second.SiloAddress)) == Partitions);
         await CountOnceMoreAsync(3);
 
         ProcessingClient processing = Services(second).GetRequiredService<ProcessingClient>();
@@ -52,7 +52,7 @@ public sealed class MovingTasksTests(StreamCoordFixture coord)
             ProcessingClient any = Services(app.Silos[^1]).GetRequiredService<ProcessingClient>();
             foreach (string key in Keys)
             {
-                await Eventually.HoldsAsync(async () => (await any.GetAsync("moving", counts, key, Stop))?.Value == expected);
+                await Poll.UntilAsync(async () => (await any.GetAsync("moving", counts, key, Stop))?.Value == expected);
             }
         }
 

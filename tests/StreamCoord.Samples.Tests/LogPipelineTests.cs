@@ -1,6 +1,5 @@
 using System.Net.Http.Json;
 using System.Net.Sockets;
-using StreamCoord.Client.Tests.Clusters;
 using StreamCoord.Samples.Tests.Running;
 using StreamCoord.TestSupport;
 
@@ -57,7 +56,7 @@ public sealed class LogPipelineTests(SiloFixture coord)
     private static async Task AwaitCountAsync(string url, string level, long count)
     {
         using var http = new HttpClient { BaseAddress = new Uri(url) };
-        await Eventually.HoldsAsync(async () => await TryAskAsync(http, level) == count);
+        await Poll.UntilAsync(async () => await TryAskAsync(http, level) == count);
     }
 
     private static async Task<long> TryAskAsync(HttpClient http, string level)

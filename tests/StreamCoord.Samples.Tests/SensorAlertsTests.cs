@@ -1,6 +1,6 @@
 using StreamCoord.Client;
-using StreamCoord.Client.Tests.Clusters;
 using StreamCoord.Samples.Tests.Running;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Samples.Tests;
 
@@ -25,10 +25,10 @@ public sealed class SensorAlertsTests(SiloFixture coord)
             "--Simulate",
             "false"
         );
-        await Eventually.HoldsAsync(async () => await coord.Client.Topics.FindAsync("sensor-alerts", Stop) is not null);
+        await Poll.UntilAsync(async () => await coord.Client.Topics.FindAsync("sensor-alerts", Stop) is not null);
         await using Producer producer = coord.Client.CreateProducer();
         await producer.ProduceAsync("sensors", OutgoingRecord.Of("boiler", """{"place":"cellar","limitCelsius":80}"""), Stop);
-        await Eventually.HoldsAsync(async () =>
+        await Poll.UntilAsync(async () =>
             (await coord.Client.Groups.ListOffsetsAsync("sensor-alerts", Stop)).Any(offset =>
                 offset.Partition.Topic == "sensors" && offset.Offset > Offset.Zero
             )

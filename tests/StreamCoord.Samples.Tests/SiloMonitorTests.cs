@@ -1,5 +1,5 @@
-using StreamCoord.Client.Tests.Clusters;
 using StreamCoord.Samples.Tests.Running;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Samples.Tests;
 
@@ -16,11 +16,11 @@ public sealed class SiloMonitorTests(SiloFixture coord)
             "--Gateway",
             coord.Silo.Gateway
         );
-        await Eventually.HoldsAsync(() => sample.Lines.Contains("Watching /brokers for changes."));
+        await Poll.UntilAsync(() => sample.Lines.Contains("Watching /brokers for changes."));
 
         await coord.Client.Topics.CreateAsync("just-made", cancellationToken: TestContext.Current.CancellationToken);
 
-        await Eventually.HoldsAsync(() => sample.Lines.Contains("Created /brokers/topics/just-made"));
-        await Eventually.HoldsAsync(() => sample.Lines.Any(line => line.Contains("records/s, ", StringComparison.Ordinal)));
+        await Poll.UntilAsync(() => sample.Lines.Contains("Created /brokers/topics/just-made"));
+        await Poll.UntilAsync(() => sample.Lines.Any(line => line.Contains("records/s, ", StringComparison.Ordinal)));
     }
 }

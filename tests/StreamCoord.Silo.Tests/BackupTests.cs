@@ -130,10 +130,7 @@ public sealed class BackupTests : IDisposable
 
     private static async Task AwaitRoundsAsync(CausalChains chains, int rounds)
     {
-        while (chains.Done.Min() < rounds)
-        {
-            await Task.Delay(10, Cancelled);
-        }
+        await Poll.UntilAsync(() => chains.Done.Min() >= rounds);
     }
 
     private static async Task KeepWritingAsync(SiloProcess silo, CancellationToken stop)

@@ -260,10 +260,9 @@ public sealed class EndToEndTests : IDisposable
         await using SiloProcess silo = await SiloProcess.StartAsync(_directory.Path);
         await OkAsync(silo, HttpMethod.Put, "/v1/topics/lines/records:import", "first\n", "text/plain");
         // The state is the last record that a new topic adds to the log of the znode tree.
-        while ((await SendAsync(silo, HttpMethod.Get, "/v1/znodes/brokers/topics/lines/partitions/0/state")).Status != HttpStatusCode.OK)
-        {
-            await Task.Yield();
-        }
+        await Poll.UntilAsync(async () =>
+            (await SendAsync(silo, HttpMethod.Get, "/v1/znodes/brokers/topics/lines/partitions/0/state")).Status == HttpStatusCode.OK
+        );
         long before = AppendedRecords(await silo.Http.GetStringAsync("/metrics", Cancelled));
         await OkAsync(silo, HttpMethod.Put, "/v1/topics/lines/records:import", "one\ntwo\nthree\n", "text/plain");
 

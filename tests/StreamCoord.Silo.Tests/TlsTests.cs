@@ -16,8 +16,6 @@ namespace StreamCoord.Silo.Tests;
 [Trait("Category", "Long")]
 public sealed class TlsTests : IDisposable
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
-
     private readonly TemporaryDirectory _directory = new();
     private readonly TestAuthority _authority = new();
     private readonly TestAuthority _stranger = new("CN=Stranger");
@@ -48,11 +46,11 @@ public sealed class TlsTests : IDisposable
         await UntilShownAsync(silo.Http.BaseAddress.Authority, second.Thumbprint);
 
         Issue(until: DateTimeOffset.UnixEpoch.AddYears(51)).Dispose();
-        await UntilAsync(() => Task.FromResult(silo.Output.Contains("is only valid from", StringComparison.Ordinal)));
+        await Poll.UntilAsync(() => Task.FromResult(silo.Output.Contains("is only valid from", StringComparison.Ordinal)));
         Assert.Equal(second.Thumbprint, await ShownAsync(silo.Kafka));
 
         await File.WriteAllTextAsync(PathOf("silo.pem"), "no certificate", TestContext.Current.CancellationToken);
-        await UntilAsync(() =>
+        await Poll.UntilAsync(() =>
             Task.FromResult(silo.Output.Contains("cannot be used, and the former certificate stays in use", StringComparison.Ordinal))
         );
         Assert.Equal(second.Thumbprint, await ShownAsync(silo.Kafka));
@@ -244,17 +242,8 @@ public sealed class TlsTests : IDisposable
         return tls;
     }
 
-    private Task UntilShownAsync(string endpoint, string thumbprint) => UntilAsync(async () => await ShownAsync(endpoint) == thumbprint);
-
-    private static async Task UntilAsync(Func<Task<bool>> condition)
-    {
-        using var limit = new CancellationTokenSource(Limit);
-        while (!await condition())
-        {
-            limit.Token.ThrowIfCancellationRequested();
-            await Task.Yield();
-        }
-    }
+    private Task UntilShownAsync(string endpoint, string thumbprint) =>
+        Poll.UntilAsync(async () => await ShownAsync(endpoint) == thumbprint);
 
     /// <summary>Whether a client with a certificate from the given CA gets an ApiVersions response.</summary>
     private async Task<bool> IsLetInAsync(string endpoint, TestAuthority? authority)

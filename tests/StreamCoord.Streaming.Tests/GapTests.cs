@@ -1,6 +1,7 @@
 using System.Text;
 using Orleans.Providers.Streams.Common;
 using StreamCoord.Streaming.Tests.Clusters;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Streaming.Tests;
 
@@ -64,7 +65,7 @@ public sealed class GapTests(TopicsFixture topics)
         }
 
         Assert.Equal(["before", "behind"], await Received.By(subscriber).TakeAsync(2));
-        await Eventually.HoldsAsync(() => Received.By(subscriber).Errors.Count > 0);
+        await Poll.UntilAsync(() => Received.By(subscriber).Errors.Count > 0);
         UnreadableEventException unreadable = Assert.IsType<UnreadableEventException>(Assert.Single(Received.By(subscriber).Errors));
         Assert.Contains($"stream shared/{key} at offset {unreadable.Offset} cannot be read as System.String", unreadable.Message);
     }

@@ -41,12 +41,12 @@ public sealed class RestartTests(TopicsFixture topics)
         await Task.WhenAll(subscribers.Select(subscriber => app.Subscriber(subscriber).SubscribeAsync(topic, subscriber)));
         await using Feed feed = new(topics.Client, topic, subscribers);
 
-        await Eventually.HoldsAsync(() => HaveAll(feed.Sent));
+        await Poll.UntilAsync(() => HaveAll(feed.Sent));
         await app.Cluster.StopSiloAsync(app.Cluster.Silos[2], Stop);
-        await Eventually.HoldsAsync(() => HaveAll(feed.Sent));
+        await Poll.UntilAsync(() => HaveAll(feed.Sent));
         await app.Cluster.KillSiloAsync(app.Cluster.Silos[1], Stop);
         int enough = feed.Sent + 20;
-        await Eventually.HoldsAsync(() => HaveAll(enough));
+        await Poll.UntilAsync(() => HaveAll(enough));
 
         Assert.All(subscribers, subscriber => AssertNoneIsMissing(Received.By(subscriber).Items, enough));
 
@@ -64,7 +64,7 @@ public sealed class RestartTests(TopicsFixture topics)
         foreach (int enough in new[] { 100, 300, 500 })
         {
             await using AppProcess app = AppProcess.Start(topics, topic, 3, group);
-            await Eventually.HoldsAsync(() => keys.All(key => Received.By(key).Items.Distinct().Count() >= enough));
+            await Poll.UntilAsync(() => keys.All(key => Received.By(key).Items.Distinct().Count() >= enough));
             await app.KillAsync();
         }
 

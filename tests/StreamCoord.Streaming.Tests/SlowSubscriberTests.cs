@@ -1,5 +1,6 @@
 using Orleans.Streams;
 using StreamCoord.Streaming.Tests.Clusters;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Streaming.Tests;
 
@@ -26,7 +27,7 @@ public sealed class SlowSubscriberTests(TopicsFixture topics)
 
         Assert.Equal(sent, await Received.By(fast).TakeAsync(sent.Length));
         Assert.Equal(sent, await Received.By(neighbour).TakeAsync(sent.Length));
-        await Eventually.HoldsAsync(() => Received.By(slow).Items.Count >= 3);
+        await Poll.UntilAsync(() => Received.By(slow).Items.Count >= 3);
         Assert.Equal(3, Received.By(slow).Items.Count);
         mayGoOn.SetResult();
         Assert.Equal(sent, await Received.By(slow).TakeAsync(sent.Length));
@@ -43,7 +44,7 @@ public sealed class SlowSubscriberTests(TopicsFixture topics)
         string[] sent = [.. Enumerable.Range(0, 500).Select(number => $"{number}")];
         await app.Subscriber("sender").SendAsync(topic, "key", sent);
 
-        await Eventually.HoldsAsync(() => observer.Items.Count >= sent.Length);
+        await Poll.UntilAsync(() => observer.Items.Count >= sent.Length);
         Assert.Equal(sent, observer.Items);
         Assert.InRange(observer.Calls, 10, 200);
         await handle.UnsubscribeAsync();

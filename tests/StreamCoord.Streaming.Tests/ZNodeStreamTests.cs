@@ -102,7 +102,7 @@ public sealed class ZNodeStreamTests(TopicsFixture topics)
         await using ZNodeSession session = await topics.Client.OpenSessionAsync(cancellationToken: Stop);
 
         await app.Watcher(subscriber).SubscribeAsync(path, new EventSequenceTokenV2(long.MaxValue / 2));
-        await Eventually.HoldsAsync(() => Received.By(subscriber).Errors.Count > 0);
+        await Poll.UntilAsync(() => Received.By(subscriber).Errors.Count > 0);
         string[] changes = await ChangeAsync(session, path, 3);
 
         Assert.Equal(changes, await Received.By(subscriber).TakeAsync(changes.Length));
@@ -131,7 +131,7 @@ public sealed class ZNodeStreamTests(TopicsFixture topics)
         // Duplicates are allowed, but first deliveries must be in order.
         async Task AllHaveAsync()
         {
-            await Eventually.HoldsAsync(() =>
+            await Poll.UntilAsync(() =>
                 subscribers.All(subscriber => Received.By(subscriber).Items.Distinct().Count() >= changes.Distinct().Count())
             );
             Assert.All(subscribers, subscriber => Assert.Equal(changes.Distinct(), Received.By(subscriber).Items.Distinct()));
@@ -199,10 +199,10 @@ public sealed class ZNodeStreamTests(TopicsFixture topics)
         await silo.DisposeAsync();
         silo = await SiloProcess.StartAsync(directory.Path, $"--StreamCoord:Orleans:GatewayEndpoint={gateway}");
 
-        await Eventually.HoldsAsync(() => Received.By(members).Items is ["Deleted /brokers/ids/1", "Created /brokers/ids/1"]);
+        await Poll.UntilAsync(() => Received.By(members).Items is ["Deleted /brokers/ids/1", "Created /brokers/ids/1"]);
         // The partition has a leader again, under a new epoch.
         long gone = Received.By(members).Tokens[0].SequenceNumber;
-        await Eventually.HoldsAsync(() => Received.By(leaders).Tokens is [.., var newest] && newest.SequenceNumber > gone);
+        await Poll.UntilAsync(() => Received.By(leaders).Tokens is [.., var newest] && newest.SequenceNumber > gone);
         Assert.Equal("DataChanged /brokers/topics/elected/partitions/0/state", Received.By(leaders).Items[^1]);
         await app.DisposeAsync();
         await silo.DisposeAsync();

@@ -1,6 +1,7 @@
 using StreamCoord.Client.Tests.Clusters;
 using StreamCoord.Groups;
 using StreamCoord.Partitions;
+using StreamCoord.TestSupport;
 using StreamCoord.Topics;
 
 namespace StreamCoord.Client.Tests.Administration;
@@ -106,7 +107,7 @@ public sealed class AdminTests(OutsideFixture outside)
             )
         )
         {
-            await Eventually.HoldsAsync(() => member.Partitions.Count == 2);
+            await Poll.UntilAsync(() => member.Partitions.Count == 2);
             Assert.Equal(2, Assert.Single((await groups.FindAsync(group, Stop))!.Members).Assignment.Sum(topic => topic.Partitions.Count));
             Assert.Equal(
                 ErrorCode.UnknownMemberId,

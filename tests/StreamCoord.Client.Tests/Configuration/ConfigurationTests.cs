@@ -5,6 +5,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using Microsoft.Extensions.Primitives;
 using StreamCoord.Client.Tests.Clusters;
+using StreamCoord.TestSupport;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Client.Tests.Configuration;
@@ -30,7 +31,7 @@ public sealed class ConfigurationTests(OutsideFixture outside)
         await SetAsync(session, $"{root}/Smtp/Host", "second");
         await session.DeleteAsync($"{root}/Smtp/Port", cancellationToken: Stop);
 
-        await Eventually.HoldsAsync(() => options.CurrentValue.Host == "second" && options.CurrentValue.Port == SmtpOptions.DefaultPort);
+        await Poll.UntilAsync(() => options.CurrentValue.Host == "second" && options.CurrentValue.Port == SmtpOptions.DefaultPort);
         await host.StopAsync(Stop);
     }
 
@@ -54,7 +55,7 @@ public sealed class ConfigurationTests(OutsideFixture outside)
             await session.MultiAsync([new SetDataOperation($"{root}/one", text), new SetDataOperation($"{root}/other", text)], Stop);
         }
 
-        await Eventually.HoldsAsync(() => configuration["one"] == $"{Changes}");
+        await Poll.UntilAsync(() => configuration["one"] == $"{Changes}");
         await host.StopAsync(Stop);
         Assert.All(seen, pair => Assert.Equal(pair.Item1, pair.Item2));
     }

@@ -56,7 +56,7 @@ public sealed class ConsumerTests(OutsideFixture outside, ITestOutputHelper outp
         HashSet<int> paused = [];
         int steps = 0;
         // The consumer starts reading in the background. Its positions are known after that.
-        await Eventually.HoldsAsync(() => consumer.Partitions.Count == 3);
+        await Poll.UntilAsync(() => consumer.Partitions.Count == 3);
         await foreach (ConsumedRecord record in consumer.ReadAsync(Stop))
         {
             int partition = record.Partition.Partition;
@@ -158,7 +158,7 @@ public sealed class ConsumerTests(OutsideFixture outside, ITestOutputHelper outp
                 PrefetchBytes = 10_000,
             }
         );
-        await Eventually.HoldsAsync(() => consumer.PrefetchedBytes > 0);
+        await Poll.UntilAsync(() => consumer.PrefetchedBytes > 0);
         Assert.Equal(100, (await consumer.TakeAsync(100)).Count);
         Assert.InRange(consumer.PrefetchedBytes, 0, 40_000);
     }
@@ -174,7 +174,7 @@ public sealed class ConsumerTests(OutsideFixture outside, ITestOutputHelper outp
         Assert.Equal(4, (await earliest.TakeAsync(1))[0].Offset.Value);
 
         await using Consumer latest = outside.Client.CreateConsumer(new ConsumerOptions { Partitions = [new(topic, 0)] });
-        await Eventually.HoldsAsync(() => latest.Partitions is [{ Next.Value: 10 }]);
+        await Poll.UntilAsync(() => latest.Partitions is [{ Next.Value: 10 }]);
         await using Producer producer = outside.Client.CreateProducer();
         await producer.ProduceAsync(topic, OutgoingRecord.Of(null, "new"), Stop);
         Assert.Equal("new", (await latest.TakeAsync(1))[0].ValueText);

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using StreamCoord.Client.Tests.Clusters;
 using StreamCoord.Groups;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Client.Tests.Consuming;
 
@@ -19,19 +20,19 @@ public sealed class GroupTests(OutsideFixture outside)
         using var feeding = CancellationTokenSource.CreateLinkedTokenSource(Stop);
         Task<int> feeder = FeedAsync(topic, feeding.Token);
         await using var first = new Member(outside.Client, group, topic, processed);
-        await Eventually.HoldsAsync(() => first.PartitionCount == Partitions && processed.Count > 50);
+        await Poll.UntilAsync(() => first.PartitionCount == Partitions && processed.Count > 50);
         await using (var second = new Member(outside.Client, group, topic, processed))
         {
-            await Eventually.HoldsAsync(() => first.PartitionCount == Partitions / 2 && second.PartitionCount == Partitions / 2);
+            await Poll.UntilAsync(() => first.PartitionCount == Partitions / 2 && second.PartitionCount == Partitions / 2);
             await using var third = new Member(outside.Client, group, topic, processed);
-            await Eventually.HoldsAsync(() => (first.PartitionCount, second.PartitionCount, third.PartitionCount) == (2, 2, 2));
+            await Poll.UntilAsync(() => (first.PartitionCount, second.PartitionCount, third.PartitionCount) == (2, 2, 2));
             int before = processed.Count;
-            await Eventually.HoldsAsync(() => processed.Count > before + 100);
+            await Poll.UntilAsync(() => processed.Count > before + 100);
         }
-        await Eventually.HoldsAsync(() => first.PartitionCount == Partitions);
+        await Poll.UntilAsync(() => first.PartitionCount == Partitions);
         await feeding.CancelAsync();
         int count = await feeder;
-        await Eventually.HoldsAsync(() => processed.Distinct().Count() == count);
+        await Poll.UntilAsync(() => processed.Distinct().Count() == count);
 
         Assert.Equal(count, processed.Count);
     }
@@ -43,7 +44,7 @@ public sealed class GroupTests(OutsideFixture outside)
         await silo.InitializeAsync();
         await silo.CreateTopicAsync("idle", Partitions);
         await using Consumer consumer = silo.Client.CreateConsumer(new ConsumerOptions { GroupId = "idlers", Topics = ["idle"] });
-        await Eventually.HoldsAsync(() => consumer.Partitions.Count == Partitions);
+        await Poll.UntilAsync(() => consumer.Partitions.Count == Partitions);
         int before = silo.Heartbeats.Count;
 
         for (int i = 0; i < 500; i++)
@@ -112,7 +113,7 @@ public sealed class GroupTests(OutsideFixture outside)
                 OffsetReset = OffsetReset.Earliest,
             }
         );
-        await Eventually.HoldsAsync(() => consumer.Partitions.Count == 1);
+        await Poll.UntilAsync(() => consumer.Partitions.Count == 1);
         await using Producer producer = outside.Client.CreateProducer();
         await producer.ProduceAsync($"{prefix}-b", OutgoingRecord.Of(null, "later"), Stop);
         Assert.Equal("later", (await consumer.TakeAsync(1))[0].ValueText);
@@ -156,7 +157,7 @@ public sealed class GroupTests(OutsideFixture outside)
         await grain.ConsumerHeartbeat(
             new ConsumerHeartbeatRequest { MemberId = consumer.GroupMetadata.MemberId, Epoch = GroupEpoch.Leaving }
         );
-        await Eventually.HoldsAsync(() => lost == 1 && consumer.Partitions.Count == 1);
+        await Poll.UntilAsync(() => lost == 1 && consumer.Partitions.Count == 1);
         await producer.ProduceAsync(topic, OutgoingRecord.Of(null, "b"), Stop);
         Assert.Equal(["a", "b"], (await consumer.TakeAsync(2)).Select(record => record.ValueText));
     }

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Client.Tests.Clusters;
+using StreamCoord.TestSupport;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Client.Tests.Coordination;
@@ -20,20 +21,20 @@ public sealed class PersistentNodeTests : IClassFixture<InsideSilo>
         await using TreeCache cache = await _silo.Client.OpenTreeCacheAsync("/kept", Stop);
         await using (PersistentNode node = await _silo.Client.KeepZNodeAsync("/kept/a/b", "one"u8.ToArray(), Stop))
         {
-            await Eventually.HoldsAsync(() => IsThere(cache, "one"));
+            await Poll.UntilAsync(() => IsThere(cache, "one"));
             ZNodeStat first = Find(cache).Stat;
 
             await RequestAsync(new CloseSessionOperation(first.EphemeralOwner));
-            await Eventually.HoldsAsync(() => IsThere(cache, "one") && Find(cache).Stat.EphemeralOwner != first.EphemeralOwner);
+            await Poll.UntilAsync(() => IsThere(cache, "one") && Find(cache).Stat.EphemeralOwner != first.EphemeralOwner);
             await RequestAsync(new DeleteOperation("/kept/a/b"));
             await RequestAsync(new SetDataOperation("/kept/a/b", "two"u8.ToArray()));
-            await Eventually.HoldsAsync(() => IsThere(cache, "one"));
+            await Poll.UntilAsync(() => IsThere(cache, "one"));
 
             Task[] sets = [.. Enumerable.Range(0, 20).Select(i => node.SetAsync(System.Text.Encoding.ASCII.GetBytes($"{i}"), Stop))];
             await Task.WhenAll(sets);
-            await Eventually.HoldsAsync(() => IsThere(cache, "19"));
+            await Poll.UntilAsync(() => IsThere(cache, "19"));
         }
-        await Eventually.HoldsAsync(() => !cache.ZNodes.ContainsKey("/kept/a/b"));
+        await Poll.UntilAsync(() => !cache.ZNodes.ContainsKey("/kept/a/b"));
     }
 
     [Fact]

@@ -79,7 +79,7 @@ public sealed class ServiceDiscoveryTests(OutsideFixture outside)
             outside.Silo.ZooKeeper,
             path
         );
-        await Task.WhenAny(java, Eventually.HoldsAsync(() => mails.Instances.Count == 1));
+        await Task.WhenAny(java, Poll.UntilAsync(() => mails.Instances.Count == 1));
         ServiceInstance found = Assert.Single(mails.Instances);
         Assert.Equal(("java", "10.0.0.2", 25, "b", true), (found.Id, found.Address, found.Port, found.Metadata["zone"], found.IsEnabled));
         Assert.True(found.RegisteredMs > 0);
@@ -94,7 +94,7 @@ public sealed class ServiceDiscoveryTests(OutsideFixture outside)
         );
         await java;
 
-        await Eventually.HoldsAsync(() => mails.Instances is [{ Id: "csharp" }]);
+        await Poll.UntilAsync(() => mails.Instances is [{ Id: "csharp" }]);
         Assert.Equal(own.Instance.Id, mails.Pick()?.Id);
     }
 
@@ -108,7 +108,7 @@ public sealed class ServiceDiscoveryTests(OutsideFixture outside)
 
         await one.UpdateAsync(one.Instance with { IsEnabled = false }, Stop);
 
-        await Eventually.HoldsAsync(() => mails.Instances.Any(instance => !instance.IsEnabled));
+        await Poll.UntilAsync(() => mails.Instances.Any(instance => !instance.IsEnabled));
         Assert.All(Enumerable.Range(0, 4), _ => Assert.Equal("b", mails.Pick()?.Address));
         await Assert.ThrowsAsync<ArgumentException>(() => one.UpdateAsync(other.Instance, Stop));
         await Assert.ThrowsAsync<ZNodeException>(() => discovery.RegisterAsync(new ServiceInstance("", "a"), Stop));

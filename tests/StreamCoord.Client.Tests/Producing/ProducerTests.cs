@@ -153,7 +153,7 @@ public sealed class ProducerTests(InsideSilo silo, ITestOutputHelper output) : I
         int before = silo.Gate.Appends;
         silo.Gate.Close();
         Delivery head = await producer.SendAsync("gathers", OutgoingRecord.Of(null, "head"), Stop);
-        await Eventually.HoldsAsync(() => silo.Gate.Appends == before + 1);
+        await Poll.UntilAsync(() => silo.Gate.Appends == before + 1);
         for (int i = 0; i < 500; i++)
         {
             await producer.SendAsync("gathers", OutgoingRecord.Of(null, $"{i}"), Stop);

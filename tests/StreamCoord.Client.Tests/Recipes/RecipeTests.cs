@@ -1,5 +1,6 @@
 using StreamCoord.Client.Recipes;
 using StreamCoord.Client.Tests.Clusters;
+using StreamCoord.TestSupport;
 using StreamCoord.TestSupport.Processes;
 using StreamCoord.ZNodes;
 
@@ -230,7 +231,7 @@ public sealed class RecipeTests(OutsideFixture outside)
 
         MultiLockHold held = await new DistributedMultiLock(session, paths).AcquireAsync(Stop);
         await session.DeleteAsync(held.Holds[1].Path, cancellationToken: Stop);
-        await Eventually.HoldsAsync(() => held.Lost.IsCancellationRequested);
+        await Poll.UntilAsync(() => held.Lost.IsCancellationRequested);
         await held.DisposeAsync();
     }
 

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using StreamCoord.Client.Recipes;
 using StreamCoord.Client.Tests.Clusters;
+using StreamCoord.TestSupport;
 using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Client.Tests.Recipes;
@@ -38,15 +39,15 @@ public sealed class WorkPartitionerTests(OutsideFixture outside)
         await using ZNodeSession session = await outside.Client.OpenSessionAsync(cancellationToken: Stop);
         string path = $"/{outside.NewName()}";
         (Task run, CancellationTokenSource end) first = Join(session, path, "one");
-        await Eventually.HoldsAsync(() => Shares() == "a:one b:one c:one d:one");
+        await Poll.UntilAsync(() => Shares() == "a:one b:one c:one d:one");
         (Task run, CancellationTokenSource end) second = Join(session, path, "two");
-        await Eventually.HoldsAsync(() => Shares() == "a:one b:two c:one d:two");
+        await Poll.UntilAsync(() => Shares() == "a:one b:two c:one d:two");
 
         await LeaveAsync(first);
 
-        await Eventually.HoldsAsync(() => Shares() == "a:two b:two c:two d:two");
+        await Poll.UntilAsync(() => Shares() == "a:two b:two c:two d:two");
         await SystemTool.RunWithInputAsync(Python, "/usr/bin/python3", "-", outside.Silo.ZooKeeper, path);
-        await Eventually.HoldsAsync(() => Shares() == "a:two b:two c:two d:two");
+        await Poll.UntilAsync(() => Shares() == "a:two b:two c:two d:two");
         await LeaveAsync(second);
         Assert.Empty(_workers);
         Assert.Empty(await session.GetChildrenAsync($"{path}/party", cancellationToken: Stop));

@@ -1,7 +1,6 @@
 using System.Formats.Tar;
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
-using StreamCoord.Conformance.Tests.Kafka.Librdkafka;
 using StreamCoord.TestSupport;
 using StreamCoord.TestSupport.Processes;
 
@@ -35,7 +34,7 @@ public sealed class BackupTests : IDisposable
             await ProduceAsync(silo, "emptied", [("a", "1"), ("b", "2"), ("c", "3")]);
             await admin.DeleteRecordsAsync([At("deleted", 40), At("emptied", KafkaOffset.End)]);
             await ProduceAsync(silo, "compacted", Enumerable.Range(0, 100).Select(i => ($"{i % 5}", $"value {i}")));
-            await Eventually.HoldsAsync(() => Task.FromResult(Read(silo, "compacted", 99).Count < 100));
+            await Poll.UntilAsync(() => Task.FromResult(Read(silo, "compacted", 99).Count < 100));
             await BackUpAsync(silo);
         }
 

@@ -42,20 +42,20 @@ public sealed class ConsumerGroupTests : IAsyncLifetime
     {
         await CreateTopicAsync("shared");
         await using GroupReader first = Join("shared", assignor);
-        await Eventually.HoldsAsync(() => first.Partitions.Count == Partitions);
+        await Poll.UntilAsync(() => first.Partitions.Count == Partitions);
         await using GroupReader second = Join("shared", assignor);
-        await Eventually.HoldsAsync(() => first.Partitions.Count == 2 && second.Partitions.Count == 2);
+        await Poll.UntilAsync(() => first.Partitions.Count == 2 && second.Partitions.Count == 2);
         await ProduceAsync("shared", 0, 100);
-        await Eventually.HoldsAsync(() => first.Values.Union(second.Values).Count() == 100);
+        await Poll.UntilAsync(() => first.Values.Union(second.Values).Count() == 100);
         Assert.Empty(first.Values.Intersect(second.Values));
         Assert.NotEmpty(first.Values);
         Assert.NotEmpty(second.Values);
 
         await first.CloseAsync();
-        await Eventually.HoldsAsync(() => second.Partitions.Count == Partitions);
+        await Poll.UntilAsync(() => second.Partitions.Count == Partitions);
         await ProduceAsync("shared", 100, 200);
 
-        await Eventually.HoldsAsync(() => first.Values.Union(second.Values).Count() == 200);
+        await Poll.UntilAsync(() => first.Values.Union(second.Values).Count() == 200);
         Assert.DoesNotContain(first.Values, value => value >= 100);
     }
 
@@ -65,20 +65,20 @@ public sealed class ConsumerGroupTests : IAsyncLifetime
         await CreateTopicAsync("lasting");
         await using GroupReader reader = Join("lasting", null);
         await ProduceAsync("lasting", 0, 100);
-        await Eventually.HoldsAsync(() => reader.Values.Distinct().Count() == 100);
-        await Eventually.HoldsAsync(() => reader.CommitCount > 0);
+        await Poll.UntilAsync(() => reader.Values.Distinct().Count() == 100);
+        await Poll.UntilAsync(() => reader.CommitCount > 0);
         string endpoint = _silo.Kafka;
         await _silo.KillAsync();
         await _silo.DisposeAsync();
 
         _silo = await SiloProcess.StartAsync(_directory.Path, [.. Options, $"--StreamCoord:Kafka:Endpoint={endpoint}"]);
         await ProduceAsync("lasting", 100, 200);
-        await Eventually.HoldsAsync(() => reader.Values.Distinct().Count() == 200);
+        await Poll.UntilAsync(() => reader.Values.Distinct().Count() == 200);
         await reader.CloseAsync();
 
         await using GroupReader later = Join("lasting", null);
         await ProduceAsync("lasting", 200, 300);
-        await Eventually.HoldsAsync(() => later.Values.Distinct().Count(value => value >= 200) == 100);
+        await Poll.UntilAsync(() => later.Values.Distinct().Count(value => value >= 200) == 100);
         Assert.DoesNotContain(later.Values, value => value < 200);
     }
 
@@ -87,10 +87,10 @@ public sealed class ConsumerGroupTests : IAsyncLifetime
     {
         await CreateTopicAsync("many-a");
         await using GroupReader reader = Join("^many-.*", null);
-        await Eventually.HoldsAsync(() => reader.Partitions.Count == Partitions);
+        await Poll.UntilAsync(() => reader.Partitions.Count == Partitions);
         await CreateTopicAsync("many-b");
         await ProduceAsync("many-b", 0, 50);
-        await Eventually.HoldsAsync(() => reader.Values.Distinct().Count() == 50);
+        await Poll.UntilAsync(() => reader.Values.Distinct().Count() == 50);
     }
 
     [Fact]
@@ -98,7 +98,7 @@ public sealed class ConsumerGroupTests : IAsyncLifetime
     {
         await CreateTopicAsync("seen");
         await using GroupReader reader = Join("seen", null);
-        await Eventually.HoldsAsync(() => reader.Partitions.Count == Partitions);
+        await Poll.UntilAsync(() => reader.Partitions.Count == Partitions);
         using IAdminClient admin = new AdminClientBuilder(new AdminClientConfig { BootstrapServers = _silo.Kafka }).Build();
 
         ListConsumerGroupsResult listed = await admin.ListConsumerGroupsAsync(

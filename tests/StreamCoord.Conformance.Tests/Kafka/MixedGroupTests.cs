@@ -107,7 +107,7 @@ public sealed class MixedGroupTests : IAsyncLifetime
         const int FromValue = '0';
         await CreateTopicAsync("t");
         GroupReader consumer = await JoinConsumerAsync();
-        await Eventually.HoldsAsync(() => consumer.Partitions.Count == Partitions);
+        await Poll.UntilAsync(() => consumer.Partitions.Count == Partitions);
         Task<string[]> python = ClientProgram.RunAsync(
             [],
             "/usr/bin/python3",
@@ -118,19 +118,19 @@ public sealed class MixedGroupTests : IAsyncLifetime
             "t",
             $"{GroupId}/20"
         );
-        await Eventually.HoldsAsync(() => consumer.Partitions.Count == Partitions / 2);
+        await Poll.UntilAsync(() => consumer.Partitions.Count == Partitions / 2);
         await ProduceAsync(FromValue, FromValue + 40);
 
         int[] read = [.. (await python).Select(line => (int)line[^1])];
         Assert.Equal(20, read.Length);
-        await Eventually.HoldsAsync(() => read.Concat(consumer.Values).Distinct().Count() == 40 && consumer.Partitions.Count == Partitions);
+        await Poll.UntilAsync(() => read.Concat(consumer.Values).Distinct().Count() == 40 && consumer.Partitions.Count == Partitions);
         Assert.Empty(read.Intersect(consumer.Values));
     }
 
     /// <summary>Waits until the members share the partitions and consume new records, then checks the group type.</summary>
     private async Task ReadOnAsync(ConsumerGroupType type, params GroupReader[] members)
     {
-        await Eventually.HoldsAsync(() =>
+        await Poll.UntilAsync(() =>
             members.All(member => member.Partitions.Count > 0)
             && members
                 .SelectMany(member => member.Partitions)
@@ -141,9 +141,7 @@ public sealed class MixedGroupTests : IAsyncLifetime
         int from = _produced;
         _produced += 100;
         await ProduceAsync(from, _produced);
-        await Eventually.HoldsAsync(() =>
-            members.SelectMany(member => member.Values).Where(value => value >= from).Distinct().Count() == 100
-        );
+        await Poll.UntilAsync(() => members.SelectMany(member => member.Values).Where(value => value >= from).Distinct().Count() == 100);
         // Every record since the beginning was read by some member.
         Assert.Equal(Enumerable.Range(0, _produced), _readers.SelectMany(reader => reader.Values).Distinct().Order());
         using IAdminClient admin = Admin();
@@ -205,7 +203,7 @@ public sealed class MixedGroupTests : IAsyncLifetime
         (config.BootstrapServers, config.GroupId) = (_silo.Kafka, GroupId);
         var reader = new GroupReader(config, "t");
         _readers.Add(reader);
-        await Eventually.HoldsAsync(() => reader.Partitions.Count > 0);
+        await Poll.UntilAsync(() => reader.Partitions.Count > 0);
         return reader;
     }
 }

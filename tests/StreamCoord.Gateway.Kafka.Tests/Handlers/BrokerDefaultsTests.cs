@@ -38,10 +38,7 @@ public sealed class BrokerDefaultsTests : IAsyncDisposable
 
         await AlterAsync(client, "", ("message.max.bytes", Set, "9000"), ("num.partitions", Set, "3"), ("log.retention.ms", Set, "7000"));
         Assert.Equal(("9000", 3), await DescribeAsync(client, "max.message.bytes"));
-        while (await ProduceAsync(client, 6_000) != ErrorCode.None)
-        {
-            await Task.Yield();
-        }
+        await Poll.UntilAsync(async () => await ProduceAsync(client, 6_000) == ErrorCode.None);
         await client.CreateTopicAsync("three");
         Assert.Equal(
             3,

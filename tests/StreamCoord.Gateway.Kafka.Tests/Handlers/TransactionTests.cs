@@ -3,6 +3,7 @@ using StreamCoord.Gateway.Kafka.Tests.Client;
 using StreamCoord.Partitions;
 using StreamCoord.Protocol.Kafka.Messages;
 using StreamCoord.Records;
+using StreamCoord.TestSupport;
 using FetchRequest = StreamCoord.Protocol.Kafka.Messages.FetchRequest;
 using StateOf = StreamCoord.Protocol.Kafka.Messages.DescribeTransactionsResponse.TransactionStateData;
 
@@ -82,10 +83,7 @@ public sealed class TransactionTests(SiloFixture fixture) : TopicTests(fixture)
     {
         (_, long id, short epoch) = await InitAsync(5, timeoutMs: 1);
         Assert.Equal(ErrorCode.None, await ProduceAsync(id, epoch, 0, NewProduce));
-        while ((await DescribeAsync(Id)).TransactionState != "CompleteAbort")
-        {
-            await Task.Yield();
-        }
+        await Poll.UntilAsync(async () => (await DescribeAsync(Id)).TransactionState == "CompleteAbort");
         Assert.Equal(ErrorCode.ProducerFenced, (await EndAsync(id, epoch, isCommit, NewEnd)).Error);
     }
 
@@ -410,9 +408,6 @@ public sealed class TransactionTests(SiloFixture fixture) : TopicTests(fixture)
     // The outcome is final when the response is sent, but the markers reach the partitions shortly afterwards.
     private async Task UntilSettledAsync()
     {
-        while ((await DescribeAsync(Id)).TransactionState.StartsWith("Prepare", StringComparison.Ordinal))
-        {
-            await Task.Yield();
-        }
+        await Poll.UntilAsync(async () => !(await DescribeAsync(Id)).TransactionState.StartsWith("Prepare", StringComparison.Ordinal));
     }
 }

@@ -1,5 +1,6 @@
 using StreamCoord.Grains.Tests.Storage;
 using StreamCoord.Grains.Tests.Topics;
+using StreamCoord.TestSupport;
 using StreamCoord.Topics;
 using StreamCoord.ZNodes;
 
@@ -38,7 +39,7 @@ public sealed class MetadataTests : IAsyncLifetime
     public async Task ATopic_HasItsZNodes_AndThePartitionsTheirStates()
     {
         TopicId id = (await CreateAsync("orders", 300)).TopicId;
-        await UntilAsync(async () => await _silo.ReadAsync("/brokers/topics/orders/partitions/299/state") is not null);
+        await Poll.UntilAsync(async () => await _silo.ReadAsync("/brokers/topics/orders/partitions/299/state") is not null);
 
         Assert.Contains(
             $"\"topic_id\":\"{TopicNode.Format(id)}\",\"partitions\":{{\"0\":[1],\"1\":[1],",
@@ -52,11 +53,11 @@ public sealed class MetadataTests : IAsyncLifetime
         );
 
         await _silo.Topic("orders").SetPartitionCount(301, false);
-        await UntilAsync(async () => await _silo.ReadAsync("/brokers/topics/orders/partitions/300/state") is not null);
+        await Poll.UntilAsync(async () => await _silo.ReadAsync("/brokers/topics/orders/partitions/300/state") is not null);
 
         await _silo.RestartAsync();
         await _silo.RegisterAsync();
-        await UntilAsync(async () =>
+        await Poll.UntilAsync(async () =>
             await _silo.ReadAsync("/brokers/topics/orders/partitions/300/state") is { } state
             && state.StartsWith("""{"controller_epoch":2,"leader":1,"version":1,"leader_epoch":""", StringComparison.Ordinal)
         );
@@ -71,7 +72,7 @@ public sealed class MetadataTests : IAsyncLifetime
         SessionId first = await OwnerAsync("/brokers/ids/1");
         ZNodeReply left = await _silo.RunAsync(new OpenSessionOperation(40_000, new NodeId(1)));
         await _silo.RunAsync(new CloseSessionOperation(first), ZNodeCaller.Service);
-        await UntilAsync(async () => await OwnerAsync("/brokers/ids/1") is var owner && owner != first && owner != SessionId.None);
+        await Poll.UntilAsync(async () => await OwnerAsync("/brokers/ids/1") is var owner && owner != first && owner != SessionId.None);
 
         // The silo stops without closing its session, which the next silo does not recognize.
         await _silo.StopAsync();
@@ -107,14 +108,16 @@ public sealed class MetadataTests : IAsyncLifetime
     {
         SessionId first = await OwnerAsync("/brokers/ids/1");
         await _silo.RunAsync(new CloseSessionOperation(first), ZNodeCaller.Service);
-        await UntilAsync(async () => await _silo.ReadAsync("/controller") is not null && await _silo.ReadAsync("/controller_epoch") == "2");
+        await Poll.UntilAsync(async () =>
+            await _silo.ReadAsync("/controller") is not null && await _silo.ReadAsync("/controller_epoch") == "2"
+        );
         Assert.NotEqual(first, await OwnerAsync("/brokers/ids/1"));
 
         // Kafka operators do this to force a controller election.
         Assert.True((await _silo.RunAsync(new DeleteOperation("/controller"))).IsOk);
-        await UntilAsync(async () => await _silo.ReadAsync("/controller_epoch") == "3");
+        await Poll.UntilAsync(async () => await _silo.ReadAsync("/controller_epoch") == "3");
         await CreateAsync("orders", 1);
-        await UntilAsync(async () =>
+        await Poll.UntilAsync(async () =>
             await _silo.ReadAsync("/brokers/topics/orders/partitions/0/state") is { } state
             && state.StartsWith("""{"controller_epoch":3""", StringComparison.Ordinal)
         );
@@ -126,7 +129,7 @@ public sealed class MetadataTests : IAsyncLifetime
         await CreateAsync("orders", 3);
 
         Assert.True((await _silo.RunAsync(new CreateOperation("/admin/delete_topics/orders", null, AclEntry.Open))).IsOk);
-        await UntilAsync(async () => await _silo.ReadAsync("/brokers/topics/orders") is null);
+        await Poll.UntilAsync(async () => await _silo.ReadAsync("/brokers/topics/orders") is null);
 
         Assert.Equal(ErrorCode.UnknownTopicOrPartition, (await _silo.Topic("orders").Describe()).Error);
         Assert.Equal(3, _silo.Calls.Removed.Count);
@@ -142,7 +145,7 @@ public sealed class MetadataTests : IAsyncLifetime
 
         await _silo.RegisterAsync();
 
-        await UntilAsync(async () => await _silo.ReadAsync("/admin/delete_topics/orders") is null);
+        await Poll.UntilAsync(async () => await _silo.ReadAsync("/admin/delete_topics/orders") is null);
         await _silo.AssertNothingIsLeftAsync();
     }
 
@@ -154,7 +157,7 @@ public sealed class MetadataTests : IAsyncLifetime
     {
         Assert.True((await _silo.RunAsync(new CreateOperation($"/admin/delete_topics/{name}", null, AclEntry.Open))).IsOk);
 
-        await UntilAsync(async () => (await _silo.ChildrenAsync("/admin/delete_topics")).Count == 0);
+        await Poll.UntilAsync(async () => (await _silo.ChildrenAsync("/admin/delete_topics")).Count == 0);
 
         Assert.NotNull((await _silo.Topic("__znodes").Describe()).Topic);
     }
@@ -163,7 +166,7 @@ public sealed class MetadataTests : IAsyncLifetime
     public async Task AUser_CannotWriteWhatOnlyTheServiceWrites()
     {
         await CreateAsync("orders", 1);
-        await UntilAsync(async () => await _silo.ReadAsync("/brokers/topics/orders/partitions/0/state") is not null);
+        await Poll.UntilAsync(async () => await _silo.ReadAsync("/brokers/topics/orders/partitions/0/state") is not null);
         string[] read =
         [
             "/brokers",
@@ -213,7 +216,7 @@ public sealed class MetadataTests : IAsyncLifetime
     public async Task AClient_CanNeitherTakeTheControllersPlace_NorDeleteItsEpoch()
     {
         var takeOver = new MultiOperation([new DeleteOperation("/controller"), new CreateOperation("/controller", null, AclEntry.Open)]);
-        await UntilAsync(async () => await _silo.ReadAsync("/controller") is not null);
+        await Poll.UntilAsync(async () => await _silo.ReadAsync("/controller") is not null);
 
         Assert.Equal(ZNodeError.NoAuth, (await _silo.RunAsync(takeOver)).Error);
         Assert.Equal(ZNodeError.NoAuth, (await _silo.RunAsync(new DeleteOperation("/controller_epoch"))).Error);
@@ -250,7 +253,9 @@ public sealed class MetadataTests : IAsyncLifetime
 
         Assert.Equal(ZNodeError.Ok, (await _silo.RunAsync(new SetDataOperation("/config/topics/orders", config))).Error);
 
-        await UntilAsync(async () => (await _silo.Topic("orders").Describe()).Topic!.Configs.GetValueOrDefault("retention.ms") == "77");
+        await Poll.UntilAsync(async () =>
+            (await _silo.Topic("orders").Describe()).Topic!.Configs.GetValueOrDefault("retention.ms") == "77"
+        );
     }
 
     [Fact]
@@ -283,15 +288,5 @@ public sealed class MetadataTests : IAsyncLifetime
             .Create(new CreateTopicRequest(partitions, 1, new Dictionary<string, string>(), ValidateOnly: false));
         Assert.True(reply.Error == ErrorCode.None, reply.Message);
         return reply.Topic!;
-    }
-
-    private static async Task UntilAsync(Func<Task<bool>> condition)
-    {
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        while (!await condition())
-        {
-            limit.Token.ThrowIfCancellationRequested();
-            await Task.Yield();
-        }
     }
 }

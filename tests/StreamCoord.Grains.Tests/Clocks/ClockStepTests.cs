@@ -136,9 +136,6 @@ public sealed class ClockStepTests : IAsyncDisposable
         await Silo.MustAsync(new CreateOperation("/due", null, AclEntry.Open, CreateMode.Container));
         await Silo.MustAsync(new CreateOperation("/due/child", null, AclEntry.Open, CreateMode.Persistent));
         await Silo.MustAsync(new DeleteOperation("/due/child"));
-        while ((await Silo.RunAsync(new ExistsOperation("/due"))).IsOk)
-        {
-            await Task.Yield();
-        }
+        await Poll.UntilAsync(async () => !(await Silo.RunAsync(new ExistsOperation("/due"))).IsOk);
     }
 }

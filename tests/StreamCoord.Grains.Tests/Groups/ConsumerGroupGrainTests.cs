@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Text;
 using Microsoft.Extensions.Time.Testing;
 using StreamCoord.Grains.Groups;
@@ -6,6 +7,7 @@ using StreamCoord.Groups;
 using StreamCoord.Groups.Storage;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
+using StreamCoord.TestSupport;
 using StreamCoord.Topics;
 
 namespace StreamCoord.Grains.Tests.Groups;
@@ -137,7 +139,7 @@ public sealed class ConsumerGroupGrainTests : IAsyncDisposable
         Assert.Equal(1, await Client("g").FetchAsync());
 
         time.Advance(TimeSpan.FromMilliseconds(10_000));
-        await UntilAsync(async () =>
+        await Poll.UntilAsync(async () =>
         {
             await Client("g").Group.Maintain();
             return await Client("g").FetchAsync() == -1;
@@ -391,22 +393,20 @@ public sealed class ConsumerGroupGrainTests : IAsyncDisposable
     private async Task UntilEmptyAsync(FakeTimeProvider time, string groupId) =>
         await UntilAsync(time, async () => (await ListAsync()).Any(group => group.GroupId == groupId && group.State == GroupState.Empty));
 
-    private static Task UntilAsync(FakeTimeProvider time, Func<Task<bool>> condition) =>
-        UntilAsync(() =>
-        {
-            time.Advance(TimeSpan.FromMilliseconds(500));
-            return condition();
-        });
-
-    private static async Task UntilAsync(Func<Task<bool>> condition)
-    {
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        while (!await condition())
-        {
-            limit.Token.ThrowIfCancellationRequested();
-            await Task.Yield();
-        }
-    }
+    private static Task UntilAsync(
+        FakeTimeProvider time,
+        Func<Task<bool>> condition,
+        [CallerArgumentExpression(nameof(condition))] string text = ""
+    ) =>
+        Poll.UntilAsync(
+            () =>
+            {
+                time.Advance(TimeSpan.FromMilliseconds(500));
+                return condition();
+            },
+            text,
+            pauseMsMax: 1
+        );
 
     private async Task PassAsync(FakeTimeProvider time, int ms)
     {

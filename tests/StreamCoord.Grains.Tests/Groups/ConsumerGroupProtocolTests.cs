@@ -69,11 +69,14 @@ public sealed class ConsumerGroupProtocolTests(ITestOutputHelper output) : IAsyn
         await CreateTopicAsync("t", 1);
         await Client("a", "t").UntilAsync(1);
         await _silo!.RestartAsync();
-        await UntilAsync(async () =>
-        {
-            time.Advance(TimeSpan.FromMilliseconds(500));
-            return (await ListAsync()).Any(group => group is { Type: GroupType.Consumer, State: GroupState.Empty });
-        });
+        await Poll.UntilAsync(
+            async () =>
+            {
+                time.Advance(TimeSpan.FromMilliseconds(500));
+                return (await ListAsync()).Any(group => group is { Type: GroupType.Consumer, State: GroupState.Empty });
+            },
+            pauseMsMax: 1
+        );
     }
 
     [Fact]
@@ -145,7 +148,7 @@ public sealed class ConsumerGroupProtocolTests(ITestOutputHelper output) : IAsyn
         Assert.Equal(ErrorCode.None, (await _silo.Grains.GetGrain<ITopicGrain>("t").Delete()).Error);
         await a.UntilAsync(1);
         var offsets = new GroupClient(_silo.Grains, "g");
-        await UntilAsync(async () => await offsets.FetchAsync() == -1);
+        await Poll.UntilAsync(async () => await offsets.FetchAsync() == -1);
         Assert.Equal(6, await offsets.FetchAsync("u"));
         await CreateTopicAsync("t", 1);
         await a.UntilAsync(2);
@@ -160,7 +163,7 @@ public sealed class ConsumerGroupProtocolTests(ITestOutputHelper output) : IAsyn
         await new GroupClient(_silo!.Grains, "g").CommitAsync(1);
         await new GroupClient(_silo.Grains, "g").CommitAsync(2, topic: "never-was");
         await _silo.RestartAsync();
-        await UntilAsync(async () => await new GroupClient(_silo.Grains, "g").FetchAsync("never-was") == -1);
+        await Poll.UntilAsync(async () => await new GroupClient(_silo.Grains, "g").FetchAsync("never-was") == -1);
         Assert.Equal(1, await new GroupClient(_silo.Grains, "g").FetchAsync());
     }
 
@@ -190,11 +193,11 @@ public sealed class ConsumerGroupProtocolTests(ITestOutputHelper output) : IAsyn
 
         byte[] written = """{"version":1,"config":{"consumer.heartbeat.interval.ms":"7000"}}"""u8.ToArray();
         await _silo.MustAsync(new SetDataOperation("/config/groups/g", written));
-        await UntilAsync(async () => await a.BeatAsync() == ErrorCode.None && a.IntervalMs == 7_000);
+        await Poll.UntilAsync(async () => await a.BeatAsync() == ErrorCode.None && a.IntervalMs == 7_000);
         await _silo.RestartAsync();
         Assert.Equal(["g"], await _silo.Grains.GetGrain<IGroupCatalogueGrain>(0).ListConfigured());
         a = a.On(_silo.Grains);
-        await UntilAsync(async () => await a.BeatAsync() == ErrorCode.None && a.IntervalMs == 7_000);
+        await Poll.UntilAsync(async () => await a.BeatAsync() == ErrorCode.None && a.IntervalMs == 7_000);
 
         config = _silo.Grains.GetGrain<IGroupConfigGrain>("g");
         Assert.Equal(ErrorCode.None, (await config.Alter([new ConfigChange(GroupConfigs.ConsumerHeartbeatIntervalMs, null)], false)).Error);
@@ -256,14 +259,4 @@ public sealed class ConsumerGroupProtocolTests(ITestOutputHelper output) : IAsyn
     private ConsumerClient Client(string memberId, params string[] topics) => new(_silo!.Grains, "g", memberId, topics);
 
     private async Task<IReadOnlyList<GroupListing>> ListAsync() => (await _silo!.Grains.GetGrain<IGroupCatalogueGrain>(0).List()).Groups;
-
-    private static async Task UntilAsync(Func<Task<bool>> condition)
-    {
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        while (!await condition())
-        {
-            limit.Token.ThrowIfCancellationRequested();
-            await Task.Yield();
-        }
-    }
 }

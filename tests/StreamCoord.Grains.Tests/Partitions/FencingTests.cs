@@ -78,7 +78,7 @@ public sealed class FencingTests : IAsyncLifetime
             .AlterConfigs([new ConfigChange(TopicConfigs.FencePath, null)], validateOnly: false);
         Assert.True(reply.Error == ErrorCode.None, reply.Message);
 
-        await PartitionSilo.UntilAsync(async () => (await AppendAsync(clientId: null, "a", Plain)).Error == ErrorCode.None);
+        await Poll.UntilAsync(async () => (await AppendAsync(clientId: null, "a", Plain)).Error == ErrorCode.None);
     }
 
     /// <summary>Every holder keeps sending after it loses the lock, as a paused client would.</summary>

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Partitions;
+using StreamCoord.TestSupport;
 using StreamCoord.Topics;
 
 namespace StreamCoord.Grains.Tests.Partitions;
@@ -162,9 +163,7 @@ public sealed class PartitionGrainTests
         Assert.Equal(ErrorCode.None, (await silo.AppendAsync("lines", new string('v', 100))).Error);
 
         await silo.WriteConfigAsync("lines", """{"version":1,"config":{"max.message.bytes":"100"}}""");
-        await PartitionSilo.UntilAsync(async () =>
-            (await silo.AppendAsync("lines", new string('v', 100))).Error == ErrorCode.MessageTooLarge
-        );
+        await Poll.UntilAsync(async () => (await silo.AppendAsync("lines", new string('v', 100))).Error == ErrorCode.MessageTooLarge);
 
         foreach (
             string illegal in new[]
@@ -185,7 +184,7 @@ public sealed class PartitionGrainTests
         Assert.Equal([KeyValuePair.Create(TopicConfigs.MaxMessageBytes, "100")], topic.Topic!.Configs);
 
         await silo.WriteConfigAsync("lines", """{"version":1,"config":{}}""");
-        await PartitionSilo.UntilAsync(async () => (await silo.AppendAsync("lines", new string('v', 100))).Error == ErrorCode.None);
+        await Poll.UntilAsync(async () => (await silo.AppendAsync("lines", new string('v', 100))).Error == ErrorCode.None);
     }
 
     [Fact]

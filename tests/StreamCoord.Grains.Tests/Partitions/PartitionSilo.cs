@@ -113,17 +113,6 @@ internal sealed class PartitionSilo : IAsyncDisposable
         Assert.True(reply.IsOk, reply.Message);
     }
 
-    /// <summary>Waits for the asynchronous effect of a znode write.</summary>
-    public static async Task UntilAsync(Func<Task<bool>> condition)
-    {
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        while (!await condition())
-        {
-            limit.Token.ThrowIfCancellationRequested();
-            await Task.Yield();
-        }
-    }
-
     public async ValueTask DisposeAsync()
     {
         await StopAsync();

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
@@ -8,6 +9,7 @@ using StreamCoord.Log;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
 using StreamCoord.Replication;
+using StreamCoord.TestSupport;
 using StreamCoord.TestSupport.Disk;
 
 namespace StreamCoord.Grains.Tests.Replicas;
@@ -145,17 +147,18 @@ internal sealed class ReplicaTrio : IAsyncDisposable
     }
 
     /// <summary>Waits for a condition. The clock advances only if <paramref name="tick"/> is set.</summary>
-    public async Task UntilAsync(Func<bool> condition, bool tick = false)
+    public Task UntilAsync(Func<bool> condition, bool tick = false, [CallerArgumentExpression(nameof(condition))] string text = "")
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
-        limit.CancelAfter(TimeSpan.FromSeconds(60));
-        while (!condition())
+        return Poll.UntilAsync(Check, text, pauseMsMax: 1);
+
+        bool Check()
         {
-            if (tick)
+            bool holds = condition();
+            if (tick && !holds)
             {
                 Advance(100);
             }
-            await Task.Delay(1, limit.Token);
+            return holds;
         }
     }
 

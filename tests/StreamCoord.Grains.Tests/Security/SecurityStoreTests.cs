@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Grains.Tests.Storage;
 using StreamCoord.Grains.Tests.Topics;
 using StreamCoord.Security;
+using StreamCoord.TestSupport;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Grains.Tests.Security;
@@ -63,11 +64,11 @@ public sealed class SecurityStoreTests : IAsyncLifetime
         byte[] json =
             """{"version":1,"acls":[{"principal":"User:alice","permissionType":"Allow","operation":"Read","host":"*"}]}"""u8.ToArray();
         Assert.True((await _silo.RunAsync(new CreateOperation(Path, json, AclEntry.ReadOnly), ZNodeCaller.Service)).IsOk);
-        await UntilAsync(() => Store.Current.Acls.All.SequenceEqual([Binding]));
+        await Poll.UntilAsync(() => Store.Current.Acls.All.SequenceEqual([Binding]));
 
         // An unparsable ACL denies everything.
         Assert.True((await _silo.RunAsync(new SetDataOperation(Path, "?"u8.ToArray()), ZNodeCaller.Service)).IsOk);
-        await UntilAsync(() =>
+        await Poll.UntilAsync(() =>
             !Authorizer.Allows(
                 Store.Current.Acls,
                 new AuthorizationOptions(),
@@ -79,7 +80,7 @@ public sealed class SecurityStoreTests : IAsyncLifetime
             )
         );
         Assert.True((await _silo.RunAsync(new DeleteOperation(Path), ZNodeCaller.Service)).IsOk);
-        await UntilAsync(() => !Store.Current.Acls.All.Any());
+        await Poll.UntilAsync(() => !Store.Current.Acls.All.Any());
     }
 
     [Fact]
@@ -205,15 +206,5 @@ public sealed class SecurityStoreTests : IAsyncLifetime
     {
         ZNodeReply reply = await _silo.RunAsync(new GetDataOperation(path), ZNodeCaller.Service);
         return reply.IsOk ? System.Text.Encoding.UTF8.GetString(reply.Data!.Value.Span) : null;
-    }
-
-    private static async Task UntilAsync(Func<bool> condition)
-    {
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        while (!condition())
-        {
-            limit.Token.ThrowIfCancellationRequested();
-            await Task.Yield();
-        }
     }
 }

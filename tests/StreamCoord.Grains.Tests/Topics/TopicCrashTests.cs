@@ -1,4 +1,5 @@
 using StreamCoord.Grains.Tests.Storage;
+using StreamCoord.TestSupport;
 using StreamCoord.Topics;
 
 namespace StreamCoord.Grains.Tests.Topics;
@@ -76,7 +77,7 @@ public sealed class TopicCrashTests
                 Assert.True(step == 0 && !carryOut, "A deletion that had begun was undone.");
                 Assert.Equal(ErrorCode.None, (await silo.Topic($"a{step}").Delete()).Error);
             }
-            await UntilAsync(async () =>
+            await Poll.UntilAsync(async () =>
                 (await silo.Topic($"a{step}").Describe()).Topic is null && await silo.ReadAsync(TopicPaths.Deletion($"a{step}")) is null
             );
             await silo.AssertNothingIsLeftAsync();
@@ -160,15 +161,5 @@ public sealed class TopicCrashTests
         }
         silo.Faults.Heal();
         return failed;
-    }
-
-    private static async Task UntilAsync(Func<Task<bool>> condition)
-    {
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        while (!await condition())
-        {
-            limit.Token.ThrowIfCancellationRequested();
-            await Task.Yield();
-        }
     }
 }

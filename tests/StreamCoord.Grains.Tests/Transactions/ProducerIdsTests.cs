@@ -5,6 +5,7 @@ using StreamCoord.Grains.Groups;
 using StreamCoord.Grains.Tests.ZNodes;
 using StreamCoord.Grains.Transactions;
 using StreamCoord.Groups;
+using StreamCoord.TestSupport;
 using StreamCoord.Transactions;
 using StreamCoord.ZNodes;
 
@@ -89,10 +90,7 @@ public sealed class ProducerIdsTests
         await silo.MustAsync(new DeleteOperation(Copy), ZNodeCaller.Service);
 
         await silo.RestartAsync();
-        while (!(await silo.RunAsync(new ExistsOperation(Copy))).IsOk)
-        {
-            await Task.Yield();
-        }
+        await Poll.UntilAsync(async () => (await silo.RunAsync(new ExistsOperation(Copy))).IsOk);
         await silo.MustAsync(new DeleteOperation(Block));
 
         Assert.Equal(before + 1_000, await NextAsync(silo));

@@ -104,12 +104,15 @@ public sealed class TransactionGrainTests : IAsyncDisposable
         Assert.Equal((TransactionState.Ongoing, TransactionClient.TimeoutMs), (open.State, open.TimeoutMs));
         Assert.Equal([Partitions[0]], open.Partitions);
 
-        await UntilAsync(async () =>
-        {
-            // Use small steps: grain calls share this clock and time out after 30 seconds.
-            time.Advance(TimeSpan.FromMilliseconds(50));
-            return (await _silo.Grains.GetGrain<ITransactionGrain>("x").Describe()).State == TransactionState.CompleteAbort;
-        });
+        await Poll.UntilAsync(
+            async () =>
+            {
+                // Use small steps: grain calls share this clock and time out after 30 seconds.
+                time.Advance(TimeSpan.FromMilliseconds(50));
+                return (await _silo.Grains.GetGrain<ITransactionGrain>("x").Describe()).State == TransactionState.CompleteAbort;
+            },
+            pauseMsMax: 1
+        );
 
         Assert.Equal(
             ErrorCode.ProducerFenced,
@@ -130,11 +133,14 @@ public sealed class TransactionGrainTests : IAsyncDisposable
         await Client("x", raisesEpoch: false).InitAsync();
         Assert.Equal(["x"], (await ListAsync()).Select(one => one.TransactionalId));
         time.Advance(TimeSpan.FromMinutes(1));
-        await UntilAsync(async () =>
-        {
-            time.Advance(TimeSpan.FromMilliseconds(50));
-            return (await ListAsync()).Count == 0;
-        });
+        await Poll.UntilAsync(
+            async () =>
+            {
+                time.Advance(TimeSpan.FromMilliseconds(50));
+                return (await ListAsync()).Count == 0;
+            },
+            pauseMsMax: 1
+        );
         Assert.Equal(ErrorCode.TransactionalIdNotFound, (await _silo!.Grains.GetGrain<ITransactionGrain>("x").Describe()).Error);
     }
 
@@ -172,7 +178,7 @@ public sealed class TransactionGrainTests : IAsyncDisposable
 
         async Task CommitAsync(int offset)
         {
-            await UntilAsync(async () => !(await client.CommitOffsetAsync("g", offset)).IsRetriable());
+            await Poll.UntilAsync(async () => !(await client.CommitOffsetAsync("g", offset)).IsRetriable());
             Assert.Equal(ErrorCode.None, await client.EndAsync(isCommit: true));
             await UntilSettledAsync("x");
         }
@@ -297,7 +303,7 @@ public sealed class TransactionGrainTests : IAsyncDisposable
             }
             await _silo.CrashAsync(random);
         }
-        await UntilAsync(async () => await Client("x", raisesEpoch: true).InitAsync() == ErrorCode.None);
+        await Poll.UntilAsync(async () => await Client("x", raisesEpoch: true).InitAsync() == ErrorCode.None);
         await UntilSettledAsync("x");
 
         List<string> written = await TransactionClient.ReadAsync(_silo!.Grains, Partitions[0]);
@@ -311,7 +317,7 @@ public sealed class TransactionGrainTests : IAsyncDisposable
             $"seed {seed}: {string.Join(' ', acknowledged.Except(done))} were acknowledged and are not there"
         );
         Assert.NotEmpty(acknowledged);
-        await UntilAsync(async () =>
+        await Poll.UntilAsync(async () =>
             (await _silo.Tree.RequestAsync(ZNodeCaller.Service, new GetChildrenOperation("/streamcoord/votes"))).Names is { Count: 0 }
         );
 
@@ -408,20 +414,10 @@ public sealed class TransactionGrainTests : IAsyncDisposable
     }
 
     private Task UntilSettledAsync(string transactionalId) =>
-        UntilAsync(async () =>
+        Poll.UntilAsync(async () =>
             (await _silo!.Grains.GetGrain<ITransactionGrain>(transactionalId).Describe()).State
                 is TransactionState.CompleteCommit
                     or TransactionState.CompleteAbort
                     or TransactionState.Empty
         );
-
-    private static async Task UntilAsync(Func<Task<bool>> condition)
-    {
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        while (!await condition())
-        {
-            limit.Token.ThrowIfCancellationRequested();
-            await Task.Yield();
-        }
-    }
 }

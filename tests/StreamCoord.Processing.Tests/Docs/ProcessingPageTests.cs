@@ -105,7 +105,7 @@ public sealed partial class ProcessingPageTests(StreamCoordFixture coord)
     }
 
     private Task CommittedAsync(string topic, long offset) =>
-        Eventually.HoldsAsync(async () =>
+        Poll.UntilAsync(async () =>
             (await coord.Client.Groups.ListOffsetsAsync("shop")).Any(committed =>
                 committed.Partition.Topic == topic && committed.Offset.Value >= offset
             )

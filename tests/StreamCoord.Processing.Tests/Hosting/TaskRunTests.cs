@@ -5,6 +5,7 @@ using StreamCoord.Client.Tests.Clusters;
 using StreamCoord.Partitions;
 using StreamCoord.Processing.Hosting;
 using StreamCoord.Processing.Tests.Clusters;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Processing.Tests.Hosting;
 
@@ -82,7 +83,7 @@ public sealed class TaskRunTests(StreamCoordFixture coord)
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
 
         Task HoldsInTimeAsync(Func<Task<bool>> condition) =>
-            Eventually.HoldsAsync(async () =>
+            Poll.UntilAsync(async () =>
             {
                 if (running.IsCompleted)
                 {

@@ -75,7 +75,7 @@ internal sealed class SampleProcess : IAsyncDisposable
     /// <summary>Waits for the given number of output lines.</summary>
     public async Task<string[]> TakeLinesAsync(int count)
     {
-        await Eventually.HoldsAsync(() => Lines.Length >= count || _process.HasExited);
+        await Poll.UntilAsync(() => Lines.Length >= count || _process.HasExited);
         return Lines;
     }
 

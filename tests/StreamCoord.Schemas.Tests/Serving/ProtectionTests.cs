@@ -6,7 +6,6 @@ using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Cli.Tests;
 using StreamCoord.Partitions;
 using StreamCoord.TestSupport;
-using StreamCoord.TestSupport.Backups;
 using StreamCoord.Topics;
 using StreamCoord.ZNodes;
 using static StreamCoord.Schemas.Tests.Serving.RegistryServer;

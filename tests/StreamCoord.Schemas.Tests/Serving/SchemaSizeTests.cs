@@ -5,7 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Memory;
 using StreamCoord.Schemas.Formats;
 using StreamCoord.Schemas.Registry;
-using StreamCoord.TestSupport.Backups;
+using StreamCoord.TestSupport;
 using static StreamCoord.Schemas.Tests.Serving.RegistryServer;
 
 namespace StreamCoord.Schemas.Tests.Serving;

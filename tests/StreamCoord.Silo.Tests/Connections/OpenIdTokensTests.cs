@@ -7,7 +7,7 @@ using StreamCoord.Security;
 using StreamCoord.Server;
 using StreamCoord.Silo.Connections;
 using StreamCoord.Silo.Options;
-using StreamCoord.TestSupport.Backups;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Silo.Tests.Connections;
 

@@ -1,4 +1,5 @@
 using Orleans.Streaming.Diagnostics;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Streaming.Tests.Clusters;
 
@@ -27,7 +28,7 @@ internal sealed class Deliveries : IObserver<StreamingEvents.StreamingEvent>, ID
     public Task AgentStopped => _agentStopped.Task;
 
     /// <summary>Waits until the agent has moved its cursor past the given number of deliveries.</summary>
-    public Task WaitForAsync(int count) => Eventually.HoldsAsync(() => _finished >= count);
+    public Task WaitForAsync(int count) => Poll.UntilAsync(() => _finished >= count);
 
     public void OnNext(StreamingEvents.StreamingEvent value)
     {

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Orleans.Streams;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Streaming.Tests.Clusters;
 
@@ -83,7 +84,7 @@ internal sealed class Received
     /// <summary>Waits for the given number of events and returns all that were received.</summary>
     public async Task<IReadOnlyList<string>> TakeAsync(int count)
     {
-        await Eventually.HoldsAsync(() => Items.Count >= count);
+        await Poll.UntilAsync(() => Items.Count >= count);
         return Items;
     }
 }

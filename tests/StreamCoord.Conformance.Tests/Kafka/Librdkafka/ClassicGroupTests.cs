@@ -1,4 +1,5 @@
 using Confluent.Kafka;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Conformance.Tests.Kafka.Librdkafka;
 
@@ -13,20 +14,20 @@ public sealed class ClassicGroupTests(SharedSilo silo)
         string topic = await silo.CreateTopicAsync(Partitions);
         string group = silo.NewName();
         await using GroupReader first = Join(topic, group);
-        await Eventually.HoldsAsync(() => first.Partitions.Count == 6);
+        await Poll.UntilAsync(() => first.Partitions.Count == 6);
         await using GroupReader second = Join(topic, group);
-        await Eventually.HoldsAsync(() => first.Partitions.Count == 3 && second.Partitions.Count == 3);
+        await Poll.UntilAsync(() => first.Partitions.Count == 3 && second.Partitions.Count == 3);
         await silo.ProduceAsync(topic, 0, 300, Partitions);
-        await Eventually.HoldsAsync(() => first.Values.Concat(second.Values).Distinct().Count() == 300);
+        await Poll.UntilAsync(() => first.Values.Concat(second.Values).Distinct().Count() == 300);
         Assert.Equal((3, 0), (first.Revoked.Count, second.Revoked.Count));
 
         await using GroupReader third = Join(topic, group);
         await silo.ProduceAsync(topic, 300, 600, Partitions);
 
-        await Eventually.HoldsAsync(() => first.Partitions.Count == 2 && second.Partitions.Count == 2 && third.Partitions.Count == 2);
+        await Poll.UntilAsync(() => first.Partitions.Count == 2 && second.Partitions.Count == 2 && third.Partitions.Count == 2);
         Assert.Equal((4, 1, 0), (first.Revoked.Count, second.Revoked.Count, third.Revoked.Count));
         await silo.ProduceAsync(topic, 600, 900, Partitions);
-        await Eventually.HoldsAsync(() => first.Values.Concat(second.Values).Concat(third.Values).Distinct().Count() == 900);
+        await Poll.UntilAsync(() => first.Values.Concat(second.Values).Concat(third.Values).Distinct().Count() == 900);
         Assert.Equal(100, third.Values.Count(value => value >= 600));
     }
 
@@ -37,16 +38,16 @@ public sealed class ClassicGroupTests(SharedSilo silo)
         string group = silo.NewName();
         await using GroupReader other = Join(topic, group, PartitionAssignmentStrategy.Range, "other");
         await using GroupReader leaving = Join(topic, group, PartitionAssignmentStrategy.Range, "restarted");
-        await Eventually.HoldsAsync(() => other.Partitions.Count == 3 && leaving.Partitions.Count == 3);
+        await Poll.UntilAsync(() => other.Partitions.Count == 3 && leaving.Partitions.Count == 3);
         await silo.ProduceAsync(topic, 0, 60, Partitions);
-        await Eventually.HoldsAsync(() => other.Values.Concat(leaving.Values).Distinct().Count() == 60);
+        await Poll.UntilAsync(() => other.Values.Concat(leaving.Values).Distinct().Count() == 60);
         int rebalances = other.RebalanceCount;
         await leaving.CloseAsync();
         await silo.ProduceAsync(topic, 60, 120, Partitions);
 
         await using GroupReader returned = Join(topic, group, PartitionAssignmentStrategy.Range, "restarted");
 
-        await Eventually.HoldsAsync(() => other.Values.Concat(leaving.Values).Concat(returned.Values).Distinct().Count() == 120);
+        await Poll.UntilAsync(() => other.Values.Concat(leaving.Values).Concat(returned.Values).Distinct().Count() == 120);
         Assert.Equal(3, returned.Partitions.Count);
         Assert.Empty(returned.Partitions.Intersect(other.Partitions));
         Assert.Equal(rebalances, other.RebalanceCount);

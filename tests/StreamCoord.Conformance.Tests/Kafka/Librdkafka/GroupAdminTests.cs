@@ -1,5 +1,6 @@
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Conformance.Tests.Kafka.Librdkafka;
 
@@ -21,7 +22,7 @@ public sealed class GroupAdminTests(SharedSilo silo)
             },
             topic
         );
-        await Eventually.HoldsAsync(() => reader.Partitions.Count == 2);
+        await Poll.UntilAsync(() => reader.Partitions.Count == 2);
 
         Assert.Contains((await admin.ListConsumerGroupsAsync()).Valid, one =>
             one.GroupId == group && one.State == ConsumerGroupState.Stable && !one.IsSimpleConsumerGroup
@@ -40,7 +41,7 @@ public sealed class GroupAdminTests(SharedSilo silo)
         );
 
         await silo.ProduceAsync(topic, 0, 4, 2);
-        await Eventually.HoldsAsync(() => reader.Values.Count() == 4);
+        await Poll.UntilAsync(() => reader.Values.Count() == 4);
         await reader.CloseAsync();
         Assert.Equal((ConsumerGroupState.Empty, 0), ((await DescribeAsync()).State, (await DescribeAsync()).Members.Count));
         await admin.DeleteGroupsAsync([group]);
@@ -70,7 +71,7 @@ public sealed class GroupAdminTests(SharedSilo silo)
         Assert.Equal((long[])[7, 3], await ListAsync());
         await using (var reader = new GroupReader(new ConsumerConfig { BootstrapServers = silo.Servers, GroupId = group }, topic))
         {
-            await Eventually.HoldsAsync(() => reader.Values.Count() == 10);
+            await Poll.UntilAsync(() => reader.Values.Count() == 10);
             Assert.Equal(
                 [3, 7],
                 reader.Results.GroupBy(one => one.Partition.Value).OrderByDescending(one => one.Key).Select(one => one.First().Offset.Value)

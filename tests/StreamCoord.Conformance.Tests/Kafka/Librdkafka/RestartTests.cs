@@ -42,11 +42,11 @@ public sealed class RestartTests : IAsyncLifetime
         {
             int more = Acknowledged().Count + random.Next(50, 1_500);
             int read = Read().Count + random.Next(1, 200);
-            await Eventually.HoldsAsync(() => Acknowledged().Count >= more && Read().Count >= read);
+            await Poll.UntilAsync(() => Acknowledged().Count >= more && Read().Count >= read);
             await RestartAsync();
         }
         int enough = Acknowledged().Count + 500;
-        await Eventually.HoldsAsync(() => Acknowledged().Count >= enough);
+        await Poll.UntilAsync(() => Acknowledged().Count >= enough);
         await first.StopAsync();
         await second.StopAsync();
 
@@ -63,7 +63,7 @@ public sealed class RestartTests : IAsyncLifetime
                 $"seed {seed}"
             )
         );
-        await Eventually.HoldsAsync(() => acknowledged.Keys.All(Read().Contains));
+        await Poll.UntilAsync(() => acknowledged.Keys.All(Read().Contains));
 
         HashSet<int> Read() => [.. one.Values, .. other.Values];
 

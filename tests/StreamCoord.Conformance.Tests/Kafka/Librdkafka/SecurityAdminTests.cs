@@ -61,7 +61,7 @@ public sealed class SecurityAdminTests : IAsyncLifetime
         await admin.CreateAclsAsync([Binding]);
 
         Assert.Equal(Binding, Assert.Single((await admin.DescribeAclsAsync(Binding.ToFilter())).AclBindings));
-        await Eventually.HoldsAsync(async () => await WriteAsync(alice) == KafkaError.NoError);
+        await Poll.UntilAsync(async () => await WriteAsync(alice) == KafkaError.NoError);
         Assert.Equal(Binding, Assert.Single((await admin.DeleteAclsAsync([Binding.ToFilter()])).Single().AclBindings));
         Assert.Empty((await admin.DescribeAclsAsync(Binding.ToFilter())).AclBindings);
         Assert.Equal(KafkaError.TopicAuthorizationFailed, await WriteAsync(alice));

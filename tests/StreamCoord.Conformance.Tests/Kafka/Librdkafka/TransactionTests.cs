@@ -1,4 +1,5 @@
 using Confluent.Kafka;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Conformance.Tests.Kafka.Librdkafka;
 
@@ -22,7 +23,7 @@ public sealed class TransactionTests(SharedSilo silo)
         await producer.SendAsync(topic, new Message<Null, string> { Value = "committed" });
         producer.CommitTransaction(Limit);
 
-        await Eventually.HoldsAsync(() => Read(topic, IsolationLevel.ReadCommitted) is ["committed"]);
+        await Poll.UntilAsync(() => Read(topic, IsolationLevel.ReadCommitted) is ["committed"]);
         Assert.Equal(["aborted", "committed"], Read(topic, IsolationLevel.ReadUncommitted));
     }
 
@@ -42,7 +43,7 @@ public sealed class TransactionTests(SharedSilo silo)
         newer.BeginTransaction();
         await newer.SendAsync(topic, new Message<Null, string> { Value = "of the newer" });
         newer.CommitTransaction(Limit);
-        await Eventually.HoldsAsync(() => Read(topic, IsolationLevel.ReadCommitted) is ["of the newer"]);
+        await Poll.UntilAsync(() => Read(topic, IsolationLevel.ReadCommitted) is ["of the newer"]);
     }
 
     private IProducer<Null, string> Begin(string id)

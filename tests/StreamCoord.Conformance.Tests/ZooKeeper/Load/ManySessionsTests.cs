@@ -1,4 +1,3 @@
-using StreamCoord.Conformance.Tests.Kafka.Librdkafka;
 using StreamCoord.Conformance.Tests.ZooKeeper.Wire;
 using StreamCoord.TestSupport;
 using StreamCoord.TestSupport.Processes;
@@ -70,7 +69,7 @@ public sealed class ManySessionsTests : IAsyncLifetime
         ConnectReply granted = ConnectReply.Parse((await silent.ReadAsync())!);
         await silent.SendAsync(Request.AddWatch(path, 0));
         await silent.SendAsync(Request.Create("/silent", "", 1));
-        await Eventually.HoldsAsync(async () => (await writer.CallAsync(Request.Exists("/silent")))!.Value.Error == 0);
+        await Poll.UntilAsync(async () => (await writer.CallAsync(Request.Exists("/silent")))!.Value.Error == 0);
         long before = await _silo.ResidentKilobytesAsync();
         int changes = 0;
 

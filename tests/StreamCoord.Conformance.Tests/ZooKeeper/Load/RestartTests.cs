@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using System.Globalization;
 using System.Text;
-using StreamCoord.Conformance.Tests.Kafka.Librdkafka;
 using StreamCoord.TestSupport;
 using StreamCoord.TestSupport.Processes;
 
@@ -51,7 +50,7 @@ public sealed class RestartTests : IAsyncLifetime
         {
             int before = acknowledged.Sum(names => names.Count);
             Task[] load = [.. sessions.Select((session, i) => CreateUntilCutAsync(session, i, acknowledged[i]))];
-            await Eventually.HoldsAsync(() => acknowledged.Sum(Count) > before + 500);
+            await Poll.UntilAsync(() => acknowledged.Sum(Count) > before + 500);
             await _silo.KillAsync();
             await Task.WhenAll(load);
             await _silo.DisposeAsync();
@@ -62,7 +61,7 @@ public sealed class RestartTests : IAsyncLifetime
             );
             foreach (LoadSession session in sessions)
             {
-                await Eventually.HoldsAsync(() => session.TryConnectAsync(address));
+                await Poll.UntilAsync(() => session.TryConnectAsync(address));
             }
         }
 
