@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
+using Orleans.Streams;
 using StreamCoord.Client;
 using StreamCoord.Server;
 using StreamCoord.TestSupport;
@@ -16,6 +17,22 @@ public sealed class EmbeddingTests : IDisposable
     private readonly TemporaryDirectory _data = new();
 
     public void Dispose() => _data.Dispose();
+
+    [Fact]
+    public async Task TheAppsStreamProvider_IsNotReplacedByTheBuiltInOneOfTheSameName()
+    {
+        await using OrleansApp app = await OrleansApp.StartAsync(_data.Path, hasPubSub: true, extend: silo =>
+            silo.AddMemoryStreams("znodes")
+        );
+        IAsyncStream<string> stream = app.Services.GetRequiredKeyedService<IStreamProvider>("znodes").GetStream<string>("shop", "1");
+        string? received = null;
+        await stream.SubscribeAsync((string text, StreamSequenceToken? _) => Task.FromResult(received = text));
+
+        await stream.OnNextAsync("hello");
+
+        await Poll.UntilAsync(() => received == "hello");
+        await app.Status.Ready;
+    }
 
     [Fact(Timeout = LimitMs)]
     public async Task OneSilo_ServesBesideTheApp_AndKeepsRecordsOverARestart()

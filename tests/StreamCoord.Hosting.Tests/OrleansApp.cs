@@ -30,7 +30,8 @@ internal sealed class OrleansApp(WebApplication web, IPEndPoint endpoint) : IAsy
         Action<StreamCoordSiloOptions>? configure = null,
         OrleansApp? primary = null,
         bool hasPubSub = false,
-        bool hasGateway = false
+        bool hasGateway = false,
+        Action<ISiloBuilder>? extend = null
     )
     {
         IPEndPoint own = FindFreeEndpoint();
@@ -41,6 +42,7 @@ internal sealed class OrleansApp(WebApplication web, IPEndPoint endpoint) : IAsy
         builder.UseOrleans(silo =>
         {
             silo.UseLocalhostClustering(own.Port, hasGateway ? FindFreeEndpoint().Port : 0, primary?.Endpoint, "shop", "shop");
+            extend?.Invoke(silo);
             if (data is not null)
             {
                 silo.AddStreamCoord(options =>

@@ -7,7 +7,7 @@ using Orleans.Streams;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Storage;
-using StreamCoord.Grains.ZNodes;
+using StreamCoord.Grains.ZNodes.Streams;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Grains.Embedding;
@@ -28,7 +28,14 @@ internal static class EmbeddedHosting
         silo.AddGrainService<NodeClaimService>();
         services.AddPlacementDirector<NodePlacement, NodePlacementDirector>();
         silo.AddGrainService<ReplicaService>();
-        silo.AddZNodes();
+        services.AddPlacementDirector<SiloLocalPlacement, SiloLocalPlacementDirector>();
+
+        // Orleans uses the last provider of a name, so the built-in one would silently replace the app's.
+        if (services.Any(service => service.ServiceType == typeof(IStreamProvider) && service.ServiceKey is ZNodeChanges.Provider))
+        {
+            return;
+        }
+        silo.AddZNodeStream();
         services.AddKeyedSingleton<IStreamQueueBalancer, NodeQueueBalancer>(ZNodeChanges.Provider);
         services
             .AddOptions<StreamPubSubOptions>(ZNodeChanges.Provider)

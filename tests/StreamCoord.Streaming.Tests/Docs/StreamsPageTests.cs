@@ -42,7 +42,7 @@ public sealed partial class StreamsPageTests(TopicsFixture topics)
                 });
                 silo.AddMemoryGrainStorage("PubSubStore"); // subscriptions; use a database in production
                 silo.AddStreamCoordStreams("topics", options => options.Topics["orders"] = 6);
-                silo.AddZNodeStreams("znodes", options => options.Paths.Add("/shop"));
+                silo.AddZNodeStreams("changes", options => options.Paths.Add("/shop"));
             }
         );
         await using InProcessTestCluster cluster = builder.Build();

@@ -10,7 +10,7 @@ namespace StreamCoord.Streaming.Tests.Docs;
 public sealed class WatcherGrain : Grain, IWatcherGrain, IStreamSubscriptionObserver, IAsyncObserver<WatchEvent>
 {
     public Task WatchAsync() =>
-        this.GetStreamProvider("znodes").GetStream<WatchEvent>(StreamId.Create("znodes", "/shop")).SubscribeAsync(this);
+        this.GetStreamProvider("changes").GetStream<WatchEvent>(StreamId.Create("znodes", "/shop")).SubscribeAsync(this);
 
     // Called on reactivation.
     public Task OnSubscribed(IStreamSubscriptionHandleFactory handleFactory) => handleFactory.Create<WatchEvent>().ResumeAsync(this);
