@@ -93,7 +93,7 @@ internal sealed class AppendQueue(
             _queuedBytes += append.SizeBytes;
             _needsFlush = append.Acks == RequiredAcks.All;
             rounds = FindRounds();
-            // An append that the group waits for stays with the thread that reads it.
+            // If this thread will write the group, and the group was waiting for this append, no other thread is needed.
             if (_deferred is not { IsForThisThread: true } || !_running || !WaitsFor(_queue.Count - 1))
             {
                 (earlier, _deferred) = (_deferred, _running || rounds is not null ? null : threads.TryDefer(this));
