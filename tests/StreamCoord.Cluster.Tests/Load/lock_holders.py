@@ -152,4 +152,6 @@ working = threading.Thread(target=run_holders)
 working.start()
 sys.stdin.read()
 STOP.set()
+# After a failed test, a holder may wait forever for a cluster that is gone.
+signal.alarm(60)
 working.join()
