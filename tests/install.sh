@@ -1,12 +1,13 @@
 #!/usr/bin/env bash
 # Installs the missing Debian and npm packages that the tests need. Without apt-get, it lists what is missing and how to get it.
+# With --no-password, it does so also if sudo would ask for a password.
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit 1
 
 readonly kafkajs=tests/StreamCoord.Conformance.Tests/Kafka/kafkajs
 packages=()
 compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || packages+=(postgresql)
-command -v pgbouncer >/dev/null || packages+=(pgbouncer)
+PATH=$PATH:/usr/sbin command -v pgbouncer >/dev/null || packages+=(pgbouncer)
 command -v git >/dev/null || packages+=(git)
 command -v curl >/dev/null || packages+=(curl)
 command -v python3 >/dev/null || packages+=(python3)
@@ -34,9 +35,10 @@ if [[ ${#packages[@]} -gt 0 ]] && ! command -v apt-get >/dev/null; then
 These Debian packages are missing, and this machine has no apt-get: ${packages[*]}
 The tests look for them at Debian's paths. To install them and run the tests in the development container:
     npx @devcontainers/cli up --workspace-folder . && npx @devcontainers/cli exec --workspace-folder . tests/run.sh
-Projects that need none of them run here, for example:
-    dotnet run -c Release --project tests/StreamCoord.Log.Tests
 END
+    exit 1
+elif [[ ${#packages[@]} -gt 0 && $EUID -ne 0 && ${1:-} == --no-password ]] && ! sudo -n true 2>/dev/null; then
+    echo "These Debian packages are missing: ${packages[*]}. To install them with sudo, run tests/install.sh." >&2
     exit 1
 elif [[ ${#packages[@]} -gt 0 ]]; then
     echo "Installing ${packages[*]} ..."

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Installs missing packages, builds with warnings as errors, and runs tests.
+# Builds with warnings as errors, and runs tests. Missing Debian packages are installed if that needs no password. Otherwise the
+# fast tests that need them are skipped, and the long tests do not start.
 #
 #   tests/run.sh                  the format check and the fast tests
 #   tests/run.sh --long           the tests marked [Trait("Category", "Long")]
@@ -75,6 +76,12 @@ count_project() {
     skipped=$((skipped + not_run))
 }
 
+# Prints each reason for which tests were skipped, and how many. The logs have their names.
+list_skipped() {
+    awk '/\[SKIP\]$/ { getline; sub(/^ +/, ""); count[$0]++ } END { for (why in count) print "Skipped " count[why] ": " why }' \
+        "$results"/*.log
+}
+
 # Prints the test projects, the slowest first, so that none of them runs alone at the end. Packaging starts before the
 # idle compiler process exits.
 list_projects() {
@@ -120,7 +127,14 @@ esac
 readonly results=TestResults/$suite
 
 command -v dotnet >/dev/null || { fail "the .NET 10 SDK is not installed (https://dot.net)"; finish; }
-tests/install.sh || { fail "a package that the tests need cannot be installed"; finish; }
+if tests/install.sh --no-password; then
+    export STREAMCOORD_TEST_INSTALLED=1
+elif [[ $suite == long || $suite == all ]]; then
+    fail "the long tests need all packages; run tests/install.sh"
+    finish
+else
+    echo "The tests that need the missing packages will be skipped."
+fi
 rm -rf "$results" && mkdir -p "$results"
 
 # Many short-lived processes share few cores, so spinning threads, JIT instrumentation and the write protection of
@@ -149,4 +163,5 @@ wait
 for project in "${projects[@]}"; do
     count_project "$project"
 done
+list_skipped
 finish

@@ -12,7 +12,11 @@ public static class Poll
     /// <param name="condition">Checked at once, and then less and less often, so that a long wait takes little CPU time.</param>
     /// <param name="text">Names the condition.</param>
     /// <param name="pauseMsMax">The longest pause. Pass 1 if each check advances a test's clock.</param>
-    public static async Task UntilAsync(Func<Task<bool>> condition, [CallerArgumentExpression(nameof(condition))] string text = "", int pauseMsMax = 100)
+    public static async Task UntilAsync(
+        Func<Task<bool>> condition,
+        [CallerArgumentExpression(nameof(condition))] string text = "",
+        int pauseMsMax = 100
+    )
     {
         var watch = Stopwatch.StartNew();
         while (!await condition())
@@ -26,6 +30,9 @@ public static class Poll
     }
 
     /// <summary>Completes when a condition in memory holds. Such a check is cheap, so it is repeated more often.</summary>
-    public static Task UntilAsync(Func<bool> condition, [CallerArgumentExpression(nameof(condition))] string text = "", int pauseMsMax = 10) =>
-        UntilAsync(() => Task.FromResult(condition()), text, pauseMsMax);
+    public static Task UntilAsync(
+        Func<bool> condition,
+        [CallerArgumentExpression(nameof(condition))] string text = "",
+        int pauseMsMax = 10
+    ) => UntilAsync(() => Task.FromResult(condition()), text, pauseMsMax);
 }

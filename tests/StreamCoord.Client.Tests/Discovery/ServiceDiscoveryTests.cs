@@ -62,6 +62,8 @@ public sealed class ServiceDiscoveryTests(OutsideFixture outside)
     [Fact]
     public async Task CuratorAndCSharp_FindEachOther()
     {
+        Prerequisite.Program("javac");
+        Prerequisite.Find("Curator", "/usr/share/java/curator-x-discovery.jar");
         using var directory = new TemporaryDirectory();
         string path = $"/{outside.NewName()}";
         await File.WriteAllTextAsync(directory.Combine("Discovery.java"), Java, Stop);

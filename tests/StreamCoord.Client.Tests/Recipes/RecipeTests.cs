@@ -49,7 +49,7 @@ public sealed class RecipeTests(OutsideFixture outside)
         await using IAsyncDisposable member = await new GroupMembership(session, $"{root}/party").JoinAsync("csharp", Stop);
         await using LockHold led = await new LeaderElection(session, $"{root}/election", "csharp").LeadAsync(Stop);
 
-        Task python = SystemTool.RunWithInputAsync(Python, "/usr/bin/python3", "-", outside.Silo.ZooKeeper, root);
+        Task python = SystemTool.RunWithInputAsync(Python, Prerequisite.PythonWithKazoo(), "-", outside.Silo.ZooKeeper, root);
         for (int i = 0; i < 100; i++)
         {
             await AddAsync(session, mutex.AcquireAsync, $"{root}/locked");

@@ -1,6 +1,7 @@
 using System.Text;
 using StreamCoord.Client.Recipes;
 using StreamCoord.Client.Tests.Clusters;
+using StreamCoord.TestSupport;
 using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Client.Tests.Recipes;
@@ -50,7 +51,7 @@ public sealed class SharedWorkTests(OutsideFixture outside)
             Stop
         );
 
-        Task python = SystemTool.RunWithInputAsync(Python, "/usr/bin/python3", "-", outside.Silo.ZooKeeper, root);
+        Task python = SystemTool.RunWithInputAsync(Python, Prerequisite.PythonWithKazoo(), "-", outside.Silo.ZooKeeper, root);
         await Task.WhenAny(both.EnterAsync(Stop), python);
         await Task.WhenAll(Enumerable.Range(0, 3).Select(_ => UseLeasesAsync(session, $"{root}/semaphore", 50)));
         await Task.WhenAll(both.LeaveAsync(Stop), python);

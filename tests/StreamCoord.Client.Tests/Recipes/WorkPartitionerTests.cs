@@ -46,7 +46,7 @@ public sealed class WorkPartitionerTests(OutsideFixture outside)
         await LeaveAsync(first);
 
         await Poll.UntilAsync(() => Shares() == "a:two b:two c:two d:two");
-        await SystemTool.RunWithInputAsync(Python, "/usr/bin/python3", "-", outside.Silo.ZooKeeper, path);
+        await SystemTool.RunWithInputAsync(Python, Prerequisite.PythonWithKazoo(), "-", outside.Silo.ZooKeeper, path);
         await Poll.UntilAsync(() => Shares() == "a:two b:two c:two d:two");
         await LeaveAsync(second);
         Assert.Empty(_workers);

@@ -1,12 +1,20 @@
+using StreamCoord.TestSupport;
 using StreamCoord.TestSupport.Databases;
 
 [assembly: AssemblyFixture(typeof(PostgreSqlServer))]
 
 namespace StreamCoord.Grains.Tests.Storage;
 
-public sealed class PostgreSqlDatabase(PostgreSqlServer server) : IDatabaseSource
+public sealed class PostgreSqlDatabase : IDatabaseSource
 {
-    private readonly Lazy<Task<string>> _connectionString = new(() => server.CreateDatabaseAsync(ScriptsUpTo(int.MaxValue)));
+    private readonly Lazy<Task<string>> _connectionString;
+
+    public PostgreSqlDatabase(PostgreSqlServer server)
+    {
+        // Skips the test before its class has anything to clean up.
+        Prerequisite.PostgreSql();
+        _connectionString = new(() => server.CreateDatabaseAsync(ScriptsUpTo(int.MaxValue)));
+    }
 
     // Pooled, as in a silo. Disposing the database closes its connections.
     public async Task<Database> OpenAsync() => await Database.OpenServerAsync(PostgreSqlServer.Pooled(await _connectionString.Value));

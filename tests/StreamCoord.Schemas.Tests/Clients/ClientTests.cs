@@ -41,8 +41,13 @@ public sealed class ClientTests
     }
 
     [Fact]
-    public async Task Node_SharesSubjectsWithDotNet() =>
-        Assert.Equal(["avro dotnet node", "json dotnet node", "protobuf node"], await ExchangeAsync("node", "client.js"));
+    public async Task Node_SharesSubjectsWithDotNet()
+    {
+        string node = Prerequisite.Program("node");
+        Prerequisite.Find("kafkajs", RepositoryFiles.PathOf("tests/StreamCoord.Schemas.Tests/Clients/node_modules/kafkajs"));
+
+        Assert.Equal(["avro dotnet node", "json dotnet node", "protobuf node"], await ExchangeAsync(node, "client.js"));
+    }
 
     private static async Task<string[]> ExchangeAsync(string program, string script)
     {

@@ -3,6 +3,7 @@ using System.Net;
 using System.Text.Json.Nodes;
 using StreamCoord.Api.Models;
 using StreamCoord.Client;
+using StreamCoord.TestSupport;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Silo.Tests.Events;
@@ -86,7 +87,7 @@ public sealed class TreeInspectionTests(AuditedServer silo) : IClassFixture<Audi
                 client.Lock("/job", name).acquire(timeout=30)
             client.stop()
             """;
-        using Process kazoo = Process.Start("/usr/bin/python3", ["-c", Script, silo.Server.ZooKeeperConnectionString]);
+        using Process kazoo = Process.Start(Prerequisite.PythonWithKazoo(), ["-c", Script, silo.Server.ZooKeeperConnectionString]);
         LockSummary held = (await silo.AwaitAsync<Page<LockSummary>>("/v1/locks", locks => locks.Items is [{ Waiting: 1 }])).Items[0];
         Contender holder = Assert.Single(held.Holders);
         Assert.Equal(("/job", "first", "127.0.0.1"), (held.Path, holder.Identifier, holder.Address));

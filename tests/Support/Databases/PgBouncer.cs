@@ -10,6 +10,7 @@ public sealed class PgBouncer : IAsyncDisposable
     private const int Port = 6432;
     private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(30);
 
+    private readonly string _program = Prerequisite.Program("pgbouncer");
     private readonly TemporaryDirectory _directory = new();
     private readonly Process _process;
 
@@ -30,8 +31,8 @@ public sealed class PgBouncer : IAsyncDisposable
         );
         // Like PostgreSQL, PgBouncer refuses to run as root.
         string[] command = Environment.IsPrivilegedProcess
-            ? ["runuser", "-u", "postgres", "--", "pgbouncer", "--quiet", configuration]
-            : ["pgbouncer", "--quiet", configuration];
+            ? ["runuser", "-u", "postgres", "--", _program, "--quiet", configuration]
+            : [_program, "--quiet", configuration];
         if (Environment.IsPrivilegedProcess)
         {
             SystemTool.RunAsync("chown", "-R", "postgres", _directory.Path).GetAwaiter().GetResult();

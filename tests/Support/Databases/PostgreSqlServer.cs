@@ -6,7 +6,7 @@ namespace StreamCoord.TestSupport.Databases;
 
 /// <summary>
 /// A private PostgreSQL server for this test run, in a temporary directory. It listens on a Unix socket and optionally on TCP. It starts
-/// when a test first requests a database, and fails if PostgreSQL is not installed.
+/// when a test first requests a database. That test is skipped if PostgreSQL is not installed.
 /// </summary>
 public sealed class PostgreSqlServer : IAsyncDisposable
 {
@@ -115,6 +115,8 @@ public sealed class PostgreSqlServer : IAsyncDisposable
 
     private async Task StartAsync()
     {
+        Prerequisite.PostgreSql();
+
         // The server refuses to run as root, so use the account that its package created.
         if (Environment.IsPrivilegedProcess)
         {
@@ -147,16 +149,7 @@ public sealed class PostgreSqlServer : IAsyncDisposable
             Pooling = false,
         }.ToString();
 
-    private static string Tool(string name)
-    {
-        string? path = Directory.Exists("/usr/lib/postgresql")
-            ? Directory
-                .GetDirectories("/usr/lib/postgresql")
-                .Select(version => Path.Combine(version, "bin", name))
-                .LastOrDefault(File.Exists)
-            : null;
-        return path ?? throw new InvalidOperationException($"PostgreSQL's {name} is not installed; tests/run.sh installs it.");
-    }
+    private static string Tool(string name) => Path.Combine(Prerequisite.PostgreSql(), name);
 
     private static Task RunAsync(string tool, params string[] arguments) =>
         Environment.IsPrivilegedProcess

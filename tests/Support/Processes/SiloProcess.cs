@@ -193,7 +193,8 @@ public sealed class SiloProcess : IAsyncDisposable
             {
                 RedirectStandardOutput = true,
                 RedirectStandardError = true,
-                WorkingDirectory = Path.GetTempPath(),
+                // A silo reads configuration files from there, and the temporary directory may hold those of other programs.
+                WorkingDirectory = AppContext.BaseDirectory,
             }
         );
     }

@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Confluent.Kafka;
 
-namespace StreamCoord.Conformance.Tests.Kafka.Librdkafka;
+namespace StreamCoord.TestSupport.Initializers;
 
 /// <summary>
 /// Makes Confluent.Kafka load the self-contained librdkafka from its package. By default it tries a build that needs another distribution's
