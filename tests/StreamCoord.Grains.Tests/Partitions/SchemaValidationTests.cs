@@ -6,6 +6,7 @@ using StreamCoord.Schemas;
 using StreamCoord.Schemas.Registry;
 using StreamCoord.Schemas.Writing;
 using StreamCoord.Topics;
+using StreamCoord.ZNodes;
 
 namespace StreamCoord.Grains.Tests.Partitions;
 
@@ -50,6 +51,36 @@ public sealed class SchemaValidationTests
 
         Task<AppendReply> AppendAsync(byte[] first, byte[] second) =>
             silo.Partition("t").Append(new AppendRequest(new RecordData((byte[])[.. first, .. second]), RequiredAcks.All));
+    }
+
+    [Fact]
+    public async Task AnAppendThatWaitsForTheRegistry_IsFencedIfTheLockPassesOnMeanwhile()
+    {
+        var registry = new LaggingRegistry();
+        await using var silo = new PartitionSilo { Extension = builder => builder.Services.AddSingleton<ISchemaRegistry>(registry) };
+        await silo.RestartAsync();
+        await silo.CreateAsync("t", (TopicConfigs.ValueSchemaValidation, "true"), (TopicConfigs.FencePath, "/lock"));
+        await WriteAsync(new CreateOperation("/lock", null, AclEntry.Open));
+        await WriteAsync(new CreateOperation("/lock/a0000000000", "first"u8.ToArray(), AclEntry.Open));
+        await WriteAsync(new CreateOperation("/lock/a0000000001", "second"u8.ToArray(), AclEntry.Open));
+        Assert.Equal(ErrorCode.PolicyViolation, await AppendAsync("second", Known));
+
+        Task<ErrorCode> waiting = AppendAsync("first", Recent);
+        Assert.Equal(ErrorCode.InvalidRecord, await AppendAsync("first", "plain"));
+        await WriteAsync(new DeleteOperation("/lock/a0000000000"));
+        Task<ErrorCode> next = AppendAsync("second", Known);
+        registry.Synced.SetResult(With(registry.Current, 2));
+
+        Assert.Equal((ErrorCode.PolicyViolation, ErrorCode.None), (await waiting, await next));
+        Assert.Equal([Known], await silo.ReadAsync("t"), StringComparer.Ordinal);
+
+        async Task WriteAsync(ZNodeOperation write) => Assert.True((await silo.Tree.RequestAsync(ZNodeCaller.Anonymous, write)).IsOk);
+
+        async Task<ErrorCode> AppendAsync(string clientId, string value)
+        {
+            var request = new AppendRequest(new RecordData(Batch(value)), RequiredAcks.All) { ClientId = clientId };
+            return (await silo.Partition("t").Append(request)).Error;
+        }
     }
 
     private static byte[] Batch(params string[] values)
