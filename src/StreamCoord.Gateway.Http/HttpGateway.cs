@@ -3,18 +3,15 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
 using StreamCoord.Events;
-using StreamCoord.Gateway.Http.Access;
-using StreamCoord.Gateway.Http.Consumers;
-using StreamCoord.Gateway.Http.Description;
-using StreamCoord.Gateway.Http.Errors;
-using StreamCoord.Gateway.Http.Events;
+using StreamCoord.Figures;
+using StreamCoord.Gateway.Http.Cluster;
+using StreamCoord.Gateway.Http.Explanations;
 using StreamCoord.Gateway.Http.Groups;
-using StreamCoord.Gateway.Http.Produce;
-using StreamCoord.Gateway.Http.Queries;
 using StreamCoord.Gateway.Http.Records;
-using StreamCoord.Gateway.Http.Resources;
-using StreamCoord.Gateway.Http.SchemaRegistry;
-using StreamCoord.Gateway.Http.Transactions;
+using StreamCoord.Gateway.Http.Schemas;
+using StreamCoord.Gateway.Http.Security;
+using StreamCoord.Gateway.Http.Topics;
+using StreamCoord.Gateway.Http.V2;
 using StreamCoord.Gateway.Http.ZNodes;
 using StreamCoord.Memory;
 using StreamCoord.Security;
@@ -32,8 +29,8 @@ public static class HttpGateway
     /// <summary>
     /// Registers the gateway. The host provides <see cref="IGrainFactory"/>, <see cref="ICoordination"/>, <see cref="IServerCommands"/>,
     /// <see cref="Brokers.IBroker"/>, <see cref="Brokers.IBrokers"/>, <see cref="StreamCoord.Backups.IBackups"/>, the
-    /// <see cref="ZNodeOptions"/>, <see cref="ClusterIdentity"/>, <see cref="TimeProvider"/>, <see cref="Security.UserDirectory"/>,
-    /// <see cref="Security.ISecurityStore"/> and <see cref="Security.AuthorizationOptions"/>.
+    /// <see cref="ZNodeOptions"/>, <see cref="ClusterIdentity"/>, <see cref="TimeProvider"/>, <see cref="UserDirectory"/>,
+    /// <see cref="ISecurityStore"/> and <see cref="AuthorizationOptions"/>.
     /// </summary>
     /// <param name="services">The service collection.</param>
     /// <param name="options">Limits and timeouts. <see cref="HttpGatewayOptionsValidator"/> is registered to validate them.</param>
@@ -47,60 +44,22 @@ public static class HttpGateway
         services.AddSingleton<ErrorMiddleware>();
         services.AddSingleton<HttpAuthentication>();
         services.AddSingleton<LoginTickets>();
-        services.AddSingleton<LoginResource>();
-        services.AddSingleton<QuotaResource>();
         services.AddSingleton<LiveResource>();
         services.AddSingleton<RequestSource>();
         services.TryAddSingleton<ClientQuotas>();
         services.AddSingleton<HttpQuotas>();
         services.AddSingleton<HeardTopics>();
-        services.AddSingleton<PartitionAppenders>();
         services.AddSingleton<PartitionReads>();
-        services.AddSearch();
-        services.AddSingleton<RecordPageResource>();
-        services.AddSingleton<RecordStreamResource>();
-        services.AddSingleton<RecordImportResource>();
-        services.AddSingleton<RecordDeletionResource>();
-        services.AddSingleton<ClusterResource>();
-        services.AddSingleton<TopicResource>();
-        services.AddSingleton<TopicConfigResource>();
-        services.AddSingleton<BrokerResource>();
-        services.AddSingleton<BrokerConfigResource>();
-        services.AddSingleton<ReplicaResource>();
-        services.AddSingleton<ReassignmentResource>();
-        services.AddSingleton<DrainResource>();
-        services.AddSingleton<QuorumResource>();
-        services.AddSingleton<UncleanElectionResource>();
-        services.AddSingleton<BackupResource>();
-        services.AddSingleton<GroupReader>();
-        services.AddSingleton<ConsumerGroupResource>();
-        services.AddSingleton<ConsumerLagResource>();
-        services.AddSingleton<GroupChangeResource>();
-        services.AddSingleton<PartitionInspectionResource>();
-        services.AddSingleton<AclResource>();
-        services.AddSingleton<UserResource>();
-        services.AddSingleton<ProduceResource>();
-        services.AddSingleton<ProduceBatchResource>();
-        services.AddSingleton<V2ServiceResource>();
-        services.AddSingleton<V2TopicResource>();
-        services.AddSingleton<V2ProduceResource>();
-        services.AddSingleton<MemoryBudget>();
-        services.AddSingleton<ConsumerInstances>();
-        services.AddSingleton<V2ConsumerResource>();
-        services.AddSingleton<V2SubscriptionResource>();
-        services.AddSingleton<V2PositionResource>();
-        services.AddSingleton<V2RecordResource>();
         services.AddSingleton<TopicAccess>();
         services.AddSingleton<StreamSlots>();
-        services.AddSingleton<ZNodeRequests>();
-        services.AddSingleton<ZNodeResource>();
-        services.AddSingleton<ZNodeWatchResource>();
-        services.AddSingleton<ZNodeMultiResource>();
-        services.AddSingleton<TransactionProducers>();
-        services.AddSingleton<TransactionResource>();
-        services.AddSingleton<SessionResource>();
-        services.AddSingleton<CommandResource>();
-        services.AddInspection();
+        services.AddRecordRoutes();
+        services.AddTopicRoutes();
+        services.AddGroupRoutes();
+        services.AddClusterRoutes();
+        services.AddSecurityRoutes();
+        services.AddV2Routes();
+        services.AddZNodeRoutes();
+        services.AddExplanationRoutes();
         return services.AddOpenApi("v1", options => options
                 .AddDocumentTransformer(
                     (document, _, _) =>
@@ -151,28 +110,47 @@ public static class HttpGateway
                 }));
         BodyMemory bodies = app.Services.GetRequiredService<BodyMemory>();
         app.Use(next => context => bodies.ServeAsync(context, next));
-        app.MapRecords();
-        app.MapSearch();
-        app.MapFigures();
-        app.MapTopics();
-        app.MapBrokers();
-        app.MapResizing();
-        app.MapBackups();
-        app.MapReplicas();
-        app.MapGroups();
-        app.MapAcls();
-        app.MapUsers();
-        app.MapLogin();
-        app.MapQuotas();
+        app.Use(next =>
+            context =>
+            {
+                InvalidateFiguresAfterChange(context);
+                return next(context);
+            }
+        );
+        app.MapRecordRoutes();
+        app.MapTopicRoutes();
+        app.MapGroupRoutes();
+        app.MapClusterRoutes();
+        app.MapSecurityRoutes();
+        app.MapV2Routes();
+        app.MapZNodeRoutes();
+        app.MapExplanationRoutes();
         app.MapLive();
-        app.MapProduce();
-        app.MapV2Topics();
-        app.MapV2Consumers();
-        app.MapZNodes();
-        app.MapInspection();
-        app.MapCommands();
         app.MapSchemaRegistry();
         app.MapOpenApi();
         return app;
+    }
+
+    // Producers and v2 consumers are left out: their requests are so frequent that no snapshot would be shared.
+    private static void InvalidateFiguresAfterChange(HttpContext context)
+    {
+        HttpRequest request = context.Request;
+        if (
+            !HttpMethods.IsGet(request.Method)
+            && RecordTransfer.Of(context.GetEndpoint()) is null
+            && !ApiVersions.IsV2(request.Path)
+            && request.RouteValues.Keys.Any(name => name is "topic" or "group" or "broker")
+            && context.RequestServices.GetService<IClusterFigures>() is { } figures
+        )
+        {
+            context.Response.OnStarting(() =>
+            {
+                if (context.Response.StatusCode < StatusCodes.Status400BadRequest)
+                {
+                    figures.Invalidate();
+                }
+                return Task.CompletedTask;
+            });
+        }
     }
 }

@@ -1,7 +1,6 @@
 using System.Net.Http.Headers;
 using System.Text;
 using Microsoft.AspNetCore.Routing;
-using StreamCoord.Gateway.Http.Access;
 using StreamCoord.Security;
 
 namespace StreamCoord.Gateway.Http.Tests;

@@ -2,7 +2,7 @@ using System.Net;
 using System.Text;
 using System.Text.Json;
 using CsCheck;
-using StreamCoord.Gateway.Http.Import;
+using StreamCoord.Gateway.Http.Records;
 using StreamCoord.Gateway.Http.Tests.Fakes;
 using StreamCoord.Partitions;
 

@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Text;
-using StreamCoord.Gateway.Http.Produce;
+using StreamCoord.Gateway.Http.Records;
 
 namespace StreamCoord.Gateway.Http.Tests;
 

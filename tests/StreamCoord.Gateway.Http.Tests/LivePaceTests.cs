@@ -1,5 +1,3 @@
-using StreamCoord.Gateway.Http.Queries;
-
 namespace StreamCoord.Gateway.Http.Tests;
 
 public sealed class LivePaceTests

@@ -1,4 +1,3 @@
-using StreamCoord.Gateway.Http.Errors;
 using StreamCoord.Memory;
 
 namespace StreamCoord.Gateway.Http.Tests;

@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Text;
 using System.Text.Json;
-using StreamCoord.Gateway.Http.Json;
+using StreamCoord.Gateway.Http.Records;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
 

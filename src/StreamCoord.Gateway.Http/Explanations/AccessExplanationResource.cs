@@ -1,8 +1,5 @@
 using StreamCoord.Api.Models;
 using StreamCoord.Events;
-using StreamCoord.Gateway.Http.Access;
-using StreamCoord.Gateway.Http.Errors;
-using StreamCoord.Gateway.Http.Resources;
 using StreamCoord.Security;
 
 namespace StreamCoord.Gateway.Http.Explanations;

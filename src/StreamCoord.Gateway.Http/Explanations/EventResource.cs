@@ -1,9 +1,5 @@
 using StreamCoord.Api.Models;
 using StreamCoord.Events;
-using StreamCoord.Gateway.Http.Access;
-using StreamCoord.Gateway.Http.Errors;
-using StreamCoord.Gateway.Http.Queries;
-using StreamCoord.Gateway.Http.Resources;
 using StreamCoord.Gateway.Http.ZNodes;
 using StreamCoord.Security;
 using StreamCoord.ZNodes;
@@ -15,8 +11,6 @@ internal sealed class EventResource(IEventLog events, ITreeInspector tree, ZNode
 {
     private const int ExplainedMax = 50;
 
-    public static Actor ToActor(Origin origin) => new(origin.User, origin.Address, origin.Listener);
-
     public async Task<Page<Change>> ListChangesAsync(HttpContext context)
     {
         Page<RecordedEvent> page = await ListAsync(context, EventPartition.Changes);
@@ -26,7 +20,7 @@ internal sealed class EventResource(IEventLog events, ITreeInspector tree, ZNode
         {
             var change = new Change(
                 recorded.TimestampMs,
-                ToActor(recorded.Origin!),
+                HttpOrigins.ToActor(recorded.Origin!),
                 recorded.Text,
                 new Subject(recorded.Kind, recorded.Name),
                 null,

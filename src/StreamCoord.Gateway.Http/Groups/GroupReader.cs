@@ -1,6 +1,4 @@
 using System.Text;
-using StreamCoord.Gateway.Http.Errors;
-using StreamCoord.Gateway.Http.Records;
 using StreamCoord.Groups;
 using StreamCoord.Partitions;
 

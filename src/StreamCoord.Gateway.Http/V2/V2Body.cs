@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using StreamCoord.Gateway.Http.Errors;
 
 namespace StreamCoord.Gateway.Http.V2;
 

@@ -1,5 +1,3 @@
-using StreamCoord.Gateway.Http.Errors;
-
 namespace StreamCoord.Gateway.Http.V2;
 
 /// <summary>Errors with v2-specific error codes.</summary>

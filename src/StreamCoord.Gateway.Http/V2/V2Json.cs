@@ -1,7 +1,6 @@
 using System.Text.Json;
-using StreamCoord.Gateway.Http.Json;
-using StreamCoord.Gateway.Http.Produce;
-using StreamCoord.Gateway.Http.SchemaRecords;
+using StreamCoord.Gateway.Http.Records;
+using StreamCoord.Gateway.Http.Schemas;
 using StreamCoord.Topics;
 
 namespace StreamCoord.Gateway.Http.V2;

@@ -1,5 +1,3 @@
-using StreamCoord.Gateway.Http.Errors;
-using StreamCoord.Gateway.Http.Json;
 using StreamCoord.Groups;
 
 namespace StreamCoord.Gateway.Http.V2;

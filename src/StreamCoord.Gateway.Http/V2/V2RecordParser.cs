@@ -1,9 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
-using StreamCoord.Gateway.Http.Errors;
-using StreamCoord.Gateway.Http.Json;
-using StreamCoord.Gateway.Http.Produce;
-using StreamCoord.Gateway.Http.SchemaRecords;
+using StreamCoord.Gateway.Http.Records;
+using StreamCoord.Gateway.Http.Schemas;
 using StreamCoord.Records;
 
 namespace StreamCoord.Gateway.Http.V2;

@@ -1,6 +1,4 @@
 using System.Globalization;
-using StreamCoord.Gateway.Http.Errors;
-using StreamCoord.Gateway.Http.Resources;
 using StreamCoord.Topics;
 
 namespace StreamCoord.Gateway.Http.V2;

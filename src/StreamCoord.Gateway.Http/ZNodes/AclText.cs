@@ -1,4 +1,3 @@
-using StreamCoord.Gateway.Http.Errors;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Gateway.Http.ZNodes;

@@ -1,7 +1,5 @@
 using System.Globalization;
 using System.Text.Json;
-using StreamCoord.Gateway.Http.Errors;
-using StreamCoord.Gateway.Http.Json;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Gateway.Http.ZNodes;

@@ -1,8 +1,6 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Unicode;
-using StreamCoord.Gateway.Http.Errors;
-using StreamCoord.Gateway.Http.Resources;
 
 namespace StreamCoord.Gateway.Http.ZNodes;
 

@@ -1,5 +1,4 @@
 using Microsoft.AspNetCore.Http.Features;
-using StreamCoord.Gateway.Http.Errors;
 using StreamCoord.Records;
 
 namespace StreamCoord.Gateway.Http.ZNodes;

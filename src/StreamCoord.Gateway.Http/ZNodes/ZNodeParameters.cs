@@ -1,6 +1,5 @@
 using System.Globalization;
 using Microsoft.Extensions.Primitives;
-using StreamCoord.Gateway.Http.Errors;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Gateway.Http.ZNodes;

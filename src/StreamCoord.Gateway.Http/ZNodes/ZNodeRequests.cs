@@ -1,8 +1,6 @@
 using System.Buffers.Text;
 using System.Net;
 using System.Net.Http.Headers;
-using StreamCoord.Gateway.Http.Access;
-using StreamCoord.Gateway.Http.Errors;
 using StreamCoord.Security;
 using StreamCoord.ZNodes;
 

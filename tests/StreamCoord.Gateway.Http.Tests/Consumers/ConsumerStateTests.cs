@@ -1,4 +1,4 @@
-using StreamCoord.Gateway.Http.Consumers;
+using StreamCoord.Gateway.Http.V2;
 using StreamCoord.TestSupport;
 
 namespace StreamCoord.Gateway.Http.Tests.Consumers;

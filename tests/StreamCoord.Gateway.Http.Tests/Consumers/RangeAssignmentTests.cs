@@ -1,5 +1,5 @@
-using StreamCoord.Gateway.Http.Consumers;
 using StreamCoord.Gateway.Http.Groups;
+using StreamCoord.Gateway.Http.V2;
 using StreamCoord.Groups;
 using StreamCoord.TestSupport;
 

@@ -1,4 +1,4 @@
-using StreamCoord.Gateway.Http.Tree;
+using StreamCoord.Gateway.Http.ZNodes;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Gateway.Http.Tests.Tree;

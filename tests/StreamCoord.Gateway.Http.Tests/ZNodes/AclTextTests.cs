@@ -1,5 +1,4 @@
 using CsCheck;
-using StreamCoord.Gateway.Http.Errors;
 using StreamCoord.Gateway.Http.ZNodes;
 using StreamCoord.ZNodes;
 

@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Options;
 using Orleans.Configuration;
 using StreamCoord.Gateway.Http;
-using StreamCoord.Gateway.Http.SchemaRegistry;
+using StreamCoord.Gateway.Http.Schemas;
 using StreamCoord.Gateway.Kafka;
 using StreamCoord.Gateway.Kafka.Clients;
 using StreamCoord.Gateway.ZooKeeper;

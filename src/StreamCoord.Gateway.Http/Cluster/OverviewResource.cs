@@ -1,0 +1,32 @@
+using StreamCoord.Api.Models;
+using StreamCoord.Figures;
+
+namespace StreamCoord.Gateway.Http.Cluster;
+
+/// <summary>The cluster and its brokers with their current figures.</summary>
+internal static class OverviewResource
+{
+    public static async Task<Overview> GetAsync(HttpContext context)
+    {
+        FigureView view = await FigureView.OfAsync(context);
+        TopicFigures[] topics = [.. view.Topics.Where(topic => !view.IsInternal(topic.Topic.Name))];
+        return new Overview(
+            new ClusterProblems(context, view).Find(),
+            topics.Length,
+            view.Groups.Count(),
+            topics.Sum(topic => topic.SizeBytes),
+            FigureView.RatesOf(Throughput.Sum(topics.Select(topic => topic.Rates)))
+        );
+    }
+
+    public static async Task<Page<BrokerSummary>> ListBrokersAsync(HttpContext context) =>
+        ListQuery
+            .Of(context)
+            .Apply(
+                (await FigureView.OfAsync(context)).ListBrokers(),
+                broker => $"{broker.Id} {broker.Address} {broker.Rack}",
+                ("id", broker => broker.Id),
+                ("leaders", broker => broker.Leaders),
+                ("disk_free_bytes", broker => broker.DiskFreeBytes)
+            );
+}

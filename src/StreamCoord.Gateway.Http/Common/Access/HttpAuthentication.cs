@@ -1,0 +1,221 @@
+using System.Net;
+using System.Net.Http.Headers;
+using System.Text;
+using Microsoft.Extensions.Logging;
+using StreamCoord.Api;
+using StreamCoord.Events;
+using StreamCoord.Security;
+
+namespace StreamCoord.Gateway.Http;
+
+/// <summary>
+/// Authenticates requests for topics and server state, by Basic authentication against the Kafka users (RFC 7617) or by access token, and
+/// enforces ACLs. Znodes and sessions have separate ACLs and users. Thread-safe.
+/// </summary>
+internal sealed partial class HttpAuthentication(
+    UserDirectory users,
+    LoginTickets tickets,
+    ISecurityStore store,
+    AuthorizationOptions options,
+    TimeProvider time,
+    ILogger<HttpAuthentication> logger,
+    IEventLog? events = null
+)
+{
+    private const string WrongPassword = "The user or the password is wrong.";
+
+    private static readonly UTF8Encoding StrictUtf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
+
+    /// <summary>Authenticates and authorizes a request. The response to a wrong password is delayed to slow down guessing.</summary>
+    /// <exception cref="RequestException">Authentication or authorization failed.</exception>
+    public async ValueTask AdmitAsync(HttpContext context)
+    {
+        try
+        {
+            await VerifyTokenAsync(context);
+            Admit(context);
+        }
+        catch (RequestException refusal)
+            when (refusal.Error.Status == StatusCodes.Status401Unauthorized && context.Request.Headers.Authorization.Count > 0)
+        {
+            await DelayFailureAsync(context, refusal.Error.Detail);
+            throw;
+        }
+    }
+
+    /// <summary>Rechecks the caller's permissions during a long request, as the Kafka port does for each request.</summary>
+    /// <exception cref="RequestException">The permission was revoked or the user was deleted.</exception>
+    public void AdmitAgain(HttpContext context)
+    {
+        if (
+            context.Features.Get<HttpCaller>() is { } caller
+            && (
+                !ReferenceEquals(caller.AdmittedBy, store.Current)
+                || context.Request.Headers.Cookie.Count > 0
+                || context.Features.Get<TokenUser>()?.ExpiresAt <= time.GetUtcNow()
+            )
+        )
+        {
+            Admit(context);
+        }
+    }
+
+    /// <summary>Logs a failed authentication and delays the response.</summary>
+    public Task DelayFailureAsync(HttpContext context, string reason = WrongPassword)
+    {
+        LogFailed(logger, AddressOf(context), reason);
+        return Task.Delay(TimeSpan.FromMilliseconds(options.FailedAuthenticationDelayMs), time, context.RequestAborted);
+    }
+
+    private async ValueTask VerifyTokenAsync(HttpContext context)
+    {
+        if (
+            !options.Enabled
+            || users.Tokens is not { } tokens
+            || !AuthenticationHeaderValue.TryParse(context.Request.Headers.Authorization, out AuthenticationHeaderValue? value)
+            || !value.Scheme.Equals("Bearer", StringComparison.OrdinalIgnoreCase)
+        )
+        {
+            return;
+        }
+        try
+        {
+            context.Features.Set(await tokens.VerifyAsync(value.Parameter ?? ""));
+        }
+        catch (SaslException failure)
+        {
+            throw new RequestException(
+                failure.IsRetriable ? GatewayErrors.Unavailable(failure.Message) : GatewayErrors.Unauthenticated(failure.Message)
+            );
+        }
+    }
+
+    private void Admit(HttpContext context)
+    {
+        EndpointMetadataCollection? metadata = context.GetEndpoint()?.Metadata;
+        if (!options.Enabled || !(IsGuarded(context.Request.Path) || HasNeeds(metadata)))
+        {
+            return;
+        }
+        if (!store.Loaded.IsCompletedSuccessfully)
+        {
+            RequestException.Throw(GatewayErrors.Unavailable("ACLs are not loaded yet. Try again."));
+        }
+        SecuritySnapshot current = store.Current;
+        var caller = new HttpCaller(Identify(context.Request), AddressOf(context), store, options)
+        {
+            AdmittedBy = current,
+            Events = events,
+        };
+        context.Features.Set(caller);
+        if (metadata?.GetMetadata<ClusterNeeds>() is { } ofCluster)
+        {
+            context.RequireCluster(ofCluster.Operation);
+        }
+        if (metadata?.GetMetadata<GroupNeeds>() is { } ofGroup)
+        {
+            context.RequireGroup(ofGroup.Operation, RequestParameters.Group(context));
+        }
+        if (metadata?.GetMetadata<TopicNeeds>() is { } needs && RequestParameters.Topic(context) is { } topic)
+        {
+            context.RequireTopic(needs.Operation, topic);
+        }
+    }
+
+    /// <summary>Whether ACLs are enforced.</summary>
+    public bool IsEnabled => options.Enabled;
+
+    /// <summary>
+    /// Returns the Kafka user that a znode request authenticates as, or null if access control is off or there is no such login. The znode
+    /// digest scheme uses the same header, so credentials that match no Kafka user are not an error.
+    /// </summary>
+    public string? FindUser(HttpContext context) =>
+        options.Enabled && store.Loaded.IsCompletedSuccessfully
+            ? context.Features.Get<TokenUser>()?.Name
+                ?? FindSignedIn(context.Request)
+                ?? (
+                    TryReadBasic(context.Request.Headers.Authorization) is ({ } user, { } password) && users.Verify(user, password)
+                        ? user
+                        : null
+                )
+            : null;
+
+    /// <summary>Returns the user of a valid login cookie, or null. An Authorization header takes precedence over the cookie.</summary>
+    public string? FindSignedIn(HttpRequest request) =>
+        options.Enabled && request.Headers.Authorization.Count == 0 ? tickets.FindUser(request.Cookies[ApiClient.LoginCookie]) : null;
+
+    // Some of these endpoints declare no permission: they filter lists by permission, or name their resources in the body.
+    private static bool IsGuarded(PathString path) =>
+        path.StartsWithSegments(Routes.Commands, StringComparison.OrdinalIgnoreCase)
+        || path.StartsWithSegments(Routes.Transactions, StringComparison.OrdinalIgnoreCase)
+        || ApiVersions.IsV2(path)
+        || ApiVersions.IsV3(path);
+
+    private static bool HasNeeds(EndpointMetadataCollection? metadata) =>
+        metadata is not null
+        && (
+            metadata.GetMetadata<ClusterNeeds>() is not null
+            || metadata.GetMetadata<CallerNeeded>() is not null
+            || metadata.GetMetadata<GroupNeeds>() is not null
+            || metadata.GetMetadata<TopicNeeds>() is not null
+        );
+
+    public static string AddressOf(HttpContext context)
+    {
+        IPAddress? address = context.Connection.RemoteIpAddress;
+        return address is null ? "unknown" : (address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address).ToString();
+    }
+
+    private Principal Identify(HttpRequest request)
+    {
+        if (request.Headers.Authorization.Count == 0)
+        {
+            return FindSignedIn(request) is { } signedIn ? Principal.User(signedIn) : Principal.Anonymous;
+        }
+        if (request.HttpContext.Features.Get<TokenUser>() is { } known)
+        {
+            return known.ExpiresAt > time.GetUtcNow()
+                ? Principal.User(known.Name)
+                : throw new RequestException(GatewayErrors.Unauthenticated("The token has expired."));
+        }
+        if (TryReadBasic(request.Headers.Authorization) is not ({ } user, { } password))
+        {
+            throw new RequestException(
+                GatewayErrors.Unauthenticated("Send one Authorization header with Basic and base64-encoded user:password.")
+            );
+        }
+        return users.Verify(user, password)
+            ? Principal.User(user)
+            : throw new RequestException(GatewayErrors.Unauthenticated(WrongPassword));
+    }
+
+    [LoggerMessage(7110, LogLevel.Warning, "Authentication failed for the HTTP client at {ClientHost}: {Reason}")]
+    private static partial void LogFailed(ILogger logger, string clientHost, string reason);
+
+    private static (string? User, string? Password) TryReadBasic(string? header)
+    {
+        if (
+            !AuthenticationHeaderValue.TryParse(header, out AuthenticationHeaderValue? value)
+            || !value.Scheme.Equals("Basic", StringComparison.OrdinalIgnoreCase)
+            || value.Parameter is not { } base64
+        )
+        {
+            return default;
+        }
+        byte[] bytes = new byte[base64.Length];
+        if (!Convert.TryFromBase64String(base64, bytes, out int count))
+        {
+            return default;
+        }
+        try
+        {
+            string text = StrictUtf8.GetString(bytes, 0, count);
+            int colon = text.IndexOf(':', StringComparison.Ordinal);
+            return colon > 0 ? (text[..colon], text[(colon + 1)..]) : default;
+        }
+        catch (DecoderFallbackException)
+        {
+            return default;
+        }
+    }
+}

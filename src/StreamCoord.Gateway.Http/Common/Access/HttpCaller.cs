@@ -1,0 +1,28 @@
+using StreamCoord.Events;
+using StreamCoord.Security;
+
+namespace StreamCoord.Gateway.Http;
+
+/// <summary>The caller of a request and its permissions. Set on every topic request when ACLs are enforced. Immutable.</summary>
+internal sealed record HttpCaller(Principal Principal, string Host, ISecurityStore Store, AuthorizationOptions Options)
+{
+    /// <summary>The security snapshot that the caller was authorized against.</summary>
+    public required SecuritySnapshot AdmittedBy { get; init; }
+
+    /// <summary>Where denials are recorded.</summary>
+    public IEventLog? Events { get; init; }
+
+    /// <summary>Whether the caller may perform an operation on a resource.</summary>
+    public bool Allows(AclOperation operation, AclResourceType type, string name) =>
+        Authorizer.Allows(Store.Current.Acls, Options, Principal.ToString(), Host, operation, type, name);
+
+    /// <summary>Creates the error for a denied request: 401 for an anonymous caller, otherwise 403.</summary>
+    public RequestException Refuse(ErrorCode code, string what) =>
+        new(
+            Principal == Principal.Anonymous
+                ? GatewayErrors.Unauthenticated(
+                    "Authentication is required. Send a Basic Authorization header with a Kafka user and password."
+                )
+                : GatewayErrors.Of(code, $"{Principal} is not authorized for this operation on {what}.")
+        );
+}

@@ -1,0 +1,64 @@
+using System.Text.Json;
+using StreamCoord.Backups;
+using StreamCoord.Schemas.Registry;
+
+namespace StreamCoord.Gateway.Http;
+
+/// <summary>Maps exceptions to error responses.</summary>
+internal static class FailureTranslation
+{
+    /// <summary>Returns the error for an expected failure, or null if the exception indicates a bug.</summary>
+    public static GatewayError? Expected(Exception exception) =>
+        exception switch
+        {
+            RequestException request => request.Error,
+            RegistryException refusal => new GatewayError(refusal.Status, refusal.Error.ToString(), (int)refusal.Error, refusal.Message),
+            JsonException json => InvalidJson(json),
+            BadHttpRequestException { StatusCode: StatusCodes.Status413PayloadTooLarge } tooLarge => GatewayErrors.TooLarge(
+                $"{tooLarge.Message} Send less at a time, or raise "
+                    + $"{HttpGatewayOptions.Section}:{nameof(HttpGatewayOptions.RequestBodyBytesMax)}."
+            ),
+            BadHttpRequestException bad => GatewayErrors.OfStatus(bad.StatusCode, bad.Message),
+            InvalidDataException => GatewayErrors.InvalidRequest(
+                "The body cannot be decompressed: it is corrupt, truncated, or does not match its Content-Encoding header."
+            ),
+            BackupFailedException failed => GatewayErrors.Of(
+                ErrorCode.KafkaStorageError,
+                $"The backup could not be written: {failed.Message}"
+            ),
+            OutOfMemoryException => GatewayErrors.Unavailable(
+                "The silo has no memory available for this request. Retry later or request less data."
+            ),
+            TimeoutException => GatewayErrors.Unavailable(
+                "The partition or topic did not respond in time; the operation may still complete. Try again."
+            ),
+            OrleansException => GatewayErrors.Unavailable(
+                "The part of the cluster that serves this request is starting, stopping or unreachable. Try again."
+            ),
+            _ => null,
+        };
+
+    /// <summary>Returns the error for an invalid JSON body. Lines and positions are 1-based.</summary>
+    public static GatewayError InvalidJson(JsonException exception)
+    {
+        long line = (exception.LineNumber ?? 0) + 1;
+        long position = (exception.BytePositionInLine ?? 0) + 1;
+        return GatewayErrors.InvalidRequest($"The JSON cannot be read at line {line}, position {position}: {Reason(exception)}") with
+        {
+            Extensions = [("line", line), ("position", position)],
+        };
+    }
+
+    /// <summary>Returns the JSON error message without its location.</summary>
+    public static string Reason(JsonException exception)
+    {
+        if (exception.Message.Contains("could not be converted", StringComparison.Ordinal))
+        {
+            return $"the value at {exception.Path} has the wrong type or is out of range.";
+        }
+        int end = exception.Message.IndexOf(" LineNumber:", StringComparison.Ordinal);
+        int path = exception.Message.IndexOf(" Path:", StringComparison.Ordinal);
+        end = path >= 0 && (end < 0 || path < end) ? path : end;
+        return end < 0 ? exception.Message : exception.Message[..end];
+    }
+}

@@ -1,0 +1,4 @@
+namespace StreamCoord.Gateway.Http;
+
+/// <summary>Marks a GET route whose JSON response is small and cheap enough to be repeated by <see cref="LiveResource"/>.</summary>
+internal sealed record LivePart;

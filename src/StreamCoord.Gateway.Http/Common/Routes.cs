@@ -1,0 +1,74 @@
+using System.Text.Json;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
+using StreamCoord.Api;
+
+namespace StreamCoord.Gateway.Http;
+
+/// <summary>What the features map their routes with.</summary>
+internal static class Routes
+{
+    /// <summary>The path prefix of ZooKeeper's AdminServer commands.</summary>
+    public const string Commands = "/commands";
+
+    /// <summary>The route that writes records and changes znodes atomically.</summary>
+    public const string Transactions = "/v1/tx";
+
+    /// <summary>Maps one method and path.</summary>
+    public static void Map(
+        this IEndpointRouteBuilder routes,
+        string method,
+        string pattern,
+        RequestDelegate handler,
+        string tag,
+        string summary,
+        params object[] metadata
+    ) => routes.MapMethods(pattern, [method], handler).WithTags(tag).WithSummary(summary).WithMetadata([.. metadata, handler.Method]);
+
+    /// <summary>
+    /// Maps a route that identifies its caller, has a schema in OpenAPI and can be part of <c>/v1/live</c>. The query must be cheap enough
+    /// to run every second, and must check the rights that its metadata does not declare.
+    /// </summary>
+    public static void MapQuery<T>(
+        this IEndpointRouteBuilder routes,
+        string pattern,
+        Func<HttpContext, Task<T>> query,
+        string tag,
+        string summary,
+        params object[] metadata
+    ) =>
+        routes.Map(
+            "GET",
+            pattern,
+            async context => await WriteAsync(context, await query(context)),
+            tag,
+            summary,
+            [
+                .. metadata,
+                new CallerNeeded(),
+                new LivePart(),
+                new ApiAnswer(StatusCodes.Status200OK, "application/json", "The resource.") { Model = typeof(T) },
+            ]
+        );
+
+    public static Task WriteAsync<T>(HttpContext context, T model) =>
+        JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer => JsonSerializer.Serialize(writer, model, ApiJson.Of<T>()));
+
+    public static void MapLive(this IEndpointRouteBuilder routes) =>
+        routes.Map(
+            "GET",
+            "/v1/live",
+            routes.ServiceProvider.GetRequiredService<LiveResource>().GetAsync,
+            "Live updates",
+            "Follow several routes in one event stream",
+            new CallerNeeded(),
+            new ApiParameter("part", "query", "Path and query of a route that has a response schema in OpenAPI. Repeat up to 32 times."),
+            new ApiAnswer(
+                StatusCodes.Status200OK,
+                "text/event-stream",
+                "Every second: a 'part' or 'problem' event for each changed response, with its index as id; a 'tick' if all answered. "
+                    + "A response above 64 KiB that keeps changing is sent every two or three seconds."
+            )
+        );
+}

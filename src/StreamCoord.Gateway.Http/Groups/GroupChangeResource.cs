@@ -1,0 +1,64 @@
+using StreamCoord.Groups;
+using StreamCoord.Security;
+
+namespace StreamCoord.Gateway.Http.Groups;
+
+/// <summary>
+/// Handles /v1/groups/{group}: administrative changes to a group, which must be empty, as with Kafka's tools. Thread-safe.
+/// </summary>
+internal sealed class GroupChangeResource(IGrainFactory grains)
+{
+    /// <summary>Durably sets a group's committed offsets. Validates all partitions first. Fails if the group has members.</summary>
+    public async Task SetOffsetsAsync(HttpContext context)
+    {
+        GroupOffsetsBody body = await JsonBody.ReadAsync(context, GroupRequestJson.Default.GroupOffsetsBody);
+        OffsetToCommit[] offsets = [.. (body.Offsets ?? []).Select(offset => Check(context, offset))];
+        if (offsets.Length == 0)
+        {
+            throw new RequestException(
+                GatewayErrors.InvalidRequest("'offsets' is empty. Specify at least one {topic, partition, offset}.")
+            );
+        }
+        OffsetsReply reply = await GroupOf(context)
+            .CommitOffsets(new CommitOffsetsRequest(CommitOffsetsRequest.NoGeneration, "", null, -1, offsets) { IsReset = true });
+        RequestException.ThrowIfFailed(reply.Error, reply.Message);
+        foreach (PartitionOutcome outcome in reply.Partitions)
+        {
+            RequestException.ThrowIfFailed(
+                outcome.Error,
+                outcome.Error == ErrorCode.UnknownTopicOrPartition ? $"There is no partition {outcome.Partition}." : null
+            );
+        }
+        context.Response.StatusCode = StatusCodes.Status204NoContent;
+    }
+
+    /// <summary>Deletes a group and its offsets. Fails if the group has members.</summary>
+    public async Task DeleteAsync(HttpContext context)
+    {
+        GroupReply reply = await GroupOf(context).Delete();
+        RequestException.ThrowIfFailed(reply.Error, reply.Message);
+        context.Response.StatusCode = StatusCodes.Status204NoContent;
+    }
+
+    private static OffsetToCommit Check(HttpContext context, GroupOffsetBody offset)
+    {
+        if (offset is not { Topic: { Length: > 0 } topic, Partition: >= 0 and { } partition, Offset: >= 0 and { } next })
+        {
+            throw new RequestException(
+                GatewayErrors.InvalidRequest("Each element of 'offsets' needs a 'topic' and a non-negative 'partition' and 'offset'.")
+            );
+        }
+        if (!context.AllowsTopic(AclOperation.Read, topic))
+        {
+            throw new RequestException(
+                GatewayErrors.Of(
+                    ErrorCode.TopicAuthorizationFailed,
+                    $"Setting a group's offsets requires Read permission on topic '{topic}'."
+                )
+            );
+        }
+        return new OffsetToCommit(new TopicPartition(topic, partition), new Offset(next), LeaderEpoch.Unknown, null);
+    }
+
+    private IConsumerGroupGrain GroupOf(HttpContext context) => grains.GetGrain<IConsumerGroupGrain>(RequestParameters.Group(context));
+}

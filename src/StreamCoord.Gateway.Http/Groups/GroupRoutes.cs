@@ -1,0 +1,167 @@
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
+using StreamCoord.Security;
+
+namespace StreamCoord.Gateway.Http.Groups;
+
+/// <summary>The routes of consumer groups, their members and their lag.</summary>
+internal static class GroupRoutes
+{
+    private const string Json = "application/json";
+    private const string Cluster = "/v3/clusters/{cluster}";
+    private const string Group = Cluster + "/consumer-groups/{group}";
+
+    private static readonly ApiAnswer Ok = new(StatusCodes.Status200OK, Json, "The resource.");
+
+    public static void AddGroupRoutes(this IServiceCollection services)
+    {
+        services.AddSingleton<GroupReader>();
+        services.AddSingleton<ConsumerGroupResource>();
+        services.AddSingleton<ConsumerLagResource>();
+        services.AddSingleton<GroupChangeResource>();
+    }
+
+    public static void MapGroupRoutes(this IEndpointRouteBuilder routes)
+    {
+        MapGroups(routes);
+        MapChanges(routes);
+        MapFigures(routes);
+    }
+
+    private static void MapGroups(IEndpointRouteBuilder routes)
+    {
+        ConsumerGroupResource groups = routes.ServiceProvider.GetRequiredService<ConsumerGroupResource>();
+        ConsumerLagResource lags = routes.ServiceProvider.GetRequiredService<ConsumerLagResource>();
+        routes.Map("GET", Cluster + "/consumer-groups", groups.ListAsync, "Consumer groups", "List the groups", Ok);
+        routes.Map("GET", Group, groups.GetAsync, "Consumer groups", "Describe a group", new GroupNeeds(AclOperation.Describe), Ok);
+        routes.Map(
+            "GET",
+            Group + "/consumers",
+            groups.ListConsumersAsync,
+            "Consumer groups",
+            "List a group's members",
+            new GroupNeeds(AclOperation.Describe),
+            Ok
+        );
+        routes.Map(
+            "GET",
+            Group + "/consumers/{consumer}",
+            groups.GetConsumerAsync,
+            "Consumer groups",
+            "Describe a member",
+            new GroupNeeds(AclOperation.Describe),
+            Ok
+        );
+        routes.Map(
+            "GET",
+            Group + "/consumers/{consumer}/assignments",
+            groups.ListAssignmentsAsync,
+            "Consumer groups",
+            "List a member's assignments",
+            new GroupNeeds(AclOperation.Describe),
+            Ok
+        );
+        routes.Map(
+            "GET",
+            Group + "/consumers/{consumer}/assignments/{topic}/partitions/{partition}",
+            groups.GetAssignmentAsync,
+            "Consumer groups",
+            "Describe an assignment",
+            new GroupNeeds(AclOperation.Describe),
+            Ok
+        );
+        routes.Map(
+            "GET",
+            Group + "/lag-summary",
+            lags.SummariseAsync,
+            "Consumer groups",
+            "Get a group's lag summary",
+            new GroupNeeds(AclOperation.Describe),
+            Ok
+        );
+        routes.Map(
+            "GET",
+            Group + "/lags",
+            lags.ListAsync,
+            "Consumer groups",
+            "List a group's lag by partition",
+            new GroupNeeds(AclOperation.Describe),
+            Ok
+        );
+        routes.Map(
+            "GET",
+            Group + "/lags/{topic}/partitions/{partition}",
+            lags.GetAsync,
+            "Consumer groups",
+            "Get a group's lag on a partition",
+            new GroupNeeds(AclOperation.Describe),
+            Ok
+        );
+    }
+
+    private static void MapChanges(IEndpointRouteBuilder routes)
+    {
+        GroupChangeResource changes = routes.ServiceProvider.GetRequiredService<GroupChangeResource>();
+        routes.Map(
+            "POST",
+            "/v1/groups/{group}/offsets",
+            changes.SetOffsetsAsync,
+            "Consumer groups",
+            "Set an empty group's offsets",
+            new GroupNeeds(AclOperation.Read),
+            new ApiBody([Json], "offsets [{topic, partition, offset}]: the next ones to read."),
+            new ApiAnswer(StatusCodes.Status204NoContent, null, "Committed.")
+        );
+        routes.Map(
+            "DELETE",
+            "/v1/groups/{group}",
+            changes.DeleteAsync,
+            "Consumer groups",
+            "Delete an empty group and its offsets",
+            new GroupNeeds(AclOperation.Delete),
+            new ApiAnswer(StatusCodes.Status204NoContent, null, "Committed.")
+        );
+    }
+
+    private static void MapFigures(IEndpointRouteBuilder routes)
+    {
+        var describe = new GroupNeeds(AclOperation.Describe);
+        routes.MapQuery(
+            "/v1/groups",
+            GroupFiguresResource.ListAsync,
+            "Figures",
+            "List groups with their lag",
+            [new ApiParameter("topic", "query", "Only groups with committed offsets in this topic."), .. ListQuery.Parameters]
+        );
+        routes.MapQuery(
+            "/v1/groups/{group}",
+            context => context.Create<GroupFiguresResource>().GetAsync(context),
+            "Figures",
+            "Get a group's state and lag",
+            describe
+        );
+        routes.MapQuery(
+            "/v1/groups/{group}/members",
+            context => context.Create<GroupFiguresResource>().ListMembersAsync(context),
+            "Figures",
+            "List a group's members",
+            [describe, .. ListQuery.Parameters]
+        );
+        routes.MapQuery(
+            "/v1/groups/{group}/lags",
+            context => context.Create<GroupFiguresResource>().ListLagsAsync(context),
+            "Figures",
+            "List a group's lag by partition",
+            [describe, .. ListQuery.Parameters]
+        );
+        routes.MapQuery(
+            "/v1/groups/{group}/reset-plan",
+            context => context.Create<ResetPlanResource>().GetAsync(context),
+            "Figures",
+            "Preview an offset reset",
+            describe,
+            new ApiParameter("to", "query", "earliest, latest or milliseconds since 1970. Required."),
+            new ApiParameter("topic", "query", "Default: the topics in which the group has committed offsets.")
+        );
+    }
+}

@@ -1,0 +1,74 @@
+using System.Globalization;
+using StreamCoord.Api.Models;
+using StreamCoord.Gateway.Http.Records;
+using StreamCoord.Gateway.Http.Schemas;
+using StreamCoord.Groups;
+using StreamCoord.Partitions;
+using StreamCoord.Security;
+using StreamCoord.Topics;
+
+namespace StreamCoord.Gateway.Http.Groups;
+
+/// <summary><c>GET /v1/groups/{group}/reset-plan</c>: where a reset would move a group. Uses no cached offsets.</summary>
+internal sealed class ResetPlanResource(IGrainFactory grains, RangeReader reader)
+{
+    private const int PreviewBytes = 256;
+
+    public async Task<Page<PlannedOffset>> GetAsync(HttpContext context)
+    {
+        long timestampMs = RequestParameters.Query(context, "to") switch
+        {
+            "earliest" => OffsetTimestamps.Earliest,
+            "latest" => OffsetTimestamps.Latest,
+            var text when long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long number) => number,
+            _ => throw new RequestException(
+                GatewayErrors.InvalidRequest("The parameter 'to' must be earliest, latest or milliseconds since 1970.")
+            ),
+        };
+        FetchOffsetsReply reply = await grains
+            .GetGrain<IConsumerGroupGrain>(GroupKey.Of(RequestParameters.Group(context)))
+            .FetchOffsets(null);
+        RequestException.ThrowIfFailed(reply.Error, reply.Message);
+        Dictionary<TopicPartition, long?> committed = reply.Offsets.ToDictionary(each => each.Partition, each => (long?)each.Offset.Value);
+        TopicDescription[] topics = await SelectTopics(context, committed.Keys)
+            .SelectAsync(name => TopicLookup.DescribeAsync(grains, name));
+        HashSet<string> readable =
+        [
+            .. topics.Select(topic => topic.Name).Where(name => !TopicName.IsInternal(name)).Where(context.TopicReading()),
+        ];
+        var decoder = new RecordDecoder(context);
+        CancellationToken stop = context.RequestAborted;
+        PlannedOffset[] plan = await topics
+            .SelectMany(topic => TopicLookup.Partitions(topic, null))
+            .SelectAsync(async partition =>
+            {
+                OffsetRange range = await reader.FindRangeAsync(partition, timestampMs, stop);
+                long offset = range.From.Value;
+                List<RecordPreview> next = readable.Contains(partition.Topic)
+                    ? await reader.PreviewAsync(range, 1, PreviewBytes, decoder, stop)
+                    : [];
+                return new PlannedOffset(
+                    partition.Topic,
+                    partition.Partition,
+                    committed.GetValueOrDefault(partition),
+                    offset,
+                    next.FirstOrDefault()
+                );
+            });
+        return new Page<PlannedOffset>(plan, plan.Length);
+    }
+
+    private static IEnumerable<string> SelectTopics(HttpContext context, IEnumerable<TopicPartition> committed)
+    {
+        if (RequestParameters.Query(context, "topic") is { } topic)
+        {
+            context.RequireTopic(AclOperation.Describe, RequestParameters.RequireValid(topic));
+            return [topic];
+        }
+        return committed
+            .Select(partition => partition.Topic)
+            .Distinct()
+            .Where(name => context.AllowsTopic(AclOperation.Describe, name))
+            .Order(StringComparer.Ordinal);
+    }
+}

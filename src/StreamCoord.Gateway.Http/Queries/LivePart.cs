@@ -1,4 +1,0 @@
-namespace StreamCoord.Gateway.Http.Queries;
-
-/// <summary>Marks a GET route whose JSON response is small and cheap enough to be repeated by <see cref="LiveResource"/>.</summary>
-internal sealed record LivePart;

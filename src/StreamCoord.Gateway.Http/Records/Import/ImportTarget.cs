@@ -1,0 +1,37 @@
+using StreamCoord.Gateway.Http.Schemas;
+using StreamCoord.Records;
+using StreamCoord.Topics;
+
+namespace StreamCoord.Gateway.Http.Records;
+
+/// <summary>The topic settings that an import needs.</summary>
+/// <param name="Topic">The topic's name.</param>
+/// <param name="PartitionCount">How many partitions it has.</param>
+/// <param name="BatchBytesMax">The topic's <c>max.message.bytes</c>.</param>
+/// <param name="LineBytesMax">The maximum line length, checked before parsing.</param>
+/// <param name="IsCompacted">Whether every record needs a key.</param>
+internal sealed record ImportTarget(string Topic, int PartitionCount, int BatchBytesMax, long LineBytesMax, bool IsCompacted)
+{
+    private const int BatchBytesWanted = 512 * 1024;
+
+    /// <summary>The target batch size: large enough to write efficiently, small enough that pipelining starts early.</summary>
+    public int BatchBytesTarget => Math.Min(BatchBytesWanted, BatchBytesMax);
+
+    public RecordEncoders Encoders { get; init; }
+
+    public static ImportTarget Of(TopicDescription topic, HttpGatewayOptions options)
+    {
+        int batchBytesMax = (int)TopicConfigs.Number(topic.Configs, TopicConfigs.MaxMessageBytes);
+        bool isCompacted = TopicConfigs.Value(topic.Configs, TopicConfigs.CleanupPolicy).Contains("compact", StringComparison.Ordinal);
+        return new ImportTarget(
+            topic.Name,
+            topic.Partitions.Count,
+            batchBytesMax,
+            Math.Min(batchBytesMax, options.RequestBodyBytesMax),
+            isCompacted
+        );
+    }
+
+    /// <summary>True when a record of this size fits a batch of its own.</summary>
+    public bool Fits(long recordBytes) => BatchLayout.HeaderSizeBytes + recordBytes <= BatchBytesMax;
+}

@@ -1,0 +1,59 @@
+using StreamCoord.Records;
+
+namespace StreamCoord.Gateway.Http.Records;
+
+/// <summary>
+/// Imports lines of JSON record objects, in the format that reads return. The partition is the explicit one, else chosen by key, else any.
+/// Empty lines are skipped. Used by one import.
+/// </summary>
+internal sealed class JsonLine(ImportTarget target, ImportBatches batches, ImportProgress progress) : IImportLine, IDisposable
+{
+    private readonly ImportRecord _record = new();
+
+    public async ValueTask TakeAsync(ReadOnlyMemory<byte> line, long timestampMs)
+    {
+        if (line.Span.Trim(" \t\r"u8).IsEmpty)
+        {
+            return;
+        }
+        _record.Read(line.Span);
+        _record.Encode(target.Encoders);
+        long recordBytes = _record.SizeBytesMax;
+        if (!target.Fits(recordBytes))
+        {
+            throw new LineException(ImportErrors.TooLong(line.Length, target));
+        }
+        if (target.IsCompacted && _record.Key.IsNull)
+        {
+            throw new LineException(ImportErrors.NoKey(target));
+        }
+        int? partition = PartitionOfRecord();
+        if (!progress.IsMissing(partition))
+        {
+            return;
+        }
+        RecordBatchBuilder builder = partition is { } number
+            ? await batches.ForPartitionAsync(number, recordBytes)
+            : await batches.ForAnyAsync(recordBytes);
+        _record.AppendTo(builder, timestampMs);
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => _record.Dispose();
+
+    private int? PartitionOfRecord()
+    {
+        if (_record.Partition is { } partition)
+        {
+            return partition < target.PartitionCount
+                ? partition
+                : throw new LineException(
+                    GatewayErrors.InvalidRequest(
+                        $"The record names partition {partition}, but the topic has partitions 0 to {target.PartitionCount - 1}."
+                    )
+                );
+        }
+        NullableBytes key = _record.Key;
+        return key.IsNull ? null : Partitioner.ForKey(key.Span, target.PartitionCount);
+    }
+}

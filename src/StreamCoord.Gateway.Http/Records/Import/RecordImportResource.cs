@@ -1,0 +1,166 @@
+using System.IO.Pipelines;
+using System.Text;
+using System.Text.Json;
+using Microsoft.Extensions.Options;
+using StreamCoord.Gateway.Http.Schemas;
+using StreamCoord.Memory;
+using StreamCoord.Topics;
+
+namespace StreamCoord.Gateway.Http.Records;
+
+/// <summary>
+/// PUT or POST /v1/topics/{topic}/records:import: one record per line. A 200 response means that all are durable. After a partial failure,
+/// the error reports the imported count and how to resume. Thread-safe.
+/// </summary>
+internal sealed class RecordImportResource(
+    IGrainFactory grains,
+    RequestMemory requests,
+    TimeProvider time,
+    IOptions<HttpGatewayOptions> options
+)
+{
+    private const string Resume = "resume";
+
+    private uint _importCount;
+
+    public async Task PutAsync(HttpContext context)
+    {
+        string topic = RequestParameters.WritableTopic(context);
+        ImportFormat format = ImportFormat.Of(context.Request.ContentType);
+        PipeReader text = await ImportText.OpenAsync(context.Request.BodyReader, format, context.RequestAborted);
+        try
+        {
+            await ImportAsync(context, topic, text, format);
+        }
+        finally
+        {
+            if (!ReferenceEquals(text, context.Request.BodyReader))
+            {
+                await text.CompleteAsync();
+            }
+        }
+    }
+
+    private async Task ImportAsync(HttpContext context, string topic, PipeReader text, ImportFormat format)
+    {
+        TopicDescription description = await TopicLookup.DescribeOrCreateAsync(grains, context, topic);
+        RecordEncoders encoders = await new SchemaResolver(context, topic).ResolveAsync(
+            SchemaChoice.OfQuery(context, "key"),
+            SchemaChoice.OfQuery(context, "value")
+        );
+        if (format.Kind == ImportKind.Csv && encoders != default)
+        {
+            RequestException.Throw(GatewayErrors.InvalidRequest("CSV cannot be imported with a schema. Send one JSON value per line."));
+        }
+        ImportTarget target = ImportTarget.Of(context.Complete(description), options.Value) with { Encoders = encoders };
+        ImportProgress progress = ProgressOf(context, target);
+        PartitionImport[] lanes =
+        [
+            .. Enumerable
+                .Range(0, target.PartitionCount)
+                .Select(p => new PartitionImport(p, TopicLookup.Leader(grains, topic, p), progress)),
+        ];
+
+        // Rotate the first partition, so that small imports are also spread across partitions.
+        int firstLane = (int)((Interlocked.Increment(ref _importCount) - 1) % (uint)target.PartitionCount);
+        using var batches = new ImportBatches(target, lanes, firstLane, progress);
+        IImportLine lines = format.Kind switch
+        {
+            ImportKind.Json => new JsonLine(target, batches, progress),
+            ImportKind.Csv => new CsvLine(target, batches, progress, RequestParameters.Query(context, "key")),
+            _ => new TextLine(target, batches, progress, format.IsDeclaredUtf8),
+        };
+        using var owned = lines as IDisposable;
+        using var memory = new ImportMemory(requests, target, time);
+        using var reader = new ImportReader(target, lines, progress, format.Kind == ImportKind.Bytes, batches, memory, time);
+        try
+        {
+            await reader.ReadAsync(text, context.RequestAborted);
+            await batches.FinishAsync();
+        }
+        catch (Exception exception) when (ErrorOf(exception, progress) is { } error)
+        {
+            await EndAsync(batches, sendsRest: exception is LineException && progress.HasSent);
+            long imported = CountOf(lanes);
+            await RefuseAsync(
+                context,
+                ImportErrors.After(
+                    error,
+                    imported,
+                    imported == 0 ? RequestParameters.Query(context, Resume) : progress.Describe(batches.Unsent)
+                )
+            );
+            return;
+        }
+        await JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer => WriteResult(writer, lanes));
+    }
+
+    /// <summary>
+    /// Sends the error, then drains the body, because many clients read the response only after sending everything. A chunked body may be
+    /// endless, so it is left for the web server to close.
+    /// </summary>
+    private static async Task RefuseAsync(HttpContext context, GatewayError error)
+    {
+        await ErrorResponse.WriteAsync(context, error);
+        await context.Response.CompleteAsync();
+        if (context.Request.Headers.TransferEncoding.Count == 0)
+        {
+            await context
+                .Request.Body.CopyToAsync(Stream.Null, context.RequestAborted)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private static GatewayError? ErrorOf(Exception exception, ImportProgress progress) =>
+        exception switch
+        {
+            LineException ofLine => ImportErrors.AtLine(ofLine.Error, progress.Line),
+            DecoderFallbackException => GatewayErrors.InvalidRequest(
+                "The text is not valid in the encoding declared by its content type or byte order mark."
+            ),
+            _ => FailureTranslation.Expected(exception),
+        };
+
+    /// <summary>
+    /// Waits for the appends in flight. If a bad line stopped a partly written import, first sends all earlier lines, so that the import
+    /// can resume at that line.
+    /// </summary>
+    private static async Task EndAsync(ImportBatches batches, bool sendsRest)
+    {
+        if (sendsRest)
+        {
+            await batches.FinishAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+        await batches.AbandonAsync();
+    }
+
+    private static ImportProgress ProgressOf(HttpContext context, ImportTarget target) =>
+        RequestParameters.Query(context, Resume) is not { } text
+            ? new ImportProgress(target.PartitionCount)
+            : ImportProgress.Parse(text, target.PartitionCount)
+                ?? throw new RequestException(
+                    GatewayErrors.InvalidRequest(
+                        $"The parameter resume is '{text}': expected a line number or the resume token of a failed import. "
+                            + $"A token is valid only while the partition count is unchanged (now {target.PartitionCount})."
+                    )
+                );
+
+    private static long CountOf(PartitionImport[] lanes) => lanes.Sum(lane => lane.RecordCount);
+
+    private static void WriteResult(Utf8JsonWriter writer, PartitionImport[] lanes)
+    {
+        writer.WriteStartObject();
+        writer.WriteNumber("records", CountOf(lanes));
+        writer.WriteStartArray("partitions");
+        foreach (PartitionImport lane in lanes.Where(lane => lane.RecordCount > 0))
+        {
+            writer.WriteStartObject();
+            writer.WriteNumber("partition", lane.Partition);
+            writer.WriteNumber("first_offset", lane.FirstOffset.Value);
+            writer.WriteNumber("last_offset", lane.LastOffset.Value);
+            writer.WriteEndObject();
+        }
+        writer.WriteEndArray();
+        writer.WriteEndObject();
+    }
+}

@@ -1,0 +1,151 @@
+using Microsoft.Extensions.Logging;
+using StreamCoord.Partitions;
+using StreamCoord.Records;
+
+namespace StreamCoord.Gateway.Http.Records;
+
+/// <summary>
+/// Batches concurrent produces to one partition: records that arrive while an append is in flight form the next batch. Thread-safe;
+/// preserves each caller's order. Retires when idle and then accepts no more records. An outcome's error shows whether the record is
+/// durable, was not written, or (after a timeout or an internal error) may have been written.
+/// </summary>
+internal sealed partial class PartitionAppender(
+    TopicPartition partition,
+    IPartitionGrain leader,
+    Action<PartitionAppender> retired,
+    ILogger logger
+)
+{
+    private const int BatchBytesWanted = 512 * 1024;
+
+    // Guards the three fields below.
+    private readonly Lock _gate = new();
+
+    // The records not yet in a batch, in arrival order.
+    private readonly Queue<PendingRecord> _waiting = [];
+
+    // Set when the first record starts the single append loop. Never reset.
+    private bool _isRunning;
+
+    // Set when the loop finds _waiting empty. The queue then stays empty.
+    private bool _isRetired;
+
+    /// <summary>Queues a record. Returns false if this appender has retired; the caller must use a new one.</summary>
+    public bool TryTake(PendingRecord record)
+    {
+        lock (_gate)
+        {
+            if (_isRetired)
+            {
+                return false;
+            }
+            _waiting.Enqueue(record);
+            if (_isRunning)
+            {
+                return true;
+            }
+            _isRunning = true;
+        }
+        _ = RunAsync();
+        return true;
+    }
+
+    private async Task RunAsync()
+    {
+        // Let the caller queue its next record, which can then join the same batch.
+        await Task.Yield();
+        using var builder = new RecordBatchBuilder();
+        for (List<PendingRecord> batch = TakeBatch(); batch.Count > 0; batch = TakeBatch())
+        {
+            await AppendAsync(builder, batch);
+        }
+        retired(this);
+    }
+
+    private List<PendingRecord> TakeBatch()
+    {
+        var batch = new List<PendingRecord>();
+        long sizeBytes = BatchLayout.HeaderSizeBytes;
+        lock (_gate)
+        {
+            while (_waiting.TryPeek(out PendingRecord? record))
+            {
+                sizeBytes += record.Record.SizeBytesMax;
+                if (batch.Count > 0 && sizeBytes > Math.Min(BatchBytesWanted, record.BatchBytesMax))
+                {
+                    break;
+                }
+                batch.Add(_waiting.Dequeue());
+            }
+            _isRetired = batch.Count == 0;
+        }
+        return batch;
+    }
+
+    private async Task AppendAsync(RecordBatchBuilder builder, List<PendingRecord> batch)
+    {
+        GatewayError? error = await TryAppendAsync(builder, batch);
+        if (error is null)
+        {
+            return;
+        }
+        if (batch.Count > 1 && error.Status < StatusCodes.Status500InternalServerError)
+        {
+            // The batch was rejected, so nothing was written. Retry one by one, so that a single bad record does not fail the others.
+            foreach (PendingRecord record in batch)
+            {
+                await AppendAsync(builder, [record]);
+            }
+            return;
+        }
+        foreach (PendingRecord record in batch)
+        {
+            record.Complete(ProduceOutcome.Failed(error));
+        }
+    }
+
+    /// <summary>Appends a batch. On success, completes its records and returns null.</summary>
+    private async Task<GatewayError?> TryAppendAsync(RecordBatchBuilder builder, List<PendingRecord> batch)
+    {
+        AppendReply reply;
+        try
+        {
+            RecordData data = Build(builder, batch);
+            reply = await leader.Append(new AppendRequest(data, RequiredAcks.All));
+            data.Dispose();
+        }
+        catch (Exception exception)
+        {
+            builder.Reset();
+            if (FailureTranslation.Expected(exception) is { } expected)
+            {
+                return expected;
+            }
+            LogBug(logger, exception, partition);
+            return GatewayErrors.Internal();
+        }
+        if (reply.Error != ErrorCode.None)
+        {
+            return GatewayErrors.Of(reply.Error, reply.Message);
+        }
+        for (int i = 0; i < batch.Count; i++)
+        {
+            long timestampMs = reply.LogAppendTimeMs >= 0 ? reply.LogAppendTimeMs : batch[i].Record.TimestampMs;
+            batch[i].Complete(new ProduceOutcome(null, batch[i].Record, partition.Partition, reply.BaseOffset + i, timestampMs));
+        }
+        return null;
+    }
+
+    private static RecordData Build(RecordBatchBuilder builder, List<PendingRecord> batch)
+    {
+        foreach (PendingRecord pending in batch)
+        {
+            ProduceRecord record = pending.Record;
+            builder.Append(record.TimestampMs, record.Key, record.Value, record.Headers);
+        }
+        return builder.Build();
+    }
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "An append to partition {Partition} failed.")]
+    private static partial void LogBug(ILogger logger, Exception exception, TopicPartition partition);
+}

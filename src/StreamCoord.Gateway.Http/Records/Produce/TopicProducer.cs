@@ -1,0 +1,74 @@
+using System.Globalization;
+using System.Text.Json;
+using StreamCoord.Gateway.Http.Schemas;
+using StreamCoord.Records;
+using StreamCoord.Topics;
+
+namespace StreamCoord.Gateway.Http.Records;
+
+/// <summary>Produces the records of one request to one topic. Used by one request.</summary>
+internal sealed class TopicProducer(TopicDescription topic, PartitionAppenders appenders, TimeProvider time, SchemaResolver schemas)
+{
+    private readonly int _batchBytesMax = (int)TopicConfigs.Number(topic.Configs, TopicConfigs.MaxMessageBytes);
+
+    /// <summary>Queues a v3 record, and returns the task of its outcome. Await each call before the next, to keep the order.</summary>
+    public async ValueTask<Task<ProduceOutcome>> EnqueueAsync(JsonElement json)
+    {
+        try
+        {
+            RecordEncoders encoders = await schemas.ResolveAsync(SchemaChoice.OfV3(json, "key"), SchemaChoice.OfV3(json, "value"));
+            return ProduceAsync(ProduceRecordParser.Parse(json, time.GetUtcNow().ToUnixTimeMilliseconds(), encoders));
+        }
+        catch (RequestException exception)
+        {
+            return Task.FromResult(ProduceOutcome.Failed(exception.Error));
+        }
+        catch (InvalidOperationException)
+        {
+            return Task.FromResult(
+                ProduceOutcome.Failed(GatewayErrors.InvalidRequest("Bad Request: The record holds text that is not valid UTF-8 or UTF-16."))
+            );
+        }
+    }
+
+    /// <summary>Produces a parsed record, with the same guarantees.</summary>
+    public Task<ProduceOutcome> ProduceAsync(ProduceRecord record)
+    {
+        try
+        {
+            RequireFit(record);
+            return appenders.AppendAsync(new TopicPartition(topic.Name, PartitionOf(record)), new PendingRecord(record, _batchBytesMax));
+        }
+        catch (RequestException exception)
+        {
+            return Task.FromResult(ProduceOutcome.Failed(exception.Error));
+        }
+    }
+
+    private void RequireFit(ProduceRecord record)
+    {
+        long sizeBytes = BatchLayout.HeaderSizeBytes + record.SizeBytesMax;
+        if (sizeBytes > _batchBytesMax)
+        {
+            RequestException.Throw(
+                GatewayErrors.TooLarge(
+                    string.Create(
+                        CultureInfo.InvariantCulture,
+                        $"The record needs up to {sizeBytes} bytes, but the topic's max.message.bytes allows {_batchBytesMax}. "
+                            + $"Send a smaller record or raise the limit."
+                    )
+                )
+            );
+        }
+    }
+
+    private int PartitionOf(ProduceRecord record)
+    {
+        if (record.Partition is { } asked)
+        {
+            TopicLookup.RequirePartition(topic, asked);
+            return asked;
+        }
+        return record.Key is { } key ? Partitioner.ForKey(key, topic.Partitions.Count) : appenders.NextPartition(topic.Partitions.Count);
+    }
+}

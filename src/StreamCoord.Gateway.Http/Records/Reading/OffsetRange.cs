@@ -1,0 +1,21 @@
+using StreamCoord.Partitions;
+
+namespace StreamCoord.Gateway.Http.Records;
+
+/// <summary>The offsets of a partition that are left to read. <see cref="RangeReader"/> advances it. Not thread-safe.</summary>
+internal sealed class OffsetRange(TopicPartition partition, Offset from, Offset to)
+{
+    public TopicPartition Partition => partition;
+
+    public Offset From { get; set; } = from;
+
+    /// <summary>The offset after the last one.</summary>
+    public Offset To => to;
+
+    public long Count => Math.Max(0, To - From);
+
+    public IsolationLevel Isolation { get; init; }
+
+    /// <summary>Why the offsets could not be determined, or null.</summary>
+    public GatewayError? Failure { get; init; }
+}

@@ -1,0 +1,45 @@
+using System.Globalization;
+using StreamCoord.Partitions;
+using StreamCoord.Topics;
+
+namespace StreamCoord.Gateway.Http.Records;
+
+/// <summary>DELETE /v1/topics/{topic}/partitions/{partition}/records?before=: deletes a partition's oldest records. Thread-safe.</summary>
+internal sealed class RecordDeletionResource(IGrainFactory grains)
+{
+    public async Task DeleteAsync(HttpContext context)
+    {
+        string name = RequestParameters.WritableTopic(context);
+        int partition = RequestParameters.Partition(context);
+        if (!long.TryParse(RequestParameters.Query(context, "before"), NumberStyles.None, CultureInfo.InvariantCulture, out long before))
+        {
+            RequestException.Throw(GatewayErrors.InvalidRequest("The parameter before is required: the first offset to keep."));
+        }
+        TopicDescription topic = await TopicLookup.DescribeAsync(grains, name);
+        TopicLookup.RequirePartition(topic, partition);
+        if (
+            !TopicConfigDefinition
+                .SplitWords(TopicConfigs.Value(context.Complete(topic).Configs, TopicConfigs.CleanupPolicy))
+                .Contains("delete")
+        )
+        {
+            RequestException.Throw(
+                GatewayErrors.Of(
+                    ErrorCode.PolicyViolation,
+                    $"Cannot delete records from '{name}' because its cleanup.policy is compact. "
+                        + $"Write tombstones, or add 'delete' to the policy."
+                )
+            );
+        }
+        DeleteRecordsReply reply = await TopicLookup.Leader(grains, name, partition).DeleteRecords(new Offset(before));
+        RequestException.ThrowIfFailed(reply.Error, reply.Message);
+        await JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer =>
+        {
+            writer.WriteStartObject();
+            writer.WriteString("topic", name);
+            writer.WriteNumber("partition", partition);
+            writer.WriteNumber("log_start_offset", reply.LogStartOffset.Value);
+            writer.WriteEndObject();
+        });
+    }
+}

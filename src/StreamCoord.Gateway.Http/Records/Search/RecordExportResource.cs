@@ -1,0 +1,66 @@
+using System.Text.Json;
+using StreamCoord.Gateway.Http.Schemas;
+using StreamCoord.Partitions;
+
+namespace StreamCoord.Gateway.Http.Records;
+
+/// <summary><c>GET /v1/records:export</c>. A failure aborts the response, so that a partial file is not taken for a whole one.</summary>
+internal sealed class RecordExportResource(RecordScans scans, StreamSlots slots, TimeProvider time)
+{
+    public async Task GetAsync(HttpContext context)
+    {
+        string format = RequestParameters.Choice(context, "format", "ndjson", "csv");
+        var decoder = RecordDecoder.IfRequested(context);
+        using IDisposable slot = slots.Take();
+        RecordScan scan = await scans.BeginAsync(context, IsolationLevel.ReadUncommitted);
+        string name = context.Request.Query["topic"] is [{ } topic] ? topic : "records";
+        string contentType = format == "csv" ? "text/csv; charset=utf-8" : "application/x-ndjson";
+        using var download = new Download(context, contentType, $"{name}.{format}", slots.Memory, time);
+        await (format == "csv" ? WriteCsvAsync(scan, download) : WriteJsonAsync(scan, download, decoder));
+        await download.SendAsync();
+    }
+
+    private static async Task WriteCsvAsync(RecordScan scan, Download download)
+    {
+        var csv = new CsvExport(download.Buffer, download.SendIfLargeAsync);
+        download.Buffer.Write(CsvExport.Heading);
+        while (!scan.IsComplete)
+        {
+            await scan.StepAsync(async record =>
+            {
+                await csv.WriteAsync(scan.Partition, record);
+                return true;
+            });
+        }
+    }
+
+    private static async Task WriteJsonAsync(RecordScan scan, Download download, RecordDecoder? decoder)
+    {
+        await using var writer = new Utf8JsonWriter(download.Buffer, JsonReply.WriterOptions);
+        Func<ValueTask> sendAsync = () =>
+        {
+            writer.Flush();
+            return download.SendIfLargeAsync();
+        };
+        while (!scan.IsComplete)
+        {
+            await scan.StepAsync(async record =>
+            {
+                string topic = scan.Partition.Topic;
+                await (decoder?.PrepareAsync(topic, record) ?? Task.CompletedTask);
+                await RecordJson.WriteAsync(
+                    writer,
+                    scan.Partition.Partition,
+                    record,
+                    sendAsync,
+                    topic,
+                    decoder is null ? null : new(decoder, topic)
+                );
+                await sendAsync();
+                writer.Reset();
+                download.Buffer.Write("\n"u8);
+                return true;
+            });
+        }
+    }
+}

@@ -1,0 +1,92 @@
+using Microsoft.Extensions.Hosting;
+using StreamCoord.Partitions;
+using StreamCoord.Security;
+using StreamCoord.Topics;
+
+namespace StreamCoord.Gateway.Http.Records;
+
+/// <summary>Turns the parameters of a search, export or copy into a <see cref="RecordScan"/>.</summary>
+internal sealed class RecordScans(
+    IGrainFactory grains,
+    HeardTopics heard,
+    TopicAccess access,
+    RangeReader reader,
+    ScanLimit limit,
+    IHostApplicationLifetime lifetime
+)
+{
+    public static ApiParameter[] Parameters { get; } =
+    [
+        new("topic", "query", "Can be repeated. Default: every topic that the caller may read, except internal ones."),
+        new("partition", "query", "Only this partition."),
+        new("text", "query", "Text in the key, the value or a header value, ignoring case."),
+        new("key", "query", "The exact key."),
+        new("header", "query", "A header's name, or name=value."),
+        new("json", "query", "A path in the value with an optional comparison, such as $.customer.id == 7."),
+        new("from", "query", "The earliest timestamp, in milliseconds since 1970."),
+        new("to", "query", "Only records before this timestamp."),
+        new("from_offset", "query", "The first offset in each partition."),
+        new("to_offset", "query", "Only records before this offset."),
+    ];
+
+    public async Task<RecordScan> BeginAsync(HttpContext context, IsolationLevel isolation, ScanCursor? cursor = null)
+    {
+        var filter = new RecordFilter(context);
+        var from = new Offset(RequestParameters.OptionalNumber(context, "from_offset") ?? 0);
+        var to = new Offset(RequestParameters.OptionalNumber(context, "to_offset") ?? long.MaxValue);
+        IEnumerable<TopicPartition> partitions = (await SelectAsync(context)).Where(partition => cursor?.HasPassed(partition) != true);
+        OffsetRange[] ranges = await partitions.SelectAsync(FindRangeAsync);
+        return new RecordScan(
+            context,
+            [.. ranges.Where(range => range.Count > 0 || range.Failure is not null)],
+            filter,
+            reader,
+            limit,
+            lifetime.ApplicationStopping
+        );
+
+        async Task<OffsetRange> FindRangeAsync(TopicPartition partition)
+        {
+            Offset first = partition == cursor?.Partition ? Offset.Max(from, cursor.Offset) : from;
+            try
+            {
+                OffsetRange found = await reader.FindRangeAsync(partition, filter.FromMs, context.RequestAborted);
+                return new OffsetRange(partition, Offset.Max(found.From, first), Offset.Min(found.To, to)) { Isolation = isolation };
+            }
+            catch (RequestException failure)
+            {
+                return new OffsetRange(partition, first, first)
+                {
+                    Failure = failure.Error with { Detail = $"{partition} could not be read: {failure.Message}" },
+                };
+            }
+        }
+    }
+
+    private async Task<IEnumerable<TopicPartition>> SelectAsync(HttpContext context)
+    {
+        string[] named = [.. context.Request.Query["topic"].Select(name => RequestParameters.RequireValid(name!)).Distinct()];
+        foreach (string name in named)
+        {
+            context.RequireTopic(AclOperation.Read, name);
+            access.RequireReadable(name);
+        }
+        IEnumerable<string> names =
+            named.Length > 0
+                ? named
+                : (await heard.ListAsync(grains.GetGrain<ITopicCatalogueGrain>(0).List))
+                    .Where(name => !TopicName.IsInternal(name))
+                    .Where(context.TopicReading());
+        TopicReply[] replies = await names
+            .Order(StringComparer.Ordinal)
+            .SelectAsync(name => heard.FindAsync(name, grains.GetGrain<ITopicGrain>(name).Describe));
+        TopicDescription[] topics =
+        [
+            .. replies.Where(reply => named.Length > 0 || reply.Error != ErrorCode.UnknownTopicOrPartition).Select(TopicLookup.Unwrap),
+        ];
+        int? only = RequestParameters.OptionalPartition(context);
+        return topics
+            .Where(topic => named.Length == 1 || (only ?? 0) < topic.Partitions.Count)
+            .SelectMany(topic => TopicLookup.Partitions(topic, only));
+    }
+}

@@ -1,0 +1,161 @@
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
+using StreamCoord.Security;
+
+namespace StreamCoord.Gateway.Http.Security;
+
+/// <summary>The routes of ACLs, users, signing in and quotas.</summary>
+internal static class SecurityRoutes
+{
+    private const string Json = "application/json";
+    private const string Cluster = "/v3/clusters/{cluster}";
+
+    private static readonly ApiAnswer Ok = new(StatusCodes.Status200OK, Json, "The resource.");
+
+    public static void AddSecurityRoutes(this IServiceCollection services)
+    {
+        services.AddSingleton<LoginResource>();
+        services.AddSingleton<QuotaResource>();
+        services.AddSingleton<AclResource>();
+        services.AddSingleton<UserResource>();
+    }
+
+    public static void MapSecurityRoutes(this IEndpointRouteBuilder routes)
+    {
+        MapAcls(routes);
+        MapUsers(routes);
+        MapLogin(routes);
+        MapQuotas(routes);
+    }
+
+    private static void MapAcls(IEndpointRouteBuilder routes)
+    {
+        AclResource acls = routes.ServiceProvider.GetRequiredService<AclResource>();
+        ApiParameter[] filter =
+        [
+            new("resource_type", "query", "TOPIC, GROUP, CLUSTER, TRANSACTIONAL_ID, DELEGATION_TOKEN, USER or ANY. Required for DELETE."),
+            new("resource_name", "query", "Default: any."),
+            new("pattern_type", "query", "LITERAL, PREFIXED, MATCH (all patterns matching the name) or ANY. Required for DELETE."),
+            new("principal", "query", "User:name. Default: any."),
+            new("host", "query", "Client address. Default: any."),
+            new(
+                "operation",
+                "query",
+                "READ, WRITE, CREATE, DELETE, ALTER, DESCRIBE, CLUSTER_ACTION, DESCRIBE_CONFIGS, ALTER_CONFIGS, IDEMPOTENT_WRITE, "
+                    + "ALL or ANY. Required for DELETE."
+            ),
+            new("permission", "query", "ALLOW, DENY or ANY. Required for DELETE."),
+        ];
+        const string Members = "resource_type, resource_name, pattern_type, principal, host, operation, permission";
+        var created = new ApiAnswer(StatusCodes.Status201Created, null, "Committed and in effect.");
+        routes.Map(
+            "GET",
+            Cluster + "/acls",
+            acls.ListAsync,
+            "ACLs",
+            "List ACLs",
+            [new LivePart(), new ClusterNeeds(AclOperation.Describe), .. filter, Ok]
+        );
+        routes.Map(
+            "POST",
+            Cluster + "/acls",
+            acls.CreateAsync,
+            "ACLs",
+            "Create an ACL",
+            new ClusterNeeds(AclOperation.Alter),
+            new ApiBody([Json], $"{Members}."),
+            created
+        );
+        routes.Map(
+            "POST",
+            Cluster + "/acls:batch",
+            acls.CreateBatchAsync,
+            "ACLs",
+            "Create several ACLs",
+            new ClusterNeeds(AclOperation.Alter),
+            new ApiBody([Json], $"data [{{{Members}}}]."),
+            created
+        );
+        routes.Map(
+            "DELETE",
+            Cluster + "/acls",
+            acls.DeleteAsync,
+            "ACLs",
+            "Delete matching ACLs",
+            [new ClusterNeeds(AclOperation.Alter), .. filter, new ApiAnswer(StatusCodes.Status200OK, Json, "data: the deleted ACLs.")]
+        );
+    }
+
+    private static void MapUsers(IEndpointRouteBuilder routes)
+    {
+        UserResource users = routes.ServiceProvider.GetRequiredService<UserResource>();
+        var done = new ApiAnswer(StatusCodes.Status204NoContent, null, "Committed.");
+        routes.Map(
+            "GET",
+            "/v1/users",
+            users.ListAsync,
+            "Users",
+            "List stored users",
+            new LivePart(),
+            new ClusterNeeds(AclOperation.Describe),
+            new ApiAnswer(StatusCodes.Status200OK, Json, "users: [{name, mechanisms}].")
+        );
+        routes.Map(
+            "PUT",
+            "/v1/users/{user}",
+            users.PutAsync,
+            "Users",
+            "Create a user, or change a password",
+            new ClusterNeeds(AclOperation.Alter),
+            new ApiBody([Json], "password."),
+            done
+        );
+        routes.Map("DELETE", "/v1/users/{user}", users.DeleteAsync, "Users", "Delete a user", new ClusterNeeds(AclOperation.Alter), done);
+    }
+
+    private static void MapLogin(IEndpointRouteBuilder routes)
+    {
+        LoginResource logins = routes.ServiceProvider.GetRequiredService<LoginResource>();
+        routes.Map(
+            "POST",
+            "/v1/login",
+            logins.PostAsync,
+            "Users",
+            "Sign in",
+            new ChangesNothing(),
+            new CallerNeeded(),
+            new ApiBody([Json], "user, password."),
+            new ApiAnswer(StatusCodes.Status204NoContent, null, "Sets a cookie that every silo accepts for 12 hours.")
+        );
+        routes.MapQuery(
+            "/v1/me",
+            logins.GetAsync,
+            "Users",
+            "Describe the caller and its rights on the cluster",
+            new ApiParameter("topic", "query", "List the rights on this topic instead."),
+            new ApiParameter("group", "query", "List the rights on this group instead.")
+        );
+    }
+
+    private static void MapQuotas(IEndpointRouteBuilder routes)
+    {
+        QuotaResource quotas = routes.ServiceProvider.GetRequiredService<QuotaResource>();
+        routes.MapQuery(
+            "/v1/quotas",
+            quotas.ListAsync,
+            "Users",
+            "List quotas",
+            [new ClusterNeeds(AclOperation.DescribeConfigs), .. ListQuery.Parameters]
+        );
+        routes.Map(
+            "PATCH",
+            "/v1/quotas",
+            quotas.PatchAsync,
+            "Users",
+            "Set or remove quotas",
+            new ClusterNeeds(AclOperation.AlterConfigs),
+            new ApiBody([Json], "user, client_id or ip (empty for the default); limits {name: value, or null to remove}."),
+            new ApiAnswer(StatusCodes.Status204NoContent, null, "Committed.")
+        );
+    }
+}

@@ -1,0 +1,284 @@
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
+using StreamCoord.Security;
+
+namespace StreamCoord.Gateway.Http.Topics;
+
+/// <summary>The routes of topics, their configurations, partitions and replicas.</summary>
+internal static class TopicRoutes
+{
+    private const string Json = "application/json";
+    private const string Cluster = "/v3/clusters/{cluster}";
+    private const string Topics = "/v3/clusters/{cluster}/topics";
+    private const string Topic = "/v3/clusters/{cluster}/topics/{topic}";
+    private const string Partition = Cluster + "/topics/{topic}/partitions/{partition}";
+
+    private static readonly ApiAnswer Ok = new(StatusCodes.Status200OK, Json, "The resource.");
+    private static readonly ApiAnswer Committed = new(StatusCodes.Status204NoContent, null, "Committed.");
+
+    public static void AddTopicRoutes(this IServiceCollection services)
+    {
+        services.AddSingleton<TopicResource>();
+        services.AddSingleton<TopicConfigResource>();
+        services.AddSingleton<ReplicaResource>();
+        services.AddSingleton<ReassignmentResource>();
+        services.AddSingleton<UncleanElectionResource>();
+        services.AddSingleton<PartitionInspectionResource>();
+    }
+
+    public static void MapTopicRoutes(this IEndpointRouteBuilder routes)
+    {
+        MapTopics(routes);
+        MapConfigs(routes);
+        MapReplicas(routes);
+        MapMaintenance(routes);
+        MapFigures(routes);
+    }
+
+    private static void MapTopics(IEndpointRouteBuilder routes)
+    {
+        TopicResource topics = routes.ServiceProvider.GetRequiredService<TopicResource>();
+        var operations = new ApiParameter(
+            "include_authorized_operations",
+            "query",
+            "true: authorized_operations lists the caller's permissions."
+        );
+        routes.Map("GET", Topics, topics.ListAsync, "Topics", "List the topics", operations, Ok);
+        routes.Map(
+            "POST",
+            Topics,
+            topics.CreateAsync,
+            "Topics",
+            "Create or validate a topic",
+            new ApiBody([Json], "topic_name, partitions_count, replication_factor, configs [{name, value}], validate_only."),
+            new ApiAnswer(StatusCodes.Status201Created, Json, "The topic; 200 with validate_only.")
+        );
+        routes.Map("GET", Topic, topics.GetAsync, "Topics", "Describe a topic", new TopicNeeds(AclOperation.Describe), operations, Ok);
+        routes.Map(
+            "PATCH",
+            Topic,
+            topics.UpdateAsync,
+            "Topics",
+            "Add partitions",
+            new TopicNeeds(AclOperation.Alter),
+            new ApiBody([Json], "partitions_count."),
+            Ok
+        );
+        routes.Map(
+            "DELETE",
+            Topic,
+            topics.DeleteAsync,
+            "Topics",
+            "Delete a topic and its records",
+            new TopicNeeds(AclOperation.Delete),
+            Committed
+        );
+        routes.Map(
+            "GET",
+            Topic + "/partitions",
+            topics.ListPartitionsAsync,
+            "Topics",
+            "List a topic's partitions",
+            new TopicNeeds(AclOperation.Describe),
+            Ok
+        );
+        routes.Map(
+            "GET",
+            Topic + "/partitions/{partition}",
+            topics.GetPartitionAsync,
+            "Topics",
+            "Describe a partition",
+            new TopicNeeds(AclOperation.Describe),
+            Ok
+        );
+    }
+
+    private static void MapConfigs(IEndpointRouteBuilder routes)
+    {
+        TopicConfigResource configs = routes.ServiceProvider.GetRequiredService<TopicConfigResource>();
+        routes.Map(
+            "GET",
+            Topic + "/configs",
+            configs.ListAsync,
+            "Configs",
+            "List a topic's configs",
+            new LivePart(),
+            new TopicNeeds(AclOperation.DescribeConfigs),
+            Ok
+        );
+        routes.Map(
+            "POST",
+            Topic + "/configs:alter",
+            configs.AlterAsync,
+            "Configs",
+            "Change configs atomically",
+            new TopicNeeds(AclOperation.AlterConfigs),
+            new ApiBody([Json], "data [{name, value, operation SET or DELETE}], validate_only."),
+            Committed
+        );
+        routes.Map(
+            "GET",
+            Topic + "/configs/{config}",
+            configs.GetAsync,
+            "Configs",
+            "Describe a config",
+            new TopicNeeds(AclOperation.DescribeConfigs),
+            Ok
+        );
+        routes.Map(
+            "PUT",
+            Topic + "/configs/{config}",
+            configs.PutAsync,
+            "Configs",
+            "Set a config",
+            new TopicNeeds(AclOperation.AlterConfigs),
+            new ApiBody([Json], "value."),
+            Committed
+        );
+        routes.Map(
+            "DELETE",
+            Topic + "/configs/{config}",
+            configs.DeleteAsync,
+            "Configs",
+            "Reset a config",
+            new TopicNeeds(AclOperation.AlterConfigs),
+            Committed
+        );
+        routes.Map("GET", Cluster + "/topics/-/configs", configs.ListAllAsync, "Configs", "List all topics' configs", Ok);
+    }
+
+    private static void MapReplicas(IEndpointRouteBuilder routes)
+    {
+        ReplicaResource replicas = routes.ServiceProvider.GetRequiredService<ReplicaResource>();
+        ReassignmentResource reassignments = routes.ServiceProvider.GetRequiredService<ReassignmentResource>();
+        routes.Map(
+            "GET",
+            Partition + "/offset",
+            replicas.GetOffsetAsync,
+            "Topics",
+            "Get a partition's start and end offsets",
+            new TopicNeeds(AclOperation.Describe),
+            Ok
+        );
+        routes.Map(
+            "GET",
+            Partition + "/replicas",
+            replicas.ListAsync,
+            "Topics",
+            "List a partition's replicas",
+            new TopicNeeds(AclOperation.Describe),
+            Ok
+        );
+        routes.Map(
+            "GET",
+            Partition + "/replicas/{broker}",
+            replicas.GetAsync,
+            "Topics",
+            "Describe a replica",
+            new TopicNeeds(AclOperation.Describe),
+            Ok
+        );
+        routes.Map(
+            "GET",
+            Partition + "/reassignment",
+            reassignments.GetAsync,
+            "Topics",
+            "Describe a partition's reassignment; 404 if none",
+            new ClusterNeeds(AclOperation.Describe),
+            Ok
+        );
+        routes.Map(
+            "GET",
+            Cluster + "/topics/{topic}/partitions/-/reassignment",
+            reassignments.ListAsync,
+            "Topics",
+            "List a topic's reassignments",
+            new ClusterNeeds(AclOperation.Describe),
+            Ok
+        );
+        routes.Map(
+            "GET",
+            Cluster + "/topics/-/partitions/-/reassignment",
+            reassignments.ListAllAsync,
+            "Topics",
+            "List all reassignments",
+            new LivePart(),
+            new ClusterNeeds(AclOperation.Describe),
+            Ok
+        );
+    }
+
+    private static void MapMaintenance(IEndpointRouteBuilder routes)
+    {
+        routes.Map(
+            "POST",
+            "/v1/topics:replicate",
+            ReplicaIncreaseResource.PostAsync,
+            "Topics",
+            "Raise the replication factor of all topics; repeat to see progress",
+            new ClusterNeeds(AclOperation.Alter),
+            new ApiParameter("factor", "query", "The minimum number of replicas. Required."),
+            new ApiAnswer(StatusCodes.Status200OK, Json, "partitions_left.")
+        );
+        routes.Map(
+            "POST",
+            "/v1/topics/{topic}/partitions/{partition}/unclean-election",
+            routes.ServiceProvider.GetRequiredService<UncleanElectionResource>().PostAsync,
+            "Topics",
+            "Elect an out-of-sync leader when all in-sync replicas are lost",
+            new ClusterNeeds(AclOperation.Alter),
+            new ApiParameter("accept_loss", "query", "true to elect; otherwise only reports what would be lost."),
+            new ApiAnswer(StatusCodes.Status200OK, Json, "elected, broker_id, end_offset, message.")
+        );
+        PartitionInspectionResource inspection = routes.ServiceProvider.GetRequiredService<PartitionInspectionResource>();
+        routes.Map(
+            "GET",
+            "/v1/topics/{topic}/partitions/{partition}/offset",
+            inspection.FindOffsetAsync,
+            "Topics",
+            "Find the first offset at or after a time, else the end offset",
+            new TopicNeeds(AclOperation.Describe),
+            new ApiParameter("at", "query", "Milliseconds since 1970, 'earliest' or 'latest' (default)."),
+            new ApiAnswer(StatusCodes.Status200OK, Json, "topic, partition, offset.")
+        );
+        routes.Map(
+            "GET",
+            "/v1/topics/{topic}/partitions/{partition}/verification",
+            inspection.VerifyAsync,
+            "Topics",
+            "Verify a partition's entire log on its leader",
+            new TopicNeeds(AclOperation.Describe),
+            new ApiAnswer(
+                StatusCodes.Status200OK,
+                Json,
+                "batches, size_bytes, and damage: [{from_offset, to_offset, file, position_bytes, reason}], empty if intact."
+            )
+        );
+    }
+
+    private static void MapFigures(IEndpointRouteBuilder routes)
+    {
+        var describe = new TopicNeeds(AclOperation.Describe);
+        routes.MapQuery(
+            "/v1/topics",
+            TopicFiguresResource.ListAsync,
+            "Figures",
+            "List topics with size, rates and lag",
+            [new ApiParameter("internal", "query", "true includes the topics of the coordinators."), .. ListQuery.Parameters]
+        );
+        routes.MapQuery(
+            "/v1/topics/{topic}",
+            context => context.Create<TopicFiguresResource>().GetAsync(context),
+            "Figures",
+            "Get a topic's size, rates and lag",
+            describe
+        );
+        routes.MapQuery(
+            "/v1/topics/{topic}/partitions",
+            context => context.Create<TopicFiguresResource>().ListPartitionsAsync(context),
+            "Figures",
+            "List partitions with offsets and size",
+            [describe, .. ListQuery.Parameters]
+        );
+    }
+}

@@ -1,0 +1,87 @@
+using System.Buffers;
+using System.Globalization;
+using System.IO.Pipelines;
+using Microsoft.Extensions.Options;
+using StreamCoord.Gateway.Http.Schemas;
+using StreamCoord.Memory;
+using StreamCoord.Security;
+
+namespace StreamCoord.Gateway.Http.V2;
+
+/// <summary>GET /consumers/{group}/instances/{instance}/records of v2: the next records of a consumer. Thread-safe.</summary>
+internal sealed class V2RecordResource(
+    ConsumerInstances instances,
+    MemoryBudget budget,
+    RequestMemory memory,
+    TimeProvider time,
+    IOptions<HttpGatewayOptions> options
+)
+{
+    private const int TimeoutMsLimit = 30_000;
+    private const int PieceBytes = 64 * 1024;
+
+    public async Task GetAsync(HttpContext context)
+    {
+        ConsumerInstance instance = instances.Get(context);
+        string contentType = MediaTypes.RecordsTo(context.Request, instance.Config.Format);
+        int timeoutMs = RequestParameters.Number(context, "timeout", instance.Config.RequestTimeoutMs, 0, TimeoutMsLimit);
+        long bytesMax = BytesMaxOf(context);
+        RecordDecoder? decoder = instance.Config.Format.ToSchemaType() is null ? RecordDecoder.IfRequested(context) : new(context);
+        await instance.UseAsync(
+            async stop =>
+            {
+                using IDisposable share = budget.Take(bytesMax);
+                using var records = new ConsumedRecords(instance.Config.Format, bytesMax, memory, decoder);
+                try
+                {
+                    await instance.ReadAsync(
+                        records,
+                        TimeSpan.FromMilliseconds(timeoutMs),
+                        topic => context.RequireTopic(AclOperation.Read, topic),
+                        stop
+                    );
+                    await WriteAsync(context, records, contentType);
+                }
+                catch
+                {
+                    // The client did not receive these records, so their positions must not be committed.
+                    foreach ((FetchPlan plan, Offset next) in records.Moves)
+                    {
+                        instance.State.Retract(plan, next);
+                    }
+                    throw;
+                }
+                return 0;
+            },
+            context.RequestAborted
+        );
+    }
+
+    private long BytesMaxOf(HttpContext context)
+    {
+        long limit = options.Value.ConsumerResponseBytesMax;
+        if (RequestParameters.Query(context, "max_bytes") is not { } text)
+        {
+            return limit;
+        }
+        // Like the Confluent REST Proxy, use the server limit if the value is above it or not positive.
+        return long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long asked)
+            ? asked <= 0
+                ? limit
+                : Math.Min(asked, limit)
+            : throw new RequestException(GatewayErrors.InvalidRequest($"The parameter max_bytes is '{text}': expected a number."));
+    }
+
+    private async Task WriteAsync(HttpContext context, ConsumedRecords records, string contentType)
+    {
+        ReadOnlyMemory<byte> body = records.Complete();
+        context.Response.ContentType = contentType;
+        context.Response.ContentLength = body.Length;
+        PipeWriter output = context.Response.BodyWriter;
+        for (; !body.IsEmpty; body = body[Math.Min(body.Length, PieceBytes)..])
+        {
+            output.Write(body.Span[..Math.Min(body.Length, PieceBytes)]);
+            await memory.SendAsync(output, time, context.RequestAborted);
+        }
+    }
+}

@@ -1,0 +1,51 @@
+using StreamCoord.Api.Models;
+using StreamCoord.Events;
+using StreamCoord.Groups;
+using StreamCoord.Security;
+using StreamCoord.Topics;
+using StreamCoord.ZNodes;
+
+namespace StreamCoord.Gateway.Http.ZNodes;
+
+/// <summary>Finds the topics, groups, sessions and znodes that the caller may see, by a part of their name.</summary>
+internal sealed class NameResource(IGrainFactory grains, HeardTopics topics, ITreeInspector tree, ZNodeRequests requests, TimeProvider time)
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
+
+    public async Task<Page<Subject>> ListAsync(HttpContext context)
+    {
+        var query = ListQuery.Of(context);
+        ZNodeCaller caller = await requests.CallerAsync(context);
+        IReadOnlyCollection<string> names = await topics.ListAsync(grains.GetGrain<ITopicCatalogueGrain>(0).List);
+        IReadOnlyList<LiveSession> sessions = context.AllowsCluster(AclOperation.Describe) ? await tree.ListSessionsAsync() : [];
+        IReadOnlyList<string> paths = await tree.SearchAsync(caller, "/", query.Filter, TreeResource.MatchesMax, context.RequestAborted);
+        Subject[] found =
+        [
+            .. Of(SubjectKinds.Topic, names.Where(topic => context.AllowsTopic(AclOperation.Describe, topic))),
+            .. Of(SubjectKinds.Group, (await ListGroupsAsync()).Where(group => context.AllowsGroup(AclOperation.Describe, group))),
+            .. Of(SubjectKinds.Session, sessions.Select(session => session.Id.ToString())),
+            .. Of(SubjectKinds.ZNode, paths),
+        ];
+        return query.Apply(found, subject => subject.Name);
+
+        // The shortest name is the closest match.
+        IEnumerable<Subject> Of(string kind, IEnumerable<string> all) =>
+            all.Where(query.Matches)
+                .OrderBy(name => name.Length)
+                .ThenBy(name => name, StringComparer.Ordinal)
+                .Select(name => new Subject(kind, name));
+    }
+
+    private async Task<IEnumerable<string>> ListGroupsAsync()
+    {
+        try
+        {
+            return (await grains.GetGrain<IGroupCatalogueGrain>(0).List().WaitAsync(Timeout, time)).Groups.Select(group => group.GroupId);
+        }
+        catch (Exception failure) when (failure is OrleansException or TimeoutException)
+        {
+            // The other names are still useful while a coordinator is unreachable.
+            return [];
+        }
+    }
+}

@@ -1,0 +1,325 @@
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
+using StreamCoord.Security;
+
+namespace StreamCoord.Gateway.Http.ZNodes;
+
+/// <summary>The routes of znodes, sessions, transactions, locks and the tree browser.</summary>
+internal static class ZNodeRoutes
+{
+    private const string Json = "application/json";
+    private const string ZNode = "/v1/znodes/{**path}";
+    private const string Session = "/v1/sessions/{session}";
+    private const string Browser = "Browsing znodes";
+
+    private static readonly ClusterNeeds Describe = new(AclOperation.Describe);
+    private static readonly ApiParameter Path = new("path", "query", "The znode. Default: the root.");
+    private static readonly ApiParameter Version = new("zxid", "query", "The zxid of a version in the znode's history.");
+    private static readonly ApiAnswer Committed = new(StatusCodes.Status204NoContent, null, "Committed.");
+
+    /// <summary>The parameters that identify the caller of a znode request.</summary>
+    private static readonly object[] Identity =
+    [
+        new ApiParameter("session", "query", "Session id (0x…). Counts as a heartbeat."),
+        new ApiParameter("X-Session-Password", "header", "The session's password, in base64."),
+        new ApiParameter("Authorization", "header", "Basic credentials for the digest scheme."),
+    ];
+
+    public static void AddZNodeRoutes(this IServiceCollection services)
+    {
+        services.AddSingleton<ZNodeRequests>();
+        services.AddSingleton<ZNodeResource>();
+        services.AddSingleton<ZNodeWatchResource>();
+        services.AddSingleton<ZNodeMultiResource>();
+        services.AddSingleton<TransactionProducers>();
+        services.AddSingleton<TransactionResource>();
+        services.AddSingleton<SessionResource>();
+        services.AddOnDemand<ClusterSessionResource>();
+        services.AddOnDemand<LockResource>();
+        services.AddOnDemand<TreeResource>();
+        services.AddOnDemand<HistoryResource>();
+        services.AddOnDemand<NameResource>();
+    }
+
+    public static void MapZNodeRoutes(this IEndpointRouteBuilder routes)
+    {
+        MapZNodes(routes);
+        MapTransactions(routes);
+        MapSessions(routes);
+        MapSessionsAndLocks(routes);
+        MapTree(routes);
+        MapHistory(routes);
+    }
+
+    private static void MapZNodes(IEndpointRouteBuilder routes)
+    {
+        ZNodeResource znodes = routes.ServiceProvider.GetRequiredService<ZNodeResource>();
+        ZNodeMultiResource multi = routes.ServiceProvider.GetRequiredService<ZNodeMultiResource>();
+        object[] reading =
+        [
+            new ApiParameter("view", "query", "'stat', 'children', 'acl' or 'watch' (server-sent events). Default: data and Stat."),
+            new ApiParameter("min_zxid", "query", "Wait until this silo has applied the zxid, such as 0x100000002; 503 after 10 s."),
+            new ApiParameter("sync", "query", "'true': see all writes committed before the request."),
+            .. Identity,
+        ];
+        var version = new ApiParameter("If-Match", "header", "Expected version, such as \"3\". Default: any.");
+        var acl = new ApiParameter(
+            "acl",
+            "query",
+            "scheme:id:permissions (cdrwa), comma-separated or repeated. Default: world:anyone:cdrwa."
+        );
+        var data = new ApiBody(["application/octet-stream"], "Raw data of any content type.");
+        routes.Map(
+            "GET",
+            ZNode,
+            znodes.GetAsync,
+            "Znodes",
+            "Read or watch a znode",
+            [
+                .. reading,
+                new ApiParameter("mode", "query", "With view=watch: 'data' (default), 'children' or 'recursive'."),
+                new ApiParameter("Last-Event-ID", "header", "With view=watch: the event id to resume after; 410 if too old."),
+                new ApiAnswer(StatusCodes.Status200OK, Json, "The znode. The ETag is its version, X-Zxid the last applied transaction."),
+            ]
+        );
+        routes.Map(
+            "HEAD",
+            ZNode,
+            znodes.GetAsync,
+            "Znodes",
+            "Check that a znode exists",
+            [.. reading, new ApiAnswer(StatusCodes.Status200OK, null, "It exists. The ETag is its version.")]
+        );
+        routes.Map(
+            "POST",
+            ZNode,
+            znodes.CreateAsync,
+            "Znodes",
+            "Create a znode",
+            [
+                new ApiParameter(
+                    "mode",
+                    "query",
+                    "'persistent' (default), 'ephemeral', 'persistent_sequential', 'ephemeral_sequential', 'container', "
+                        + "'ttl' or 'ttl_sequential'."
+                ),
+                new ApiParameter("ttl_ms", "query", "For ttl modes: delete after this long unchanged and childless."),
+                acl,
+                .. Identity,
+                data,
+                new ApiAnswer(StatusCodes.Status201Created, Json, "Its path, also as Location, and its Stat."),
+            ]
+        );
+        routes.Map(
+            "PUT",
+            ZNode,
+            znodes.SetAsync,
+            "Znodes",
+            "Set a znode's data or ACL",
+            [
+                new ApiParameter("view", "query", "'acl': set the ACL from the acl parameter. No body; If-Match is the aversion."),
+                version,
+                acl,
+                .. Identity,
+                data,
+                new ApiAnswer(StatusCodes.Status200OK, Json, "The new Stat."),
+            ]
+        );
+        routes.Map(
+            "DELETE",
+            ZNode,
+            znodes.DeleteAsync,
+            "Znodes",
+            "Delete a znode without children",
+            [version, .. Identity, new ApiAnswer(StatusCodes.Status204NoContent, null, "Committed.")]
+        );
+        routes.Map(
+            "POST",
+            "/v1/znodes:multi",
+            multi.PostAsync,
+            "Znodes",
+            "Apply several changes atomically",
+            [
+                .. Identity,
+                new ApiBody(
+                    [Json],
+                    "ops: [{op: create, set, delete or check; path; data_base64; version; for create mode, ttl_ms and acl: "
+                        + "[scheme:id:permissions]}]."
+                ),
+                new ApiAnswer(StatusCodes.Status200OK, Json, "results: path and Stat per operation. An error lists each operation's code."),
+            ]
+        );
+    }
+
+    private static void MapTransactions(IEndpointRouteBuilder routes)
+    {
+        TransactionResource transactions = routes.ServiceProvider.GetRequiredService<TransactionResource>();
+        routes.Map(
+            "POST",
+            Routes.Transactions,
+            transactions.PostAsync,
+            "Transactions",
+            "Write records and change znodes atomically",
+            [
+                RecordTransfer.In,
+                .. Identity,
+                new ApiBody([Json], "records: [{topic, the fields of /v3/…/records}]; ops: as for /v1/znodes:multi."),
+                new ApiAnswer(
+                    StatusCodes.Status200OK,
+                    Json,
+                    "records (partitions and offsets) and results (one per operation). A rejected transaction changes nothing; "
+                        + "read_committed consumers never see its records."
+                ),
+            ]
+        );
+    }
+
+    private static void MapSessions(IEndpointRouteBuilder routes)
+    {
+        SessionResource sessions = routes.ServiceProvider.GetRequiredService<SessionResource>();
+        ApiParameter password = Identity.OfType<ApiParameter>().Single(parameter => parameter.Name == "X-Session-Password");
+        routes.Map(
+            "POST",
+            "/v1/sessions",
+            sessions.OpenAsync,
+            "Sessions",
+            "Open a session",
+            new ApiBody([Json], "timeout_ms: session timeout, clamped by the silo. 30000 with an empty body."),
+            new ApiAnswer(
+                StatusCodes.Status201Created,
+                Json,
+                "Its id, also as Location, its password in base64 and the negotiated timeout."
+            )
+        );
+        routes.Map(
+            "GET",
+            Session,
+            sessions.GetAsync,
+            "Sessions",
+            "Describe a session and its ephemeral znodes",
+            password,
+            new ApiAnswer(StatusCodes.Status200OK, Json, "The session. Counts as a heartbeat.")
+        );
+        routes.Map(
+            "PUT",
+            Session,
+            sessions.HeartbeatAsync,
+            "Sessions",
+            "Send a heartbeat",
+            password,
+            new ApiAnswer(StatusCodes.Status200OK, Json, "The session is alive.")
+        );
+        routes.Map(
+            "DELETE",
+            Session,
+            sessions.CloseAsync,
+            "Sessions",
+            "Close a session and delete its ephemeral znodes",
+            password,
+            new ApiAnswer(StatusCodes.Status204NoContent, null, "Committed.")
+        );
+    }
+
+    private static void MapSessionsAndLocks(IEndpointRouteBuilder routes)
+    {
+        object[] list = [Describe, .. ListQuery.Parameters];
+        routes.MapQuery(
+            "/v1/sessions",
+            context => context.WithEvents<ClusterSessionResource>().ListAsync(context),
+            Browser,
+            "List the cluster's sessions",
+            list
+        );
+        routes.MapQuery(
+            "/v1/locks",
+            context => context.WithEvents<LockResource>().ListAsync(context),
+            Browser,
+            "List locks with their holders and waiters",
+            list
+        );
+        routes.Map(
+            "POST",
+            "/v1/sessions/{session}/expire",
+            context => context.WithEvents<ClusterSessionResource>().ExpireAsync(context),
+            Browser,
+            "Expire another client's session",
+            new ClusterNeeds(AclOperation.Alter),
+            Committed
+        );
+    }
+
+    private static void MapTree(IEndpointRouteBuilder routes)
+    {
+        object[] list = [Path, .. ListQuery.Parameters];
+        routes.MapQuery(
+            "/v1/names",
+            context => context.WithEvents<NameResource>().ListAsync(context),
+            Browser,
+            "Find topics, groups, sessions and znodes by name",
+            [.. ListQuery.Parameters]
+        );
+        routes.MapQuery(
+            "/v1/tree/znode",
+            context => context.WithEvents<TreeResource>().GetAsync(context),
+            Browser,
+            "Describe a znode",
+            Path
+        );
+        routes.MapQuery(
+            "/v1/tree/children",
+            context => context.WithEvents<TreeResource>().ListChildrenAsync(context),
+            Browser,
+            "List a znode's children",
+            list
+        );
+        routes.MapQuery(
+            "/v1/tree/search",
+            context => context.WithEvents<TreeResource>().SearchAsync(context),
+            Browser,
+            "Find up to 10,000 paths below a znode",
+            list
+        );
+        routes.MapQuery(
+            "/v1/tree/watchers",
+            context => context.WithEvents<TreeResource>().ListWatchersAsync(context),
+            Browser,
+            "List a znode's watchers",
+            [Describe, .. list]
+        );
+    }
+
+    private static void MapHistory(IEndpointRouteBuilder routes)
+    {
+        routes.MapQuery(
+            "/v1/tree/history",
+            context => context.WithEvents<HistoryResource>().ListAsync(context),
+            Browser,
+            "List the versions of a znode, also of a deleted one",
+            Path,
+            new ApiParameter("since", "query", "Milliseconds since 1970. Default: 24 hours ago.")
+        );
+        routes.Map(
+            "GET",
+            "/v1/tree/data",
+            context => context.WithEvents<HistoryResource>().DownloadAsync(context),
+            Browser,
+            "Download a znode's current or earlier data",
+            new CallerNeeded(),
+            Path,
+            Version,
+            new ApiAnswer(StatusCodes.Status200OK, "application/octet-stream", "The data.")
+        );
+        routes.Map(
+            "POST",
+            "/v1/tree/restore",
+            context => context.WithEvents<HistoryResource>().RestoreAsync(context),
+            Browser,
+            "Restore an earlier version of a znode",
+            new CallerNeeded(),
+            Path,
+            Version,
+            new ApiParameter("version", "query", "The expected current version. Omit it to recreate a deleted znode."),
+            Committed
+        );
+    }
+}
