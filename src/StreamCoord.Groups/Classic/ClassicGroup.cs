@@ -227,7 +227,7 @@ public sealed class ClassicGroup : IGroup
         {
             GroupState.Dead => _refusals.NotFound,
             GroupState.Empty => GroupReply.Done,
-            _ when ProtocolType == ConsumerSubscription.ProtocolType => GroupReply.Done,
+            _ when ProtocolType == ConsumerProtocol.ProtocolType => GroupReply.Done,
             _ => _refusals.UnreadableProtocol(ProtocolType),
         };
 

@@ -149,11 +149,20 @@ internal sealed class GroupMembers
     /// <summary>Returns the subscribed topics, or null if the protocol does not expose them.</summary>
     public IReadOnlySet<string>? ReadTopics(string? protocolType, string? protocol)
     {
+        if (protocolType != ConsumerProtocol.ProtocolType)
+        {
+            return null;
+        }
         var topics = new HashSet<string>();
-        bool tells =
-            protocolType == ConsumerSubscription.ProtocolType
-            && _inOrder.All(member => ConsumerSubscription.TryReadTopics(member.MetadataOf(protocol).Span, topics));
-        return tells ? topics : null;
+        foreach (GroupMember member in _inOrder)
+        {
+            if (ConsumerProtocol.ReadSubscription(member.MetadataOf(protocol).Span) is not { } subscribed)
+            {
+                return null;
+            }
+            topics.UnionWith(subscribed);
+        }
+        return topics;
     }
 
     private bool IsSupportedByAll(string protocol) => _supporters.GetValueOrDefault(protocol) == _inOrder.Count;

@@ -50,7 +50,7 @@ internal sealed class ClassicGuests(string groupId, GroupOptions options, Consum
         {
             MemberId = memberId,
             GenerationId = after.Epoch.Value,
-            ProtocolType = ConsumerSubscription.ProtocolType,
+            ProtocolType = ConsumerProtocol.ProtocolType,
             ProtocolName = wanted.Classic!.Protocol,
         };
     }
@@ -83,7 +83,7 @@ internal sealed class ClassicGuests(string groupId, GroupOptions options, Consum
         return new SyncGroupReply(
             ErrorCode.None,
             null,
-            ConsumerSubscription.ProtocolType,
+            ConsumerProtocol.ProtocolType,
             request.ProtocolName ?? member.Classic.Protocol,
             assignment
         );
@@ -161,12 +161,12 @@ internal sealed class ClassicGuests(string groupId, GroupOptions options, Consum
     {
         said = request.Protocols.Count > 0 ? EmbeddedSubscription.TryRead(request.Protocols[0].Metadata.Span) : null;
         if (
-            request.ProtocolType != ConsumerSubscription.ProtocolType
+            request.ProtocolType != ConsumerProtocol.ProtocolType
             || said is null
             || said.Topics.Any(topic => topic.Length > JoinChecks.TextMax)
         )
         {
-            return _refusals.NoCommonProtocol(ConsumerSubscription.ProtocolType);
+            return _refusals.NoCommonProtocol(ConsumerProtocol.ProtocolType);
         }
         string? replaced = members.Statics.Find(request.GroupInstanceId);
         ClassicTraits[] others =
@@ -176,7 +176,7 @@ internal sealed class ClassicGuests(string groupId, GroupOptions options, Consum
                 .Select(pair => pair.Value.Classic!),
         ];
         bool isCommon = request.Protocols.Any(protocol => others.All(other => other.Knows(protocol.Name)));
-        return isCommon ? null : _refusals.NoCommonProtocol(ConsumerSubscription.ProtocolType);
+        return isCommon ? null : _refusals.NoCommonProtocol(ConsumerProtocol.ProtocolType);
     }
 
     private GroupReply? CheckMember(string memberId, string? instanceId)
@@ -201,9 +201,9 @@ internal sealed class ClassicGuests(string groupId, GroupOptions options, Consum
     private GroupReply? CheckProtocol(SyncGroupRequest request)
     {
         ClassicTraits member = members.Find(request.MemberId)!.Classic!;
-        if ((request.ProtocolType ?? ConsumerSubscription.ProtocolType) != ConsumerSubscription.ProtocolType)
+        if ((request.ProtocolType ?? ConsumerProtocol.ProtocolType) != ConsumerProtocol.ProtocolType)
         {
-            return _refusals.OtherProtocol(ConsumerSubscription.ProtocolType, member.Protocol);
+            return _refusals.OtherProtocol(ConsumerProtocol.ProtocolType, member.Protocol);
         }
         return request.ProtocolName is null || member.Knows(request.ProtocolName) ? null : _refusals.Rebalancing;
     }

@@ -20,7 +20,7 @@ public static class GroupDowngrade
             .Value.Classic!.Protocols.Select(each => each.Name)
             .First(name => members.All(member => member.Value.Classic!.Knows(name)));
         return new GroupMetadata(
-            ConsumerSubscription.ProtocolType,
+            ConsumerProtocol.ProtocolType,
             group.Mark.Epoch.Value,
             protocol,
             null,

@@ -47,7 +47,7 @@ public static class GroupUpgrade
         {
             return "Groups:MigrationPolicy does not allow it. Stop its members first.";
         }
-        if (group.ProtocolType != ConsumerSubscription.ProtocolType)
+        if (group.ProtocolType != ConsumerProtocol.ProtocolType)
         {
             return $"its protocol type is '{group.ProtocolType}'.";
         }

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
-using StreamCoord.Gateway.Http.Groups;
 using StreamCoord.Groups;
+using StreamCoord.Groups.Classic;
 
 namespace StreamCoord.Gateway.Http.V2;
 

@@ -1,5 +1,5 @@
-using StreamCoord.Gateway.Http.Groups;
 using StreamCoord.Groups;
+using StreamCoord.Groups.Classic;
 
 namespace StreamCoord.Gateway.Http.V2;
 

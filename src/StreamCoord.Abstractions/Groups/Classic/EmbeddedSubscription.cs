@@ -24,11 +24,7 @@ internal sealed record EmbeddedSubscription(
     {
         var reader = new EmbeddedReader(bytes);
         short version = reader.Int16();
-        string[] topics = new string[reader.Count(sizeof(short))];
-        for (int i = 0; i < topics.Length; i++)
-        {
-            topics[i] = reader.String();
-        }
+        string[] topics = reader.Topics();
         reader.Bytes();
         // Some clients declare version 1 but send only the fields of version 0.
         List<TopicPartition> owned = version >= FirstVersionWithOwned && !reader.IsAtEnd ? reader.Partitions() : [];

@@ -45,6 +45,16 @@ internal ref struct EmbeddedReader(ReadOnlySpan<byte> bytes)
         return HasFailed ? 0 : count;
     }
 
+    public string[] Topics()
+    {
+        string[] topics = new string[Count(sizeof(short))];
+        for (int i = 0; i < topics.Length; i++)
+        {
+            topics[i] = String();
+        }
+        return topics;
+    }
+
     /// <summary>Reads a list of topics with their partitions.</summary>
     public List<TopicPartition> Partitions()
     {
