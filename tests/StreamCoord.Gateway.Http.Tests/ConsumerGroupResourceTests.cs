@@ -145,6 +145,19 @@ public sealed class ConsumerGroupResourceTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Deleted_records_do_not_count_as_lag()
+    {
+        _host.Cluster.Partition("t", 0).TrimTo(2);
+
+        JsonElement lag = (await _host.GetAsync($"{Groups}/g%2F1/lags/t/partitions/0")).Json;
+
+        Assert.Equal(1, lag.GetProperty("current_offset").GetInt64());
+        Assert.Equal(3, lag.GetProperty("log_end_offset").GetInt64());
+        Assert.Equal(1, lag.GetProperty("lag").GetInt64());
+        Assert.Equal(1, (await _host.GetAsync($"{Groups}/g%2F1/lag-summary")).Json.GetProperty("total_lag").GetInt64());
+    }
+
+    [Fact]
     public async Task A_group_of_the_newer_protocol_is_shown_alike()
     {
         var topic = TopicId.NewId();

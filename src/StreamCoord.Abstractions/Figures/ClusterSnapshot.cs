@@ -38,5 +38,8 @@ public sealed record GroupFigures(string Name, GroupState State, int Members, IR
 public sealed record CommittedLag(string Group, TopicPartition Partition, Offset Committed, LogFigures? Log, long? OldestMs)
 {
     /// <summary>The retained offsets from the committed one to the high watermark.</summary>
-    public long Records => Log is null ? 0 : Math.Max(0, Log.End - Offset.Max(Committed, Log.Start));
+    public long Records => Log is null ? 0 : Count(Committed, Log.Start, Log.End);
+
+    // A committed offset can be past the end of a recreated topic.
+    internal static long Count(Offset committed, Offset start, Offset end) => Math.Max(0, end - Offset.Max(committed, start));
 }

@@ -1,3 +1,5 @@
+using StreamCoord.Figures;
+
 namespace StreamCoord.Gateway.Http.Groups;
 
 /// <summary>A group's lag on one partition. Immutable.</summary>
@@ -7,6 +9,8 @@ namespace StreamCoord.Gateway.Http.Groups;
 /// <param name="Reader">The member assigned to the partition, or null.</param>
 internal sealed record ConsumerLag(TopicPartition Partition, Offset Committed, Offset End, GroupMemberView? Reader)
 {
-    /// <summary>The lag in records. Clamped to 0, because a committed offset can be past the end of a recreated topic.</summary>
-    public long RecordCount => Math.Max(0, End - Committed);
+    /// <summary>The log start offset. Deleted records do not count as lag.</summary>
+    public Offset Start { get; init; }
+
+    public long RecordCount => CommittedLag.Count(Committed, Start, End);
 }

@@ -58,13 +58,18 @@ internal sealed class GroupReader(IGrainFactory grains, PartitionReads reads)
         {
             return null;
         }
-        OffsetReply end = await reads.FindOffsetAsync(committed.Partition, OffsetTimestamps.Latest, CancellationToken.None);
-        if (end.Error == ErrorCode.UnknownTopicOrPartition)
+        OffsetReply[] bounds = await Task.WhenAll(
+            reads.FindOffsetAsync(committed.Partition, OffsetTimestamps.Earliest, CancellationToken.None),
+            reads.FindOffsetAsync(committed.Partition, OffsetTimestamps.Latest, CancellationToken.None)
+        );
+        (OffsetReply start, OffsetReply end) = (bounds[0], bounds[1]);
+        if (start.Error == ErrorCode.UnknownTopicOrPartition || end.Error == ErrorCode.UnknownTopicOrPartition)
         {
             return null;
         }
         RequestException.ThrowIfFailed(end.Error, end.Message);
-        return new ConsumerLag(committed.Partition, committed.Offset, end.Offset, reader);
+        RequestException.ThrowIfFailed(start.Error, start.Message);
+        return new ConsumerLag(committed.Partition, committed.Offset, end.Offset, reader) { Start = start.Offset };
     }
 
     private async Task<GroupView?> FindAsync(string groupId)
