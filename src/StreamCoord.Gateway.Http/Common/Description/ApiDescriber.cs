@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
-using Microsoft.AspNetCore.Http.Metadata;
 using Microsoft.AspNetCore.OpenApi;
 using Microsoft.OpenApi;
 using StreamCoord.Api;
@@ -18,8 +17,6 @@ internal static class ApiDescriber
     {
         IList<object> metadata = context.Description.ActionDescriptor.EndpointMetadata;
         operation.OperationId = OperationIds.Of(context.Description.HttpMethod ?? "", context.Description.RelativePath ?? "");
-        // Use the route's summary; the handler's XML comment is meant for developers.
-        operation.Summary = metadata.OfType<IEndpointSummaryMetadata>().LastOrDefault()?.Summary;
         operation.Parameters =
         [
             .. PathParameters(context.Description.RelativePath ?? ""),
