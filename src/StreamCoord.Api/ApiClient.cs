@@ -8,6 +8,7 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using StreamCoord.Api.Models;
 
 namespace StreamCoord.Api;
 
@@ -51,9 +52,16 @@ public class ApiClient(Uri address, HttpMessageHandler handler) : IDisposable
     }
 
     /// <summary>Gets a resource as one of the models.</summary>
-    public async Task<T> GetAsync<T>(string path, CancellationToken stop)
+    public Task<T> GetAsync<T>(string path, CancellationToken stop) => SendAsync<T>(HttpMethod.Get, path, null, stop);
+
+    /// <summary>Gets a resource as one of the models, or null if it does not exist.</summary>
+    public async Task<T?> FindAsync<T>(string path, CancellationToken stop)
+        where T : class => (await FindAsync(path, stop))?.Deserialize(ApiJson.Of<T>());
+
+    /// <summary>Sends a request whose response is one of the models.</summary>
+    public async Task<T> SendAsync<T>(HttpMethod method, string path, HttpContent? body, CancellationToken stop)
     {
-        using HttpResponseMessage response = await OpenAsync(HttpMethod.Get, path, stop);
+        using HttpResponseMessage response = await OpenAsync(new HttpRequestMessage(method, path) { Content = body }, stop);
         return (await response.Content.ReadFromJsonAsync(ApiJson.Of<T>(), stop))!;
     }
 
@@ -67,7 +75,7 @@ public class ApiClient(Uri address, HttpMessageHandler handler) : IDisposable
     /// <summary>Returns the cluster's base path in the v3 API.</summary>
     public async Task<string> ClusterPathAsync(CancellationToken stop)
     {
-        _cluster ??= (string)(await GetAsync("/v3/clusters", stop))["data"]![0]!["cluster_id"]!;
+        _cluster ??= (await GetAsync<V3List<KafkaCluster>>("/v3/clusters", stop)).Data.First().ClusterId;
         return $"/v3/clusters/{Escape(_cluster)}";
     }
 

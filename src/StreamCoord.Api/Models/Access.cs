@@ -17,3 +17,9 @@ public sealed record Credentials(string User, string Password);
 /// <summary>The limits of a user, a client id, both, or an address. An empty name stands for the default.</summary>
 /// <param name="Limits">By Kafka's quota name. In a request, null removes a limit.</param>
 public sealed record Quota(string? User, string? ClientId, string? Ip, IReadOnlyDictionary<string, double?> Limits);
+
+/// <summary>The users that are stored in the cluster.</summary>
+public sealed record StoredUsers(IReadOnlyList<StoredUser> Users);
+
+/// <summary>A user and the SASL mechanisms for which it has credentials.</summary>
+public sealed record StoredUser(string Name, IReadOnlyList<string> Mechanisms);

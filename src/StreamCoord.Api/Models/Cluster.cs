@@ -22,3 +22,12 @@ public sealed record BrokerSummary(
     long? DiskFreeBytes,
     long? DiskTotalBytes
 );
+
+/// <summary>The progress of moving all replicas off a broker.</summary>
+public sealed record DrainProgress(int BrokerId, int PartitionsLeft);
+
+/// <summary>The built-in quorum.</summary>
+public sealed record QuorumSummary(long Term, long CommitIndex, IReadOnlyList<QuorumMemberSummary> Members);
+
+/// <summary>A voter or an observer.</summary>
+public sealed record QuorumMemberSummary(int BrokerId, string Address, bool IsVoter, bool IsLeader, bool IsAlive);

@@ -28,3 +28,21 @@ public sealed record PartitionSummary(
     long? EndOffset,
     long? SizeBytes
 );
+
+/// <summary>An offset in a partition.</summary>
+public sealed record PartitionOffset(string Topic, int Partition, long Offset);
+
+/// <summary>Where a partition starts after its oldest records were deleted.</summary>
+public sealed record PartitionStart(string Topic, int Partition, long LogStartOffset);
+
+/// <summary>The progress of raising the replication factor.</summary>
+public sealed record ReplicationProgress(int PartitionsLeft);
+
+/// <summary>The replica that an unclean election chose, or would choose.</summary>
+public sealed record UncleanElectionResult(bool Elected, int BrokerId, long EndOffset, string Message);
+
+/// <summary>The outcome of checking a partition's entire log.</summary>
+public sealed record VerificationResult(long Batches, long SizeBytes, IReadOnlyList<DamagedOffsets> Damage);
+
+/// <summary>A corrupt part of a log.</summary>
+public sealed record DamagedOffsets(long FromOffset, long ToOffset, string File, long PositionBytes, string Reason);

@@ -1,3 +1,4 @@
+using StreamCoord.Api.Models;
 using StreamCoord.Brokers;
 using StreamCoord.Gateway.Http.Topics;
 using StreamCoord.Topics;
@@ -10,20 +11,20 @@ namespace StreamCoord.Gateway.Http.Cluster;
 /// </summary>
 internal sealed class BrokerConfigResource(ClusterIdentity cluster, IBroker broker, IBrokers brokers, IBrokerSettings settings)
 {
-    public Task ListAllAsync(HttpContext context) => ListAsync(context, "-");
+    public Task<V3List<KafkaConfig>> ListAllAsync(HttpContext context) => ListAsync(context, "-");
 
-    public Task ListAsync(HttpContext context)
+    public Task<V3List<KafkaConfig>> ListAsync(HttpContext context)
     {
         RequireOwn(context);
         return ListAsync(context, broker.NodeId.ToString());
     }
 
-    public Task GetAsync(HttpContext context)
+    public Task<KafkaConfig> GetAsync(HttpContext context)
     {
         RequireOwn(context);
         string name = NameIn(context);
         BrokerConfig config = broker.Configs.FirstOrDefault(config => config.Name == name) ?? throw Unknown(name);
-        return JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer => JsonOf(context).WriteOfBroker(writer, broker, config));
+        return Task.FromResult(new V3Links(context.Request, cluster).BrokerConfigOf(broker.NodeId, config));
     }
 
     public async Task PutAsync(HttpContext context)
@@ -45,19 +46,23 @@ internal sealed class BrokerConfigResource(ClusterIdentity cluster, IBroker brok
         await AlterAsync(context, broker.NodeId, changes, validateOnly);
     }
 
-    public Task ListClusterWideAsync(HttpContext context)
+    public Task<V3List<KafkaConfig>> ListClusterWideAsync(HttpContext context)
     {
         RequestParameters.RequireCluster(context, cluster);
-        return JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer => JsonOf(context).WriteOfCluster(writer));
+        var links = new V3Links(context.Request, cluster);
+        IEnumerable<KafkaConfig> configs = settings
+            .Current.OfAllBrokers.OrderBy(config => config.Key, StringComparer.Ordinal)
+            .Select(config => links.ClusterConfigOf(config.Key, config.Value));
+        return Task.FromResult(links.List("KafkaClusterConfigList", "/broker-configs", configs));
     }
 
-    public Task GetClusterWideAsync(HttpContext context)
+    public Task<KafkaConfig> GetClusterWideAsync(HttpContext context)
     {
         RequestParameters.RequireCluster(context, cluster);
         string name = NameIn(context);
         string value = settings.Current.OfAllBrokers.GetValueOrDefault(name)
             ?? throw new RequestException(GatewayErrors.NotFound($"Config {name} cannot be found: it is not set for all brokers."));
-        return JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer => JsonOf(context).WriteOfCluster(writer, name, value));
+        return Task.FromResult(new V3Links(context.Request, cluster).ClusterConfigOf(name, value));
     }
 
     public async Task PutClusterWideAsync(HttpContext context)
@@ -86,10 +91,12 @@ internal sealed class BrokerConfigResource(ClusterIdentity cluster, IBroker brok
         context.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 
-    private Task ListAsync(HttpContext context, string address)
+    private Task<V3List<KafkaConfig>> ListAsync(HttpContext context, string address)
     {
         RequestParameters.RequireCluster(context, cluster);
-        return JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer => JsonOf(context).WriteOfBroker(writer, address, broker));
+        var links = new V3Links(context.Request, cluster);
+        IEnumerable<KafkaConfig> configs = broker.Configs.Select(config => links.BrokerConfigOf(broker.NodeId, config));
+        return Task.FromResult(links.List("KafkaBrokerConfigList", $"/brokers/{address}/configs", configs));
     }
 
     // A broker knows only its own options.
@@ -107,8 +114,6 @@ internal sealed class BrokerConfigResource(ClusterIdentity cluster, IBroker brok
             );
         }
     }
-
-    private ConfigJson JsonOf(HttpContext context) => new(new ConfluentJson(context.Request, cluster), settings.Current);
 
     private static string NameIn(HttpContext context) => RequestParameters.Route(context, "config");
 

@@ -1,3 +1,4 @@
+using StreamCoord.Api.Models;
 using StreamCoord.Brokers;
 using StreamCoord.Gateway.Http.Topics;
 using StreamCoord.Security;
@@ -8,20 +9,21 @@ namespace StreamCoord.Gateway.Http.Cluster;
 /// <summary>Handles /v3/clusters/{cluster_id}/brokers, which lists live brokers. Thread-safe.</summary>
 internal sealed class BrokerResource(IGrainFactory grains, ClusterIdentity cluster, IBrokers brokers)
 {
-    public async Task ListAsync(HttpContext context)
+    public Task<V3List<KafkaBroker>> ListAsync(HttpContext context)
     {
         RequestParameters.RequireCluster(context, cluster);
-        await JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer => JsonOf(context).WriteBrokers(writer, brokers.Alive));
+        var links = new V3Links(context.Request, cluster);
+        return Task.FromResult(links.List("KafkaBrokerList", "/brokers", brokers.Alive.Select(broker => ModelOf(links, broker))));
     }
 
-    public async Task GetAsync(HttpContext context)
+    public Task<KafkaBroker> GetAsync(HttpContext context)
     {
         RequestParameters.RequireCluster(context, cluster);
         LiveBroker broker = RequireBroker(context, brokers);
-        await JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer => JsonOf(context).WriteBroker(writer, broker));
+        return Task.FromResult(ModelOf(new V3Links(context.Request, cluster), broker));
     }
 
-    public async Task ListReplicasAsync(HttpContext context)
+    public async Task<V3List<KafkaReplica>> ListReplicasAsync(HttpContext context)
     {
         RequestParameters.RequireCluster(context, cluster);
         LiveBroker broker = RequireBroker(context, brokers);
@@ -29,8 +31,15 @@ internal sealed class BrokerResource(IGrainFactory grains, ClusterIdentity clust
         [
             .. (await TopicCatalogue.ListAsync(grains)).Where(topic => context.AllowsTopic(AclOperation.Describe, topic.Name)),
         ];
-        var json = new ReplicaJson(new ConfluentJson(context.Request, cluster));
-        await JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer => json.WriteReplicasOf(writer, broker.NodeId, topics));
+        var links = new V3Links(context.Request, cluster);
+        return links.List(
+            "KafkaReplicaList",
+            $"/brokers/{broker.NodeId}/partition-replicas",
+            from topic in topics
+            from partition in topic.Partitions
+            where partition.Replicas.Contains(broker.NodeId)
+            select links.ReplicaOf(topic.Name, partition, broker.NodeId)
+        );
     }
 
     /// <summary>The broker that the path names.</summary>
@@ -46,5 +55,17 @@ internal sealed class BrokerResource(IGrainFactory grains, ClusterIdentity clust
             );
     }
 
-    private BrokerJson JsonOf(HttpContext context) => new(new ConfluentJson(context.Request, cluster));
+    private static KafkaBroker ModelOf(V3Links links, LiveBroker broker)
+    {
+        string path = $"/brokers/{broker.NodeId}";
+        var model = new KafkaBroker(
+            broker.NodeId.Value,
+            broker.Host,
+            broker.Port,
+            broker.Rack,
+            links.To($"{path}/configs"),
+            links.To($"{path}/partition-replicas")
+        );
+        return links.Resource("KafkaBroker", path, $"/broker={broker.NodeId}", model);
+    }
 }

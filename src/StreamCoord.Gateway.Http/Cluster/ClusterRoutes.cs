@@ -14,7 +14,6 @@ internal static class ClusterRoutes
     private const string Broker = Cluster + "/brokers/{broker}";
     private const string Voter = "/v1/quorum/voters/{broker}";
 
-    private static readonly ApiAnswer Ok = new(StatusCodes.Status200OK, Json, "The resource.");
     private static readonly ApiAnswer Drained = new(
         StatusCodes.Status200OK,
         Json,
@@ -47,28 +46,26 @@ internal static class ClusterRoutes
     {
         ClusterResource clusters = routes.ServiceProvider.GetRequiredService<ClusterResource>();
         BrokerResource brokers = routes.ServiceProvider.GetRequiredService<BrokerResource>();
-        routes.Map("GET", Clusters, clusters.ListAsync, "Clusters", "List clusters (only this one)", Ok);
-        routes.Map("GET", Clusters + "/{cluster}", clusters.GetAsync, "Clusters", "Describe the cluster", Ok);
-        routes.Map(
+        routes.MapModel("GET", Clusters, clusters.ListAsync, "Clusters", "List clusters (only this one)");
+        routes.MapModel("GET", Clusters + "/{cluster}", clusters.GetAsync, "Clusters", "Describe the cluster");
+        routes.MapModel(
             "GET",
             Cluster + "/brokers",
             brokers.ListAsync,
             "Brokers",
             "List the brokers",
-            new ClusterNeeds(AclOperation.Describe),
-            Ok
+            new ClusterNeeds(AclOperation.Describe)
         );
-        routes.Map("GET", Broker, brokers.GetAsync, "Brokers", "Describe a broker", new ClusterNeeds(AclOperation.Describe), Ok);
-        routes.Map(
+        routes.MapModel("GET", Broker, brokers.GetAsync, "Brokers", "Describe a broker", new ClusterNeeds(AclOperation.Describe));
+        routes.MapModel(
             "GET",
             Broker + "/partition-replicas",
             brokers.ListReplicasAsync,
             "Brokers",
             "List a broker's replicas",
-            new ClusterNeeds(AclOperation.Describe),
-            Ok
+            new ClusterNeeds(AclOperation.Describe)
         );
-        routes.Map(
+        routes.MapModel(
             "POST",
             "/v1/brokers/{broker}/drain",
             routes.ServiceProvider.GetRequiredService<DrainResource>().PostAsync,
@@ -83,23 +80,21 @@ internal static class ClusterRoutes
     {
         BrokerConfigResource configs = routes.ServiceProvider.GetRequiredService<BrokerConfigResource>();
         var change = new ApiBody([Json], "value, or data [{name, value, operation}].");
-        routes.Map(
+        routes.MapModel(
             "GET",
             Cluster + "/brokers/-/configs",
             configs.ListAllAsync,
             "Brokers",
             "List all brokers' configs",
-            new ClusterNeeds(AclOperation.DescribeConfigs),
-            Ok
+            new ClusterNeeds(AclOperation.DescribeConfigs)
         );
-        routes.Map(
+        routes.MapModel(
             "GET",
             Broker + "/configs",
             configs.ListAsync,
             "Brokers",
             "List a broker's configs",
-            new ClusterNeeds(AclOperation.DescribeConfigs),
-            Ok
+            new ClusterNeeds(AclOperation.DescribeConfigs)
         );
         routes.Map(
             "POST",
@@ -111,14 +106,13 @@ internal static class ClusterRoutes
             change,
             Altered
         );
-        routes.Map(
+        routes.MapModel(
             "GET",
             Broker + "/configs/{config}",
             configs.GetAsync,
             "Brokers",
             "Describe a broker config",
-            new ClusterNeeds(AclOperation.DescribeConfigs),
-            Ok
+            new ClusterNeeds(AclOperation.DescribeConfigs)
         );
         routes.Map(
             "PUT",
@@ -139,14 +133,13 @@ internal static class ClusterRoutes
             new ClusterNeeds(AclOperation.AlterConfigs),
             Altered
         );
-        routes.Map(
+        routes.MapModel(
             "GET",
             Cluster + "/broker-configs",
             configs.ListClusterWideAsync,
             "Brokers",
             "List cluster-wide configs",
-            new ClusterNeeds(AclOperation.DescribeConfigs),
-            Ok
+            new ClusterNeeds(AclOperation.DescribeConfigs)
         );
         routes.Map(
             "POST",
@@ -158,14 +151,13 @@ internal static class ClusterRoutes
             change,
             Altered
         );
-        routes.Map(
+        routes.MapModel(
             "GET",
             Cluster + "/broker-configs/{config}",
             configs.GetClusterWideAsync,
             "Brokers",
             "Describe a cluster-wide config",
-            new ClusterNeeds(AclOperation.DescribeConfigs),
-            Ok
+            new ClusterNeeds(AclOperation.DescribeConfigs)
         );
         routes.Map(
             "PUT",
@@ -193,10 +185,10 @@ internal static class ClusterRoutes
         QuorumResource quorum = routes.ServiceProvider.GetRequiredService<QuorumResource>();
         var alter = new ClusterNeeds(AclOperation.Alter);
         var changed = new ApiAnswer(StatusCodes.Status200OK, Json, "The quorum. 409 if a silo that the change needs is not running.");
-        routes.Map(
+        routes.MapModel(
             "GET",
             "/v1/quorum",
-            quorum.GetAsync,
+            _ => quorum.GetAsync(),
             "Brokers",
             "Describe the quorum; 404 if there is none, 503 without a majority",
             new ClusterNeeds(AclOperation.Describe),
@@ -206,8 +198,8 @@ internal static class ClusterRoutes
                 "term, commit_index, members: [{broker_id, address, is_voter, is_leader, is_alive}]."
             )
         );
-        routes.Map("PUT", Voter, quorum.PutAsync, "Brokers", "Make a running silo a voter", alter, changed);
-        routes.Map("DELETE", Voter, quorum.DeleteAsync, "Brokers", "Make a silo an observer, or remove a stopped one", alter, changed);
+        routes.MapModel("PUT", Voter, quorum.PutAsync, "Brokers", "Make a running silo a voter", alter, changed);
+        routes.MapModel("DELETE", Voter, quorum.DeleteAsync, "Brokers", "Make a silo an observer, or remove a stopped one", alter, changed);
     }
 
     private static void MapBackups(IEndpointRouteBuilder routes)

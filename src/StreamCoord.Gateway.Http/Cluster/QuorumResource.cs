@@ -1,4 +1,5 @@
 using System.Data.Common;
+using StreamCoord.Api.Models;
 using StreamCoord.Brokers;
 
 namespace StreamCoord.Gateway.Http.Cluster;
@@ -12,33 +13,18 @@ internal sealed class QuorumResource(IQuorum? quorum = null)
             GatewayErrors.NotFound("There is no quorum: this silo runs standalone or on PostgreSQL, without StreamCoord:Cluster:Nodes.")
         );
 
-    public async Task GetAsync(HttpContext context)
+    public async Task<QuorumSummary> GetAsync()
     {
         QuorumDescription description = await RequireMajorityAsync(Quorum.DescribeAsync());
-        await JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer =>
-        {
-            writer.WriteStartObject();
-            writer.WriteNumber("term", description.Term);
-            writer.WriteNumber("commit_index", description.CommitIndex);
-            writer.WriteStartArray("members");
-            foreach (QuorumNode member in description.Members)
-            {
-                writer.WriteStartObject();
-                writer.WriteNumber("broker_id", member.Node.Value);
-                writer.WriteString("address", member.Address);
-                writer.WriteBoolean("is_voter", member.IsVoter);
-                writer.WriteBoolean("is_leader", member.IsLeader);
-                writer.WriteBoolean("is_alive", member.IsLive);
-                writer.WriteEndObject();
-            }
-            writer.WriteEndArray();
-            writer.WriteEndObject();
-        });
+        IEnumerable<QuorumMemberSummary> members =
+            from member in description.Members
+            select new QuorumMemberSummary(member.Node.Value, member.Address, member.IsVoter, member.IsLeader, member.IsLive);
+        return new QuorumSummary(description.Term, description.CommitIndex, [.. members]);
     }
 
-    public Task PutAsync(HttpContext context) => ChangeAsync(context, Quorum.AddVoterAsync);
+    public Task<QuorumSummary> PutAsync(HttpContext context) => ChangeAsync(context, Quorum.AddVoterAsync);
 
-    public Task DeleteAsync(HttpContext context) => ChangeAsync(context, Quorum.RemoveVoterAsync);
+    public Task<QuorumSummary> DeleteAsync(HttpContext context) => ChangeAsync(context, Quorum.RemoveVoterAsync);
 
     private static async Task<T> RequireMajorityAsync<T>(Task<T> call)
     {
@@ -52,12 +38,12 @@ internal sealed class QuorumResource(IQuorum? quorum = null)
         }
     }
 
-    private async Task ChangeAsync(HttpContext context, Func<NodeId, Task<string?>> change)
+    private async Task<QuorumSummary> ChangeAsync(HttpContext context, Func<NodeId, Task<string?>> change)
     {
         if (await RequireMajorityAsync(change(RequestParameters.Broker(context))) is { } refusal)
         {
             throw new RequestException(GatewayErrors.OfStatus(StatusCodes.Status409Conflict, refusal));
         }
-        await GetAsync(context);
+        return await GetAsync();
     }
 }

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
@@ -15,6 +14,8 @@ internal static class Routes
     /// <summary>The route that writes records and changes znodes atomically.</summary>
     public const string Transactions = "/v1/tx";
 
+    public static readonly ApiAnswer Ok = new(StatusCodes.Status200OK, "application/json", "The resource.");
+
     /// <summary>Maps one method and path.</summary>
     public static void Map(
         this IEndpointRouteBuilder routes,
@@ -25,6 +26,25 @@ internal static class Routes
         string summary,
         params object[] metadata
     ) => routes.MapMethods(pattern, [method], handler).WithTags(tag).WithSummary(summary).WithMetadata([.. metadata, handler.Method]);
+
+    /// <summary>Maps a route that returns a model of <see cref="ApiJson"/>. The handler may set a status other than 200.</summary>
+    public static void MapModel<T>(
+        this IEndpointRouteBuilder routes,
+        string method,
+        string pattern,
+        Func<HttpContext, Task<T>> handler,
+        string tag,
+        string summary,
+        params object[] metadata
+    ) =>
+        routes.Map(
+            method,
+            pattern,
+            async context => await JsonReply.WriteModelAsync(context, await handler(context)),
+            tag,
+            summary,
+            metadata.OfType<ApiAnswer>().Any() ? metadata : [.. metadata, Ok]
+        );
 
     /// <summary>
     /// Maps a route that identifies its caller, has a schema in OpenAPI and can be part of <c>/v1/live</c>. The query must be cheap enough
@@ -38,22 +58,14 @@ internal static class Routes
         string summary,
         params object[] metadata
     ) =>
-        routes.Map(
+        routes.MapModel(
             "GET",
             pattern,
-            async context => await WriteAsync(context, await query(context)),
+            query,
             tag,
             summary,
-            [
-                .. metadata,
-                new CallerNeeded(),
-                new LivePart(),
-                new ApiAnswer(StatusCodes.Status200OK, "application/json", "The resource.") { Model = typeof(T) },
-            ]
+            [.. metadata, new CallerNeeded(), new LivePart(), Ok with { Model = typeof(T) }]
         );
-
-    public static Task WriteAsync<T>(HttpContext context, T model) =>
-        JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer => JsonSerializer.Serialize(writer, model, ApiJson.Of<T>()));
 
     public static void MapLive(this IEndpointRouteBuilder routes) =>
         routes.Map(

@@ -1,3 +1,4 @@
+using StreamCoord.Api.Models;
 using StreamCoord.Security;
 
 namespace StreamCoord.Gateway.Http.Groups;
@@ -5,46 +6,47 @@ namespace StreamCoord.Gateway.Http.Groups;
 /// <summary>Groups and their members under /v3/clusters/{cluster_id}/consumer-groups, of both protocols. Thread-safe.</summary>
 internal sealed class ConsumerGroupResource(GroupReader groups, ClusterIdentity cluster)
 {
-    public async Task ListAsync(HttpContext context)
+    public async Task<V3List<KafkaConsumerGroup>> ListAsync(HttpContext context)
     {
         RequestParameters.RequireCluster(context, cluster);
         IReadOnlyList<GroupView> all = await groups.ListAsync(group =>
             context.AllowsCluster(AclOperation.Describe) || context.AllowsGroup(AclOperation.Describe, group)
         );
-        await JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer => JsonOf(context).WriteGroups(writer, all));
-    }
-
-    public async Task GetAsync(HttpContext context)
-    {
-        GroupView group = await FindAsync(context);
-        await JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer => JsonOf(context).WriteGroup(writer, group));
-    }
-
-    public async Task ListConsumersAsync(HttpContext context)
-    {
-        GroupView group = await FindAsync(context);
-        await JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer => JsonOf(context).WriteConsumers(writer, group));
-    }
-
-    public async Task GetConsumerAsync(HttpContext context)
-    {
-        GroupView group = await FindAsync(context);
-        GroupMemberView member = RequireMember(context, group);
-        await JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer =>
-            JsonOf(context).WriteConsumer(writer, group.GroupId, member)
+        var links = new V3Links(context.Request, cluster);
+        return links.List(
+            "KafkaConsumerGroupList",
+            "/consumer-groups",
+            all.Select(group => new GroupModels(links, group).Group(cluster.NodeId))
         );
     }
 
-    public async Task ListAssignmentsAsync(HttpContext context)
+    public async Task<KafkaConsumerGroup> GetAsync(HttpContext context)
+    {
+        GroupView group = await FindAsync(context);
+        return ModelsOf(context, group).Group(cluster.NodeId);
+    }
+
+    public async Task<V3List<KafkaConsumer>> ListConsumersAsync(HttpContext context)
+    {
+        GroupView group = await FindAsync(context);
+        return ModelsOf(context, group).Consumers();
+    }
+
+    public async Task<KafkaConsumer> GetConsumerAsync(HttpContext context)
     {
         GroupView group = await FindAsync(context);
         GroupMemberView member = RequireMember(context, group);
-        await JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer =>
-            JsonOf(context).WriteAssignments(writer, group.GroupId, member)
-        );
+        return ModelsOf(context, group).Consumer(member);
     }
 
-    public async Task GetAssignmentAsync(HttpContext context)
+    public async Task<V3List<KafkaConsumerAssignment>> ListAssignmentsAsync(HttpContext context)
+    {
+        GroupView group = await FindAsync(context);
+        GroupMemberView member = RequireMember(context, group);
+        return ModelsOf(context, group).Assignments(member);
+    }
+
+    public async Task<KafkaConsumerAssignment> GetAssignmentAsync(HttpContext context)
     {
         var partition = new TopicPartition(RequestParameters.Topic(context), RequestParameters.Partition(context));
         GroupView group = await FindAsync(context);
@@ -53,9 +55,7 @@ internal sealed class ConsumerGroupResource(GroupReader groups, ClusterIdentity 
         {
             RequestException.Throw(GatewayErrors.NotFound($"Consumer {member.MemberId} is not assigned partition {partition}."));
         }
-        await JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer =>
-            JsonOf(context).WriteAssignment(writer, group.GroupId, member, partition)
-        );
+        return ModelsOf(context, group).Assignment(member, partition);
     }
 
     private Task<GroupView> FindAsync(HttpContext context)
@@ -71,5 +71,5 @@ internal sealed class ConsumerGroupResource(GroupReader groups, ClusterIdentity 
             ?? throw new RequestException(GatewayErrors.NotFound($"Consumer {id} is not a member of group {group.GroupId}."));
     }
 
-    private ConsumerGroupJson JsonOf(HttpContext context) => new(new ConfluentJson(context.Request, cluster), cluster.NodeId);
+    private GroupModels ModelsOf(HttpContext context, GroupView group) => new(new V3Links(context.Request, cluster), group);
 }

@@ -1,3 +1,4 @@
+using StreamCoord.Api.Models;
 using StreamCoord.Security;
 
 namespace StreamCoord.Gateway.Http.Groups;
@@ -5,13 +6,13 @@ namespace StreamCoord.Gateway.Http.Groups;
 /// <summary>Handles /lags and /lag-summary under /v3/clusters/{cluster_id}/consumer-groups/{group}. Thread-safe.</summary>
 internal sealed class ConsumerLagResource(GroupReader groups, ClusterIdentity cluster)
 {
-    public async Task ListAsync(HttpContext context)
+    public async Task<V3List<KafkaConsumerLag>> ListAsync(HttpContext context)
     {
         (GroupView group, IReadOnlyList<ConsumerLag> lags) = await FindAsync(context);
-        await JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer => JsonOf(context).WriteLags(writer, group.GroupId, lags));
+        return ModelsOf(context, group).Lags(lags);
     }
 
-    public async Task GetAsync(HttpContext context)
+    public async Task<KafkaConsumerLag> GetAsync(HttpContext context)
     {
         var partition = new TopicPartition(RequestParameters.Topic(context), RequestParameters.Partition(context));
         (GroupView group, IReadOnlyList<ConsumerLag> lags) = await FindAsync(context);
@@ -19,19 +20,17 @@ internal sealed class ConsumerLagResource(GroupReader groups, ClusterIdentity cl
             ?? throw new RequestException(
                 GatewayErrors.NotFound($"The group {group.GroupId} has no committed offset for partition {partition}.")
             );
-        await JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer => JsonOf(context).WriteLag(writer, group.GroupId, lag));
+        return ModelsOf(context, group).Lag(lag);
     }
 
-    public async Task SummariseAsync(HttpContext context)
+    public async Task<KafkaConsumerGroupLagSummary> SummariseAsync(HttpContext context)
     {
         (GroupView group, IReadOnlyList<ConsumerLag> lags) = await FindAsync(context);
         if (lags.Count == 0)
         {
             RequestException.Throw(GatewayErrors.NotFound($"The group {group.GroupId} has committed no offsets, so its lag is unknown."));
         }
-        await JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer =>
-            JsonOf(context).WriteLagSummary(writer, group.GroupId, lags)
-        );
+        return ModelsOf(context, group).LagSummary(lags);
     }
 
     private async Task<(GroupView Group, IReadOnlyList<ConsumerLag> Lags)> FindAsync(HttpContext context)
@@ -42,5 +41,5 @@ internal sealed class ConsumerLagResource(GroupReader groups, ClusterIdentity cl
         return (group, [.. lags.Where(lag => context.AllowsTopic(AclOperation.Describe, lag.Partition.Topic))]);
     }
 
-    private ConsumerGroupJson JsonOf(HttpContext context) => new(new ConfluentJson(context.Request, cluster), cluster.NodeId);
+    private GroupModels ModelsOf(HttpContext context, GroupView group) => new(new V3Links(context.Request, cluster), group);
 }

@@ -11,8 +11,6 @@ internal static class GroupRoutes
     private const string Cluster = "/v3/clusters/{cluster}";
     private const string Group = Cluster + "/consumer-groups/{group}";
 
-    private static readonly ApiAnswer Ok = new(StatusCodes.Status200OK, Json, "The resource.");
-
     public static void AddGroupRoutes(this IServiceCollection services)
     {
         services.AddSingleton<GroupReader>();
@@ -32,70 +30,63 @@ internal static class GroupRoutes
     {
         ConsumerGroupResource groups = routes.ServiceProvider.GetRequiredService<ConsumerGroupResource>();
         ConsumerLagResource lags = routes.ServiceProvider.GetRequiredService<ConsumerLagResource>();
-        routes.Map("GET", Cluster + "/consumer-groups", groups.ListAsync, "Consumer groups", "List the groups", Ok);
-        routes.Map("GET", Group, groups.GetAsync, "Consumer groups", "Describe a group", new GroupNeeds(AclOperation.Describe), Ok);
-        routes.Map(
+        routes.MapModel("GET", Cluster + "/consumer-groups", groups.ListAsync, "Consumer groups", "List the groups");
+        routes.MapModel("GET", Group, groups.GetAsync, "Consumer groups", "Describe a group", new GroupNeeds(AclOperation.Describe));
+        routes.MapModel(
             "GET",
             Group + "/consumers",
             groups.ListConsumersAsync,
             "Consumer groups",
             "List a group's members",
-            new GroupNeeds(AclOperation.Describe),
-            Ok
+            new GroupNeeds(AclOperation.Describe)
         );
-        routes.Map(
+        routes.MapModel(
             "GET",
             Group + "/consumers/{consumer}",
             groups.GetConsumerAsync,
             "Consumer groups",
             "Describe a member",
-            new GroupNeeds(AclOperation.Describe),
-            Ok
+            new GroupNeeds(AclOperation.Describe)
         );
-        routes.Map(
+        routes.MapModel(
             "GET",
             Group + "/consumers/{consumer}/assignments",
             groups.ListAssignmentsAsync,
             "Consumer groups",
             "List a member's assignments",
-            new GroupNeeds(AclOperation.Describe),
-            Ok
+            new GroupNeeds(AclOperation.Describe)
         );
-        routes.Map(
+        routes.MapModel(
             "GET",
             Group + "/consumers/{consumer}/assignments/{topic}/partitions/{partition}",
             groups.GetAssignmentAsync,
             "Consumer groups",
             "Describe an assignment",
-            new GroupNeeds(AclOperation.Describe),
-            Ok
+            new GroupNeeds(AclOperation.Describe)
         );
-        routes.Map(
+        routes.MapModel(
             "GET",
             Group + "/lag-summary",
             lags.SummariseAsync,
             "Consumer groups",
             "Get a group's lag summary",
-            new GroupNeeds(AclOperation.Describe),
-            Ok
+            new GroupNeeds(AclOperation.Describe)
         );
-        routes.Map(
+        routes.MapModel(
             "GET",
             Group + "/lags",
             lags.ListAsync,
             "Consumer groups",
             "List a group's lag by partition",
-            new GroupNeeds(AclOperation.Describe),
-            Ok
+            new GroupNeeds(AclOperation.Describe)
         );
-        routes.Map(
+        routes.MapModel(
             "GET",
             Group + "/lags/{topic}/partitions/{partition}",
             lags.GetAsync,
             "Consumer groups",
             "Get a group's lag on a partition",
-            new GroupNeeds(AclOperation.Describe),
-            Ok
+            new GroupNeeds(AclOperation.Describe)
         );
     }
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using StreamCoord.Api.Models;
 using StreamCoord.Partitions;
 using StreamCoord.Topics;
 
@@ -7,7 +8,7 @@ namespace StreamCoord.Gateway.Http.Records;
 /// <summary>DELETE /v1/topics/{topic}/partitions/{partition}/records?before=: deletes a partition's oldest records. Thread-safe.</summary>
 internal sealed class RecordDeletionResource(IGrainFactory grains)
 {
-    public async Task DeleteAsync(HttpContext context)
+    public async Task<PartitionStart> DeleteAsync(HttpContext context)
     {
         string name = RequestParameters.WritableTopic(context);
         int partition = RequestParameters.Partition(context);
@@ -33,13 +34,6 @@ internal sealed class RecordDeletionResource(IGrainFactory grains)
         }
         DeleteRecordsReply reply = await TopicLookup.Leader(grains, name, partition).DeleteRecords(new Offset(before));
         RequestException.ThrowIfFailed(reply.Error, reply.Message);
-        await JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer =>
-        {
-            writer.WriteStartObject();
-            writer.WriteString("topic", name);
-            writer.WriteNumber("partition", partition);
-            writer.WriteNumber("log_start_offset", reply.LogStartOffset.Value);
-            writer.WriteEndObject();
-        });
+        return new PartitionStart(name, partition, reply.LogStartOffset.Value);
     }
 }

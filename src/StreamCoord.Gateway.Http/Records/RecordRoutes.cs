@@ -61,7 +61,7 @@ internal static class RecordRoutes
             RecordDecoder.Parameter,
             new ApiAnswer(StatusCodes.Status200OK, Json, "records, next_offset, high_watermark.")
         );
-        routes.Map(
+        routes.MapModel(
             "DELETE",
             "/v1/topics/{topic}/partitions/{partition}/records",
             routes.ServiceProvider.GetRequiredService<RecordDeletionResource>().DeleteAsync,

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Options;
+using StreamCoord.Api.Models;
 using StreamCoord.Security;
 
 namespace StreamCoord.Gateway.Http.Security;
@@ -8,12 +9,17 @@ namespace StreamCoord.Gateway.Http.Security;
 /// </summary>
 internal sealed class AclResource(ISecurityStore store, ClusterIdentity cluster, IOptions<HttpGatewayOptions> options)
 {
-    public async Task ListAsync(HttpContext context)
+    public Task<V3List<KafkaAcl>> ListAsync(HttpContext context)
     {
         RequestParameters.RequireCluster(context, cluster);
         AclFilter filter = FilterOf(context, isComplete: false);
-        await JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer =>
-            JsonOf(context).WriteList(writer, context.Request.QueryString.ToUriComponent(), store.Current.Acls.All.Where(filter.Matches))
+        var links = new V3Links(context.Request, cluster);
+        return Task.FromResult(
+            links.List(
+                "KafkaAclList",
+                $"/acls{context.Request.QueryString.ToUriComponent()}",
+                store.Current.Acls.All.Where(filter.Matches).Select(acl => ModelOf(links, acl))
+            )
         );
     }
 
@@ -22,7 +28,7 @@ internal sealed class AclResource(ISecurityStore store, ClusterIdentity cluster,
         RequestParameters.RequireCluster(context, cluster);
         AclBinding acl = BindingOf(await JsonBody.ReadAsync(context, AclRequestJson.Default.AclBody));
         await CreateAsync([acl]);
-        context.Response.Headers.Location = JsonOf(context).UrlOf(acl);
+        context.Response.Headers.Location = ModelOf(new V3Links(context.Request, cluster), acl).Metadata?.Self;
         context.Response.StatusCode = StatusCodes.Status201Created;
     }
 
@@ -39,16 +45,17 @@ internal sealed class AclResource(ISecurityStore store, ClusterIdentity cluster,
             );
         }
         await CreateAsync([.. body.Data!.Select(BindingOf)]);
-        context.Response.Headers.Location = JsonOf(context).Acls;
+        context.Response.Headers.Location = new V3Links(context.Request, cluster).Url("/acls");
         context.Response.StatusCode = StatusCodes.Status201Created;
     }
 
-    public async Task DeleteAsync(HttpContext context)
+    public async Task<DeletedAcls> DeleteAsync(HttpContext context)
     {
         RequestParameters.RequireCluster(context, cluster);
         (StoreOutcome outcome, IReadOnlyList<AclBinding> deleted) = await store.DeleteAclsAsync(FilterOf(context, isComplete: true));
         RequestException.ThrowIfFailed(outcome.Error, outcome.Message);
-        await JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer => JsonOf(context).WriteDeleted(writer, deleted));
+        var links = new V3Links(context.Request, cluster);
+        return new DeletedAcls(deleted.Select(acl => ModelOf(links, acl)));
     }
 
     private async Task CreateAsync(IReadOnlyList<AclBinding> acls)
@@ -133,5 +140,17 @@ internal sealed class AclResource(ISecurityStore store, ClusterIdentity cluster,
             )
         );
 
-    private AclJson JsonOf(HttpContext context) => new(new ConfluentJson(context.Request, cluster), cluster.ClusterId);
+    private static KafkaAcl ModelOf(V3Links links, AclBinding acl)
+    {
+        var model = new KafkaAcl(
+            AclWords.Write(acl.Pattern.ResourceType),
+            acl.Pattern.Name,
+            AclWords.Write(acl.Pattern.PatternType),
+            acl.Rule.Principal,
+            acl.Rule.Host,
+            AclWords.Write(acl.Rule.Operation),
+            AclWords.Write(acl.Rule.Permission)
+        );
+        return links.Resource("KafkaAcl", $"/acls?{model.ToFilter()}", name: null, model);
+    }
 }

@@ -10,8 +10,6 @@ internal static class SecurityRoutes
     private const string Json = "application/json";
     private const string Cluster = "/v3/clusters/{cluster}";
 
-    private static readonly ApiAnswer Ok = new(StatusCodes.Status200OK, Json, "The resource.");
-
     public static void AddSecurityRoutes(this IServiceCollection services)
     {
         services.AddSingleton<LoginResource>();
@@ -48,13 +46,13 @@ internal static class SecurityRoutes
         ];
         const string Members = "resource_type, resource_name, pattern_type, principal, host, operation, permission";
         var created = new ApiAnswer(StatusCodes.Status201Created, null, "Committed and in effect.");
-        routes.Map(
+        routes.MapModel(
             "GET",
             Cluster + "/acls",
             acls.ListAsync,
             "ACLs",
             "List ACLs",
-            [new LivePart(), new ClusterNeeds(AclOperation.Describe), .. filter, Ok]
+            [new LivePart(), new ClusterNeeds(AclOperation.Describe), .. filter]
         );
         routes.Map(
             "POST",
@@ -76,7 +74,7 @@ internal static class SecurityRoutes
             new ApiBody([Json], $"data [{{{Members}}}]."),
             created
         );
-        routes.Map(
+        routes.MapModel(
             "DELETE",
             Cluster + "/acls",
             acls.DeleteAsync,
@@ -90,10 +88,10 @@ internal static class SecurityRoutes
     {
         UserResource users = routes.ServiceProvider.GetRequiredService<UserResource>();
         var done = new ApiAnswer(StatusCodes.Status204NoContent, null, "Committed.");
-        routes.Map(
+        routes.MapModel(
             "GET",
             "/v1/users",
-            users.ListAsync,
+            _ => users.ListAsync(),
             "Users",
             "List stored users",
             new LivePart(),

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using StreamCoord.Api.Models;
 using StreamCoord.Security;
 
 namespace StreamCoord.Gateway.Http.Security;
@@ -11,22 +12,14 @@ internal sealed class UserResource(ISecurityStore store)
 {
     private const int SaltBytes = 20;
 
-    public Task ListAsync(HttpContext context) => JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer =>
-        {
-            writer.WriteStartObject();
-            writer.WriteStartArray("users");
-            foreach ((string name, UserCredentials credentials) in store.Current.Users.OrderBy(user => user.Key, StringComparer.Ordinal))
-            {
-                writer.WriteStartObject();
-                writer.WriteString("name", name);
-                writer.WriteStartArray("mechanisms");
-                credentials.All.ToList().ForEach(credential => writer.WriteStringValue(credential.Mechanism.Name()));
-                writer.WriteEndArray();
-                writer.WriteEndObject();
-            }
-            writer.WriteEndArray();
-            writer.WriteEndObject();
-        });
+    public Task<StoredUsers> ListAsync() =>
+        Task.FromResult(
+            new StoredUsers([
+                .. store
+                    .Current.Users.OrderBy(user => user.Key, StringComparer.Ordinal)
+                    .Select(user => new StoredUser(user.Key, [.. user.Value.All.Select(credential => credential.Mechanism.Name())])),
+            ])
+        );
 
     public async Task PutAsync(HttpContext context)
     {

@@ -1,3 +1,4 @@
+using StreamCoord.Api.Models;
 using StreamCoord.Security;
 using StreamCoord.Topics;
 
@@ -24,20 +25,17 @@ internal sealed class TopicResource(IGrainFactory grains, ClusterIdentity cluste
         AclOperation.AlterConfigs,
     ];
 
-    public async Task ListAsync(HttpContext context)
+    public async Task<V3List<KafkaTopic>> ListAsync(HttpContext context)
     {
         RequestParameters.RequireCluster(context, cluster);
         TopicDescription[] topics =
         [
             .. (await TopicCatalogue.ListAsync(grains)).Where(topic => context.AllowsTopic(AclOperation.Describe, topic.Name)),
         ];
-        var json = new ConfluentJson(context.Request, cluster);
-        await JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer =>
-            json.WriteTopics(writer, topics, topic => OperationsOf(context, topic))
-        );
+        return new V3Links(context.Request, cluster).List("KafkaTopicList", "/topics", topics.Select(topic => ModelOf(context, topic)));
     }
 
-    public async Task CreateAsync(HttpContext context)
+    public async Task<KafkaTopic> CreateAsync(HttpContext context)
     {
         RequestParameters.RequireCluster(context, cluster);
         CreateTopicBody body = await JsonBody.ReadAsync(context, RequestJson.Default.CreateTopicBody);
@@ -49,22 +47,18 @@ internal sealed class TopicResource(IGrainFactory grains, ClusterIdentity cluste
             quotas.TakeMutations(context, request.PartitionCount ?? 1);
         }
         TopicDescription topic = TopicLookup.Unwrap(await grains.GetGrain<ITopicGrain>(name).Create(request));
-        var json = new ConfluentJson(context.Request, cluster);
-        context.Response.Headers.Location = json.TopicUrl(topic.Name);
-        int status = request.ValidateOnly ? StatusCodes.Status200OK : StatusCodes.Status201Created;
-        await JsonReply.WriteAsync(context, status, writer => json.WriteTopic(writer, topic, OperationsOf(context, topic.Name)));
+        context.Response.Headers.Location = new V3Links(context.Request, cluster).Url($"/topics/{topic.Name}");
+        context.Response.StatusCode = request.ValidateOnly ? StatusCodes.Status200OK : StatusCodes.Status201Created;
+        return ModelOf(context, topic);
     }
 
-    public async Task GetAsync(HttpContext context)
+    public async Task<KafkaTopic> GetAsync(HttpContext context)
     {
         TopicDescription topic = await DescribeAsync(context);
-        var json = new ConfluentJson(context.Request, cluster);
-        await JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer =>
-            json.WriteTopic(writer, topic, OperationsOf(context, topic.Name))
-        );
+        return ModelOf(context, topic);
     }
 
-    public async Task UpdateAsync(HttpContext context)
+    public async Task<KafkaTopic> UpdateAsync(HttpContext context)
     {
         RequestParameters.RequireCluster(context, cluster);
         string name = RequestParameters.WritableTopic(context);
@@ -75,10 +69,7 @@ internal sealed class TopicResource(IGrainFactory grains, ClusterIdentity cluste
         }
         await TakeMutationsAsync(context, name, present => count - present);
         TopicDescription topic = TopicLookup.Unwrap(await grains.GetGrain<ITopicGrain>(name).SetPartitionCount(count, validateOnly: false));
-        var json = new ConfluentJson(context.Request, cluster);
-        await JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer =>
-            json.WriteTopic(writer, topic, OperationsOf(context, topic.Name))
-        );
+        return ModelOf(context, topic);
     }
 
     public async Task DeleteAsync(HttpContext context)
@@ -91,22 +82,23 @@ internal sealed class TopicResource(IGrainFactory grains, ClusterIdentity cluste
         context.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 
-    public async Task ListPartitionsAsync(HttpContext context)
+    public async Task<V3List<KafkaPartition>> ListPartitionsAsync(HttpContext context)
     {
         TopicDescription topic = await DescribeAsync(context);
-        var json = new ConfluentJson(context.Request, cluster);
-        await JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer => json.WritePartitions(writer, topic));
+        var links = new V3Links(context.Request, cluster);
+        return links.List(
+            "KafkaPartitionList",
+            $"/topics/{topic.Name}/partitions",
+            topic.Partitions.Select(partition => links.PartitionOf(topic.Name, partition))
+        );
     }
 
-    public async Task GetPartitionAsync(HttpContext context)
+    public async Task<KafkaPartition> GetPartitionAsync(HttpContext context)
     {
         int partition = RequestParameters.Partition(context);
         TopicDescription topic = await DescribeAsync(context);
         TopicLookup.RequirePartition(topic, partition);
-        var json = new ConfluentJson(context.Request, cluster);
-        await JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer =>
-            json.WritePartition(writer, topic, topic.Partitions[partition])
-        );
+        return new V3Links(context.Request, cluster).PartitionOf(topic.Name, topic.Partitions[partition]);
     }
 
     private async Task TakeMutationsAsync(HttpContext context, string topic, Func<int, int> countOf)
@@ -121,6 +113,23 @@ internal sealed class TopicResource(IGrainFactory grains, ClusterIdentity cluste
     {
         RequestParameters.RequireCluster(context, cluster);
         return TopicLookup.DescribeAsync(grains, RequestParameters.Topic(context));
+    }
+
+    private KafkaTopic ModelOf(HttpContext context, TopicDescription topic)
+    {
+        var links = new V3Links(context.Request, cluster);
+        string path = $"/topics/{topic.Name}";
+        var model = new KafkaTopic(
+            topic.Name,
+            TopicName.IsInternal(topic.Name),
+            topic.ReplicationFactor,
+            topic.Partitions.Count,
+            links.To($"{path}/partitions"),
+            links.To($"{path}/configs"),
+            links.To($"{path}/partitions/-/reassignment"),
+            [.. OperationsOf(context, topic.Name).Select(AclWords.Write)]
+        );
+        return links.Resource("KafkaTopic", path, $"/topic={topic.Name}", model);
     }
 
     private static AclOperation[] OperationsOf(HttpContext context, string topic)

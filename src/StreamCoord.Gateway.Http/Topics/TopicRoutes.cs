@@ -13,7 +13,6 @@ internal static class TopicRoutes
     private const string Topic = "/v3/clusters/{cluster}/topics/{topic}";
     private const string Partition = Cluster + "/topics/{topic}/partitions/{partition}";
 
-    private static readonly ApiAnswer Ok = new(StatusCodes.Status200OK, Json, "The resource.");
     private static readonly ApiAnswer Committed = new(StatusCodes.Status204NoContent, null, "Committed.");
 
     public static void AddTopicRoutes(this IServiceCollection services)
@@ -43,8 +42,8 @@ internal static class TopicRoutes
             "query",
             "true: authorized_operations lists the caller's permissions."
         );
-        routes.Map("GET", Topics, topics.ListAsync, "Topics", "List the topics", operations, Ok);
-        routes.Map(
+        routes.MapModel("GET", Topics, topics.ListAsync, "Topics", "List the topics", operations);
+        routes.MapModel(
             "POST",
             Topics,
             topics.CreateAsync,
@@ -53,16 +52,15 @@ internal static class TopicRoutes
             new ApiBody([Json], "topic_name, partitions_count, replication_factor, configs [{name, value}], validate_only."),
             new ApiAnswer(StatusCodes.Status201Created, Json, "The topic; 200 with validate_only.")
         );
-        routes.Map("GET", Topic, topics.GetAsync, "Topics", "Describe a topic", new TopicNeeds(AclOperation.Describe), operations, Ok);
-        routes.Map(
+        routes.MapModel("GET", Topic, topics.GetAsync, "Topics", "Describe a topic", new TopicNeeds(AclOperation.Describe), operations);
+        routes.MapModel(
             "PATCH",
             Topic,
             topics.UpdateAsync,
             "Topics",
             "Add partitions",
             new TopicNeeds(AclOperation.Alter),
-            new ApiBody([Json], "partitions_count."),
-            Ok
+            new ApiBody([Json], "partitions_count.")
         );
         routes.Map(
             "DELETE",
@@ -73,38 +71,35 @@ internal static class TopicRoutes
             new TopicNeeds(AclOperation.Delete),
             Committed
         );
-        routes.Map(
+        routes.MapModel(
             "GET",
             Topic + "/partitions",
             topics.ListPartitionsAsync,
             "Topics",
             "List a topic's partitions",
-            new TopicNeeds(AclOperation.Describe),
-            Ok
+            new TopicNeeds(AclOperation.Describe)
         );
-        routes.Map(
+        routes.MapModel(
             "GET",
             Topic + "/partitions/{partition}",
             topics.GetPartitionAsync,
             "Topics",
             "Describe a partition",
-            new TopicNeeds(AclOperation.Describe),
-            Ok
+            new TopicNeeds(AclOperation.Describe)
         );
     }
 
     private static void MapConfigs(IEndpointRouteBuilder routes)
     {
         TopicConfigResource configs = routes.ServiceProvider.GetRequiredService<TopicConfigResource>();
-        routes.Map(
+        routes.MapModel(
             "GET",
             Topic + "/configs",
             configs.ListAsync,
             "Configs",
             "List a topic's configs",
             new LivePart(),
-            new TopicNeeds(AclOperation.DescribeConfigs),
-            Ok
+            new TopicNeeds(AclOperation.DescribeConfigs)
         );
         routes.Map(
             "POST",
@@ -116,14 +111,13 @@ internal static class TopicRoutes
             new ApiBody([Json], "data [{name, value, operation SET or DELETE}], validate_only."),
             Committed
         );
-        routes.Map(
+        routes.MapModel(
             "GET",
             Topic + "/configs/{config}",
             configs.GetAsync,
             "Configs",
             "Describe a config",
-            new TopicNeeds(AclOperation.DescribeConfigs),
-            Ok
+            new TopicNeeds(AclOperation.DescribeConfigs)
         );
         routes.Map(
             "PUT",
@@ -144,73 +138,67 @@ internal static class TopicRoutes
             new TopicNeeds(AclOperation.AlterConfigs),
             Committed
         );
-        routes.Map("GET", Cluster + "/topics/-/configs", configs.ListAllAsync, "Configs", "List all topics' configs", Ok);
+        routes.Map("GET", Cluster + "/topics/-/configs", configs.ListAllAsync, "Configs", "List all topics' configs", Routes.Ok);
     }
 
     private static void MapReplicas(IEndpointRouteBuilder routes)
     {
         ReplicaResource replicas = routes.ServiceProvider.GetRequiredService<ReplicaResource>();
         ReassignmentResource reassignments = routes.ServiceProvider.GetRequiredService<ReassignmentResource>();
-        routes.Map(
+        routes.MapModel(
             "GET",
             Partition + "/offset",
             replicas.GetOffsetAsync,
             "Topics",
             "Get a partition's start and end offsets",
-            new TopicNeeds(AclOperation.Describe),
-            Ok
+            new TopicNeeds(AclOperation.Describe)
         );
-        routes.Map(
+        routes.MapModel(
             "GET",
             Partition + "/replicas",
             replicas.ListAsync,
             "Topics",
             "List a partition's replicas",
-            new TopicNeeds(AclOperation.Describe),
-            Ok
+            new TopicNeeds(AclOperation.Describe)
         );
-        routes.Map(
+        routes.MapModel(
             "GET",
             Partition + "/replicas/{broker}",
             replicas.GetAsync,
             "Topics",
             "Describe a replica",
-            new TopicNeeds(AclOperation.Describe),
-            Ok
+            new TopicNeeds(AclOperation.Describe)
         );
-        routes.Map(
+        routes.MapModel(
             "GET",
             Partition + "/reassignment",
             reassignments.GetAsync,
             "Topics",
             "Describe a partition's reassignment; 404 if none",
-            new ClusterNeeds(AclOperation.Describe),
-            Ok
+            new ClusterNeeds(AclOperation.Describe)
         );
-        routes.Map(
+        routes.MapModel(
             "GET",
             Cluster + "/topics/{topic}/partitions/-/reassignment",
             reassignments.ListAsync,
             "Topics",
             "List a topic's reassignments",
-            new ClusterNeeds(AclOperation.Describe),
-            Ok
+            new ClusterNeeds(AclOperation.Describe)
         );
-        routes.Map(
+        routes.MapModel(
             "GET",
             Cluster + "/topics/-/partitions/-/reassignment",
             reassignments.ListAllAsync,
             "Topics",
             "List all reassignments",
             new LivePart(),
-            new ClusterNeeds(AclOperation.Describe),
-            Ok
+            new ClusterNeeds(AclOperation.Describe)
         );
     }
 
     private static void MapMaintenance(IEndpointRouteBuilder routes)
     {
-        routes.Map(
+        routes.MapModel(
             "POST",
             "/v1/topics:replicate",
             ReplicaIncreaseResource.PostAsync,
@@ -220,7 +208,7 @@ internal static class TopicRoutes
             new ApiParameter("factor", "query", "The minimum number of replicas. Required."),
             new ApiAnswer(StatusCodes.Status200OK, Json, "partitions_left.")
         );
-        routes.Map(
+        routes.MapModel(
             "POST",
             "/v1/topics/{topic}/partitions/{partition}/unclean-election",
             routes.ServiceProvider.GetRequiredService<UncleanElectionResource>().PostAsync,
@@ -231,7 +219,7 @@ internal static class TopicRoutes
             new ApiAnswer(StatusCodes.Status200OK, Json, "elected, broker_id, end_offset, message.")
         );
         PartitionInspectionResource inspection = routes.ServiceProvider.GetRequiredService<PartitionInspectionResource>();
-        routes.Map(
+        routes.MapModel(
             "GET",
             "/v1/topics/{topic}/partitions/{partition}/offset",
             inspection.FindOffsetAsync,
@@ -241,7 +229,7 @@ internal static class TopicRoutes
             new ApiParameter("at", "query", "Milliseconds since 1970, 'earliest' or 'latest' (default)."),
             new ApiAnswer(StatusCodes.Status200OK, Json, "topic, partition, offset.")
         );
-        routes.Map(
+        routes.MapModel(
             "GET",
             "/v1/topics/{topic}/partitions/{partition}/verification",
             inspection.VerifyAsync,

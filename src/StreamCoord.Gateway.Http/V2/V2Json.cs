@@ -1,7 +1,6 @@
 using System.Text.Json;
 using StreamCoord.Gateway.Http.Records;
 using StreamCoord.Gateway.Http.Schemas;
-using StreamCoord.Topics;
 
 namespace StreamCoord.Gateway.Http.V2;
 
@@ -11,52 +10,6 @@ internal static class V2Json
     /// <summary>Sends a response with the negotiated content type.</summary>
     public static Task AnswerAsync(HttpContext context, Action<Utf8JsonWriter> write) =>
         JsonReply.WriteAsync(context, StatusCodes.Status200OK, write, MediaTypes.AnswerTo(context.Request));
-
-    /// <summary>A topic.</summary>
-    public static void WriteTopic(Utf8JsonWriter writer, TopicDescription topic)
-    {
-        writer.WriteStartObject();
-        writer.WriteString("name", topic.Name);
-        writer.WriteStartObject("configs");
-        foreach (TopicConfigDefinition definition in TopicConfigs.All)
-        {
-            writer.WriteString(definition.Name, topic.Configs.GetValueOrDefault(definition.Name) ?? definition.Default);
-        }
-        writer.WriteEndObject();
-        writer.WritePropertyName("partitions");
-        WritePartitions(writer, topic);
-        writer.WriteEndObject();
-    }
-
-    /// <summary>A topic's partitions.</summary>
-    public static void WritePartitions(Utf8JsonWriter writer, TopicDescription topic)
-    {
-        writer.WriteStartArray();
-        foreach (PartitionAssignment partition in topic.Partitions)
-        {
-            WritePartition(writer, partition);
-        }
-        writer.WriteEndArray();
-    }
-
-    /// <summary>A partition.</summary>
-    public static void WritePartition(Utf8JsonWriter writer, PartitionAssignment partition)
-    {
-        writer.WriteStartObject();
-        writer.WriteNumber("partition", partition.Partition);
-        writer.WriteNumber("leader", partition.Leader.Value);
-        writer.WriteStartArray("replicas");
-        foreach (NodeId node in partition.Replicas)
-        {
-            writer.WriteStartObject();
-            writer.WriteNumber("broker", node.Value);
-            writer.WriteBoolean("leader", node == partition.Leader);
-            writer.WriteBoolean("in_sync", partition.InSyncReplicas.Contains(node));
-            writer.WriteEndObject();
-        }
-        writer.WriteEndArray();
-        writer.WriteEndObject();
-    }
 
     /// <summary>Writes the produce results in request order.</summary>
     public static void WriteOutcomes(Utf8JsonWriter writer, IReadOnlyList<ProduceOutcome> outcomes, RecordEncoders encoders)

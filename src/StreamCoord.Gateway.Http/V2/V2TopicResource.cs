@@ -1,3 +1,4 @@
+using StreamCoord.Api.Models;
 using StreamCoord.Partitions;
 using StreamCoord.Security;
 using StreamCoord.Topics;
@@ -27,19 +28,21 @@ internal sealed class V2TopicResource(IGrainFactory grains, PartitionReads reads
     public async Task GetAsync(HttpContext context)
     {
         TopicDescription topic = await DescribeAsync(context);
-        await V2Json.AnswerAsync(context, writer => V2Json.WriteTopic(writer, context.Complete(topic)));
+        IReadOnlyDictionary<string, string> set = context.Complete(topic).Configs;
+        var configs = TopicConfigs.All.ToDictionary(config => config.Name, config => set.GetValueOrDefault(config.Name) ?? config.Default);
+        await AnswerAsync(context, new V2Topic(topic.Name, configs, [.. topic.Partitions.Select(ModelOf)]));
     }
 
     public async Task ListPartitionsAsync(HttpContext context)
     {
         TopicDescription topic = await DescribeAsync(context);
-        await V2Json.AnswerAsync(context, writer => V2Json.WritePartitions(writer, topic));
+        await AnswerAsync<IReadOnlyList<V2Partition>>(context, [.. topic.Partitions.Select(ModelOf)]);
     }
 
     public async Task GetPartitionAsync(HttpContext context)
     {
         PartitionAssignment partition = V2Topics.PartitionOf(context, await DescribeAsync(context));
-        await V2Json.AnswerAsync(context, writer => V2Json.WritePartition(writer, partition));
+        await AnswerAsync(context, ModelOf(partition));
     }
 
     public async Task GetOffsetsAsync(HttpContext context)
@@ -58,4 +61,20 @@ internal sealed class V2TopicResource(IGrainFactory grains, PartitionReads reads
     }
 
     private Task<TopicDescription> DescribeAsync(HttpContext context) => V2Topics.DescribeAsync(grains, V2Topics.NameOf(context));
+
+    private static V2Partition ModelOf(PartitionAssignment partition) =>
+        new(
+            partition.Partition,
+            partition.Leader.Value,
+            [
+                .. partition.Replicas.Select(node => new V2Replica(
+                    node.Value,
+                    node == partition.Leader,
+                    partition.InSyncReplicas.Contains(node)
+                )),
+            ]
+        );
+
+    private static Task AnswerAsync<T>(HttpContext context, T model) =>
+        JsonReply.WriteModelAsync(context, model, MediaTypes.AnswerTo(context.Request));
 }

@@ -1,6 +1,7 @@
 using System.IO.Pipelines;
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using StreamCoord.Api;
 using StreamCoord.Records;
 
 namespace StreamCoord.Gateway.Http;
@@ -16,6 +17,19 @@ internal static class JsonReply
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
         SkipValidation = true,
     };
+
+    private static readonly JsonSerializerOptions StreamOptions = new(ApiJson.Default.Options) { Encoder = WriterOptions.Encoder };
+
+    /// <summary>Sends a model of <see cref="ApiJson"/> with the response's current status.</summary>
+    public static Task WriteModelAsync<T>(HttpContext context, T model, string contentType = "application/json") =>
+        WriteAsync(context, context.Response.StatusCode, writer => JsonSerializer.Serialize(writer, model, ApiJson.Of<T>()), contentType);
+
+    /// <summary>Streams a model that may be too large to buffer.</summary>
+    public static Task StreamModelAsync<T>(HttpContext context, T model)
+    {
+        context.Response.ContentType = "application/json";
+        return JsonSerializer.SerializeAsync(context.Response.BodyWriter, model, StreamOptions, context.RequestAborted);
+    }
 
     /// <summary>Sends one JSON value, fully buffered before the first byte is sent.</summary>
     public static async Task WriteAsync(

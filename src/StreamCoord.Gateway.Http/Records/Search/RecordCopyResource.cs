@@ -53,7 +53,7 @@ internal sealed class RecordCopyResource(
                 }
             );
         }
-        await Routes.WriteAsync(context, new CopyResult(lanes.Sum(lane => lane.RecordCount)));
+        await JsonReply.WriteModelAsync(context, new CopyResult(lanes.Sum(lane => lane.RecordCount)));
     }
 
     private async Task CopyAsync(HttpContext context, RecordScan scan, ImportTarget target, ImportBatches batches)

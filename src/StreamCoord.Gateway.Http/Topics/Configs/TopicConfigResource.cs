@@ -1,3 +1,4 @@
+using StreamCoord.Api.Models;
 using StreamCoord.Brokers;
 using StreamCoord.Security;
 using StreamCoord.Topics;
@@ -7,11 +8,11 @@ namespace StreamCoord.Gateway.Http.Topics;
 /// <summary>Configurations under /v3/clusters/{cluster_id}/topics/{topic}/configs. Thread-safe.</summary>
 internal sealed class TopicConfigResource(IGrainFactory grains, ClusterIdentity cluster, IBrokerSettings settings)
 {
-    public async Task ListAsync(HttpContext context)
+    public async Task<V3List<KafkaConfig>> ListAsync(HttpContext context)
     {
         TopicDescription topic = await DescribeAsync(context);
-        ConfigJson json = JsonOf(context);
-        await JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer => json.WriteOfTopic(writer, topic));
+        var links = new V3Links(context.Request, cluster);
+        return links.List("KafkaTopicConfigList", $"/topics/{topic.Name}/configs", links.ConfigsOf(topic, settings.Current));
     }
 
     public async Task ListAllAsync(HttpContext context)
@@ -21,16 +22,17 @@ internal sealed class TopicConfigResource(IGrainFactory grains, ClusterIdentity 
         [
             .. (await TopicCatalogue.ListAsync(grains)).Where(topic => context.AllowsTopic(AclOperation.DescribeConfigs, topic.Name)),
         ];
-        ConfigJson json = JsonOf(context);
-        await JsonReply.StreamAsync(context, writer => json.WriteOfTopics(writer, topics));
+        var links = new V3Links(context.Request, cluster);
+        BrokerSettings current = settings.Current;
+        IEnumerable<KafkaConfig> configs = topics.SelectMany(topic => links.ConfigsOf(topic, current));
+        await JsonReply.StreamModelAsync(context, links.List("KafkaTopicConfigList", "/topics/-/configs", configs));
     }
 
-    public async Task GetAsync(HttpContext context)
+    public async Task<KafkaConfig> GetAsync(HttpContext context)
     {
         TopicDescription topic = await DescribeAsync(context);
         TopicConfigDefinition definition = RequireConfig(RequestParameters.Route(context, "config"));
-        ConfigJson json = JsonOf(context);
-        await JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer => json.WriteOfTopic(writer, topic, definition));
+        return new V3Links(context.Request, cluster).TopicConfigOf(topic, definition, settings.Current);
     }
 
     public async Task PutAsync(HttpContext context)
@@ -62,8 +64,6 @@ internal sealed class TopicConfigResource(IGrainFactory grains, ClusterIdentity 
         RequestException.ThrowIfFailed(reply.Error, reply.Message);
         context.Response.StatusCode = StatusCodes.Status204NoContent;
     }
-
-    private ConfigJson JsonOf(HttpContext context) => new(new ConfluentJson(context.Request, cluster), settings.Current);
 
     private Task<TopicDescription> DescribeAsync(HttpContext context)
     {

@@ -1,5 +1,5 @@
 using System.Globalization;
-using System.Text.Json;
+using StreamCoord.Api.Models;
 using StreamCoord.Partitions;
 
 namespace StreamCoord.Gateway.Http.Topics;
@@ -8,7 +8,7 @@ namespace StreamCoord.Gateway.Http.Topics;
 internal sealed class PartitionInspectionResource(IGrainFactory grains, PartitionReads reads)
 {
     /// <summary>GET …/offset?at=: the offset of the first record at or after a time.</summary>
-    public async Task FindOffsetAsync(HttpContext context)
+    public async Task<PartitionOffset> FindOffsetAsync(HttpContext context)
     {
         var partition = new TopicPartition(RequestParameters.Topic(context), RequestParameters.Partition(context));
         long timestamp = TimestampOf(RequestParameters.Query(context, "at") ?? "latest");
@@ -19,44 +19,20 @@ internal sealed class PartitionInspectionResource(IGrainFactory grains, Partitio
             found.Offset != Offset.None
                 ? found.Offset
                 : await reads.RequireOffsetAsync(partition, OffsetTimestamps.Latest, context.RequestAborted);
-        await JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer =>
-        {
-            writer.WriteStartObject();
-            writer.WriteString("topic", partition.Topic);
-            writer.WriteNumber("partition", partition.Partition);
-            writer.WriteNumber("offset", offset.Value);
-            writer.WriteEndObject();
-        });
+        return new PartitionOffset(partition.Topic, partition.Partition, offset.Value);
     }
 
     /// <summary>GET …/verification: reads and checks every byte of the leader's log.</summary>
-    public async Task VerifyAsync(HttpContext context)
+    public async Task<VerificationResult> VerifyAsync(HttpContext context)
     {
         VerifyReply reply = await TopicLookup
             .Leader(grains, RequestParameters.Topic(context), RequestParameters.Partition(context))
             .Verify();
         RequestException.ThrowIfFailed(reply.Error, reply.Message);
-        await JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer => Write(writer, reply));
-    }
-
-    private static void Write(Utf8JsonWriter writer, VerifyReply reply)
-    {
-        writer.WriteStartObject();
-        writer.WriteNumber("batches", reply.BatchCount);
-        writer.WriteNumber("size_bytes", reply.SizeBytes);
-        writer.WriteStartArray("damage");
-        foreach (DamagedRange range in reply.Damage)
-        {
-            writer.WriteStartObject();
-            writer.WriteNumber("from_offset", range.From.Value);
-            writer.WriteNumber("to_offset", range.To.Value);
-            writer.WriteString("file", range.File);
-            writer.WriteNumber("position_bytes", range.PositionBytes);
-            writer.WriteString("reason", range.Reason);
-            writer.WriteEndObject();
-        }
-        writer.WriteEndArray();
-        writer.WriteEndObject();
+        IEnumerable<DamagedOffsets> damage =
+            from range in reply.Damage
+            select new DamagedOffsets(range.From.Value, range.To.Value, range.File, range.PositionBytes, range.Reason);
+        return new VerificationResult(reply.BatchCount, reply.SizeBytes, [.. damage]);
     }
 
     private static long TimestampOf(string at) =>

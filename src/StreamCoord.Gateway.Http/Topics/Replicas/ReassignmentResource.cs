@@ -1,3 +1,4 @@
+using StreamCoord.Api.Models;
 using StreamCoord.Topics;
 
 namespace StreamCoord.Gateway.Http.Topics;
@@ -5,19 +6,20 @@ namespace StreamCoord.Gateway.Http.Topics;
 /// <summary>Lists partition reassignments in progress (KIP-455) under /v3/clusters/{cluster_id}/topics. Thread-safe.</summary>
 internal sealed class ReassignmentResource(IGrainFactory grains, ClusterIdentity cluster)
 {
-    public async Task ListAllAsync(HttpContext context)
+    public async Task<V3List<KafkaReassignment>> ListAllAsync(HttpContext context)
     {
         RequestParameters.RequireCluster(context, cluster);
-        await WriteAsync(context, "/topics/-/partitions/-/reassignment", await TopicCatalogue.ListAsync(grains));
+        var links = new V3Links(context.Request, cluster);
+        return links.ReassignmentsOf("/topics/-/partitions/-/reassignment", await TopicCatalogue.ListAsync(grains));
     }
 
-    public async Task ListAsync(HttpContext context)
+    public async Task<V3List<KafkaReassignment>> ListAsync(HttpContext context)
     {
         TopicDescription topic = await FindAsync(context);
-        await WriteAsync(context, $"/topics/{topic.Name}/partitions/-/reassignment", [topic]);
+        return new V3Links(context.Request, cluster).ReassignmentsOf($"/topics/{topic.Name}/partitions/-/reassignment", [topic]);
     }
 
-    public async Task GetAsync(HttpContext context)
+    public async Task<KafkaReassignment> GetAsync(HttpContext context)
     {
         int partition = RequestParameters.Partition(context);
         TopicDescription topic = await FindAsync(context);
@@ -26,9 +28,7 @@ internal sealed class ReassignmentResource(IGrainFactory grains, ClusterIdentity
         {
             throw new RequestException(GatewayErrors.NotFound($"Partition {partition} of topic '{topic.Name}' is not being reassigned."));
         }
-        await JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer =>
-            Json(context).WriteReassignment(writer, topic.Name, topic.Partitions[partition])
-        );
+        return new V3Links(context.Request, cluster).ReassignmentOf(topic.Name, topic.Partitions[partition]);
     }
 
     private Task<TopicDescription> FindAsync(HttpContext context)
@@ -36,9 +36,4 @@ internal sealed class ReassignmentResource(IGrainFactory grains, ClusterIdentity
         RequestParameters.RequireCluster(context, cluster);
         return TopicLookup.DescribeAsync(grains, RequestParameters.Topic(context));
     }
-
-    private Task WriteAsync(HttpContext context, string path, IReadOnlyList<TopicDescription> topics) =>
-        JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer => Json(context).WriteReassignments(writer, path, topics));
-
-    private ReplicaJson Json(HttpContext context) => new(new ConfluentJson(context.Request, cluster));
 }

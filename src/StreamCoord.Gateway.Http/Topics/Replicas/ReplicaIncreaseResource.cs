@@ -1,5 +1,6 @@
 using System.Globalization;
 using Microsoft.Extensions.DependencyInjection;
+using StreamCoord.Api.Models;
 using StreamCoord.Brokers;
 
 namespace StreamCoord.Gateway.Http.Topics;
@@ -7,7 +8,7 @@ namespace StreamCoord.Gateway.Http.Topics;
 /// <summary>Handles /v1/topics:replicate: raises the replication factor of all topics.</summary>
 internal static class ReplicaIncreaseResource
 {
-    public static async Task PostAsync(HttpContext context)
+    public static async Task<ReplicationProgress> PostAsync(HttpContext context)
     {
         if (!short.TryParse(context.Request.Query["factor"], NumberStyles.None, CultureInfo.InvariantCulture, out short factor))
         {
@@ -18,11 +19,6 @@ internal static class ReplicaIncreaseResource
         {
             throw new RequestException(GatewayErrors.Of(reply.Error, reply.Message));
         }
-        await JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer =>
-        {
-            writer.WriteStartObject();
-            writer.WriteNumber("partitions_left", reply.PartitionsLeft);
-            writer.WriteEndObject();
-        });
+        return new ReplicationProgress(reply.PartitionsLeft);
     }
 }

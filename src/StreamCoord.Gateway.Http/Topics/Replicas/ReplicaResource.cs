@@ -1,3 +1,4 @@
+using StreamCoord.Api.Models;
 using StreamCoord.Partitions;
 using StreamCoord.Topics;
 
@@ -8,15 +9,13 @@ namespace StreamCoord.Gateway.Http.Topics;
 /// </summary>
 internal sealed class ReplicaResource(IGrainFactory grains, PartitionReads reads, ClusterIdentity cluster)
 {
-    public async Task ListAsync(HttpContext context)
+    public async Task<V3List<KafkaReplica>> ListAsync(HttpContext context)
     {
         (TopicDescription topic, PartitionAssignment partition) = await FindAsync(context);
-        await JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer =>
-            JsonOf(context).WriteReplicas(writer, topic.Name, partition)
-        );
+        return new V3Links(context.Request, cluster).ReplicasOf(topic.Name, partition);
     }
 
-    public async Task GetAsync(HttpContext context)
+    public async Task<KafkaReplica> GetAsync(HttpContext context)
     {
         string broker = RequestParameters.Route(context, "broker");
         (TopicDescription topic, PartitionAssignment partition) = await FindAsync(context);
@@ -29,20 +28,16 @@ internal sealed class ReplicaResource(IGrainFactory grains, PartitionReads reads
                 )
             );
         }
-        await JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer =>
-            JsonOf(context).WriteReplica(writer, topic.Name, partition, partition.Replicas[index])
-        );
+        return new V3Links(context.Request, cluster).ReplicaOf(topic.Name, partition, partition.Replicas[index]);
     }
 
-    public async Task GetOffsetAsync(HttpContext context)
+    public async Task<KafkaPartitionWithOffsets> GetOffsetAsync(HttpContext context)
     {
         (TopicDescription topic, PartitionAssignment partition) = await FindAsync(context);
         var wanted = new TopicPartition(topic.Name, partition.Partition);
         Offset beginning = await reads.RequireOffsetAsync(wanted, OffsetTimestamps.Earliest, context.RequestAborted);
         Offset end = await reads.RequireOffsetAsync(wanted, OffsetTimestamps.Latest, context.RequestAborted);
-        await JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer =>
-            JsonOf(context).WriteOffsets(writer, topic.Name, partition, beginning, end)
-        );
+        return new V3Links(context.Request, cluster).OffsetsOf(topic.Name, partition, beginning, end);
     }
 
     private async Task<(TopicDescription Topic, PartitionAssignment Partition)> FindAsync(HttpContext context)
@@ -53,6 +48,4 @@ internal sealed class ReplicaResource(IGrainFactory grains, PartitionReads reads
         TopicLookup.RequirePartition(topic, partition);
         return (topic, topic.Partitions[partition]);
     }
-
-    private ReplicaJson JsonOf(HttpContext context) => new(new ConfluentJson(context.Request, cluster));
 }

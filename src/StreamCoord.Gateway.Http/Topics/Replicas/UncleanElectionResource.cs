@@ -1,3 +1,4 @@
+using StreamCoord.Api.Models;
 using StreamCoord.Partitions;
 using StreamCoord.Topics;
 
@@ -8,7 +9,7 @@ namespace StreamCoord.Gateway.Http.Topics;
 /// </summary>
 internal sealed class UncleanElectionResource(IGrainFactory grains, IUncleanElection elections)
 {
-    public async Task PostAsync(HttpContext context)
+    public async Task<UncleanElectionResult> PostAsync(HttpContext context)
     {
         TopicDescription topic = await TopicLookup.DescribeAsync(grains, RequestParameters.Topic(context));
         int partition = RequestParameters.Partition(context);
@@ -19,14 +20,6 @@ internal sealed class UncleanElectionResource(IGrainFactory grains, IUncleanElec
         {
             throw new RequestException(GatewayErrors.Of(reply.Error, reply.Message));
         }
-        await JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer =>
-        {
-            writer.WriteStartObject();
-            writer.WriteBoolean("elected", acceptLoss);
-            writer.WriteNumber("broker_id", reply.Leader!.Value.Value);
-            writer.WriteNumber("end_offset", reply.EndOffset.Value);
-            writer.WriteString("message", reply.Message);
-            writer.WriteEndObject();
-        });
+        return new UncleanElectionResult(acceptLoss, reply.Leader!.Value.Value, reply.EndOffset.Value, reply.Message);
     }
 }
