@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using StreamCoord.Api.Models;
 using StreamCoord.Cli.Http;
 using StreamCoord.Cli.Output;
 
@@ -18,6 +19,7 @@ internal sealed record Invocation(ParseResult Arguments, GatewayClient Gateway, 
     private static readonly JsonSerializerOptions Readable = new()
     {
         WriteIndented = true,
+        PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower,
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     };
     private static readonly JsonSerializerOptions Short = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
@@ -34,22 +36,25 @@ internal sealed record Invocation(ParseResult Arguments, GatewayClient Gateway, 
     /// <summary>Formats JSON on one line, without escaping non-ASCII text.</summary>
     public static string Write(JsonNode json) => json.ToJsonString(Short);
 
+    /// <summary>Resolves a path relative to the cluster's.</summary>
+    public async Task<string> ClusterPathAsync(string path) => await Gateway.ClusterPathAsync(Stop) + path;
+
     /// <summary>Gets a resource relative to the cluster's path.</summary>
-    public async Task<JsonNode> GetClusterAsync(string path) => await Gateway.GetAsync(await Gateway.ClusterPathAsync(Stop) + path, Stop);
+    public async Task<T> GetClusterAsync<T>(string path) => await Gateway.GetAsync<T>(await ClusterPathAsync(path), Stop);
 
     /// <summary>Gets the elements of a list relative to the cluster's path.</summary>
-    public async Task<JsonArray> ListClusterAsync(string path) => (await GetClusterAsync(path))["data"]!.AsArray();
+    public async Task<T[]> ListClusterAsync<T>(string path) => [.. (await GetClusterAsync<V3List<T>>(path)).Data];
 
     /// <summary>Sends a request relative to the cluster's path.</summary>
-    public async Task<JsonNode?> SendClusterAsync(HttpMethod method, string path, JsonNode? body) =>
-        await Gateway.SendAsync(method, await Gateway.ClusterPathAsync(Stop) + path, body is null ? null : GatewayClient.Json(body), Stop);
+    public async Task SendClusterAsync(HttpMethod method, string path, JsonNode? body) =>
+        await Gateway.SendAsync(method, await ClusterPathAsync(path), body is null ? null : GatewayClient.Json(body), Stop);
 
-    /// <summary>Prints the result as JSON, or calls <paramref name="asText"/> for text output.</summary>
-    public void Print(JsonNode result, Action asText)
+    /// <summary>Prints the result as JSON with snake_case names, or calls <paramref name="asText"/> for text output.</summary>
+    public void Print(object result, Action asText)
     {
         if (IsJson)
         {
-            Out.WriteLine(result.ToJsonString(Readable));
+            Out.WriteLine(JsonSerializer.Serialize(result, Readable));
         }
         else
         {
@@ -58,5 +63,5 @@ internal sealed record Invocation(ParseResult Arguments, GatewayClient Gateway, 
     }
 
     /// <summary>Prints the result as JSON or as one line of text.</summary>
-    public void Print(JsonNode result, string text) => Print(result, () => Out.WriteLine(text));
+    public void Print(object result, string text) => Print(result, () => Out.WriteLine(text));
 }

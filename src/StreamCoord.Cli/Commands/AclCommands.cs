@@ -1,5 +1,8 @@
 using System.CommandLine;
+using System.Text.Json;
 using System.Text.Json.Nodes;
+using StreamCoord.Api;
+using StreamCoord.Api.Models;
 using StreamCoord.Cli.Http;
 using StreamCoord.Cli.Output;
 
@@ -84,34 +87,32 @@ internal static class AclCommands
         {
             query.Add($"principal={GatewayClient.Escape(NameOf(user))}");
         }
-        Print(call, await call.ListClusterAsync($"/acls?{string.Join('&', query)}"));
+        Print(call, await call.ListClusterAsync<KafkaAcl>($"/acls?{string.Join('&', query)}"));
         return ExitCodes.Done;
     }
 
     private static async Task<int> AddAsync(Invocation call)
     {
-        JsonObject[] rules = RulesOf(call);
-        await call.SendClusterAsync(HttpMethod.Post, "/acls:batch", new JsonObject { ["data"] = new JsonArray([.. rules]) });
-        Print(call, new JsonArray([.. rules.Select(rule => rule.DeepClone())]));
+        KafkaAcl[] rules = RulesOf(call);
+        var body = new JsonObject { ["data"] = JsonSerializer.SerializeToNode(rules, ApiJson.Of<IEnumerable<KafkaAcl>>()) };
+        await call.SendClusterAsync(HttpMethod.Post, "/acls:batch", body);
+        Print(call, rules);
         return ExitCodes.Done;
     }
 
     private static async Task<int> RemoveAsync(Invocation call)
     {
-        var removed = new JsonArray();
-        foreach (JsonObject rule in RulesOf(call))
+        List<KafkaAcl> removed = [];
+        foreach (KafkaAcl rule in RulesOf(call))
         {
-            string query = string.Join('&', rule.Select(member => $"{member.Key}={GatewayClient.Escape(member.Value!.ToString())}"));
-            foreach (JsonNode? one in (await call.SendClusterAsync(HttpMethod.Delete, $"/acls?{query}", null))!["data"]!.AsArray())
-            {
-                removed.Add(one!.DeepClone());
-            }
+            string path = await call.ClusterPathAsync($"/acls?{rule.ToFilter()}");
+            removed.AddRange((await call.Gateway.SendAsync<DeletedAcls>(HttpMethod.Delete, path, null, call.Stop)).Data);
         }
         Print(call, removed);
         return removed.Count > 0 ? ExitCodes.Done : throw new CliException(ExitCodes.Refused, "No ACL matches.");
     }
 
-    private static JsonObject[] RulesOf(Invocation call)
+    private static KafkaAcl[] RulesOf(Invocation call)
     {
         if (
             call.Value(Principal) is not { } user
@@ -127,16 +128,15 @@ internal static class AclCommands
         [
             .. from resource in resources
             from operation in operations
-            select new JsonObject
-            {
-                ["resource_type"] = resource.Type,
-                ["resource_name"] = resource.Name,
-                ["pattern_type"] = call.Value(Prefixed) ? "PREFIXED" : "LITERAL",
-                ["principal"] = NameOf(user),
-                ["host"] = call.Value(Host) ?? "*",
-                ["operation"] = operation.ToUpperInvariant().Replace('-', '_'),
-                ["permission"] = call.Value(Deny) ? "DENY" : "ALLOW",
-            },
+            select new KafkaAcl(
+                resource.Type,
+                resource.Name,
+                call.Value(Prefixed) ? "PREFIXED" : "LITERAL",
+                NameOf(user),
+                call.Value(Host) ?? "*",
+                operation.ToUpperInvariant().Replace('-', '_'),
+                call.Value(Deny) ? "DENY" : "ALLOW"
+            ),
         ];
     }
 
@@ -164,19 +164,24 @@ internal static class AclCommands
 
     private static string NameOf(string user) => user.StartsWith("User:", StringComparison.Ordinal) ? user : $"User:{user}";
 
-    private static void Print(Invocation call, JsonArray rules)
+    private static void Print(Invocation call, IReadOnlyList<KafkaAcl> rules)
     {
-        string[] members = ["principal", "permission", "operation", "resource_type", "pattern_type", "resource_name", "host"];
-        JsonArray picked =
-        [
-            .. rules.Select(rule => new JsonObject(members.Select(member => KeyValuePair.Create(member, rule![member]?.DeepClone())))),
-        ];
+        var picked = rules.Select(acl => new
+        {
+            acl.Principal,
+            acl.Permission,
+            acl.Operation,
+            acl.ResourceType,
+            acl.PatternType,
+            acl.ResourceName,
+            acl.Host,
+        });
         call.Print(picked, () =>
         {
             var columns = new Columns("PRINCIPAL", "PERMISSION", "OPERATION", "RESOURCE", "PATTERN", "NAME", "HOST");
-            foreach (JsonNode? rule in picked)
+            foreach (KafkaAcl acl in rules)
             {
-                columns.Add([.. members.Select(member => (object?)rule![member])]);
+                columns.Add(acl.Principal, acl.Permission, acl.Operation, acl.ResourceType, acl.PatternType, acl.ResourceName, acl.Host);
             }
             columns.WriteTo(call.Out);
         });

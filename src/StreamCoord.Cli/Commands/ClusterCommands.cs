@@ -1,5 +1,7 @@
 using System.CommandLine;
-using System.Text.Json.Nodes;
+using System.Text.Json;
+using StreamCoord.Api;
+using StreamCoord.Api.Models;
 using StreamCoord.Cli.Http;
 using StreamCoord.Cli.Output;
 
@@ -8,7 +10,6 @@ namespace StreamCoord.Cli.Commands;
 /// <summary>Commands for the cluster and its brokers.</summary>
 internal static class ClusterCommands
 {
-    private static readonly string[] BrokerMembers = ["broker_id", "host", "port", "rack", "leaders", "replicas"];
     private static readonly Argument<int> Broker = new("broker") { Description = "The broker id." };
 
     public static CommandGroup All() =>
@@ -45,33 +46,28 @@ internal static class ClusterCommands
                 return ExitCodes.Refused;
             }
         }
-        JsonArray brokers = await call.ListClusterAsync("/brokers");
-        HashSet<int> alive = [.. brokers.Select(broker => (int)broker!["broker_id"]!)];
+        KafkaBroker[] brokers = await call.ListClusterAsync<KafkaBroker>("/brokers");
+        HashSet<int> alive = [.. brokers.Select(broker => broker.BrokerId)];
         List<PartitionPlacement> partitions = await ListPartitionsAsync(call);
-        foreach (JsonNode? broker in brokers)
-        {
-            int id = (int)broker!["broker_id"]!;
-            broker["leaders"] = partitions.Count(partition => partition.Leader == id);
-            broker["replicas"] = partitions.Count(partition => partition.Brokers.Contains(id));
-        }
+        BrokerLoad[] loads =
+        [
+            .. brokers.Select(broker => new BrokerLoad(
+                broker.BrokerId,
+                broker.Host,
+                broker.Port,
+                broker.Rack,
+                partitions.Count(partition => partition.Leader == broker.BrokerId),
+                partitions.Count(partition => partition.Brokers.Contains(broker.BrokerId))
+            )),
+        ];
         string[] offline = NamesOf(partitions.Where(partition => !alive.Contains(partition.Leader)));
         string[] underReplicated = NamesOf(partitions.Where(partition => partition.IsUnderReplicated(alive)));
         // Without a majority, the problems above say so, and the brokers are still worth showing.
-        QuorumView? quorum = await TryReadAsync(call, "/v1/quorum") is { } json ? new QuorumView(JsonNode.Parse(json)!) : null;
-        var status = new JsonObject
-        {
-            ["cluster_id"] = brokers.Count > 0 ? brokers[0]!["cluster_id"]?.DeepClone() : null,
-            ["brokers"] = new JsonArray([
-                .. brokers.Select(broker => new JsonObject(
-                    BrokerMembers.Select(member => KeyValuePair.Create(member, broker![member]?.DeepClone()))
-                )),
-            ]),
-            ["partition_count"] = partitions.Count,
-            ["offline_partitions"] = ToArray(offline),
-            ["under_replicated_partitions"] = ToArray(underReplicated),
-            ["quorum"] = quorum?.Json,
-        };
-        call.Print(status, () => Print(call.Out, status, offline, underReplicated));
+        QuorumView? quorum = await TryReadAsync(call, "/v1/quorum") is { } json
+            ? new QuorumView(JsonSerializer.Deserialize(json, ApiJson.Default.QuorumSummary)!)
+            : null;
+        var status = new Status(brokers.FirstOrDefault()?.ClusterId, loads, partitions.Count, offline, underReplicated, quorum?.Summary);
+        call.Print(status, () => Print(call.Out, status));
         return offline.Length + underReplicated.Length == 0 && quorum?.HasVoterDown != true ? ExitCodes.Done : ExitCodes.Refused;
     }
 
@@ -92,30 +88,31 @@ internal static class ClusterCommands
     private static async Task<List<PartitionPlacement>> ListPartitionsAsync(Invocation call)
     {
         var partitions = new List<PartitionPlacement>();
-        foreach (JsonNode? name in (await call.Gateway.GetAsync("/topics", call.Stop)).AsArray())
+        foreach (string name in await call.Gateway.GetAsync<IReadOnlyList<string>>("/topics", call.Stop))
         {
-            if (await call.Gateway.FindAsync($"/topics/{GatewayClient.Escape((string)name!)}", call.Stop) is { } topic)
+            if (await call.Gateway.FindAsync<V2Topic>($"/topics/{GatewayClient.Escape(name)}", call.Stop) is { } topic)
             {
-                partitions.AddRange(topic["partitions"]!.AsArray().Select(partition => PartitionPlacement.Of((string)name!, partition!)));
+                partitions.AddRange(topic.Partitions.Select(partition => PartitionPlacement.Of(name, partition)));
             }
         }
         return partitions;
     }
 
-    private static void Print(TextWriter writer, JsonNode status, string[] offline, string[] underReplicated)
+    private static void Print(TextWriter writer, Status status)
     {
+        (string[] offline, string[] underReplicated) = (status.OfflinePartitions, status.UnderReplicatedPartitions);
         writer.WriteLine(
-            $"Cluster {status["cluster_id"]}: "
-                + $"{Counted.Of((int)status["partition_count"]!, "partition")}, "
+            $"Cluster {status.ClusterId}: "
+                + $"{Counted.Of(status.PartitionCount, "partition")}, "
                 + $"{offline.Length} without a leader, {underReplicated.Length} under-replicated"
         );
         var columns = new Columns("BROKER", "ADDRESS", "RACK", "LEADERS", "REPLICAS");
-        foreach (JsonNode? broker in status["brokers"]!.AsArray())
+        foreach (BrokerLoad broker in status.Brokers)
         {
-            columns.Add(broker!["broker_id"], $"{broker["host"]}:{broker["port"]}", broker["rack"], broker["leaders"], broker["replicas"]);
+            columns.Add(broker.BrokerId, $"{broker.Host}:{broker.Port}", broker.Rack, broker.Leaders, broker.Replicas);
         }
         columns.WriteTo(writer);
-        if (status["quorum"] is { } quorum)
+        if (status.Quorum is { } quorum)
         {
             writer.WriteLine(new QuorumView(quorum));
         }
@@ -125,8 +122,13 @@ internal static class ClusterCommands
 
     private static async Task<int> DrainAsync(Invocation call)
     {
-        JsonNode reply = (await call.Gateway.SendAsync(HttpMethod.Post, $"/v1/brokers/{call.Value(Broker)}/drain", null, call.Stop))!;
-        call.Print(reply, $"Broker {reply["broker_id"]} still hosts {Counted.Of((int)reply["partitions_left"]!, "partition")}.");
+        DrainProgress reply = await call.Gateway.SendAsync<DrainProgress>(
+            HttpMethod.Post,
+            $"/v1/brokers/{call.Value(Broker)}/drain",
+            null,
+            call.Stop
+        );
+        call.Print(reply, $"Broker {reply.BrokerId} still hosts {Counted.Of(reply.PartitionsLeft, "partition")}.");
         return ExitCodes.Done;
     }
 
@@ -137,5 +139,14 @@ internal static class ClusterCommands
                 .Select(partition => $"{partition.Topic}-{partition.Partition}"),
         ];
 
-    private static JsonArray ToArray(IEnumerable<string> names) => [.. names.Select(name => JsonValue.Create(name))];
+    private sealed record BrokerLoad(int BrokerId, string Host, int Port, string? Rack, int Leaders, int Replicas);
+
+    private sealed record Status(
+        string? ClusterId,
+        BrokerLoad[] Brokers,
+        int PartitionCount,
+        string[] OfflinePartitions,
+        string[] UnderReplicatedPartitions,
+        QuorumSummary? Quorum
+    );
 }

@@ -1,5 +1,8 @@
 using System.CommandLine;
+using System.Text.Json;
 using System.Text.Json.Nodes;
+using StreamCoord.Api;
+using StreamCoord.Api.Models;
 using StreamCoord.Cli.Http;
 using StreamCoord.Cli.Output;
 
@@ -53,57 +56,53 @@ internal static class GroupCommands
 
     private static async Task<int> ListAsync(Invocation call)
     {
-        JsonArray groups = await call.ListClusterAsync("/consumer-groups");
-        call.Print(Pick(groups, "consumer_group_id", "state", "type", "partition_assignor"), () =>
-            groups.ToList().ForEach(group => call.Out.WriteLine(group!["consumer_group_id"]))
-        );
+        KafkaConsumerGroup[] groups = await call.ListClusterAsync<KafkaConsumerGroup>("/consumer-groups");
+        var picked = groups.Select(group => new
+        {
+            group.ConsumerGroupId,
+            group.State,
+            group.Type,
+            group.PartitionAssignor,
+        });
+        call.Print(picked, () => Array.ForEach(groups, group => call.Out.WriteLine(group.ConsumerGroupId)));
         return ExitCodes.Done;
     }
 
     private static async Task<int> DescribeAsync(Invocation call)
     {
         string group = call.Value(Group);
-        JsonNode described = await call.GetClusterAsync(PathOf(group));
+        KafkaConsumerGroup described = await call.GetClusterAsync<KafkaConsumerGroup>(PathOf(group));
         if (call.Value(Members))
         {
             await DescribeMembersAsync(call, group);
             return ExitCodes.Done;
         }
-        JsonArray lags = await ListPartitionsAsync(call, group);
-        var result = new JsonObject
+        PartitionRow[] lags = await ListPartitionsAsync(call, group);
+        var result = new
         {
-            ["group"] = group,
-            ["state"] = described["state"]?.DeepClone(),
-            ["type"] = described["type"]?.DeepClone(),
-            ["partitions"] = Pick(
-                lags,
-                "topic_name",
-                "partition_id",
-                "current_offset",
-                "log_end_offset",
-                "lag",
-                "consumer_id",
-                "client_id"
-            ),
+            group,
+            described.State,
+            described.Type,
+            Partitions = lags,
         };
         call.Print(result, () =>
         {
-            if ((string?)described["state"] == "EMPTY")
+            if (described.State == "EMPTY")
             {
                 call.Terminal.Error.WriteLine($"Consumer group '{group}' has no active members.");
             }
             var columns = new Columns("GROUP", "TOPIC", "PARTITION", "CURRENT-OFFSET", "LOG-END-OFFSET", "LAG", "CONSUMER-ID", "CLIENT-ID");
-            foreach (JsonNode? lag in lags)
+            foreach (PartitionRow lag in lags)
             {
                 columns.Add(
                     group,
-                    lag!["topic_name"],
-                    lag["partition_id"],
-                    lag["current_offset"],
-                    lag["log_end_offset"],
-                    lag["lag"],
-                    lag["consumer_id"],
-                    lag["client_id"]
+                    lag.TopicName,
+                    lag.PartitionId,
+                    lag.CurrentOffset,
+                    lag.LogEndOffset,
+                    lag.Lag,
+                    lag.ConsumerId,
+                    lag.ClientId
                 );
             }
             columns.WriteTo(call.Out);
@@ -112,58 +111,52 @@ internal static class GroupCommands
     }
 
     /// <summary>Lists the partitions that have a committed offset or are assigned to a member, as kafka-consumer-groups does.</summary>
-    private static async Task<JsonArray> ListPartitionsAsync(Invocation call, string group)
+    private static async Task<PartitionRow[]> ListPartitionsAsync(Invocation call, string group)
     {
-        List<JsonNode> partitions = [.. (await call.ListClusterAsync($"{PathOf(group)}/lags")).Select(lag => lag!)];
-        HashSet<(string, int)> committed = [.. partitions.Select(PlaceOf)];
-        foreach (JsonNode? member in await call.ListClusterAsync($"{PathOf(group)}/consumers"))
+        KafkaConsumerLag[] lags = await call.ListClusterAsync<KafkaConsumerLag>($"{PathOf(group)}/lags");
+        List<PartitionRow> rows =
+        [
+            .. from lag in lags
+            select new PartitionRow(
+                lag.TopicName,
+                lag.PartitionId,
+                lag.CurrentOffset,
+                lag.LogEndOffset,
+                lag.Lag,
+                lag.ConsumerId,
+                lag.ClientId
+            ),
+        ];
+        HashSet<(string, int)> committed = [.. lags.Select(lag => (lag.TopicName, lag.PartitionId))];
+        foreach (KafkaConsumer member in await call.ListClusterAsync<KafkaConsumer>($"{PathOf(group)}/consumers"))
         {
-            foreach (
-                JsonNode? assigned in await call.ListClusterAsync(
-                    $"{PathOf(group)}/consumers/{GatewayClient.Escape((string)member!["consumer_id"]!)}/assignments"
-                )
-            )
+            foreach (KafkaConsumerAssignment assigned in await ListAssignmentsAsync(call, group, member))
             {
-                (string topic, int partition) = PlaceOf(assigned!);
+                (string topic, int partition) = (assigned.TopicName, assigned.PartitionId);
                 if (!committed.Contains((topic, partition)))
                 {
-                    partitions.Add(
-                        new JsonObject
-                        {
-                            ["topic_name"] = topic,
-                            ["partition_id"] = partition,
-                            ["log_end_offset"] = await TopicCommands.FindOffsetAsync(call, topic, partition, "latest"),
-                            ["consumer_id"] = member["consumer_id"]!.DeepClone(),
-                            ["client_id"] = member["client_id"]?.DeepClone(),
-                        }
-                    );
+                    long end = await TopicCommands.FindOffsetAsync(call, topic, partition, "latest");
+                    rows.Add(new PartitionRow(topic, partition, CurrentOffset: null, end, Lag: null, member.ConsumerId, member.ClientId));
                 }
             }
         }
-        return new JsonArray([
-            .. partitions
-                .OrderBy(partition => PlaceOf(partition).Topic, StringComparer.Ordinal)
-                .ThenBy(partition => PlaceOf(partition).Partition)
-                .Select(partition => partition.DeepClone()),
-        ]);
+        return [.. rows.OrderBy(row => row.TopicName, StringComparer.Ordinal).ThenBy(row => row.PartitionId)];
     }
 
-    private static (string Topic, int Partition) PlaceOf(JsonNode partition) =>
-        ((string)partition["topic_name"]!, (int)partition["partition_id"]!);
+    private static Task<KafkaConsumerAssignment[]> ListAssignmentsAsync(Invocation call, string group, KafkaConsumer member) =>
+        call.ListClusterAsync<KafkaConsumerAssignment>($"{PathOf(group)}/consumers/{GatewayClient.Escape(member.ConsumerId)}/assignments");
 
     private static async Task DescribeMembersAsync(Invocation call, string group)
     {
-        JsonArray members = await call.ListClusterAsync($"{PathOf(group)}/consumers");
+        List<MemberRow> rows = [];
         var columns = new Columns("GROUP", "CONSUMER-ID", "INSTANCE-ID", "CLIENT-ID", "#PARTITIONS");
-        foreach (JsonNode? member in members)
+        foreach (KafkaConsumer member in await call.ListClusterAsync<KafkaConsumer>($"{PathOf(group)}/consumers"))
         {
-            string id = (string)member!["consumer_id"]!;
-            member["partition_count"] = (
-                await call.ListClusterAsync($"{PathOf(group)}/consumers/{GatewayClient.Escape(id)}/assignments")
-            ).Count;
-            columns.Add(group, id, member["instance_id"], member["client_id"], member["partition_count"]);
+            int count = (await ListAssignmentsAsync(call, group, member)).Length;
+            rows.Add(new MemberRow(member.ConsumerId, member.InstanceId, member.ClientId, count));
+            columns.Add(group, member.ConsumerId, member.InstanceId, member.ClientId, count);
         }
-        call.Print(Pick(members, "consumer_id", "instance_id", "client_id", "partition_count"), () => columns.WriteTo(call.Out));
+        call.Print(rows, () => columns.WriteTo(call.Out));
     }
 
     private static async Task<int> ResetAsync(Invocation call)
@@ -171,14 +164,12 @@ internal static class GroupCommands
         RequireOneTarget(call);
         string group = call.Value(Group);
         var committed = new Dictionary<(string Topic, int Partition), long>();
-        if (await call.Gateway.FindAsync($"{await call.Gateway.ClusterPathAsync(call.Stop)}{PathOf(group)}/lags", call.Stop) is { } lags)
+        string lags = await call.ClusterPathAsync($"{PathOf(group)}/lags");
+        foreach (KafkaConsumerLag lag in (await call.Gateway.FindAsync<V3List<KafkaConsumerLag>>(lags, call.Stop))?.Data ?? [])
         {
-            foreach (JsonNode? lag in lags["data"]!.AsArray())
-            {
-                committed[((string)lag!["topic_name"]!, (int)lag["partition_id"]!)] = (long)lag["current_offset"]!;
-            }
+            committed[(lag.TopicName, lag.PartitionId)] = lag.CurrentOffset;
         }
-        var offsets = new JsonArray();
+        List<PartitionOffset> offsets = [];
         foreach ((string topic, int partition) in await PartitionsOfAsync(call, committed.Keys))
         {
             long offset = await TargetOfAsync(
@@ -187,14 +178,7 @@ internal static class GroupCommands
                 partition,
                 committed.TryGetValue((topic, partition), out long current) ? current : null
             );
-            offsets.Add(
-                new JsonObject
-                {
-                    ["topic"] = topic,
-                    ["partition"] = partition,
-                    ["offset"] = offset,
-                }
-            );
+            offsets.Add(new PartitionOffset(topic, partition, offset));
         }
         if (offsets.Count == 0)
         {
@@ -202,10 +186,11 @@ internal static class GroupCommands
         }
         if (call.Value(Execute))
         {
+            JsonArray targets = [.. offsets.Select(offset => JsonSerializer.SerializeToNode(offset, ApiJson.Default.PartitionOffset))];
             await call.Gateway.SendAsync(
                 HttpMethod.Post,
                 $"/v1/groups/{GatewayClient.Escape(group)}/offsets",
-                GatewayClient.Json(new JsonObject { ["offsets"] = offsets.DeepClone() }),
+                GatewayClient.Json(new JsonObject { ["offsets"] = targets }),
                 call.Stop
             );
         }
@@ -213,16 +198,16 @@ internal static class GroupCommands
         return ExitCodes.Done;
     }
 
-    private static void PrintTargets(Invocation call, string group, JsonArray offsets)
+    private static void PrintTargets(Invocation call, string group, List<PartitionOffset> offsets)
     {
         if (!call.Value(Execute))
         {
             call.Terminal.Error.WriteLine("This is a dry run. Add --execute to apply it.");
         }
         var columns = new Columns("GROUP", "TOPIC", "PARTITION", "NEW-OFFSET");
-        foreach (JsonNode? offset in offsets)
+        foreach (PartitionOffset offset in offsets)
         {
-            columns.Add(group, offset!["topic"], offset["partition"], offset["offset"]);
+            columns.Add(group, offset.Topic, offset.Partition, offset.Offset);
         }
         columns.WriteTo(call.Out);
     }
@@ -301,10 +286,15 @@ internal static class GroupCommands
         return ExitCodes.Done;
     }
 
-    private static JsonArray Pick(JsonArray elements, params string[] members) =>
-        [
-            .. elements.Select(element => new JsonObject(
-                members.Select(member => KeyValuePair.Create(member, element![member]?.DeepClone()))
-            )),
-        ];
+    private sealed record MemberRow(string ConsumerId, string? InstanceId, string ClientId, int PartitionCount);
+
+    private sealed record PartitionRow(
+        string TopicName,
+        int PartitionId,
+        long? CurrentOffset,
+        long LogEndOffset,
+        long? Lag,
+        string ConsumerId,
+        string ClientId
+    );
 }

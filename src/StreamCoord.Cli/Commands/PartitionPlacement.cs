@@ -1,4 +1,4 @@
-using System.Text.Json.Nodes;
+using StreamCoord.Api.Models;
 
 namespace StreamCoord.Cli.Commands;
 
@@ -10,18 +10,14 @@ namespace StreamCoord.Cli.Commands;
 /// <param name="InSync">The in-sync replicas. May include a dead broker that has not been removed yet.</param>
 internal sealed record PartitionPlacement(string Topic, int Partition, int Leader, IReadOnlyList<int> Brokers, IReadOnlyList<int> InSync)
 {
-    /// <summary>Parses a partition in the format of the v2 API.</summary>
-    public static PartitionPlacement Of(string topic, JsonNode partition)
-    {
-        JsonArray replicas = partition["replicas"]!.AsArray();
-        return new PartitionPlacement(
+    public static PartitionPlacement Of(string topic, V2Partition partition) =>
+        new(
             topic,
-            (int)partition["partition"]!,
-            (int)partition["leader"]!,
-            [.. replicas.Select(replica => (int)replica!["broker"]!)],
-            [.. replicas.Where(replica => (bool)replica!["in_sync"]!).Select(replica => (int)replica!["broker"]!)]
+            partition.Partition,
+            partition.Leader,
+            [.. partition.Replicas.Select(replica => replica.Broker)],
+            [.. partition.Replicas.Where(replica => replica.InSync).Select(replica => replica.Broker)]
         );
-    }
 
     /// <summary>Whether any replica is out of sync or on a dead broker.</summary>
     public bool IsUnderReplicated(IReadOnlySet<int> alive) => !Brokers.All(broker => alive.Contains(broker) && InSync.Contains(broker));

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Text.Json.Nodes;
 using StreamCoord.Api.Models;
 using StreamCoord.Cli.Output;
 
@@ -24,7 +23,7 @@ internal static class ResizeCommands
     private static async Task<int> AddAsync(Invocation call)
     {
         QuorumView quorum = await ChangeVoteAsync(call, HttpMethod.Put, call.Value(Node));
-        call.Print(quorum.Json, quorum.ToString());
+        call.Print(quorum.Summary, quorum.ToString());
         return ExitCodes.Done;
     }
 
@@ -67,7 +66,7 @@ internal static class ResizeCommands
         while (true)
         {
             isRunning = await IsRunningAsync(call, node);
-            await ReassignAsync(call, $"/v1/brokers/{node}/drain");
+            await ReassignAsync<DrainProgress>(call, $"/v1/brokers/{node}/drain", progress => progress.PartitionsLeft);
             quorum = quorum is null ? null : await ChangeVoteAsync(call, HttpMethod.Delete, node);
             if (isRunning || quorum?.HasMember(node) != true)
             {
@@ -78,11 +77,11 @@ internal static class ResizeCommands
         }
         string outcome = isRunning ? $"drained. Stop it, then run 'streamcoord cluster remove {node}' on another silo" : "removed";
         call.Print(
-            new JsonObject
+            new
             {
-                ["broker_id"] = node,
-                ["removed"] = !isRunning,
-                ["quorum"] = quorum?.Json,
+                BrokerId = node,
+                Removed = !isRunning,
+                Quorum = quorum?.Summary,
             },
             $"Node {node} is {outcome}.\n{quorum}".TrimEnd()
         );
@@ -92,15 +91,15 @@ internal static class ResizeCommands
     private static async Task<int> ReplicateAsync(Invocation call)
     {
         short factor = call.Value(Factor);
-        await ReassignAsync(call, $"/v1/topics:replicate?factor={factor}");
-        call.Print(new JsonObject { ["factor"] = factor }, $"Every topic has at least {Counted.Of(factor, "replica")}.");
+        await ReassignAsync<ReplicationProgress>(call, $"/v1/topics:replicate?factor={factor}", progress => progress.PartitionsLeft);
+        call.Print(new { factor }, $"Every topic has at least {Counted.Of(factor, "replica")}.");
         return ExitCodes.Done;
     }
 
-    private static async Task ReassignAsync(Invocation call, string path)
+    private static async Task ReassignAsync<T>(Invocation call, string path, Func<T, int> partitionsLeft)
     {
         int printed = 0;
-        while ((int)(await call.Gateway.SendAsync(HttpMethod.Post, path, null, call.Stop))!["partitions_left"]! is > 0 and var left)
+        while (partitionsLeft(await call.Gateway.SendAsync<T>(HttpMethod.Post, path, null, call.Stop)) is > 0 and var left)
         {
             if (left != printed)
             {
@@ -112,8 +111,8 @@ internal static class ResizeCommands
     }
 
     private static async Task<bool> IsRunningAsync(Invocation call, int node) =>
-        (await call.ListClusterAsync("/brokers")).Any(broker => (int)broker!["broker_id"]! == node);
+        (await call.ListClusterAsync<KafkaBroker>("/brokers")).Any(broker => broker.BrokerId == node);
 
     private static async Task<QuorumView> ChangeVoteAsync(Invocation call, HttpMethod method, int node) =>
-        new((await call.Gateway.SendAsync(method, $"/v1/quorum/voters/{node}", null, call.Stop))!);
+        new(await call.Gateway.SendAsync<QuorumSummary>(method, $"/v1/quorum/voters/{node}", null, call.Stop));
 }

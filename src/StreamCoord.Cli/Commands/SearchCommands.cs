@@ -118,8 +118,8 @@ internal static class SearchCommands
     private static async Task<int> CopyAsync(Invocation call)
     {
         string path = PathOf(call, "copy", [call.Value(Source)], ("target", call.Value(Target)));
-        JsonNode result = (await call.Gateway.SendAsync(HttpMethod.Post, path, null, call.Stop))!;
-        call.Print(result, $"Records copied to '{call.Value(Target)}': {result["copied"]}.");
+        CopyResult result = await call.Gateway.SendAsync<CopyResult>(HttpMethod.Post, path, null, call.Stop);
+        call.Print(result, $"Records copied to '{call.Value(Target)}': {result.Copied}.");
         return ExitCodes.Done;
     }
 }

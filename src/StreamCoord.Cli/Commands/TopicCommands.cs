@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Text.Json.Nodes;
+using StreamCoord.Api.Models;
 using StreamCoord.Cli.Http;
 using StreamCoord.Cli.Output;
 
@@ -73,14 +74,11 @@ internal static class TopicCommands
 
     /// <summary>The numbers of a topic's partitions.</summary>
     public static async Task<IReadOnlyList<int>> ListPartitionsAsync(Invocation call, string topic) =>
-        [.. (await call.ListClusterAsync($"{PathOf(topic)}/partitions")).Select(partition => (int)partition!["partition_id"]!)];
+        [.. (await call.ListClusterAsync<KafkaPartition>($"{PathOf(topic)}/partitions")).Select(partition => partition.PartitionId)];
 
     /// <summary>Finds a partition's offset for a time.</summary>
     public static async Task<long> FindOffsetAsync(Invocation call, string topic, int partition, string at) =>
-        (long)
-            (await call.Gateway.GetAsync($"/v1/topics/{GatewayClient.Escape(topic)}/partitions/{partition}/offset?at={at}", call.Stop))[
-                "offset"
-            ]!;
+        (await call.Gateway.GetAsync<PartitionOffset>($"{PartitionPath(topic, partition)}/offset?at={at}", call.Stop)).Offset;
 
     /// <summary>Converts a time to the gateway's format: earliest, latest or milliseconds since 1970.</summary>
     public static string TimeOf(string text) =>
@@ -97,81 +95,62 @@ internal static class TopicCommands
 
     private static async Task<int> ListAsync(Invocation call)
     {
-        string[] names =
-        [
-            .. (await call.ListClusterAsync("/topics")).Select(topic => (string)topic!["topic_name"]!).Order(StringComparer.Ordinal),
-        ];
-        call.Print(new JsonArray([.. names.Select(name => JsonValue.Create(name))]), () => Array.ForEach(names, call.Out.WriteLine));
+        string[] names = await ListNamesAsync(call);
+        call.Print(names, () => Array.ForEach(names, call.Out.WriteLine));
         return ExitCodes.Done;
     }
 
     private static async Task<int> DescribeAsync(Invocation call)
     {
-        var described = new JsonArray();
+        List<DescribedTopic> described = [];
         foreach (string topic in await TopicsOfAsync(call))
         {
             described.Add(await DescribeAsync(call, topic));
         }
-        call.Print(described, () => described.ToList().ForEach(topic => Print(call.Out, topic!)));
+        call.Print(described, () => described.ForEach(topic => Print(call.Out, topic)));
         return ExitCodes.Done;
     }
 
-    private static async Task<JsonNode> DescribeAsync(Invocation call, string topic)
+    private static async Task<DescribedTopic> DescribeAsync(Invocation call, string topic)
     {
-        JsonNode described = await call.GetClusterAsync(PathOf(topic));
-        JsonArray configs = await call.ListClusterAsync($"{PathOf(topic)}/configs");
-        var partitions = new JsonArray();
+        KafkaTopic described = await call.GetClusterAsync<KafkaTopic>(PathOf(topic));
+        Dictionary<string, string> configs = (await call.ListClusterAsync<KafkaConfig>($"{PathOf(topic)}/configs"))
+            .Where(config => config.Source == "DYNAMIC_TOPIC_CONFIG")
+            .ToDictionary(config => config.Name, config => config.Value);
+        List<DescribedPartition> partitions = [];
         foreach (int partition in await ListPartitionsAsync(call, topic))
         {
-            JsonArray replicas = await call.ListClusterAsync($"{PathOf(topic)}/partitions/{partition}/replicas");
+            KafkaReplica[] replicas = await call.ListClusterAsync<KafkaReplica>($"{PathOf(topic)}/partitions/{partition}/replicas");
             partitions.Add(
-                new JsonObject
-                {
-                    ["partition"] = partition,
-                    ["leader"] = replicas
-                        .Where(replica => (bool)replica!["is_leader"]!)
-                        .Select(replica => (int?)replica!["broker_id"])
-                        .FirstOrDefault(),
-                    ["replicas"] = new JsonArray([.. replicas.Select(replica => replica!["broker_id"]!.DeepClone())]),
-                    ["isr"] = new JsonArray([
-                        .. replicas.Where(replica => (bool)replica!["is_in_sync"]!).Select(replica => replica!["broker_id"]!.DeepClone()),
-                    ]),
-                }
+                new DescribedPartition(
+                    partition,
+                    replicas.FirstOrDefault(replica => replica.IsLeader)?.BrokerId,
+                    [.. replicas.Select(replica => replica.BrokerId)],
+                    [.. replicas.Where(replica => replica.IsInSync).Select(replica => replica.BrokerId)]
+                )
             );
         }
-        return new JsonObject
-        {
-            ["topic"] = topic,
-            ["is_internal"] = (bool)described["is_internal"]!,
-            ["partition_count"] = (int)described["partitions_count"]!,
-            ["replication_factor"] = (int)described["replication_factor"]!,
-            ["configs"] = new JsonObject(
-                configs
-                    .Where(config => (string?)config!["source"] == "DYNAMIC_TOPIC_CONFIG")
-                    .Select(config => KeyValuePair.Create((string)config!["name"]!, config["value"]?.DeepClone()))
-            ),
-            ["partitions"] = partitions,
-        };
+        return new DescribedTopic(topic, described.IsInternal, described.PartitionsCount, described.ReplicationFactor, configs, partitions);
     }
 
-    private static void Print(TextWriter writer, JsonNode topic)
+    private static void Print(TextWriter writer, DescribedTopic topic)
     {
-        string configs = string.Join(',', topic["configs"]!.AsObject().Select(config => $"{config.Key}={config.Value}"));
+        string configs = string.Join(',', topic.Configs.Select(config => $"{config.Key}={config.Value}"));
         writer.WriteLine(
-            $"Topic: {topic["topic"]}\tPartitionCount: {topic["partition_count"]}\tReplicationFactor: "
-                + $"{topic["replication_factor"]}\tConfigs: {configs}"
+            $"Topic: {topic.Topic}\tPartitionCount: {topic.PartitionCount}\tReplicationFactor: "
+                + $"{topic.ReplicationFactor}\tConfigs: {configs}"
         );
-        foreach (JsonNode? partition in topic["partitions"]!.AsArray())
+        foreach (DescribedPartition partition in topic.Partitions)
         {
             writer.WriteLine(
-                $"\tTopic: {topic["topic"]}\tPartition: {partition!["partition"]}\tLeader: "
-                    + $"{partition["leader"]?.ToString() ?? "none"}\tReplicas: {Join(partition["replicas"])}\tIsr: "
-                    + $"{Join(partition["isr"])}"
+                $"\tTopic: {topic.Topic}\tPartition: {partition.Partition}\tLeader: "
+                    + $"{partition.Leader?.ToString(CultureInfo.InvariantCulture) ?? "none"}\tReplicas: {Join(partition.Replicas)}\tIsr: "
+                    + $"{Join(partition.Isr)}"
             );
         }
     }
 
-    private static string Join(JsonNode? numbers) => string.Join(',', numbers!.AsArray());
+    private static string Join(int[] numbers) => string.Join(',', numbers);
 
     private static async Task<int> CreateAsync(Invocation call)
     {
@@ -195,7 +174,8 @@ internal static class TopicCommands
         {
             body["replication_factor"] = factor;
         }
-        JsonNode created = (await call.SendClusterAsync(HttpMethod.Post, "/topics", body))!;
+        string path = await call.ClusterPathAsync("/topics");
+        KafkaTopic created = await call.Gateway.SendAsync<KafkaTopic>(HttpMethod.Post, path, GatewayClient.Json(body), call.Stop);
         call.Print(created, $"Created topic {topic}.");
         return ExitCodes.Done;
     }
@@ -249,26 +229,15 @@ internal static class TopicCommands
         {
             throw CliException.Usage("--before needs --partition for an offset, because offsets are per partition.");
         }
-        var starts = new JsonArray();
+        List<PartitionStart> starts = [];
         foreach (int partition in call.Value(Partition) is { } one ? [one] : await ListPartitionsAsync(call, topic))
         {
             long end = isOffset ? offset : await FindOffsetAsync(call, topic, partition, TimeOf(before));
-            starts.Add(
-                await call.Gateway.SendAsync(
-                    HttpMethod.Delete,
-                    string.Create(
-                        CultureInfo.InvariantCulture,
-                        $"/v1/topics/{GatewayClient.Escape(topic)}/partitions/{partition}/records?before={end}"
-                    ),
-                    null,
-                    call.Stop
-                )
-            );
+            string path = $"{PartitionPath(topic, partition)}/records?before={end}";
+            starts.Add(await call.Gateway.SendAsync<PartitionStart>(HttpMethod.Delete, path, null, call.Stop));
         }
         call.Print(starts, () =>
-            starts
-                .ToList()
-                .ForEach(start => call.Out.WriteLine($"{topic}-{start!["partition"]} begins at offset {start["log_start_offset"]}."))
+            starts.ForEach(start => call.Out.WriteLine($"{topic}-{start.Partition} begins at offset {start.LogStartOffset}."))
         );
         return ExitCodes.Done;
     }
@@ -277,67 +246,70 @@ internal static class TopicCommands
     {
         string topic = call.Value(Topic);
         string at = TimeOf(call.Value(Time)!);
-        var offsets = new JsonArray();
+        List<PartitionOffset> offsets = [];
         foreach (int partition in await ListPartitionsAsync(call, topic))
         {
-            offsets.Add(
-                new JsonObject
-                {
-                    ["topic"] = topic,
-                    ["partition"] = partition,
-                    ["offset"] = await FindOffsetAsync(call, topic, partition, at),
-                }
-            );
+            offsets.Add(new PartitionOffset(topic, partition, await FindOffsetAsync(call, topic, partition, at)));
         }
-        call.Print(offsets, () =>
-            offsets.ToList().ForEach(offset => call.Out.WriteLine($"{topic}:{offset!["partition"]}:{offset["offset"]}"))
-        );
+        call.Print(offsets, () => offsets.ForEach(offset => call.Out.WriteLine($"{topic}:{offset.Partition}:{offset.Offset}")));
         return ExitCodes.Done;
     }
 
     private static async Task<int> VerifyAsync(Invocation call)
     {
-        var checks = new JsonArray();
+        List<Check> checks = [];
         foreach (string topic in await TopicsOfAsync(call))
         {
             foreach (int partition in await ListPartitionsAsync(call, topic))
             {
-                JsonNode check = await call.Gateway.GetAsync(
-                    $"/v1/topics/{GatewayClient.Escape(topic)}/partitions/{partition}/verification",
-                    call.Stop
-                );
-                (check["topic"], check["partition"]) = (topic, partition);
-                checks.Add(check);
+                string path = $"{PartitionPath(topic, partition)}/verification";
+                VerificationResult result = await call.Gateway.GetAsync<VerificationResult>(path, call.Stop);
+                checks.Add(new Check(result.Batches, result.SizeBytes, result.Damage, topic, partition));
             }
         }
-        call.Print(checks, () => checks.ToList().ForEach(check => PrintCheck(call.Out, check!)));
-        return checks.All(check => check!["damage"]!.AsArray().Count == 0) ? ExitCodes.Done : ExitCodes.Damaged;
+        call.Print(checks, () => checks.ForEach(check => PrintCheck(call.Out, check)));
+        return checks.All(check => check.Damage.Count == 0) ? ExitCodes.Done : ExitCodes.Damaged;
     }
 
-    private static void PrintCheck(TextWriter writer, JsonNode check)
+    private static void PrintCheck(TextWriter writer, Check check)
     {
-        JsonArray damage = check["damage"]!.AsArray();
+        IReadOnlyList<DamagedOffsets> damage = check.Damage;
         writer.WriteLine(
-            $"{check["topic"]}-{check["partition"]}: {Counted.Of((long?)check["batches"], "batch", "batches")}, "
-                + $"{check["size_bytes"]} bytes, "
+            $"{check.Topic}-{check.Partition}: {Counted.Of(check.Batches, "batch", "batches")}, "
+                + $"{check.SizeBytes} bytes, "
                 + $"{(damage.Count == 0 ? "sound" : Counted.Of(damage.Count, "damaged range"))}"
         );
-        foreach (JsonNode? range in damage)
+        foreach (DamagedOffsets range in damage)
         {
             writer.WriteLine(
-                $"  offsets {range!["from_offset"]} up to {range["to_offset"]}, {range["file"]} at byte {range["position_bytes"]}: "
-                    + $"{range["reason"]}"
+                $"  offsets {range.FromOffset} up to {range.ToOffset}, {range.File} at byte {range.PositionBytes}: " + $"{range.Reason}"
             );
         }
     }
 
     private static async Task<IReadOnlyList<string>> TopicsOfAsync(Invocation call) =>
-        call.Value(Topics) is { Length: > 0 } named
-            ? named
-            : [.. (await call.ListClusterAsync("/topics")).Select(topic => (string)topic!["topic_name"]!).Order(StringComparer.Ordinal)];
+        call.Value(Topics) is { Length: > 0 } named ? named : await ListNamesAsync(call);
+
+    private static async Task<string[]> ListNamesAsync(Invocation call) =>
+        [.. (await call.ListClusterAsync<KafkaTopic>("/topics")).Select(topic => topic.TopicName).Order(StringComparer.Ordinal)];
 
     private static async Task<bool> ExistsAsync(Invocation call, string topic) =>
-        await call.Gateway.FindAsync(await call.Gateway.ClusterPathAsync(call.Stop) + PathOf(topic), call.Stop) is not null;
+        await call.Gateway.FindAsync(await call.ClusterPathAsync(PathOf(topic)), call.Stop) is not null;
 
     private static IEnumerable<KeyValuePair<string, string>> ConfigsOf(Invocation call) => Pairs.Parse(call.Value(Configs), "--config");
+
+    private static string PartitionPath(string topic, int partition) => $"/v1/topics/{GatewayClient.Escape(topic)}/partitions/{partition}";
+
+    private sealed record DescribedTopic(
+        string Topic,
+        bool IsInternal,
+        int PartitionCount,
+        int ReplicationFactor,
+        Dictionary<string, string> Configs,
+        List<DescribedPartition> Partitions
+    );
+
+    private sealed record DescribedPartition(int Partition, int? Leader, int[] Replicas, int[] Isr);
+
+    private sealed record Check(long Batches, long SizeBytes, IReadOnlyList<DamagedOffsets> Damage, string Topic, int Partition);
 }

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using System.Text.Json.Nodes;
+using StreamCoord.Api.Models;
 using StreamCoord.Cli.Http;
 
 namespace StreamCoord.Cli.Commands;
@@ -28,8 +28,8 @@ internal static class UncleanElectionCommand
         string path =
             $"/v1/topics/{GatewayClient.Escape(call.Value(Topic))}/partitions/{call.Value(Partition)}/unclean-election"
             + (call.Value(AcceptLoss) ? "?accept_loss=true" : "");
-        JsonNode reply = (await call.Gateway.SendAsync(HttpMethod.Post, path, null, call.Stop))!;
-        call.Print(reply, $"{reply["message"]}{(call.Value(AcceptLoss) ? "" : " Repeat the command with --accept-loss to proceed.")}");
+        UncleanElectionResult reply = await call.Gateway.SendAsync<UncleanElectionResult>(HttpMethod.Post, path, null, call.Stop);
+        call.Print(reply, $"{reply.Message}{(call.Value(AcceptLoss) ? "" : " Repeat the command with --accept-loss to proceed.")}");
         return ExitCodes.Done;
     }
 }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using StreamCoord.Api.Models;
 using StreamCoord.Cli.Http;
 using StreamCoord.Cli.Output;
 
@@ -23,13 +24,13 @@ internal static class UserCommands
 
     private static async Task<int> ListAsync(Invocation call)
     {
-        JsonArray users = (await call.Gateway.GetAsync("/v1/users", call.Stop))["users"]!.AsArray();
+        IReadOnlyList<StoredUser> users = (await call.Gateway.GetAsync<StoredUsers>("/v1/users", call.Stop)).Users;
         call.Print(users, () =>
         {
             var columns = new Columns("USER", "MECHANISMS");
-            foreach (JsonNode? user in users)
+            foreach (StoredUser user in users)
             {
-                columns.Add(user!["name"], string.Join(',', user["mechanisms"]!.AsArray()));
+                columns.Add(user.Name, string.Join(',', user.Mechanisms));
             }
             columns.WriteTo(call.Out);
         });

@@ -42,8 +42,8 @@ internal static class ZNodeHistoryCommands
     private static async Task<int> RestoreAsync(Invocation call)
     {
         (string path, string zxid) = (call.Value(Path), call.Value(Transaction));
-        JsonNode? current = await call.Gateway.FindAsync(ApiClient.Query("/v1/tree/znode", ("path", path)), call.Stop);
-        int? version = call.Value(Version) ?? (int?)current?["summary"]!["version"];
+        ZNodeDetail? current = await call.Gateway.FindAsync<ZNodeDetail>(ApiClient.Query("/v1/tree/znode", ("path", path)), call.Stop);
+        int? version = call.Value(Version) ?? current?.Summary.Version;
         await call.Gateway.SendAsync(
             HttpMethod.Post,
             ApiClient.Query("/v1/tree/restore", ("path", path), ("zxid", zxid), ("version", version)),
