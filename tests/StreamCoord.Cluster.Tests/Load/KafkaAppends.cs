@@ -42,7 +42,8 @@ internal sealed class KafkaAppends(TestCluster cluster, AppendHistory history, i
             Acks = Acks.All,
             EnableIdempotence = true,
             LingerMs = 2,
-            MessageTimeoutMs = 50_000,
+            // Longer than any outage. A record that times out leaves a gap in the sequence, which also makes the client raise its epoch.
+            MessageTimeoutMs = 300_000,
             RequestTimeoutMs = 5_000,
             SocketTimeoutMs = 10_000,
             ReconnectBackoffMaxMs = 500,
