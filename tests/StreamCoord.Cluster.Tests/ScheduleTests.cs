@@ -17,18 +17,21 @@ public sealed class ScheduleTests(SharedCluster shared, ITestOutputHelper output
     private const int SchedulesByDefault = 5;
     private const int SchedulesInTurn = 5;
 
+    private static readonly int? Asked = int.TryParse(
+        Environment.GetEnvironmentVariable("STREAMCOORD_SCHEDULES"),
+        NumberStyles.None,
+        CultureInfo.InvariantCulture,
+        out int asked
+    )
+        ? asked
+        : null;
+
     public static TheoryData<int> Seeds
     {
         get
         {
-            bool isAsked = int.TryParse(
-                Environment.GetEnvironmentVariable("STREAMCOORD_SCHEDULES"),
-                NumberStyles.None,
-                CultureInfo.InvariantCulture,
-                out int asked
-            );
             var random = new Random(TestSeed.Next());
-            int turns = ((isAsked ? asked : SchedulesByDefault) + SchedulesInTurn - 1) / SchedulesInTurn;
+            int turns = ((Asked ?? SchedulesByDefault) + SchedulesInTurn - 1) / SchedulesInTurn;
             return [TestSeed.Next(), .. Enumerable.Range(1, turns - 1).Select(_ => random.Next())];
         }
     }
@@ -36,7 +39,13 @@ public sealed class ScheduleTests(SharedCluster shared, ITestOutputHelper output
     [Theory]
     [MemberData(nameof(Seeds), DisableDiscoveryEnumeration = true)]
     public Task Faults_InAnyOrder_LoseNothingThatWasAcknowledged(int seed) =>
-        RunAsync(shared, TestCluster.SelectedStore ?? StoreKind.Quorum, seed, TestEffort.Samples(SchedulesInTurn), output);
+        RunAsync(
+            shared,
+            TestCluster.SelectedStore ?? StoreKind.Quorum,
+            seed,
+            Asked is null ? TestEffort.Samples(SchedulesInTurn) : SchedulesInTurn,
+            output
+        );
 
     internal static Task RunAsync(SharedCluster shared, StoreKind store, int seed, int schedules, ITestOutputHelper output) =>
         shared.RunAsync(store, async cluster =>
