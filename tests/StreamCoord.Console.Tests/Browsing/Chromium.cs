@@ -1,4 +1,5 @@
 using Microsoft.Playwright;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.WebConsole.Tests.Browsing;
 
@@ -11,12 +12,7 @@ internal static class Chromium
         playwright.Chromium.LaunchAsync(
             new()
             {
-                ExecutablePath = Environment
-                    .GetEnvironmentVariable("PATH")!
-                    .Split(Path.PathSeparator)
-                    .SelectMany(directory => Names.Select(name => Path.Combine(directory, name)))
-                    .FirstOrDefault(File.Exists)
-                    ?? throw new FileNotFoundException("Chromium is not on the PATH. Run tests/install.sh."),
+                ExecutablePath = Prerequisite.Program(Names),
                 Args = ["--disable-gpu", "--disable-quic", "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"],
             }
         );

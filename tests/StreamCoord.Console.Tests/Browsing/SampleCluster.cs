@@ -19,7 +19,9 @@ public sealed class SampleCluster : IAsyncLifetime
     private const int PatienceMs = 45_000;
 
     private IPlaywright _playwright = null!;
-    private IBrowser _browser = null!;
+
+    // Started by the first test that opens a page, so that only those tests are skipped without Chromium.
+    private Lazy<Task<IBrowser>> _browser = null!;
 
     /// <summary>The time of order 0. One more was written every minute.</summary>
     public static DateTimeOffset Start { get; } = new(DateTime.UtcNow.Date.AddHours(-10));
@@ -37,7 +39,7 @@ public sealed class SampleCluster : IAsyncLifetime
     {
         SetDefaultExpectTimeout(PatienceMs);
         _playwright = await Playwright.CreateAsync();
-        _browser = await Chromium.LaunchAsync(_playwright);
+        _browser = new(() => Chromium.LaunchAsync(_playwright));
         Server = await new StreamCoordServerBuilder()
             .WithLog(Console.Error.WriteLine)
             .WithTopic("orders", 3, ("retention.ms", "2592000000"))
@@ -81,7 +83,10 @@ public sealed class SampleCluster : IAsyncLifetime
         await using (Server)
         await using (Session)
         {
-            await _browser.DisposeAsync();
+            if (_browser.IsValueCreated)
+            {
+                await (await _browser.Value).DisposeAsync();
+            }
         }
     }
 
@@ -89,7 +94,7 @@ public sealed class SampleCluster : IAsyncLifetime
     internal async Task<Tab> OpenAsync(string? page = null, Uri? server = null, string zone = "UTC")
     {
         server ??= Server.HttpAddress;
-        IBrowserContext context = await _browser.NewContextAsync(new() { BaseURL = $"{server}", TimezoneId = zone });
+        IBrowserContext context = await (await _browser.Value).NewContextAsync(new() { BaseURL = $"{server}", TimezoneId = zone });
         context.SetDefaultTimeout(PatienceMs);
         var tab = new Tab(await context.NewPageAsync(), server);
         await tab.Page.GotoAsync(page is null ? "/" : $"/console/{page}");
