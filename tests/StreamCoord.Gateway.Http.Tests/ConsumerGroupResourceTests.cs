@@ -1,7 +1,6 @@
 using System.Text.Json;
 using StreamCoord.Gateway.Http.Tests.Fakes;
 using StreamCoord.Groups;
-using StreamCoord.Groups.Classic;
 
 namespace StreamCoord.Gateway.Http.Tests;
 

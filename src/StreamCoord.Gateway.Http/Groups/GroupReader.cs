@@ -1,6 +1,5 @@
 using System.Text;
 using StreamCoord.Groups;
-using StreamCoord.Groups.Classic;
 using StreamCoord.Partitions;
 
 namespace StreamCoord.Gateway.Http.Groups;

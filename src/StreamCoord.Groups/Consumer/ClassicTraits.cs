@@ -1,5 +1,3 @@
-using StreamCoord.Groups.Classic;
-
 namespace StreamCoord.Groups.Consumer;
 
 /// <summary>The extra state of a classic-protocol member in a consumer group: Kafka's ClassicMemberMetadata. Immutable.</summary>

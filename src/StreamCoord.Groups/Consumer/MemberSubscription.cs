@@ -1,5 +1,3 @@
-using StreamCoord.Groups.Classic;
-
 namespace StreamCoord.Groups.Consumer;
 
 /// <summary>

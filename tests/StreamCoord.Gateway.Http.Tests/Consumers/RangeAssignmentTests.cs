@@ -1,6 +1,5 @@
 using StreamCoord.Gateway.Http.V2;
 using StreamCoord.Groups;
-using StreamCoord.Groups.Classic;
 using StreamCoord.TestSupport;
 
 namespace StreamCoord.Gateway.Http.Tests.Consumers;

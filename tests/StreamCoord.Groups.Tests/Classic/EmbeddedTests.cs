@@ -1,4 +1,3 @@
-using StreamCoord.Groups.Classic;
 using StreamCoord.Groups.Tests.Conversion;
 
 namespace StreamCoord.Groups.Tests.Classic;

@@ -1,6 +1,4 @@
-using StreamCoord.Groups.Classic;
 using StreamCoord.Groups.Consumer;
-using StreamCoord.Groups.Storage;
 
 namespace StreamCoord.Groups.Tests.Conversion;
 

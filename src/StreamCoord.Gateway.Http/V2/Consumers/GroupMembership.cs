@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Logging;
 using StreamCoord.Groups;
-using StreamCoord.Groups.Classic;
 
 namespace StreamCoord.Gateway.Http.V2;
 

@@ -1,5 +1,4 @@
 using StreamCoord.Groups;
-using StreamCoord.Groups.Classic;
 
 namespace StreamCoord.Gateway.Http.V2;
 

@@ -1,6 +1,4 @@
-using StreamCoord.Groups.Storage;
-
-namespace StreamCoord.Groups.Classic;
+namespace StreamCoord.Groups;
 
 /// <summary>A classic consumer's assignment: Kafka's ConsumerProtocolAssignment. Versions 0 to 3 have the same layout. Immutable.</summary>
 /// <param name="Partitions">The partitions.</param>

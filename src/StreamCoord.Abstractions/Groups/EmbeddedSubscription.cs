@@ -1,4 +1,4 @@
-namespace StreamCoord.Groups.Classic;
+namespace StreamCoord.Groups;
 
 /// <summary>
 /// A classic consumer's subscription: Kafka's ConsumerProtocolSubscription, versions 0 to 3, and the same prefix of later versions.

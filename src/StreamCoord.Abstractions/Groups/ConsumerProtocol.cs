@@ -1,6 +1,4 @@
-using StreamCoord.Groups.Storage;
-
-namespace StreamCoord.Groups.Classic;
+namespace StreamCoord.Groups;
 
 /// <summary>
 /// Encodes and decodes Kafka's ConsumerProtocolSubscription and ConsumerProtocolAssignment for classic groups. Writes version 0 and reads

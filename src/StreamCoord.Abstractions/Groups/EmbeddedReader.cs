@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
 
-namespace StreamCoord.Groups.Classic;
+namespace StreamCoord.Groups;
 
 /// <summary>
 /// Reads the consumer protocol embedded in classic group messages. After truncated or invalid input, the reader stays failed and returns

@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.Text;
 
-namespace StreamCoord.Groups.Storage;
+namespace StreamCoord.Groups;
 
 /// <summary>Writes Kafka's non-flexible record fields. Not safe for concurrent use.</summary>
 internal sealed class RecordBytesWriter
