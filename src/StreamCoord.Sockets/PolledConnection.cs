@@ -13,9 +13,6 @@ internal sealed class PolledConnection : DefaultConnectionContext, IDuplexPipe
 {
     private static readonly StreamPipeReaderOptions Reads = new(bufferSize: 64 * 1024, leaveOpen: true, useZeroByteReads: true);
 
-    // Holds a whole replication call. Orleans copies what does not fit a second time.
-    private static readonly StreamPipeWriterOptions Writes = new(minimumBufferSize: 512 * 1024, leaveOpen: true);
-
     // Never disposed, because the connection may be aborted at any time.
     private readonly CancellationTokenSource _aborted = new();
 
@@ -25,7 +22,7 @@ internal sealed class PolledConnection : DefaultConnectionContext, IDuplexPipe
         socket.NoDelay = true;
         (LocalEndPoint, RemoteEndPoint) = (socket.LocalEndPoint, socket.RemoteEndPoint);
         (Stream, Transport, ConnectionClosed) = (threads.Adopt(socket), this, _aborted.Token);
-        (Input, Output) = (PipeReader.Create(Stream, Reads), PipeWriter.Create(Stream, Writes));
+        (Input, Output) = (PipeReader.Create(Stream, Reads), new ConnectionWriter(Stream));
     }
 
     public NetworkStream Stream { get; }

@@ -73,6 +73,49 @@ public sealed class SiloTransportTests : IAsyncLifetime
         await _outbound.Transport.Input.CopyToAsync(Stream.Null, Cancelled);
     }
 
+    // Orleans' loops complete their pipes on other threads, so they may do it before the closing thread cancels them.
+    [Fact]
+    public async Task Closing_AfterThePipesAreComplete_StillEndsThePeersRead()
+    {
+        await _inbound.Transport.Output.WriteAsync("sent"u8.ToArray(), Cancelled);
+        await _outbound.Transport.Output.WriteAsync("read"u8.ToArray(), Cancelled);
+        await _inbound.Transport.Input.ReadAtLeastAsync(4, Cancelled);
+
+        await CloseInboundAsync();
+
+        Assert.Equal("sent"u8.ToArray(), await ReadOutboundToEndAsync());
+    }
+
+    [Fact]
+    public async Task Closing_AfterAFailedFlush_SignalsTheAbort()
+    {
+        _outbound.Abort();
+        _inbound.Transport.Output.Write(new byte[32 << 20]);
+        await Assert.ThrowsAsync<IOException>(async () => await _inbound.Transport.Output.FlushAsync(Cancelled));
+
+        await CloseInboundAsync();
+
+        Assert.True(_inbound.ConnectionClosed.IsCancellationRequested);
+    }
+
+    [Fact]
+    public async Task Closing_AfterACancelledFlush_SendsNoByteTwice()
+    {
+        byte[] sent = new byte[32 << 20];
+        new Random(TestSeed.Next()).NextBytes(sent);
+        _inbound.Transport.Output.Write(sent);
+        ValueTask<FlushResult> writing = _inbound.Transport.Output.FlushAsync(Cancelled);
+        _inbound.Transport.Output.CancelPendingFlush();
+        Assert.True((await writing).IsCanceled);
+        Task<byte[]> reading = ReadOutboundToEndAsync();
+
+        await CloseInboundAsync();
+
+        byte[] received = await reading;
+        Assert.InRange(received.Length, 1, sent.Length - 1);
+        Assert.True(sent.AsSpan().StartsWith(received));
+    }
+
     // Without them a cluster still works, only slower, so no other test would fail.
     [Fact]
     public async Task ASilo_UsesThisTransport_AndThePooledCodecForPushes()
@@ -114,6 +157,22 @@ public sealed class SiloTransportTests : IAsyncLifetime
         await Assert.ThrowsAnyAsync<OperationCanceledException>(async () =>
             await _transport.ConnectAsync(full.LocalEndPoint!, limit.Token)
         );
+    }
+
+    private async Task CloseInboundAsync()
+    {
+        await _inbound.Transport.Input.CompleteAsync();
+        await _inbound.Transport.Output.CompleteAsync();
+        _inbound.Transport.Input.CancelPendingRead();
+        _inbound.Transport.Output.CancelPendingFlush();
+        _inbound.Abort();
+    }
+
+    private async Task<byte[]> ReadOutboundToEndAsync()
+    {
+        using var received = new MemoryStream();
+        await _outbound.Transport.Input.CopyToAsync(received, Cancelled);
+        return received.ToArray();
     }
 
     private static Socket Bind()
