@@ -119,36 +119,24 @@ internal static class RecordRoutes
         var keySchema = new ApiParameter("key_schema", "query", "Encode JSON keys with this schema id, or 'latest'.");
         var valueSchema = new ApiParameter("value_schema", "query", "Encode JSON values with this schema id, or 'latest'.");
         var imported = new ApiAnswer(StatusCodes.Status200OK, Json, "The committed record count and offsets by partition.");
-        routes.Map(
-            "PUT",
-            "/v1/topics/{topic}/records:import",
-            imports.PutAsync,
-            Tag,
-            "Import a file, one record per line",
-            key,
-            resume,
-            keySchema,
-            valueSchema,
-            lines,
-            imported,
-            RequestLimits.StreamedBody.Instance,
-            new TopicNeeds(AclOperation.Write)
-        );
-        routes.Map(
-            "POST",
-            "/v1/topics/{topic}/records:import",
-            imports.PutAsync,
-            Tag,
-            "Import a file, one record per line",
-            key,
-            resume,
-            keySchema,
-            valueSchema,
-            lines,
-            imported,
-            RequestLimits.StreamedBody.Instance,
-            new TopicNeeds(AclOperation.Write)
-        );
+        foreach (string method in (string[])["PUT", "POST"])
+        {
+            routes.Map(
+                method,
+                "/v1/topics/{topic}/records:import",
+                imports.PutAsync,
+                Tag,
+                "Import a file, one record per line",
+                key,
+                resume,
+                keySchema,
+                valueSchema,
+                lines,
+                imported,
+                RequestLimits.StreamedBody.Instance,
+                new TopicNeeds(AclOperation.Write)
+            );
+        }
     }
 
     private static void MapBrowsing(IEndpointRouteBuilder routes)
