@@ -14,8 +14,6 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit 1
 
 readonly project_time_limit=1800 # seconds
 readonly long_trait='Trait("Category", "Long")'
-# These projects only compute. They run at a lower priority beside the others, which often wait for timeouts and clients.
-readonly computing='^StreamCoord\.(Log|Replication|Groups|Coordination|Records|Protocol\..*)\.Tests$'
 passed=0 failed=0 skipped=0
 
 finish() {
@@ -38,12 +36,6 @@ run_project() {
         "$@" -noColor -result-xml "$results/$name.xml" >"$results/$name.log" 2>&1
     echo $? >"$results/$name.exit"
     echo "  $name: $(summary_of "$name")"
-}
-
-# run_queue WIDTH NICENESS runs the projects named on standard input, WIDTH at a time.
-run_queue() {
-    # Without env, a queue in the background would ignore Ctrl+C.
-    env --default-signal=INT nice -n "$2" xargs -P "$1" -I{} bash -c 'run_project "$@"' _ {} "${options[@]}"
 }
 
 summary_of() {
@@ -86,7 +78,7 @@ list_skipped() {
 # idle compiler process exits.
 list_projects() {
     {
-        printf 'StreamCoord.%s.Tests\n' Cluster Packaging Conformance Silo Console Grains Gateway.Kafka Cli Client Streaming Samples
+        printf 'StreamCoord.%s.Tests\n' Cluster Packaging Conformance Silo Console Grains Gateway.Kafka Log Cli Client Streaming Quorum
         basename -a tests/*.Tests
     } | awk '!seen[$0]++'
 }
@@ -157,9 +149,8 @@ echo "Testing ..."
 export DOTNET_TC_CallCountingDelayMs=0x3E8
 export -f run_project summary_of
 export results project_time_limit
-printf '%s\n' "${projects[@]}" | grep -E "$computing" | run_queue 1 5 &
-printf '%s\n' "${projects[@]}" | grep -vE "$computing" | run_queue "$(($(nproc) < 4 ? $(nproc) : 4))" 0
-wait
+# Most projects also wait for timeouts and clients, so it takes one more than there are cores to keep them busy.
+printf '%s\n' "${projects[@]}" | xargs -P "$(($(nproc) < 4 ? $(nproc) + 1 : 5))" -I{} bash -c 'run_project "$@"' _ {} "${options[@]}"
 for project in "${projects[@]}"; do
     count_project "$project"
 done
