@@ -3,7 +3,6 @@
 # They run on the quorum and then on PostgreSQL, unless STREAMCOORD_TEST_STORE names one: quorum or postgresql.
 # Prints each failed seed, and exits with 0 only if none failed. Network cuts need root; the log says if they were skipped.
 # The log in TestResults/soak/ lists each schedule's faults, and where the silo logs of a failed one are.
-# With CI=true, the clients pause three times as long between writes, which suits a small machine. The faults are the same.
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit 1
 

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.InProcess;
 using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Cli.Tests;
@@ -65,7 +66,7 @@ public sealed class ClusterCommandTests(OneSilo silo)
     {
         // Use a separate silo: another test corrupts a log of the shared one, which would fail the backup.
         using var directory = new TemporaryDirectory();
-        await using SiloProcess sound = await SiloProcess.StartAsync(Path.Combine(directory.Path, "data"));
+        await using ITestSilo sound = await InProcessSilo.StartAsync(Path.Combine(directory.Path, "data"));
         string file = Path.Combine(directory.Path, "backup.tar");
         string[] backup = ["cluster", "backup", file, "--url", sound.Http.BaseAddress!.ToString()];
 

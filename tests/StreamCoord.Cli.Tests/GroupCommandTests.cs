@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Cli.Tests;
 
@@ -76,12 +77,10 @@ public sealed class GroupCommandTests(OneSilo silo)
             "",
             stop.Token
         );
-        string[] rows;
-        do
-        {
-            TestContext.Current.CancellationToken.ThrowIfCancellationRequested();
-            rows = (await silo.RunAsync(["groups", "describe", "quiet-group"])).Lines;
-        } while (rows.Length < 3 && !member.IsCompleted);
+        string[] rows = await Poll.ForAsync(
+            async () => (await silo.RunAsync(["groups", "describe", "quiet-group"])).Lines,
+            lines => lines.Length >= 3 || member.IsCompleted
+        );
         await stop.CancelAsync();
         await member;
 

@@ -1,4 +1,5 @@
 using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.InProcess;
 using StreamCoord.TestSupport.Processes;
 using StreamCoord.TestSupport.Security;
 
@@ -23,7 +24,7 @@ public sealed class PrivateAuthorityTests : IDisposable
         Directory.CreateDirectory(PathOf("data"));
         await File.WriteAllTextAsync(PathOf("ca.pem"), _authority.Pem, TestContext.Current.CancellationToken);
         _authority.Issue("CN=localhost", PathOf("silo.pem"), PathOf("silo.key")).Dispose();
-        await using SiloProcess silo = await SiloProcess.StartAsync(
+        await using ITestSilo silo = await InProcessSilo.StartAsync(
             PathOf("data"),
             "--StreamCoord:Http:Security=Ssl",
             $"--StreamCoord:Tls:CertificatePath={PathOf("silo.pem")}",

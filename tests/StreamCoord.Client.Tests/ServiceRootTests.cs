@@ -2,6 +2,7 @@ using Microsoft.Extensions.Hosting;
 using StreamCoord.Client.Tests.Clusters;
 using StreamCoord.Client.Tests.Producing;
 using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.InProcess;
 using StreamCoord.TestSupport.Processes;
 using StreamCoord.ZNodes;
 
@@ -98,7 +99,7 @@ public sealed class ServiceRootTests : IDisposable
 
     private async Task RunAsync(string[] options, Func<StreamCoordClient, ZNodeSession, Task> test)
     {
-        await using SiloProcess silo = await SiloProcess.StartAsync(_directory.Path, options);
+        await using ITestSilo silo = await InProcessSilo.StartAsync(_directory.Path, options);
         using IHost host = await ClientHost.StartAsync(silo, _directory.Path);
         await using (ZNodeSession session = await host.Client().OpenSessionAsync(cancellationToken: Stop))
         {

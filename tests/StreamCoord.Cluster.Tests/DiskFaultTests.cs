@@ -18,8 +18,6 @@ public sealed class DiskFaultTests(SharedCluster shared, ITestOutputHelper outpu
     /// <summary>The tree's first replica, which is the leader whenever the others have been down.</summary>
     private const int FullNode = 1;
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
-
     [Fact]
     public Task AFullDisk_OfTheLeaderOfTheTreeAndOfAPartition_StopsNoOtherSilo() =>
         shared.RunAsync(async cluster =>
@@ -129,14 +127,22 @@ public sealed class DiskFaultTests(SharedCluster shared, ITestOutputHelper outpu
     private static async Task UseUpReserveAsync(ClusterNode node, LimitedDisk disk)
     {
         int before = node.Log.Length;
-        while (
-            !node.Log[before..].Contains("the disk failed", StringComparison.Ordinal)
-            || !node.Log[before..].Contains("the reserve is used up", StringComparison.Ordinal)
-        )
-        {
-            disk.Fill();
-            await Task.Delay(20, Cancelled);
-        }
+        await Poll.UntilAsync(
+            () =>
+            {
+                string log = node.Log[before..];
+                if (
+                    log.Contains("the disk failed", StringComparison.Ordinal)
+                    && log.Contains("the reserve is used up", StringComparison.Ordinal)
+                )
+                {
+                    return true;
+                }
+                disk.Fill();
+                return false;
+            },
+            pauseMsMax: 20
+        );
     }
 
     private static async Task StartAsync(TestCluster cluster, ClusterNode node)

@@ -1,5 +1,6 @@
 using System.Net;
 using StreamCoord.Cluster.Tests.Running;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Cluster.Tests;
 
@@ -37,17 +38,11 @@ public sealed class EventTests(SharedCluster shared)
             await cluster.AwaitWholeAsync();
         });
 
-    private static async Task AwaitAsync(ClusterNode node, string target, string expected)
-    {
-        using var limit = new CancellationTokenSource(TestCluster.WholeLimit);
-        using var poll = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
-        while (
-            ((await TestCluster.SendAsync(node, HttpMethod.Get, target))?.Body ?? "") is var body
-            && !body.Contains(expected, StringComparison.Ordinal)
-        )
-        {
-            Assert.False(limit.IsCancellationRequested, $"{target} lacks {expected}: {body}");
-            await poll.WaitForNextTickAsync(TestContext.Current.CancellationToken);
-        }
-    }
+    private static async Task AwaitAsync(ClusterNode node, string target, string expected) =>
+        await Poll.ForAsync(
+            async () => (await TestCluster.SendAsync(node, HttpMethod.Get, target))?.Body ?? "",
+            body => body.Contains(expected, StringComparison.Ordinal),
+            TestCluster.WholeLimit,
+            text: $"{target} has {expected}"
+        );
 }

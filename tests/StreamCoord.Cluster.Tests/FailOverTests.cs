@@ -67,14 +67,13 @@ public sealed class FailOverTests(SharedCluster shared, ITestOutputHelper output
 
             async Task AwaitLeadersAsync(ClusterNode? except)
             {
-                long since = Stopwatch.GetTimestamp();
-                while (
-                    (await cluster.ReadRowsAsync()).Any(row => row.TopicId == topicId && (row.Leader < 1 || row.Leader == except?.Number))
-                )
-                {
-                    Assert.InRange(Stopwatch.GetElapsedTime(since), TimeSpan.Zero, FailOverLimit);
-                    await Task.Delay(100, Cancelled);
-                }
+                await Poll.UntilAsync(
+                    async () =>
+                        !(await cluster.ReadRowsAsync()).Any(row =>
+                            row.TopicId == topicId && (row.Leader < 1 || row.Leader == except?.Number)
+                        ),
+                    limit: FailOverLimit
+                );
             }
         });
 

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using StreamCoord.Cluster.Tests.Running;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Cluster.Tests;
 
@@ -34,15 +35,11 @@ public sealed class FigureTests(SharedCluster shared)
 
     private static async Task AwaitAsync(ClusterNode node, string path, Func<JsonElement, bool> holds)
     {
-        using var poll = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
-        long begun = TimeProvider.System.GetTimestamp();
-        while (
-            await TestCluster.SendAsync(node, HttpMethod.Get, path) is var answer
-            && !(answer?.Status == HttpStatusCode.OK && holds(answer.Json))
-        )
-        {
-            Assert.True(TimeProvider.System.GetElapsedTime(begun) < TestCluster.WholeLimit, $"Node {node.Number}, {path}: {answer?.Body}");
-            await poll.WaitForNextTickAsync();
-        }
+        await Poll.ForAsync(
+            () => TestCluster.SendAsync(node, HttpMethod.Get, path),
+            answer => answer?.Status == HttpStatusCode.OK && holds(answer.Json),
+            TestCluster.WholeLimit,
+            answer => $"Node {node.Number}, {path}: {answer?.Body}"
+        );
     }
 }

@@ -12,8 +12,6 @@ public sealed class GrowthTests(PostgreSqlServer server, ITestOutputHelper outpu
 {
     private static readonly TimeSpan DrainLimit = TimeSpan.FromMinutes(3);
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task AFourthSilo_TakesThePlaceOfTheFirst()
     {
@@ -45,19 +43,12 @@ public sealed class GrowthTests(PostgreSqlServer server, ITestOutputHelper outpu
     private async Task DrainAsync(TestCluster cluster, int node)
     {
         var since = Stopwatch.StartNew();
-        while (true)
-        {
-            HttpAnswer answer = await cluster.SendUntilAsync(HttpMethod.Post, $"/v1/brokers/{node}/drain", null, HttpStatusCode.OK);
-            if (answer.Json.GetProperty("partitions_left").GetInt32() == 0)
-            {
-                output.WriteLine($"Node {node} is drained after {since.ElapsedMilliseconds} ms.");
-                return;
-            }
-            Assert.True(
-                since.Elapsed < DrainLimit,
-                $"After {since.Elapsed} there is left: {answer.Body}; {string.Join("; ", await cluster.ReadRowsAsync())}"
-            );
-            await Task.Delay(100, Cancelled);
-        }
+        await Poll.ForAsync(
+            () => cluster.SendUntilAsync(HttpMethod.Post, $"/v1/brokers/{node}/drain", null, HttpStatusCode.OK),
+            answer => answer.Json.GetProperty("partitions_left").GetInt32() == 0,
+            DrainLimit,
+            answer => answer.Body
+        );
+        output.WriteLine($"Node {node} is drained after {since.ElapsedMilliseconds} ms.");
     }
 }

@@ -85,12 +85,10 @@ public sealed partial class OutageTests(SharedCluster shared)
             first.Start();
             using var http = new HttpClient { BaseAddress = new Uri($"http://{await FindHttpAsync(first)}") };
 
-            string problems = "";
-            while (!problems.Contains("Waiting for node", StringComparison.Ordinal))
-            {
-                problems = await http.GetStringAsync("/health/problems", Cancelled);
-                await Task.Delay(50, Cancelled);
-            }
+            string problems = await Poll.ForAsync(
+                () => http.GetStringAsync("/health/problems", Cancelled),
+                text => text.Contains("Waiting for node", StringComparison.Ordinal)
+            );
             var since = Stopwatch.StartNew();
             await first.TerminateAsync();
 
@@ -116,13 +114,10 @@ public sealed partial class OutageTests(SharedCluster shared)
             ClusterNode last = cluster.Node(described.Json.GetProperty("partitions")[0].GetProperty("leader").GetInt32());
             ClusterNode[] others = [.. cluster.Nodes.Where(node => node != last)];
             await Task.WhenAll(others.Select(node => node.KillAsync()));
-            while (
-                await TestCluster.SendAsync(last, HttpMethod.Put, "/v1/topics/last-resort/records:import", "only here")
-                    is not { Status: HttpStatusCode.OK }
-            )
-            {
-                await Task.Delay(100, Cancelled);
-            }
+            await Poll.ForAsync(
+                () => TestCluster.SendAsync(last, HttpMethod.Put, "/v1/topics/last-resort/records:import", "only here"),
+                answer => answer?.Status == HttpStatusCode.OK
+            );
             await last.KillAsync();
             others[0].Start();
             others[1].Start();
@@ -158,20 +153,13 @@ public sealed partial class OutageTests(SharedCluster shared)
 
     private static async Task<HttpAnswer> SendAsync(ClusterNode node, string path, HttpStatusCode expected, HttpMethod? method = null)
     {
-        var since = Stopwatch.StartNew();
-        while (true)
-        {
-            HttpAnswer? answer = await TestCluster.SendAsync(node, method ?? HttpMethod.Post, path);
-            if (answer?.Status == expected)
-            {
-                return answer;
-            }
-            Assert.True(
-                since.Elapsed < TestCluster.WholeLimit,
-                $"{path} of node {node.Number} is answered {answer?.Status} {answer?.Body}"
-            );
-            await Task.Delay(100, Cancelled);
-        }
+        HttpAnswer? found = await Poll.ForAsync(
+            () => TestCluster.SendAsync(node, method ?? HttpMethod.Post, path),
+            answer => answer?.Status == expected,
+            TestCluster.WholeLimit,
+            text: $"{path} of node {node.Number} returns {expected}"
+        );
+        return found!;
     }
 
     // Written before the silo waits for the tree.
@@ -187,12 +175,12 @@ public sealed partial class OutageTests(SharedCluster shared)
     private static async Task AwaitDepartureAsync(TestCluster cluster, ClusterNode gone)
     {
         const string Members = "Live nodes: ";
-        var since = Stopwatch.StartNew();
-        while (cluster.Nodes.Any(node => node.Serves && LastMembers(node).Contains($"{gone.Number}", StringComparison.Ordinal)))
-        {
-            Assert.True(since.Elapsed < TestCluster.WholeLimit, $"Node {gone.Number} is still listed as live.");
-            await Task.Delay(50, Cancelled);
-        }
+        await Poll.UntilAsync(
+            () => !cluster.Nodes.Any(node => node.Serves && LastMembers(node).Contains($"{gone.Number}", StringComparison.Ordinal)),
+            $"no silo lists node {gone.Number} as live",
+            pauseMsMax: 100,
+            TestCluster.WholeLimit
+        );
 
         static string LastMembers(ClusterNode node) =>
             node

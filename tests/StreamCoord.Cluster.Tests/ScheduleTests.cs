@@ -39,13 +39,7 @@ public sealed class ScheduleTests(SharedCluster shared, ITestOutputHelper output
     [Theory]
     [MemberData(nameof(Seeds), DisableDiscoveryEnumeration = true)]
     public Task Faults_InAnyOrder_LoseNothingThatWasAcknowledged(int seed) =>
-        RunAsync(
-            shared,
-            TestCluster.SelectedStore ?? StoreKind.Quorum,
-            seed,
-            Asked is null ? TestEffort.Samples(SchedulesInTurn) : SchedulesInTurn,
-            output
-        );
+        RunAsync(shared, TestCluster.SelectedStore ?? StoreKind.Quorum, seed, SchedulesInTurn, output);
 
     internal static Task RunAsync(SharedCluster shared, StoreKind store, int seed, int schedules, ITestOutputHelper output) =>
         shared.RunAsync(store, async cluster =>

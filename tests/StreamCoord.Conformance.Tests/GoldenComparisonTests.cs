@@ -4,6 +4,7 @@ using StreamCoord.Conformance.Tests.Drivers;
 using StreamCoord.Conformance.Tests.Operations;
 using StreamCoord.Conformance.Tests.Reference;
 using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.InProcess;
 using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Conformance.Tests;
@@ -23,7 +24,7 @@ public sealed class GoldenComparisonTests
     public static TheoryData<int> Seeds =>
         Number("STREAMCOORD_TEST_SEED", 0) is var seed and not 0
             ? [seed]
-            : [.. Enumerable.Range(1, Number("STREAMCOORD_CONFORMANCE_SEEDS", TestEffort.Samples(5)))];
+            : [.. Enumerable.Range(1, Number("STREAMCOORD_CONFORMANCE_SEEDS", 5))];
 
     [Theory]
     [MemberData(nameof(Seeds), DisableDiscoveryEnumeration = true)]
@@ -31,7 +32,7 @@ public sealed class GoldenComparisonTests
     {
         using var directory = new TemporaryDirectory();
         await using ZooKeeperServer server = await ZooKeeperServer.StartAsync(TickTimeMs, OperationGenerator.Digest(SuperUser));
-        await using SiloProcess silo = await SiloProcess.StartAsync(directory.Path, Options);
+        await using ITestSilo silo = await InProcessSilo.StartAsync(directory.Path, Options);
         await using var reference = new KazooDriver(server.Address, SessionTimeoutMs);
         await using var ours = new HttpDriver(silo.Http, SessionTimeoutMs);
         var run = new GoldenRun(reference, ours);

@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Json;
 using StreamCoord.Gateway.Http.Tests.Fakes;
 using StreamCoord.Partitions;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Gateway.Http.Tests;
 
@@ -168,10 +169,7 @@ public sealed class ProduceTests
                 .Range(0, 50)
                 .Select(i => host.JsonAsync(HttpMethod.Post, Records, $$$"""{"value":{"type":"STRING","data":"{{{i}}}"}}""")),
         ];
-        while (host.Cluster.Topic("t").LookupCount < 51)
-        {
-            await Task.Yield();
-        }
+        await Poll.UntilAsync(() => host.Cluster.Topic("t").LookupCount >= 51);
         Assert.DoesNotContain(others, other => other.IsCompleted);
         release.SetResult();
         Answer[] answers = await Task.WhenAll(others.Append(first));

@@ -3,6 +3,7 @@ using System.Text.Json;
 using Microsoft.Extensions.Time.Testing;
 using StreamCoord.Gateway.Http.Tests.Fakes;
 using StreamCoord.Partitions;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Gateway.Http.Tests;
 
@@ -75,11 +76,7 @@ public sealed class RecordStreamTests
         host.Cluster.Create("t", 2);
         host.Cluster.Partition("t", 1).Add("added");
         Task<(string, string)> next = events.NextAsync();
-        while (!next.IsCompleted)
-        {
-            time.Advance(TimeSpan.FromMilliseconds(1000));
-            await Task.Yield();
-        }
+        await Poll.AdvanceUntilAsync(() => time.Advance(TimeSpan.FromMilliseconds(1000)), () => next.IsCompleted);
         Assert.Equal(("0=0,1=1", "added"), await next);
         Assert.Contains(": heartbeat", events.Comments);
     }
@@ -100,11 +97,7 @@ public sealed class RecordStreamTests
             if (afterHeartbeat)
             {
                 Task<string> next = first.NextPositionAsync();
-                while (!next.IsCompleted)
-                {
-                    time.Advance(TimeSpan.FromMilliseconds(1000));
-                    await Task.Yield();
-                }
+                await Poll.AdvanceUntilAsync(() => time.Advance(TimeSpan.FromMilliseconds(1000)), () => next.IsCompleted);
                 id = await next;
             }
         }
@@ -163,11 +156,7 @@ public sealed class RecordStreamTests
             };
         await using EventReader events = await EventReader.OpenAsync(host, "/v1/topics/t/records:stream?from=earliest");
         Task<(string, string)> next = events.NextAsync();
-        while (!next.IsCompleted)
-        {
-            time.Advance(TimeSpan.FromMilliseconds(100));
-            await Task.Yield();
-        }
+        await Poll.AdvanceUntilAsync(() => time.Advance(TimeSpan.FromMilliseconds(100)), () => next.IsCompleted);
         Assert.Equal(("0=1", "a"), await next);
     }
 

@@ -3,6 +3,7 @@ using System.Net.Http.Headers;
 using System.Text;
 using Microsoft.Extensions.Time.Testing;
 using StreamCoord.Security;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Gateway.Http.Tests;
 
@@ -43,7 +44,8 @@ public sealed class TransferTests
         DateTimeOffset begun = _time.GetUtcNow();
 
         Answer answer = await AdvanceUntilAsync(
-            host.ImportAsync("t", string.Concat(Enumerable.Repeat(new string('a', 99) + "\n", 50_000)))
+            host.ImportAsync("t", string.Concat(Enumerable.Repeat(new string('a', 99) + "\n", 50_000))),
+            stepMs: 50
         );
 
         Assert.Equal(200, answer.Status);
@@ -79,11 +81,7 @@ public sealed class TransferTests
         host.Client.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", "admin");
         var goesOn = new TaskCompletionSource();
         Task<Answer> upload = host.SendAsync(HttpMethod.Post, $"{GatewayHost.V3Topics}/t/records", new TwoRecords(goesOn.Task));
-        while (host.Cluster.Partition("t", 0).Values.Count == 0)
-        {
-            TestContext.Current.CancellationToken.ThrowIfCancellationRequested();
-            await Task.Yield();
-        }
+        await Poll.UntilAsync(() => host.Cluster.Partition("t", 0).Values.Count > 0);
 
         _time.Advance(Fakes.FakeTokens.Lifetime);
         goesOn.SetResult();
@@ -101,11 +99,7 @@ public sealed class TransferTests
         Allow(host, AclOperation.Write);
         var goesOn = new TaskCompletionSource();
         Task<Answer> upload = host.SendAsync(HttpMethod.Post, $"{GatewayHost.V3Topics}/t/records", new TwoRecords(goesOn.Task));
-        while (host.Cluster.Partition("t", 0).Values.Count == 0)
-        {
-            TestContext.Current.CancellationToken.ThrowIfCancellationRequested();
-            await Task.Yield();
-        }
+        await Poll.UntilAsync(() => host.Cluster.Partition("t", 0).Values.Count > 0);
 
         host.Security.Current = host.Security.Current with { Acls = AclSet.Empty };
         goesOn.SetResult();
@@ -211,13 +205,9 @@ public sealed class TransferTests
         }
     }
 
-    private async Task<T> AdvanceUntilAsync<T>(Task<T> task)
+    private async Task<T> AdvanceUntilAsync<T>(Task<T> task, int stepMs = 10)
     {
-        while (!task.IsCompleted)
-        {
-            _time.Advance(TimeSpan.FromMilliseconds(10));
-            await Task.Yield();
-        }
+        await Poll.AdvanceUntilAsync(() => _time.Advance(TimeSpan.FromMilliseconds(stepMs)), () => task.IsCompleted);
         return await task;
     }
 

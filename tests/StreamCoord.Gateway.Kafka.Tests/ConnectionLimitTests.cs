@@ -69,20 +69,6 @@ public sealed class ConnectionLimitTests
     }
 
     // The silo detects a closed connection with a short delay.
-    private static async Task<KafkaClient> UntilLetInAsync(SiloProcess silo)
-    {
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(30));
-        while (true)
-        {
-            limit.Token.ThrowIfCancellationRequested();
-            try
-            {
-                return await ConnectAsync(silo);
-            }
-            catch (Exception failure) when (failure is IOException or SocketException)
-            {
-                // Still rejected.
-            }
-        }
-    }
+    private static Task<KafkaClient> UntilLetInAsync(SiloProcess silo) =>
+        Poll.RetryAsync(() => ConnectAsync(silo), failure => failure is IOException or SocketException, TimeSpan.FromSeconds(30));
 }

@@ -1,4 +1,5 @@
 using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.InProcess;
 using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Gateway.ZooKeeper.Tests;
@@ -11,9 +12,9 @@ public sealed class KeeperSilo : IAsyncLifetime
 
     private readonly TemporaryDirectory _directory = new();
 
-    public SiloProcess Silo { get; private set; } = null!;
+    public ITestSilo Silo { get; private set; } = null!;
 
-    public async ValueTask InitializeAsync() => Silo = await SiloProcess.StartAsync(_directory.Path, On);
+    public async ValueTask InitializeAsync() => Silo = await InProcessSilo.StartAsync(_directory.Path, On);
 
     public async ValueTask DisposeAsync()
     {

@@ -221,7 +221,7 @@ public sealed class KeeperTests(SiloFixture plain, KeeperSilo keeper) : IClassFi
 
     private Task<ZooKeeperClient> ConnectAsync() => ConnectAsync(keeper.Silo);
 
-    private static async Task<ZooKeeperClient> ConnectAsync(SiloProcess silo)
+    private static async Task<ZooKeeperClient> ConnectAsync(ITestSilo silo)
     {
         ZooKeeperClient client = await ZooKeeperClient.DialAsync(silo.ZooKeeper);
         await client.ConnectAsync(10_000);

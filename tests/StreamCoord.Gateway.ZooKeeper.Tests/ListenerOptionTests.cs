@@ -4,6 +4,7 @@ using StreamCoord.Gateway.ZooKeeper.Tests.Client;
 using StreamCoord.Protocol.ZooKeeper;
 using StreamCoord.Protocol.ZooKeeper.Messages;
 using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.InProcess;
 using StreamCoord.TestSupport.Processes;
 using StreamCoord.TestSupport.Security;
 using StreamCoord.ZNodes;
@@ -21,7 +22,7 @@ public sealed class ListenerOptionTests : IDisposable
     [Fact]
     public async Task OneConnectionMoreThanAnAddressMayHave_IsClosed_UntilAnotherHasGone()
     {
-        await using SiloProcess silo = await SiloProcess.StartAsync(
+        await using ITestSilo silo = await InProcessSilo.StartAsync(
             _directory.Path,
             "--StreamCoord:ZooKeeper:MaxClientConnections=2",
             "--StreamCoord:ZooKeeper:FourLetterWords=srvr"
@@ -39,7 +40,7 @@ public sealed class ListenerOptionTests : IDisposable
     [Fact]
     public async Task AClientThatSaysNothing_LosesItsConnection()
     {
-        await using SiloProcess silo = await SiloProcess.StartAsync(_directory.Path, "--StreamCoord:ZooKeeper:ConnectMs=200");
+        await using ITestSilo silo = await InProcessSilo.StartAsync(_directory.Path, "--StreamCoord:ZooKeeper:ConnectMs=200");
         await using ZooKeeperClient silent = await ZooKeeperClient.DialAsync(silo.ZooKeeper);
         await silent.SendBytesAsync(new byte[] { 0, 0, 0 });
 
@@ -54,7 +55,7 @@ public sealed class ListenerOptionTests : IDisposable
         await File.WriteAllTextAsync(authorities, authority.Pem, TestContext.Current.CancellationToken);
         (string Certificate, string Key) server = Issue(authority, "CN=silo", "server");
         (string Certificate, string Key) alice = Issue(authority, "CN=alice, O=Example", "alice");
-        await using SiloProcess silo = await SiloProcess.StartAsync(
+        await using ITestSilo silo = await InProcessSilo.StartAsync(
             Path.Combine(_directory.Path, "data"),
             "--StreamCoord:ZooKeeper:Security=Ssl",
             "--StreamCoord:ZooKeeper:ClientAuth=Requested",
@@ -80,7 +81,7 @@ public sealed class ListenerOptionTests : IDisposable
         (await unknown.AskAsync(OpCode.GetData, new GetDataRequest("/hers", false))).AssertError(ZNodeError.NoAuth);
     }
 
-    private static async Task<long> ReadFromAnotherAsync(SiloProcess silo)
+    private static async Task<long> ReadFromAnotherAsync(ITestSilo silo)
     {
         try
         {
@@ -93,7 +94,7 @@ public sealed class ListenerOptionTests : IDisposable
         }
     }
 
-    private static async Task<ZooKeeperClient> ConnectAsync(SiloProcess silo)
+    private static async Task<ZooKeeperClient> ConnectAsync(ITestSilo silo)
     {
         ZooKeeperClient client = await ZooKeeperClient.DialAsync(silo.ZooKeeper);
         await client.ConnectAsync(10_000);
@@ -101,7 +102,7 @@ public sealed class ListenerOptionTests : IDisposable
     }
 
     // The silo frees a connection slot shortly after the client sees the close.
-    private static async Task<string> AskWhenThereIsRoomAsync(SiloProcess silo, string word)
+    private static async Task<string> AskWhenThereIsRoomAsync(ITestSilo silo, string word)
     {
         string answer = "";
         while (answer.Length == 0)

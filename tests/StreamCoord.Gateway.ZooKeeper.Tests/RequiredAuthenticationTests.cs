@@ -3,6 +3,7 @@ using StreamCoord.Gateway.ZooKeeper.Tests.Client;
 using StreamCoord.Protocol.ZooKeeper;
 using StreamCoord.Protocol.ZooKeeper.Messages;
 using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.InProcess;
 using StreamCoord.TestSupport.Processes;
 using StreamCoord.TestSupport.Sasl;
 using StreamCoord.ZNodes;
@@ -15,10 +16,10 @@ public sealed class RequiredAuthenticationTests : IAsyncLifetime
 {
     private const int MiB = 1_048_576;
     private readonly TemporaryDirectory _directory = new();
-    private SiloProcess _silo = null!;
+    private ITestSilo _silo = null!;
 
     public async ValueTask InitializeAsync() =>
-        _silo = await SiloProcess.StartAsync(
+        _silo = await InProcessSilo.StartAsync(
             _directory.Path,
             "--StreamCoord:ZooKeeper:RequiredAuthSchemes=sasl,digest",
             "--StreamCoord:ZooKeeper:SaslUsers=root:r",

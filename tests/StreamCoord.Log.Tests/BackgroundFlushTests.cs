@@ -158,12 +158,8 @@ public sealed class BackgroundFlushTests
         {
             harness.Log.Config = LogConfig.Default;
             append = harness.AppendAsync(harness.Record("durable"));
-            while (harness.Log.EndOffset.Value < 2)
-            {
-                // It is written, and waits for the flush.
-                TestContext.Current.CancellationToken.ThrowIfCancellationRequested();
-                await Task.Yield();
-            }
+            // It is written, and waits for the flush.
+            await Poll.UntilAsync(() => harness.Log.EndOffset.Value >= 2);
             flush.Fails = true;
         }
 

@@ -353,15 +353,7 @@ public sealed class CommitLimitTests
     // Waits until the records are written, and flushed if the configuration requires it.
     private static async Task EndAsync(LogHarness harness, long end)
     {
-        for (
-            int turn = 0;
-            turn < 5_000_000 && (harness.Config.WaitsForFlush ? harness.Log.FlushedOffset : harness.Log.EndOffset).Value < end;
-            turn++
-        )
-        {
-            TestContext.Current.CancellationToken.ThrowIfCancellationRequested();
-            await Task.Yield();
-        }
+        await Poll.UntilAsync(() => (harness.Config.WaitsForFlush ? harness.Log.FlushedOffset : harness.Log.EndOffset).Value >= end);
         Assert.True(harness.Log.EndOffset.Value >= end, $"the log ends at {harness.Log.EndOffset}");
         // Wait until the writer has registered the waiting callers.
         await harness.Io.Appends.RunAsync(() => { });

@@ -1,4 +1,5 @@
 using StreamCoord.Partitions;
+using StreamCoord.TestSupport;
 using StreamCoord.TestSupport.Disk;
 
 namespace StreamCoord.Log.Tests;
@@ -174,10 +175,7 @@ internal sealed class LogModel(LogHarness harness, Random random)
     {
         Trace("close idle");
         // The writer may still be finishing the append that it just acknowledged.
-        while (!await harness.Log.CloseIfIdleAsync(TimeSpan.Zero))
-        {
-            await Task.Yield();
-        }
+        await Poll.UntilAsync(async () => await harness.Log.CloseIfIdleAsync(TimeSpan.Zero));
         Assert.Equal(0, harness.Simulated.OpenFiles);
         _durableEnd = _end;
     }

@@ -11,7 +11,7 @@ public sealed class PartitionLogModelTests
 {
     private const int Steps = 120;
 
-    private static readonly int Runs = TestEffort.Samples(60);
+    private const int Runs = 60;
 
     [Theory]
     [InlineData("delete", "1")]

@@ -1,5 +1,6 @@
 using StreamCoord.Partitions;
 using StreamCoord.Records;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Log.Tests;
 
@@ -118,11 +119,8 @@ internal sealed class ReplicationModel(LogHarness leader, LogHarness follower, R
     {
         Offset end = leader.Log.EndOffset + count;
         Task<AppendReply> reply = send();
-        while (leader.Log.FlushedOffset < end)
-        {
-            Assert.False(reply.IsCompleted && (await reply).Error != ErrorCode.None, reply.IsCompleted ? (await reply).Message : null);
-            await Task.Yield();
-        }
+        await Poll.UntilAsync(() => leader.Log.FlushedOffset >= end || reply.IsCompleted);
+        Assert.True(leader.Log.FlushedOffset >= end, reply.IsCompleted ? (await reply).Message : null);
         _waiting.Add(reply);
     }
 

@@ -11,7 +11,7 @@ public sealed class ReplicationModelTests
 {
     private const int Steps = 150;
 
-    private static readonly int Runs = TestEffort.Samples(40);
+    private const int Runs = 40;
 
     [Theory]
     [InlineData("delete", "1")]

@@ -1,5 +1,6 @@
 using StreamCoord.Partitions;
 using StreamCoord.Records;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Log.Tests;
 
@@ -215,10 +216,7 @@ internal sealed class TransactionModel(LogHarness harness, Random random)
     private async Task CloseIdleAsync()
     {
         Trace("close idle");
-        while (!await harness.Log.CloseIfIdleAsync(TimeSpan.Zero))
-        {
-            await Task.Yield();
-        }
+        await Poll.UntilAsync(async () => await harness.Log.CloseIfIdleAsync(TimeSpan.Zero));
     }
 
     private Task RollAsync()

@@ -11,7 +11,7 @@ public sealed class TransactionModelTests
 {
     private const int Steps = 150;
 
-    private static readonly int Runs = TestEffort.Samples(60);
+    private const int Runs = 60;
 
     [Theory]
     [InlineData("delete", "1")]

@@ -4,6 +4,7 @@ using StreamCoord.Quorum.Network;
 using StreamCoord.Quorum.Raft;
 using StreamCoord.Quorum.State;
 using StreamCoord.Quorum.Storage;
+using StreamCoord.TestSupport;
 using StreamCoord.TestSupport.Disk;
 
 namespace StreamCoord.Quorum.Tests;
@@ -57,18 +58,8 @@ internal sealed class TestQuorum : IAsyncDisposable
 
     public static async Task<T> RetryAsync<T>(Func<Task<T>> call)
     {
-        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
-        for (long since = TimeProvider.System.GetTimestamp(); ; await timer.WaitForNextTickAsync())
-        {
-            try
-            {
-                return await call();
-            }
-            catch (QuorumUnavailableException) when (TimeProvider.System.GetElapsedTime(since) < TimeSpan.FromMinutes(1))
-            {
-                // An election is in progress.
-            }
-        }
+        // An election may be in progress.
+        return await Poll.RetryAsync(call, failure => failure is QuorumUnavailableException, TimeSpan.FromMinutes(1));
     }
 
     public async Task StopAsync(int node)

@@ -19,7 +19,7 @@ public sealed class ReplicationSimulationTests(ITestOutputHelper output)
             out int count
         )
             ? count
-            : TestEffort.Samples(2_000);
+            : 2_000;
 
     [Fact]
     public void AnySchedule_LosesNothingAndComesBack()

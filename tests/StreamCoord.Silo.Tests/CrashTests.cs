@@ -19,7 +19,7 @@ public sealed class CrashTests(ITestOutputHelper output)
     private const int Clients = 4;
     private const string Topic = "crash";
 
-    private static readonly int Kills = TestEffort.Samples(20);
+    private const int Kills = 20;
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 

@@ -4,6 +4,7 @@ using System.Net;
 using System.Text;
 using System.Text.Json;
 using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.InProcess;
 using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Silo.Tests;
@@ -63,7 +64,7 @@ public sealed class EndToEndTests : IDisposable
     public async Task APatternThatTakesLongToMatch_IsRefused()
     {
         const string V2 = "application/vnd.kafka.v2+json";
-        await using SiloProcess silo = await SiloProcess.StartAsync(_directory.Path);
+        await using ITestSilo silo = await InProcessSilo.StartAsync(_directory.Path);
         await OkAsync(silo, HttpMethod.Post, "/consumers/readers", "{\"name\":\"one\"}", V2);
         (HttpStatusCode status, string answer) = await SendAsync(
             silo,
@@ -100,7 +101,7 @@ public sealed class EndToEndTests : IDisposable
     [Fact]
     public async Task ATopic_IsCreatedChangedAndDeleted_AndComesBackEmpty()
     {
-        await using SiloProcess silo = await SiloProcess.StartAsync(_directory.Path);
+        await using ITestSilo silo = await InProcessSilo.StartAsync(_directory.Path);
         string topics = await TopicsPathAsync(silo);
         (HttpStatusCode created, string answer) = await SendAsync(
             silo,
@@ -150,7 +151,7 @@ public sealed class EndToEndTests : IDisposable
     [Fact]
     public async Task RetentionBySize_DeletesTheOldestRecords_AndSaysWhatIsLeft()
     {
-        await using SiloProcess silo = await SiloProcess.StartAsync(_directory.Path, "--StreamCoord:Log:MaintenanceIntervalMs=100");
+        await using ITestSilo silo = await InProcessSilo.StartAsync(_directory.Path, "--StreamCoord:Log:MaintenanceIntervalMs=100");
         string topics = await TopicsPathAsync(silo);
         await SendAsync(
             silo,
@@ -206,7 +207,7 @@ public sealed class EndToEndTests : IDisposable
     [Fact]
     public async Task BadInput_IsAnsweredWithItsCause_AndChangesNothing()
     {
-        await using SiloProcess silo = await SiloProcess.StartAsync(_directory.Path);
+        await using ITestSilo silo = await InProcessSilo.StartAsync(_directory.Path);
         string topics = await TopicsPathAsync(silo);
         await OkAsync(silo, HttpMethod.Put, "/v1/topics/lines/records:import", "one\n", "text/plain");
         (HttpMethod Method, string Path, string? Body, string Type, int Status, string Says)[] cases =
@@ -259,27 +260,30 @@ public sealed class EndToEndTests : IDisposable
     {
         await using SiloProcess silo = await SiloProcess.StartAsync(_directory.Path);
         await OkAsync(silo, HttpMethod.Put, "/v1/topics/lines/records:import", "first\n", "text/plain");
-        // The state is the last record that a new topic adds to the log of the znode tree.
-        await Poll.UntilAsync(async () =>
-            (await SendAsync(silo, HttpMethod.Get, "/v1/znodes/brokers/topics/lines/partitions/0/state")).Status == HttpStatusCode.OK
-        );
-        long before = AppendedRecords(await silo.Http.GetStringAsync("/metrics", Cancelled));
-        await OkAsync(silo, HttpMethod.Put, "/v1/topics/lines/records:import", "one\ntwo\nthree\n", "text/plain");
+        string metrics = await ScrapeAsync();
 
-        // The exporter caches its response briefly.
-        string metrics;
-        do
-        {
-            metrics = await silo.Http.GetStringAsync("/metrics", Cancelled);
-        } while (AppendedRecords(metrics) == before);
+        // The silo's own logs count too, and it writes to them at any time. So only some imports are alone between two scrapes.
+        await Poll.ForAsync(CountImportAsync, counted => counted == 3);
 
-        Assert.Equal(before + 3, AppendedRecords(metrics));
         Assert.Contains(
             "streamcoord_log_flush_duration_seconds_bucket{otel_scope_name=\"StreamCoord.Log\",le=\"0.001\"}",
             metrics,
             StringComparison.Ordinal
         );
         Assert.Contains("streamcoord_log_open{", metrics, StringComparison.Ordinal);
+
+        Task<string> ScrapeAsync() => silo.Http.GetStringAsync("/metrics", Cancelled);
+
+        async Task<long> CountImportAsync()
+        {
+            long before = AppendedRecords(metrics);
+            await OkAsync(silo, HttpMethod.Put, "/v1/topics/lines/records:import", "one\ntwo\nthree\n", "text/plain");
+            // The exporter caches its response briefly.
+            metrics = await Poll.ForAsync(ScrapeAsync, scraped => AppendedRecords(scraped) > before);
+            long counted = AppendedRecords(metrics) - before;
+            Assert.True(counted >= 3, $"{counted} of 3 records are counted.");
+            return counted;
+        }
     }
 
     private static long AppendedRecords(string metrics)
@@ -289,7 +293,7 @@ public sealed class EndToEndTests : IDisposable
         return long.Parse(line[Name.Length..], CultureInfo.InvariantCulture);
     }
 
-    private async Task<JsonElement> OkAsync(SiloProcess silo, HttpMethod method, string path, string? body = null, string type = "")
+    private async Task<JsonElement> OkAsync(ITestSilo silo, HttpMethod method, string path, string? body = null, string type = "")
     {
         (HttpStatusCode status, string answer) = await SendAsync(silo, method, path, body, type);
         Assert.True(status == HttpStatusCode.OK, $"{method} {path}: {status} {answer}");
@@ -298,7 +302,7 @@ public sealed class EndToEndTests : IDisposable
     }
 
     private async Task<(HttpStatusCode Status, string Answer)> SendAsync(
-        SiloProcess silo,
+        ITestSilo silo,
         HttpMethod method,
         string path,
         string? body = null,
@@ -316,7 +320,7 @@ public sealed class EndToEndTests : IDisposable
         return (response.StatusCode, await response.Content.ReadAsStringAsync(Cancelled));
     }
 
-    private async Task<string> TopicsPathAsync(SiloProcess silo)
+    private async Task<string> TopicsPathAsync(ITestSilo silo)
     {
         JsonElement clusters = await OkAsync(silo, HttpMethod.Get, "/v3/clusters");
         return $"/v3/clusters/{clusters.GetProperty("data")[0].GetProperty("cluster_id").GetString()}/topics";

@@ -18,13 +18,7 @@ internal sealed class EventReader : IDisposable
     /// <summary>The id of the last event read, used to resume.</summary>
     public string? LastEventId { get; private set; }
 
-    public static async Task<EventReader> OpenAsync(
-        SiloProcess silo,
-        string topic,
-        string from,
-        string? lastEventId,
-        CancellationToken stop
-    )
+    public static async Task<EventReader> OpenAsync(ITestSilo silo, string topic, string from, string? lastEventId, CancellationToken stop)
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, $"/v1/topics/{topic}/records:stream?from={from}");
         if (lastEventId is not null)

@@ -168,15 +168,14 @@ public sealed class PostgreSqlTests(PostgreSqlServer server) : IDisposable
     private static async Task AwaitMembersAsync(string connectionString, int status, string[] expected, TimeSpan limit)
     {
         var since = Stopwatch.StartNew();
-        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
-        IReadOnlyList<string> members;
-        while (!(members = await ReadMembersAsync(connectionString, status)).SequenceEqual(expected))
-        {
-            Assert.True(since.Elapsed < limit, $"After {since.Elapsed} the members of status {status} are [{string.Join(',', members)}].");
-            await timer.WaitForNextTickAsync(Cancelled);
-        }
+        await Poll.ForAsync(
+            () => ReadMembersAsync(connectionString, status),
+            members => members.SequenceEqual(expected),
+            limit,
+            members => $"The members of status {status} are [{string.Join(',', members)}]."
+        );
         TestContext.Current.SendDiagnosticMessage(
-            $"[{string.Join(',', members)}] have status {status} after {since.ElapsedMilliseconds} ms."
+            $"[{string.Join(',', expected)}] have status {status} after {since.ElapsedMilliseconds} ms."
         );
     }
 

@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
 using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.InProcess;
 using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Silo.Tests;
@@ -287,11 +288,7 @@ public sealed class StartTests : IDisposable
     public async Task Start_WithAWrongOption_IsRefusedInOneLine(string option, string named, string accepted) =>
         await AssertRefusedAsync([named, accepted], option);
 
-    private async Task StartAndStopAsync(params string[] options)
-    {
-        await using SiloProcess silo = await SiloProcess.StartAsync(Data, options);
-        Assert.Equal(0, await silo.StopAsync());
-    }
+    private async Task StartAndStopAsync(params string[] options) => await (await InProcessSilo.StartAsync(Data, options)).DisposeAsync();
 
     private async Task AssertRefusedAsync(string[] expected, params string[] options)
     {

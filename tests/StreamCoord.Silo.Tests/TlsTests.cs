@@ -7,6 +7,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json;
 using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.InProcess;
 using StreamCoord.TestSupport.Processes;
 using StreamCoord.TestSupport.Security;
 
@@ -37,7 +38,7 @@ public sealed class TlsTests : IDisposable
     public async Task AChangedCertificate_IsShownToNewConnections_AndABrokenOneIsNot()
     {
         using X509Certificate2 first = Issue();
-        await using SiloProcess silo = await StartAsync("--StreamCoord:Kafka:Security=Ssl", "--StreamCoord:Http:Security=Ssl");
+        await using ITestSilo silo = await StartAsync("--StreamCoord:Kafka:Security=Ssl", "--StreamCoord:Http:Security=Ssl");
         Assert.Equal(first.Thumbprint, await ShownAsync(silo.Kafka));
         Assert.Equal(first.Thumbprint, await ShownAsync(silo.Http.BaseAddress!.Authority));
 
@@ -63,7 +64,7 @@ public sealed class TlsTests : IDisposable
         Issue(until: TimeProvider.System.GetUtcNow().AddDays(13)).Dispose();
         File.SetUnixFileMode(PathOf("silo.key"), UnixFileMode.UserRead | UnixFileMode.OtherRead);
 
-        await using SiloProcess silo = await StartAsync();
+        await using SiloProcess silo = await SiloProcess.StartAsync(PathOf("data"), CertificateOptions());
 
         Assert.Contains("Replace its files", silo.Output, StringComparison.Ordinal);
         Assert.Contains($"the private key in {PathOf("silo.key")}", silo.Output, StringComparison.Ordinal);
@@ -78,7 +79,7 @@ public sealed class TlsTests : IDisposable
     public async Task AClient_ThatIsUntrusted_IsNotLetIn()
     {
         Issue().Dispose();
-        await using SiloProcess silo = await StartAsync(
+        await using ITestSilo silo = await StartAsync(
             "--StreamCoord:Kafka:Security=Ssl",
             "--StreamCoord:Kafka:ClientAuth=Required",
             $"--StreamCoord:Tls:ClientCaPath={PathOf("ca.pem")}"
@@ -93,7 +94,7 @@ public sealed class TlsTests : IDisposable
     public async Task AClient_ThatIsOnlyAsked_MayHaveNone()
     {
         Issue().Dispose();
-        await using SiloProcess silo = await StartAsync(
+        await using ITestSilo silo = await StartAsync(
             "--StreamCoord:Kafka:Security=Ssl",
             "--StreamCoord:Kafka:ClientAuth=Requested",
             $"--StreamCoord:Tls:ClientCaPath={PathOf("ca.pem")}"
@@ -107,7 +108,7 @@ public sealed class TlsTests : IDisposable
     public async Task Http_IsServedEncrypted()
     {
         Issue().Dispose();
-        await using SiloProcess silo = await StartAsync("--StreamCoord:Http:Security=Ssl");
+        await using ITestSilo silo = await StartAsync("--StreamCoord:Http:Security=Ssl");
         using var handler = new SocketsHttpHandler();
         handler.SslOptions.CertificateChainPolicy = Trusting();
         using var client = new HttpClient(handler);
@@ -124,7 +125,7 @@ public sealed class TlsTests : IDisposable
     public async Task EncryptedListeners_StandBesideThoseForPlainText_AndTakeAnyProtocolByAlpn()
     {
         using X509Certificate2 certificate = Issue();
-        await using SiloProcess silo = await StartAsync(
+        await using ITestSilo silo = await StartAsync(
             "--StreamCoord:ZooKeeper:SecureEndpoint=127.0.0.1:0",
             "--StreamCoord:Http:SecureEndpoint=127.0.0.1:0"
         );
@@ -149,7 +150,7 @@ public sealed class TlsTests : IDisposable
     {
         CancellationToken stop = TestContext.Current.CancellationToken;
         using X509Certificate2 certificate = Issue();
-        await using SiloProcess silo = await StartAsync("--StreamCoord:ZooKeeper:SecureEndpoint=127.0.0.1:0");
+        await using ITestSilo silo = await StartAsync("--StreamCoord:ZooKeeper:SecureEndpoint=127.0.0.1:0");
         using JsonDocument endpoints = JsonDocument.Parse(await File.ReadAllTextAsync(PathOf("data/endpoints.json"), stop));
         using var connection = new TcpClient();
         await connection.ConnectAsync(IPEndPoint.Parse(endpoints.RootElement.GetProperty("zookeeper_secure").GetString()!), stop);
@@ -192,11 +193,11 @@ public sealed class TlsTests : IDisposable
     private X509Certificate2 Issue(DateTimeOffset? until = null) =>
         _authority.Issue("CN=localhost", PathOf("silo.pem"), PathOf("silo.key"), until);
 
-    private Task<SiloProcess> StartAsync(params string[] options) =>
-        SiloProcess.StartAsync(
-            PathOf("data"),
-            [$"--StreamCoord:Tls:CertificatePath={PathOf("silo.pem")}", $"--StreamCoord:Tls:KeyPath={PathOf("silo.key")}", .. options]
-        );
+    private Task<ITestSilo> StartAsync(params string[] options) =>
+        InProcessSilo.StartAsync(PathOf("data"), [.. CertificateOptions(), .. options]);
+
+    private string[] CertificateOptions() =>
+        [$"--StreamCoord:Tls:CertificatePath={PathOf("silo.pem")}", $"--StreamCoord:Tls:KeyPath={PathOf("silo.key")}"];
 
     private X509ChainPolicy Trusting()
     {

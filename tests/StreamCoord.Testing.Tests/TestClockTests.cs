@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Partitions;
 using StreamCoord.Server;
+using StreamCoord.TestSupport;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Testing.Tests;
@@ -42,13 +43,8 @@ public sealed class TestClockTests
 
         _clock.Advance(TimeSpan.FromDays(8));
 
-        while (
-            (await partition.Describe()).LogStartOffset.Value == 0
-            || (await tree.RequestAsync(ZNodeCaller.Anonymous, new ExistsOperation("/ttl"))).IsOk
-        )
-        {
-            Stop.ThrowIfCancellationRequested();
-        }
+        await Poll.UntilAsync(async () => (await partition.Describe()).LogStartOffset.Value > 0);
+        await Poll.UntilAsync(async () => !(await tree.RequestAsync(ZNodeCaller.Anonymous, new ExistsOperation("/ttl"))).IsOk);
         Assert.Equal(1, await server.ProduceAsync("old", "new"));
     }
 }

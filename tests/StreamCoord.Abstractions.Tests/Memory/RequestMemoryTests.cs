@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Time.Testing;
 using StreamCoord.Memory;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Abstractions.Tests.Memory;
 
@@ -74,11 +75,7 @@ public sealed class RequestMemoryTests
         time.Advance(RequestMemory.DefaultPatience);
         await TakeAsync(40 * MB);
         Task next = TakeAsync(40 * MB);
-        while (!waiting.IsCompleted)
-        {
-            time.Advance(RequestMemory.DefaultPatience);
-            await Task.Yield();
-        }
+        await Poll.AdvanceUntilAsync(() => time.Advance(RequestMemory.DefaultPatience), () => waiting.IsCompleted);
         Assert.False(await waiting);
         _memory.Return(40 * MB);
         await next;

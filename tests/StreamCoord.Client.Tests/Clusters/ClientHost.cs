@@ -21,7 +21,7 @@ internal static class ClientHost
     }
 
     /// <summary>Starts a host that connects to a running silo.</summary>
-    public static async Task<IHost> StartAsync(SiloProcess silo, string dataDirectory) =>
+    public static async Task<IHost> StartAsync(ITestSilo silo, string dataDirectory) =>
         await StartAsync(await GatewayAsync(dataDirectory), await ClusterIdAsync(silo));
 
     /// <summary>The client of a host.</summary>
@@ -33,7 +33,7 @@ internal static class ClientHost
         return endpoints.RootElement.GetProperty("gateway").GetString()!;
     }
 
-    public static async Task<string> ClusterIdAsync(SiloProcess silo)
+    public static async Task<string> ClusterIdAsync(ITestSilo silo)
     {
         using JsonDocument clusters = JsonDocument.Parse(await silo.Http.GetStringAsync("/v3/clusters"));
         return clusters.RootElement.GetProperty("data")[0].GetProperty("cluster_id").GetString()!;

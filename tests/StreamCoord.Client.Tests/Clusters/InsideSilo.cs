@@ -9,6 +9,7 @@ using StreamCoord.Grains.Transactions;
 using StreamCoord.Grains.ZNodes;
 using StreamCoord.Groups;
 using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.InProcess;
 using StreamCoord.Topics;
 using StreamCoord.Transactions;
 using StreamCoord.ZNodes;
@@ -42,7 +43,6 @@ public sealed class InsideSilo : IAsyncLifetime
     {
         _database = await Database.OpenEmbeddedAsync(_directory.Combine("streamcoord.db"));
         var builder = new InProcessTestClusterBuilder(1);
-        builder.Options.ConfigureFileLogging = false;
         builder.Options.InitializeClientOnDeploy = false;
         builder.ConfigureSilo(
             (_, host) =>
@@ -69,8 +69,7 @@ public sealed class InsideSilo : IAsyncLifetime
                 host.Services.AddStreamCoordClient();
             }
         );
-        _cluster = builder.Build();
-        await _cluster.DeployAsync();
+        _cluster = await builder.DeployAsync();
         await Services.GetRequiredService<ICoordination>().ReadyAsync(TestContext.Current.CancellationToken);
     }
 

@@ -7,6 +7,7 @@ using StreamCoord.Client.Tests.Clusters;
 using StreamCoord.Groups;
 using StreamCoord.Partitions;
 using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.InProcess;
 using StreamCoord.TestSupport.Processes;
 using StreamCoord.TestSupport.Security;
 using StreamCoord.ZNodes;
@@ -81,7 +82,7 @@ public sealed partial class ClientPageTests(OutsideFixture outside)
         );
         await File.WriteAllTextAsync(authorities, authority.Pem);
         authority.Issue("CN=silo", certificate, key).Dispose();
-        await using SiloProcess silo = await SiloProcess.StartAsync(
+        await using ITestSilo silo = await InProcessSilo.StartAsync(
             directory.Combine("data"),
             "--StreamCoord:Orleans:Security=Ssl",
             $"--StreamCoord:Tls:CertificatePath={certificate}",

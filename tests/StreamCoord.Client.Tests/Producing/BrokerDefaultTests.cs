@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Hosting;
 using StreamCoord.Client.Tests.Clusters;
 using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.InProcess;
 using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Client.Tests.Producing;
@@ -15,7 +16,7 @@ public sealed class BrokerDefaultTests
     {
         CancellationToken stop = TestContext.Current.CancellationToken;
         using var directory = new TemporaryDirectory();
-        await using SiloProcess silo = await SiloProcess.StartAsync(
+        await using ITestSilo silo = await InProcessSilo.StartAsync(
             directory.Path,
             $"--StreamCoord:Topics:Defaults=message.max.bytes={limitBytes}"
         );

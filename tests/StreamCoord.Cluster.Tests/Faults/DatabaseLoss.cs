@@ -1,5 +1,6 @@
 using Npgsql;
 using StreamCoord.Cluster.Tests.Running;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Cluster.Tests.Faults;
 
@@ -52,11 +53,11 @@ internal sealed class DatabaseLoss(TestCluster cluster)
     public async Task<string> RecoverAsync()
     {
         Task recovering = RecoverTool.RunAsync("--database", cluster.Database.ConnectionString);
-        while (await QueryAsync("SELECT 'requested' FROM recovery WHERE outcome IS NULL") is null)
+        await Poll.UntilAsync(async () =>
         {
             Assert.False(recovering.IsFaulted, recovering.Exception?.Message);
-            await Task.Delay(50, Cancelled);
-        }
+            return await QueryAsync("SELECT 'requested' FROM recovery WHERE outcome IS NULL") is not null;
+        });
         cluster.StartAll();
         await recovering;
         return await QueryAsync("SELECT outcome FROM recovery") ?? "";

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Text.Json;
 using StreamCoord.Cluster.Tests.Running;
-using StreamCoord.TestSupport;
 
 namespace StreamCoord.Cluster.Tests.Load;
 
@@ -10,7 +9,7 @@ internal sealed class HttpAppends(TestCluster cluster, AppendHistory history, in
 {
     private const int RecordsMax = 4;
     private const int ClientsPerPartition = 2;
-    private static readonly TimeSpan Pause = TestEffort.Pause(20);
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
 
     public Task RunAsync(CancellationToken stop) =>
         Task.WhenAll(

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text;
 using Confluent.Kafka;
 using StreamCoord.Cluster.Tests.Running;
@@ -10,7 +9,7 @@ namespace StreamCoord.Cluster.Tests.Load;
 internal sealed class KafkaAppends(TestCluster cluster, AppendHistory history, int partitions, int seed)
 {
     private const int InFlightMax = 50;
-    private static readonly TimeSpan Pause = TestEffort.Pause(5);
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(5);
     private static readonly TimeSpan MetadataLimit = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan FlushLimit = TimeSpan.FromSeconds(60);
 
@@ -22,15 +21,11 @@ internal sealed class KafkaAppends(TestCluster cluster, AppendHistory history, i
             using IAdminClient admin = new AdminClientBuilder(new AdminClientConfig { BootstrapServers = node.Kafka })
                 .SetLogHandler((_, _) => { })
                 .Build();
-            long since = Stopwatch.GetTimestamp();
-            while (await Task.Run(() => admin.GetMetadata(MetadataLimit).Brokers.Count) < TestCluster.NodeCount)
-            {
-                Assert.True(
-                    Stopwatch.GetElapsedTime(since) < TestCluster.WholeLimit,
-                    $"Node {node.Number} does not name all brokers in its metadata."
-                );
-                await Task.Delay(100, TestContext.Current.CancellationToken);
-            }
+            await Poll.UntilAsync(
+                () => Task.Run(() => admin.GetMetadata(MetadataLimit).Brokers.Count >= TestCluster.NodeCount),
+                $"node {node.Number} names all brokers in its metadata",
+                limit: TestCluster.WholeLimit
+            );
         }
     }
 

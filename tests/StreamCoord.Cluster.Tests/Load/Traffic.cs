@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Runtime.ExceptionServices;
 using StreamCoord.Cluster.Tests.Checking;
 using StreamCoord.Cluster.Tests.Running;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Cluster.Tests.Load;
 
@@ -83,17 +84,19 @@ internal sealed class Traffic : IDisposable
     public async Task<TimeSpan> AwaitProgressAsync(bool includesHttpAppends = true)
     {
         long since = Stopwatch.GetTimestamp();
-        while (
-            Enumerable
-                .Range(0, Partitions)
-                .Any(partition =>
-                    (includesHttpAppends && Http.FirstAfter(partition, since) is null) || Kafka.FirstAfter(partition, since) is null
-                ) || !ZNodes.WrittenAt.Any(at => at > since)
-        )
-        {
-            Assert.True(Stopwatch.GetElapsedTime(since) < TestCluster.WholeLimit, $"Nothing is acknowledged any more. {Describe()}");
-            await Task.Delay(20, TestContext.Current.CancellationToken);
-        }
+        await Poll.UntilAsync(
+            () =>
+                Enumerable
+                    .Range(0, Partitions)
+                    .All(partition =>
+                        (!includesHttpAppends || Http.FirstAfter(partition, since) is not null)
+                        && Kafka.FirstAfter(partition, since) is not null
+                    ) && ZNodes.WrittenAt.Any(at => at > since),
+            "every client has a new acknowledgement",
+            pauseMsMax: 20,
+            TestCluster.WholeLimit,
+            Describe
+        );
         return Stopwatch.GetElapsedTime(since);
     }
 

@@ -14,7 +14,7 @@ internal sealed class ZNodeWrites(TestCluster cluster, string prefix, int seed)
 {
     private const int PathCount = 3;
     private const int ClientCount = 3;
-    private static readonly TimeSpan Pause = TestEffort.Pause(20);
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
 
     private readonly ConcurrentQueue<ZNodeObservation> _observations = new();
     private readonly ConcurrentDictionary<string, int> _failures = new();
@@ -50,10 +50,7 @@ internal sealed class ZNodeWrites(TestCluster cluster, string prefix, int seed)
         {
             foreach (string path in Paths)
             {
-                while (await ReadAsync(node, path) < 0)
-                {
-                    await Task.Delay(Pause, TestContext.Current.CancellationToken);
-                }
+                await Poll.UntilAsync(async () => await ReadAsync(node, path) >= 0);
             }
         }
     }

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using StreamCoord.Cluster.Tests.Faults;
+using StreamCoord.TestSupport;
 using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Cluster.Tests.Running;
@@ -140,14 +141,11 @@ internal sealed class ClusterNode : IAsyncDisposable
     /// <summary>Starts the node, expecting startup to fail. Returns its output and leaves it stopped.</summary>
     public async Task<string> StartRefusedAsync()
     {
-        string? refusal;
         int before = _events.Count;
         Start();
-        while ((refusal = FindRefusal(before)) is null)
-        {
-            Assert.False(Serves, $"Node {Number} serves.");
-            await Task.Delay(LookInterval, _stopping.Token);
-        }
+        await Poll.UntilAsync(() => FindRefusal(before) is not null || Serves);
+        string? refusal = FindRefusal(before);
+        Assert.True(refusal is not null, $"Node {Number} serves.");
         await TerminateAsync();
         return refusal;
     }

@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Cluster.Tests.Running;
 
@@ -32,13 +32,11 @@ internal sealed class LogWatch(TestCluster cluster)
             && !line.Contains(" dbug: ", StringComparison.Ordinal)
         );
 
-    private static async Task AwaitAsync(Func<string> read, string text)
-    {
-        var since = Stopwatch.StartNew();
-        while (!read().Contains(text, StringComparison.Ordinal))
-        {
-            Assert.True(since.Elapsed < TestCluster.WholeLimit, $"'{text}' was not logged.");
-            await Task.Delay(100, TestContext.Current.CancellationToken);
-        }
-    }
+    private static Task AwaitAsync(Func<string> read, string text) =>
+        Poll.UntilAsync(
+            () => read().Contains(text, StringComparison.Ordinal),
+            $"'{text}' is logged",
+            pauseMsMax: 100,
+            TestCluster.WholeLimit
+        );
 }

@@ -1,5 +1,4 @@
 using System.Buffers.Text;
-using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
@@ -111,39 +110,20 @@ internal sealed class TestCluster : IAsyncDisposable
     public Task KillAllAsync() => Task.WhenAll(Nodes.Select(node => node.KillAsync()));
 
     /// <summary>Waits until every silo is ready and every partition has a leader and all replicas in sync.</summary>
-    public async Task AwaitWholeAsync(TimeSpan? limit = null)
-    {
-        var since = Stopwatch.StartNew();
-        while (await FindWhatIsMissingAsync() is { } missing)
-        {
-            Assert.True(since.Elapsed < (limit ?? WholeLimit), $"After {since.Elapsed} the cluster is not whole: {missing}");
-            await Task.Delay(50, TestContext.Current.CancellationToken);
-        }
-    }
+    public async Task AwaitWholeAsync(TimeSpan? limit = null) =>
+        await Poll.ForAsync(FindWhatIsMissingAsync, missing => missing is null, limit ?? WholeLimit, text: "the cluster is whole");
 
     /// <summary>Waits until a silo reports that it is safe to stop another one.</summary>
-    public static async Task AwaitInSyncAsync(ClusterNode node)
-    {
-        var since = Stopwatch.StartNew();
-        while (await SendAsync(node, HttpMethod.Get, "/health/in-sync") is not { Status: HttpStatusCode.OK })
-        {
-            Assert.True(since.Elapsed < WholeLimit, $"After {since.Elapsed} node {node.Number} is not in sync.");
-            await Task.Delay(50, TestContext.Current.CancellationToken);
-        }
-    }
+    public static Task AwaitInSyncAsync(ClusterNode node) => AwaitAnswerAsync(node, "/health/in-sync", "");
 
     /// <summary>Waits until a silo's response matches a regular expression.</summary>
-    public static async Task AwaitAnswerAsync(ClusterNode node, string path, string expected)
-    {
-        var since = Stopwatch.StartNew();
-        HttpAnswer? answer;
-        do
-        {
-            answer = await SendAsync(node, HttpMethod.Get, path);
-            Assert.True(since.Elapsed < WholeLimit, $"{path} of node {node.Number} lacks '{expected}': {answer?.Body}");
-            await Task.Delay(100, TestContext.Current.CancellationToken);
-        } while (answer is not { Status: HttpStatusCode.OK } || !Regex.IsMatch(answer.Body, expected));
-    }
+    public static async Task AwaitAnswerAsync(ClusterNode node, string path, string expected) =>
+        await Poll.ForAsync(
+            () => SendAsync(node, HttpMethod.Get, path),
+            answer => answer is { Status: HttpStatusCode.OK } && Regex.IsMatch(answer.Body, expected),
+            WholeLimit,
+            text: $"{path} of node {node.Number} succeeds and matches '{expected}'"
+        );
 
     /// <summary>Waits until the ZooKeeper server list contains exactly these silos, running or not.</summary>
     public async Task AwaitServerListAsync()
@@ -154,14 +134,11 @@ internal sealed class TestCluster : IAsyncDisposable
                 .OrderBy(node => node.Number)
                 .Select(node => $"server.{node.Number}={node.ZooKeeper!.Split(':')[0]}:2888:3888:participant"),
         ];
-        var since = Stopwatch.StartNew();
-        string[] listed;
-        do
-        {
-            HttpAnswer answer = await SendUntilAsync(HttpMethod.Get, "/v1/znodes/zookeeper/config", null, HttpStatusCode.OK);
-            listed = answer.Json.GetProperty("text").GetString()!.Split('\n')[..^1];
-            Assert.True(since.Elapsed < WholeLimit, $"After {since.Elapsed} the metadata lists {string.Join(", ", listed)}");
-        } while (!listed.SequenceEqual(expected));
+        await Poll.ForAsync(
+            () => SendUntilAsync(HttpMethod.Get, "/v1/znodes/zookeeper/config", null, HttpStatusCode.OK),
+            answer => answer.Json.GetProperty("text").GetString()!.Split('\n').SkipLast(1).SequenceEqual(expected),
+            WholeLimit
+        );
     }
 
     /// <summary>
@@ -217,17 +194,14 @@ internal sealed class TestCluster : IAsyncDisposable
     /// <summary>Retries an idempotent request on any silo until it returns one of the accepted codes.</summary>
     public async Task<HttpAnswer> SendUntilAsync(HttpMethod method, string target, string? body, params HttpStatusCode[] accepted)
     {
-        var since = Stopwatch.StartNew();
-        for (int i = 0; ; i++)
-        {
-            HttpAnswer? answer = await SendAsync(Nodes[i % NodeCount], method, target, body);
-            if (answer is not null && accepted.Contains(answer.Status))
-            {
-                return answer;
-            }
-            Assert.True(since.Elapsed < WholeLimit, $"After {since.Elapsed} {method} {target} is answered with {answer}");
-            await Task.Delay(50, TestContext.Current.CancellationToken);
-        }
+        int attempts = 0;
+        HttpAnswer? found = await Poll.ForAsync(
+            () => SendAsync(Nodes[attempts++ % NodeCount], method, target, body),
+            answer => answer is not null && accepted.Contains(answer.Status),
+            WholeLimit,
+            text: $"{method} {target} returns {string.Join(" or ", accepted)}"
+        );
+        return found!;
     }
 
     /// <summary>The path of the cluster in v3.</summary>

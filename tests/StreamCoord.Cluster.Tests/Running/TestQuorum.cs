@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using Microsoft.Extensions.Logging.Abstractions;
 using StreamCoord.Log.Storage;
@@ -7,6 +6,7 @@ using StreamCoord.Quorum.Discovery;
 using StreamCoord.Quorum.Network;
 using StreamCoord.Quorum.Raft;
 using StreamCoord.Quorum.Storage;
+using StreamCoord.TestSupport;
 using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Cluster.Tests.Running;
@@ -62,13 +62,17 @@ internal sealed class TestQuorum(ClusterNetwork? network, string directory) : IT
             Save.Empty
         );
         _observer = new QuorumMember(file, Save.Empty, _connections, TimeProvider.System, NullLogger.Instance);
-        var since = Stopwatch.StartNew();
-        while (_observer.Committed.Members.All(member => member.Id != self.MemberId))
-        {
-            Assert.True(since.Elapsed < TestCluster.WholeLimit, "The quorum does not admit the tests' observer.");
-            Array.ForEach(silos, silo => _observer.Send(silo.MemberId, new Message.Join(self.Node, _connections.Self.Address, Voters: 0)));
-            await Task.Delay(50, TestContext.Current.CancellationToken);
-        }
+        var join = new Message.Join(self.Node, _connections.Self.Address, Voters: 0);
+        await Poll.UntilAsync(
+            () =>
+            {
+                Array.ForEach(silos, silo => _observer.Send(silo.MemberId, join));
+                return _observer.Committed.Members.Any(member => member.Id == self.MemberId);
+            },
+            "the quorum admits the tests' observer",
+            pauseMsMax: 50,
+            TestCluster.WholeLimit
+        );
     }
 
     /// <summary>Stops the observer, as a recovery requires of all members.</summary>
@@ -117,19 +121,6 @@ internal sealed class TestQuorum(ClusterNetwork? network, string directory) : IT
 
     private static int Number(string text) => text is "" ? -1 : int.Parse(text, CultureInfo.InvariantCulture);
 
-    private async Task<Message.ReadReply> SyncAsync()
-    {
-        var since = Stopwatch.StartNew();
-        while (true)
-        {
-            try
-            {
-                return await _observer!.SyncAsync();
-            }
-            catch (QuorumUnavailableException) when (since.Elapsed < TestCluster.WholeLimit)
-            {
-                await Task.Delay(50, TestContext.Current.CancellationToken);
-            }
-        }
-    }
+    private Task<Message.ReadReply> SyncAsync() =>
+        Poll.RetryAsync(() => _observer!.SyncAsync(), failure => failure is QuorumUnavailableException, TestCluster.WholeLimit);
 }

@@ -2,6 +2,7 @@ using Confluent.Kafka;
 using Confluent.Kafka.Admin;
 using StreamCoord.Conformance.Tests.Kafka.Librdkafka;
 using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.InProcess;
 using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Conformance.Tests.Kafka;
@@ -24,9 +25,9 @@ public sealed class ConsumerGroupTests : IAsyncLifetime
     ];
 
     private readonly TemporaryDirectory _directory = new();
-    private SiloProcess _silo = null!;
+    private ITestSilo _silo = null!;
 
-    public async ValueTask InitializeAsync() => _silo = await SiloProcess.StartAsync(_directory.Path, Options);
+    public async ValueTask InitializeAsync() => _silo = await InProcessSilo.StartAsync(_directory.Path, Options);
 
     public async ValueTask DisposeAsync()
     {
@@ -62,16 +63,17 @@ public sealed class ConsumerGroupTests : IAsyncLifetime
     [Fact]
     public async Task KilledSilo_CostsNothing_AndMembersContinue()
     {
+        SiloProcess process = await MoveToProcessAsync();
         await CreateTopicAsync("lasting");
         await using GroupReader reader = Join("lasting", null);
         await ProduceAsync("lasting", 0, 100);
         await Poll.UntilAsync(() => reader.Values.Distinct().Count() == 100);
         await Poll.UntilAsync(() => reader.CommitCount > 0);
         string endpoint = _silo.Kafka;
-        await _silo.KillAsync();
+        await process.KillAsync();
         await _silo.DisposeAsync();
 
-        _silo = await SiloProcess.StartAsync(_directory.Path, [.. Options, $"--StreamCoord:Kafka:Endpoint={endpoint}"]);
+        _silo = await InProcessSilo.StartAsync(_directory.Path, [.. Options, $"--StreamCoord:Kafka:Endpoint={endpoint}"]);
         await ProduceAsync("lasting", 100, 200);
         await Poll.UntilAsync(() => reader.Values.Distinct().Count() == 200);
         await reader.CloseAsync();
@@ -150,4 +152,13 @@ public sealed class ConsumerGroupTests : IAsyncLifetime
             },
             topic
         );
+
+    // For a test that kills the silo.
+    private async Task<SiloProcess> MoveToProcessAsync()
+    {
+        await _silo.DisposeAsync();
+        SiloProcess process = await SiloProcess.StartAsync(_directory.Path, Options);
+        _silo = process;
+        return process;
+    }
 }

@@ -1,4 +1,5 @@
 using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.InProcess;
 using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Conformance.Tests.Kafka;
@@ -11,9 +12,9 @@ public sealed class KafkaClientTests : IAsyncLifetime
     private static readonly string[] Clients = ["kafka-python", "confluent", "kcat", "kafkajs"];
 
     private readonly TemporaryDirectory _directory = new();
-    private SiloProcess _silo = null!;
+    private ITestSilo _silo = null!;
 
-    public async ValueTask InitializeAsync() => _silo = await SiloProcess.StartAsync(_directory.Path);
+    public async ValueTask InitializeAsync() => _silo = await InProcessSilo.StartAsync(_directory.Path);
 
     public async ValueTask DisposeAsync()
     {
@@ -71,12 +72,13 @@ public sealed class KafkaClientTests : IAsyncLifetime
     [Fact]
     public async Task WhatAClientWrote_IsThereAfterTheSiloWasKilled()
     {
+        SiloProcess process = await MoveToProcessAsync();
         string[] values = [.. Enumerable.Range(0, Count).Select(i => $"value {i}")];
         await ProduceAsync("confluent", "survivor", "none", values);
-        await _silo.KillAsync();
+        await process.KillAsync();
         await _silo.DisposeAsync();
 
-        _silo = await SiloProcess.StartAsync(_directory.Path);
+        _silo = await InProcessSilo.StartAsync(_directory.Path);
 
         Assert.Equal(values, await ConsumeAsync("kcat", "survivor", Count));
     }
@@ -87,14 +89,15 @@ public sealed class KafkaClientTests : IAsyncLifetime
     [InlineData("kafkajs", "kafka-python")]
     public async Task AGroup_ContinuesWhereItsLastMemberCommitted_WhicheverClientThatWas(string first, string second)
     {
+        SiloProcess process = await MoveToProcessAsync();
         string[] values = [.. Enumerable.Range(0, 300).Select(i => $"value {i}")];
         await ProduceAsync("confluent", "shared", "none", values);
 
         Assert.Equal(values[..100], await JoinAsync(first, "shared", "g", 100));
         Assert.Equal(values[100..], await JoinAsync(second, "shared", "g", 200));
-        await _silo.KillAsync();
+        await process.KillAsync();
         await _silo.DisposeAsync();
-        _silo = await SiloProcess.StartAsync(_directory.Path);
+        _silo = await InProcessSilo.StartAsync(_directory.Path);
         Assert.Empty(await JoinAsync(first, "shared", "g", 1));
         await ProduceAsync("kcat", "shared", "none", ["later"]);
         Assert.Equal(["later"], await JoinAsync(second, "shared", "g", 1));
@@ -159,4 +162,13 @@ public sealed class KafkaClientTests : IAsyncLifetime
             : ClientProgram.RunAsync(input, Python, Script("kafka_client.py"), client, action, _silo.Kafka, topic, what);
 
     private static string Script(string name) => Path.Combine(AppContext.BaseDirectory, name);
+
+    // For a test that kills the silo.
+    private async Task<SiloProcess> MoveToProcessAsync()
+    {
+        await _silo.DisposeAsync();
+        SiloProcess process = await SiloProcess.StartAsync(_directory.Path);
+        _silo = process;
+        return process;
+    }
 }

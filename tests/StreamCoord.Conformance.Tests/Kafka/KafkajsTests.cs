@@ -1,4 +1,5 @@
 using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.InProcess;
 using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Conformance.Tests.Kafka;
@@ -7,9 +8,9 @@ namespace StreamCoord.Conformance.Tests.Kafka;
 public sealed class KafkajsTests : IAsyncLifetime
 {
     private readonly TemporaryDirectory _directory = new();
-    private SiloProcess _silo = null!;
+    private ITestSilo _silo = null!;
 
-    public async ValueTask InitializeAsync() => _silo = await SiloProcess.StartAsync(_directory.Path);
+    public async ValueTask InitializeAsync() => _silo = await InProcessSilo.StartAsync(_directory.Path);
 
     public async ValueTask DisposeAsync()
     {

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Confluent.Kafka;
 using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.InProcess;
 using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Conformance.Tests.Kafka;
@@ -12,7 +13,7 @@ public sealed class ListenerTests
     public async Task EachListener_HasItsOwnAddressAndSecurity()
     {
         using var directory = new TemporaryDirectory();
-        await using SiloProcess silo = await SiloProcess.StartAsync(
+        await using ITestSilo silo = await InProcessSilo.StartAsync(
             directory.Path,
             "--StreamCoord:Kafka:Listeners=INTERNAL://127.0.0.1:0,EXTERNAL://127.0.0.1:0",
             "--StreamCoord:Kafka:ListenerSecurityProtocolMap=INTERNAL:PLAINTEXT,EXTERNAL:SASL_PLAINTEXT",

@@ -2,6 +2,7 @@ using Confluent.Kafka;
 using Confluent.Kafka.Admin;
 using StreamCoord.Conformance.Tests.Kafka.Librdkafka;
 using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.InProcess;
 using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Conformance.Tests.Kafka;
@@ -15,21 +16,20 @@ public sealed class MixedGroupTests : IAsyncLifetime
     private const int Partitions = 4;
     private const string GroupId = "readers";
 
-    // Short heartbeat intervals and session timeouts keep the tests fast.
+    // Short heartbeat intervals keep the tests fast. Sessions must outlast a slow restart: if the last member of the new protocol expires,
+    // the group becomes a classic one, and that member fails.
     private static readonly string[] Options =
     [
         "--StreamCoord:Groups:ConsumerHeartbeatIntervalMs=300",
         "--StreamCoord:Groups:ConsumerHeartbeatIntervalMsMin=100",
-        "--StreamCoord:Groups:ConsumerSessionTimeoutMs=6000",
-        "--StreamCoord:Groups:ConsumerSessionTimeoutMsMin=1000",
     ];
 
     private readonly TemporaryDirectory _directory = new();
     private readonly List<GroupReader> _readers = [];
-    private SiloProcess _silo = null!;
+    private ITestSilo _silo = null!;
     private int _produced;
 
-    public async ValueTask InitializeAsync() => _silo = await SiloProcess.StartAsync(_directory.Path, Options);
+    public async ValueTask InitializeAsync() => _silo = await InProcessSilo.StartAsync(_directory.Path, Options);
 
     public async ValueTask DisposeAsync()
     {
@@ -86,15 +86,16 @@ public sealed class MixedGroupTests : IAsyncLifetime
     [Fact]
     public async Task KilledSilo_CostsNothing_AndMembersOfBothKindsContinue()
     {
+        SiloProcess process = await MoveToProcessAsync();
         await CreateTopicAsync("t");
         GroupReader classic = await JoinClassicAsync(PartitionAssignmentStrategy.Range);
         GroupReader consumer = await JoinConsumerAsync();
         await ReadOnAsync(ConsumerGroupType.Consumer, classic, consumer);
         string endpoint = _silo.Kafka;
-        await _silo.KillAsync();
+        await process.KillAsync();
         await _silo.DisposeAsync();
 
-        _silo = await SiloProcess.StartAsync(_directory.Path, [.. Options, $"--StreamCoord:Kafka:Endpoint={endpoint}"]);
+        _silo = await InProcessSilo.StartAsync(_directory.Path, [.. Options, $"--StreamCoord:Kafka:Endpoint={endpoint}"]);
         await ReadOnAsync(ConsumerGroupType.Consumer, classic, consumer);
         await consumer.CloseAsync();
         await ReadOnAsync(ConsumerGroupType.Classic, classic);
@@ -205,5 +206,14 @@ public sealed class MixedGroupTests : IAsyncLifetime
         _readers.Add(reader);
         await Poll.UntilAsync(() => reader.Partitions.Count > 0);
         return reader;
+    }
+
+    // For a test that kills the silo.
+    private async Task<SiloProcess> MoveToProcessAsync()
+    {
+        await _silo.DisposeAsync();
+        SiloProcess process = await SiloProcess.StartAsync(_directory.Path, Options);
+        _silo = process;
+        return process;
     }
 }

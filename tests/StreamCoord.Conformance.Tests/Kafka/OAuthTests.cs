@@ -5,6 +5,7 @@ using System.Text.Json;
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
 using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.InProcess;
 using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Conformance.Tests.Kafka;
@@ -14,12 +15,12 @@ public sealed class OAuthTests : IAsyncLifetime
 {
     private readonly TemporaryDirectory _directory = new();
     private OpenIdProvider _provider = null!;
-    private SiloProcess _silo = null!;
+    private ITestSilo _silo = null!;
 
     public async ValueTask InitializeAsync()
     {
         _provider = await OpenIdProvider.StartAsync();
-        _silo = await SiloProcess.StartAsync(
+        _silo = await InProcessSilo.StartAsync(
             _directory.Path,
             "--StreamCoord:Kafka:Security=SaslPlaintext",
             $"--StreamCoord:OAuth:Issuer={_provider.Issuer}",

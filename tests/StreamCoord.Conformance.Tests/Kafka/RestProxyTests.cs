@@ -2,6 +2,7 @@ using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json;
 using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.InProcess;
 using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Conformance.Tests.Kafka;
@@ -18,9 +19,9 @@ public sealed class RestProxyTests : IAsyncLifetime
     private const int ReadsMax = 300;
 
     private readonly TemporaryDirectory _directory = new();
-    private SiloProcess _silo = null!;
+    private ITestSilo _silo = null!;
 
-    public async ValueTask InitializeAsync() => _silo = await SiloProcess.StartAsync(_directory.Path);
+    public async ValueTask InitializeAsync() => _silo = await InProcessSilo.StartAsync(_directory.Path);
 
     public async ValueTask DisposeAsync()
     {

@@ -1,4 +1,5 @@
 using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.InProcess;
 using StreamCoord.TestSupport.Processes;
 using StreamCoord.TestSupport.Security;
 
@@ -11,7 +12,7 @@ public sealed class SecureClientTests : IAsyncLifetime
 
     private readonly TemporaryDirectory _directory = new();
     private readonly TestAuthority _authority = new();
-    private SiloProcess _silo = null!;
+    private ITestSilo _silo = null!;
 
     public async ValueTask InitializeAsync()
     {
@@ -49,6 +50,7 @@ public sealed class SecureClientTests : IAsyncLifetime
     [Fact]
     public async Task AnAdminClient_SetsWritePermissions()
     {
+        SiloProcess process = await MoveToProcessAsync();
         Assert.Empty(await ProduceAsync("kcat", "guarded", As("admin")));
         Assert.Equal(["TOPIC_AUTHORIZATION_FAILED"], await ProduceAsync("confluent", "guarded", As("alice")));
         Assert.Equal(["1 0"], await PythonAsync("kafka-python", "allow", "guarded", [.. As("admin"), "user=alice", "operation=DESCRIBE"]));
@@ -66,7 +68,7 @@ public sealed class SecureClientTests : IAsyncLifetime
         );
 
         // Permissions survive a crash.
-        await _silo.KillAsync();
+        await process.KillAsync();
         await _silo.DisposeAsync();
         _silo = await StartAsync("SaslSsl");
         Assert.Empty(await ProduceAsync("confluent", "guarded", As("alice")));
@@ -101,20 +103,19 @@ public sealed class SecureClientTests : IAsyncLifetime
 
     private string PathOf(string name) => Path.Combine(_directory.Path, name);
 
-    private Task<SiloProcess> StartAsync(string security, params string[] options) =>
-        SiloProcess.StartAsync(
-            PathOf("data"),
-            [
-                $"--StreamCoord:Kafka:Security={security}",
-                "--StreamCoord:Kafka:SaslUsers=admin:admin-secret,alice:alice-secret",
-                "--StreamCoord:Authorization:Enabled=true",
-                "--StreamCoord:Authorization:SuperUsers=User:admin",
-                "--StreamCoord:Authorization:AllowIfNoAcl=false",
-                $"--StreamCoord:Tls:CertificatePath={PathOf("silo.pem")}",
-                $"--StreamCoord:Tls:KeyPath={PathOf("silo.key")}",
-                .. options,
-            ]
-        );
+    private Task<ITestSilo> StartAsync(string security, params string[] options) =>
+        InProcessSilo.StartAsync(PathOf("data"), [.. OptionsOf(security), .. options]);
+
+    private string[] OptionsOf(string security) =>
+        [
+            $"--StreamCoord:Kafka:Security={security}",
+            "--StreamCoord:Kafka:SaslUsers=admin:admin-secret,alice:alice-secret",
+            "--StreamCoord:Authorization:Enabled=true",
+            "--StreamCoord:Authorization:SuperUsers=User:admin",
+            "--StreamCoord:Authorization:AllowIfNoAcl=false",
+            $"--StreamCoord:Tls:CertificatePath={PathOf("silo.pem")}",
+            $"--StreamCoord:Tls:KeyPath={PathOf("silo.key")}",
+        ];
 
     private string[] As(string user, string mechanism = "PLAIN") =>
         [
@@ -164,4 +165,13 @@ public sealed class SecureClientTests : IAsyncLifetime
                 ]
             )
             : PythonAsync(client, "consume", topic, settings);
+
+    // For a test that kills the silo.
+    private async Task<SiloProcess> MoveToProcessAsync()
+    {
+        await _silo.DisposeAsync();
+        SiloProcess process = await SiloProcess.StartAsync(PathOf("data"), OptionsOf("SaslSsl"));
+        _silo = process;
+        return process;
+    }
 }

@@ -5,6 +5,7 @@ using StreamCoord.Cli.Output;
 using StreamCoord.Conformance.Tests.Operations;
 using StreamCoord.Conformance.Tests.Reference;
 using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.InProcess;
 using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Conformance.Tests.ZooKeeper;
@@ -19,7 +20,7 @@ public sealed class ImportTests
     {
         using var directory = new TemporaryDirectory();
         await using ZooKeeperServer server = await ZooKeeperServer.StartAsync(tickTimeMs: 3_000, OperationGenerator.Digest("super:test"));
-        await using SiloProcess silo = await SiloProcess.StartAsync(directory.Path);
+        await using ITestSilo silo = await InProcessSilo.StartAsync(directory.Path);
         await using var kazoo = new KazooDriver(server.Address, sessionTimeoutMs: 30_000);
         string closed = $"digest:{OperationGenerator.Digest(Owner)}:cdrwa";
         TreeOperation[] made =
@@ -111,7 +112,7 @@ public sealed class ImportTests
         );
     }
 
-    private static async Task<(int Code, string Out, string Error)> RunAsync(SiloProcess silo, params string[] arguments)
+    private static async Task<(int Code, string Out, string Error)> RunAsync(ITestSilo silo, params string[] arguments)
     {
         using var output = new StringWriter { NewLine = "\n" };
         using var errors = new StringWriter { NewLine = "\n" };

@@ -102,11 +102,7 @@ public sealed class WatchStreamTests
         await stream.LifeAsync();
         host.Coordination.Happen((Changed, "/elsewhere"));
         Task life = stream.LifeAsync();
-        while (!life.IsCompleted)
-        {
-            time.Advance(TimeSpan.FromMilliseconds(1000));
-            await Task.Yield();
-        }
+        await Poll.AdvanceUntilAsync(() => time.Advance(TimeSpan.FromMilliseconds(1000)), () => life.IsCompleted);
         await life;
         Assert.Equal($"{host.Coordination.AppliedZxid}:*", stream.LastEventId);
 

@@ -1,5 +1,6 @@
 using System.Text;
 using Microsoft.Extensions.Time.Testing;
+using StreamCoord.TestSupport;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Gateway.Http.Tests.ZNodes;
@@ -403,11 +404,7 @@ public sealed class ZNodeResourceTests
         Assert.Equal(200, (await waiting).Status);
 
         Task<Answer> late = host.GetAsync($"/v1/znodes/a?min_zxid=0x7fffffff00000000&view=children");
-        while (!late.IsCompleted)
-        {
-            time.Advance(TimeSpan.FromSeconds(1));
-            await Task.Yield();
-        }
+        await Poll.AdvanceUntilAsync(() => time.Advance(TimeSpan.FromSeconds(1)), () => late.IsCompleted);
         Answer answer = await late;
         answer.Problem(503, "OperationTimeout");
         Assert.True(answer.HasRetryAfter);

@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Text.Json;
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
+using StreamCoord.TestSupport;
 using KafkaPartition = Confluent.Kafka.TopicPartition;
 
 namespace StreamCoord.Gateway.Kafka.Tests.Cluster;
@@ -134,16 +135,8 @@ public sealed class RackFailOverTests(ITestOutputHelper output) : IAsyncLifetime
         return AwaitAsync(() => _read.Count >= before + More && condition());
     }
 
-    private async Task AwaitAsync(Func<bool> condition)
-    {
-        var since = Stopwatch.StartNew();
-        while (!condition())
-        {
-            Assert.True(
-                since.Elapsed < Limit,
-                $"After {since.Elapsed} {_read.Count} of {_written} records are read, the last from broker {_broker}."
-            );
-            await Task.Delay(20, TestContext.Current.CancellationToken);
-        }
-    }
+    private Task AwaitAsync(Func<bool> condition) =>
+        Poll.UntilAsync(condition, limit: Limit, state: () =>
+            $"{_read.Count} of {_written} records are read, the last from broker {_broker}."
+        );
 }

@@ -4,6 +4,7 @@ using Confluent.Kafka;
 using Confluent.Kafka.Admin;
 using StreamCoord.Gateway.Kafka.Tests.Client;
 using StreamCoord.Protocol.Kafka.Messages;
+using StreamCoord.TestSupport;
 using Answer = StreamCoord.Protocol.Kafka.Messages.MetadataResponse.MetadataResponsePartition;
 using KafkaPartition = Confluent.Kafka.TopicPartition;
 
@@ -188,11 +189,7 @@ public sealed class ReassignmentTests(ThreeSilosFixture cluster, ITestOutputHelp
     private static async Task AwaitMoreAsync(int[] counts)
     {
         int[] before = [.. counts];
-        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(10));
-        while (counts.Zip(before).Any(pair => pair.First < pair.Second + MoreRecords))
-        {
-            await timer.WaitForNextTickAsync(Cancelled);
-        }
+        await Poll.UntilAsync(() => counts.Zip(before).All(pair => pair.First >= pair.Second + MoreRecords));
     }
 
     private List<int> Read(string topic, int partition, int count)
@@ -272,11 +269,7 @@ public sealed class ReassignmentTests(ThreeSilosFixture cluster, ITestOutputHelp
         for (int node = 1; node <= 3; node++)
         {
             int[] kept = [.. Enumerable.Range(0, places.Length).Where(partition => places[partition].Contains(node))];
-            using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
-            while (!(await FindFilesAsync(node, topic)).SequenceEqual(kept))
-            {
-                await timer.WaitForNextTickAsync(Cancelled);
-            }
+            await Poll.UntilAsync(async () => (await FindFilesAsync(node, topic)).SequenceEqual(kept));
         }
     }
 

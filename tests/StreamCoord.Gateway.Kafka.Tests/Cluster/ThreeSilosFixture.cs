@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using StreamCoord.Gateway.Kafka.Tests.Client;
 using StreamCoord.Grains.Storage;
 using StreamCoord.Protocol.Kafka.Messages;
@@ -79,22 +78,15 @@ public sealed class ThreeSilosFixture : IAsyncLifetime
     }
 
     /// <summary>Polls a node's metadata until it meets the condition.</summary>
-    internal async Task<MetadataResponse> AwaitAsync(int node, Func<MetadataResponse, bool> condition, params string[] topics)
-    {
-        var since = Stopwatch.StartNew();
-        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
-        MetadataResponse metadata;
-        while (!condition(metadata = await ReadMetadataAsync(node, topics)))
-        {
-            Assert.True(
-                since.Elapsed < JoinLimit,
-                $"After {since.Elapsed} node {node} tells of {metadata.Brokers.Count} brokers and "
-                    + $"{metadata.Topics.Sum(topic => topic.Partitions.Count)} partitions: {Silos[node - 1].Output}"
-            );
-            await timer.WaitForNextTickAsync();
-        }
-        return metadata;
-    }
+    internal Task<MetadataResponse> AwaitAsync(int node, Func<MetadataResponse, bool> condition, params string[] topics) =>
+        Poll.ForAsync(
+            () => ReadMetadataAsync(node, topics),
+            condition,
+            JoinLimit,
+            metadata =>
+                $"Node {node} lists {metadata.Brokers.Count} brokers and "
+                + $"{metadata.Topics.Sum(topic => topic.Partitions.Count)} partitions: {Silos[node - 1].Output}"
+        );
 
     private Task<SiloProcess> StartAsync(int node, string database) =>
         SiloProcess.StartAsync(

@@ -3,6 +3,7 @@ using StreamCoord.Gateway.Kafka.Dispatch;
 using StreamCoord.Gateway.Kafka.Tests.Client;
 using StreamCoord.Protocol.Kafka.Messages;
 using StreamCoord.Security;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Gateway.Kafka.Tests.Security;
 
@@ -61,11 +62,7 @@ public sealed class ConnectionTimeTests
         Task<SaslAuthenticateResponse> answer = client.ReceiveAsync<SaslAuthenticateResponse>(1);
 
         Assert.False(answer.IsCompleted);
-        while (!answer.IsCompleted)
-        {
-            client.Time.Advance(TimeSpan.FromMilliseconds(50));
-            await Task.Yield();
-        }
+        await Poll.AdvanceUntilAsync(() => client.Time.Advance(TimeSpan.FromMilliseconds(50)), () => answer.IsCompleted);
 
         Assert.Equal((short)ErrorCode.SaslAuthenticationFailed, (await answer).ErrorCode);
         await client.Running.WaitAsync(TimeSpan.FromSeconds(30), TestContext.Current.CancellationToken);

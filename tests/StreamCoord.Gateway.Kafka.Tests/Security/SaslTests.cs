@@ -4,6 +4,7 @@ using System.Text;
 using StreamCoord.Gateway.Kafka.Tests.Client;
 using StreamCoord.Protocol.Kafka.Messages;
 using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Processes;
 using StreamCoord.TestSupport.Sasl;
 
 namespace StreamCoord.Gateway.Kafka.Tests.Security;

@@ -6,6 +6,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Tests.ZNodes;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Grains.Tests.Cluster;
 
@@ -37,11 +38,7 @@ public sealed class ClusterNodesTests
 
         await membership.Updates.Writer.WriteAsync(Snapshot(SiloStatus.Active), cancellation);
         // One read at startup, and one before each retry.
-        while (membership.Reads < 3)
-        {
-            time.Advance(TimeSpan.FromSeconds(1));
-            await Task.Yield();
-        }
+        await Poll.AdvanceUntilAsync(() => time.Advance(TimeSpan.FromSeconds(1)), () => membership.Reads >= 3);
         await lifecycle.OnStop(cancellation);
 
         Assert.Null(nodes.Find(new NodeId(2)));

@@ -10,6 +10,7 @@ using StreamCoord.Log.Storage;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
 using StreamCoord.TestSupport.Disk;
+using StreamCoord.TestSupport.InProcess;
 using StreamCoord.Topics;
 using StreamCoord.ZNodes;
 
@@ -48,7 +49,6 @@ internal sealed class PartitionSilo : IAsyncDisposable
         _database = await _source.OpenAsync();
         var builder = new InProcessTestClusterBuilder(1);
         builder.Options.ServiceId = "streamcoord";
-        builder.Options.ConfigureFileLogging = false;
         builder.Options.InitializeClientOnDeploy = false;
         builder.ConfigureSilo(
             (_, silo) =>
@@ -64,8 +64,7 @@ internal sealed class PartitionSilo : IAsyncDisposable
                 Extension(silo);
             }
         );
-        _cluster = builder.Build();
-        await _cluster.DeployAsync();
+        _cluster = await builder.DeployAsync();
     }
 
     public async Task CreateAsync(string topic, params (string Name, string Value)[] configs)

@@ -9,6 +9,7 @@ using StreamCoord.Grains.ZNodes;
 using StreamCoord.Log;
 using StreamCoord.Log.Storage;
 using StreamCoord.TestSupport.Disk;
+using StreamCoord.TestSupport.InProcess;
 using StreamCoord.Topics;
 using StreamCoord.ZNodes;
 
@@ -101,11 +102,9 @@ public sealed class TopicSilo : IAsyncDisposable
         Database = await _source.OpenAsync();
         var builder = new InProcessTestClusterBuilder(1);
         builder.Options.ServiceId = "streamcoord";
-        builder.Options.ConfigureFileLogging = false;
         builder.Options.InitializeClientOnDeploy = false;
         builder.ConfigureSilo((_, silo) => Configure(silo));
-        _cluster = builder.Build();
-        await _cluster.DeployAsync();
+        _cluster = await builder.DeployAsync();
     }
 
     private void Configure(ISiloBuilder silo)

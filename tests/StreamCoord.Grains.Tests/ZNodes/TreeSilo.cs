@@ -9,6 +9,7 @@ using StreamCoord.Log;
 using StreamCoord.Log.Storage;
 using StreamCoord.Partitions;
 using StreamCoord.TestSupport.Disk;
+using StreamCoord.TestSupport.InProcess;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Grains.Tests.ZNodes;
@@ -94,11 +95,9 @@ internal sealed class TreeSilo : IAsyncDisposable
         _database = await _source.OpenAsync();
         var builder = new InProcessTestClusterBuilder(1);
         builder.Options.ServiceId = "streamcoord";
-        builder.Options.ConfigureFileLogging = false;
         builder.Options.InitializeClientOnDeploy = false;
         builder.ConfigureSilo((_, silo) => Configure(silo));
-        _cluster = builder.Build();
-        await _cluster.DeployAsync();
+        _cluster = await builder.DeployAsync();
     }
 
     private void Configure(ISiloBuilder silo)

@@ -1,5 +1,6 @@
 using StreamCoord.Coordination.Tests.Tree;
 using StreamCoord.Grains.Tests.ZNodes.Checking;
+using StreamCoord.TestSupport;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Grains.Tests.ZNodes;
@@ -49,13 +50,7 @@ internal sealed class TreeWorkload
         );
 
     /// <summary>Waits until the clients have run the given total number of operations.</summary>
-    public async Task WaitForAsync(int count)
-    {
-        while (History.Observations.Count < count)
-        {
-            await Task.Yield();
-        }
-    }
+    public Task WaitForAsync(int count) => Poll.UntilAsync(() => History.Observations.Count >= count, pauseMsMax: 1);
 
     /// <summary>Checks the clients' observations and the tree against the log.</summary>
     public async Task AssertConsistentAsync()

@@ -18,7 +18,7 @@ public sealed class WalModelTests
     {
         int first = TestSeed.Next();
         int replays = 0;
-        for (int seed = first; seed < first + TestEffort.Samples(200); seed++)
+        for (int seed = first; seed < first + 200; seed++)
         {
             try
             {

@@ -242,7 +242,7 @@ public sealed class WriteRoundsTests : IAsyncLifetime
         int seed = TestSeed.Next();
         TestContext.Current.TestOutputHelper?.WriteLine($"STREAMCOORD_TEST_SEED={seed}");
         var random = new Random(seed);
-        for (int life = 0; life < TestEffort.Samples(20); life++)
+        for (int life = 0; life < 20; life++)
         {
             await using LogHarness harness = await LogHarness.StartAsync(
                 options: new LogOptions

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.TestingHost;
 using StreamCoord.Client;
+using StreamCoord.TestSupport.InProcess;
 
 namespace StreamCoord.Processing.Tests.Clusters;
 
@@ -11,7 +12,6 @@ internal static class AppCluster
     public static async Task<InProcessTestCluster> StartAsync(string gateway, string clusterId, int silos, Action<IServiceCollection> add)
     {
         var builder = new InProcessTestClusterBuilder((short)silos);
-        builder.Options.ConfigureFileLogging = false;
         builder.Options.InitializeClientOnDeploy = false;
         builder.ConfigureSilo(
             (_, silo) =>
@@ -22,9 +22,7 @@ internal static class AppCluster
                 add(silo.Services);
             }
         );
-        InProcessTestCluster cluster = builder.Build();
-        await cluster.DeployAsync(TestContext.Current.CancellationToken);
-        return cluster;
+        return await builder.DeployAsync();
     }
 
     /// <summary>The first silo's client for querying applications.</summary>

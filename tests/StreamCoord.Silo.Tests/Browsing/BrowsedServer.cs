@@ -6,6 +6,7 @@ using System.Text.Json;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Server;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Silo.Tests.Browsing;
 
@@ -46,19 +47,13 @@ public sealed class BrowsedServer : IAsyncLifetime
 
     public Task<T> GetAsync<T>(string path) => Api.GetAsync<T>(path, Stop);
 
-    public async Task<T> AwaitAsync<T>(string path, Func<T, bool> holds)
-    {
-        using var poll = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
-        for (int left = 600; ; left--)
-        {
-            T found = await GetAsync<T>(path);
-            if (holds(found))
-            {
-                return found;
-            }
-            Assert.True(left > 0 && await poll.WaitForNextTickAsync(Stop), JsonSerializer.Serialize(found));
-        }
-    }
+    public Task<T> AwaitAsync<T>(string path, Func<T, bool> holds) =>
+        Poll.ForAsync(
+            () => GetAsync<T>(path),
+            holds,
+            TimeSpan.FromSeconds(30),
+            found => $"{path} returns {JsonSerializer.Serialize(found)}"
+        );
 
     public async Task<string> ReadAsync(string path)
     {

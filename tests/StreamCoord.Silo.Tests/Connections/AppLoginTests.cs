@@ -27,7 +27,7 @@ public sealed class AppLoginTests : IDisposable
     [Fact]
     public async Task AnApp_GetsIn_WithAPasswordOrACertificate_AndNotWithout()
     {
-        await using SiloProcess silo = await _silos.StartAsync("data", Secured);
+        await using ITestSilo silo = await _silos.StartAsync("data", Secured);
 
         await UseAsync(silo, "by-password", app => (app.User, app.Password) = ("alice", "alice-secret"));
         await UseAsync(silo, "by-certificate", app => (app.CertificatePath, app.KeyPath) = _silos.Issue("CN=app"));
@@ -42,25 +42,25 @@ public sealed class AppLoginTests : IDisposable
         await RefuseAsync(silo, "Set CaPath to that CA's PEM file.", app => app.CaPath = _silos.PathOf("stranger.pem"));
         await RefuseAsync(silo, "does not have the name 'elsewhere'", app => app.ServerName = "elsewhere");
         await Assert.ThrowsAnyAsync<Exception>(() => _silos.ConnectAsync(silo, null));
-        await SecureSilos.AwaitLineAsync(silo, "does not use TLS, and was closed");
+        await silo.WaitForOutputAsync("does not use TLS, and was closed");
     }
 
     [Fact]
     public async Task WithoutAccessControl_EveryAppGetsIn_Encrypted()
     {
-        await using SiloProcess silo = await _silos.StartAsync("data", "--StreamCoord:Orleans:Security=Ssl");
+        await using ITestSilo silo = await _silos.StartAsync("data", "--StreamCoord:Orleans:Security=Ssl");
 
         await UseAsync(silo, "open", _ => { });
     }
 
-    private async Task UseAsync(SiloProcess silo, string topic, Action<ClientSecurityOptions> configure)
+    private async Task UseAsync(ITestSilo silo, string topic, Action<ClientSecurityOptions> configure)
     {
         using IHost app = await _silos.ConnectAsync(silo, configure);
         await SecureSilos.ClientOf(app).Topics.CreateAsync(topic, cancellationToken: Cancelled);
         await app.StopAsync(Cancelled);
     }
 
-    private async Task RefuseAsync(SiloProcess silo, string reason, Action<ClientSecurityOptions> configure) =>
+    private async Task RefuseAsync(ITestSilo silo, string reason, Action<ClientSecurityOptions> configure) =>
         Assert.Contains(
             reason,
             (await Assert.ThrowsAsync<AuthenticationException>(() => _silos.ConnectAsync(silo, configure))).Message,

@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using StreamCoord.Client;
 using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.InProcess;
 using StreamCoord.TestSupport.Processes;
 using StreamCoord.TestSupport.Security;
 
@@ -43,8 +44,8 @@ internal sealed class SecureSilos : IDisposable
     /// <summary>Starts a silo.</summary>
     /// <param name="name">Its data directory.</param>
     /// <param name="options">Further options.</param>
-    public Task<SiloProcess> StartAsync(string name, params string[] options) =>
-        SiloProcess.StartAsync(PathOf(name), [.. Certificate, .. options]);
+    public Task<ITestSilo> StartAsync(string name, params string[] options) =>
+        InProcessSilo.StartAsync(PathOf(name), [.. Certificate, .. options]);
 
     public string[] Certificate =>
         [
@@ -70,7 +71,7 @@ internal sealed class SecureSilos : IDisposable
     }
 
     /// <summary>Connects an application, which trusts the silos' CA by default.</summary>
-    public async Task<IHost> ConnectAsync(SiloProcess silo, Action<ClientSecurityOptions>? configure)
+    public async Task<IHost> ConnectAsync(ITestSilo silo, Action<ClientSecurityOptions>? configure)
     {
         using JsonDocument clusters = JsonDocument.Parse(await silo.Http.GetStringAsync("/v3/clusters", Cancelled));
         string clusterId = clusters.RootElement.GetProperty("data")[0].GetProperty("cluster_id").GetString()!;
@@ -99,15 +100,4 @@ internal sealed class SecureSilos : IDisposable
 
     /// <summary>The client of an app.</summary>
     public static StreamCoordClient ClientOf(IHost app) => app.Services.GetRequiredService<StreamCoordClient>();
-
-    /// <summary>Waits until a silo logs the text, because console output is slightly delayed.</summary>
-    public static async Task AwaitLineAsync(SiloProcess silo, string text)
-    {
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(30));
-        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
-        while (!silo.Output.Contains(text, StringComparison.Ordinal))
-        {
-            await timer.WaitForNextTickAsync(limit.Token);
-        }
-    }
 }

@@ -27,8 +27,8 @@ public sealed class SiloLinkTests(PostgreSqlServer server) : IDisposable
     public async Task TwoSilos_AreOneCluster_AtEachStepFromPlaintextToSsl(string first, string second)
     {
         string database = await server.CreateDatabaseAsync(Schema());
-        await using SiloProcess one = await StartAsync(1, database, first);
-        await using SiloProcess two = await StartAsync(2, database, second);
+        await using ITestSilo one = await StartAsync(1, database, first);
+        await using ITestSilo two = await StartAsync(2, database, second);
 
         using HttpResponseMessage created = await one.Http.PostAsync(
             await TopicsAsync(one),
@@ -36,7 +36,7 @@ public sealed class SiloLinkTests(PostgreSqlServer server) : IDisposable
             Cancelled
         );
         Assert.Equal(HttpStatusCode.Created, created.StatusCode);
-        foreach (SiloProcess silo in new[] { one, two })
+        foreach (ITestSilo silo in new[] { one, two })
         {
             // Acknowledged by both.
             using HttpResponseMessage written = await silo.Http.PutAsync(
@@ -54,7 +54,7 @@ public sealed class SiloLinkTests(PostgreSqlServer server) : IDisposable
     [Fact]
     public async Task WhatDoesNotKnowTheSecret_IsNoSilo_WhateverCertificateItHas()
     {
-        await using SiloProcess silo = await _silos.StartAsync("data", "--StreamCoord:Orleans:Security=Ssl");
+        await using ITestSilo silo = await _silos.StartAsync("data", "--StreamCoord:Orleans:Security=Ssl");
         (string certificate, string key) = _silos.Issue("CN=silo");
         using var connection = new TcpClient();
         using JsonDocument endpoints = JsonDocument.Parse(
@@ -85,7 +85,7 @@ public sealed class SiloLinkTests(PostgreSqlServer server) : IDisposable
         {
             // The silo has aborted the connection.
         }
-        await SecureSilos.AwaitLineAsync(silo, "failed to authenticate with the cluster secret");
+        await silo.WaitForOutputAsync("failed to authenticate with the cluster secret");
     }
 
     [Theory]
@@ -138,13 +138,13 @@ public sealed class SiloLinkTests(PostgreSqlServer server) : IDisposable
         return reader.ReadToEnd();
     }
 
-    private static async Task<string> TopicsAsync(SiloProcess silo)
+    private static async Task<string> TopicsAsync(ITestSilo silo)
     {
         using JsonDocument clusters = JsonDocument.Parse(await silo.Http.GetStringAsync("/v3/clusters", Cancelled));
         return $"/v3/clusters/{clusters.RootElement.GetProperty("data")[0].GetProperty("cluster_id").GetString()}/topics";
     }
 
-    private Task<SiloProcess> StartAsync(int node, string database, string security) =>
+    private Task<ITestSilo> StartAsync(int node, string database, string security) =>
         _silos.StartAsync(
             $"data{node}",
             $"--StreamCoord:NodeId={node}",

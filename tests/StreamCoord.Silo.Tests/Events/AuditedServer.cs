@@ -6,6 +6,7 @@ using Confluent.Kafka;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Server;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Silo.Tests.Events;
 
@@ -60,20 +61,8 @@ public sealed class AuditedServer : IAsyncLifetime
 
     public async Task<IReadOnlyList<T>> ListAsync<T>(string path, string user = "admin") => (await GetAsync<Page<T>>(path, user)).Items;
 
-    public async Task<T> AwaitAsync<T>(string path, Func<T, bool> isReached)
-    {
-        using var poll = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
-        for (int attempt = 0; ; attempt++)
-        {
-            T model = await GetAsync<T>(path);
-            if (isReached(model))
-            {
-                return model;
-            }
-            Assert.True(attempt < 400, $"{path} still returns {model}.");
-            await poll.WaitForNextTickAsync(Stop);
-        }
-    }
+    public Task<T> AwaitAsync<T>(string path, Func<T, bool> isReached) =>
+        Poll.ForAsync(() => GetAsync<T>(path), isReached, TimeSpan.FromSeconds(20), model => $"{path} returns {model}.");
 
     public async Task<string> ChangeAsync(string method, string path, string? json = null)
     {

@@ -19,7 +19,7 @@ internal sealed class WatchStreamReader : IDisposable
     public string? LastEventId { get; private set; }
 
     public static async Task<WatchStreamReader> OpenAsync(
-        SiloProcess silo,
+        ITestSilo silo,
         string path,
         string mode,
         string? lastEventId,

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.InProcess;
 using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Silo.Tests.ZNodes;
@@ -28,7 +29,7 @@ public sealed class ZNodeEndToEndTests : IDisposable
     [Fact]
     public async Task AZNode_IsCreatedReadSetAndDeleted()
     {
-        await using SiloProcess silo = await StartAsync();
+        await using ITestSilo silo = await StartAsync();
         var user = new ZNodeUser(silo, Cancelled);
 
         ZNodeAnswer created = await user.SendAsync("POST", "/v1/znodes/app?mode=persistent", "a=1");
@@ -70,7 +71,7 @@ public sealed class ZNodeEndToEndTests : IDisposable
     [Fact]
     public async Task RecordsAndZNodes_AreWrittenTogether_OrNoneOfThem()
     {
-        await using SiloProcess silo = await StartAsync();
+        await using ITestSilo silo = await StartAsync();
         var user = new ZNodeUser(silo, Cancelled);
         await user.SendAsync("POST", "/v1/znodes/stock", "7");
         const string Records =
@@ -113,7 +114,7 @@ public sealed class ZNodeEndToEndTests : IDisposable
     {
         ZNodeUser owner;
         List<string> before;
-        await using (SiloProcess silo = await StartAsync())
+        await using (SiloProcess silo = await SiloProcess.StartAsync(_directory.Path))
         {
             var user = new ZNodeUser(silo, Cancelled);
             owner = await user.OpenSessionAsync(40_000);
@@ -132,7 +133,7 @@ public sealed class ZNodeEndToEndTests : IDisposable
             await silo.KillAsync();
         }
 
-        await using SiloProcess again = await StartAsync();
+        await using ITestSilo again = await StartAsync();
         var later = new ZNodeUser(again, Cancelled);
         Assert.Equal(before, await DumpAsync(later, "/a"));
         ZNodeUser still = owner.At(again);
@@ -148,7 +149,7 @@ public sealed class ZNodeEndToEndTests : IDisposable
     [Fact]
     public async Task AnEphemeralZNode_EndsWithASessionThatSendsNoHeartbeat_AndNotWithOneThatDoes()
     {
-        await using SiloProcess silo = await StartAsync("--StreamCoord:ZooKeeper:TickTimeMs=200");
+        await using ITestSilo silo = await StartAsync("--StreamCoord:ZooKeeper:TickTimeMs=200");
         var user = new ZNodeUser(silo, Cancelled);
         ZNodeUser quiet = await user.OpenSessionAsync(1);
         ZNodeUser lively = await user.OpenSessionAsync(400);
@@ -171,7 +172,7 @@ public sealed class ZNodeEndToEndTests : IDisposable
     [Fact]
     public async Task AnAccessControlList_HoldsForCallersNotOnIt()
     {
-        await using SiloProcess silo = await StartAsync("--StreamCoord:ZooKeeper:SuperDigest=super:D/InIHSb7yEEbrWz8b9l71RjZJU=");
+        await using ITestSilo silo = await StartAsync("--StreamCoord:ZooKeeper:SuperDigest=super:D/InIHSb7yEEbrWz8b9l71RjZJU=");
         var ann = new ZNodeUser(silo, Cancelled) { User = "ann:secret" };
         var bob = new ZNodeUser(silo, Cancelled) { User = "bob:secret" };
         var root = new ZNodeUser(silo, Cancelled) { User = "super:test" };
@@ -192,7 +193,7 @@ public sealed class ZNodeEndToEndTests : IDisposable
     [Fact]
     public async Task TheTopicOfTheTree_IsReadOnlyWhereThatIsAllowed_AndNeverChanged()
     {
-        await using (SiloProcess closed = await StartAsync())
+        await using (ITestSilo closed = await StartAsync())
         {
             var user = new ZNodeUser(closed, Cancelled);
             Assert.Equal(
@@ -206,7 +207,7 @@ public sealed class ZNodeEndToEndTests : IDisposable
             );
         }
 
-        await using SiloProcess open = await StartAsync("--StreamCoord:ZNodes:TopicReadable=true");
+        await using ITestSilo open = await StartAsync("--StreamCoord:ZNodes:TopicReadable=true");
         ZNodeAnswer page = await new ZNodeUser(open, Cancelled).SendAsync("GET", "/v1/topics/__znodes/partitions/0/records");
         Assert.Equal(200, page.Status);
         Assert.NotEqual(0, page.Json.GetProperty("high_watermark").GetInt64());
@@ -232,5 +233,5 @@ public sealed class ZNodeEndToEndTests : IDisposable
 
     private static (int Status, string? Code) Refusal(ZNodeAnswer answer) => (answer.Status, answer.Code);
 
-    private Task<SiloProcess> StartAsync(params string[] options) => SiloProcess.StartAsync(_directory.Path, options);
+    private Task<ITestSilo> StartAsync(params string[] options) => InProcessSilo.StartAsync(_directory.Path, options);
 }

@@ -7,7 +7,7 @@ using StreamCoord.TestSupport.Processes;
 namespace StreamCoord.Silo.Tests.ZNodes;
 
 /// <summary>An HTTP client for a silo's tree, with an optional session and password. Not thread-safe.</summary>
-internal sealed class ZNodeUser(SiloProcess silo, CancellationToken stop)
+internal sealed class ZNodeUser(ITestSilo silo, CancellationToken stop)
 {
     /// <summary>user:password for Basic authentication.</summary>
     public string? User { get; init; }
@@ -35,7 +35,7 @@ internal sealed class ZNodeUser(SiloProcess silo, CancellationToken stop)
     }
 
     /// <summary>The same user and session at another silo, or at the same one after a restart.</summary>
-    public ZNodeUser At(SiloProcess other) =>
+    public ZNodeUser At(ITestSilo other) =>
         new(other, stop)
         {
             User = User,

@@ -4,6 +4,7 @@ using Orleans.Serialization;
 using Orleans.Storage;
 using Orleans.Streams;
 using Orleans.TestingHost;
+using StreamCoord.TestSupport.InProcess;
 
 namespace StreamCoord.Streaming.Tests.Clusters;
 
@@ -36,7 +37,6 @@ internal sealed class AppCluster : IAsyncDisposable
     {
         var subscriptions = new ConcurrentDictionary<GrainId, object>();
         var builder = new InProcessTestClusterBuilder(silos);
-        builder.Options.ConfigureFileLogging = false;
         builder.ConfigureSilo(
             (_, silo) =>
             {
@@ -57,8 +57,7 @@ internal sealed class AppCluster : IAsyncDisposable
             client.AddStreamCoordStreams(Provider, Configure);
             client.AddZNodeStreams(ZNodeProvider);
         });
-        InProcessTestCluster cluster = builder.Build();
-        await cluster.DeployAsync(TestContext.Current.CancellationToken);
+        InProcessTestCluster cluster = await builder.DeployAsync();
         return new AppCluster(cluster);
 
         void Connect(IServiceCollection services) =>

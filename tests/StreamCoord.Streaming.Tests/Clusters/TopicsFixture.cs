@@ -69,15 +69,11 @@ public sealed class TopicsFixture : IAsyncLifetime
         AppCluster.StartAsync(Silo.Gateway, ClusterId, options => options.Topics[Topic] = 3, silos, paths: paths);
 
     /// <summary>Waits until a group has committed an offset of its only partition.</summary>
-    internal async Task CommittedAsync(string group, long offset)
-    {
-        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
-        using var limit = new CancellationTokenSource(ConsumerReads.Limit);
-        while (await Client.Groups.ListOffsetsAsync(group, limit.Token) is not [var only] || only.Offset.Value != offset)
-        {
-            await timer.WaitForNextTickAsync(limit.Token);
-        }
-    }
+    internal Task CommittedAsync(string group, long offset) =>
+        Poll.UntilAsync(
+            async () => await Client.Groups.ListOffsetsAsync(group) is [var only] && only.Offset.Value == offset,
+            limit: ConsumerReads.Limit
+        );
 
     private static void Configure(StreamCoordStreamOptions options, string group, Action<StreamCoordStreamOptions> configure)
     {

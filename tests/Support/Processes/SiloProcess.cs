@@ -9,11 +9,10 @@ namespace StreamCoord.TestSupport.Processes;
 /// A silo in a separate process, on free ports of the loopback address or another address. The data directory outlives the process. Owns
 /// the process and kills it by id when disposed.
 /// </summary>
-public sealed class SiloProcess : IAsyncDisposable
+public sealed class SiloProcess : ITestSilo
 {
     private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan ExitLimit = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan OutputLimit = TimeSpan.FromSeconds(30);
 
     private static readonly string[] ListenerKeys =
     [
@@ -106,21 +105,6 @@ public sealed class SiloProcess : IAsyncDisposable
         await silo._process.WaitForExitAsync().WaitAsync(ExitLimit);
         await silo._reading;
         return (silo._process.ExitCode, silo.Output);
-    }
-
-    /// <summary>Waits until <see cref="Output"/> contains a text. A log line can arrive after the response that it belongs to.</summary>
-    public async Task WaitForOutputAsync(string text)
-    {
-        long started = Stopwatch.GetTimestamp();
-        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
-        while (!Output.Contains(text, StringComparison.Ordinal))
-        {
-            if (Stopwatch.GetElapsedTime(started) > OutputLimit)
-            {
-                throw new TimeoutException($"The silo did not log '{text}':\n{Output}");
-            }
-            await timer.WaitForNextTickAsync();
-        }
     }
 
     /// <summary>True if the process has exited.</summary>

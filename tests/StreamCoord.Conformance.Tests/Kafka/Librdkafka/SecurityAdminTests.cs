@@ -1,6 +1,7 @@
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
 using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.InProcess;
 using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Conformance.Tests.Kafka.Librdkafka;
@@ -9,10 +10,10 @@ namespace StreamCoord.Conformance.Tests.Kafka.Librdkafka;
 public sealed class SecurityAdminTests : IAsyncLifetime
 {
     private readonly TemporaryDirectory _directory = new();
-    private SiloProcess _silo = null!;
+    private ITestSilo _silo = null!;
 
     public async ValueTask InitializeAsync() =>
-        _silo = await SiloProcess.StartAsync(
+        _silo = await InProcessSilo.StartAsync(
             _directory.Path,
             "--StreamCoord:Kafka:Security=SaslPlaintext",
             "--StreamCoord:Kafka:SaslUsers=admin:admin-secret",

@@ -1,5 +1,6 @@
 using StreamCoord.Conformance.Tests.Kafka;
 using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.InProcess;
 using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Conformance.Tests.ZooKeeper.Clients;
@@ -8,10 +9,10 @@ namespace StreamCoord.Conformance.Tests.ZooKeeper.Clients;
 public sealed class SaslTests : IAsyncLifetime
 {
     private readonly TemporaryDirectory _directory = new();
-    private SiloProcess? _silo;
+    private ITestSilo? _silo;
 
     public async ValueTask InitializeAsync() =>
-        _silo = await SiloProcess.StartAsync(_directory.Combine("data"), "--StreamCoord:ZooKeeper:SaslUsers=bob:secret");
+        _silo = await InProcessSilo.StartAsync(_directory.Combine("data"), "--StreamCoord:ZooKeeper:SaslUsers=bob:secret");
 
     public async ValueTask DisposeAsync()
     {

@@ -1,5 +1,6 @@
 using StreamCoord.Conformance.Tests.Kafka;
 using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.InProcess;
 using StreamCoord.TestSupport.Processes;
 using StreamCoord.TestSupport.Security;
 
@@ -10,7 +11,7 @@ public sealed class TlsTests : IAsyncLifetime
 {
     private readonly TemporaryDirectory _directory = new();
     private readonly TestAuthority _authority = new();
-    private SiloProcess? _silo;
+    private ITestSilo? _silo;
 
     public async ValueTask InitializeAsync()
     {
@@ -19,7 +20,7 @@ public sealed class TlsTests : IAsyncLifetime
             _authority.Issue($"CN={name}", PemOf(name), KeyOf(name)).Dispose();
         }
         await File.WriteAllTextAsync(PemOf("ca"), _authority.Pem);
-        _silo = await SiloProcess.StartAsync(
+        _silo = await InProcessSilo.StartAsync(
             _directory.Combine("data"),
             "--StreamCoord:ZooKeeper:Security=Ssl",
             "--StreamCoord:ZooKeeper:ClientAuth=Required",
