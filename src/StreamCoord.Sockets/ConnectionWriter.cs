@@ -44,5 +44,6 @@ internal sealed class ConnectionWriter(Stream stream) : PipeWriter
     }
 
     /// <summary>Drops the bytes that were not flushed.</summary>
-    public override void Complete(Exception? exception = null) => _writer.Complete(exception ?? new IOException("The connection is closed."));
+    public override void Complete(Exception? exception = null) =>
+        _writer.Complete(exception ?? new IOException("The connection is closed."));
 }
