@@ -289,7 +289,7 @@ internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifec
     private PartitionReplica Create(LeadershipRow row)
     {
         InternalTopicDefinition? internalTopic = _internalTopics.Find(row.TopicId);
-        LogConfig config = internalTopic is null ? LogConfig.Default : LogConfig.From(internalTopic.Configs);
+        LogConfig config = internalTopic is null ? ReplicationRules.Unconfigured : LogConfig.From(internalTopic.Configs);
         PartitionLog log = _logs.Get(row.TopicId, row.Partition, config);
         CommitMark committed = _watermarks.Take(row.TopicId, row.Partition);
         var replica = new PartitionReplica(row, log, _unused, _context, internalTopic is not null, committed);

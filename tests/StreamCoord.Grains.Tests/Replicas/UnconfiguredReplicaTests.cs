@@ -1,0 +1,29 @@
+using Microsoft.Extensions.DependencyInjection;
+using StreamCoord.Grains.Replicas;
+using StreamCoord.Grains.Tests.ZNodes;
+using StreamCoord.Log;
+using StreamCoord.Replication;
+
+namespace StreamCoord.Grains.Tests.Replicas;
+
+/// <summary>After a restart, a replica can lead before its topic's configuration is readable.</summary>
+public sealed class UnconfiguredReplicaTests
+{
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(3, 2)]
+    public async Task AReplica_DoesNotRelyOnItselfAlone_UntilItsTopicAllowsIt(int replicas, int inSyncMin)
+    {
+        await using TreeSilo silo = await TreeSilo.StartAsync();
+        var topicId = TopicId.NewId();
+        ReplicaId self = silo.Services.GetRequiredService<ClusterIdentity>().Replica;
+        NodeId[] nodes = [.. Enumerable.Range(1, replicas).Select(id => new NodeId(id))];
+        await silo.Services.GetRequiredService<ILeadershipTable>().CreateAsync(topicId, 0, [new PartitionReplicas(nodes, [self])]);
+
+        PartitionReplica replica = (await silo.Services.GetRequiredService<ReplicaRegistry>().FindAsync(topicId, 0))!;
+
+        Assert.Equal(inSyncMin, replica.InSyncMin);
+        replica.Configure(LogConfig.Default);
+        Assert.Equal(1, replica.InSyncMin);
+    }
+}
