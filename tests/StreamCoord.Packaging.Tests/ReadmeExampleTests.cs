@@ -71,6 +71,10 @@ public sealed class ReadmeExampleTests(PackageFeed feed) : IDisposable
             $"<PackageReference Include='{id}' Version='{VersionOf(id)}' />"
         );
         File.WriteAllText(Path.Combine(folder, "Program.cs"), package.Block("csharp"));
+        if (package.ExamplePackages.Contains("Confluent.Kafka"))
+        {
+            File.Copy(RepositoryFiles.PathOf("tests/Support/Initializers/OwnLibrary.cs"), Path.Combine(folder, "OwnLibrary.cs"));
+        }
         File.WriteAllText(
             project,
             $"""
