@@ -64,7 +64,8 @@ public sealed class EndToEndTests : IDisposable
     public async Task APatternThatTakesLongToMatch_IsRefused()
     {
         const string V2 = "application/vnd.kafka.v2+json";
-        await using ITestSilo silo = await InProcessSilo.StartAsync(_directory.Path);
+        // The limit is a setting of the whole process.
+        await using SiloProcess silo = await SiloProcess.StartAsync(_directory.Path);
         await OkAsync(silo, HttpMethod.Post, "/consumers/readers", "{\"name\":\"one\"}", V2);
         (HttpStatusCode status, string answer) = await SendAsync(
             silo,
