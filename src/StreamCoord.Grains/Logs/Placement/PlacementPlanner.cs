@@ -1,8 +1,8 @@
 namespace StreamCoord.Grains.Placement;
 
 /// <summary>
-/// Chooses the node of every new replica: for new and restored topics, drained nodes and raised replication factors. Pure and
-/// deterministic; not thread-safe.
+/// Chooses the node of every new replica: for new and restored topics, drained and lost nodes, and raised replication factors. Pure
+/// and deterministic; not thread-safe.
 /// </summary>
 /// <remarks>
 /// Among the nodes that do not have the partition, these rules decide, in order:
@@ -18,9 +18,12 @@ namespace StreamCoord.Grains.Placement;
 /// </remarks>
 internal sealed class PlacementPlanner
 {
-    private readonly NodeLoad[] _nodes;
-    private readonly Dictionary<NodeId, NodeLoad> _byId;
+    private readonly Host[] _nodes;
+    private readonly Dictionary<NodeId, Host> _byId;
     private readonly bool _beganEmpty;
+
+    // How many partitions two nodes have in common.
+    private readonly int[,] _shared;
 
     /// <summary>Starts a plan.</summary>
     /// <param name="nodes">The nodes that may get replicas.</param>
@@ -29,7 +32,8 @@ internal sealed class PlacementPlanner
     {
         // Real rack names are never empty.
         var racks = nodes.CountBy(node => node.Rack ?? "").ToDictionary(rack => rack.Key, rack => new RackLoad(rack.Value));
-        _nodes = [.. nodes.Select(node => new NodeLoad(node.Node, racks[node.Rack ?? ""]))];
+        _nodes = [.. nodes.Select((node, i) => new Host(node.Node, i, racks[node.Rack ?? ""]))];
+        _shared = new int[nodes.Count, nodes.Count];
         _byId = _nodes.ToDictionary(node => node.Id);
         foreach (IReadOnlyList<NodeId> replicas in partitions)
         {
@@ -44,31 +48,55 @@ internal sealed class PlacementPlanner
     /// <summary>Returns the best node for a further replica of a partition, or null if every node has one.</summary>
     public NodeId? Choose(IEnumerable<NodeId> replicas, Func<NodeId, bool>? canServe = null)
     {
-        NodeLoad[] hosts = [.. Find(replicas)];
-        return _nodes
-            .Where(node => !hosts.Contains(node))
-            .MinBy(node =>
-                (
-                    canServe?.Invoke(node.Id) == false,
-                    hosts.Any(host => host.Rack == node.Rack),
-                    _beganEmpty ? (node.Rack.Replicas + 1.0) / node.Rack.NodeCount : 0,
-                    node.Replicas,
-                    hosts.Sum(host => node.Shared.GetValueOrDefault(host))
-                )
-            )
-            ?.Id;
+        Host[] hosts = [.. Find(replicas)];
+        (Host? best, (int Drawbacks, double, int, int) bestRank) = (null, (int.MaxValue, 0, 0, 0));
+        // Without LINQ, because a plan for a large cluster compares millions of nodes.
+        foreach (Host node in _nodes)
+        {
+            // A node with more replicas cannot beat one without drawbacks.
+            if (!_beganEmpty && bestRank.Drawbacks == 0 && node.Replicas > best?.Replicas)
+            {
+                continue;
+            }
+            (bool isHost, bool sharesRack, int shared) = (false, false, 0);
+            foreach (Host host in hosts)
+            {
+                (isHost, sharesRack, shared) = (
+                    isHost || host == node,
+                    sharesRack || host.Rack == node.Rack,
+                    shared + _shared[host.Index, node.Index]
+                );
+            }
+            (int Drawbacks, double, int, int) rank = (
+                sharesRack ? 1 : 0,
+                _beganEmpty ? (node.Rack.Replicas + 1.0) / node.Rack.NodeCount : 0,
+                node.Replicas,
+                shared
+            );
+            if (isHost || rank.CompareTo(bestRank) >= 0)
+            {
+                continue;
+            }
+            // Asked last, because it is the slowest rule.
+            rank.Drawbacks += canServe?.Invoke(node.Id) == false ? 2 : 0;
+            if (rank.CompareTo(bestRank) < 0)
+            {
+                (best, bestRank) = (node, rank);
+            }
+        }
+        return best?.Id;
     }
 
-    /// <summary>Counts a new replica of a partition that has other replicas, so that later choices consider it.</summary>
-    public void Count(NodeId added, IEnumerable<NodeId> others)
+    /// <summary>Counts a new replica of a partition that has other replicas, or with -1 a removed one, for later choices.</summary>
+    public void Count(NodeId replica, IEnumerable<NodeId> others, int change = 1)
     {
-        if (_byId.TryGetValue(added, out NodeLoad? node))
+        if (_byId.TryGetValue(replica, out Host? node))
         {
-            node.Replicas++;
-            node.Rack.Replicas++;
-            foreach (NodeLoad other in Find(others))
+            node.Replicas += change;
+            node.Rack.Replicas += change;
+            foreach (Host other in Find(others))
             {
-                node.Shared[other] = other.Shared[node] = node.Shared.GetValueOrDefault(other) + 1;
+                _shared[other.Index, node.Index] = _shared[node.Index, other.Index] += change;
             }
         }
     }
@@ -86,7 +114,7 @@ internal sealed class PlacementPlanner
         return [.. filled];
     }
 
-    private IEnumerable<NodeLoad> Find(IEnumerable<NodeId> ids) => ids.Where(_byId.ContainsKey).Select(id => _byId[id]);
+    private IEnumerable<Host> Find(IEnumerable<NodeId> ids) => ids.Where(_byId.ContainsKey).Select(id => _byId[id]);
 
     private sealed class RackLoad(int nodeCount)
     {
@@ -95,7 +123,7 @@ internal sealed class PlacementPlanner
         public int Replicas { get; set; }
     }
 
-    private sealed class NodeLoad(NodeId id, RackLoad rack)
+    private sealed class Host(NodeId id, int index, RackLoad rack)
     {
         public NodeId Id => id;
 
@@ -103,7 +131,6 @@ internal sealed class PlacementPlanner
 
         public int Replicas { get; set; }
 
-        /// <summary>How many partitions this node has in common with each other node.</summary>
-        public Dictionary<NodeLoad, int> Shared { get; } = [];
+        public int Index => index;
     }
 }
