@@ -203,6 +203,27 @@ groups:
           summary: ZooKeeper sessions are expiring.
           description: Client heartbeats are not arriving in time. Check the network, client pauses and the requested session timeouts.
 
+  - name: streamcoord-balancing
+    rules:
+      - alert: StreamCoordBalanceGoalUnmet
+        expr: max by (job) (streamcoord_balance_unmet_goals) > 0
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: The cluster cannot rebuild or balance some replicas.
+          description: Run streamcoord cluster balance status, which names each goal and what would help.
+      - alert: StreamCoordBalanceStalled
+        expr: >-
+          max by (job) (streamcoord_balance_moves) > 0 and max by (job) (changes(streamcoord_balance_moves[30m])) == 0
+          and max by (job) (delta(streamcoord_balance_left_bytes[30m])) >= 0
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: The balancer's moves make no progress.
+          description: Run streamcoord cluster balance status. Check the throttle, and that the brokers of the moves are running.
+
   - name: streamcoord-backups
     rules:
       - alert: StreamCoordBackupFails

@@ -46,6 +46,7 @@ namespace StreamCoord.Api;
 [JsonSerializable(typeof(Overview))]
 [JsonSerializable(typeof(PartitionOffset))]
 [JsonSerializable(typeof(PartitionStart))]
+[JsonSerializable(typeof(BalanceSummary))]
 [JsonSerializable(typeof(QuorumSummary))]
 [JsonSerializable(typeof(RecordDetail))]
 [JsonSerializable(typeof(RecordList))]

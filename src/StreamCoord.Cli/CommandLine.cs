@@ -95,14 +95,15 @@ internal static class CommandLine
         Add(root, ExplainCommands.All(), terminal);
         Add(root, UserCommands.All(), terminal);
         Add(root, AclCommands.All(), terminal);
-        Add(root, ClusterCommands.All(), terminal);
+        Command cluster = Add(root, ClusterCommands.All(), terminal);
+        Add(cluster, BalanceCommands.All(), terminal);
         Add(root, RestoreCommands.All(), terminal);
         Add(root, BenchCommands.All(), terminal);
         root.Subcommands.Add(CompletionCommand.Create(terminal));
         return root;
     }
 
-    private static void Add(RootCommand root, CommandGroup group, Terminal terminal)
+    private static Command Add(Command root, CommandGroup group, Terminal terminal)
     {
         Command parent = root;
         if (group.Name is not null)
@@ -115,6 +116,7 @@ internal static class CommandLine
             command.SetAction((parsed, stop) => RunAsync(parsed, action, terminal, stop));
             parent.Subcommands.Add(command);
         }
+        return parent;
     }
 
     private static async Task<int> RunAsync(ParseResult parsed, CommandAction action, Terminal terminal, CancellationToken stop)

@@ -81,6 +81,9 @@ public sealed class HttpGatewayOptions
     /// </value>
     public string? AllowedHosts { get; set; }
 
+    /// <summary><c>Http:RequiresLogin</c>: refuses anonymous requests below /v1, also for znodes whose ACLs are open.</summary>
+    public bool RequiresLogin { get; set; }
+
     /// <summary><c>Console:ReadOnly</c>: rejects every change over HTTP, whether it comes from the console or not.</summary>
     public bool ReadOnly { get; set; }
 

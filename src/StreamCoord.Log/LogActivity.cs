@@ -14,7 +14,13 @@ internal sealed class LogActivity(TopicId topicId, ConcurrentQueue<LogActivity> 
     private long _bytesOut;
     private bool _isQueued;
 
+    // The totals at the last Take.
+    private long _takenBytesIn;
+    private long _takenBytesOut;
+
     public TopicId TopicId => topicId;
+
+    public (long In, long Out) TotalBytes => (Interlocked.Read(ref _bytesIn), Interlocked.Read(ref _bytesOut));
 
     public void Appended(long records, long sizeBytes)
     {
@@ -43,10 +49,11 @@ internal sealed class LogActivity(TopicId topicId, ConcurrentQueue<LogActivity> 
     public Throughput Take(double seconds)
     {
         Interlocked.Exchange(ref _isQueued, false);
+        (long bytesIn, long bytesOut) = TotalBytes;
         return new Throughput(
             Interlocked.Exchange(ref _recordsIn, 0) / seconds,
-            Interlocked.Exchange(ref _bytesIn, 0) / seconds,
-            Interlocked.Exchange(ref _bytesOut, 0) / seconds
+            (bytesIn - Interlocked.Exchange(ref _takenBytesIn, bytesIn)) / seconds,
+            (bytesOut - Interlocked.Exchange(ref _takenBytesOut, bytesOut)) / seconds
         );
     }
 }

@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using System.Runtime.CompilerServices;
 using StreamCoord.Records;
 using StreamCoord.Topics;
@@ -98,6 +99,12 @@ public sealed record LogConfig
     /// <summary><c>segment.ms</c>.</summary>
     public required long SegmentMs { get; init; }
 
+    /// <summary>The entries of <c>leader.replication.throttled.replicas</c>: <c>partition:broker</c> or <c>*</c>.</summary>
+    public IReadOnlySet<string> LeaderThrottledReplicas { get; init; } = FrozenSet<string>.Empty;
+
+    /// <summary>The entries of <c>follower.replication.throttled.replicas</c>.</summary>
+    public IReadOnlySet<string> FollowerThrottledReplicas { get; init; } = FrozenSet<string>.Empty;
+
     /// <summary>True if acks=all appends are flushed before they are acknowledged, and consumers see only flushed records.</summary>
     public bool WaitsForFlush => FlushMessages == 1;
 
@@ -106,6 +113,9 @@ public sealed record LogConfig
     /// partitions share the result.
     /// </summary>
     public static LogConfig From(IReadOnlyDictionary<string, string> configs) => Known.GetValue(configs, Make);
+
+    private static FrozenSet<string> SetOf(IReadOnlyDictionary<string, string> configs, string name) =>
+        TopicConfigDefinition.SplitWords(TopicConfigs.Value(configs, name)).ToFrozenSet();
 
     private static LogConfig Make(IReadOnlyDictionary<string, string> configs)
     {
@@ -122,6 +132,8 @@ public sealed record LogConfig
             ZNodesPath = PathOf(configs, TopicConfigs.ZNodesPath),
             KeySubjectStrategy = StrategyOf(configs, TopicConfigs.KeySchemaValidation, TopicConfigs.KeySubjectNameStrategy),
             ValueSubjectStrategy = StrategyOf(configs, TopicConfigs.ValueSchemaValidation, TopicConfigs.ValueSubjectNameStrategy),
+            LeaderThrottledReplicas = SetOf(configs, TopicConfigs.LeaderThrottledReplicas),
+            FollowerThrottledReplicas = SetOf(configs, TopicConfigs.FollowerThrottledReplicas),
             FlushMessages = TopicConfigs.Number(configs, TopicConfigs.FlushMessages),
             FlushMs = TopicConfigs.Number(configs, TopicConfigs.FlushMs),
             IndexIntervalBytes = (int)TopicConfigs.Number(configs, TopicConfigs.IndexIntervalBytes),

@@ -150,6 +150,9 @@ public sealed partial class PartitionLog
     /// <summary>True while the log holds open files.</summary>
     public bool IsOpen => Current is not null;
 
+    /// <summary>The bytes that clients have appended and read in this process.</summary>
+    public (long In, long Out) TrafficBytes => Activity?.TotalBytes ?? default;
+
     /// <summary>The size, without touching the disk. Null until this process has opened the log.</summary>
     public long? KnownSizeBytes => Current?.SizeBytes ?? (Volatile.Read(ref _closedSizeBytes) is >= 0 and var sizeBytes ? sizeBytes : null);
 

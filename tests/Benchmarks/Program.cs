@@ -54,6 +54,9 @@ static async Task<int> RunAsync(string[] args)
         case "console-api" when args.Length > 1:
             await ConsoleApiLoad.RunAsync(args[1]);
             return 0;
+        case "balance-plan":
+            PlanLoad.Run();
+            return 0;
         case "schema-validation":
             await ValidationLoad.RunAsync();
             return 0;
@@ -108,6 +111,7 @@ static async Task<int> RunAsync(string[] args)
                 console-pages SILO       the first page, the idle cost and ten live pages, in Chromium
                 console-api SILO         search in a million records; lists of 10,000 topics and groups
                 schemas SILO             registrations, lookups, memory and startup of the schema registry
+                balance-plan             the balancer's plans for 100,000 partitions
                 schema-validation        produce with and without schema validation
                 test-servers             startup and memory of in-process servers
                 compare-kafka OPTIONS    any servers over the Kafka protocol; see its --help
@@ -119,7 +123,7 @@ static async Task<int> RunAsync(string[] args)
                 recipes SILO             locks, and watches of 10,000 sessions
                 streams SILO             Orleans stream events from grain to grain
                 processing SILO          windowed counts over a backlog and at 200,000 events/s
-                cluster SILO [postgresql] [start|idle|rate|latency|kill|stop|catchup|partitions|move ...]   three silos
+                cluster SILO [postgresql] [start|idle|rate|latency|kill|stop|catchup|partitions|move|grow ...]   three silos
                 growth SILO [partitions|wide|busy|producers|groups|watches|topic ...]   costs at three sizes; writes growth.svg
                 micro [OPTIONS]          BenchmarkDotNet on the codec, for example --filter '*'
                 """

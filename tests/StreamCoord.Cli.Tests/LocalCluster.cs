@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using StreamCoord.Server;
 using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Databases;
 
 namespace StreamCoord.Cli.Tests;
 
@@ -32,6 +33,19 @@ internal sealed class LocalCluster : IAsyncDisposable
     public string PathOf(object name) => _directory.Combine($"{name}");
 
     public IEnumerable<Uri> HttpAddresses => _running.Values.Select(server => server.HttpAddress);
+
+    public StreamCoordServer Server(int node) => _running[node];
+
+    /// <summary>Lets the silos that start from now on use a new database instead of the quorum.</summary>
+    public async Task UseDatabaseAsync(PostgreSqlServer server)
+    {
+        Settings.Remove("Cluster:Nodes");
+        Settings["Cluster:ConnectionString"] = PostgreSqlServer.Pooled(
+            await server.CreateDatabaseAsync(
+                Directory.GetFiles(RepositoryFiles.PathOf("db/postgresql"), "*.sql").Order(StringComparer.Ordinal).Select(File.ReadAllText)
+            )
+        );
+    }
 
     public Task StartAsync(params int[] nodes) => Task.WhenAll(nodes.Select(node => StartAsync(node, _deadline.Token)));
 

@@ -62,10 +62,7 @@ public sealed class QuorumClusterTests : IAsyncDisposable
     public async Task ACluster_MovesFromPostgreSql_AndBack()
     {
         await using var database = new PostgreSqlServer();
-        _cluster.Settings.Remove("Cluster:Nodes");
-        _cluster.Settings["Cluster:ConnectionString"] = await database.CreateDatabaseAsync(
-            Directory.GetFiles(RepositoryFiles.PathOf("db/postgresql"), "*.sql").Order(StringComparer.Ordinal).Select(File.ReadAllText)
-        );
+        await _cluster.UseDatabaseAsync(database);
         await _cluster.StartAsync(1, 2, 3);
         await RunAsync("topics create orders --replication-factor 3");
         await AssertIntactAsync();

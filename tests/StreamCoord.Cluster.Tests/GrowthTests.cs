@@ -19,8 +19,7 @@ public sealed class GrowthTests(PostgreSqlServer server, ITestOutputHelper outpu
         try
         {
             using Traffic traffic = await Traffic.BeginAsync(cluster, "grown", TestSeed.Next());
-            cluster.Add(4);
-            await cluster.AwaitWholeAsync();
+            await GrowWhileTheControllerIsKilledAsync(cluster);
 
             await DrainAsync(cluster, 1);
             await cluster.RemoveAsync(cluster.Node(1));
@@ -28,6 +27,7 @@ public sealed class GrowthTests(PostgreSqlServer server, ITestOutputHelper outpu
 
             TimeSpan down = await traffic.AwaitProgressAsync();
             output.WriteLine($"After the first silo's end every partition is written again within {down.TotalMilliseconds:0} ms.");
+            await cluster.SetBalancingAsync(isOn: false);
             await traffic.CheckAsync();
             Assert.All(await cluster.ReadRowsAsync(), row => Assert.DoesNotContain("1", row.Replicas.Split(',')));
             await cluster.AwaitServerListAsync();
@@ -38,6 +38,38 @@ public sealed class GrowthTests(PostgreSqlServer server, ITestOutputHelper outpu
             cluster.PrintLogs();
             throw;
         }
+    }
+
+    private static async Task GrowWhileTheControllerIsKilledAsync(TestCluster cluster)
+    {
+        await cluster.SendUntilAsync(HttpMethod.Post, "/v1/balance:configure?mode=continuous&bytes_per_second=1", null, HttpStatusCode.OK);
+        cluster.Add(4);
+        await cluster.AwaitWholeAsync();
+        await Poll.ForAsync(cluster.ReadRowsAsync, rows => rows.Any(IsMoving));
+        HttpAnswer brokers = await cluster.SendUntilAsync(HttpMethod.Get, "/v1/brokers", null, HttpStatusCode.OK);
+        ClusterNode controller = cluster.Node(
+            brokers
+                .Json.GetProperty("items")
+                .EnumerateArray()
+                .Single(each => each.GetProperty("is_controller").GetBoolean())
+                .GetProperty("id")
+                .GetInt32()
+        );
+
+        // Without the mark, the silo would count as lost before it has restarted.
+        string maintenance = $"/v1/brokers/{controller.Number}/maintenance";
+        await cluster.SendUntilAsync(HttpMethod.Put, maintenance, null, HttpStatusCode.OK);
+        await controller.KillAsync();
+        controller.Start();
+        await cluster.SendUntilAsync(HttpMethod.Post, "/v1/balance:configure?bytes_per_second=0", null, HttpStatusCode.OK);
+        await cluster.AwaitWholeAsync();
+        await cluster.SendUntilAsync(HttpMethod.Delete, maintenance, null, HttpStatusCode.OK);
+
+        await Poll.ForAsync(cluster.ReadRowsAsync, rows =>
+            !rows.Any(IsMoving) && rows.Count(row => row.Replicas.Contains('4')) > rows.Count / 2
+        );
+
+        static bool IsMoving(PartitionRow row) => row.TopicId != TestCluster.TreeTopicId && row.ReplicaCount > TestCluster.NodeCount;
     }
 
     private async Task DrainAsync(TestCluster cluster, int node)

@@ -47,6 +47,7 @@ public sealed class ScheduleTests(SharedCluster shared, ITestOutputHelper output
             output.WriteLine($"STREAMCOORD_TEST_STORE={store} STREAMCOORD_TEST_SEED={seed}");
             using Traffic traffic = await Traffic.BeginAsync(cluster, $"schedule-{seed}", seed);
             await using var disks = new SmallDisks(cluster);
+            await cluster.SetBalancingAsync(isOn: true);
             var logs = new LogWatch(cluster);
             var random = new Random(seed);
             for (int i = 0; i < schedules; i++)
@@ -58,6 +59,7 @@ public sealed class ScheduleTests(SharedCluster shared, ITestOutputHelper output
                 await schedule.RestoreRightsAsync(progress);
                 await progress;
             }
+            await cluster.SetBalancingAsync(isOn: false);
             await traffic.CheckAsync();
             Assert.DoesNotContain("lacks committed records", logs.Text, StringComparison.Ordinal);
             await traffic.CheckDisksAsync();

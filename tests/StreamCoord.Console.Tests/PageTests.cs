@@ -24,6 +24,7 @@ public sealed class PageTests(SampleCluster sample)
         ("locks", "locks", "report-worker-1"),
         ("sessions", "locks?tab=sessions", "/locks/nightly-report"),
         ("brokers", "brokers", "controller"),
+        ("balance", "balance", "nothing to balance"),
         ("changes", "changes", "/shop/config"),
         ("access", "access", "Authorization is off"),
     ];
@@ -175,6 +176,21 @@ public sealed class PageTests(SampleCluster sample)
         IDownload backup = await tab.Page.RunAndWaitForDownloadAsync(() => tab.ClickAsync("Download a backup"));
         Assert.EndsWith(".tar", backup.SuggestedFilename, StringComparison.Ordinal);
         Assert.Null(await backup.FailureAsync());
+    }
+
+    [Fact]
+    public async Task AnOperator_PausesTheBalancer_AndResumesIt()
+    {
+        await using Tab tab = await sample.OpenAsync("brokers");
+        await tab.ClickAsync("Balancing");
+
+        await tab.OpenDialogAsync("Pause moves");
+        await tab.ClickAsync("Pause moves");
+        await tab.ShowsAsync("Mode: off, paused");
+
+        await tab.OpenDialogAsync("Resume moves");
+        await tab.ClickAsync("Resume moves");
+        await Expect(tab.Page.Locator("h2:text-is('Mode: off')")).ToBeVisibleAsync();
     }
 
     private async Task VisitAllAsync(ColorScheme scheme, int width)

@@ -24,6 +24,12 @@ public sealed class EmbeddedClusterTests
         await Poll.UntilAsync(async () => (await third.Client.Cluster.DescribeAsync(token)).Brokers.Count == 3);
         await third.Client.Topics.CreateAsync("orders", 3, 3, cancellationToken: token);
         await third.ProduceAsync("a", partitions: 3);
+        using var api = new HttpClient { BaseAddress = (await third.Status.Ready).HttpAddress };
+        // The app's silo that hosts no node must not hold up the balancer.
+        await Poll.ForAsync(
+            () => api.GetStringAsync("/v1/balance/plan", token),
+            plan => !plan.Contains("Nothing moves", StringComparison.Ordinal)
+        );
 
         bug.SetResult();
         await first.Status.Stopped;

@@ -171,6 +171,7 @@ public sealed class TlsTests : IDisposable
     [InlineData("--StreamCoord:ZooKeeper:SecureEndpoint=127.0.0.1:0", "Tls:CertificatePath")]
     [InlineData("--StreamCoord:Kafka:Security=Ssl", "Tls:CertificatePath")]
     [InlineData("--StreamCoord:Http:Security=Ssl", "Tls:CertificatePath")]
+    [InlineData("--StreamCoord:Http:RequiresLogin=true", "Authorization:Enabled")]
     [InlineData("--StreamCoord:Kafka:ClientAuth=Required", "Tls:ClientCaPath")]
     [InlineData("--StreamCoord:Kafka:Security=Tls", "Plaintext, Ssl, SaslPlaintext, SaslSsl")]
     [InlineData("--StreamCoord:Tls:CertificatePath=/nowhere/at-all.pem", "cannot be used")]

@@ -13,6 +13,8 @@ public static class BrokerConfigTable
 #pragma warning disable CS1591 // Each constant is documented in its definition below.
     public const string AutoCreateTopics = "auto.create.topics.enable";
     public const string DefaultReplicationFactor = "default.replication.factor";
+    public const string FollowerThrottledRate = "follower.replication.throttled.rate";
+    public const string LeaderThrottledRate = "leader.replication.throttled.rate";
     public const string Partitions = "num.partitions";
 #pragma warning restore CS1591
 
@@ -21,6 +23,8 @@ public static class BrokerConfigTable
         .. TopicConfigs.All.SelectMany(OfTopics),
         Number(Partitions, 1, CreateTopicRequest.PartitionCountMax, "The default partition count."),
         Number(DefaultReplicationFactor, 1, short.MaxValue, "The default replication factor."),
+        Number(FollowerThrottledRate, 0, long.MaxValue, "Bytes per second that a broker's throttled followers may receive."),
+        Number(LeaderThrottledRate, 0, long.MaxValue, "Bytes per second that a broker's throttled leaders may send."),
         new(AutoCreateTopics, BrokerConfigUse.Changeable, "Creates topics on first use.")
         {
             CheckValue = value =>
@@ -88,10 +92,7 @@ public static class BrokerConfigTable
             num.recovery.threads.per.data.dir num.replica.alter.log.dirs.threads num.replica.fetchers
             """
         ),
-        .. Accepted(
-            "Use `Topics:CatchUpBytesPerSecond`.",
-            "follower.replication.throttled.rate leader.replication.throttled.rate replica.alter.log.dirs.io.max.bytes.per.second"
-        ),
+        .. Accepted("A silo has one data directory.", "replica.alter.log.dirs.io.max.bytes.per.second"),
         .. Accepted(
             "Use `Log:CompactionKeysMax`.",
             "log.cleaner.dedupe.buffer.size log.cleaner.io.buffer.load.factor log.cleaner.io.buffer.size"
@@ -291,11 +292,11 @@ public static class BrokerConfigTable
                     )
         );
 
-    private static BrokerConfigDefinition Number(string name, int min, int max, string documentation) =>
+    private static BrokerConfigDefinition Number(string name, long min, long max, string documentation) =>
         new(name, BrokerConfigUse.Changeable, documentation)
         {
             CheckValue = value =>
-                int.TryParse(value, NumberStyles.Integer, CultureInfo.InvariantCulture, out int number) && number >= min && number <= max
+                long.TryParse(value, NumberStyles.Integer, CultureInfo.InvariantCulture, out long number) && number >= min && number <= max
                     ? null
                     : string.Create(
                         CultureInfo.InvariantCulture,

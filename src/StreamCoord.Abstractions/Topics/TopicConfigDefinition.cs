@@ -56,6 +56,7 @@ public sealed record TopicConfigDefinition(
         Type switch
         {
             TopicConfigType.Boolean => Words.Count == 0 ? "true or false" : Words[0],
+            TopicConfigType.WordList when Name == TopicConfigs.LeaderRacks => "a comma-separated list of racks",
             TopicConfigType.WordList when Words.Count == 0 => "a comma-separated list of partition:broker, or *",
             TopicConfigType.Word when Words.Count == 0 => "the absolute path of a znode, or empty",
             TopicConfigType.Word => $"one of {string.Join(", ", Words)}",
@@ -71,7 +72,7 @@ public sealed record TopicConfigDefinition(
         {
             TopicConfigType.Boolean => value is "true" or "false" && (Words.Count == 0 || Words.Contains(value)),
             TopicConfigType.Word when Words.Count == 0 => value is "" or ['/', _, ..],
-            TopicConfigType.WordList when Words.Count == 0 => SplitWords(value).All(IsReplica),
+            TopicConfigType.WordList when Words.Count == 0 => Name == TopicConfigs.LeaderRacks || SplitWords(value).All(IsReplica),
             TopicConfigType.Word => Words.Contains(value),
             TopicConfigType.WordList => SplitWords(value) is { Count: > 0 } words && words.All(Words.Contains),
             TopicConfigType.Int => int.TryParse(value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out int i)

@@ -48,6 +48,7 @@ public static class TopicConfigs
     public const string SegmentJitterMs = "segment.jitter.ms";
     public const string SegmentMs = "segment.ms";
     public const string FencePath = "streamcoord.fence.path";
+    public const string LeaderRacks = "streamcoord.leader.racks";
     public const string ZNodesPath = "streamcoord.znodes.path";
     public const string UncleanLeaderElectionEnable = "unclean.leader.election.enable";
 #pragma warning restore CS1591
@@ -56,7 +57,6 @@ public static class TopicConfigs
     private const long MinuteMs = 60_000;
     private const long HourMs = 60 * MinuteMs;
     private const string NoRemoteStorage = "No remote storage.";
-    private const string NoThrottledReplicas = "Use Topics:CatchUpBytesPerSecond instead.";
 
     private static readonly TopicConfigDefinition[] Definitions = Complete([
         Words(
@@ -90,9 +90,9 @@ public static class TopicConfigs
             "Records between flushes. 1 flushes before acknowledging acks=all; the maximum leaves flushing to the OS."
         ),
         Long(FlushMs, 1_000, 0, Unlimited, "The longest a record stays unflushed."),
-        Replicas(FollowerThrottledReplicas),
+        Replicas(FollowerThrottledReplicas, "The replicas to which follower.replication.throttled.rate applies."),
         Int(IndexIntervalBytes, 4_096, 0, int.MaxValue, "Log bytes between index entries."),
-        Replicas(LeaderThrottledReplicas),
+        Replicas(LeaderThrottledReplicas, "The replicas to which leader.replication.throttled.rate applies."),
         Long(LocalRetentionBytes, -2, -2, Unlimited, NoRemoteStorage) with
         {
             Acts = false,
@@ -120,6 +120,7 @@ public static class TopicConfigs
         Long(SegmentJitterMs, 0, 0, Unlimited, "The maximum random jitter subtracted from segment.ms."),
         Long(SegmentMs, 604_800_000, 1, Unlimited, "The age that rolls a segment."),
         new(FencePath, TopicConfigType.Word, "", 0, 0, [], "If set, only the holder of this lock may produce."),
+        new(LeaderRacks, TopicConfigType.WordList, "", 0, 0, [], "If set, balancing moves the leaders to these racks."),
         new(ZNodesPath, TopicConfigType.Word, "", 0, 0, [], "If set, the topic is a read-only change feed of this subtree."),
         Never(UncleanLeaderElectionEnable, "An out-of-sync replica never leads automatically."),
     ]);
@@ -168,12 +169,13 @@ public static class TopicConfigs
                 definition with
                 {
                     BrokerNames = BrokerNamesOf(definition.Name),
-                    IsForInternalTopics = IsOfLogFiles(definition.Name),
+                    IsForInternalTopics =
+                        IsOfLogFiles(definition.Name) || definition.Name is FollowerThrottledReplicas or LeaderThrottledReplicas,
                 }
             ),
         ];
 
-    // Only segment and compaction configs can be set on internal topics. The service's data depends on all others.
+    // Only these and the throttles can be set on internal topics. The service's data depends on all others.
     private static bool IsOfLogFiles(string name) =>
         name
             is DeleteRetentionMs
@@ -216,6 +218,7 @@ public static class TopicConfigs
             or ValueSchemaValidation
             or ValueSubjectNameStrategy
             or FencePath
+            or LeaderRacks
             or ZNodesPath => [],
             _ => [new($"log.{name}")],
         };
@@ -224,8 +227,8 @@ public static class TopicConfigs
     private static TopicConfigDefinition Never(string name, string documentation) =>
         new(name, TopicConfigType.Boolean, "false", 0, 0, ["false"], documentation) { Acts = false };
 
-    private static TopicConfigDefinition Replicas(string name) =>
-        new(name, TopicConfigType.WordList, "", 0, 0, [], NoThrottledReplicas) { Acts = false };
+    private static TopicConfigDefinition Replicas(string name, string documentation) =>
+        new(name, TopicConfigType.WordList, "", 0, 0, [], documentation);
 
     private static TopicConfigDefinition Strategy(string name)
     {

@@ -29,6 +29,7 @@ internal static class ClusterCommands
                     DrainAsync
                 ),
                 .. ResizeCommands.All(),
+                (ScaleCommand.Create(), ScaleCommand.RunAsync),
                 (UncleanElectionCommand.Create(), UncleanElectionCommand.RunAsync),
                 (RecoverCommand.Create(), RecoverCommand.RunAsync),
                 (BackupCommand.Create(), BackupCommand.RunAsync),

@@ -37,6 +37,7 @@ internal static class ClusterRoutes
         MapBrokers(routes);
         MapConfigs(routes);
         MapQuorum(routes);
+        routes.MapBalanceRoutes();
         MapBackups(routes);
         MapFigures(routes);
         MapCommands(routes);

@@ -139,16 +139,19 @@ internal sealed class BrokerConfigs
                         Changeable(BrokerConfigTable.AutoCreateTopics, TopicConfigType.Boolean, Flag(_topics.AutoCreate), True, settings)
                     )
                     .Concat(TopicConfigs.All.SelectMany(definition => OfTopics(definition, settings)))
-                    .Concat(Accepted(settings))
+                    .Concat(OnlyIfSet(settings))
                     .OrderBy(config => config.Name, StringComparer.Ordinal),
             ];
         }
     }
 
-    // Configurations that are accepted but have no effect are reported only if set.
-    private static IEnumerable<BrokerConfig> Accepted(BrokerSettings settings) =>
+    // The throttles, and configurations that are accepted but have no effect, are reported only if set.
+    private static IEnumerable<BrokerConfig> OnlyIfSet(BrokerSettings settings) =>
         from definition in BrokerConfigTable.All
-        where definition is { Use: BrokerConfigUse.Accepted, CheckValue: null }
+        where
+            definition
+                is { Use: BrokerConfigUse.Accepted, CheckValue: null }
+                    or { Name: BrokerConfigTable.LeaderThrottledRate or BrokerConfigTable.FollowerThrottledRate }
         let set = settings.Find(definition.Name).ToArray()
         where set.Length > 0
         select new BrokerConfig(definition.Name, TopicConfigType.Word, set[0].Value, null, definition.Documentation)

@@ -54,6 +54,7 @@ public static class TopicHosting
         silo.AddReplicas(store);
         silo.Services.AddSingleton<TopicPlaces>();
         silo.Services.AddSingleton<ReplicaMoves>();
+        silo.Services.AddSingleton<PinnedPartitions>();
         silo.Services.AddParticipant<PreferredLeaderElection>();
         silo.Services.AddSingleton<IBrokerDrain, BrokerDrain>();
         silo.Services.AddSingleton<IReplicaIncrease, ReplicaIncrease>();

@@ -18,7 +18,7 @@ internal sealed partial class BenchmarkCluster(string assembly) : IAsyncDisposab
 
     private readonly TemporaryDirectory _directory = new();
     private readonly PostgreSqlServer _server = new();
-    private readonly SiloProcess?[] _silos = new SiloProcess?[NodeCount];
+    private readonly SiloProcess?[] _silos = new SiloProcess?[NodeCount + 2];
     private string _store = $"--StreamCoord:Cluster:Nodes={QuorumAddresses.Choose(NodeCount)}";
 
     public int[] ProcessIds => [.. _silos.OfType<SiloProcess>().Select(silo => silo.Id)];
@@ -46,7 +46,9 @@ internal sealed partial class BenchmarkCluster(string assembly) : IAsyncDisposab
     public async Task StartAsync(int node)
     {
         string data = _directory.Combine($"data{node}");
-        _silos[node - 1] = SiloProcess.Launch(assembly, SiloPlace.Loopback, data, _store, $"--StreamCoord:NodeId={node}");
+        bool isUnlisted = node > NodeCount && _store.Contains("Cluster:Nodes", StringComparison.Ordinal);
+        string[] endpoint = isUnlisted ? [$"--StreamCoord:Cluster:Endpoint={QuorumAddresses.Choose(1)}"] : [];
+        _silos[node - 1] = SiloProcess.Launch(assembly, SiloPlace.Loopback, data, [_store, $"--StreamCoord:NodeId={node}", .. endpoint]);
         await Silo(node).AwaitServingAsync(data);
     }
 

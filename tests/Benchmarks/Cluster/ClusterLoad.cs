@@ -39,6 +39,7 @@ internal static class ClusterLoad
             ("catchup", MeasureCatchUpAsync),
             ("partitions", MeasurePartitionsAsync),
             ("move", LeadershipMoveLoad.RunAsync),
+            ("grow", ScaleOutLoad.RunAsync),
         ];
         foreach ((string name, Func<BenchmarkCluster, Task> measure) in all)
         {

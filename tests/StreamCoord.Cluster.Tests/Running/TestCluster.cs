@@ -23,6 +23,15 @@ internal sealed class TestCluster : IAsyncDisposable
     /// <summary>The request timeout, after which clients try another silo.</summary>
     private static readonly TimeSpan RequestLimit = TimeSpan.FromSeconds(3);
 
+    /// <summary>Most tests must know who leads, so they run without the balancer. Where it is on, it reacts in seconds.</summary>
+    private static readonly string[] BalanceOptions =
+    [
+        "--StreamCoord:Balance:Mode=Off",
+        "--StreamCoord:Balance:IntervalMs=2000",
+        "--StreamCoord:Balance:HealAfterMs=5000",
+        "--StreamCoord:Balance:DiskPercentMax=100",
+    ];
+
     private readonly TemporaryDirectory _directory;
     private readonly string _clockLibrary;
     private readonly string[] _options;
@@ -204,6 +213,13 @@ internal sealed class TestCluster : IAsyncDisposable
         return found!;
     }
 
+    /// <summary>Turns the balancer on, or turns it off and waits for its last move.</summary>
+    public async Task SetBalancingAsync(bool isOn)
+    {
+        await SendUntilAsync(HttpMethod.Post, $"/v1/balance:configure?mode={(isOn ? "continuous" : "off")}", null, HttpStatusCode.OK);
+        await (isOn ? Task.CompletedTask : AwaitAnswerAsync(Nodes[0], "/v1/balance", "\"moves_left\":0,.*\"waiting\":null"));
+    }
+
     /// <summary>The path of the cluster in v3.</summary>
     public async Task<string> FindClusterPathAsync()
     {
@@ -302,7 +318,7 @@ internal sealed class TestCluster : IAsyncDisposable
             network,
             directory,
             await WallClock.BuildAsync(directory.Path),
-            options
+            build is null ? [.. BalanceOptions, .. options] : options
         );
         foreach (ClusterNode node in cluster.Nodes)
         {

@@ -94,6 +94,8 @@ public sealed class ThreeSilosFixture : IAsyncLifetime
             $"--StreamCoord:Cluster:ConnectionString={PostgreSqlServer.Pooled(database)}",
             $"--StreamCoord:NodeId={node}",
             $"--StreamCoord:Rack=r{node}",
+            // The tests assert where replicas and leaders are.
+            "--StreamCoord:Balance:Mode=Off",
             "--StreamCoord:Kafka:ReplicaSelector=RackAware"
         );
 

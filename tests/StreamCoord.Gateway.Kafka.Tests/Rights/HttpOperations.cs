@@ -38,6 +38,15 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
         GET /v3/clusters/{cluster}/brokers/{broker}: Describe Cluster
         GET /v3/clusters/{cluster}/brokers/{broker}/partition-replicas: Describe Cluster
         POST /v1/brokers/{broker}/drain: Alter Cluster
+        GET /v1/balance: Describe Cluster
+        GET /v1/balance/plan: Describe Cluster
+        POST /v1/balance:configure: Alter Cluster
+        POST /v1/balance:pause: Alter Cluster
+        POST /v1/balance:cancel: Alter Cluster
+        POST /v1/balance:resume: Alter Cluster
+        DELETE /v1/balance/pins/{topic}: Alter Cluster
+        PUT /v1/brokers/{broker}/maintenance: Alter Cluster
+        DELETE /v1/brokers/{broker}/maintenance: Alter Cluster
         GET /v1/quorum: Describe Cluster
         PUT /v1/quorum/voters/{broker}: Alter Cluster
         DELETE /v1/quorum/voters/{broker}: Alter Cluster

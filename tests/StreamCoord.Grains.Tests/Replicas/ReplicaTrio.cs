@@ -214,7 +214,7 @@ internal sealed class TrioNode : IPeers, ILogger<PartitionReplica>, IAsyncDispos
             new ClaimBatcher(Table = LostClaims.Over(trio.Table), identity),
             this,
             clock,
-            new CatchUpLimit(trio.Time, trio.CatchUpBytesPerSecond),
+            new CatchUpLimit(trio.Time, id.Node, Rows, trio.CatchUpBytesPerSecond),
             Metrics,
             this
         )

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Text;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
 using StreamCoord.Api;
 using StreamCoord.Events;
 using StreamCoord.Security;
@@ -17,6 +18,7 @@ internal sealed partial class HttpAuthentication(
     LoginTickets tickets,
     ISecurityStore store,
     AuthorizationOptions options,
+    IOptions<HttpGatewayOptions> gateway,
     TimeProvider time,
     ILogger<HttpAuthentication> logger,
     IEventLog? events = null
@@ -93,7 +95,8 @@ internal sealed partial class HttpAuthentication(
     private void Admit(HttpContext context)
     {
         EndpointMetadataCollection? metadata = context.GetEndpoint()?.Metadata;
-        if (!options.Enabled || !(IsGuarded(context.Request.Path) || HasNeeds(metadata)))
+        bool needsLogin = gateway.Value.RequiresLogin && NeedsLogin(context.Request.Path);
+        if (!options.Enabled || !(needsLogin || IsGuarded(context.Request.Path) || HasNeeds(metadata)))
         {
             return;
         }
@@ -108,6 +111,10 @@ internal sealed partial class HttpAuthentication(
             Events = events,
         };
         context.Features.Set(caller);
+        if (needsLogin && caller.Principal == Principal.Anonymous)
+        {
+            throw caller.Refuse(ErrorCode.ClusterAuthorizationFailed, "the cluster");
+        }
         if (metadata?.GetMetadata<ClusterNeeds>() is { } ofCluster)
         {
             context.RequireCluster(ofCluster.Operation);
@@ -150,6 +157,10 @@ internal sealed partial class HttpAuthentication(
         || path.StartsWithSegments(Routes.Transactions, StringComparison.OrdinalIgnoreCase)
         || ApiVersions.IsV2(path)
         || ApiVersions.IsV3(path);
+
+    // The console needs these three to show its sign-in page. Each part of /v1/live is admitted like a request of its own.
+    private static bool NeedsLogin(PathString path) =>
+        path.StartsWithSegments("/v1", StringComparison.OrdinalIgnoreCase) && path.Value is not ("/v1/login" or "/v1/me" or "/v1/live");
 
     private static bool HasNeeds(EndpointMetadataCollection? metadata) =>
         metadata is not null

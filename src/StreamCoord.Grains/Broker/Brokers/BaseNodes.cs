@@ -1,3 +1,5 @@
+using System.Text;
+using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Topics;
 using StreamCoord.ZNodes;
 
@@ -7,7 +9,7 @@ namespace StreamCoord.Grains.Brokers;
 /// Creates any missing base znodes at startup. Users can read all of them and create children of /admin/delete_topics. Stateless. /config
 /// is not a base znode because applications use that name too; <see cref="TopicStore"/> creates it with the first topic.
 /// </summary>
-internal sealed class BaseNodes(ServiceTree tree, ClusterIdentity identity)
+internal sealed class BaseNodes(ServiceTree tree, ClusterIdentity identity, IClusterStore store)
 {
     /// <summary>Lets any client request a topic deletion, as in Kafka.</summary>
     private static readonly IReadOnlyList<AclEntry> Requestable = [new(ZNodePermissions.Read | ZNodePermissions.Create, "world", "anyone")];
@@ -46,13 +48,18 @@ internal sealed class BaseNodes(ServiceTree tree, ClusterIdentity identity)
     }
 
     /// <summary>Creates the cluster id znode, which marks the tree as initialized and the topic migration as finished.</summary>
-    public async Task CompleteAsync() =>
-        Require(
-            await tree.RequestAsync(
-                ZNodeCaller.Service,
-                new CreateOperation(BrokerPaths.ClusterId, ClusterIdNode.Write(identity.ClusterId), AclEntry.ReadOnly)
-            )
-        );
+    public async Task CompleteAsync()
+    {
+        // A tree that already has topics was migrated from an older cluster.
+        if (store.IsShared && await tree.ListAsync(TopicPaths.Topics) is [])
+        {
+            await CreateAsync(BrokerPaths.BalancedFromStart, Encoding.UTF8.GetBytes(identity.ClusterId));
+        }
+        await CreateAsync(BrokerPaths.ClusterId, ClusterIdNode.Write(identity.ClusterId));
+    }
+
+    private async Task CreateAsync(string path, byte[] data) =>
+        Require(await tree.RequestAsync(ZNodeCaller.Service, new CreateOperation(path, data, AclEntry.ReadOnly)));
 
     private async Task<bool> ExistsAsync(string path) => (await tree.RequestAsync(ZNodeCaller.Service, new ExistsOperation(path))).IsOk;
 

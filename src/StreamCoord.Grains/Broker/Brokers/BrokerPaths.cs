@@ -8,6 +8,9 @@ internal static class BrokerPaths
     public const string ControllerEpoch = "/controller_epoch";
     public const string ClusterId = "/cluster/id";
 
+    /// <summary>Holds the id of a cluster that was created with balancing, so that all its explicit assignments are known.</summary>
+    public const string BalancedFromStart = "/streamcoord/balanced-from-start";
+
     /// <summary>The path of a running broker's ephemeral znode.</summary>
     public static string Of(NodeId node) => $"{Ids}/{node}";
 }

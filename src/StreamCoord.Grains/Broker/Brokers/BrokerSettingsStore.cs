@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using StreamCoord.Brokers;
 using StreamCoord.Events;
+using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Log;
 using StreamCoord.Topics;
@@ -34,6 +35,7 @@ internal sealed class BrokerSettingsStore : IBrokerSettings, ILifecycleParticipa
         IOptions<LogOptions> logs,
         ClusterIdentity identity,
         TreeFollowing parts,
+        CatchUpLimit catchUp,
         ILogger<BrokerSettingsStore> logger,
         IEventLog? events = null
     )
@@ -41,8 +43,10 @@ internal sealed class BrokerSettingsStore : IBrokerSettings, ILifecycleParticipa
         _events = events;
         (_inForce, _self) = (inForce, identity.NodeId.ToString());
         OfLogs = Describe(topics, new TopicOptions(), logs.Value, new LogOptions());
-        _folder = new ConfigFolder(Root, AclEntry.ReadOnly, BrokerConfigTable.Check, parts, logger);
+        _folder = new ConfigFolder(Root, AclEntry.ReadOnly, CheckStored, parts, logger);
         _folder.Changed += Adopt;
+        catchUp.KafkaRates = node =>
+            (FindRate(node, BrokerConfigTable.LeaderThrottledRate), FindRate(node, BrokerConfigTable.FollowerThrottledRate));
     }
 
     /// <inheritdoc/>
@@ -142,6 +146,22 @@ internal sealed class BrokerSettingsStore : IBrokerSettings, ILifecycleParticipa
                 documentation
             );
     }
+
+    // Older versions stored any text as a throttle, which must not disable the other configs.
+    private static string? CheckStored(IReadOnlyDictionary<string, string> configs) =>
+        BrokerConfigTable.Check(
+            configs.Where(config => config.Key is not (BrokerConfigTable.LeaderThrottledRate or BrokerConfigTable.FollowerThrottledRate))
+        );
+
+    private long? FindRate(NodeId node, string name) =>
+        long.TryParse(
+            _folder.Find($"{node}").GetValueOrDefault(name) ?? _folder.Find(All).GetValueOrDefault(name),
+            CultureInfo.InvariantCulture,
+            out long rate
+        )
+        && rate >= 0
+            ? rate
+            : null;
 
     private void Adopt(string name)
     {

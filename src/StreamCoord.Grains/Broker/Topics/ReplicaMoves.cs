@@ -26,6 +26,14 @@ internal sealed class ReplicaMoves(ILeadershipTable table, LeadershipCache rows,
         return refusal;
     }
 
+    /// <summary>Starts a reassignment if the partition's current row meets a condition. Returns whether it has started.</summary>
+    public async Task<bool> TryMoveAsync(TopicId topicId, int partition, IReadOnlyList<NodeId> target, Func<LeadershipRow, bool> condition)
+    {
+        (_, LeadershipRow? begun) = await WriteAsync(topicId, partition, target, keepsFactor: false, condition);
+        await (begun is null ? Task.CompletedTask : NotifyAsync([begun]));
+        return begun is not null;
+    }
+
     /// <summary>
     /// Starts several reassignments, skipping deleted partitions. Returns one of the errors, or null if all have started.
     /// </summary>
@@ -79,11 +87,16 @@ internal sealed class ReplicaMoves(ILeadershipTable table, LeadershipCache rows,
         TopicId topicId,
         int partition,
         IReadOnlyList<NodeId>? target,
-        bool keepsFactor
+        bool keepsFactor,
+        Func<LeadershipRow, bool>? condition = null
     )
     {
         while (await table.FindAsync(topicId, partition) is { } row)
         {
+            if (condition?.Invoke(row) == false)
+            {
+                return default;
+            }
             if (Check(row, target, keepsFactor) is { } refusal)
             {
                 return (refusal, null);

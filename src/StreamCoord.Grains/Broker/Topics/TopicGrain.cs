@@ -29,6 +29,7 @@ internal sealed partial class TopicGrain(
     TopicStore store,
     TopicPlaces places,
     ReplicaMoves moves,
+    PinnedPartitions pins,
     BrokerSettingsInForce settings,
     InternalTopicConfigs internalTopics,
     MetadataStart start,
@@ -166,6 +167,10 @@ internal sealed partial class TopicGrain(
             {
                 return TopicRules.TooLarge(Name, partitionCount);
             }
+            if (assignments is not null)
+            {
+                await pins.PinAsync(topic.TopicId, topic.Partitions.Count, assignments.Count);
+            }
             _stored = _stored! with { Assignments = all, Version = grown.Stat!.Value.Version };
             _topic = await SettleAsync();
             events?.TopicChanged("Added partitions to", topic, _topic);
@@ -174,9 +179,12 @@ internal sealed partial class TopicGrain(
     }
 
     public Task<TopicReply> MoveReplicas(int partition, IReadOnlyList<NodeId>? target, bool keepsFactor) =>
-        MoveAsync(target is null ? "Cancelled a reassignment of" : "Reassigned a partition of", partition, topic =>
-            moves.MoveAsync(topic, partition, target, keepsFactor)
-        );
+        MoveAsync(target is null ? "Cancelled a reassignment of" : "Reassigned a partition of", partition, async topic =>
+        {
+            TopicReply? refusal = await moves.MoveAsync(topic, partition, target, keepsFactor);
+            await (refusal is null && target is not null ? pins.PinAsync(topic, partition, 1) : Task.CompletedTask);
+            return refusal;
+        });
 
     public Task<TopicReply> ElectPreferredLeader(int partition) =>
         MoveAsync("Elected a preferred leader of", partition, topic => moves.ElectPreferredAsync(topic, partition));
@@ -320,6 +328,13 @@ internal sealed partial class TopicGrain(
         {
             return TopicReply.Refused(ErrorCode.KafkaStorageError, $"The leadership table could not be read or written: {failure.Message}");
         }
+        catch (Exception failure) when (failure is TreeRefusedException or CoordinationUnavailableException)
+        {
+            return TopicReply.Refused(
+                ErrorCode.KafkaStorageError,
+                $"The reassignment has started, but balancing may later change it: {failure.Message} Repeat the request."
+            );
+        }
     }
 
     private Task<TopicReply> ChangeExistingAsync(Func<TopicDescription, Task<TopicReply>> change) =>
@@ -411,6 +426,10 @@ internal sealed partial class TopicGrain(
         if (!created.IsOk)
         {
             return TopicRules.TooLarge(Name, partitionCount);
+        }
+        if (request.Assignments is not null)
+        {
+            await pins.PinAsync(topicId, 0, partitionCount);
         }
         _stored = await store.ReadAsync(Name);
         _toldConfig = created.Zxid;
@@ -602,6 +621,7 @@ internal sealed partial class TopicGrain(
             StoredTopic stored = _stored!;
             await ForEachPartitionAsync(stored.PartitionCount, partition => partition.Remove(stored.TopicId));
             await places.DeleteAsync(stored.TopicId);
+            await pins.ReleaseAsync(stored.TopicId);
             await store.DeleteAsync(Name);
             _stored = null;
         }

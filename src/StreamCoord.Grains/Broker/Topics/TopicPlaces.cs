@@ -11,7 +11,7 @@ using StreamCoord.Topics;
 
 namespace StreamCoord.Grains.Topics;
 
-/// <summary>Places partitions on nodes and manages their leadership rows. Stateless and thread-safe.</summary>
+/// <summary>Places partitions on nodes and manages their leadership rows. Thread-safe.</summary>
 internal sealed class TopicPlaces(
     ILeadershipTable table,
     LeadershipCache rows,
@@ -21,6 +21,9 @@ internal sealed class TopicPlaces(
     IClusterStore store
 )
 {
+    /// <summary>The ids of the drained nodes, which get new partitions only if there are too few others. Replaced whole.</summary>
+    public IReadOnlyList<int> Avoided { get; set; } = [];
+
     /// <summary>The live nodes.</summary>
     public IReadOnlyCollection<NodeId> LiveNodes => [.. nodes.Alive.Select(replica => replica.Node)];
 
@@ -103,7 +106,8 @@ internal sealed class TopicPlaces(
     /// <param name="factor">The replication factor, from 1 to the number of registered nodes.</param>
     public IReadOnlyList<IReadOnlyList<NodeId>> Assign(TopicId topicId, int present, int count, int factor)
     {
-        PlacedNode[] live = LivePlaces;
+        PlacedNode[] staying = [.. LivePlaces.ExceptBy(Avoided, place => place.Node.Value)];
+        PlacedNode[] live = staying.Length >= factor ? staying : LivePlaces;
         // A drained node that has not been removed yet comes last.
         NodeId[] offline =
         [

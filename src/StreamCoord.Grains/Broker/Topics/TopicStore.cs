@@ -58,10 +58,13 @@ internal sealed class TopicStore(ServiceTree tree, SchemaLedger? schemas = null)
         schemas is not null && await schemas.HoldsAsync(name, topicId, syncs: true);
 
     /// <summary>The topic that has this name or one that collides with it, or null.</summary>
-    public async Task<string?> FindNameAsync(string name)
+    public async Task<string?> FindNameAsync(string name) => (await FindRecordAsync(name))?.Topic;
+
+    /// <summary>The name and effective configuration of that topic, or null.</summary>
+    public async Task<TopicRecordNode?> FindRecordAsync(string name)
     {
         ZNodeReply reply = await tree.RequestAsync(ZNodeCaller.Service, new GetDataOperation(TopicPaths.Record(name)));
-        return reply.Error == ZNodeError.NoNode ? null : TopicRecordNode.Read(TopicPaths.Record(name), DataOf(Require(reply)).Span).Topic;
+        return reply.Error == ZNodeError.NoNode ? null : TopicRecordNode.Read(TopicPaths.Record(name), DataOf(Require(reply)).Span);
     }
 
     /// <summary>

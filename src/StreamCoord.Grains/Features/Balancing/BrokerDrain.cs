@@ -20,6 +20,7 @@ internal sealed class BrokerDrain(
     ICoordination tree,
     InternalTopics internalTopics,
     IClusterManifestProvider manifests,
+    BalancePolicyStore? policies = null,
     IEventLog? events = null
 ) : IBrokerDrain
 {
@@ -30,13 +31,11 @@ internal sealed class BrokerDrain(
         NodeId[] withJournals = [.. nodes.WithGrain(manifests, NodeFiguresGrain.TypeName)];
         try
         {
+            IReadOnlyList<LeadershipRow> rows = await table.ReadAllAsync();
+            // Other drained brokers are the last resort. Otherwise two that leave together would pass replicas back and forth.
+            IReadOnlyList<int> drained = policies is not null && alive.Contains(broker) ? (await policies.ReadAsync()).Drained : [];
             if (
-                DrainPlan.Make(
-                    await table.ReadAllAsync(),
-                    broker,
-                    [.. alive.Select(node => new PlacedNode(node, brokers.Find(node)?.Rack))],
-                    (node, topic) => withJournals.Contains(node) || !internalTopics.IsJournal(topic)
-                )
+                (PlanFor(rows, alive.Where(node => node == broker || !drained.Contains(node.Value))) ?? PlanFor(rows, alive))
                 is not { } plan
             )
             {
@@ -46,6 +45,10 @@ internal sealed class BrokerDrain(
                         + $"Start another broker, or lower their replication factor first.",
                     0
                 );
+            }
+            if (alive.Contains(broker))
+            {
+                await MarkAsync(broker, isDrained: true);
             }
             if (await moves.MoveAllAsync(plan) is { } refusal)
             {
@@ -59,12 +62,44 @@ internal sealed class BrokerDrain(
             if (left == 0 && !alive.Contains(broker))
             {
                 await UnlistAsync(broker);
+                await MarkAsync(broker, isDrained: false);
             }
             return new DrainReply(ErrorCode.None, null, left);
         }
         catch (DbException failure)
         {
             return new DrainReply(ErrorCode.KafkaStorageError, $"The leadership table could not be read or written: {failure.Message}", 0);
+        }
+        catch (Exception failure) when (failure is TreeRefusedException or CoordinationUnavailableException)
+        {
+            return new DrainReply(
+                ErrorCode.KafkaStorageError,
+                $"The drain of broker {broker} could not be recorded: {failure.Message} Retry.",
+                0
+            );
+        }
+
+        IReadOnlyList<(LeadershipRow Row, IReadOnlyList<NodeId> Target)>? PlanFor(
+            IReadOnlyList<LeadershipRow> rows,
+            IEnumerable<NodeId> hosts
+        ) =>
+            DrainPlan.Make(rows, broker, [.. hosts.Select(node => new PlacedNode(node, brokers.Find(node)?.Rack))], (node, topic) =>
+                withJournals.Contains(node) || !internalTopics.IsJournal(topic)
+            );
+    }
+
+    // The mark keeps the balancer from filling the broker again. It goes with the broker, so that a later silo can reuse the id.
+    private async Task MarkAsync(NodeId broker, bool isDrained)
+    {
+        if (
+            policies is not null
+            && await policies.ReadAsync() is var now
+            && (now.Drained.Contains(broker.Value) != isDrained || now.Maintenance.Contains(broker.Value))
+        )
+        {
+            await policies.ChangeAsync(policy =>
+                isDrained ? policy.Without(broker) with { Drained = [.. policy.Drained.Union([broker.Value])] } : policy.Without(broker)
+            );
         }
     }
 

@@ -17,6 +17,9 @@ internal sealed class LeaderPushes(PartitionReplica replica, ReplicaContext cont
     // Guarded by the replica's lock.
     private CommitTimer _commitTimer;
 
+    // Where the log ended when the first replica began to catch up under an assignment. Guarded by the replica's lock.
+    private (Assignment? Of, Offset End) _backlog;
+
     // 1 while OnPositionsMoved is queued. Interlocked.
     private int _moves;
 
@@ -106,9 +109,26 @@ internal sealed class LeaderPushes(PartitionReplica replica, ReplicaContext cont
             {
                 return;
             }
-            int sentBytes = await MakeAsync(term, plan);
-            await context.CatchUp.PayAsync(sentBytes, () => IsCatchingUp(node));
+            if (await MakeAsync(term, plan) is > 0 and var owedBytes)
+            {
+                await PayAsync(plan, owedBytes);
+            }
         }
+    }
+
+    private Task PayAsync(PushPlan plan, int sizeBytes)
+    {
+        Assignment assignment = replica.Row.Assignment;
+        bool isBacklog = false;
+        replica.UnderGate(_ =>
+        {
+            _backlog = _backlog.Of?.IsSameAs(assignment) == true ? _backlog : (assignment, replica.Log.EndOffset);
+            // Newer records are exempt. Otherwise a partition that is written faster than the limit could never move.
+            isBacklog = assignment.Adding.Contains(plan.Node) && plan.From < _backlog.End;
+        });
+        return context.CatchUp.PayAsync(replica, plan.Node, sizeBytes, isBacklog, () =>
+            IsCatchingUp(plan.Node) && replica.Row.Replicas.Contains(plan.Node)
+        );
     }
 
     private bool IsCatchingUp(NodeId node)

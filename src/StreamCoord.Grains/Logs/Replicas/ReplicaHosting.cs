@@ -31,6 +31,8 @@ internal static class ReplicaHosting
         services.AddSingleton<MonotonicClock>();
         services.AddSingleton(provider => new CatchUpLimit(
             provider.GetRequiredService<TimeProvider>(),
+            provider.GetRequiredService<ClusterIdentity>().NodeId,
+            provider.GetRequiredService<LeadershipCache>(),
             provider.GetRequiredService<TopicOptions>().CatchUpBytesPerSecond
         ));
         services.AddSingleton<ReplicaMetrics>();

@@ -41,6 +41,9 @@ public sealed record LeadershipRow(
     public bool HasOneCopy =>
         Replicas.Count == 1 && InSync is { Members.Count: 1, Eligible.Count: 0 } && InSync.Members[0].Node == Replicas[0];
 
+    /// <summary>True if every replica that is not a learner is in sync.</summary>
+    internal bool IsFullyInSync => Replicas.Take(InSyncMax).All(node => InSync.Members.Any(member => member.Node == node));
+
     /// <summary>True if the replica is still needed: it is assigned, in sync or eligible.</summary>
     public bool Keeps(ReplicaId replica) => Replicas.Contains(replica.Node) || InSync.MayLead(replica);
 }

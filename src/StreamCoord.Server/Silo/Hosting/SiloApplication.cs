@@ -8,6 +8,7 @@ using StreamCoord.Gateway.Http.Schemas;
 using StreamCoord.Gateway.Kafka;
 using StreamCoord.Gateway.Kafka.Clients;
 using StreamCoord.Gateway.ZooKeeper;
+using StreamCoord.Grains.Balancing;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Clocks;
 using StreamCoord.Grains.Cluster;
@@ -119,6 +120,7 @@ internal static class SiloApplication
             .AddSchemas(options.Schemas)
             .AddGroups(options.Groups)
             .AddFigures(new FigureOptions(options.KeepsFigures))
+            .AddBalancing(options.Balance)
             .AddTransactions(options.Transactions);
         if (resources.Store.IsShared)
         {

@@ -30,6 +30,7 @@ internal static class HttpSettings
         return new HttpGatewayOptions
         {
             AllowedHosts = hosts ?? (IPAddress.IsLoopback(address) ? $"localhost;127.0.0.1;[::1];{address}" : null),
+            RequiresLogin = settings.Flag("Http:RequiresLogin", defaults.RequiresLogin),
             ReadOnly = settings.Flag("Console:ReadOnly", defaults.ReadOnly),
             RequestBodyBytesMax = settings.Number("Http:RequestBodyBytesMax", defaults.RequestBodyBytesMax, long.MinValue, long.MaxValue),
             StreamHeartbeatMs = settings.Number("Http:StreamHeartbeatMs", defaults.StreamHeartbeatMs, int.MinValue, int.MaxValue),

@@ -3,6 +3,7 @@ using StreamCoord.Brokers;
 using StreamCoord.Gateway.Http;
 using StreamCoord.Gateway.Kafka;
 using StreamCoord.Gateway.ZooKeeper;
+using StreamCoord.Grains.Balancing;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Groups;
 using StreamCoord.Log;
@@ -26,6 +27,8 @@ internal sealed class SiloOptionsSet
     public required ClusterSettings Cluster { get; init; }
 
     public required TopicOptions Topics { get; init; }
+
+    public required BalanceOptions Balance { get; init; }
 
     public required LogOptions Log { get; init; }
 
@@ -91,6 +94,7 @@ internal sealed class SiloOptionsSet
             Cluster = cluster,
             Orleans = OrleansSettings.Read(settings, tls, cluster),
             Topics = ReadTopics(settings, cluster),
+            Balance = BalanceSettings.Read(settings),
             Log = ReadLog(settings),
             ZNodes = ZNodeSettings.Read(settings),
             KeepsFigures = settings.Flag("Figures:History", true),
@@ -115,7 +119,9 @@ internal sealed class SiloOptionsSet
         options.Misplaced = settings.FindMisplaced();
         settings.CheckLogLevels();
         options.Orleans.RequireSafe(listeners, cluster, options.Authorization);
-        return options;
+        return options.HttpGateway.RequiresLogin && !options.Authorization.Enabled
+            ? throw SettingsReader.Refuse("Http:RequiresLogin", "true", "it needs StreamCoord:Authorization:Enabled=true")
+            : options;
     }
 
     private static TopicOptions ReadTopics(SettingsReader settings, ClusterSettings cluster)

@@ -1,0 +1,102 @@
+using System.CommandLine;
+using System.Globalization;
+using StreamCoord.Api;
+using StreamCoord.Api.Models;
+using StreamCoord.Cli.Output;
+
+namespace StreamCoord.Cli.Commands;
+
+/// <summary>Commands that show and control healing and balancing.</summary>
+internal static class BalanceCommands
+{
+    private static readonly Argument<string> Mode = new Argument<string>("mode").AcceptOnlyFromAmong("off", "on-join", "continuous");
+    private static readonly Argument<long> Rate = new("bytes") { Description = "Bytes per second and silo; 0 for no limit." };
+    private static readonly Argument<int> Broker = new("broker") { Description = "The broker id." };
+    private static readonly Argument<string> Switch = new Argument<string>("state").AcceptOnlyFromAmong("on", "off");
+    private static readonly Argument<string> Topic = new("topic") { Description = "The topic." };
+
+    public static CommandGroup All() =>
+        new(
+            "balance",
+            "Healing and balancing.",
+            [
+                (new Command("status", "Show the settings, the running moves and the goals that cannot be met."), call =>
+                    SendAsync(call, HttpMethod.Get, "/v1/balance")
+                ),
+                (new Command("plan", "Show what continuous balancing would move now, without moving it."), PlanAsync),
+                (new Command("pause", "Let the running moves finish, and start no others."), call => PostAsync(call, "pause")),
+                (new Command("resume", "End a pause."), call => PostAsync(call, "resume")),
+                (new Command("cancel", "Undo the running moves, and pause."), call => PostAsync(call, "cancel")),
+                (new Command("mode", "Choose when replicas move.") { Mode }, call => PostAsync(call, $"configure?mode={call.Value(Mode)}")),
+                (new Command("throttle", "Limit the rate of moves.") { Rate }, call =>
+                    PostAsync(call, $"configure?bytes_per_second={call.Value(Rate)}")
+                ),
+                (
+                    new Command("maintenance", "Keep a broker's replicas where they are. 'off' also ends a drain.") { Broker, Switch },
+                    SetMaintenanceAsync
+                ),
+                (new Command("release", "Let the balancer move a topic's explicitly assigned partitions.") { Topic }, call =>
+                    SendAsync(call, HttpMethod.Delete, $"/v1/balance/pins/{ApiClient.Escape(call.Value(Topic))}")
+                ),
+            ]
+        );
+
+    private static Task<int> PostAsync(Invocation call, string action) => SendAsync(call, HttpMethod.Post, $"/v1/balance:{action}");
+
+    private static Task<int> SetMaintenanceAsync(Invocation call) =>
+        SendAsync(call, call.Value(Switch) == "on" ? HttpMethod.Put : HttpMethod.Delete, $"/v1/brokers/{call.Value(Broker)}/maintenance");
+
+    private static async Task<int> SendAsync(Invocation call, HttpMethod method, string path)
+    {
+        BalanceSummary status = await call.Gateway.SendAsync<BalanceSummary>(method, path, null, call.Stop);
+        call.Print(status, () => Print(call.Out, status));
+        return ExitCodes.Done;
+    }
+
+    private static async Task<int> PlanAsync(Invocation call)
+    {
+        BalanceWork plan = await call.Gateway.GetAsync<BalanceWork>("/v1/balance/plan", call.Stop);
+        call.Print(plan, () => Print(call.Out, plan, secondsLeft: null));
+        return ExitCodes.Done;
+    }
+
+    private static void Print(TextWriter writer, BalanceSummary status)
+    {
+        string throttle = status.BytesPerSecond == 0 ? "none" : $"{Size(status.BytesPerSecond)}/s per silo";
+        writer.WriteLine($"Mode: {status.Mode}{(status.IsPaused ? ", paused" : "")}. Throttle: {throttle}.");
+        writer.Write(status.Maintenance.Count == 0 ? "" : $"In maintenance: {string.Join(", ", status.Maintenance)}.{writer.NewLine}");
+        writer.Write(status.Drained.Count == 0 ? "" : $"Drained: {string.Join(", ", status.Drained)}.{writer.NewLine}");
+        Print(writer, status.Work, status.SecondsLeft);
+    }
+
+    private static void Print(TextWriter writer, BalanceWork work, long? secondsLeft)
+    {
+        string time = secondsLeft is { } seconds ? $", about {(seconds < 120 ? $"{seconds} s" : $"{seconds / 60} min")} left" : "";
+        writer.WriteLine(
+            work.MovesLeft == 0 ? "No moves." : $"{Counted.Of(work.MovesLeft, "move")}, {Size(work.BytesLeft)} to copy{time}."
+        );
+        if (work.Moves.Count > 0)
+        {
+            var columns = new Columns("TOPIC", "PARTITION", "FROM", "TO", "TO COPY", "REASON");
+            foreach (PartitionMove move in work.Moves)
+            {
+                columns.Add(
+                    move.Topic,
+                    move.Partition,
+                    string.Join(',', move.From),
+                    string.Join(',', move.To),
+                    Size(move.BytesLeft),
+                    move.Reason
+                );
+            }
+            columns.WriteTo(writer);
+        }
+        foreach (string note in work.UnmetGoals.Prepend(work.Waiting).OfType<string>())
+        {
+            writer.WriteLine(note);
+        }
+    }
+
+    private static string Size(long bytes) =>
+        bytes < 100_000 ? $"{bytes} B" : string.Create(CultureInfo.InvariantCulture, $"{bytes / 1e6:#,0.#} MB");
+}

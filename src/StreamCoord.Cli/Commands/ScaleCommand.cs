@@ -1,0 +1,99 @@
+using System.CommandLine;
+using StreamCoord.Api.Models;
+using StreamCoord.Cli.Output;
+using StreamCoord.ZNodes;
+
+namespace StreamCoord.Cli.Commands;
+
+/// <summary>Prepares a cluster whose node ids start at 0, as in a StatefulSet, for a new number of silos. It can be repeated.</summary>
+internal static class ScaleCommand
+{
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
+    private static readonly Argument<int> Count = new("count") { Description = "The lowest node id that leaves." };
+
+    public static Command Create() => new("scale", "Move all replicas and votes to the silos with ids below a number, and wait.") { Count };
+
+    public static async Task<int> RunAsync(Invocation call)
+    {
+        int count = call.Value(Count);
+        BalanceSummary status = await call.Gateway.GetAsync<BalanceSummary>("/v1/balance", call.Stop);
+        IReadOnlyList<BrokerSummary> brokers = (await call.Gateway.GetAsync<Page<BrokerSummary>>("/v1/brokers", call.Stop)).Items;
+        int[] leaving = [.. brokers.Where(broker => broker.Id >= count).Select(broker => broker.Id)];
+        int[] staying = [.. brokers.Where(broker => broker.Id < count && broker.IsAlive).Select(broker => broker.Id)];
+        if (leaving.Length > 0)
+        {
+            Require(status is { Mode: not "off", IsPaused: false }, "The balancer is off or paused, so silos cannot leave. Turn it on.");
+            int hosts = staying.Except(status.Drained).Except(status.Maintenance).Count();
+            Require(hosts >= 3, $"Fewer than three silos with ids below {count} are in service. Start them, or keep more silos.");
+            KafkaTopic? wide = Array.Find(await call.ListClusterAsync<KafkaTopic>("/topics"), topic =>
+                !topic.IsInternal && topic.ReplicationFactor > hosts
+            );
+            Require(wide is null, $"Topic '{wide?.TopicName}' has more replicas than there would be silos. Reassign it first.");
+            await EmptyAsync(call, leaving);
+            await MoveVotesAsync(call, count);
+        }
+        // These have left recently, and are about to return.
+        foreach (int broker in status.Drained.Where(broker => broker < count).Except(staying))
+        {
+            await call.Gateway.SendAsync(HttpMethod.Delete, $"/v1/brokers/{broker}/maintenance", null, call.Stop);
+        }
+        call.Print(new { leaving }, leaving is [] ? "No silo has to leave." : $"These silos can be stopped: {string.Join(", ", leaving)}.");
+        return ExitCodes.Done;
+    }
+
+    private static async Task EmptyAsync(Invocation call, int[] leaving)
+    {
+        for (string? printed = null; ; await Task.Delay(PollInterval, TimeProvider.System, call.Stop))
+        {
+            int left = 0;
+            foreach (int broker in leaving)
+            {
+                left += (
+                    await call.Gateway.SendAsync<DrainProgress>(HttpMethod.Post, $"/v1/brokers/{broker}/drain", null, call.Stop)
+                ).PartitionsLeft;
+            }
+            if ((left > 0 ? $"Waiting for {Counted.Of(left, "replica")}." : await FindTreeWaitAsync(call)) is not { } wait)
+            {
+                return;
+            }
+            if (wait != printed)
+            {
+                await call.Terminal.Error.WriteLineAsync(printed = wait);
+            }
+        }
+    }
+
+    // A drain leaves the tree to the balancer. If two of its replicas stopped together, it would take no writes.
+    private static async Task<string?> FindTreeWaitAsync(Invocation call)
+    {
+        BalanceWork plan = await call.Gateway.GetAsync<BalanceWork>("/v1/balance/plan", call.Stop);
+        return plan.Moves.Any(move => move.Topic == IZNodeTreeGrain.TreeName) ? "Waiting for the znode tree to move." : plan.Waiting;
+    }
+
+    private static async Task MoveVotesAsync(Invocation call, int count)
+    {
+        while (
+            await QuorumView.FindAsync(call) is { Summary.Members: var members }
+            && members.FirstOrDefault(member => member.IsVoter && member.BrokerId >= count) is { } leaving
+        )
+        {
+            QuorumMemberSummary? successor = members.FirstOrDefault(member =>
+                member is { IsVoter: false, IsAlive: true } && member.BrokerId < count
+            );
+            // With an even number, the successor has already been added.
+            (HttpMethod method, int node) =
+                successor is not null && members.Count(member => member.IsVoter) % 2 == 1
+                    ? (HttpMethod.Put, successor.BrokerId)
+                    : (HttpMethod.Delete, leaving.BrokerId);
+            await call.Gateway.SendAsync(method, $"/v1/quorum/voters/{node}", null, call.Stop);
+        }
+    }
+
+    private static void Require(bool condition, string message)
+    {
+        if (!condition)
+        {
+            throw new CliException(ExitCodes.Refused, message);
+        }
+    }
+}

@@ -1,0 +1,83 @@
+using System.Text;
+using System.Text.Json.Serialization;
+using StreamCoord.Brokers;
+using StreamCoord.Grains.Brokers;
+using StreamCoord.Grains.Topics;
+using StreamCoord.ZNodes;
+
+namespace StreamCoord.Grains.Balancing;
+
+/// <summary>What operators have told the balancer. Stored as JSON. Immutable.</summary>
+internal sealed record BalancePolicy
+{
+    [JsonConverter(typeof(JsonStringEnumConverter<BalanceMode>))]
+    public BalanceMode? Mode { get; init; }
+
+    public long? BytesPerSecond { get; init; }
+
+    public bool IsPaused { get; init; }
+
+    /// <summary>True if the pause also undoes the running moves.</summary>
+    public bool CancelsMoves { get; init; }
+
+    public IReadOnlyList<int> Maintenance { get; init; } = [];
+
+    public IReadOnlyList<int> Drained { get; init; } = [];
+
+    /// <summary>Increases with every change, so that the controller knows when to plan again.</summary>
+    public int Revision { get; init; }
+
+    internal bool IsWorking => Mode != BalanceMode.Off && !IsPaused;
+
+    /// <summary>Removes a broker's marks.</summary>
+    public BalancePolicy Without(NodeId broker) =>
+        this with
+        {
+            Maintenance = [.. Maintenance.Except([broker.Value])],
+            Drained = [.. Drained.Except([broker.Value])],
+        };
+}
+
+/// <summary>Keeps the <see cref="BalancePolicy"/> in a znode, which any silo may change. Stateless and thread-safe.</summary>
+internal sealed class BalancePolicyStore(ServiceTree tree, ClusterIdentity identity, BalanceOptions options)
+{
+    private const int AttemptsMax = 5;
+
+    private ProgressNode<BalancePolicy> Open() => new(tree, "/streamcoord/balance-policy", identity.ClusterId);
+
+    /// <summary>Reads this silo's copy. The mode and the throttle are never null in it.</summary>
+    public async Task<BalancePolicy> ReadAsync()
+    {
+        BalancePolicy stored = await Open().ReadAsync() ?? new BalancePolicy();
+        return stored with
+        {
+            Mode = stored.Mode ?? options.Mode ?? (await IsNewClusterAsync() ? BalanceMode.Continuous : BalanceMode.Off),
+            BytesPerSecond = stored.BytesPerSecond ?? options.BytesPerSecond,
+        };
+    }
+
+    /// <summary>Applies an idempotent change. Durable on completion.</summary>
+    /// <exception cref="TreeRefusedException">The znode could not be written.</exception>
+    public async Task ChangeAsync(Func<BalancePolicy, BalancePolicy> change)
+    {
+        for (int attempt = 1; ; attempt++)
+        {
+            await tree.SyncAsync();
+            ProgressNode<BalancePolicy> node = Open();
+            BalancePolicy stored = await node.ReadAsync() ?? new BalancePolicy();
+            try
+            {
+                await node.WriteAsync(change(stored) with { Revision = stored.Revision + 1 });
+                return;
+            }
+            catch (TreeRefusedException) when (attempt < AttemptsMax)
+            {
+                // Another silo has changed it meanwhile.
+            }
+        }
+    }
+
+    private async Task<bool> IsNewClusterAsync() =>
+        await tree.RequestAsync(ZNodeCaller.Service, new GetDataOperation(BrokerPaths.BalancedFromStart)) is { Data: { } data }
+        && Encoding.UTF8.GetString(data.Span) == identity.ClusterId;
+}

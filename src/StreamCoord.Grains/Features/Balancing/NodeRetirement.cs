@@ -1,0 +1,63 @@
+using StreamCoord.Brokers;
+using StreamCoord.Grains.Leadership;
+using StreamCoord.Grains.Placement;
+
+namespace StreamCoord.Grains.Balancing;
+
+/// <summary>
+/// Takes a lost node out of the cluster: an observer gets its vote, and it is removed once it has no replicas. Each step
+/// can be repeated, also by another controller. Stateless and thread-safe.
+/// </summary>
+internal sealed class NodeRetirement(
+    LeadershipCache rows,
+    IBrokerDrain drain,
+    BalancePolicyStore policies,
+    IBrokers brokers,
+    IQuorum? quorum = null
+)
+{
+    public async Task RetireAsync(Roster roster)
+    {
+        foreach (NodeId node in roster.In(NodeState.Lost))
+        {
+            bool isEmpty = !rows.All.Any(row => row.IsToLead(node));
+            if (await TryLeaveQuorumAsync(node, isEmpty, roster) && isEmpty)
+            {
+                // The mark keeps the node in the roster until a later drain finds that the tree has dropped it too.
+                if (!(await policies.ReadAsync()).Drained.Contains(node.Value))
+                {
+                    await policies.ChangeAsync(policy => policy with { Drained = [.. policy.Drained.Union([node.Value])] });
+                }
+                await drain.DrainAsync(node);
+            }
+        }
+    }
+
+    // Returns false if the node is still a member.
+    private async Task<bool> TryLeaveQuorumAsync(NodeId node, bool isEmpty, Roster roster)
+    {
+        IReadOnlyList<QuorumNode> members = quorum is null ? [] : (await quorum.DescribeAsync()).Members;
+        if (members.FirstOrDefault(member => member.Node == node) is not { } leaving)
+        {
+            return true;
+        }
+        int voters = members.Count(member => member.IsVoter);
+        // With an even number, the successor has already been added.
+        bool mayLeave = leaving.IsVoter ? (voters > 2 && voters % 2 == 0) || await TryAddVoterAsync(members, roster) : isEmpty;
+        return mayLeave && await quorum!.RemoveVoterAsync(node) is null;
+    }
+
+    private async Task<bool> TryAddVoterAsync(IReadOnlyList<QuorumNode> members, Roster roster)
+    {
+        PlacedNode[] fit =
+        [
+            .. members
+                .Where(member => member.IsLive)
+                .Select(member => member.Node)
+                .Intersect(roster.In(NodeState.Active))
+                .Select(node => new PlacedNode(node, brokers.Find(node)?.Rack)),
+        ];
+        NodeId? successor = new PlacementPlanner(fit, []).Choose(members.Where(member => member.IsVoter).Select(member => member.Node));
+        return successor is not null && await quorum!.AddVoterAsync(successor.Value) is null;
+    }
+}
