@@ -58,6 +58,11 @@ if [[ ! -x $python/bin/python ]] && command -v micromamba >/dev/null; then
     micromamba create -q -y -p "$python" -c conda-forge python=3.12 python-confluent-kafka=2.14 fastavro jsonschema protobuf \
         googleapis-common-protos httpx authlib cachetools attrs orjson requests >/dev/null || exit 1
 fi
+# Debian has no Helm. Without it, the tests of the chart are skipped.
+readonly helm=~/.cache/streamcoord/helm
+if [[ ! -x $helm/bin/helm ]] && ! command -v helm >/dev/null && command -v micromamba >/dev/null; then
+    micromamba create -q -y -p "$helm" -c conda-forge kubernetes-helm >/dev/null || exit 1
+fi
 readonly serializers=tests/StreamCoord.Schemas.Tests/Clients
 [[ -e $serializers/node_modules/kafkajs ]] || npm ci --silent --ignore-scripts --prefix "$serializers" || exit 1
 [[ -e $kafkajs/node_modules/kafkajs ]] || npm ci --silent --prefix "$kafkajs"

@@ -1,0 +1,61 @@
+# See docs/operating/kubernetes.md.
+
+# The number of silos. Change it only through Helm, which first moves the replicas off the silos that leave.
+replicas: 3
+
+image:
+  repository: streamcoord
+  tag: latest
+  pullSecrets: []
+
+storage:
+  size: 100Gi
+  # Empty for the default class.
+  className: ""
+
+resources:
+  requests:
+    cpu: "1"
+    memory: 4Gi
+  limits:
+    memory: 4Gi
+
+# Two silos on one machine would fail together. Turn this off only for a trial.
+oneSiloPerNode: true
+nodeSelector: {}
+tolerations: []
+
+tls:
+  # A secret with tls.crt, tls.key and ca.crt, as cert-manager writes it. If empty, the chart creates an authority and a certificate.
+  existingSecret: ""
+
+auth:
+  # A secret with admin-password, cluster-secret (32 characters or more), and users (user:password, separated by commas, with admin).
+  # If empty, the chart creates one.
+  existingSecret: ""
+
+external:
+  # If set, each pod gets a load balancer for Kafka clients outside Kubernetes, and advertises <pod>.<domain>:9094.
+  domain: ""
+  annotations: {}
+
+backup:
+  # A cron expression, in UTC. Empty for no backups.
+  schedule: ""
+  keep: 7
+  # Either s3://bucket/prefix, and a secret whose keys are AWS_ACCESS_KEY_ID and other AWS variables,
+  bucket: ""
+  existingSecret: ""
+  # or a volume claim that all pods can write.
+  existingClaim: ""
+
+postgresql:
+  # A secret with connection-string, for a database that has the scripts in db/postgresql. If empty, the silos use their own quorum.
+  existingSecret: ""
+
+serviceMonitor:
+  enabled: false
+  labels: {}
+
+# Further silo options, such as "Balance:HealAfterMs": 600000. See docs/operating/configuration.md.
+options: {}

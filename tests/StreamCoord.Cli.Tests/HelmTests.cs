@@ -1,0 +1,136 @@
+using System.Text;
+using System.Text.RegularExpressions;
+using k8s.Models;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Databases;
+
+namespace StreamCoord.Cli.Tests;
+
+/// <summary>Renders deploy/helm, and runs silos and the scaling job with the rendered settings.</summary>
+[Trait("Category", "Long")]
+public sealed partial class HelmTests : IAsyncDisposable
+{
+    private const string Prefix = "StreamCoord__";
+
+    private readonly LocalCluster _cluster = new();
+    private readonly PostgreSqlServer _database = new();
+
+    public async ValueTask DisposeAsync()
+    {
+        await _cluster.DisposeAsync();
+        await _database.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task TheDefaults_GiveASecuredCluster_ThatShrinksSafely()
+    {
+        HelmRelease release = await HelmRelease.RenderAsync(
+            _cluster.PathOf("chart"),
+            "options.Balance:IntervalMs=500",
+            "options.Balance:DiskPercentMax=100",
+            "options.Balance:BytesPerSecond=50000000"
+        );
+        V1PodSpec job = release.One<V1Job>().Spec.Template.Spec;
+        Dictionary<string, string> tool = release.EnvironmentOf(job, 0);
+        string trust = $"--cacert {tool["STREAMCOORD_CACERT"]}";
+        string login = $"{trust} --user {tool["STREAMCOORD_USER"]}";
+        // Pods start in any order. Here the one that will leave is among the first, so it has a vote and a replica of the tree.
+        await Task.WhenAll(StartAsync(release, 1, ordinal: 0), StartAsync(release, 2, ordinal: 1), StartAsync(release, 3, ordinal: 3));
+        await StartAsync(release, 4, ordinal: 2);
+        await Poll.ForAsync(
+            () => _cluster.RunAsync(1, $"cluster status {login}"),
+            status => status.Out.Contains("zone-2", StringComparison.Ordinal)
+        );
+        Assert.NotEqual(ExitCodes.Done, (await _cluster.RunAsync(1, $"topics create orders {trust}")).Code);
+        Assert.NotEqual(ExitCodes.Done, (await _cluster.RunAsync(1, $"znodes create /app {trust}")).Code);
+        (await _cluster.RunAsync(1, $"znodes create /app {login}")).Done();
+        (await _cluster.RunAsync(1, $"topics create orders --partitions 4 {login}")).Done();
+        (await _cluster.RunAsync(1, $"produce orders {login}", "kept\n")).Done();
+        Assert.Contains("Fewer than three", (await _cluster.RunAsync(1, $"cluster scale 2 {login}")).Error, StringComparison.Ordinal);
+
+        ToolResult scaled = await _cluster.RunAsync(1, $"{string.Join(' ', job.Containers[0].Args)} {login}");
+
+        Assert.Equal(["These silos can be stopped: 3."], scaled.Done().Lines);
+        // The three that stay must again survive the loss of one.
+        await _cluster.StopAsync(3);
+        await _cluster.StopAsync(2);
+        await Poll.ForAsync(
+            () => _cluster.RunAsync(1, $"topics create after --if-not-exists {login}"),
+            result => result.Code == ExitCodes.Done
+        );
+        await Poll.ForAsync(
+            () => _cluster.RunAsync(1, $"consume orders --from-beginning --exit {login}"),
+            result => result.Lines is ["kept"]
+        );
+    }
+
+    [Fact]
+    public async Task EveryOption_Renders_AndASiloAcceptsIt()
+    {
+        HelmRelease release = await HelmRelease.RenderAsync(
+            _cluster.PathOf("chart"),
+            "replicas=5",
+            "external.domain=kafka.example",
+            "serviceMonitor.enabled=true",
+            "postgresql.existingSecret=database",
+            "backup.schedule=0 3 1 1 *",
+            "backup.existingClaim=backups"
+        );
+        await _cluster.UseDatabaseAsync(_database);
+        _cluster.Settings.Remove("Cluster:ConnectionString", out string? database);
+        release.Objects.Add(
+            new V1Secret
+            {
+                Metadata = new() { Name = "database" },
+                Data = new Dictionary<string, byte[]> { ["connection-string"] = Encoding.UTF8.GetBytes(database!) },
+            }
+        );
+
+        await StartAsync(release, 1, ordinal: 4);
+
+        Assert.EndsWith(
+            "EXTERNAL://demo-4.kafka.example:9094",
+            release.EnvironmentOf(release.Silo, 4)[$"{Prefix}Kafka__AdvertisedListeners"],
+            StringComparison.Ordinal
+        );
+        V1Service[] services = [.. release.Objects.OfType<V1Service>()];
+        Assert.Equal(
+            Enumerable.Range(0, 5).Select(i => $"demo-{i}"),
+            services.Where(each => each.Spec.Type == "LoadBalancer").Select(each => each.Spec.Selector.Single().Value)
+        );
+        IEnumerable<string> ports = release.Silo.Containers[0].Ports.Select(port => port.Name);
+        Assert.Empty(services.SelectMany(each => each.Spec.Ports).Select(port => port.Name).Except(ports));
+        Assert.Equal(
+            ports.Order(),
+            release.One<V1NetworkPolicy>().Spec.Ingress.SelectMany(rule => rule.Ports).Select(port => port.Port.Value).Order()
+        );
+        Assert.Equal(
+            release.One<V1StatefulSet>().Spec.Selector.MatchLabels,
+            release.One<V1PodDisruptionBudget>().Spec.Selector.MatchLabels
+        );
+    }
+
+    [Theory]
+    [InlineData("replicas=2", "replicas")]
+    [InlineData("replica=5", "replica")]
+    [InlineData("backup.schedule=0 3 * * *", "backup.bucket")]
+    public async Task WrongValues_AreRefused(string value, string named) =>
+        Assert.Contains(named, await HelmRelease.TryRenderAsync(_cluster.PathOf("chart"), value), StringComparison.Ordinal);
+
+    [GeneratedRegex(@"(0\.0\.0\.0|127\.0\.0\.1):\d+")]
+    private static partial Regex Listener();
+
+    // Only the addresses differ from a pod's: free ports on loopback, and a list of the first three silos instead of their DNS name.
+    private Task StartAsync(HelmRelease release, int place, int ordinal) =>
+        _cluster.StartAsync(
+            place,
+            TestContext.Current.CancellationToken,
+            [
+                .. from variable in release.EnvironmentOf(release.Silo, ordinal)
+                where variable.Key.StartsWith(Prefix, StringComparison.Ordinal)
+                let key = variable.Key[Prefix.Length..].Replace("__", ":", StringComparison.Ordinal)
+                where key is not ("Cluster:Nodes" or "Cluster:Endpoint" or "Http:AdvertisedEndpoint")
+                select (key, Listener().Replace(variable.Value, "127.0.0.1:0")),
+            ]
+        );
+}
