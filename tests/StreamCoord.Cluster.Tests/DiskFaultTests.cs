@@ -126,11 +126,11 @@ public sealed class DiskFaultTests(SharedCluster shared, ITestOutputHelper outpu
     // Takes whatever the node releases. Its writes then succeed until the last pages of its files are full.
     private static async Task UseUpReserveAsync(ClusterNode node, LimitedDisk disk)
     {
-        int before = node.Log.Length;
+        int before = node.Output.Length;
         await Poll.UntilAsync(
             () =>
             {
-                string log = node.Log[before..];
+                string log = node.Output[before..];
                 if (
                     log.Contains("the disk failed", StringComparison.Ordinal)
                     && log.Contains("the reserve is used up", StringComparison.Ordinal)

@@ -48,7 +48,7 @@ public sealed class RollBackTests(SharedCluster shared)
             await cluster.CreateTopicAsync("created-after-the-snapshot", 1);
             await traffic.AwaitProgressAsync();
             await cluster.KillAllAsync();
-            int loggedBefore = restored.Log.Length;
+            int loggedBefore = restored.Output.Length;
 
             snapshot.Restore();
             restored.Start();
@@ -67,7 +67,7 @@ public sealed class RollBackTests(SharedCluster shared)
             await traffic.AwaitProgressAsync();
             await traffic.CheckAsync();
             await traffic.CheckDisksAsync();
-            Assert.Matches("of topic __znodes .* restored from an older copy", restored.Log[loggedBefore..]);
+            Assert.Matches("of topic __znodes .* restored from an older copy", restored.Output[loggedBefore..]);
             await cluster.SendUntilAsync(HttpMethod.Delete, pair, null, HttpStatusCode.NoContent, HttpStatusCode.NotFound);
         });
 
