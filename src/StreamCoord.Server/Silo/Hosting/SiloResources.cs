@@ -95,6 +95,8 @@ internal sealed class SiloResources : IAsyncDisposable
         await using (_node)
         await using (_quorum)
         {
+            // After a refused start, the read may still be using the directory, which the caller may delete next.
+            await (Tree?.TakeAsync() ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await (Known?.DisposeAsync() ?? default);
         }
     }
