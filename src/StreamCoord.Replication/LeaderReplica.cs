@@ -495,15 +495,19 @@ public sealed class LeaderReplica
 
     private bool IsLearner(NodeId node) => Array.IndexOf(_replicas, node) is var place && (place < 0 || place >= _options.InSyncMax);
 
+    // A replica that has become a learner stays in sync until its successor is, so that the swap never lowers their number.
+    private bool IsReplaced(NodeId node) =>
+        IsLearner(node) && (!_replicas.Contains(node) || InSync.Members.Count(member => !IsLearner(member.Node)) >= _options.InSyncMax);
+
     private bool Keeps(ReplicaId member, long nowMs) =>
-        !IsLearner(member.Node)
+        !IsReplaced(member.Node)
         && _peers.TryGetValue(member.Node, out PeerProgress? peer)
         && (peer.Replica ?? member) == member
         && peer is { IsUnreachable: false, IsImpaired: false }
         && peer.CaughtUpMs >= nowMs - _options.LagMsMax;
 
     private string WhyLeaves(ReplicaId member, long nowMs) =>
-        IsLearner(member.Node) || !_peers.TryGetValue(member.Node, out PeerProgress? peer) ? "the partition was reassigned"
+        IsReplaced(member.Node) || !_peers.TryGetValue(member.Node, out PeerProgress? peer) ? "the partition was reassigned"
         : peer.IsUnreachable ? "it is offline"
         : peer.Impairment is { } impairment ? impairment
         : peer.CaughtUpMs < nowMs - _options.LagMsMax ? $"it has not caught up for {_options.LagMsMax} ms"

@@ -149,6 +149,9 @@ public sealed class BalanceTests : IAsyncDisposable
         await RunAsync("cluster balance mode on-join");
         await AwaitAsync("orders", all => all.Skip(2).All(each => each.Leader.Value == 4));
         await AwaitAsync("__znodes", all => all[0].Replicas.Take(3).Contains(new NodeId(4)));
+        await Poll.ForAsync(Service<IQuorum>().DescribeAsync, quorum =>
+            quorum.Members.Where(member => member.IsVoter).ToArray() is [_, _, { Node.Value: 4 }]
+        );
         await AwaitIdleAsync();
         Assert.All((await DescribeAsync("orders")).Take(2), each => Assert.Equal([new NodeId(2)], each.Replicas));
 
@@ -163,6 +166,38 @@ public sealed class BalanceTests : IAsyncDisposable
         Assert.Equal([4], (await AwaitIdleAsync()).Drained);
         Assert.DoesNotContain(await DescribeAsync("orders"), each => Has(each, 4));
         await AssertIntactAsync();
+    }
+
+    [Fact]
+    public async Task FiveSilos_WithFiveInternalReplicas_ServeWithoutTwoOfTheFirstThree()
+    {
+        _cluster.Settings["Balance:HealAfterMs"] = "900000";
+        await _cluster.StartAsync(1, 2, 3);
+        await RunAsync("znodes create /before");
+        (_cluster.Settings["Topics:InternalReplicationFactor"], _cluster.Settings["Cluster:Voters"], _via) = ("5", "5", 5);
+        await _cluster.StartAsync(4, 5);
+        await RunAsync("znodes create /mixed");
+        for (int node = 1; node <= 3; node++)
+        {
+            await _cluster.AwaitHealthyAsync(5);
+            await _cluster.StopAsync(node);
+            await _cluster.StartAsync(node);
+        }
+        foreach (string topic in (string[])["__znodes", "__consumer_offsets", "__transaction_state"])
+        {
+            await Poll.ForAsync(() => DescribeAsync(topic), all => all.All(each => each.InSyncReplicas.Count == 5));
+        }
+        await FillAsync(factor: 5);
+
+        await _cluster.StopAsync(1, 2);
+
+        await Poll.ForAsync(() => _cluster.RunAsync(5, "znodes set /before after"), result => result.Code == ExitCodes.Done);
+        await RunAsync("znodes get /mixed");
+        ToolResult consumed = await _cluster.RunAsync(
+            5,
+            $"consume orders --group survivors --from-beginning -n {Lines.Length * Partitions}"
+        );
+        Assert.Equal(Lines.Length * Partitions, consumed.Done().Lines.Length);
     }
 
     private static bool Has(PartitionAssignment partition, int node) => partition.Replicas.Contains(new NodeId(node));

@@ -7,11 +7,11 @@ using StreamCoord.TestSupport.Databases;
 
 namespace StreamCoord.Cli.Tests;
 
-/// <summary>Up to four silos in this process. The first three are listed in Cluster:Nodes.</summary>
+/// <summary>Up to five silos in this process. The first three are listed in Cluster:Nodes.</summary>
 internal sealed class LocalCluster : IAsyncDisposable
 {
     private readonly TemporaryDirectory _directory = new();
-    private readonly Socket[] _ports = [.. Enumerable.Range(0, 4).Select(_ => Reserve())];
+    private readonly Socket[] _ports = [.. Enumerable.Range(0, 5).Select(_ => Reserve())];
     private readonly ConcurrentDictionary<int, StreamCoordServer> _running = new();
     private readonly CancellationTokenSource _deadline = new(TimeSpan.FromMinutes(3));
 

@@ -338,6 +338,21 @@ public sealed class LeaderReplicaTests
         Assert.Null(leader.PlanPush(B.Node, 0));
     }
 
+    [Fact]
+    public void AReplicaThatBecomesALearner_StaysInSyncUntilItsSuccessorIs()
+    {
+        LeaderReplica leader = Lead([A, B], Options with { InSyncMax = 2 });
+        Answer(leader, B, acknowledged: 10, nowMs: 0);
+
+        leader.ReplicateTo([A.Node, C.Node, B.Node], 0);
+        Assert.Null(leader.ProposeChange(0));
+
+        Answer(leader, C, acknowledged: 10, nowMs: 0);
+        Assert.Equal([A, B, C], leader.ProposeChange(0)!.Members);
+        leader.TableSays(leader.Epoch, new InSyncSet([A, B, C], 1));
+        Assert.Equal([A, C], leader.ProposeChange(0)!.Members);
+    }
+
     private static LeaderReplica Lead(ReplicaId[] inSync, ReplicationOptions? options = null) =>
         new(A, new LeaderEpoch(5), new FixedLog((3, 10)), new InSyncSet(inSync, 0), [A.Node, B.Node, C.Node], options ?? Options, nowMs: 0);
 

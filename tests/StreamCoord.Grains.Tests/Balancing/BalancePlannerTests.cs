@@ -55,15 +55,32 @@ public sealed class BalancePlannerTests
     }
 
     [Fact]
-    public void TheTree_SpreadsOverRacks_OneReplicaAtATime()
+    public void TheTree_SpreadsOverRacks()
     {
         SimulatedCluster cluster = new SimulatedCluster()
             .AddNodes(3)
             .AddPartitions(1, change: each => each with { Kind = PartitionKind.Tree })
             .AddNodes(3, racks: 3);
 
-        Assert.Equal(2, cluster.RacksOf(Assert.Single(cluster.Balance().Moves).Target));
         Assert.Equal(3, cluster.RacksOf(Assert.Single(cluster.Balance().Moves).Target));
+        Assert.Empty(cluster.Balance().Moves);
+    }
+
+    [Fact]
+    public void InternalPartitions_GetFiveReplicasOnRequest_AndAtMostTwoInEachOfThreeRacks()
+    {
+        SimulatedCluster cluster = new SimulatedCluster { InternalFactor = 5 }
+            .AddNodes(3)
+            .AddPartitions(50, change: each => each with { Kind = PartitionKind.Internal })
+            .AddPartitions(1)
+            .AddNodes(6, racks: 3);
+
+        Assert.Empty(cluster.Balance().Unmet);
+
+        Assert.All(cluster.Partitions[..50], each =>
+            Assert.Equal([1, 2, 2], each.Replicas.CountBy(node => cluster.Nodes[node.Value].Rack!).Select(rack => rack.Value).Order())
+        );
+        Assert.Equal(3, cluster.Partitions[50].Replicas.Count);
         Assert.Empty(cluster.Balance().Moves);
     }
 

@@ -9,6 +9,8 @@ internal sealed class SimulatedCluster
 
     public static readonly TopicId Topic = TopicId.NewId();
 
+    public int InternalFactor { get; init; }
+
     public List<NodeLoad> Nodes { get; } = [];
 
     public List<PartitionLoad> Partitions { get; } = [];
@@ -58,7 +60,11 @@ internal sealed class SimulatedCluster
 
     public long[] UsedBytes => SumByNode((partition, _) => partition.SizeBytes);
 
-    public ClusterLoad Load => new([.. Nodes.Zip(UsedBytes, (node, used) => node with { DiskUsedBytes = used })], [.. Partitions]);
+    public ClusterLoad Load =>
+        new([.. Nodes.Zip(UsedBytes, (node, used) => node with { DiskUsedBytes = used })], [.. Partitions])
+        {
+            InternalFactor = InternalFactor,
+        };
 
     public int RacksOf(IEnumerable<NodeId> replicas) => replicas.DistinctBy(node => Nodes[node.Value].Rack).Count();
 

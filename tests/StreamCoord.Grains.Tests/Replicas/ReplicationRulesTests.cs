@@ -10,8 +10,31 @@ public sealed class ReplicationRulesTests
     [Fact]
     public void EverySiloReadsTheTree_AndNoOtherTopic()
     {
-        Assert.True(ReplicationRules.Make(LogConfig.Default, Row(TreePartition.TopicId), isInternal: true).IsReadEverywhere);
-        Assert.False(ReplicationRules.Make(LogConfig.Default, Row(TopicId.NewId()), isInternal: false).IsReadEverywhere);
+        Assert.True(
+            ReplicationRules.Make(LogConfig.Default, Row(TreePartition.TopicId), ReplicaRoles.Default, isInternal: true).IsReadEverywhere
+        );
+        Assert.False(
+            ReplicationRules.Make(LogConfig.Default, Row(TopicId.NewId()), ReplicaRoles.Default, isInternal: false).IsReadEverywhere
+        );
+    }
+
+    [Theory]
+    [InlineData(3, 2, 1)]
+    [InlineData(3, 3, 2)]
+    [InlineData(3, 7, 2)]
+    [InlineData(5, 3, 2)]
+    [InlineData(5, 5, 3)]
+    [InlineData(5, 7, 3)]
+    public void TheTree_NeedsHalfOfTheReplicasThatMayBeInSync(int factor, int nodes, int inSyncMin)
+    {
+        LeadershipRow row = Row(TreePartition.TopicId) with
+        {
+            Assignment = Assignment.Of([.. Enumerable.Range(1, nodes).Select(id => new NodeId(id))]),
+        };
+
+        ReplicationOptions options = ReplicationRules.Make(LogConfig.Default, row, new ReplicaRoles(factor), isInternal: true);
+
+        Assert.Equal((inSyncMin, factor), (options.InSyncMin, options.InSyncMax));
     }
 
     private static LeadershipRow Row(TopicId topicId) =>

@@ -30,7 +30,8 @@ internal sealed partial class MetadataStart(IClusterNodes nodes, LeadershipCache
     public Task Done => _done.Task;
 
     /// <summary>A message naming the silos that startup is waiting for, or null if there are none.</summary>
-    public string? Awaited => _done.Task.IsCompleted ? null : TreeQuorum.FindMissing(rows.Find(TreePartition.TopicId, 0), nodes.Alive);
+    public string? Awaited =>
+        _done.Task.IsCompleted ? null : TreeQuorum.FindMissing(rows.Find(TreePartition.TopicId, 0), rows.Roles, nodes.Alive);
 
     /// <summary>
     /// Retries an idempotent operation. In a cluster, failures may be transient: the tree's log has too few in-sync replicas until other

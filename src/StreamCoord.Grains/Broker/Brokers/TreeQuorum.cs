@@ -10,8 +10,9 @@ internal static class TreeQuorum
 {
     /// <summary>Returns a message naming the silos that must start, or null if enough are running.</summary>
     /// <param name="row">The leadership row of the tree's log, or null if not yet known.</param>
+    /// <param name="roles">Which of its replicas count.</param>
     /// <param name="alive">The silos that are running.</param>
-    public static string? FindMissing(LeadershipRow? row, IReadOnlySet<ReplicaId> alive)
+    public static string? FindMissing(LeadershipRow? row, ReplicaRoles roles, IReadOnlySet<ReplicaId> alive)
     {
         if (row is null)
         {
@@ -22,8 +23,8 @@ internal static class TreeQuorum
             return $"Waiting for node {Either(row.InSync.Members.Concat(row.InSync.Eligible).Select(replica => replica.Node))}: "
                 + $"no other node has every acknowledged change.";
         }
-        int needed = ReplicationRules.Make(LogConfig.Default, row, isInternal: true).InSyncMin;
-        NodeId[] replicas = [.. row.Replicas.Take(row.InSyncMax)];
+        int needed = ReplicationRules.Make(LogConfig.Default, row, roles, isInternal: true).InSyncMin;
+        NodeId[] replicas = [.. row.Replicas.Take(roles.InSyncMaxOf(row))];
         NodeId[] running = [.. replicas.Where(node => alive.Any(replica => replica.Node == node))];
         return running.Length < needed
             ? $"Waiting for node {Either(replicas.Except(running))}: the tree needs {needed} running replicas, and has {running.Length}."

@@ -14,6 +14,7 @@ internal static class BalanceHosting
         silo.Services.AddSingleton<BalanceSurvey>();
         silo.Services.AddSingleton<MoveRunner>();
         silo.Services.AddSingleton<NodeRetirement>();
+        silo.Services.AddSingleton<VoterSpread>();
         silo.Services.AddSingleton<IBalancer, Balancer>();
         silo.Services.AddParticipant<BalanceJob>();
         return silo;

@@ -20,6 +20,7 @@ internal sealed partial class BalanceJob(
     BalanceSurvey survey,
     MoveRunner runner,
     NodeRetirement retirement,
+    VoterSpread voters,
     CatchUpLimit catchUp,
     TopicPlaces places,
     IClusterStore store,
@@ -102,14 +103,17 @@ internal sealed partial class BalanceJob(
         if (queue is null || queue.IsStale(roster, policy, copying > 0 ? long.MinValue : clock.NowMs - options.IntervalMs))
         {
             int[] active = [.. roster.In(NodeState.Active).Select(node => node.Value)];
-            queue = new MoveQueue(
-                await PlanAsync(policy, roster, hasNewNode: active.Except(progress.Balanced).Any()),
-                roster,
-                policy.Revision,
-                clock.NowMs
-            );
+            bool balances = policy.Mode == BalanceMode.Continuous || active.Except(progress.Balanced).Any();
+            queue = new MoveQueue(await PlanAsync(policy, roster, balances), roster, policy.Revision, clock.NowMs);
             if (policy.IsWorking && queue.Findings is { Moves.Count: 0, Waiting: null })
             {
+                if ((progress.Swap ?? (balances ? await voters.FindAsync(roster) : null)) is { } swap)
+                {
+                    await save(progress with { Swap = swap });
+                    await voters.SwapAsync(swap);
+                    await save(progress with { Swap = null });
+                    return;
+                }
                 progress = progress with { Balanced = [.. active.Union(progress.Balanced.Intersect(policy.Maintenance))] };
             }
         }
@@ -126,7 +130,7 @@ internal sealed partial class BalanceJob(
 
     protected override void LogFailure(Exception failure, TimeSpan retryDelay) => LogFailed(logger, failure.Message);
 
-    private async Task<Findings> PlanAsync(BalancePolicy policy, Roster roster, bool hasNewNode)
+    private async Task<Findings> PlanAsync(BalancePolicy policy, Roster roster, bool balances)
     {
         if (!policy.IsWorking)
         {
@@ -141,7 +145,7 @@ internal sealed partial class BalanceJob(
             // A voter that cannot be replaced must not hold up the replicas.
             LogFailed(logger, failure.Message);
         }
-        Findings found = await survey.PlanAsync(roster, balances: policy.Mode == BalanceMode.Continuous || hasNewNode);
+        Findings found = await survey.PlanAsync(roster, balances);
         if (found.Moves is [{ Move.Reason: var reason }, ..])
         {
             LogPlanned(logger, found.Moves.Count, reason);

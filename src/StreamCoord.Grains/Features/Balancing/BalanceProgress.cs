@@ -8,6 +8,9 @@ internal sealed record BalanceProgress
     /// <summary>The running moves. Each is stored before it starts, so the next controller knows all of them.</summary>
     public IReadOnlyList<OwnedMove> Moves { get; init; } = [];
 
+    /// <summary>The running swap of voters. If the next controller did not finish it, there would be one voter too many.</summary>
+    public VoterSwap? Swap { get; init; }
+
     /// <summary>The running and the planned moves.</summary>
     public int MovesLeft { get; init; }
 

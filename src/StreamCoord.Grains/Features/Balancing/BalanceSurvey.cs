@@ -81,7 +81,8 @@ internal sealed class BalanceSurvey(
                 report?.DiskTotalBytes ?? 0
             );
         string? delay = roster.Delay ?? FindDelay([.. roster.Alive.Except(reports.Keys)], rows.Values);
-        MovePlan plan = BalancePlanner.Plan(new ClusterLoad([.. loads], partitions), options.DiskPercentMax, balances && delay is null);
+        var cluster = new ClusterLoad([.. loads], partitions) { InternalFactor = cache.Roles.InternalFactor };
+        MovePlan plan = BalancePlanner.Plan(cluster, options.DiskPercentMax, balances && delay is null);
         IEnumerable<OwnedMove> moves =
             from move in plan.Moves
             let row = rows[(move.Partition.TopicId, move.Partition.Partition)]
@@ -169,14 +170,14 @@ internal sealed class BalanceSurvey(
             [
                 .. from row in rows
                 let key = (row.TopicId, row.Partition)
-                let replicas = row.Assignment.Target.Take(row.InSyncMax).ToArray()
+                let replicas = row.Assignment.Target.Take(cache.Roles.InSyncMaxOf(row)).ToArray()
                 select new PartitionLoad(row.TopicId, row.Partition, replicas)
                 {
                     Kind = traits[row.TopicId].Kind,
                     LeaderRacks = traits[row.TopicId].LeaderRacks,
                     SizeBytes = row.TopicId == TreePartition.TopicId ? 0 : sizes.GetValueOrDefault(key),
                     Traffic = _traffic.Of(row.TopicId, row.Partition),
-                    IsFixed = pinned.Contains(key) || !sizes.ContainsKey(key) || !row.IsFullyInSync,
+                    IsFixed = pinned.Contains(key) || !sizes.ContainsKey(key) || !cache.Roles.IsFullyInSync(row),
                     IsOnline = row.InSync.Members.Any(nodes.Alive.Contains),
                 },
             ];

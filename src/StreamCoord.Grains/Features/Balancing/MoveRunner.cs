@@ -13,19 +13,10 @@ internal sealed class MoveRunner(ILeadershipTable table, ReplicaMoves moves, Bal
     /// <summary>Starts a move, unless the partition has changed since the plan.</summary>
     public async Task StartAsync(OwnedMove move)
     {
-        if (
-            await moves.TryMoveAsync(move.Key.TopicId, move.Key.Partition, move.To, row =>
-                row.Assignment.Target.SequenceEqual(move.From) && KeepsTreeWritable(row)
-            )
-        )
+        if (await moves.TryMoveAsync(move.Key.TopicId, move.Key.Partition, move.To, row => row.Assignment.Target.SequenceEqual(move.From)))
         {
             Audit("Reassigned a partition of", move, move.From, move.To, move.Move.Reason);
         }
-
-        // Unlike other replicas, one of the tree leaves the in-sync set without waiting for its successor.
-        bool KeepsTreeWritable(LeadershipRow row) =>
-            row.TopicId != TreePartition.TopicId
-            || move.To.Take(row.InSyncMax).Count(node => row.InSync.Members.Any(member => member.Node == node)) >= row.InSyncMax - 1;
     }
 
     /// <summary>Does what a move needs next, and returns it with its progress.</summary>

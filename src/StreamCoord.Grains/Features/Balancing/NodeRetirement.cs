@@ -20,7 +20,7 @@ internal sealed class NodeRetirement(
     {
         foreach (NodeId node in roster.In(NodeState.Lost))
         {
-            bool isEmpty = !rows.All.Any(row => row.IsToLead(node));
+            bool isEmpty = !rows.All.Any(row => rows.Roles.IsToLead(row, node));
             if (await TryLeaveQuorumAsync(node, isEmpty, roster) && isEmpty)
             {
                 // The mark keeps the node in the roster until a later drain finds that the tree has dropped it too.

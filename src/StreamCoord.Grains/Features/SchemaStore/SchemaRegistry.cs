@@ -1,6 +1,5 @@
 using System.Text.Json;
 using StreamCoord.Grains.Cluster;
-using StreamCoord.Grains.InternalLogs;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Schemas;
@@ -73,12 +72,12 @@ internal sealed class SchemaRegistry(
 
     private async Task<TopicId> CreateTopicAsync()
     {
-        short factor = Math.Max(defaults.DefaultReplicationFactor, (short)Math.Min(nodes.Alive.Count, InternalTopics.ReplicasMax));
+        short factor = Math.Max(defaults.DefaultReplicationFactor, (short)Math.Min(nodes.Alive.Count, defaults.InternalReplicationFactor));
         var configs = new Dictionary<string, string>
         {
             [TopicConfigs.CleanupPolicy] = "compact",
             [TopicConfigs.FlushMessages] = "1",
-            [TopicConfigs.MinInsyncReplicas] = factor == 2 ? "1" : "2",
+            [TopicConfigs.MinInsyncReplicas] = factor == 2 ? "1" : $"{Math.Max(2, (factor + 1) / 2)}",
             [TopicConfigs.MaxMessageBytes] = $"{16 * 1024 * 1024}",
         };
         TopicReply reply = await topic.Topic.Create(new CreateTopicRequest(1, factor, configs, ValidateOnly: false));

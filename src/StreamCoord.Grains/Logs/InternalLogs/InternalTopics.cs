@@ -15,13 +15,10 @@ namespace StreamCoord.Grains.InternalLogs;
 /// </summary>
 /// <remarks>
 /// The cluster's first node creates them. A joining node adds itself to <c>__znodes</c> and to every partition with fewer than
-/// <see cref="ReplicasMax"/> replicas.
+/// <see cref="ReplicaRoles.InternalFactor"/> replicas.
 /// </remarks>
 internal sealed class InternalTopics : ILifecycleParticipant<ISiloLifecycle>
 {
-    /// <summary>The replication factor, if the cluster has enough nodes.</summary>
-    public const int ReplicasMax = TreePartition.InSyncMax;
-
     /// <summary>The size of the largest znode transaction: closing a session with about ten million ephemeral znodes.</summary>
     private const int TransactionBytesMax = 1_000_000_000;
 
@@ -135,7 +132,9 @@ internal sealed class InternalTopics : ILifecycleParticipant<ISiloLifecycle>
 
     private async Task JoinAsync(LeadershipRow row)
     {
-        while (!row.Replicas.Contains(_self.Node) && (row.TopicId == TreePartition.TopicId || row.Replicas.Count < ReplicasMax))
+        while (
+            !row.Replicas.Contains(_self.Node) && (row.TopicId == TreePartition.TopicId || row.Replicas.Count < _rows.Roles.InternalFactor)
+        )
         {
             Assignment joined = row.Assignment with { Replicas = [.. row.Replicas, _self.Node] };
             row = await _leadership.AssignAsync(row.TopicId, row.Partition, row.InSync.Version, joined) ?? row;

@@ -9,6 +9,9 @@ internal enum BalanceGoal
     /// <summary>A replica is on a drained silo.</summary>
     Drain,
 
+    /// <summary>An internal topic has fewer replicas than it should.</summary>
+    InternalFactor,
+
     /// <summary>Replicas share a rack.</summary>
     Racks,
 

@@ -3,7 +3,7 @@ namespace StreamCoord.Grains.Placement;
 /// <summary>Plans the moves that heal and balance a cluster (ADR 0035). Pure and deterministic.</summary>
 /// <remarks>
 /// The goals run in order of priority, and none may undo an earlier one. They repeat until nothing changes, so a plan for the resulting
-/// cluster is empty. The znode tree is the exception: a plan replaces only one of its replicas.
+/// cluster is empty.
 /// </remarks>
 internal static class BalancePlanner
 {
@@ -20,6 +20,7 @@ internal static class BalancePlanner
             safety.Heal();
             if (balances)
             {
+                safety.RaiseInternal(cluster.InternalFactor);
                 safety.SpreadOverRacks();
                 safety.PlaceLeaders();
                 safety.RelieveDisks();

@@ -33,7 +33,11 @@ internal enum PartitionKind
 }
 
 /// <summary>The input of <see cref="BalancePlanner"/>. Every replica's node is listed. Immutable.</summary>
-internal sealed record ClusterLoad(IReadOnlyList<NodeLoad> Nodes, IReadOnlyList<PartitionLoad> Partitions);
+internal sealed record ClusterLoad(IReadOnlyList<NodeLoad> Nodes, IReadOnlyList<PartitionLoad> Partitions)
+{
+    /// <summary>The fewest replicas that an internal partition should have.</summary>
+    public int InternalFactor { get; init; }
+}
 
 /// <summary>A node. Its rack and disk are unknown while it is down. Immutable.</summary>
 internal sealed record NodeLoad(NodeId Id, NodeState State, string? Rack = null, long DiskUsedBytes = 0, long DiskTotalBytes = 0);

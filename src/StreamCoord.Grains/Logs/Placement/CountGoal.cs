@@ -18,10 +18,14 @@ internal sealed class CountGoal
     private readonly List<Layout.Partition>[] _offers;
     private readonly int[,] _examined;
 
+    // By rack and giver: how many of the first offers no node in that rack may take. Otherwise each would examine them again.
+    private readonly int[,] _crowding;
+
     private CountGoal(Layout layout, PartitionKind kind, BalanceGoal goal)
     {
         int nodeCount = layout.Active.Length;
         (_layout, _goal, _counts, _examined) = (layout, goal, new int[nodeCount], new int[nodeCount, nodeCount]);
+        _crowding = new int[layout.Nodes.Count, nodeCount];
         _offers = Array.ConvertAll(layout.Active, _ => new List<Layout.Partition>());
         foreach (Layout.Partition partition in layout.Partitions.Where(partition => partition.Load.Kind == kind))
         {
@@ -82,6 +86,12 @@ internal sealed class CountGoal
     private void MoveOne(int giver, int taker)
     {
         (Layout.Node from, Layout.Node to) = (_layout.Active[giver], _layout.Active[taker]);
+        ref int crowding = ref _crowding[to.Rack, giver];
+        while (_goal == BalanceGoal.Replicas && crowding < _offers[giver].Count && _offers[giver][crowding].WouldCrowd(from, to))
+        {
+            crowding++;
+        }
+        _examined[taker, giver] = Math.Max(_examined[taker, giver], crowding);
         while (_examined[taker, giver] < _offers[giver].Count)
         {
             Layout.Partition partition = _offers[giver][_examined[taker, giver]++];

@@ -61,9 +61,9 @@ internal sealed class Layout
             ))
             .Where(move => !move.Target.SequenceEqual(move.Partition.Replicas));
 
-    /// <summary>True if moving a replica costs no rack, fills no disk, and keeps the leader in its racks.</summary>
+    /// <summary>True if moving a replica crowds no rack, fills no disk, and keeps the leader in its racks.</summary>
     public bool MayReplace(Partition partition, Node from, Node to) =>
-        (from.Rack == to.Rack || partition.CountIn(to.Rack) == 0 || partition.CountIn(from.Rack) > 1)
+        !partition.WouldCrowd(from, to)
         && partition.Has(from)
         && !partition.Has(to)
         && to.Fits(partition.Load.SizeBytes, FillPercent)
@@ -75,6 +75,14 @@ internal sealed class Layout
         Note(partition, goal, from);
         partition.Replicas[Array.IndexOf(partition.Replicas, from)] = to;
         from.UsedBytes -= partition.Load.SizeBytes;
+        to.UsedBytes += partition.Load.SizeBytes;
+    }
+
+    /// <summary>Adds a replica at the end of the order.</summary>
+    public void Add(Partition partition, Node to, BalanceGoal goal)
+    {
+        Note(partition, goal, to);
+        partition.Add(to);
         to.UsedBytes += partition.Load.SizeBytes;
     }
 
@@ -126,10 +134,7 @@ internal sealed class Layout
 
         public bool IsChanged { get; set; }
 
-        /// <summary>A replaced replica of the tree stops counting at once, so a plan that replaced two could stop its writes.</summary>
-        public bool MayChange => load.IsOnline && !(load.Kind == PartitionKind.Tree && IsChanged);
-
-        public bool MayBalance => MayChange && !load.IsFixed && Array.TrueForAll(replicas, node => node.Index >= 0);
+        public bool MayBalance => load.IsOnline && !load.IsFixed && Array.TrueForAll(replicas, node => node.Index >= 0);
 
         public int RackCount
         {
@@ -144,6 +149,8 @@ internal sealed class Layout
             }
         }
 
+        public void Add(Node node) => replicas = [.. replicas, node];
+
         public bool Has(Node node) => Array.IndexOf(replicas, node) >= 0;
 
         public int CountIn(int rack)
@@ -155,6 +162,8 @@ internal sealed class Layout
             }
             return count;
         }
+
+        public bool WouldCrowd(Node from, Node to) => from.Rack != to.Rack && CountIn(to.Rack) >= CountIn(from.Rack);
 
         public bool Prefers(Node node) => load.LeaderRacks.Count == 0 || load.LeaderRacks.Contains(node.RackName);
 

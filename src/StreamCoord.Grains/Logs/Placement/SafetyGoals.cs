@@ -1,7 +1,7 @@
 namespace StreamCoord.Grains.Placement;
 
 /// <summary>
-/// The goals that take particular replicas off a node. <see cref="PlacementPlanner"/> chooses where they go. Not thread-safe, and not
+/// The goals that move or add particular replicas. <see cref="PlacementPlanner"/> chooses where they go. Not thread-safe, and not
 /// valid after another goal has changed the layout.
 /// </summary>
 internal sealed class SafetyGoals(Layout layout)
@@ -29,19 +29,34 @@ internal sealed class SafetyGoals(Layout layout)
         }
     }
 
-    /// <summary>Moves replicas that share a rack to racks that have none.</summary>
+    /// <summary>Adds replicas to the internal partitions that have too few, as far as there are nodes.</summary>
+    public void RaiseInternal(int factor)
+    {
+        foreach (Layout.Partition partition in layout.Partitions.Where(each => each.Load.Kind == PartitionKind.Internal && each.MayBalance))
+        {
+            while (
+                partition.Replicas.Length < factor
+                && Choose(partition, from: null, to => to.Fits(partition.Load.SizeBytes, layout.HealPercent)) is { } added
+            )
+            {
+                layout.Add(partition, added, BalanceGoal.InternalFactor);
+            }
+        }
+    }
+
+    /// <summary>Moves replicas to racks that have at least two fewer, so that five replicas in three racks survive any rack.</summary>
     public void SpreadOverRacks()
     {
         foreach (Layout.Partition partition in layout.Partitions.Where(partition => partition.MayBalance))
         {
             // From the end, so that the leader stays.
-            for (int i = partition.Replicas.Length - 1; i > 0 && partition.RackCount < layout.RackCount; i--)
+            for (int i = partition.Replicas.Length - 1; i > 0 && layout.RackCount > 1; i--)
             {
                 Layout.Node from = partition.Replicas[i];
-                if (partition.CountIn(from.Rack) > 1)
+                if (partition.CountIn(from.Rack) is > 1 and var count && (count > 2 || partition.RackCount < layout.RackCount))
                 {
                     TryMove(partition, from, BalanceGoal.Racks, to =>
-                        partition.CountIn(to.Rack) == 0 && to.Fits(partition.Load.SizeBytes, layout.HealPercent)
+                        partition.CountIn(to.Rack) < count - 1 && to.Fits(partition.Load.SizeBytes, layout.HealPercent)
                     );
                 }
             }
@@ -88,17 +103,30 @@ internal sealed class SafetyGoals(Layout layout)
 
     private bool TryMove(Layout.Partition partition, Layout.Node from, BalanceGoal goal, Func<Layout.Node, bool> isAllowed)
     {
-        if (!partition.MayChange || !Array.Exists(layout.Active, IsCandidate))
+        if (Choose(partition, from, isAllowed) is not { } to)
         {
             return false;
+        }
+        layout.Replace(partition, from, to, goal);
+        return true;
+    }
+
+    // Counts the node that it returns, so the caller must put the replica there.
+    private Layout.Node? Choose(Layout.Partition partition, Layout.Node? from, Func<Layout.Node, bool> isAllowed)
+    {
+        if (!partition.Load.IsOnline || !Array.Exists(layout.Active, IsCandidate))
+        {
+            return null;
         }
         PlacementPlanner planner = PlannerOf(partition.Load.Kind);
         NodeId[] kept = [.. partition.Replicas.Where(node => node != from).Select(node => node.Id)];
         Layout.Node to = layout.Nodes[planner.Choose(kept, id => IsCandidate(layout.Nodes[id]))!.Value];
-        planner.Count(from.Id, kept, change: -1);
+        if (from is not null)
+        {
+            planner.Count(from.Id, kept, change: -1);
+        }
         planner.Count(to.Id, kept);
-        layout.Replace(partition, from, to, goal);
-        return true;
+        return to;
 
         bool IsCandidate(Layout.Node node) => isAllowed(node) && !partition.Has(node);
     }

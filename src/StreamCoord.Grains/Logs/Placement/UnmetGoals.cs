@@ -10,7 +10,6 @@ internal static class UnmetGoals
                 is not { } left
                 ? null
             : !partition.Load.IsOnline ? $"Replicas of broker {left.Id} cannot be rebuilt, because no in-sync replica is running. Start it."
-            : !partition.MayChange ? null
             : layout.Active.All(partition.Has)
                 ? $"Replicas cannot leave broker {left.Id}, because every available broker has one. Add a silo."
             : $"Replicas cannot leave broker {left.Id}, because other disks would be over {layout.HealPercent}% full. Add space.");
@@ -20,7 +19,8 @@ internal static class UnmetGoals
     {
         IEnumerable<string> racks = Summarize(layout, partition => layout.RackCount < 2
             || !partition.MayBalance
-            || partition.RackCount == partition.Replicas.Length
+            // With three racks, none needs to have half of the replicas.
+            || partition.RackCount >= Math.Min(partition.Replicas.Length, Math.Max(layout.RackCount, 3))
                 ? null
             : partition.RackCount == layout.RackCount
                 ? $"Replicas share a rack, because there are only {layout.RackCount} racks. Add a silo in another one."

@@ -79,7 +79,7 @@ internal sealed class CatchUpLimit(TimeProvider time, NodeId self, LeadershipCac
             count = rows
                 .All.Where(row =>
                     row.InSync.Members.Count < row.Replicas.Count
-                    && row.IsToLead(receiver)
+                    && rows.Roles.IsToLead(row, receiver)
                     && row.InSync.Members.All(member => member.Node != receiver)
                 )
                 .Select(row => row.LeaderNode ?? self)

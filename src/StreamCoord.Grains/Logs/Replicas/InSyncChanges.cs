@@ -33,13 +33,13 @@ internal sealed partial class InSyncChanges(
     /// is in sync. The update returns the resulting row. It returns null if the row does not exist or, after a delay, if the outcome is
     /// unknown.
     /// </summary>
-    public Func<Task<LeadershipRow?>>? FindDue(LeadershipRow row, LeaderReplica leader, long nowMs)
+    public Func<Task<LeadershipRow?>>? FindDue(LeadershipRow row, int inSyncMax, LeaderReplica leader, long nowMs)
     {
         if (leader.ProposeChange(nowMs) is { } inSync)
         {
             return () => TryRunAsync(row, () => ChangeAsync(row, inSync));
         }
-        return row.InSync.Version == leader.InSync.Version && row.Assignment.IsReached(leader.InSync, row.InSyncMax)
+        return row.InSync.Version == leader.InSync.Version && row.Assignment.IsReached(leader.InSync, inSyncMax)
             ? () => TryRunAsync(row, () => FinishAsync(row))
             : null;
     }

@@ -166,7 +166,7 @@ internal sealed partial class LeadershipClaims(PartitionReplica replica, UnusedE
         }
         if (row.InSync.Eligible.Count > 0)
         {
-            ReplicationOptions options = ReplicationRules.Make(replica.Log.Config, row, replica.IsInternal);
+            ReplicationOptions options = ReplicationRules.Make(replica.Log.Config, row, context.Rows.Roles, replica.IsInternal);
             await Task.Delay(TimeSpan.FromMilliseconds(options.LeaseMs + options.ClockDriftMs), context.Clock.Time);
         }
     }

@@ -33,7 +33,7 @@ internal sealed partial class LeadershipMoves(ReplicaContext context, ILogger<Le
     {
         NodeId? roomy = replica.IsFull ? FindRoomy(replica) : null;
         if (
-            !replica.Row.IsToLead(context.Self.Node)
+            !context.Rows.Roles.IsToLead(replica.Row, context.Self.Node)
             || replica.Impairment.IsMoveDue(hasOtherCause: roomy is not null || !replica.IsVerified)
         )
         {
@@ -98,7 +98,7 @@ internal sealed partial class LeadershipMoves(ReplicaContext context, ILogger<Le
         replica.IsLeading
         && replica.InSync.Members.Any(member =>
             member != context.Self
-            && replica.Row.Replicas.Take(replica.Row.InSyncMax).Contains(member.Node)
+            && context.Rows.Roles.IsToLead(replica.Row, member.Node)
             && (wanted is null || (wanted == member.Node && (replica.IsInternal || !context.FullDisks.Contains(member.Node))))
             && context.Nodes.Alive.Contains(member)
         );

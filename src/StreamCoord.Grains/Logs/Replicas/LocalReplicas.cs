@@ -32,6 +32,8 @@ internal sealed class LocalReplicas(ReplicaRegistry replicas, LeadershipCache ro
     public int CountBehind() =>
         // A journal that has lost its only replica must not stop a rolling restart.
         rows.All.Count(row =>
-            row.IsToLead(identity.NodeId) && !row.InSync.Members.Contains(identity.Replica) && !internalTopics.IsJournal(row.TopicId)
+            rows.Roles.IsToLead(row, identity.NodeId)
+            && !row.InSync.Members.Contains(identity.Replica)
+            && !internalTopics.IsJournal(row.TopicId)
         );
 }

@@ -48,7 +48,7 @@ internal sealed partial class LogCheck(PartitionReplica replica, IReplicaLog log
         List<Task<LogEnd?>> pending =
         [
             .. alive
-                .Where(other => other != context.Self && (won.IsToLead(other.Node) || won.InSync.MayLead(other)))
+                .Where(other => other != context.Self && (context.Rows.Roles.IsToLead(won, other.Node) || won.InSync.MayLead(other)))
                 .Select(other => AskAsync(other, won)),
         ];
         List<LogEnd> ends = [];

@@ -86,7 +86,7 @@ internal sealed partial class PartitionReplica : IDisposable
         _claims = new LeadershipClaims(this, unused, _check, context);
         _pushes = new LeaderPushes(this, context);
         Impairment = new Impairment(log, context);
-        _options = ReplicationRules.Make(Log.Config, _row, IsInternal);
+        _options = ReplicationRules.Make(Log.Config, _row, _context.Rows.Roles, IsInternal);
         // Lease promises are not persisted: after a restart, assume a full lease unless this node was the leader or there was none.
         long grantedUntilMs =
             row.LeaderNode is null || row.LeaderNode == Self.Node
@@ -432,7 +432,7 @@ internal sealed partial class PartitionReplica : IDisposable
                     $"Timed out waiting for the in-sync replicas of partition {Partition}. The records may still be committed."
                 );
             }
-            change = _isChanging ? null : _context.Changes.FindDue(_row, leader, _context.Clock.NowMs);
+            change = _isChanging ? null : _context.Changes.FindDue(_row, _options.InSyncMax, leader, _context.Clock.NowMs);
             _isChanging |= change is not null;
         }
         _pushes.ContinueAll();
@@ -543,7 +543,7 @@ internal sealed partial class PartitionReplica : IDisposable
                 ? !_isChanging
                     && !_row.Assignment.IsMoving
                     && !IsFull
-                    && _row.IsToLead(Self.Node)
+                    && _context.Rows.Roles.IsToLead(_row, Self.Node)
                     && leader.IsIdle(_context.Clock.NowMs, _context.IsOffline)
                 : _follower is { IsIdle: true };
             if (!isIdle || isDamaged || Log.IsDiskFailing || _isRemoved)
@@ -606,7 +606,7 @@ internal sealed partial class PartitionReplica : IDisposable
 
     private void AdoptOptions()
     {
-        _options = ReplicationRules.Make(Log.Config, _row, IsInternal);
+        _options = ReplicationRules.Make(Log.Config, _row, _context.Rows.Roles, IsInternal);
         _leader?.Configure(_options);
         _follower?.Configure(_options);
     }

@@ -22,7 +22,10 @@ internal static class ReplicaHosting
     public static ISiloBuilder AddReplicas(this ISiloBuilder silo, IClusterStore store)
     {
         IServiceCollection services = silo.Services;
-        services.AddSingleton<LeadershipCache>();
+        services.AddSingleton(provider => new LeadershipCache
+        {
+            Roles = new(provider.GetRequiredService<TopicOptions>().InternalReplicationFactor),
+        });
         services.AddSingleton<ClaimBatcher>();
         services.AddSingleton<InSyncChanges>();
         services.AddSingleton<Peers>();

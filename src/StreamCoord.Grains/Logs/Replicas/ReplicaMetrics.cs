@@ -107,12 +107,12 @@ internal sealed class ReplicaMetrics : IDisposable
             "{partition}",
             "Partitions led here with out-of-sync replicas, excluding replicas being added.",
             () =>
-                rows.All.Count(row => IsLedBy(self, row) && IsUnderReplicated(row, row.InSync.Members.Count))
+                rows.All.Count(row => IsLedBy(self, row) && IsUnderReplicated(rows.Roles, row, row.InSync.Members.Count))
                 + copies()
                     .Count(copy =>
                         copy.IsLeading
-                        && !IsUnderReplicated(copy.Row, copy.Row.InSync.Members.Count)
-                        && IsUnderReplicated(copy.Row, copy.CertainInSyncCount)
+                        && !IsUnderReplicated(rows.Roles, copy.Row, copy.Row.InSync.Members.Count)
+                        && IsUnderReplicated(rows.Roles, copy.Row, copy.CertainInSyncCount)
                     )
         );
         Count(
@@ -164,8 +164,8 @@ internal sealed class ReplicaMetrics : IDisposable
 
     public void Received(long sizeBytes) => Interlocked.Add(ref _receivedBytes, sizeBytes);
 
-    private static bool IsUnderReplicated(LeadershipRow row, int inSyncCount) =>
-        inSyncCount < Math.Min(row.Assignment.Origin.Count, row.InSyncMax);
+    private static bool IsUnderReplicated(ReplicaRoles roles, LeadershipRow row, int inSyncCount) =>
+        inSyncCount < Math.Min(row.Assignment.Origin.Count, roles.InSyncMaxOf(row));
 
     // A partition that has never had a leader counts for its expected leader.
     private static bool IsLedBy(NodeId self, LeadershipRow row) => (row.LeaderNode ?? row.InSync.Members[0].Node) == self;

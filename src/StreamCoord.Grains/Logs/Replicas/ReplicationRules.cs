@@ -17,14 +17,14 @@ internal static class ReplicationRules
     /// Caps <c>min.insync.replicas</c> at the replica count (KIP-966). During a reassignment, that is the smaller of the original and
     /// target counts.
     /// </summary>
-    public static ReplicationOptions Make(LogConfig config, LeadershipRow row, bool isInternal)
+    public static ReplicationOptions Make(LogConfig config, LeadershipRow row, ReplicaRoles roles, bool isInternal)
     {
         int copies = Math.Min(row.Assignment.Origin.Count, row.Assignment.Target.Count);
-        int inSyncMin = isInternal ? (copies >= 3 ? 2 : 1) : Math.Min(config.MinInsyncReplicas, copies);
+        int inSyncMin = isInternal ? roles.InternalInSyncMin(copies) : Math.Min(config.MinInsyncReplicas, copies);
         return new ReplicationOptions
         {
             InSyncMin = inSyncMin,
-            InSyncMax = row.InSyncMax,
+            InSyncMax = roles.InSyncMaxOf(row),
             CountsFlushed = config.WaitsForFlush,
             PushesUnderWayMax = 1,
             // Each silo holds the tree in memory, and responds to a write only after applying it locally.

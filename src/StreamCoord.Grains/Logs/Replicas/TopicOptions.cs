@@ -1,3 +1,5 @@
+using StreamCoord.Grains.Leadership;
+
 namespace StreamCoord.Grains.Topics;
 
 /// <summary>Defaults for topics. Immutable; changes require a restart.</summary>
@@ -14,6 +16,12 @@ public sealed class TopicOptions
     /// <c>default.replication.factor</c>.
     /// </summary>
     public short DefaultReplicationFactor { get; init; } = 1;
+
+    /// <summary>
+    /// <c>Topics:InternalReplicationFactor</c>: the replicas of the znode tree and the other internal topics; five survive two failures.
+    /// Default 3, as Kafka's <c>offsets.topic.replication.factor</c>.
+    /// </summary>
+    public int InternalReplicationFactor { get; init; } = ReplicaRoles.Default.InternalFactor;
 
     /// <summary>
     /// <c>Topics:AutoCreate</c>: whether a producer's first record creates its topic. Default true, as Kafka's

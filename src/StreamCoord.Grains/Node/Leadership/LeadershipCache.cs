@@ -16,6 +16,9 @@ internal sealed class LeadershipCache
     /// <summary>Raised when a newer row is cached. Handlers must not block.</summary>
     public event Action<LeadershipRow>? Changed;
 
+    /// <summary>Which replicas of a row this silo takes for learners.</summary>
+    public ReplicaRoles Roles { get; init; } = ReplicaRoles.Default;
+
     /// <summary>A counter that increases whenever rows are cached or removed.</summary>
     public long Changes => Interlocked.Read(ref _changes);
 

@@ -18,31 +18,22 @@ public sealed record LeadershipRow(
     InSyncSet InSync
 )
 {
+    private const string AssumesDefault = "This assumes the default of Topics:InternalReplicationFactor. Use InSync.";
+
     /// <summary>All assigned nodes, including those being added, preferred leader first.</summary>
     public IReadOnlyList<NodeId> Replicas => Assignment.Replicas;
 
     /// <summary>The number of replicas, from the start of the list, that may be in sync and lead. The rest are learners.</summary>
-    public int InSyncMax => TopicId == TreePartition.TopicId ? TreePartition.InSyncMax : int.MaxValue;
+    [Obsolete(AssumesDefault)]
+    public int InSyncMax => ReplicaRoles.Default.InSyncMaxOf(this);
 
     /// <summary>True if the node is an assigned replica and not a learner.</summary>
-    public bool IsToLead(NodeId node)
-    {
-        for (int i = 0; i < Replicas.Count && i < InSyncMax; i++)
-        {
-            if (Replicas[i] == node)
-            {
-                return true;
-            }
-        }
-        return false;
-    }
+    [Obsolete(AssumesDefault)]
+    public bool IsToLead(NodeId node) => ReplicaRoles.Default.IsToLead(this, node);
 
     /// <summary>True if the partition has exactly one replica, which is in sync.</summary>
     public bool HasOneCopy =>
         Replicas.Count == 1 && InSync is { Members.Count: 1, Eligible.Count: 0 } && InSync.Members[0].Node == Replicas[0];
-
-    /// <summary>True if every replica that is not a learner is in sync.</summary>
-    internal bool IsFullyInSync => Replicas.Take(InSyncMax).All(node => InSync.Members.Any(member => member.Node == node));
 
     /// <summary>True if the replica is still needed: it is assigned, in sync or eligible.</summary>
     public bool Keeps(ReplicaId replica) => Replicas.Contains(replica.Node) || InSync.MayLead(replica);

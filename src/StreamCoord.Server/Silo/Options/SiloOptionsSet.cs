@@ -142,6 +142,7 @@ internal sealed class SiloOptionsSet
             ),
             DefaultReplicationFactor = (short)
                 settings.Number("Topics:DefaultReplicationFactor", (int)defaults.DefaultReplicationFactor, 1, short.MaxValue),
+            InternalReplicationFactor = settings.Number("Topics:InternalReplicationFactor", defaults.InternalReplicationFactor, 3, 7),
             AutoCreate = settings.Flag("Topics:AutoCreate", defaults.AutoCreate),
             Defaults = configs,
             LeaderBalanceIntervalMs = settings.Number("Topics:LeaderBalanceIntervalMs", defaults.LeaderBalanceIntervalMs, 0, int.MaxValue),
