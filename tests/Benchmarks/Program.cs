@@ -70,8 +70,10 @@ static async Task<int> RunAsync(string[] args)
             return 0;
         case "compare-zookeeper":
             return Comparison.Run(ZooKeeperWorkloads.Suite, args[1..]);
-        case "compare-cluster" when args is [_, _, _] or [_, _, _, "postgresql"]:
-            await ReplicationLoad.CompareAsync(args[1], args[2], usesDatabase: args.Length > 3);
+        case "compare-cluster":
+            return await ClusterComparison.RunAsync(args[1..]);
+        case "bare-replicas" when args is [_, string text, string directory] && ushort.TryParse(text, out ushort port):
+            BareReplicas.Run(port, directory);
             return 0;
         case "client" when args.Length > 1:
             await ClientLoad.RunAsync(args[1]);
@@ -117,13 +119,13 @@ static async Task<int> RunAsync(string[] args)
                 compare-kafka OPTIONS    any servers over the Kafka protocol; see its --help
                 null-kafka PORT          a server for compare-kafka that stores nothing, to show the client's limit
                 compare-zookeeper OPTIONS   the same over the ZooKeeper protocol
-                compare-cluster BASELINE_SILO SILO [postgresql]   two builds, with three replicas each
+                compare-cluster OPTIONS  builds, ZooKeeper and the machine's limit, with three replicas; see its --help
                 compaction SILO          produce latency while 1 GB is compacted
                 client SILO [DIRECTORY]  produce and consume with the client library, outside and inside a silo
                 recipes SILO             locks, and watches of 10,000 sessions
                 streams SILO             Orleans stream events from grain to grain
                 processing SILO          windowed counts over a backlog and at 200,000 events/s
-                cluster SILO [postgresql] [start|idle|rate|latency|kill|stop|catchup|partitions|move|grow ...]   three silos
+                cluster SILO [postgresql] [start|idle|latency|kill|stop|catchup|partitions|move|grow ...]   three silos
                 growth SILO [partitions|wide|busy|producers|groups|watches|topic ...]   costs at three sizes; writes growth.svg
                 micro [OPTIONS]          BenchmarkDotNet on the codec, for example --filter '*'
                 """

@@ -9,7 +9,7 @@ using StreamCoord.TestSupport.Processes;
 namespace StreamCoord.Benchmarks.Cluster;
 
 /// <summary>
-/// Measures three silos on one machine over the Kafka protocol: replication cost, failover time, catch-up time, and the time to elect
+/// Measures three silos on one machine over the Kafka protocol: latency, failover time, catch-up time, and the time to elect
 /// leaders for many partitions.
 /// </summary>
 internal static class ClusterLoad
@@ -32,7 +32,6 @@ internal static class ClusterLoad
         [
             ("start", _ => Console.Out.WriteLineAsync($"first start to the first replicated record: {start.TotalSeconds:N1} s")),
             ("idle", _ => MeasureIdleAsync(cluster, usesDatabase)),
-            ("rate", ReplicationLoad.RunAsync),
             ("latency", MeasureLatencyAsync),
             ("kill", MeasureKillsAsync),
             ("stop", MeasureStopsAsync),

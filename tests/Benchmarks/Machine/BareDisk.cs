@@ -21,13 +21,18 @@ internal static partial class BareDisk
         {
             long started = Stopwatch.GetTimestamp();
             RandomAccess.Write(file, bytes, (long)latencies.Count * sizeBytes);
-            if (FlushData(file) != 0)
-            {
-                throw new Win32Exception();
-            }
+            Flush(file);
             latencies.Add(Stopwatch.GetElapsedTime(started));
         }
         return latencies;
+    }
+
+    public static void Flush(SafeFileHandle file)
+    {
+        if (FlushData(file) != 0)
+        {
+            throw new Win32Exception();
+        }
     }
 
     /// <summary>Completes pending writes and deletions, so that they do not slow the next measurement.</summary>

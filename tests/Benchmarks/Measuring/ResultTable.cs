@@ -31,7 +31,8 @@ internal sealed class ResultTable
         PrintLine(header.Select(_ => "---"));
         foreach (string row in Rows)
         {
-            IEnumerable<string> ratios = columns[1..].Select(column => $"{Ratio(row, column):N2}");
+            IEnumerable<string> ratios = columns[1..]
+                .Select(column => Values(row, column).Any() && Values(row, columns[0]).Any() ? $"{Ratio(row, column):N2}" : "");
             PrintLine([row, .. columns.Select(column => Summarize([.. Values(row, column).Order()])), .. ratios]);
         }
         Console.WriteLine();
@@ -43,7 +44,9 @@ internal sealed class ResultTable
     private static double Median(double[] sorted) => (sorted[(sorted.Length - 1) / 2] + sorted[sorted.Length / 2]) / 2;
 
     private static string Summarize(double[] sorted) =>
-        sorted.Length == 1 ? Format(sorted[0]) : $"{Format(Median(sorted))} ({Format(sorted[0])}–{Format(sorted[^1])})";
+        sorted.Length == 0 ? ""
+        : sorted.Length == 1 ? Format(sorted[0])
+        : $"{Format(Median(sorted))} ({Format(sorted[0])}–{Format(sorted[^1])})";
 
     private static string Format(double value) => value.ToString(value >= 100 ? "N0" : "G3", CultureInfo.InvariantCulture);
 

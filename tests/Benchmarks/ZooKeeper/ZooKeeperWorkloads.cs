@@ -112,7 +112,7 @@ internal static class ZooKeeperWorkloads
         trial.Report("Open 5,000 sessions at once, s", clock.Elapsed.TotalSeconds);
     }
 
-    private static void Create(ZooKeeperLink link, string path) => link.Ask(OpCode.Create, new CreateRequest(path, Data, AclEntry.Open, 0));
+    public static void Create(ZooKeeperLink link, string path) => link.Ask(OpCode.Create, new CreateRequest(path, Data, AclEntry.Open, 0));
 
     private static void Report(Trial trial, string row, (Latencies Latencies, Cost Cost) run)
     {
