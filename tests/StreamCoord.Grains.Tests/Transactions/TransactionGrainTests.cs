@@ -4,6 +4,7 @@ using StreamCoord.Grains.Groups;
 using StreamCoord.Grains.Tests.ZNodes;
 using StreamCoord.Grains.Transactions;
 using StreamCoord.Groups;
+using StreamCoord.Partitions;
 using StreamCoord.TestSupport;
 using StreamCoord.Topics;
 using StreamCoord.Transactions;
@@ -45,6 +46,33 @@ public sealed class TransactionGrainTests : IAsyncDisposable
         }
         FetchedOffset committed = await FetchAsync("g", isStable: true);
         Assert.Equal((ErrorCode.None, 1), (committed.Error, committed.Offset.Value));
+    }
+
+    [Theory]
+    [InlineData(EnterMode.Add, TransactionState.Ongoing)]
+    [InlineData(EnterMode.Verify, TransactionState.CompleteCommit)]
+    public async Task ARequestThatWaitsForTheMarkers_CostsOneRecord_AlsoIfItIsRefused(EnterMode mode, TransactionState expected)
+    {
+        var gate = new MarkerGate();
+        await StartAsync(options: new TransactionOptions { SettleWaitMs = 20_000, StatePartitions = 1 }, filter: gate);
+        TransactionClient client = Client("x", raisesEpoch: false);
+        await client.InitAsync();
+        await client.AppendAsync(Partitions[0], "first");
+        Assert.Equal(ErrorCode.None, await client.EndAsync(isCommit: true));
+        IPartitionGrain states = _silo!.Grains.GetGrain<IPartitionGrain>(new TopicPartition("__transaction_state", 0).ToString());
+        Offset before = (await states.FindOffset(OffsetTimestamps.Latest)).Offset;
+
+        gate.OpenAtNextEnter();
+        await client.Coordinator.Enter(new EnterTransactionRequest(client.ProducerId, client.ProducerEpoch, [Partitions[1]], mode));
+
+        await Poll.ForAsync(client.Coordinator.Describe, now => now.State == expected);
+        Assert.Equal(before + 1, (await states.FindOffset(OffsetTimestamps.Latest)).Offset);
+        await _silo.RestartAsync();
+        TransactionDescription loaded = await Poll.ForAsync(Client("x", raisesEpoch: false).Coordinator.Describe, now =>
+            now.State == expected
+        );
+        Assert.DoesNotContain(Partitions[0], loaded.Partitions);
+        Assert.Equal(["first"], await TransactionClient.ReadAsync(_silo.Grains, Partitions[0]));
     }
 
     [Fact]

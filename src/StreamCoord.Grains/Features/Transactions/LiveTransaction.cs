@@ -20,6 +20,13 @@ internal sealed class LiveTransaction(string transactionalId, TransactionsTerm t
     // The task that writes markers and completes the transaction, or null. At most one runs at a time.
     private Task? _completing;
 
+    // The decided state whose markers are all written, so that only the record of its completion is missing.
+    private TransactionImage? _marked;
+
+    // The running calls of EnterAsync. The record that begins the next transaction also shows that the last one is complete, so while
+    // there is such a call, no record is written for that alone. This saves one of a busy producer's five replicated writes.
+    private int _entering;
+
     /// <summary>True when this instance no longer serves requests.</summary>
     public bool IsClosed => term.HasEnded;
 
@@ -27,6 +34,9 @@ internal sealed class LiveTransaction(string transactionalId, TransactionsTerm t
     public bool IsCompleting => _completing is not null;
 
     private TransactionImage? Image => term.Find(transactionalId);
+
+    // False while that record is being written, because it would otherwise race with the next one.
+    private bool LacksOnlyCompletion => _completing is null && _marked is not null && ReferenceEquals(_marked, Image);
 
     private long NowMs => context.Time.GetUtcNow().ToUnixTimeMilliseconds();
 
@@ -54,9 +64,23 @@ internal sealed class LiveTransaction(string transactionalId, TransactionsTerm t
 
     public async Task<TransactionReply> EnterAsync(EnterTransactionRequest request)
     {
-        await SettleAsync();
-        ProducerReply reply = await StepAsync((image, _) => ValueTask.FromResult(TransactionRules.Enter(image, request, NowMs)));
-        return reply.Error == ErrorCode.None ? TransactionReply.Done : new TransactionReply(reply.Error, reply.Message);
+        _entering++;
+        try
+        {
+            await SettleAsync();
+            ProducerReply reply = await StepAsync(
+                (image, _) =>
+                    ValueTask.FromResult(
+                        TransactionRules.Enter(LacksOnlyCompletion ? TransactionRules.Complete(image!, NowMs) : image, request, NowMs)
+                    )
+            );
+            return reply.Error == ErrorCode.None ? TransactionReply.Done : new TransactionReply(reply.Error, reply.Message);
+        }
+        finally
+        {
+            _entering--;
+            CompleteIfDecided();
+        }
     }
 
     public async Task<VoteReply> LeaveToTreeAsync(LeaveToTreeRequest request)
@@ -183,28 +207,34 @@ internal sealed class LiveTransaction(string transactionalId, TransactionsTerm t
         CompleteIfDecided();
         if (_completing is { } completing)
         {
-            await Task.WhenAny(completing, Task.Delay(TimeSpan.FromMilliseconds(context.Options.SettleWaitMs), context.Time));
+            await completing
+                .WaitAsync(TimeSpan.FromMilliseconds(context.Options.SettleWaitMs), context.Time)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         }
     }
 
     private void CompleteIfDecided()
     {
-        if (_completing is null && !term.HasEnded && Image is { IsDecided: true } decided)
+        if (_completing is null && !term.HasEnded && Image is { IsDecided: true } decided && !(_entering > 0 && LacksOnlyCompletion))
         {
             _completing = CompleteAsync(decided);
         }
     }
 
+    private async Task<bool> TryMarkAsync(TransactionImage decided) =>
+        await context.Markers.WriteAsync(transactionalId, decided, term)
+        && (decided.VotePath is null || await context.Votes.TryForgetAsync(decided.VotePath));
+
     private async Task CompleteAsync(TransactionImage decided)
     {
+        // The caller must store this task before it can end.
+        await Task.Yield();
         try
         {
-            if (
-                await context.Markers.WriteAsync(transactionalId, decided, term)
-                && (decided.VotePath is null || await context.Votes.TryForgetAsync(decided.VotePath))
-            )
+            if (ReferenceEquals(_marked, decided) || await TryMarkAsync(decided))
             {
-                await term.WriteAsync(transactionalId, TransactionRules.Complete(decided, NowMs));
+                _marked = decided;
+                await (_entering > 0 ? Task.CompletedTask : term.WriteAsync(transactionalId, TransactionRules.Complete(decided, NowMs)));
             }
         }
         finally
