@@ -108,7 +108,7 @@ internal sealed class SiloProgram(TextWriter output, TextWriter error)
         resources.OnFailure(failure => exit.Fail(failure.Message, failure.InnerException));
 
         SiloHost? running = null;
-        var setup = new SiloSetup(TimeProvider.System, builder =>
+        var setup = new SiloSetup(new AlignedTimers(), builder =>
         {
             builder.Logging.AddSiloConsole(configuration, () => running?.IsStopping == true);
             builder.Services.Configure<ConsoleLifetimeOptions>(lifetime => lifetime.SuppressStatusMessages = true);
