@@ -177,6 +177,9 @@ public sealed class LeaderReplica
         }
     }
 
+    /// <summary>Replaces <see cref="ReplicationOptions.PushesUnderWayMax"/> for one follower.</summary>
+    public void LimitPushes(NodeId node, int inFlightMax) => _peers.GetValueOrDefault(node)?.InFlightMax = inFlightMax;
+
     /// <summary>Updates the high watermark after the log has grown or was flushed.</summary>
     public void LogChanged() => Advance();
 
@@ -411,7 +414,8 @@ public sealed class LeaderReplica
 
     private bool IsDue(PeerProgress peer, long nowMs)
     {
-        bool hasNews = !peer.IsProbing && peer.NextOffset < _log.EndOffset && peer.InFlightCount < _options.PushesUnderWayMax;
+        bool hasNews =
+            !peer.IsProbing && peer.NextOffset < _log.EndOffset && peer.InFlightCount < (peer.InFlightMax ?? _options.PushesUnderWayMax);
         return hasNews || OwesCommits(peer) || (peer.InFlightCount == 0 && nowMs >= peer.DueMs && !IsIdle(peer));
     }
 

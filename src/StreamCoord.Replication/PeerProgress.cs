@@ -94,6 +94,9 @@ internal sealed class PeerProgress
     /// <summary>The number of pushes in flight.</summary>
     public int InFlightCount => _inFlight.Count;
 
+    /// <summary>The limit of <see cref="InFlightCount"/>; null for that of the options.</summary>
+    public int? InFlightMax { get; set; }
+
     /// <summary>Registers a push as in flight and returns its number.</summary>
     public long Begin(long dueMs)
     {

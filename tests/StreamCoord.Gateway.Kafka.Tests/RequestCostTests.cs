@@ -42,6 +42,59 @@ public sealed class RequestCostTests
         Assert.InRange(fetch.WrittenBytes, 3 * batch.Length, 7 * batch.Length);
     }
 
+    /// <summary>The budget for work items is for the silos' timers. A push through Orleans takes several on each side.</summary>
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task AReplicatedProduce_StaysWithinItsBudget()
+    {
+        using var directory = new TemporaryDirectory();
+        string[] options =
+        [
+            $"--StreamCoord:Cluster:Nodes={QuorumAddresses.Choose(2)}",
+            "--StreamCoord:Cluster:ProbeTimeoutMs=10000",
+            "--StreamCoord:Balance:Mode=Off",
+            "--StreamCoord:Groups:OffsetsPartitions=1",
+            "--StreamCoord:Transactions:StatePartitions=1",
+        ];
+        await using SiloProcess one = SiloProcess.Launch(directory.Combine("1"), [.. options, "--StreamCoord:NodeId=1"]);
+        await using SiloProcess two = SiloProcess.Launch(directory.Combine("2"), [.. options, "--StreamCoord:NodeId=2"]);
+        await Task.WhenAll(one.AwaitServingAsync(directory.Combine("1")), two.AwaitServingAsync(directory.Combine("2")));
+        await using KafkaClient client = await KafkaClient.ConnectAsync(one.Kafka);
+        var creating = new CreateTopicsRequest
+        {
+            TimeoutMs = 60_000,
+            Topics =
+            [
+                new()
+                {
+                    Name = "costs",
+                    NumPartitions = -1,
+                    ReplicationFactor = -1,
+                    Assignments = [new() { BrokerIds = [1, 2] }],
+                },
+            ],
+        };
+        ProduceRequest producing = Requests.Produce("costs", Requests.Batch([.. Enumerable.Repeat(new string('v', 100), 150)]));
+        await Poll.ForAsync(
+            () => client.AskAsync<CreateTopicsRequest, CreateTopicsResponse>(creating, 4),
+            created => created.Topics[0].ErrorCode == 0
+        );
+        await Poll.ForAsync(() => client.ProduceAsync(producing), produced => produced.ErrorCode == 0);
+        await one.WaitForOutputAsync("Opened a connection for pushes");
+
+        Cost leader = await MeasureAsync(one, ProduceAsync);
+        Cost follower = await MeasureAsync(two, ProduceAsync);
+
+        TestContext.Current.TestOutputHelper?.WriteLine($"leader {leader}, follower {follower}");
+        Assert.InRange(leader.AllocatedBytes, 1, 16_000);
+        Assert.InRange(leader.WorkItems, 0, 2.9);
+        Assert.InRange(follower.AllocatedBytes, 1, 10_000);
+        Assert.InRange(follower.WorkItems, 0, 2.9);
+        Assert.InRange(follower.FileCalls, 1, 4.9);
+
+        async Task ProduceAsync() => Assert.Equal(0, (await client.ProduceAsync(producing)).ErrorCode);
+    }
+
     // Startup and background work only add to the counters, so the lowest value of several rounds is the request's own.
     private static async Task<Cost> MeasureAsync(SiloProcess silo, Func<Task> request)
     {

@@ -32,4 +32,8 @@ public sealed record PushReply(
     /// <summary>True if the replica refuses the push because the leader lacks committed records that the replica has.</summary>
     [Id(10)]
     public bool IsContesting { get; init; }
+
+    /// <summary>Lets the leader open a connection for its pushes. Null if the silo accepts none, or the reply came over one.</summary>
+    [Id(11)]
+    public Guid? LinkKey { get; init; }
 }

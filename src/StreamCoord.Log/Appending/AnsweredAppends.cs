@@ -1,3 +1,5 @@
+using StreamCoord.Threads;
+
 namespace StreamCoord.Log.Appending;
 
 /// <summary>
@@ -25,7 +27,7 @@ internal sealed class AnsweredAppends : IThreadPoolWorkItem
         }
     }
 
-    /// <summary>Answers several appends. One thread resumes their callers: this one if it is collecting, otherwise a pool thread.</summary>
+    /// <summary>Answers several appends. One thread resumes their callers: this one if it is collecting, or as a follow-up.</summary>
     public static void Together<T>(Action<T> answer, T argument)
     {
         if (_collecting is not null)
@@ -38,7 +40,7 @@ internal sealed class AnsweredAppends : IThreadPoolWorkItem
         {
             answer(argument);
         }
-        answered.ResumeOnPool();
+        FollowUps.Add(answered);
     }
 
     /// <summary>Passes what this thread has collected to the pool. Call it before a wait that those callers do not need.</summary>

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using StreamCoord.Log.Storage;
 using StreamCoord.Partitions;
+using StreamCoord.Threads;
 
 namespace StreamCoord.Log.Appending;
 
@@ -101,7 +102,7 @@ internal sealed partial class GroupWriter(LogContext context, PartitionLog owner
         owner.GuardDisk(before, () => sizeBytes = log.Appender.Append(group, epoch, config, owner.Transactions));
         context.Metrics.Appended(sizeBytes, log.EndOffset - before, group.Count);
         owner.Activity?.Appended(log.EndOffset - before, sizeBytes);
-        owner.Publish(log);
+        Publish(log);
         bool isFlushDue = config.WaitsForFlush
             ? group.Any(append => append.Acks == RequiredAcks.All && !append.IsAnswered)
             : log.EndOffset - log.FlushedOffset >= config.FlushMessages;
@@ -119,7 +120,7 @@ internal sealed partial class GroupWriter(LogContext context, PartitionLog owner
         {
             AnsweredAppends.HandOver();
             owner.GuardDisk(log.FlushedOffset, log.Flush);
-            owner.Publish(log);
+            Publish(log);
             Acknowledge(group);
         }
         if (group.Count > 0 && !isOverlapped)
@@ -129,6 +130,13 @@ internal sealed partial class GroupWriter(LogContext context, PartitionLog owner
         QueueUncommitted(group);
         flusher.Arm(log);
         return flushesHere;
+    }
+
+    // This thread also runs the replica's reaction. The pushes thus leave before the flush, and the followers write meanwhile.
+    private void Publish(OpenLog log)
+    {
+        using FollowUps.Scope scope = FollowUps.Collect();
+        owner.Publish(log);
     }
 
     // An acks=all append is done below the high watermark, which waits for the flush if the topic requires that.

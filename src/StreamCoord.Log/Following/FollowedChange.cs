@@ -22,4 +22,7 @@ public sealed record FollowedChange
 
     /// <summary>True to flush before the task completes; otherwise the flush happens after <c>flush.ms</c>.</summary>
     public bool MustFlush { get; init; }
+
+    /// <summary>True if the caller never blocks when it resumes, so that the disk thread may resume it.</summary>
+    public bool ResumesInline { get; init; }
 }

@@ -10,7 +10,10 @@ internal sealed class LogFollower(LogContext context, PartitionLog owner, LogFlu
         var work = new PendingFollow(this, change);
         bool isPlainAppend = change.BeginAt == Offset.None && change.CutTo == Offset.None;
         bool isInRound = change.MustFlush && isPlainAppend && owner.FitsRound(change.Batches.Length);
-        ObjectDisposedException.ThrowIf(!(isInRound ? context.Io.Rounds.TryPost(work) : context.Io.Appends.TryPost(work)), owner);
+        bool isAccepted = isInRound
+            ? context.Io.Rounds.TryPost(work)
+            : context.Io.Appends.TryDefer(work) is not null || context.Io.Appends.TryPost(work);
+        ObjectDisposedException.ThrowIf(!isAccepted, owner);
         return work.Applied;
     }
 

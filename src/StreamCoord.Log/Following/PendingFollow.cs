@@ -5,7 +5,9 @@ namespace StreamCoord.Log.Following;
 /// <summary>A change that waits to be applied to a follower's log and flushed. Used by one I/O thread at a time.</summary>
 internal sealed class PendingFollow(LogFollower follower, FollowedChange change) : IRoundWork
 {
-    private readonly TaskCompletionSource _completion = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _completion = new(
+        change.ResumesInline ? TaskCreationOptions.None : TaskCreationOptions.RunContinuationsAsynchronously
+    );
 
     // The log end offset after the change.
     private Offset _end;

@@ -120,7 +120,7 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
         }
         Offset end = owner.EndOffset;
         return from >= end ? ReplicaRead.Nothing
-            : LogReader.TryReadTail(log, from, end, maxBytes) is { } data ? ForReplica(data)
+            : LogReader.TryReadTail(log, from, end, maxBytes, windowBytesMax: maxBytes) is { } data ? ForReplica(data)
             : null;
     }
 

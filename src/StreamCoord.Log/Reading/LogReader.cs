@@ -26,7 +26,7 @@ internal readonly record struct ReadOutcome(RecordData Data, DamagedRange? Damag
 /// </summary>
 internal static class LogReader
 {
-    // The most data to read and validate on the caller's thread: about 30 microseconds of work.
+    /// <summary>The most data that a fetch reads and validates on the caller's thread: about 30 microseconds of work.</summary>
     private const int TailBytesMax = 128 * 1_024;
 
     /// <summary>
@@ -87,14 +87,14 @@ internal static class LogReader
     /// The fast path for readers at the log end: reads recent batches from the page cache. Never blocks, so any thread may call it. Returns
     /// null if a regular read is needed.
     /// </summary>
-    public static RecordData? TryReadTail(OpenLog log, Offset from, Offset limit, int maxBytes)
+    public static RecordData? TryReadTail(OpenLog log, Offset from, Offset limit, int maxBytes, int windowBytesMax = TailBytesMax)
     {
         if (from >= limit || log.Segments is not [.., Segment active] || active.FindTail(from) is not { } mark)
         {
             return null;
         }
         int windowBytes = Math.Min(Math.Max(maxBytes, BatchLayout.HeaderSizeBytes), active.SizeBytes - mark.Position);
-        if (windowBytes is <= 0 or > TailBytesMax || !active.TryAcquire())
+        if (windowBytes <= 0 || windowBytes > windowBytesMax || !active.TryAcquire())
         {
             return null;
         }

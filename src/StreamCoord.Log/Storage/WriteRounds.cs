@@ -1,3 +1,5 @@
+using StreamCoord.Threads;
+
 namespace StreamCoord.Log.Storage;
 
 /// <summary>
@@ -105,6 +107,20 @@ internal sealed class WriteRounds(IoThreadPool threads, TimeProvider time) : IIo
     {
         int appendCount = AwaitAppends();
         long started = time.GetTimestamp();
+        List<IRoundWork> written = WriteAll();
+        using FollowUps.Scope scope = FollowUps.Collect();
+        written.ForEach(work => work.Flush());
+        lock (_waiting)
+        {
+            _returning.Expect(appendCount == 0 ? 0 : appendCount + _arrivedCount, time.GetElapsedTime(started));
+        }
+        written.ForEach(work => work.Complete());
+    }
+
+    // The pushes for all these writes leave together, and before the flush.
+    private List<IRoundWork> WriteAll()
+    {
+        using FollowUps.Scope scope = FollowUps.Collect();
         List<IRoundWork> written = [];
         long writtenBytes = 0;
         while (Take(isFull: written.Count >= WritesMax || writtenBytes >= BytesMax) is { } work)
@@ -116,12 +132,7 @@ internal sealed class WriteRounds(IoThreadPool threads, TimeProvider time) : IIo
                 writtenBytes += work.WrittenBytes;
             }
         }
-        written.ForEach(work => work.Flush());
-        lock (_waiting)
-        {
-            _returning.Expect(appendCount == 0 ? 0 : appendCount + _arrivedCount, time.GetElapsedTime(started));
-        }
-        written.ForEach(work => work.Complete());
+        return written;
     }
 
     // Requires the lock. Work from another thread must not wait for the deferring one, which may be busy with other requests.

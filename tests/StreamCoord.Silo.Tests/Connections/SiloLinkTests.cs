@@ -38,6 +38,7 @@ public sealed class SiloLinkTests(PostgreSqlServer server) : IDisposable
         Assert.Equal(HttpStatusCode.Created, created.StatusCode);
         foreach (ITestSilo silo in new[] { one, two })
         {
+            await silo.WaitForOutputAsync("Opened a connection for pushes");
             // Acknowledged by both.
             using HttpResponseMessage written = await silo.Http.PutAsync(
                 "/v1/topics/both/records:import",
@@ -52,15 +53,22 @@ public sealed class SiloLinkTests(PostgreSqlServer server) : IDisposable
     }
 
     [Fact]
+    public async Task AConnectionForPushes_WithoutTheSilosKey_IsClosed()
+    {
+        await using ITestSilo silo = await _silos.StartAsync("data");
+        using TcpClient connection = await ConnectAsync();
+
+        await connection.GetStream().WriteAsync((byte[])[.. "PUSH"u8, .. new byte[16], 13, .. "127.0.0.1:1@1"u8], Cancelled);
+
+        await Assert.ThrowsAnyAsync<IOException>(() => connection.GetStream().ReadExactlyAsync(new byte[1], Cancelled).AsTask());
+    }
+
+    [Fact]
     public async Task WhatDoesNotKnowTheSecret_IsNoSilo_WhateverCertificateItHas()
     {
         await using ITestSilo silo = await _silos.StartAsync("data", "--StreamCoord:Orleans:Security=Ssl");
         (string certificate, string key) = _silos.Issue("CN=silo");
-        using var connection = new TcpClient();
-        using JsonDocument endpoints = JsonDocument.Parse(
-            await File.ReadAllTextAsync(Path.Combine(_silos.PathOf("data"), "endpoints.json"), Cancelled)
-        );
-        await connection.ConnectAsync(IPEndPoint.Parse(endpoints.RootElement.GetProperty("silo").GetString()!), Cancelled);
+        using TcpClient connection = await ConnectAsync();
         await using var tls = new SslStream(connection.GetStream());
         using X509Certificate2 own = X509Certificate2.CreateFromPemFile(certificate, key);
         await tls.AuthenticateAsClientAsync(
@@ -142,6 +150,16 @@ public sealed class SiloLinkTests(PostgreSqlServer server) : IDisposable
     {
         using JsonDocument clusters = JsonDocument.Parse(await silo.Http.GetStringAsync("/v3/clusters", Cancelled));
         return $"/v3/clusters/{clusters.RootElement.GetProperty("data")[0].GetProperty("cluster_id").GetString()}/topics";
+    }
+
+    private async Task<TcpClient> ConnectAsync()
+    {
+        var connection = new TcpClient();
+        using JsonDocument endpoints = JsonDocument.Parse(
+            await File.ReadAllTextAsync(Path.Combine(_silos.PathOf("data"), "endpoints.json"), Cancelled)
+        );
+        await connection.ConnectAsync(IPEndPoint.Parse(endpoints.RootElement.GetProperty("silo").GetString()!), Cancelled);
+        return connection;
     }
 
     private Task<ITestSilo> StartAsync(int node, string database, string security) =>

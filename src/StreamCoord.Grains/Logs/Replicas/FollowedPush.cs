@@ -20,6 +20,7 @@ internal static class FollowedPush
             Batches = verdict.SkippedCount < push.Batches.Count ? Skip(bytes, verdict.SkippedCount) : ReadOnlyMemory<byte>.Empty,
             // A replica below the high watermark is not in sync, so no commit waits for its flush.
             MustFlush = countsFlushed && (push.Batches.Count == 0 || push.Batches[^1].NextOffset >= push.HighWatermark),
+            ResumesInline = true,
         };
 
     private static ReadOnlyMemory<byte> Skip(ReadOnlyMemory<byte> bytes, int count)

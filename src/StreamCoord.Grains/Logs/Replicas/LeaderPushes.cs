@@ -9,7 +9,10 @@ namespace StreamCoord.Grains.Replicas;
 internal sealed class LeaderPushes(PartitionReplica replica, ReplicaContext context)
 {
     /// <summary>The size limit of a push. A single batch may exceed it.</summary>
-    private const int PushBytesMax = 256 * 1_024;
+    private const int PushBytesMax = 1_024 * 1_024;
+
+    /// <summary>The limit for a follower that catches up. Its pushes must not delay the commits of other partitions for long.</summary>
+    private const int CatchUpBytesMax = 256 * 1_024;
 
     // The nodes with a running send loop; at most one loop per node.
     private readonly ConcurrentDictionary<NodeId, bool> _running = new();
@@ -32,7 +35,7 @@ internal sealed class LeaderPushes(PartitionReplica replica, ReplicaContext cont
         // Coalesce notifications that arrive while one is queued.
         if (Interlocked.Exchange(ref _moves, 1) == 0)
         {
-            context.Callbacks.Queue(static self => self.OnPositionsMoved(), this);
+            context.Callbacks.FollowUp(static self => self.OnPositionsMoved(), this);
         }
     }
 
@@ -57,7 +60,7 @@ internal sealed class LeaderPushes(PartitionReplica replica, ReplicaContext cont
         }
         if (leader.HasNewsForReaders && Interlocked.Exchange(ref _news, 1) == 0)
         {
-            context.Callbacks.Queue(static self => self.NotifyReaders(), this);
+            context.Callbacks.FollowUp(static self => self.NotifyReaders(), this);
         }
     }
 
@@ -177,7 +180,7 @@ internal sealed class LeaderPushes(PartitionReplica replica, ReplicaContext cont
     {
         try
         {
-            return await replica.Log.ReadForReplicaAsync(from, PushBytesMax);
+            return await replica.Log.ReadForReplicaAsync(from, from < replica.Log.HighWatermark ? CatchUpBytesMax : PushBytesMax);
         }
         catch (Exception failure) when (failure is IOException or ObjectDisposedException)
         {

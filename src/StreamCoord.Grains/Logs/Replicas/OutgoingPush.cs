@@ -17,6 +17,8 @@ internal sealed record OutgoingPush(PartitionReplica Replica, LeaderReplica Term
     /// <summary>Builds the message for the follower.</summary>
     public ReplicaPush ToMessage() => new(Replica.TopicId, Replica.Partition, Push, Data);
 
-    /// <summary>Reports the result to the leader replica. The reply is null if the push failed or its outcome is unknown.</summary>
-    public void End(PushReply? reply) => Replica.PushEnded(this, reply);
+    /// <summary>Reports the result to the leader replica.</summary>
+    /// <param name="reply">Null if the push failed or its outcome is unknown.</param>
+    /// <param name="window">How many pushes to this follower may be in flight from now on.</param>
+    public void End(PushReply? reply, int window = 1) => Replica.PushEnded(this, reply, window);
 }

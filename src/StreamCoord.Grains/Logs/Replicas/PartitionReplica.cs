@@ -340,7 +340,7 @@ internal sealed partial class PartitionReplica : IDisposable
     }
 
     /// <summary>Handles the reply to an outgoing push, or its failure.</summary>
-    public void PushEnded(OutgoingPush push, PushReply? reply)
+    public void PushEnded(OutgoingPush push, PushReply? reply, int window)
     {
         lock (_gate)
         {
@@ -348,6 +348,7 @@ internal sealed partial class PartitionReplica : IDisposable
             {
                 return;
             }
+            push.Term.LimitPushes(push.Plan.Node, window);
             if (reply is null)
             {
                 push.Term.PushFailed(push.Plan, _context.Clock.NowMs);

@@ -7,8 +7,15 @@ using StreamCoord.Grains.Leadership;
 namespace StreamCoord.Grains.Replicas;
 
 /// <summary>Sends messages to other silos, with a push batcher and an announcement batcher for each. One per silo; thread-safe.</summary>
-internal sealed partial class Peers(IServiceProvider services, IClusterNodes nodes, ClusterIdentity identity, ILogger<Peers> logger)
-    : IPeers
+internal sealed partial class Peers(
+    IServiceProvider services,
+    IClusterNodes nodes,
+    ClusterIdentity identity,
+    ReplicaMetrics metrics,
+    TimeProvider time,
+    ILogger<Peers> logger,
+    IPushConnections? connections = null
+) : IPeers, IDisposable
 {
     private readonly ConcurrentDictionary<NodeId, PeerBatcher> _lanes = new();
     private readonly ConcurrentDictionary<NodeId, NewsBatcher> _news = new();
@@ -20,10 +27,7 @@ internal sealed partial class Peers(IServiceProvider services, IClusterNodes nod
 
     /// <inheritdoc/>
     public void Send(NodeId node, OutgoingPush push) =>
-        _lanes.GetOrAdd(node, static (added, self) => new PeerBatcher(added, self), this).Send(push);
-
-    /// <summary>Returns a node's service, or null if the node is offline.</summary>
-    public IReplicaService? Find(NodeId node) => nodes.Find(node) is { } silo ? _client.Value.Of(silo) : null;
+        _lanes.GetOrAdd(node, static (added, self) => self.CreateLane(added), this).Send(push);
 
     /// <inheritdoc/>
     public Task<bool> RenewAsync(NodeId node, Guid grant) => Find(node)?.Renew(grant) ?? Task.FromResult(false);
@@ -50,6 +54,25 @@ internal sealed partial class Peers(IServiceProvider services, IClusterNodes nod
 
     /// <inheritdoc/>
     public Task ReportDiskAsync(string? problem) => NotifyAllAsync(service => service.ReportDisk(identity.NodeId, problem));
+
+    /// <summary>Closes the connections for pushes.</summary>
+    public void Dispose()
+    {
+        foreach (PeerBatcher lane in _lanes.Values)
+        {
+            lane.Route.CloseUnlessTo(null);
+        }
+    }
+
+    // Null if the node is offline.
+    private IReplicaService? Find(NodeId node) => nodes.Find(node) is { } silo ? _client.Value.Of(silo) : null;
+
+    private PeerBatcher CreateLane(NodeId node)
+    {
+        var route = new PushRoute(silo => _client.Value.Of(silo), connections, metrics, time, logger);
+        nodes.Changed += () => route.CloseUnlessTo(nodes.Find(node));
+        return new PeerBatcher(node, nodes, route);
+    }
 
     private NewsBatcher NewsFor(NodeId node) =>
         _news.GetOrAdd(

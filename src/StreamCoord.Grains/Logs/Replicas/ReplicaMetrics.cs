@@ -26,6 +26,7 @@ internal sealed class ReplicaMetrics : IDisposable
     private long _inSyncExpands;
     private long _sentBytes;
     private long _receivedBytes;
+    private long _links;
 
     public ReplicaMetrics()
     {
@@ -64,6 +65,12 @@ internal sealed class ReplicaMetrics : IDisposable
             () => Interlocked.Read(ref _receivedBytes),
             "By",
             "Record bytes received from leaders."
+        );
+        Meter.CreateObservableGauge(
+            "streamcoord.replication.links",
+            () => Interlocked.Read(ref _links),
+            "{connection}",
+            "Connections for pushes to other silos."
         );
     }
 
@@ -161,6 +168,8 @@ internal sealed class ReplicaMetrics : IDisposable
     public void Committed(TimeSpan duration) => _commitSeconds.Record(duration.TotalSeconds);
 
     public void Sent(long sizeBytes) => Interlocked.Add(ref _sentBytes, sizeBytes);
+
+    public void LinksChanged(int change) => Interlocked.Add(ref _links, change);
 
     public void Received(long sizeBytes) => Interlocked.Add(ref _receivedBytes, sizeBytes);
 

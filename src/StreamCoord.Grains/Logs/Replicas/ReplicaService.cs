@@ -16,8 +16,12 @@ internal sealed class ReplicaService(GrainId id, Silo silo, ILoggerFactory loggi
     private ReplicaRegistry Replicas => EmbeddedNode.ServicesOf(services).GetRequiredService<ReplicaRegistry>();
 
     /// <inheritdoc/>
-    public async Task<IReadOnlyList<PushReply?>> Push(IReadOnlyList<ReplicaPush> pushes) =>
-        await Task.WhenAll(pushes.Select(push => Replicas.PushAsync(push)));
+    public async Task<IReadOnlyList<PushReply?>> Push(IReadOnlyList<ReplicaPush> pushes)
+    {
+        PushReply?[] replies = await Task.WhenAll(pushes.Select(Replicas.PushAsync));
+        replies[0] = replies[0] is { } first ? first with { LinkKey = services.GetService<IPushConnections>()?.Key } : null;
+        return replies;
+    }
 
     /// <inheritdoc/>
     public Task<bool> Renew(Guid grant) => Task.FromResult(Replicas.TryRenew(grant));

@@ -1,3 +1,5 @@
+using StreamCoord.Threads;
+
 namespace StreamCoord.Grains.Embedding;
 
 /// <summary>Runs timer and thread pool callbacks, where an unhandled exception ends the process. Thread-safe.</summary>
@@ -10,11 +12,10 @@ internal sealed class CallbackGuard(Action<Exception>? failed)
 
     /// <summary>Adds the callback to the thread pool's global queue.</summary>
     public void Queue<T>(Action<T> callback, T state) =>
-        ThreadPool.UnsafeQueueUserWorkItem(
-            static work => work.Guard.Run(work.callback, work.state),
-            (Guard: this, callback, state),
-            preferLocal: false
-        );
+        ThreadPool.UnsafeQueueUserWorkItem(new Queued<T>(this, callback, state), preferLocal: false);
+
+    /// <summary>Adds the callback to the <see cref="FollowUps"/>.</summary>
+    public void FollowUp<T>(Action<T> callback, T state) => FollowUps.Add(new Queued<T>(this, callback, state));
 
     public void Run<T>(Action<T> callback, T state)
     {
@@ -26,5 +27,10 @@ internal sealed class CallbackGuard(Action<Exception>? failed)
         {
             failed(failure);
         }
+    }
+
+    private sealed class Queued<T>(CallbackGuard guard, Action<T> callback, T state) : IThreadPoolWorkItem
+    {
+        public void Execute() => guard.Run(callback, state);
     }
 }

@@ -16,7 +16,7 @@ namespace StreamCoord.Silo.Connections;
 /// <param name="logging">The loggers of Kestrel's sockets.</param>
 internal sealed class SiloTransport(IPEndPoint siloEndpoint, ILoggerFactory logging) : IConnectionFactory, IConnectionListenerFactory
 {
-    private static readonly NetworkThreads Threads = new("silo-net", Math.Clamp(Environment.ProcessorCount, 2, 8));
+    private static readonly NetworkThreads Threads = new("silo-net", Math.Clamp(Environment.ProcessorCount, 4, 16));
 
     private readonly SocketTransportOptions _sockets = new();
 
@@ -48,12 +48,16 @@ internal sealed class SiloTransport(IPEndPoint siloEndpoint, ILoggerFactory logg
                 cancellationToken
             );
 
-    public async ValueTask<ConnectionContext> ConnectAsync(EndPoint endpoint, CancellationToken cancellationToken = default)
+    public async ValueTask<ConnectionContext> ConnectAsync(EndPoint endpoint, CancellationToken cancellationToken = default) =>
+        await OpenAsync(endpoint, UnacknowledgedMax, cancellationToken);
+
+    /// <summary>Connects to another silo.</summary>
+    public static async Task<PolledConnection> OpenAsync(EndPoint endpoint, TimeSpan unacknowledgedMax, CancellationToken cancellationToken)
     {
         var socket = new Socket(endpoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try
         {
-            ApplyOrleansDefaults(socket.LimitUnacknowledged(UnacknowledgedMax));
+            ApplyOrleansDefaults(socket.LimitUnacknowledged(unacknowledgedMax));
             // An asynchronous connect would register the socket with .NET's polling thread, which every later packet would wake.
             await Task
                 .Factory.StartNew(() => socket.Connect(endpoint), cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default)

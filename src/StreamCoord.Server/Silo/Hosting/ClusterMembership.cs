@@ -10,7 +10,7 @@ internal static class ClusterMembership
 {
     private const int VotesForDeath = 2;
 
-    /// <summary>Calls, replication and probes share the connections. With several, a large batch rarely delays a probe.</summary>
+    /// <summary>Calls and probes share the connections. With several, a large message rarely delays a probe.</summary>
     private const int ConnectionsPerSilo = 4;
 
     private static readonly TimeSpan TableRefresh = TimeSpan.FromSeconds(5);

@@ -224,6 +224,7 @@ internal static class SiloApplication
         SiloTransport.Register(silo.Services, endpoints.Silo, options.Cluster.FailureDetectionTime);
         silo.AnswerOtherClusters();
         silo.AddSecureConnections(options.Orleans, certificates);
+        PushConnections.Register(silo, options, certificates);
         silo.FailLostCalls();
         silo.AddZNodes();
     }

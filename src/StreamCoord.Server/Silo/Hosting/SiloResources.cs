@@ -124,8 +124,8 @@ internal sealed class SiloResources : IAsyncDisposable
 
     private QuorumEntry OpenQuorum(StartupWait wait)
     {
-        QuorumSecurity? security = Options.Orleans is { HasTls: true, ClusterSecret: { } secret }
-            ? new QuorumSecurity(
+        SiloStreamSecurity? security = Options.Orleans is { HasTls: true, ClusterSecret: { } secret }
+            ? new SiloStreamSecurity(
                 Options.Orleans,
                 Certificates!,
                 new SiloProof(ClusterSecret.Of(secret), TimeProvider.System, _logging.CreateLogger<SiloProof>())

@@ -8,8 +8,8 @@ using StreamCoord.Silo.Options;
 
 namespace StreamCoord.Silo.Connections;
 
-/// <summary>Secures quorum connections in the same way, and with the same options, as Orleans' connections between silos.</summary>
-internal sealed class QuorumSecurity(OrleansSettings settings, TlsCertificates certificates, SiloProof proof) : IConnectionSecurity
+/// <summary>Secures the connections of the quorum and of pushes in the same way, and with the same options, as Orleans' own.</summary>
+internal sealed class SiloStreamSecurity(OrleansSettings settings, TlsCertificates certificates, SiloProof proof) : IConnectionSecurity
 {
     public async Task<Stream> ConnectAsync(NetworkStream connection, CancellationToken cancellationToken) =>
         !settings.OpensTls ? connection : await SecureAsync(connection, async (tls, pipe) =>

@@ -1,0 +1,127 @@
+using System.Buffers;
+using System.IO.Pipelines;
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Text;
+using Microsoft.AspNetCore.Connections;
+using Orleans.Configuration;
+using Orleans.Serialization;
+using StreamCoord.Grains.Replicas;
+using StreamCoord.Logins;
+using StreamCoord.Silo.Hosting;
+using StreamCoord.Silo.Options;
+using StreamCoord.Sockets;
+
+namespace StreamCoord.Silo.Connections;
+
+/// <summary>
+/// Opens and accepts the connections of <see cref="PushLink"/>s. They use the port, the TLS and the authentication of Orleans' connections
+/// between silos. Thread-safe.
+/// </summary>
+/// <remarks>
+/// The leader sends <see cref="Greeting"/>, the follower's key, and its own silo address after one byte for the length. It sends no frame
+/// until the follower has responded with one byte.
+/// </remarks>
+internal sealed class PushConnections(IServiceProvider services, SiloStreamSecurity? security, TimeSpan unacknowledgedMax)
+    : IPushConnections
+{
+    private const int KeyBytes = 16;
+
+    // Neither the start of TLS, nor a length with which Orleans begins.
+    private static readonly byte[] Greeting = [.. "PUSH"u8];
+
+    public Guid Key { get; } = new(RandomNumberGenerator.GetBytes(KeyBytes));
+
+    /// <summary>Call it after <see cref="SecureConnections.AddSecureConnections"/>, so that a peer is authenticated first.</summary>
+    public static void Register(ISiloBuilder silo, SiloOptionsSet options, TlsCertificates? certificates)
+    {
+        silo.Services.AddSingleton(services => new PushConnections(
+            services,
+            options.Orleans.HasTls
+                ? new SiloStreamSecurity(options.Orleans, certificates!, services.GetRequiredService<SiloProof>())
+                : null,
+            options.Cluster.FailureDetectionTime
+        ));
+        silo.Services.AddSingleton<IPushConnections>(services => services.GetRequiredService<PushConnections>());
+        silo.Configure<SiloConnectionOptions>(connections =>
+            connections.ConfigureSiloInboundConnection(builder =>
+                builder.Use(next =>
+                    connection => builder.ApplicationServices.GetRequiredService<PushConnections>().AcceptAsync(connection, next)
+                )
+            )
+        );
+    }
+
+    public async Task<FrameChannel> ConnectAsync(SiloAddress silo, Guid key)
+    {
+        using var limit = new CancellationTokenSource(PushLink.Timeout);
+        NetworkStream connection = (await SiloTransport.OpenAsync(silo.Endpoint, unacknowledgedMax, limit.Token)).Stream;
+        try
+        {
+            Stream stream = security is null ? connection : await security.ConnectAsync(connection, limit.Token);
+            byte[] self = Encoding.ASCII.GetBytes(services.GetRequiredService<ILocalSiloDetails>().SiloAddress.ToParsableString());
+            await stream.WriteAsync((byte[])[.. Greeting, .. key.ToByteArray(), (byte)self.Length, .. self], limit.Token);
+            await stream.ReadExactlyAsync(new byte[1], limit.Token);
+            return new FrameChannel(stream, stream, connection.Dispose, services.GetRequiredService<Serializer>());
+        }
+        catch
+        {
+            await connection.DisposeAsync();
+            throw;
+        }
+    }
+
+    private async Task AcceptAsync(ConnectionContext connection, ConnectionDelegate orleans)
+    {
+        try
+        {
+            using var limit = new CancellationTokenSource(PushLink.Timeout);
+            if (await TryReadGreetingAsync(connection.Transport.Input, limit.Token))
+            {
+                await ServeAsync(connection, limit.Token);
+                return;
+            }
+        }
+        catch (Exception failure) when (failure is IOException or OperationCanceledException)
+        {
+            // The peer has left or is silent. Orleans closes the connection.
+            return;
+        }
+        await orleans(connection);
+    }
+
+    // Consumes nothing of a connection that is for Orleans.
+    private static async Task<bool> TryReadGreetingAsync(PipeReader input, CancellationToken limit)
+    {
+        ReadOnlySequence<byte> start = (await input.ReadAtLeastAsync(Greeting.Length, limit)).Buffer;
+        bool isGreeting = new SequenceReader<byte>(start).IsNext(Greeting);
+        input.AdvanceTo(isGreeting ? start.GetPosition(Greeting.Length) : start.Start);
+        return isGreeting;
+    }
+
+    private async Task ServeAsync(ConnectionContext connection, CancellationToken limit)
+    {
+        IDuplexPipe pipes = connection.Transport;
+        byte[] head = await pipes.Input.ReadExactlyAsync(KeyBytes + 1, limit);
+        if (!CryptographicOperations.FixedTimeEquals(head.AsSpan(0, KeyBytes), Key.ToByteArray()))
+        {
+            return;
+        }
+        var leader = SiloAddress.FromUtf8String(await pipes.Input.ReadExactlyAsync(head[KeyBytes], limit));
+        await pipes.Output.WriteAsync(new byte[1], limit);
+        // The pipes are empty now. Without TLS, they would only add a copy.
+        Stream? plain = (pipes as PolledConnection)?.Stream;
+        var channel = new FrameChannel(
+            plain ?? pipes.Input.AsStream(),
+            plain ?? pipes.Output.AsStream(),
+            () => connection.Abort(new ConnectionAbortedException()),
+            services.GetRequiredService<Serializer>()
+        );
+        ISiloStatusOracle membership = services.GetRequiredService<ISiloStatusOracle>();
+        ReplicaRegistry replicas = services.GetRequiredService<ReplicaRegistry>();
+        // The pushes of a silo that was declared dead would renew its leases, and so keep its followers from taking over.
+        await PushLink.ServeAsync(channel, push =>
+            membership.IsDeadSilo(leader) ? throw new IOException($"The silo {leader} was declared dead.") : replicas.PushAsync(push)
+        );
+    }
+}

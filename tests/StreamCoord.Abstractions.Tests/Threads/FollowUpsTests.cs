@@ -1,0 +1,45 @@
+using StreamCoord.Threads;
+
+namespace StreamCoord.Abstractions.Tests.Threads;
+
+public sealed class FollowUpsTests
+{
+    [Fact]
+    public void Work_RunsInOrder_AtTheEndOfTheOutermostScope()
+    {
+        List<string> ran = [];
+        using (FollowUps.Collect())
+        {
+            using (FollowUps.Collect())
+            {
+                FollowUps.Add(new Work(() => FollowUps.Add(new Work(() => ran.Add("added by the first")))));
+            }
+            FollowUps.Add(new Work(() => ran.Add("second")));
+            Assert.Empty(ran);
+        }
+
+        Assert.Equal(["second", "added by the first"], ran);
+    }
+
+    [Fact]
+    public async Task AfterAFailure_ThePoolRunsTheRest_AndLaterWork()
+    {
+        TaskCompletionSource rest = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        TaskCompletionSource later = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        Assert.Throws<InvalidOperationException>(() =>
+        {
+            using FollowUps.Scope scope = FollowUps.Collect();
+            FollowUps.Add(new Work(() => throw new InvalidOperationException()));
+            FollowUps.Add(new Work(rest.SetResult));
+        });
+        FollowUps.Add(new Work(later.SetResult));
+
+        await Task.WhenAll(rest.Task, later.Task).WaitAsync(TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken);
+    }
+
+    private sealed class Work(Action action) : IThreadPoolWorkItem
+    {
+        public void Execute() => action();
+    }
+}
