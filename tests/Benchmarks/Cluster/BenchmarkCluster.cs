@@ -16,6 +16,8 @@ internal sealed partial class BenchmarkCluster(string assembly) : IAsyncDisposab
 
     private const string ScriptFolder = "db/postgresql/";
 
+    private static int _startCount;
+
     private readonly TemporaryDirectory _directory = new();
     private readonly PostgreSqlServer _server = new();
     private readonly SiloProcess?[] _silos = new SiloProcess?[NodeCount + 2];
@@ -48,6 +50,11 @@ internal sealed partial class BenchmarkCluster(string assembly) : IAsyncDisposab
         string data = _directory.Combine($"data{node}");
         bool isUnlisted = node > NodeCount && _store.Contains("Cluster:Nodes", StringComparison.Ordinal);
         string[] endpoint = isUnlisted ? [$"--StreamCoord:Cluster:Endpoint={QuorumAddresses.Choose(1)}"] : [];
+        if (int.TryParse(Environment.GetEnvironmentVariable("STREAMCOORD_SILO_PORTS_FROM"), out int firstPort))
+        {
+            // Set by delay.py, in whose namespace these ports are free.
+            endpoint = [.. endpoint, $"--StreamCoord:Orleans:SiloEndpoint=127.0.0.1:{firstPort + Interlocked.Increment(ref _startCount)}"];
+        }
         _silos[node - 1] = SiloProcess.Launch(assembly, SiloPlace.Loopback, data, [_store, $"--StreamCoord:NodeId={node}", .. endpoint]);
         await Silo(node).AwaitServingAsync(data);
     }
