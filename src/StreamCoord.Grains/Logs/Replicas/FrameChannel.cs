@@ -23,7 +23,7 @@ internal sealed class FrameChannel(Stream input, Stream output, Action abort, Se
 
     private static readonly StreamPipeReaderOptions Reads = new(bufferSize: 128 * 1024, minimumReadSize: 16 * 1024, leaveOpen: true);
 
-    // The frames that are not sent yet. Its monitor guards it. Whoever adds the first one sends until it is empty.
+    // The unsent frames, guarded by this queue's monitor. Adding a frame to an empty queue starts the send loop.
     private readonly Queue<PipeWriter> _unsent = new();
 
     public void Abort() => abort();
