@@ -508,7 +508,16 @@ public sealed class LeaderReplica
         && _peers.TryGetValue(member.Node, out PeerProgress? peer)
         && (peer.Replica ?? member) == member
         && peer is { IsUnreachable: false, IsImpaired: false }
-        && peer.CaughtUpMs >= nowMs - _options.LagMsMax;
+        && (peer.CaughtUpMs >= nowMs - _options.LagMsMax || WaitsForAnotherToLeave(peer, nowMs));
+
+    // Followers that fell silent together leave together. One that left a moment before the set fell below its minimum would not be
+    // eligible, although it has every committed record. Commits wait for the other follower anyway.
+    private bool WaitsForAnotherToLeave(PeerProgress lagging, long nowMs) =>
+        _peers.Any(other =>
+            !IsCatchingUp(other.Key)
+            && other.Value.CaughtUpMs >= nowMs - _options.LagMsMax
+            && other.Value.CaughtUpMs < lagging.CaughtUpMs + _options.LagMsMax / 5
+        );
 
     private string WhyLeaves(ReplicaId member, long nowMs) =>
         IsReplaced(member.Node) || !_peers.TryGetValue(member.Node, out PeerProgress? peer) ? "the partition was reassigned"

@@ -58,6 +58,20 @@ public sealed class LeaderReplicaTests
     }
 
     [Fact]
+    public void FollowersThatFallSilentTogether_LeaveTogether_AndStayEligible()
+    {
+        LeaderReplica leader = Lead([A, B, C], Options with { InSyncMin = 2 });
+        Answer(leader, B, acknowledged: 10, nowMs: 0);
+        Answer(leader, C, acknowledged: 10, nowMs: 300);
+
+        Assert.Null(leader.ProposeChange(5_300));
+        InSyncChange change = leader.ProposeChange(5_301)!;
+
+        Assert.Equal([A], change.Members);
+        Assert.Equal([B, C], change.Eligible);
+    }
+
+    [Fact]
     public void BelowMinInsync_NothingMoreIsCommitted()
     {
         LeaderReplica leader = Lead([A], Options with { InSyncMin = 2 });
