@@ -1,5 +1,6 @@
 using StreamCoord.Client;
 using StreamCoord.Grains.Embedding;
+using StreamCoord.Silo.Connections;
 
 namespace StreamCoord.Server;
 
@@ -25,6 +26,7 @@ public static class StreamCoordSiloExtensions
         services.AddHealthChecks().AddCheck("streamcoord", status);
         services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, EmbeddedServer>();
         silo.AddEmbeddedNode();
+        silo.AnswerOtherClusters();
         if (!services.Any(service => service.ServiceType == typeof(StreamCoordClient)))
         {
             services.AddStreamCoordClient();
