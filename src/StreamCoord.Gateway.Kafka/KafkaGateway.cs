@@ -61,7 +61,10 @@ public static class KafkaGateway
         services.AddSingleton<LeaderHints>();
         services.AddSingleton<HeardTopics>();
         services.AddSingleton<ApiTable>();
-        services.AddSingleton<IApiHandler>(provider => new ApiVersionsHandler(provider.GetRequiredService<ApiTable>));
+        services.AddSingleton<IApiHandler>(provider => new ApiVersionsHandler(
+            provider.GetRequiredService<ApiTable>,
+            provider.GetRequiredService<ClusterIdentity>()
+        ));
         services.AddSingleton<IApiHandler, SaslHandshakeHandler>();
         services.AddSingleton<IApiHandler, SaslAuthenticateHandler>();
         services.AddSingleton<IApiHandler, ProduceHandler>();

@@ -17,7 +17,29 @@ public sealed class ConnectionTests(SiloFixture fixture)
         ApiVersionsResponse response = await client.ReceiveAsync<ApiVersionsResponse>(7, 0);
 
         Assert.Equal((short)ErrorCode.UnsupportedVersion, response.ErrorCode);
-        Assert.Contains(response.ApiKeys, api => api.ApiKey == 18 && api.MaxVersion == 4);
+        Assert.Contains(response.ApiKeys, api => api.ApiKey == 18 && api.MaxVersion == 5);
+    }
+
+    [Theory]
+    [InlineData(null, -1, ErrorCode.None)]
+    [InlineData("own", 1, ErrorCode.None)]
+    [InlineData("own", 2, ErrorCode.RebootstrapRequired)]
+    [InlineData("other", 1, ErrorCode.RebootstrapRequired)]
+    [InlineData("own", -1, ErrorCode.InvalidRequest)]
+    [InlineData(null, 1, ErrorCode.InvalidRequest)]
+    public async Task ApiVersions_ChecksTheBrokerThatTheClientMeans(string? cluster, int node, ErrorCode error)
+    {
+        await using KafkaClient client = await fixture.ConnectAsync();
+        string? own = (await client.AskAsync<MetadataRequest, MetadataResponse>(new() { Topics = [] }, 12)).ClusterId;
+        var request = new ApiVersionsRequest
+        {
+            ClientSoftwareName = "a",
+            ClientSoftwareVersion = "1",
+            ClusterId = cluster == "own" ? own : cluster,
+            NodeId = node,
+        };
+
+        Assert.Equal((short)error, (await client.AskAsync<ApiVersionsRequest, ApiVersionsResponse>(request, 5)).ErrorCode);
     }
 
     [Theory]

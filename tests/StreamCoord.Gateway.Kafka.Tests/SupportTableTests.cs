@@ -46,7 +46,11 @@ public sealed class SupportTableTests(SiloFixture fixture)
           [upgrades a classic group](../adr/0014-groups-change-their-protocol-in-one-batch.md), and the last to leave downgrades
           it. The upgrade fails with GROUP_ID_NOT_FOUND for a type other than `consumer`, unreadable metadata, overlapping
           assignments or a custom assignor's user data.
-        - Groups can configure `consumer.session.timeout.ms` and `consumer.heartbeat.interval.ms`.
+        - Groups can configure `consumer.session.timeout.ms` and `consumer.heartbeat.interval.ms`. Assignments are computed at
+          once, so `consumer.assignment.interval.ms` and `consumer.assignor.offload.enable` have no effect.
+        - With KIP-890, a producer whose transaction has timed out aborts it and goes on; a commit gets INVALID_TXN_STATE.
+          In the older flow, it is fenced.
+        - TxnOffsetCommit 6 reports a member of an unknown group as ILLEGAL_GENERATION, like the earlier versions.
 
         ## Administration
 
@@ -56,8 +60,9 @@ public sealed class SupportTableTests(SiloFixture fixture)
           one is. Internal topics can be reassigned, but a live broker keeps its `__znodes` replica.
         - ElectLeaders elects preferred replicas. Unclean elections return ELIGIBLE_LEADERS_NOT_AVAILABLE;
           [use the tool](../operating/cluster.md#eligible-replicas-and-unclean-election).
-        - DescribeQuorum describes the quorum, or `__znodes` if there is none. It reports no lag for live followers.
-        - UnregisterBroker accepts only stopped brokers.
+        - DescribeQuorum describes the quorum, or `__znodes` if there is none. It reports no lag for live followers. With
+          PostgreSQL, it has only the responding broker's directory id.
+        - UnregisterBroker accepts only stopped brokers. DescribeLogDirs reports no directory as cordoned.
         - ACL APIs return SECURITY_DISABLED without `Authorization:Enabled`. Delegation token APIs return
           DELEGATION_TOKEN_AUTH_DISABLED.
         - Feature levels are fixed; `metadata.version` is that of Kafka 4.0.

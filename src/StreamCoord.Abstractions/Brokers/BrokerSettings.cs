@@ -98,4 +98,5 @@ public sealed class BrokerSettings
 /// <param name="Name">Kafka's name of the configuration.</param>
 /// <param name="Value">The value.</param>
 /// <param name="Source">Where it is set.</param>
-public sealed record SetConfig(string Name, string Value, ConfigSource Source);
+[GenerateSerializer, Immutable, Alias("StreamCoord.SetConfig")]
+public sealed record SetConfig([property: Id(0)] string Name, [property: Id(1)] string Value, [property: Id(2)] ConfigSource Source);

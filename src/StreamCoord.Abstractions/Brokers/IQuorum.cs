@@ -28,4 +28,8 @@ public sealed record QuorumDescription(long Term, long CommitIndex, IReadOnlyLis
 /// <param name="IsVoter">Whether it votes.</param>
 /// <param name="IsLeader">Whether it leads the quorum.</param>
 /// <param name="IsLive">Whether it has responded to the leader in the last few seconds.</param>
-public sealed record QuorumNode(NodeId Node, string Address, bool IsVoter, bool IsLeader, bool IsLive);
+public sealed record QuorumNode(NodeId Node, string Address, bool IsVoter, bool IsLeader, bool IsLive)
+{
+    /// <summary>The id of its data directory.</summary>
+    public Guid DirectoryId { get; init; }
+}

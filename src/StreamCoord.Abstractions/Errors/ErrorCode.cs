@@ -251,6 +251,9 @@ public enum ErrorCode : short
     /// <summary>No topic has this id.</summary>
     UnknownTopicId = 100,
 
+    /// <summary>The cluster has no broker with this id.</summary>
+    BrokerIdNotRegistered = 102,
+
     /// <summary>The topic id does not match the caller's.</summary>
     InconsistentTopicId = 103,
 
@@ -283,4 +286,7 @@ public enum ErrorCode : short
 
     /// <summary>The regular expression is invalid or too complex.</summary>
     InvalidRegularExpression = 128,
+
+    /// <summary>The client has reached another cluster or broker than it meant, and must bootstrap again (KIP-1242).</summary>
+    RebootstrapRequired = 129,
 }

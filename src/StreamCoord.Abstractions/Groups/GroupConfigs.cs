@@ -13,11 +13,18 @@ public sealed class GroupConfigs
     public const string ConsumerSessionTimeoutMs = "consumer.session.timeout.ms";
 #pragma warning restore CS1591
 
+    private const string AssignsAtOnce = "No effect: the coordinator computes each assignment at once.";
+
     /// <summary>Builds the definitions from the options.</summary>
     public GroupConfigs(GroupOptions options)
     {
         All =
         [
+            Int("consumer.assignment.interval.ms", 0, 0, 15_000, AssignsAtOnce) with
+            {
+                Acts = false,
+            },
+            new("consumer.assignor.offload.enable", TopicConfigType.Boolean, "false", 0, 0, [], AssignsAtOnce) { Acts = false },
             Int(
                 ConsumerHeartbeatIntervalMs,
                 options.ConsumerHeartbeatIntervalMs,

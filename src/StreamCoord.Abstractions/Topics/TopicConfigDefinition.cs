@@ -51,6 +51,9 @@ public sealed record TopicConfigDefinition(
     /// <summary>The broker configs that provide the default, highest precedence first; can be empty.</summary>
     public IReadOnlyList<BrokerSynonym> BrokerNames { get; init; } = [];
 
+    /// <summary>The name under which the default is listed among the synonyms: the broker's, if it has one.</summary>
+    public string DefaultName => BrokerNames is [var first, ..] ? first.Name : Name;
+
     /// <summary>A description of the valid values.</summary>
     public string Accepted =>
         Type switch
@@ -74,7 +77,7 @@ public sealed record TopicConfigDefinition(
             TopicConfigType.Word when Words.Count == 0 => value is "" or ['/', _, ..],
             TopicConfigType.WordList when Words.Count == 0 => Name == TopicConfigs.LeaderRacks || SplitWords(value).All(IsReplica),
             TopicConfigType.Word => Words.Contains(value),
-            TopicConfigType.WordList => SplitWords(value) is { Count: > 0 } words && words.All(Words.Contains),
+            TopicConfigType.WordList => SplitWords(value).All(Words.Contains),
             TopicConfigType.Int => int.TryParse(value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out int i)
                 && InRange(i),
             TopicConfigType.Long => long.TryParse(value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long l)

@@ -64,7 +64,7 @@ public static class TopicConfigs
             TopicConfigType.WordList,
             "delete",
             ["delete", "compact"],
-            "'delete' applies retention; 'compact' keeps each key's newest record."
+            "'delete' applies retention; 'compact' keeps each key's newest record; empty keeps everything."
         ),
         Int(CompressionGzipLevel, -1, -1, 9, "The level for compression.type=gzip: 1 to 9, or -1 for the default."),
         Int(CompressionLz4Level, 9, 1, 17, "The level for compression.type=lz4."),
@@ -109,7 +109,10 @@ public static class TopicConfigs
         new(MinCleanableDirtyRatio, TopicConfigType.Double, "0.5", 0, 1, [], "The uncompacted fraction that triggers compaction."),
         Long(MinCompactionLagMs, 0, 0, Unlimited, "The minimum record age for compaction."),
         Int(MinInsyncReplicas, 1, 1, int.MaxValue, "In-sync replicas required for acks=all, capped at the replica count."),
-        Never(Preallocate, "Log files grow on demand."),
+        Words(Preallocate, TopicConfigType.Boolean, "false", [], "Log files grow on demand.") with
+        {
+            Acts = false,
+        },
         Never(RemoteLogCopyDisable, NoRemoteStorage),
         Never(RemoteLogDeleteOnDisable, NoRemoteStorage),
         Never(RemoteStorageEnable, NoRemoteStorage),
@@ -158,6 +161,10 @@ public static class TopicConfigs
     /// <summary>The value set for the topic, or the default.</summary>
     public static string Value(IReadOnlyDictionary<string, string> configs, string name) =>
         configs.TryGetValue(name, out string? value) ? value : ByName[name].Default;
+
+    /// <summary>True if the topic promises each key's newest record, so that its records must not be deleted by offset.</summary>
+    public static bool IsOnlyCompacted(IReadOnlyDictionary<string, string> configs) =>
+        TopicConfigDefinition.SplitWords(Value(configs, CleanupPolicy)) is [_, ..] policies && !policies.Contains("delete");
 
     /// <summary>As <see cref="Value"/>, for a <see cref="TopicConfigType.Int"/> or <see cref="TopicConfigType.Long"/>.</summary>
     public static long Number(IReadOnlyDictionary<string, string> configs, string name) =>

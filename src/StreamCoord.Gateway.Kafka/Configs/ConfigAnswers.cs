@@ -13,12 +13,14 @@ internal static class ConfigAnswers
     /// <param name="default">The default value, or null.</param>
     /// <param name="documentation">The description of the configuration.</param>
     /// <param name="request">The client's request.</param>
+    /// <param name="defaultName">The synonym that has the default, if it is not the configuration itself.</param>
     public static DescribeConfigsResponse.DescribeConfigsResourceResult With(
         this DescribeConfigsResponse.DescribeConfigsResourceResult answer,
         IReadOnlyList<SetConfig> set,
         string? @default,
         string documentation,
-        DescribeConfigsRequest request
+        DescribeConfigsRequest request,
+        string? defaultName = null
     )
     {
         answer.ConfigSource = (sbyte)(set.Count > 0 ? set[0].Source : ConfigSource.Default);
@@ -27,7 +29,7 @@ internal static class ConfigAnswers
             ? []
             :
             [
-                .. (@default is null ? set : [.. set, new SetConfig(answer.Name, @default, ConfigSource.Default)]).Select(
+                .. (@default is null ? set : [.. set, new SetConfig(defaultName ?? answer.Name, @default, ConfigSource.Default)]).Select(
                     one => new DescribeConfigsResponse.DescribeConfigsSynonym
                     {
                         Name = one.Name,

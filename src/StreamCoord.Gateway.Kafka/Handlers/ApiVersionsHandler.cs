@@ -6,7 +6,7 @@ using StreamCoord.Protocol.Kafka.Messages;
 namespace StreamCoord.Gateway.Kafka.Handlers;
 
 /// <summary>Returns the API versions in the <see cref="ApiTable"/> and the cluster's features.</summary>
-internal sealed class ApiVersionsHandler(Func<ApiTable> apis) : IApiHandler
+internal sealed class ApiVersionsHandler(Func<ApiTable> apis, ClusterIdentity self) : IApiHandler
 {
     private const short UnknownVersionAnswer = 0;
 
@@ -40,12 +40,20 @@ internal sealed class ApiVersionsHandler(Func<ApiTable> apis) : IApiHandler
         var reader = new KafkaReader(body);
         ApiVersionsRequest request = ApiVersionsRequest.Read(ref reader, context.Version);
         bool isSound = context.Version < 3 || (IsSoftwareWord(request.ClientSoftwareName) && IsSoftwareWord(request.ClientSoftwareVersion));
-        ApiVersionsResponse response = isSound
-            ? List(apis(), ErrorCode.None)
-            : new ApiVersionsResponse { ErrorCode = (short)ErrorCode.InvalidRequest };
+        ErrorCode error = isSound ? CheckDestination(request) : ErrorCode.InvalidRequest;
+        ApiVersionsResponse response = error == ErrorCode.None ? List(apis(), error) : new() { ErrorCode = (short)error };
         // The response header never has tagged fields, because the client parses it before it knows the broker's versions.
         return new(Task.FromResult(new KafkaResponse(response, context.Version, hasTags: false, [])));
     }
+
+    // A client can name the broker that it means, and so learns that its address now belongs to another (KIP-1242).
+    private ErrorCode CheckDestination(ApiVersionsRequest request) =>
+        (request.ClusterId, request.NodeId) switch
+        {
+            (null, -1) => ErrorCode.None,
+            (null, _) or (_, -1) => ErrorCode.InvalidRequest,
+            var meant => meant == (self.ClusterId, self.NodeId.Value) ? ErrorCode.None : ErrorCode.RebootstrapRequired,
+        };
 
     private static ApiVersionsResponse List(ApiTable apis, ErrorCode error) =>
         new()

@@ -11,19 +11,18 @@ internal sealed class DeleteGroupsHandler(IGrainFactory grains) : ApiHandler<Del
 {
     /// <inheritdoc/>
     protected override async Task<DeleteGroupsResponse> HandleAsync(DeleteGroupsRequest request, KafkaRequestContext context) =>
-        new()
+        new() { Results = await Task.WhenAll(request.GroupsNames.Distinct().Select(group => DeleteAsync(group, context.Access))) };
+
+    private async Task<DeleteGroupsResponse.DeletableGroupResult> DeleteAsync(string group, IAccess access)
+    {
+        GroupReply reply = access.CheckOffsetsOf(AclOperation.Delete, group) is { } refusal
+            ? new GroupReply(refusal, null)
+            : await grains.GetGrain<IConsumerGroupGrain>(GroupKey.Of(group)).Delete();
+        return new()
         {
-            Results = await Task.WhenAll(
-                request
-                    .GroupsNames.Distinct()
-                    .Select(async group => new DeleteGroupsResponse.DeletableGroupResult
-                    {
-                        GroupId = group,
-                        ErrorCode = (short)(
-                            context.Access.CheckOffsetsOf(AclOperation.Delete, group)
-                            ?? (await grains.GetGrain<IConsumerGroupGrain>(GroupKey.Of(group)).Delete()).Error
-                        ),
-                    })
-            ),
+            GroupId = group,
+            ErrorCode = (short)reply.Error,
+            ErrorMessage = reply.Message,
         };
+    }
 }

@@ -41,13 +41,11 @@ internal sealed class DeleteRecordsHandler(IGrainFactory grains, PartitionLeader
         };
     }
 
-    // A compact-only topic retains the latest value of every key. Deleting by offset would break that guarantee.
     private static ErrorCode Check(TopicDescription topic)
     {
         return TopicName.IsInternal(topic.Name) ? ErrorCode.InvalidTopicException
-            : TopicConfigDefinition.SplitWords(TopicConfigs.Value(topic.Configs, TopicConfigs.CleanupPolicy)).Contains("delete")
-                ? ErrorCode.None
-            : ErrorCode.PolicyViolation;
+            : TopicConfigs.IsOnlyCompacted(topic.Configs) ? ErrorCode.PolicyViolation
+            : ErrorCode.None;
     }
 
     private async Task<PartitionAnswer> DeleteAsync(string topic, WantedPartition wanted)

@@ -122,7 +122,8 @@ internal sealed class DescribeConfigsHandler(
             own is null ? inherited : [new SetConfig(definition.Name, own, ConfigSource.Topic), .. inherited],
             definition.Default,
             definition.Documentation,
-            request
+            request,
+            definition.DefaultName
         );
     }
 

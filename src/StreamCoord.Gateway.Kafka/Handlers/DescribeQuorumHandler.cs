@@ -16,7 +16,7 @@ namespace StreamCoord.Gateway.Kafka.Handlers;
 /// Describes the metadata quorum. Without a quorum, <c>__cluster_metadata</c> maps to <c>__znodes</c>, the log of the znode
 /// tree: its in-sync replicas are reported as voters and its other replicas as observers.
 /// </summary>
-internal sealed class DescribeQuorumHandler(IGrainFactory grains, IBrokers brokers, IQuorum? quorum = null)
+internal sealed class DescribeQuorumHandler(IGrainFactory grains, IBrokers brokers, ClusterIdentity self, IQuorum? quorum = null)
     : ApiHandler<DescribeQuorumRequest, DescribeQuorumResponse>
 {
     private const string MetadataTopic = "__cluster_metadata";
@@ -82,7 +82,7 @@ internal sealed class DescribeQuorumHandler(IGrainFactory grains, IBrokers broke
             QuorumDescription state = await quorum.DescribeAsync();
             ILookup<bool, ReplicaState> votes = state.Members.ToLookup(
                 member => member.IsVoter,
-                member => Describe(member.Node, member.IsLive ? new Offset(state.CommitIndex) : Offset.None)
+                member => Describe(member.Node, member.IsLive ? new Offset(state.CommitIndex) : Offset.None, member.DirectoryId)
             );
             return new PartitionAnswer
             {
@@ -128,5 +128,14 @@ internal sealed class DescribeQuorumHandler(IGrainFactory grains, IBrokers broke
         };
     }
 
-    private static ReplicaState Describe(NodeId node, Offset end) => new() { ReplicaId = node.Value, LogEndOffset = end.Value };
+    private ReplicaState Describe(NodeId node, Offset end) =>
+        Describe(node, end, node == self.NodeId ? self.Incarnation.Value : Guid.Empty);
+
+    private static ReplicaState Describe(NodeId node, Offset end, Guid directory) =>
+        new()
+        {
+            ReplicaId = node.Value,
+            ReplicaDirectoryId = directory,
+            LogEndOffset = end.Value,
+        };
 }

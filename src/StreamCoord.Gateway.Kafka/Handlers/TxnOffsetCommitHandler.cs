@@ -11,10 +11,12 @@ namespace StreamCoord.Gateway.Kafka.Handlers;
 /// Commits a group's offsets in a transaction; they take effect when it commits. From version 5, the coordinator adds the group to the
 /// transaction implicitly (KIP-890).
 /// </summary>
-internal sealed class TxnOffsetCommitHandler(IGrainFactory grains) : ApiHandler<TxnOffsetCommitRequest, TxnOffsetCommitResponse>
+internal sealed class TxnOffsetCommitHandler(IGrainFactory grains, TopicIdLookup topicIds)
+    : ApiHandler<TxnOffsetCommitRequest, TxnOffsetCommitResponse>
 {
     private const long DefaultRetention = -1;
     private const short FirstVersionThatEnters = 5;
+    private const short FirstVersionWithTopicIds = 6;
 
     /// <inheritdoc/>
     protected override Task<TxnOffsetCommitResponse> HandleAsync(TxnOffsetCommitRequest request, KafkaRequestContext context) =>
@@ -22,6 +24,8 @@ internal sealed class TxnOffsetCommitHandler(IGrainFactory grains) : ApiHandler<
 
     private async Task<TxnOffsetCommitResponse> CommitAsync(TxnOffsetCommitRequest request, KafkaRequestContext context)
     {
+        bool isById = context.Version >= FirstVersionWithTopicIds;
+        await (isById ? FillInNamesAsync(request) : Task.CompletedTask);
         HashSet<string> refused =
         [
             .. request.Topics.Select(topic => topic.Name).Where(name => !context.Access.AllowsTopic(AclOperation.Read, name)),
@@ -36,7 +40,10 @@ internal sealed class TxnOffsetCommitHandler(IGrainFactory grains) : ApiHandler<
         Dictionary<TopicPartition, ErrorCode> outcomes = reply
             .Partitions.GroupBy(one => one.Partition)
             .ToDictionary(same => same.Key, same => same.Last().Error);
-        ErrorCode error = TransactionErrors.Of(reply.Error, knowsFenced: false);
+        ErrorCode error =
+            reply.Error == ErrorCode.StaleMemberEpoch && !isById
+                ? ErrorCode.IllegalGeneration
+                : TransactionErrors.Of(reply.Error, knowsFenced: false);
         return new TxnOffsetCommitResponse
         {
             Topics =
@@ -44,6 +51,7 @@ internal sealed class TxnOffsetCommitHandler(IGrainFactory grains) : ApiHandler<
                 .. request.Topics.Select(topic => new TxnOffsetCommitResponse.TxnOffsetCommitResponseTopic
                 {
                     Name = topic.Name,
+                    TopicId = topic.TopicId,
                     Partitions =
                     [
                         .. topic.Partitions.Select(partition => new TxnOffsetCommitResponse.TxnOffsetCommitResponsePartition
@@ -58,10 +66,21 @@ internal sealed class TxnOffsetCommitHandler(IGrainFactory grains) : ApiHandler<
 
         ErrorCode ErrorOf(TopicPartition partition) =>
             reply.Error is ErrorCode.GroupAuthorizationFailed or ErrorCode.TransactionalIdAuthorizationFailed ? reply.Error
+            : isById && partition.Topic.Length == 0 ? ErrorCode.UnknownTopicId
             : refused.Contains(partition.Topic) ? ErrorCode.TopicAuthorizationFailed
             : TopicLookup.CheckForCoordinator(topics[partition.Topic], partition.Partition) is { } missing ? missing
             : error != ErrorCode.None ? error
             : outcomes[partition];
+    }
+
+    // An unknown id gets the empty name, which has no partitions.
+    private async Task FillInNamesAsync(TxnOffsetCommitRequest request)
+    {
+        IReadOnlyDictionary<Guid, string> names = await topicIds.FindNamesAsync(request.Topics.Select(topic => topic.TopicId));
+        foreach (TxnOffsetCommitRequest.TxnOffsetCommitRequestTopic topic in request.Topics)
+        {
+            topic.Name = names.GetValueOrDefault(topic.TopicId, "");
+        }
     }
 
     private static ErrorCode? Check(TxnOffsetCommitRequest request, IAccess access) =>

@@ -76,10 +76,6 @@ internal static class HeartbeatChecks
 
     private static GroupReply? CheckWishes(ConsumerHeartbeatRequest request)
     {
-        if (request.RebalanceTimeoutMs is < -1 or 0)
-        {
-            return ConsumerRefusals.Illegal($"{request.RebalanceTimeoutMs} ms is not a valid rebalance timeout.");
-        }
         if (request.Assignor is { } assignor && !PartitionAssignors.Contains(assignor))
         {
             return ConsumerRefusals.BadAssignor(assignor, PartitionAssignors.Names);

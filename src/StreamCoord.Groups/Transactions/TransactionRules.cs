@@ -231,10 +231,17 @@ public static class TransactionRules
         Expire(current, ClockReading.FromInt64(nowMs), vote);
 
     /// <summary>Aborts a timed-out transaction, or commits it if the tree voted to commit. Returns null if it has not timed out.</summary>
-    public static TransactionStep? Expire(TransactionImage current, ClockReading now, bool? vote = null) =>
-        current.State == TransactionState.Ongoing && now.AgeMs(current.StartedMs) >= current.TimeoutMs
-            ? Fence(current, TransactionImage.NoEpoch, now.NowMs, vote)
-            : null;
+    public static TransactionStep? Expire(TransactionImage current, ClockReading now, bool? vote = null)
+    {
+        if (current.State != TransactionState.Ongoing || now.AgeMs(current.StartedMs) < current.TimeoutMs)
+        {
+            return null;
+        }
+        // With KIP-890, the producer's own abort then counts as a retry of this one, and gives it the next epoch.
+        return current is { RaisesEpoch: true, VotePath: null, IsEpochExhausted: false }
+            ? DecideAndRaise(current, isCommit: false, TransactionImage.NoProducer, now.NowMs)
+            : Fence(current, TransactionImage.NoEpoch, now.NowMs, vote);
+    }
 
     /// <summary>Returns true if an idle id has expired, assuming that the wall clock was never adjusted.</summary>
     public static bool IsForgotten(TransactionImage current, long idExpirationMs, long nowMs) =>
@@ -253,7 +260,7 @@ public static class TransactionRules
         {
             State = state,
             Partitions = new HashSet<TopicPartition>(),
-            StartedMs = -1,
+            StartedMs = state == TransactionState.Empty ? -1 : current.StartedMs,
             UpdatedMs = nowMs,
             VotePath = null,
         };

@@ -75,7 +75,7 @@ public sealed class AlterConfigsTests(SiloFixture fixture) : TopicTests(fixture)
     [InlineData("no.such.config", SetOperation, "1", ErrorCode.InvalidConfig)]
     [InlineData(TopicConfigs.RetentionMs, SetOperation, null, ErrorCode.InvalidRequest)]
     [InlineData(TopicConfigs.RetentionMs, AppendOperation, "1", ErrorCode.InvalidConfig)]
-    [InlineData(TopicConfigs.CleanupPolicy, SubtractOperation, "delete", ErrorCode.InvalidConfig)]
+    [InlineData(TopicConfigs.CleanupPolicy, AppendOperation, "shred", ErrorCode.InvalidConfig)]
     [InlineData(TopicConfigs.RetentionMs, 9, "1", ErrorCode.InvalidRequest)]
     public async Task IncrementalAlterConfigs_OfOneThatIsWrong_ChangesNone(string name, sbyte operation, string? value, ErrorCode expected)
     {

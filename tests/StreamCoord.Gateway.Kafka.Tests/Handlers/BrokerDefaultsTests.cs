@@ -54,7 +54,7 @@ public sealed class BrokerDefaultsTests : IAsyncDisposable
                 ("log.retention.ms", "8000", 2),
                 ("log.retention.ms", "7000", 3),
                 ("log.retention.hours", "1", 4),
-                ("retention.ms", "604800000", 5),
+                ("log.retention.ms", "604800000", 5),
             ],
             retention.Synonyms.Select(one => (one.Name, one.Value!, (int)one.Source))
         );

@@ -71,10 +71,10 @@ public sealed class ClusterTests(SiloFixture fixture) : TopicTests(fixture)
         );
 
     [Fact]
-    public async Task UnregisterBroker_IsForThoseThatHaveStopped()
+    public async Task UnregisterBroker_RefusesRunningAndUnknownBrokers()
     {
         Assert.Equal(ErrorCode.InvalidRequest, await UnregisterAsync(1));
-        Assert.Equal(ErrorCode.None, await UnregisterAsync(2));
+        Assert.Equal(ErrorCode.BrokerIdNotRegistered, await UnregisterAsync(2));
 
         async Task<ErrorCode> UnregisterAsync(int id) =>
             (ErrorCode)

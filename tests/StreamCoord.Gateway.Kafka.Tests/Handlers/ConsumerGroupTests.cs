@@ -463,7 +463,7 @@ public sealed class ConsumerGroupTests(SiloFixture fixture) : TopicTests(fixture
     }
 
     private async Task<short> DeleteAsync() =>
-        (await Client.AskAsync<DeleteGroupsRequest, DeleteGroupsResponse>(new DeleteGroupsRequest { GroupsNames = [GroupId] }, 2))
+        (await Client.AskAsync<DeleteGroupsRequest, DeleteGroupsResponse>(new DeleteGroupsRequest { GroupsNames = [GroupId] }, 3))
             .Results.Single()
             .ErrorCode;
 

@@ -53,11 +53,7 @@ public sealed class DescribeConfigsTests(SiloFixture fixture) : TopicTests(fixtu
                 Assert.Equal([("1000", 1), ("604800000", 5)], set.Synonyms.Select(one => (one.Value!, (int)one.Source)));
                 Assert.Equal(TopicConfigs.Find(TopicConfigs.RetentionMs)!.Documentation, set.Documentation);
             },
-            unset =>
-                Assert.Equal(
-                    [(TopicConfigs.SegmentMs, "604800000", 5)],
-                    unset.Synonyms.Select(one => (one.Name, one.Value!, (int)one.Source))
-                )
+            unset => Assert.Equal([("log.roll.ms", "604800000", 5)], unset.Synonyms.Select(one => (one.Name, one.Value!, (int)one.Source)))
         );
     }
 

@@ -179,6 +179,7 @@ public sealed class PartitionAdminTests(SiloFixture fixture) : TopicTests(fixtur
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(4)]
+    [InlineData(5)]
     public async Task DescribeLogDirs_ReportsSizes_AndLeavesOutWhatDoesNotExist(short version)
     {
         byte[] batch = Requests.Batch("a");

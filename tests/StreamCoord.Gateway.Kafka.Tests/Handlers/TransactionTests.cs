@@ -76,15 +76,18 @@ public sealed class TransactionTests(SiloFixture fixture) : TopicTests(fixture)
         }
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task NewerFlow_AfterTheTimeout_TheProducerIsFenced(bool isCommit)
+    [Fact]
+    public async Task NewerFlow_AfterTheTimeout_TheProducerCannotCommit_ButAbortsAndGoesOn()
     {
         (_, long id, short epoch) = await InitAsync(5, timeoutMs: 1);
         Assert.Equal(ErrorCode.None, await ProduceAsync(id, epoch, 0, NewProduce));
         await Poll.UntilAsync(async () => (await DescribeAsync(Id)).TransactionState == "CompleteAbort");
-        Assert.Equal(ErrorCode.ProducerFenced, (await EndAsync(id, epoch, isCommit, NewEnd)).Error);
+
+        Assert.Equal(ErrorCode.InvalidTxnState, (await EndAsync(id, epoch, isCommit: true, NewEnd)).Error);
+        (ErrorCode error, _, short next) = await EndAsync(id, epoch, isCommit: false, NewEnd);
+
+        Assert.Equal((ErrorCode.None, epoch + 1), (error, (int)next));
+        Assert.Equal(ErrorCode.None, (await EndAsync(id, next, isCommit: false, NewEnd)).Error);
     }
 
     [Theory]
@@ -95,6 +98,24 @@ public sealed class TransactionTests(SiloFixture fixture) : TopicTests(fixture)
         (long id, short epoch) = await InitAsync();
         Assert.Equal(error, await ProduceAsync(id, epoch, 0, version));
         Assert.Equal(0, (await FetchCommittedAsync()).HighWatermark);
+    }
+
+    [Fact]
+    public async Task Offsets_CanNameTheirTopicById()
+    {
+        (long id, short epoch) = await InitAsync();
+        string group = "group-of-" + TopicName;
+        MetadataResponse metadata = await Client.AskAsync<MetadataRequest, MetadataResponse>(
+            new() { Topics = [new() { Name = TopicName }] },
+            12
+        );
+
+        Assert.Equal(ErrorCode.UnknownTopicId, await CommitOffsetAsync(id, epoch, 6, group, Guid.NewGuid()));
+        Assert.Equal(ErrorCode.None, await CommitOffsetAsync(id, epoch, 6, group, metadata.Topics.Single().TopicId));
+
+        Assert.Equal(ErrorCode.None, (await EndAsync(id, epoch, isCommit: true, NewEnd)).Error);
+        await UntilSettledAsync();
+        Assert.Equal((42L, ErrorCode.None), await FetchOffsetAsync(group, requireStable: true));
     }
 
     [Fact]
@@ -299,7 +320,7 @@ public sealed class TransactionTests(SiloFixture fixture) : TopicTests(fixture)
         return ((ErrorCode)response.ErrorCode, response.ProducerId, response.ProducerEpoch);
     }
 
-    private async Task<ErrorCode> CommitOffsetAsync(long id, short epoch, short version, string group = "g")
+    private async Task<ErrorCode> CommitOffsetAsync(long id, short epoch, short version, string group = "g", Guid topicId = default)
     {
         var request = new TxnOffsetCommitRequest
         {
@@ -312,6 +333,7 @@ public sealed class TransactionTests(SiloFixture fixture) : TopicTests(fixture)
                 new TxnOffsetCommitRequest.TxnOffsetCommitRequestTopic
                 {
                     Name = TopicName,
+                    TopicId = topicId,
                     Partitions = [new TxnOffsetCommitRequest.TxnOffsetCommitRequestPartition { CommittedOffset = 42 }],
                 },
             ],

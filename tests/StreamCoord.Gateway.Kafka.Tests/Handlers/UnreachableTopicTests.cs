@@ -25,7 +25,7 @@ public sealed class UnreachableTopicTests
     [Fact]
     public async Task TxnOffsetCommit_GetsARetriableError()
     {
-        await using var connection = new ConnectionHarness(new KafkaGatewayOptions(), new TxnOffsetCommitHandler(_grains));
+        await using var connection = new ConnectionHarness(new KafkaGatewayOptions(), new TxnOffsetCommitHandler(_grains, topicIds: null!));
         var request = new TxnOffsetCommitRequest
         {
             TransactionalId = "x",

@@ -228,10 +228,6 @@ public sealed class HeartbeatTests
             },
             join with
             {
-                RebalanceTimeoutMs = 0,
-            },
-            join with
-            {
                 Owned = null,
             },
             join with
@@ -267,6 +263,17 @@ public sealed class HeartbeatTests
         Assert.Equal(ErrorCode.UnsupportedAssignor, group.Send(join with { Assignor = "sticky" }).Error);
         Assert.Equal(ErrorCode.GroupIdNotFound, group.Beat("a", new GroupEpoch(1)).Error);
         Assert.True(group.Durable.IsEmpty);
+    }
+
+    [Fact]
+    public void MemberWithARebalanceTimeoutOfZero_JoinsAndLeaves()
+    {
+        ConsumerHarness group = New(1);
+        ConsumerHeartbeatRequest join = ConsumerHarness.JoinRequest("a", "t") with { RebalanceTimeoutMs = 0 };
+
+        Assert.Equal(ErrorCode.None, group.Send(join).Error);
+        Assert.Equal(ErrorCode.None, group.Send(join with { Epoch = new GroupEpoch(-1) }).Error);
+        Assert.Equal(GroupState.Empty, group.Group.State);
     }
 
     [Fact]

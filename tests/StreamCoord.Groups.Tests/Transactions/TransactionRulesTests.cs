@@ -206,10 +206,8 @@ public sealed class TransactionRulesTests
         Assert.Equal(ErrorCode.ProducerFenced, Enter(0, A));
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void End_OfTheNewerFlow_AfterTheTimeout_FindsTheProducerFenced(bool isCommit)
+    [Fact]
+    public void ProducerOfTheNewerFlow_AbortsAfterTheTimeout_AndGoesOn()
     {
         Init();
         Enter(0, A, EnterMode.AddByLeader);
@@ -217,9 +215,30 @@ public sealed class TransactionRulesTests
         Complete();
         Enter(1, A, EnterMode.AddByLeader);
         Take(TransactionRules.Expire(_image!, _nowMs + TimeoutMs)!.Value);
-        Assert.Equal(ErrorCode.ProducerFenced, EndAndRaise(1, isCommit).Error);
+        Assert.Equal(ErrorCode.ConcurrentTransactions, EndAndRaise(1, isCommit: false).Error);
         Complete();
-        Assert.Equal(ErrorCode.ProducerFenced, EndAndRaise(1, isCommit).Error);
+        Assert.Equal(ErrorCode.ProducerFenced, Enter(1, A, EnterMode.AddByLeader));
+        Assert.Equal(ErrorCode.InvalidTxnState, EndAndRaise(1, isCommit: true).Error);
+        Assert.Equal((ErrorCode.None, FreshId, (short)2), EndAndRaise(1, isCommit: false));
+
+        Enter(2, A, EnterMode.AddByLeader);
+        long startedMs = _image!.StartedMs;
+        Assert.Equal(ErrorCode.None, EndAndRaise(2, isCommit: true).Error);
+        Complete();
+        Assert.Equal((TransactionState.CompleteCommit, startedMs), (_image.State, _image.StartedMs));
+    }
+
+    [Fact]
+    public void ProducerOfTheNewerFlow_ThatWasReplacedAfterTheTimeout_StaysFenced()
+    {
+        Init();
+        Enter(0, A, EnterMode.AddByLeader);
+        Take(TransactionRules.Expire(_image!, _nowMs + TimeoutMs)!.Value);
+        Complete();
+        Init();
+
+        Assert.Equal(ErrorCode.ProducerFenced, EndAndRaise(0, isCommit: false).Error);
+        Assert.Equal(ErrorCode.ProducerFenced, EndAndRaise(1, isCommit: false).Error);
     }
 
     [Fact]

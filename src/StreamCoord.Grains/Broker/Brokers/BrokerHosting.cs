@@ -78,6 +78,7 @@ public static class BrokerHosting
         services.AddSingleton<BrokerRegistration>();
         // Resolved lazily, because the gateway that implements IBroker depends on other silo services.
         services.AddSingleton(provider => new Lazy<IEnumerable<IBroker>>(provider.GetServices<IBroker>));
+        services.AddSingleton<IRemoteConfigs, RemoteConfigs>();
         services.AddSingleton<IBrokers>(provider => provider.GetRequiredService<BrokerDirectory>());
         services.AddParticipant<BrokerDirectory>();
         services.AddSingleton<TopicStore>();

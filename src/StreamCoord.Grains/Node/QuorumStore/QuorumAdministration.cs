@@ -24,7 +24,10 @@ internal sealed class QuorumAdministration(QuorumMember quorum, TimeProvider tim
                     member.Role == MemberRole.Voter,
                     member.Id == status.Leader,
                     status.Live.Contains(member.Id)
-                )),
+                )
+                {
+                    DirectoryId = member.Id,
+                }),
             ]
         );
     }
