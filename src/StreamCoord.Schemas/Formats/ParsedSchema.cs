@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 
 namespace StreamCoord.Schemas.Formats;
 
@@ -47,10 +48,30 @@ public abstract class ParsedSchema
     public abstract void Decode(ReadOnlySpan<byte> payload, Utf8JsonWriter json);
 
     /// <summary>
-    /// The reverse of <see cref="Decode"/>. <paramref name="messageName"/> selects a Protobuf message other than the first.
+    /// The reverse of <see cref="Decode(ReadOnlySpan{byte}, Utf8JsonWriter)"/>. <paramref name="messageName"/> selects a Protobuf message
+    /// other than the first.
     /// </summary>
     /// <exception cref="SchemaException">The value does not match the schema.</exception>
     public abstract void Encode(JsonElement value, IBufferWriter<byte> payload, string? messageName = null);
+
+    internal virtual void Decode(ReadOnlySpan<byte> payload, Utf8JsonWriter json, JsonStyle style) => Decode(payload, json);
+
+    /// <summary>Decodes for a search of these top-level members. The others may be left out.</summary>
+    internal virtual void DecodeMembers(ReadOnlySpan<byte> payload, Utf8JsonWriter json, string[] members) =>
+        Decode(payload, json, JsonStyle.Searched);
+
+    internal virtual void Encode(JsonElement value, IBufferWriter<byte> payload, string? messageName, JsonStyle style) =>
+        Encode(value, payload, messageName);
+
+    /// <summary>Returns a readable value for a producer to edit.</summary>
+    /// <exception cref="SchemaException">The schema has no small value.</exception>
+    internal virtual JsonNode? CreateSample() => null;
+
+    /// <summary>The top-level members of a value in JSON.</summary>
+    internal virtual IEnumerable<string> ListMembers(string? messageName) => FieldNames;
+
+    /// <summary>Spells a path and its literal as <see cref="JsonStyle.Searched"/> does. Null if the schema has no such field.</summary>
+    internal virtual FieldQuery? Resolve(FieldQuery query, string? messageName) => null;
 
     /// <summary>Returns the name of a payload's record or message, and how many of its bytes select that.</summary>
     internal virtual (string? Name, int SizeBytes) ReadName(ReadOnlySpan<byte> payload) => (Name, 0);

@@ -10,4 +10,8 @@ public sealed record SchemaSource(
     IReadOnlyList<(string Name, string Text)> References,
     bool IsStrict = true,
     int DepthMax = 128
-);
+)
+{
+    /// <summary>True for a file as its author compiles it. Registries print fields first, so their order means nothing.</summary>
+    internal bool IsAsWritten { get; init; }
+}

@@ -1,5 +1,6 @@
 using System.Text;
 using StreamCoord.Schemas.Formats;
+using StreamCoord.Schemas.Formats.Protobuf;
 
 namespace StreamCoord.Schemas.Registry;
 
@@ -20,6 +21,9 @@ internal sealed class Draft
     // The content with the request's own metadata and rules.
     private readonly SchemaVersion _asSent;
 
+    // The content if the request's text was printed by a registry, where that differs. A stored version may be in either form.
+    private readonly SchemaVersion? _asPrinted;
+
     /// <summary>Parses the request. <paramref name="isNew"/> adds the checks that a lookup of an old schema must not fail.</summary>
     public Draft(RegistryState state, SchemaParser parser, string subject, SchemaRequest request, bool normalize, bool isNew)
     {
@@ -39,7 +43,18 @@ internal sealed class Draft
                 )
             : latest is not null ? new(subject, 0, 0, latest.Utf8, latest.Type, latest.References)
             : throw new SchemaException("It is empty, and the subject has no earlier version.");
-        _parsed = parser.ParseNew(state, content, isStrict: isNew && !isImport && _config.ValidateNewSchemas != false);
+        bool isAsWritten = !_isNormalized && !string.IsNullOrWhiteSpace(request.Schema);
+        _parsed = isImport
+            ? ParseImported(content)
+            : parser.ParseNew(state, content, isNew && _config.ValidateNewSchemas != false, isAsWritten);
+        if (
+            _parsed.Canonical.StartsWith(ProtoPrinter.OrderMark, StringComparison.Ordinal)
+            && !isImport
+            && request is { SchemaTagsToAdd: null, SchemaTagsToRemove: null }
+        )
+        {
+            _asPrinted = content with { Schema = parser.ParseNew(state, content, isStrict: false).Canonical };
+        }
         if (EditTags(request, latest) is { } tagged)
         {
             _parsed = parser.ParseNew(state, content with { Schema = tagged }, isStrict: false);
@@ -85,7 +100,7 @@ internal sealed class Draft
     }
 
     /// <summary>Lists why the schema breaks the subject's compatibility level, against one version or all that the level covers.</summary>
-    public IReadOnlyList<string> FindProblems(SchemaVersion? against = null)
+    public IReadOnlyList<string> FindProblems(SchemaVersion? against = null, bool isPlain = false)
     {
         string level = _config.CompatibilityLevel!;
         IEnumerable<SchemaVersion> earlier = Enumerable
@@ -101,12 +116,25 @@ internal sealed class Draft
             );
         foreach (SchemaVersion stored in earlier)
         {
-            if (Compare(stored, level).Take(ProblemsMax).ToArray() is [_, ..] problems)
+            if (Compare(stored, level, isPlain).Take(ProblemsMax).ToArray() is [_, ..] problems)
             {
-                return [.. problems, $"{{oldSchemaVersion: {stored.Version}}}", $"{{compatibility: '{level}'}}"];
+                return isPlain ? problems : [.. problems, $"{{oldSchemaVersion: {stored.Version}}}", $"{{compatibility: '{level}'}}"];
             }
         }
         return _config.ValidateFields == true ? [.. FindReservedProblems()] : [];
+    }
+
+    // Other registries store schemas that cannot be parsed, and an import must keep their ids.
+    private ParsedSchema ParseImported(SchemaVersion content)
+    {
+        try
+        {
+            return _parser.ParseNew(_state, content, isStrict: false);
+        }
+        catch (SchemaException invalid) when (content.Utf8.Length <= _parser.Options.SchemaBytesMax)
+        {
+            return new UnusableSchema(content.Schema, invalid.Message);
+        }
     }
 
     private static bool HasContract(SchemaVersion stored, SchemaVersion wanted) =>
@@ -126,18 +154,23 @@ internal sealed class Draft
                     .Select(name => $"The reserved field '{name}' cannot be removed from confluent:reserved.")
             );
 
-    private IEnumerable<string> Compare(SchemaVersion stored, string level)
+    private IEnumerable<string> Compare(SchemaVersion stored, string level, bool isPlain)
     {
         if (stored.Type != Content.Type)
         {
             return [$"The schema type changed from {stored.Type.Name()} to {Content.Type.Name()}."];
         }
         (ParsedSchema old, bool isLenient) = (_parser.Parse(_state, stored), _config.CompatibilityPolicy == "LENIENT");
-        return
-        [
-            .. level.StartsWith("FORWARD", StringComparison.Ordinal) ? [] : _parsed.FindProblemsReading(old, isLenient),
-            .. level.StartsWith("BACKWARD", StringComparison.Ordinal) ? [] : old.FindProblemsReading(_parsed, isLenient),
-        ];
+        IEnumerable<string> backward = level.StartsWith("FORWARD", StringComparison.Ordinal)
+            ? []
+            : _parsed.FindProblemsReading(old, isLenient);
+        IEnumerable<string> forward = level.StartsWith("BACKWARD", StringComparison.Ordinal)
+            ? []
+            : old.FindProblemsReading(_parsed, isLenient);
+        (string next, string earlier) = ("the new schema", $"version {stored.Version}");
+        return isPlain
+            ? [.. PlainProblems.Of(backward, next, earlier), .. PlainProblems.Of(forward, earlier, next)]
+            : backward.Concat(forward);
     }
 
     private bool HasText(SchemaVersion stored, Lazy<(string Text, int Hash)> normalized)
@@ -149,6 +182,7 @@ internal sealed class Draft
                 ? _parser.Parse(_state, stored).Format("resolved") == _parsed.Canonical
                 : (
                     stored.HasTextOf(Content)
+                    || (_asPrinted is not null && stored.HasTextOf(_asPrinted))
                     || (
                         (stored.IsForeign || _isNormalized)
                         && _parser.HasNormalizedText(_state, stored, normalized.Value.Text, normalized.Value.Hash)

@@ -41,9 +41,9 @@ internal sealed class SchemaParser(SchemaOptions options)
 
     /// <summary>Parses a schema from a request.</summary>
     /// <exception cref="SchemaException">It is invalid, or a reference is missing.</exception>
-    public ParsedSchema ParseNew(RegistryState state, SchemaVersion draft, bool isStrict)
+    public ParsedSchema ParseNew(RegistryState state, SchemaVersion draft, bool isStrict, bool isAsWritten = false)
     {
-        SchemaSource source = Resolve(state, draft, isStrict);
+        SchemaSource source = Resolve(state, draft, isStrict) with { IsAsWritten = isAsWritten };
         return FindExcess(SchemaSize.Of(source)) is { } excess
             ? throw new RegistryException(RegistryError.SchemaTooLarge, excess)
             : ParsedSchema.Parse(draft.Type, source);

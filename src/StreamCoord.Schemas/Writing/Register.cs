@@ -122,7 +122,7 @@ internal sealed record Register(string Subject, SchemaRequest Request, bool Norm
             // Another registry may have formatted the same schema differently. Applying the record refuses any other schema.
             return
                 state.WithId(version.Context, id) is [{ IsForeign: true } holder, ..]
-                && parser.Parse(state, holder).Canonical == version.Schema
+                && (holder.HasTextOf(version) || parser.Parse(state, holder).Canonical == version.Schema)
                 ? version with
                 {
                     Id = id,

@@ -28,6 +28,13 @@ public sealed class AvroCodecTests
         Assert.Throws<SchemaException>(() => Decode(schema, payload[..^1]));
     }
 
+    [Theory]
+    [InlineData("{'a':1.0}")]
+    [InlineData("{'old':1}")]
+    [InlineData("{'a':1,'extra':2}")]
+    public void Json_is_read_as_leniently_as_by_Avro(string json) =>
+        Assert.Equal([2], Encode(Parse(RecordOf("{'name':'a','aliases':['old'],'type':'int'}")), json));
+
     [Fact]
     public void Top_level_bytes_have_no_length()
     {

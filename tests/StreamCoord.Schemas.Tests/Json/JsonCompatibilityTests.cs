@@ -6,6 +6,7 @@ public sealed class JsonCompatibilityTests
 {
     private const string Closed = "{'additionalProperties':false}";
     private const string WithA = "{'properties':{'a':{'type':'string'}}";
+    private const string Unevaluated = "'$schema':'https://json-schema.org/draft/2020-12/schema','unevaluatedProperties':false}";
     private const string Branches = ":[{'type':'string'},{'maxLength':1}]}";
 
     [Theory]
@@ -16,6 +17,8 @@ public sealed class JsonCompatibilityTests
     [InlineData("{'patternProperties':{'^a':{'type':'string'}}}", WithA + "}", null, null)]
     [InlineData(WithA + "}", WithA + ",'required':['a']}", "REQUIRED_ATTRIBUTE_ADDED", null)]
     [InlineData("{}", "{'properties':{'a':{'default':1}},'required':['a']}", null, null)]
+    [InlineData("{" + Unevaluated, WithA + "," + Unevaluated, null, "PROPERTY_REMOVED_FROM_CLOSED")]
+    [InlineData(WithA + "}", WithA + "," + Unevaluated, "UNEVALUATED_PROPERTIES_REMOVED", null)]
     [InlineData("{}", Closed, "ADDITIONAL_PROPERTIES_REMOVED", null)]
     [InlineData("{'type':'integer'}", "{'type':'number'}", null, "TYPE_NARROWED")]
     [InlineData("{'enum':[1]}", "{'enum':[1.0,2]}", null, "ENUM_ARRAY_NARROWED")]

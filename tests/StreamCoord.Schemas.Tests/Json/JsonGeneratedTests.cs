@@ -56,6 +56,9 @@ public sealed class JsonGeneratedTests
             string text = Generate(2);
             var schema = Parse(WithDraft(text));
             Assert.True(ValidValues(text).SetEquals(Values.Where(value => Accepts(schema, value))), $"Seed {seed}: {text}");
+            Assert.All(Values.Where(value => Accepts(schema, value)), value =>
+                Assert.Equal(Quote(value), schema.Show(schema.Produce(Quote(value))))
+            );
         }
 
         string Generate(int depth) =>

@@ -21,7 +21,9 @@ public sealed class ProtobufCompatibilityTests
     [InlineData("oneof o {M a=1; M b=2;}", "oneof p {M a=1; M b=2;}", "", "")]
     [InlineData("M a=1; M b=2;", "oneof o {M a=1; M b=2;}", "MULTIPLE_FIELDS_MOVED_TO_ONEOF", "")]
     [InlineData("oneof o {M a=1; M b=2;}", "oneof o {M a=1;}", "ONEOF_FIELD_REMOVED", "")]
-    [InlineData("oneof o {M a=1;} M b=2;", "oneof o {M a=1; M b=2;}", "FIELD_MOVED_TO_EXISTING_ONEOF", "ONEOF_FIELD_REMOVED")]
+    [InlineData("oneof o {M a=1;} M b=2;", "oneof o {M a=1; M b=2;}", "FIELD_MOVED_TO_EXISTING_ONEOF", "")]
+    [InlineData("oneof o {M a=1; M b=2;}", "oneof p {M a=1;}", "ONEOF_FIELD_REMOVED", "")]
+    [InlineData("oneof o {M a=1; M b=2;}", "", "", "")]
     [InlineData("int32 a=1;", "repeated int32 a=1;", "", "")]
     [InlineData("optional int32 a=1;", "repeated int32 a=1;", "FIELD_NUMERIC_LABEL_CHANGED", "FIELD_NUMERIC_LABEL_CHANGED")]
     public void Changes_in_a_message(string before, string after, string backward, string forward) =>

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Buffers.Binary;
 using System.Globalization;
 using System.Text;
@@ -6,19 +7,21 @@ using System.Text.Unicode;
 
 namespace StreamCoord.Schemas.Formats.Avro;
 
-/// <summary>Converts one value from Avro's binary encoding to its JSON encoding.</summary>
+/// <summary>Converts one value from Avro's binary encoding to JSON.</summary>
 internal ref struct AvroDecoder
 {
     private const int MiB = 1024 * 1024;
 
     private readonly Utf8JsonWriter _json;
+    private readonly JsonStyle _style;
     private readonly int _depthMax;
     private readonly int _length;
     private readonly long _outputEnd;
     private ReadOnlySpan<byte> _rest;
 
-    public AvroDecoder(ReadOnlySpan<byte> payload, Utf8JsonWriter json, int depthMax)
+    public AvroDecoder(ReadOnlySpan<byte> payload, Utf8JsonWriter json, int depthMax, JsonStyle style)
     {
+        _style = style;
         _rest = payload;
         _length = payload.Length;
         _json = json;
@@ -33,7 +36,7 @@ internal ref struct AvroDecoder
         if (root.Kind == AvroKind.Bytes)
         {
             // Confluent's serializers write top-level bytes without a length.
-            CopyBytes(_length);
+            CopyBytes(root, _length);
             return;
         }
 
@@ -61,19 +64,19 @@ internal ref struct AvroDecoder
                 _json.WriteBooleanValue(InRange(Take(1)[0], 0, 1, type) == 1);
                 break;
             case AvroKind.Int:
-                _json.WriteNumberValue(InRange(ReadLong(), int.MinValue, int.MaxValue, type));
+                ScalarOf(type).Write(_json, InRange(ReadLong(), int.MinValue, int.MaxValue, type));
                 break;
             case AvroKind.Long:
-                _json.WriteNumberValue(ReadLong());
+                ScalarOf(type).Write(_json, ReadLong());
                 break;
             case AvroKind.Float or AvroKind.Double:
                 CopyReal(type.Kind == AvroKind.Float);
                 break;
             case AvroKind.Bytes:
-                CopyBytes(ReadLong());
+                CopyBytes(type, ReadLong());
                 break;
             case AvroKind.Fixed:
-                CopyBytes(type.Size);
+                CopyBytes(type, type.Size);
                 break;
             case AvroKind.String:
                 _json.WriteStringValue(ReadString());
@@ -82,7 +85,7 @@ internal ref struct AvroDecoder
                 _json.WriteStringValue(type.Symbols[InRange(ReadLong(), 0, type.Symbols.Length - 1, type)]);
                 break;
             case AvroKind.Union:
-                CopyBranch(type.Children[InRange(ReadLong(), 0, type.Children.Length - 1, type)], depth);
+                CopyBranch(type, type.Children[InRange(ReadLong(), 0, type.Children.Length - 1, type)], depth);
                 break;
             case AvroKind.Array:
                 _json.WriteStartArray();
@@ -112,11 +115,20 @@ internal ref struct AvroDecoder
         _json.WriteEndObject();
     }
 
-    private void CopyBranch(AvroType branch, int depth)
+    private void CopyBranch(AvroType union, AvroType branch, int depth)
     {
         if (branch.Kind == AvroKind.Null)
         {
             _json.WriteNullValue();
+            return;
+        }
+
+        if (
+            _style == JsonStyle.Searched
+            || (_style == JsonStyle.Readable && !(union.Union.NeedsName(branch) ?? IsAmbiguous(union, branch)))
+        )
+        {
+            CopyValue(branch, depth + 1);
             return;
         }
 
@@ -125,6 +137,18 @@ internal ref struct AvroDecoder
         CopyValue(branch, depth + 1);
         _json.WriteEndObject();
     }
+
+    // Whether the next value, a scalar, would be taken for another branch.
+    private readonly bool IsAmbiguous(AvroType union, AvroType branch)
+    {
+        var text = new ArrayBufferWriter<byte>();
+        using var json = new Utf8JsonWriter(text);
+        new AvroDecoder(_rest, json, _depthMax, _style).CopyValue(branch, 1);
+        json.Flush();
+        return union.Union.Choose(JsonElement.Parse(text.WrittenSpan)).Branch != branch;
+    }
+
+    private readonly AvroScalar ScalarOf(AvroType type) => _style == JsonStyle.Standard ? AvroScalar.Plain : type.Scalar;
 
     private void CopyBlocks(AvroType type, int depth)
     {
@@ -166,7 +190,17 @@ internal ref struct AvroDecoder
         }
     }
 
-    private void CopyBytes(long length) => _json.WriteStringValue(Encoding.Latin1.GetString(Take(length)));
+    private void CopyBytes(AvroType type, long length)
+    {
+        if (_style == JsonStyle.Standard)
+        {
+            _json.WriteStringValue(Encoding.Latin1.GetString(Take(length)));
+        }
+        else
+        {
+            type.Scalar.Write(_json, Take(length));
+        }
+    }
 
     private ReadOnlySpan<byte> ReadString()
     {

@@ -7,17 +7,17 @@ using System.Text.Json;
 
 namespace StreamCoord.Schemas.Formats.Avro;
 
-/// <summary>Converts one value from Avro's JSON encoding to its binary encoding. Missing fields take their defaults.</summary>
-internal sealed class AvroEncoder(IBufferWriter<byte> output, AvroLimits limits)
+/// <summary>Converts one value from JSON to Avro's binary encoding. Missing fields take their defaults.</summary>
+internal sealed class AvroEncoder(IBufferWriter<byte> output, AvroLimits limits, bool isReadable)
 {
     private readonly List<(string? Key, int Index)> _path = [];
 
     public void Encode(AvroType root, JsonElement value)
     {
-        if (root.Kind == AvroKind.Bytes && value.ValueKind == JsonValueKind.String)
+        if (root.Kind == AvroKind.Bytes)
         {
             // Confluent's serializers write top-level bytes without a length.
-            output.Write<byte>(ToBytes(value));
+            output.Write<byte>(ToBytes(Require(root, value, isDefault: false)));
             return;
         }
 
@@ -28,11 +28,7 @@ internal sealed class AvroEncoder(IBufferWriter<byte> output, AvroLimits limits)
     {
         _path.Add((key, index));
         limits.Enter(_path.Count);
-        if (type.Kind != AvroKind.Union && !AvroDefaults.HasJsonType(type.Kind, value))
-        {
-            throw Fail($"expected a value of type {type.Name}");
-        }
-
+        value = type.Kind == AvroKind.Union ? value : Require(type, value, isDefault);
         switch (type.Kind)
         {
             case AvroKind.Boolean:
@@ -78,6 +74,29 @@ internal sealed class AvroEncoder(IBufferWriter<byte> output, AvroLimits limits)
         _path.RemoveAt(_path.Count - 1);
     }
 
+    // Returns the value in Avro's JSON encoding, which defaults always use.
+    private JsonElement Require(AvroType type, JsonElement value, bool isDefault)
+    {
+        JsonElement? standard = isReadable && !isDefault ? AvroScalar.ToStandard(type, value) : value;
+        if (type.Kind is AvroKind.Int or AvroKind.Long && value.ValueKind == JsonValueKind.Number && !value.TryGetInt64(out _))
+        {
+            bool isWhole = long.TryParse(value.GetRawText(), NumberStyles.Float, CultureInfo.InvariantCulture, out long whole);
+            standard = isWhole ? AvroScalar.ToJson(whole) : null;
+        }
+
+        if (standard is { } found && AvroDefaults.HasJsonType(type.Kind, found))
+        {
+            return found;
+        }
+
+        string? example = type.Scalar.Example ?? (type.Kind is AvroKind.Bytes or AvroKind.Fixed ? "\"0x01ff\"" : null);
+        throw Fail(
+            isReadable && example is not null
+                ? $"expected a value like {example} that fits the type"
+                : $"expected a value of type {type.Name}"
+        );
+    }
+
     private void WriteCollection(AvroType type, JsonElement value, bool isDefault)
     {
         int count = type.Kind == AvroKind.Array ? value.GetArrayLength() : value.GetPropertyCount();
@@ -116,6 +135,11 @@ internal sealed class AvroEncoder(IBufferWriter<byte> output, AvroLimits limits)
         {
             index = Array.FindIndex(type.Children, branch => AvroDefaults.Fits(branch, value, limits, _path.Count));
         }
+        else if (isReadable)
+        {
+            (AvroType? branch, value) = type.Union.Choose(value);
+            index = branch is null ? throw Fail($"expected one of the types {Describe(type)}") : type.IndexOf(branch.Name);
+        }
         else if (value.ValueKind == JsonValueKind.Object && value.GetPropertyCount() == 1)
         {
             JsonProperty wrapper = value.EnumerateObject().First();
@@ -123,7 +147,7 @@ internal sealed class AvroEncoder(IBufferWriter<byte> output, AvroLimits limits)
         }
 
         WriteLong(index >= 0 ? index : throw Fail($"write a union as {{\"type\": value}}, where type is one of {Describe(type)}"));
-        WriteValue(type.Children[index], value, isDefault, type.Children[index].Name);
+        WriteValue(type.Children[index], value, isDefault, isReadable ? "" : type.Children[index].Name);
     }
 
     private void WriteRecord(AvroType type, JsonElement value, bool isDefault)
@@ -132,13 +156,14 @@ internal sealed class AvroEncoder(IBufferWriter<byte> output, AvroLimits limits)
         var given = new JsonElement?[type.Fields.Length];
         foreach (JsonProperty property in value.EnumerateObject())
         {
-            int index = type.IndexOf(property.Name);
+            int index = FindField(type, property.Name);
             if (index >= 0)
             {
                 given[index] = property.Value;
             }
-            else if (!isDefault)
+            else if (!isDefault && (isReadable || Array.Exists(given, item => item is null)))
             {
+                // Avro's own decoder ignores only what follows the last field.
                 throw Fail($"{type.Name} has no field '{property.Name}'");
             }
         }
@@ -154,6 +179,17 @@ internal sealed class AvroEncoder(IBufferWriter<byte> output, AvroLimits limits)
 
             WriteValue(field.Type, item, isDefault || given[i] is null, field.Name);
         }
+    }
+
+    private int FindField(AvroType type, string name)
+    {
+        if (type.IndexOf(name) is >= 0 and var index)
+        {
+            return index;
+        }
+
+        limits.Spend(type.Fields.Sum(field => 1 + field.Aliases.Length));
+        return Array.FindIndex(type.Fields, field => field.Aliases.Contains(name));
     }
 
     private void WriteBytes(ReadOnlySpan<byte> bytes)
@@ -188,7 +224,9 @@ internal sealed class AvroEncoder(IBufferWriter<byte> output, AvroLimits limits)
 
     private SchemaException Fail(string reason)
     {
-        string path = string.Concat(_path.Skip(1).Select(step => step.Key is null ? $"[{step.Index}]" : $".{step.Key}"));
+        string path = string.Concat(
+            _path.Skip(1).Where(step => step.Key != "").Select(step => step.Key is null ? $"[{step.Index}]" : $".{step.Key}")
+        );
         return new SchemaException($"The value does not match the Avro schema at ${path}: {reason}.");
     }
 }

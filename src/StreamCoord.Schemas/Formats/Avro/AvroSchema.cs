@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Runtime.InteropServices;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 
 namespace StreamCoord.Schemas.Formats.Avro;
 
@@ -46,11 +47,20 @@ internal sealed class AvroSchema : ParsedSchema
             return Print(copy);
         });
 
-    public override void Decode(ReadOnlySpan<byte> payload, Utf8JsonWriter json)
+    public override void Decode(ReadOnlySpan<byte> payload, Utf8JsonWriter json) => Decode(payload, json, JsonStyle.Standard);
+
+    public override void Encode(JsonElement value, IBufferWriter<byte> payload, string? messageName = null) =>
+        Encode(value, payload, messageName, JsonStyle.Standard);
+
+    internal override JsonNode? CreateSample() => new AvroSample().Of(_document.Root);
+
+    internal override FieldQuery? Resolve(FieldQuery query, string? messageName) => AvroPaths.Resolve(_document.Root, query);
+
+    internal override void Decode(ReadOnlySpan<byte> payload, Utf8JsonWriter json, JsonStyle style)
     {
         try
         {
-            new AvroDecoder(payload, json, _source.DepthMax).Decode(_document.Root);
+            new AvroDecoder(payload, json, _source.DepthMax, style).Decode(_document.Root);
         }
         catch (Exception error) when (error is InvalidOperationException or ArgumentException)
         {
@@ -58,12 +68,12 @@ internal sealed class AvroSchema : ParsedSchema
         }
     }
 
-    public override void Encode(JsonElement value, IBufferWriter<byte> payload, string? messageName = null)
+    internal override void Encode(JsonElement value, IBufferWriter<byte> payload, string? messageName, JsonStyle style)
     {
         try
         {
             var limits = new AvroLimits(_source.DepthMax, AvroLimits.StepsMax + (4L * JsonMarshal.GetRawUtf8Value(value).Length));
-            new AvroEncoder(payload, limits).Encode(_document.Root, value);
+            new AvroEncoder(payload, limits, style != JsonStyle.Standard).Encode(_document.Root, value);
         }
         catch (InvalidOperationException error)
         {

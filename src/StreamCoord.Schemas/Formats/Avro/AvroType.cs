@@ -58,6 +58,10 @@ internal sealed class AvroType(AvroKind kind, string name) : AvroNode(name)
     /// <summary>The branches of a union, or the one element type of an array or map.</summary>
     public AvroType[] Children { get; set; } = [];
 
+    // Computed on first use. Threads that race compute equal values.
+    public AvroScalar Scalar => field ??= AvroScalar.Of(this);
+    public AvroUnion Union => field ??= new AvroUnion(this);
+
     public bool IsNamed => Kind is AvroKind.Record or AvroKind.Enum or AvroKind.Fixed or AvroKind.Undefined;
 
     /// <summary>The names of the fields, symbols or branches.</summary>

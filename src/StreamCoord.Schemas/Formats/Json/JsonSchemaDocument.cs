@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using System.Text.Unicode;
 
 namespace StreamCoord.Schemas.Formats.Json;
@@ -100,4 +101,8 @@ internal sealed class JsonSchemaDocument : ParsedSchema
         new ValueValidator(budget).Validate(_root, JsonText.Parse(text, _depthMax));
         Encoding.UTF8.GetBytes(text.AsSpan(), payload);
     }
+
+    internal override JsonNode? CreateSample() => new JsonSample().Of(_root);
+
+    internal override FieldQuery? Resolve(FieldQuery query, string? messageName) => JsonPaths.IsDeclared(_root, query.Steps) ? query : null;
 }

@@ -31,6 +31,11 @@ internal sealed class KeywordComparer(SchemaNode reader, SchemaNode writer, Sche
             .Append(node.Pattern?.Text ?? "")
             .Sum(text => 1 + (text.Length / 8));
 
+    // Either keyword can close the content model.
+    private static SchemaNode? OtherProperties(SchemaNode node) => node.AdditionalProperties ?? node.UnevaluatedProperties;
+
+    private static SchemaNode? OtherItems(SchemaNode node) => node.Items ?? node.UnevaluatedItems;
+
     private static bool IsOpen(SchemaNode? rest) => rest is null || rest.AcceptsAll;
 
     private static Difference Added(string kind, bool isOpen, string path) =>
@@ -122,7 +127,7 @@ internal sealed class KeywordComparer(SchemaNode reader, SchemaNode writer, Sche
 
         if (written is null)
         {
-            bool isOpen = writer.PatternProperties.Length == 0 && IsOpen(writer.AdditionalProperties);
+            bool isOpen = writer.PatternProperties.Length == 0 && IsOpen(OtherProperties(writer));
             return (isLenient && isOpen) || RulesForUndeclared(writer, name).Exists(rule => schemas.Reads(read, rule))
                 ? []
                 : [Added("PROPERTY", isOpen, path)];
@@ -132,7 +137,7 @@ internal sealed class KeywordComparer(SchemaNode reader, SchemaNode writer, Sche
     }
 
     private List<SchemaNode> RulesForUndeclared(SchemaNode node, string name) =>
-        node.MatchPatterns(name, budget) is { Count: > 0 } rules ? rules : [node.AdditionalProperties ?? SchemaNode.True];
+        node.MatchPatterns(name, budget) is { Count: > 0 } rules ? rules : [OtherProperties(node) ?? SchemaNode.True];
 
     private IEnumerable<Difference> CompareObjects()
     {
@@ -140,7 +145,7 @@ internal sealed class KeywordComparer(SchemaNode reader, SchemaNode writer, Sche
         {
             if (reader.Properties.GetValueOrDefault(name)?.HasDefault != true)
             {
-                bool isNew = !writer.Properties.ContainsKey(name) && !IsOpen(writer.AdditionalProperties);
+                bool isNew = !writer.Properties.ContainsKey(name) && !IsOpen(OtherProperties(writer));
                 yield return new(
                     isNew ? "REQUIRED_PROPERTY_ADDED_TO_UNOPEN_CONTENT_MODEL" : "REQUIRED_ATTRIBUTE_ADDED",
                     "Only the reader requires this property. Make it optional, or give it a default.",
@@ -149,10 +154,11 @@ internal sealed class KeywordComparer(SchemaNode reader, SchemaNode writer, Sche
             }
         }
 
-        bool mayNarrow = isLenient && reader.AdditionalProperties != SchemaNode.False;
-        if (!mayNarrow && !schemas.Reads(reader.AdditionalProperties, writer.AdditionalProperties))
+        bool mayNarrow = isLenient && OtherProperties(reader) != SchemaNode.False;
+        if (!mayNarrow && !schemas.Reads(OtherProperties(reader), OtherProperties(writer)))
         {
-            yield return Stricter("additionalProperties", reader.AdditionalProperties == SchemaNode.False ? "REMOVED" : "NARROWED");
+            string keyword = reader.AdditionalProperties is null ? "unevaluatedProperties" : "additionalProperties";
+            yield return Stricter(keyword, OtherProperties(reader) == SchemaNode.False ? "REMOVED" : "NARROWED");
         }
 
         var dependencies = writer.Dependencies.ToLookup(entry => entry.Name, entry => entry.Schema);
@@ -175,10 +181,13 @@ internal sealed class KeywordComparer(SchemaNode reader, SchemaNode writer, Sche
     private IEnumerable<Difference> CompareArrays()
     {
         int count = Math.Max(reader.PrefixItems.Length, writer.PrefixItems.Length);
-        var found = count == 0 ? schemas.Compare(reader.Items, writer.Items, "/items") : Enumerable.Range(0, count).SelectMany(CompareItem);
-        if (count > 0 && !schemas.Reads(reader.Items, writer.Items))
+        var found =
+            count == 0
+                ? schemas.Compare(OtherItems(reader), OtherItems(writer), "/items")
+                : Enumerable.Range(0, count).SelectMany(CompareItem);
+        if (count > 0 && !schemas.Reads(OtherItems(reader), OtherItems(writer)))
         {
-            found = found.Append(Stricter("additionalItems", reader.Items == SchemaNode.False ? "REMOVED" : "NARROWED"));
+            found = found.Append(Stricter("additionalItems", OtherItems(reader) == SchemaNode.False ? "REMOVED" : "NARROWED"));
         }
 
         return reader.UniqueItems && !writer.UniqueItems ? found.Append(Stricter("uniqueItems", "ADDED")) : found;
@@ -187,11 +196,15 @@ internal sealed class KeywordComparer(SchemaNode reader, SchemaNode writer, Sche
     private Difference[] CompareItem(int index)
     {
         string path = $"/items/{index}";
-        return schemas.Compare(reader.ItemAt(index), writer.ItemAt(index), path) switch
+        return schemas.Compare(
+            reader.ItemAt(index) ?? reader.UnevaluatedItems,
+            writer.ItemAt(index) ?? writer.UnevaluatedItems,
+            path
+        ) switch
         {
             [] => [],
-            _ when index >= writer.PrefixItems.Length => [Added("ITEM", IsOpen(writer.Items), path)],
-            _ when index >= reader.PrefixItems.Length => [Removed("ITEM", reader.Items == SchemaNode.False, path)],
+            _ when index >= writer.PrefixItems.Length => [Added("ITEM", IsOpen(OtherItems(writer)), path)],
+            _ when index >= reader.PrefixItems.Length => [Removed("ITEM", OtherItems(reader) == SchemaNode.False, path)],
             var found => found,
         };
     }

@@ -106,7 +106,12 @@ internal sealed class SchemaLinker(SchemaSource source, WorkBudget budget)
             scope = AddResource(place, scope.Address, scope.Draft, scope.IsStrict);
         }
 
-        var node = new SchemaNode { DynamicAnchors = scope.DynamicAnchors, HasDefault = place["default"] is not null };
+        var node = new SchemaNode
+        {
+            DynamicAnchors = scope.DynamicAnchors,
+            HasDefault = place["default"] is not null,
+            Example = JsonSample.ExampleOf(place),
+        };
         place.Node = node;
         scope.Anchors.TryAdd(place["$anchor"]?.Text ?? id.Fragment, node);
         var keywords = new KeywordReader(place, scope.Draft, scope.IsStrict, child => Read(child, scope), budget);

@@ -40,6 +40,9 @@ internal sealed class SchemaNode
     /// <summary>Whether it restricts values other than through references, allOf, anyOf and oneOf.</summary>
     public bool HasAssertions { get; set; }
     public bool HasDefault { get; set; }
+
+    /// <summary>The JSON of its first example or its default, if that is short.</summary>
+    public string? Example { get; init; }
     public JsonTypes Types { get; set; } = JsonTypes.Any;
 
     /// <summary>The <see cref="JsonText.Key"/> of each value that enum and const allow.</summary>

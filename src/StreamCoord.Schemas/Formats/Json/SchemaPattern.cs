@@ -10,19 +10,17 @@ internal sealed partial class SchemaPattern(string text)
     public static readonly TimeSpan MatchTimeout = TimeSpan.FromMilliseconds(500);
 
     private const int SizeMax = 10_000;
+    private const int TranslatedLengthMax = 200_000;
 
     private Regex? _regex;
 
     public string Text => text;
 
     [GeneratedRegex(
-        @"\\c?.|\[(?>\^?)(?>\\c?.|[^\]\\])*\]?|(?<comment>\(\?(#|[a-zA-Z+-]*[xX]))|\{(?<count>[0-9]+)(,[0-9]*)?\}|.",
+        CodePoints.Atom + @"|\[(?>\^?)(?>\\c?.|[^\]\\])*\]?|(?<comment>\(\?(#|[a-zA-Z+-]*[xX]))|\{(?<count>[0-9]+)(,[0-9]*)?\}|.",
         RegexOptions.Singleline
     )]
     private static partial Regex Tokens { get; }
-
-    [GeneratedRegex(@"\\c?.|\[", RegexOptions.Singleline)]
-    private static partial Regex EscapeOrBracket { get; }
 
     public void CheckSyntax(WorkBudget budget)
     {
@@ -38,7 +36,7 @@ internal sealed partial class SchemaPattern(string text)
                     }
             )
         {
-            // Java's clients can use \p{Alpha} and a++, so such a schema may be registered.
+            // Java's clients can use \p{InGreek} and a++, so such a schema may be registered.
         }
 
         // Most schemas never validate a value here.
@@ -53,7 +51,10 @@ internal sealed partial class SchemaPattern(string text)
         Exception? failure = null;
         try
         {
-            isMatch = (_regex ??= new Regex(Translate(), RegexOptions.ECMAScript, MatchTimeout)).IsMatch(value);
+            isMatch =
+                CodePoints.AreNeeded(text, value) && new CodePoints(text, value) is var points
+                    ? Compile(points).IsMatch(points.Narrow(value))
+                    : (_regex ??= Compile(new CodePoints(text, ""))).IsMatch(value);
         }
         catch (Exception e) when (e is ArgumentException or RegexMatchTimeoutException or OverflowException or IndexOutOfRangeException)
         {
@@ -69,8 +70,10 @@ internal sealed partial class SchemaPattern(string text)
         };
     }
 
+    private Regex Compile(CodePoints points) => new(Translate(points), RegexOptions.ECMAScript, MatchTimeout);
+
     // Also bounds the size with minimum repetitions written out, because the timeout does not cover Regex's constructor.
-    private string Translate()
+    private string Translate(CodePoints points)
     {
         if (text.Length > SizeMax)
         {
@@ -103,7 +106,7 @@ internal sealed partial class SchemaPattern(string text)
                 size++;
             }
 
-            if (size > SizeMax)
+            if (size > SizeMax || result.Length > TranslatedLengthMax)
             {
                 throw Refuse("has too many repetitions");
             }
@@ -114,8 +117,9 @@ internal sealed partial class SchemaPattern(string text)
                     "$" => @"\z",
                     "[]" => "(?!)",
                     "[^]" => @"[\s\S]",
-                    ['[', .. var rest] => "[" + EscapeOrBracket.Replace(rest, part => part.Value == "[" ? @"\[" : part.Value),
-                    var other => other,
+                    ['[', '^', .. var rest, ']'] => $"[^{points.TranslateClass(rest)}]",
+                    ['[', .. var rest, ']'] => $"[{points.TranslateClass(rest)}]",
+                    var other => points.Translate(other),
                 }
             );
         }

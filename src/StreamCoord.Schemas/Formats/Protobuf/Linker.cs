@@ -35,10 +35,7 @@ internal sealed class Linker(ProtoFile file, SymbolTable symbols, Limits limits,
             method.Output.Message = ResolveMessage(method.Output.TypeName, method);
         }
 
-        foreach (var scope in file.Nodes.OfType<ProtoScope>())
-        {
-            OrderMessages(scope);
-        }
+        OrderMessages([.. file.Nodes.OfType<ProtoScope>().Where(scope => scope.Messages.Count > 0)]);
 
         // Features are options, but they also decide how the file's own custom options are encoded. Editions need a second pass.
         var options = new OptionCodec(symbols, limits, isStrict);
@@ -191,16 +188,22 @@ internal sealed class Linker(ProtoFile file, SymbolTable symbols, Limits limits,
         };
     }
 
-    // Records select a nested message by its index. Text counts declared messages first, but a descriptor can have a map entry before
-    // them. Such an entry stays a declared message in the canonical text, so that the indexes after it do not change.
-    private static void OrderMessages(ProtoScope scope)
+    // Records select a message by its index, so the canonical text must preserve it. That text usually counts declared messages first. A
+    // map entry that a descriptor has before them stays a declared message. Where that is not enough, the text keeps the file's order.
+    private void OrderMessages(List<ProtoScope> scopes)
     {
-        for (int i = scope.Messages.Count - 1; i >= 0 && scope.Messages[i].Owner is not null; i--)
+        foreach (var messages in scopes.Select(scope => scope.Messages))
         {
-            scope.Messages[i].IsImplied = true;
+            for (int i = messages.Count - 1; i >= 0 && messages[i].Owner is not null; i--)
+            {
+                messages[i].IsImplied = true;
+            }
         }
 
-        if (scope.Messages.Count > 1)
+        file.KeepsOrder &= scopes.Exists(scope =>
+            scope.Messages.Count > 1 && scope.Messages.SkipWhile(first => !first.IsImplied).Any(later => !later.IsImplied)
+        );
+        foreach (var scope in scopes.Where(scope => scope.Messages.Count > 1 && !file.KeepsOrder))
         {
             scope.Messages = [.. scope.Messages.OrderBy(message => message.IsImplied ? message.Owner?.Number : 0)];
         }

@@ -37,6 +37,9 @@ internal sealed class ProtoFile : ProtoScope
     public bool IsProto3 => Syntax == "proto3";
     public bool IsEdition => !IsProto2 && !IsProto3;
     public bool IsFromDescriptor { get; init; }
+
+    /// <summary>Whether maps and groups count among the messages where they are declared, as in protoc, instead of last.</summary>
+    public bool KeepsOrder { get; set; }
     public bool IsBuiltIn { get; set; }
     public List<(string Path, string Modifier)> Imports { get; } = [];
     public List<ProtoService> Services { get; } = [];

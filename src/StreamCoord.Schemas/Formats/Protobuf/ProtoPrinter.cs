@@ -5,10 +5,20 @@ namespace StreamCoord.Schemas.Formats.Protobuf;
 /// <summary>Prints one linked file as canonical or normalized text.</summary>
 internal sealed class ProtoPrinter(ProtoFile file, bool normalizes = false, bool omitsExtensions = false)
 {
+    /// <summary>The first line of a text with <see cref="ProtoFile.KeepsOrder"/>. It is part of the stored format.</summary>
+    public const string OrderMark = "// Message indexes count maps and groups where they are declared.";
+
     private readonly ProtoText _text = new();
+
+    private bool KeepsOrder => file.KeepsOrder && !normalizes;
 
     public string Print()
     {
+        if (KeepsOrder)
+        {
+            _text.Line(OrderMark);
+        }
+
         _text.Line($"{(file.IsEdition ? "edition" : "syntax")} = \"{file.Syntax ?? "proto2"}\";");
         if (file.FullName.Length > 0)
         {
@@ -74,39 +84,56 @@ internal sealed class ProtoPrinter(ProtoFile file, bool normalizes = false, bool
 
     private void PrintScope(ProtoScope scope)
     {
-        _text.Section(scope.Messages.Where(message => !IsImplied(message)).Concat<ProtoNode>(scope.Enums), PrintType);
+        var messages = KeepsOrder ? scope.Messages.Select(DeclarationOf).Distinct() : scope.Messages.Where(message => !IsImplied(message));
+        _text.Section(messages.Concat(scope.Enums), PrintDeclaration);
         if (!omitsExtensions && scope.Extensions.Count > 0)
         {
-            var groups = scope.Extensions.GroupBy(field => normalizes ? "." + field.Extendee!.FullName : field.ExtendeeName!);
-            _text.Section(Sorted(groups, group => group.Key, StringComparer.Ordinal), PrintExtend);
+            var groups = scope
+                .Extensions.Where(field => !IsAmongMessages(field))
+                .GroupBy(field => normalizes ? "." + field.Extendee!.FullName : field.ExtendeeName!);
+            _text.Section(Sorted(groups, group => group.Key, StringComparer.Ordinal), group => PrintExtend(group.Key, group));
         }
     }
 
-    private void PrintExtend(IGrouping<string, ProtoField> fields)
+    private bool IsAmongMessages(ProtoField field) => KeepsOrder && field.Message is { IsImplied: true } type && type.Owner == field;
+
+    private static ProtoNode DeclarationOf(ProtoMessage message) =>
+        message is { IsImplied: true, Owner: { } field } ? (ProtoNode?)field.Oneof ?? field : message;
+
+    private void PrintExtend(string extendee, IEnumerable<ProtoField> fields)
     {
-        _text.Line("extend " + fields.Key);
+        _text.Line("extend " + extendee);
         _text.Block(" {", "}", () => PrintFields(fields));
     }
 
-    private void PrintType(ProtoNode node)
+    private void PrintDeclaration(ProtoNode node)
     {
-        if (node is ProtoMessage message)
+        switch (node)
         {
-            PrintBlock(Prefix(message.Visibility) + "message", message, () => PrintMessage(message));
-        }
-        else if (node is ProtoEnum type)
-        {
-            PrintBlock(Prefix(type.Visibility) + "enum", type, () => PrintEnum(type));
+            case ProtoMessage message:
+                PrintBlock(Prefix(message.Visibility) + "message", message, () => PrintMessage(message));
+                break;
+            case ProtoEnum type:
+                PrintBlock(Prefix(type.Visibility) + "enum", type, () => PrintEnum(type));
+                break;
+            case ProtoOneof oneof:
+                PrintBlock("oneof", oneof, () => PrintFields(oneof.Fields));
+                break;
+            case ProtoField { ExtendeeName: null } field:
+                PrintField(field);
+                break;
+            case ProtoField { ExtendeeName: { } extendee } field when !omitsExtensions:
+                PrintExtend(extendee, [field]);
+                break;
         }
     }
 
     private void PrintMessage(ProtoMessage message)
     {
         PrintReserved(message.Reserved, ProtoField.NumberMax);
-        PrintFields(message.Fields.Where(field => field.Oneof is null));
-        _text.Section(Sorted(message.Oneofs, oneof => oneof.Fields.Min(field => (int?)field.Number)), oneof =>
-            PrintBlock("oneof", oneof, () => PrintFields(oneof.Fields))
-        );
+        PrintFields(message.Fields.Where(field => field.Oneof is null && !IsAmongMessages(field)));
+        var oneofs = KeepsOrder ? message.Oneofs.FindAll(oneof => !oneof.Fields.Exists(IsAmongMessages)) : message.Oneofs;
+        _text.Section(Sorted(oneofs, oneof => oneof.Fields.Min(field => (int?)field.Number)), PrintDeclaration);
         if (!omitsExtensions)
         {
             _text.Section(Sorted(message.ExtensionRanges, range => range.Range.First), range =>

@@ -137,16 +137,16 @@ internal sealed class ProtobufCompatibility(Limits limits)
             }
         }
 
+        // A oneof can be removed only as a whole. Its fields may move out of it.
         var names = reader.Oneofs.Select(oneof => oneof.Name).ToHashSet();
-        foreach (var field in writer.Fields)
+        foreach (var oneof in writer.Oneofs)
         {
-            if (
-                field.Oneof?.Name is { } name
-                && names.Contains(name)
-                && reader.ByNumber.GetValueOrDefault(field.Number)?.Oneof?.Name != name
-            )
+            var missing = oneof.Fields.FindAll(field => !reader.ByNumber.ContainsKey(field.Number));
+            if (names.Contains(oneof.Name) || missing.Count < oneof.Fields.Count)
             {
-                Report("ONEOF_FIELD_REMOVED", field, $"The reader's oneof '{name}' does not have this field. Keep it in the oneof.");
+                missing.ForEach(field =>
+                    Report("ONEOF_FIELD_REMOVED", field, $"The reader lacks this field of the oneof '{oneof.Name}'. Keep the field.")
+                );
             }
         }
     }

@@ -13,16 +13,33 @@ internal readonly ref struct ProtobufDecoder
     private readonly MessageScanner _scanner;
     private readonly SymbolTable _symbols;
     private readonly Utf8JsonWriter _json;
+    private readonly JsonStyle _style;
     private readonly long _outputEnd;
 
-    public ProtobufDecoder(ReadOnlySpan<byte> payload, SymbolTable symbols, Utf8JsonWriter json, int depthMax)
+    public ProtobufDecoder(ReadOnlySpan<byte> payload, SymbolTable symbols, Utf8JsonWriter json, int depthMax, JsonStyle style)
     {
+        _style = style;
         _scanner = new MessageScanner(payload, symbols, depthMax);
         _symbols = symbols;
         _json = json;
 
         // Two bytes can stand for a message with thousands of defaults.
         _outputEnd = json.BytesCommitted + json.BytesPending + Math.Min((4 << 20) + (64L * payload.Length), 256 << 20);
+    }
+
+    /// <summary>The top-level fields to leave out: one bit for each number modulo 64.</summary>
+    public ulong Skipped { get; init; }
+
+    /// <summary>Returns the <see cref="Skipped"/> that keeps these members. An unknown name may be an extension, so it keeps all.</summary>
+    public static ulong AllBut(ProtoMessage message, string[] members)
+    {
+        ulong kept = 0;
+        foreach (string name in members)
+        {
+            kept |= message.ByName.TryGetValue(name, out var field) ? 1UL << field.Number : ulong.MaxValue;
+        }
+
+        return ~kept;
     }
 
     public void WriteMessage(ProtoMessage message, ReadOnlySpan<Slot> parts, int depth)
@@ -75,8 +92,11 @@ internal readonly ref struct ProtobufDecoder
                 throw new SchemaException($"The record lacks the required field '{field.FullName}'.");
             }
 
-            _json.WritePropertyName(field.JsonName);
-            WriteField(field, values, depth);
+            if (depth > 1 || (Skipped & (1UL << field.Number)) == 0)
+            {
+                _json.WritePropertyName(field.JsonName);
+                WriteField(field, values, depth);
+            }
         }
     }
 
@@ -184,8 +204,15 @@ internal readonly ref struct ProtobufDecoder
             case FieldKind.Enum when field.Enum!.Names.TryGetValue((int)slot.Bits, out string? name):
                 _json.WriteStringValue(name);
                 break;
-            case FieldKind.Int64 or FieldKind.UInt64 or FieldKind.SInt64 or FieldKind.Fixed64 or FieldKind.SFixed64:
+            case FieldKind.Int64
+            or FieldKind.UInt64
+            or FieldKind.SInt64
+            or FieldKind.Fixed64
+            or FieldKind.SFixed64 when _style == JsonStyle.Standard:
                 _json.WriteStringValue(Scalars.Print(field, slot.Bits));
+                break;
+            case FieldKind.UInt64 or FieldKind.Fixed64:
+                _json.WriteNumberValue(slot.Bits);
                 break;
             default:
                 _json.WriteNumberValue((long)Scalars.ToInteger(field.Kind, slot.Bits));

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Text;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
 
@@ -23,10 +24,10 @@ internal sealed class ProtobufSchema : ParsedSchema
         if (_file.IsFromDescriptor)
         {
             // A descriptor can say things that text cannot. The stored text decides, now as after a restart.
-            (_file, _symbols) = Load(source with { Text = new ProtoPrinter(_file).Print() });
+            (_file, _symbols) = Load(source with { Text = new ProtoPrinter(_file).Print(), IsAsWritten = false });
         }
 
-        _source = source with { Text = new ProtoPrinter(_file).Print() };
+        _source = source with { Text = new ProtoPrinter(_file).Print(), IsAsWritten = false };
         FieldNames = [.. _file.Messages.Take(1).SelectMany(message => message.Fields).Select(member => member.Name)];
     }
 
@@ -71,12 +72,30 @@ internal sealed class ProtobufSchema : ParsedSchema
         return new ProtoPrinter(copy).Print();
     }
 
-    public override void Decode(ReadOnlySpan<byte> payload, Utf8JsonWriter json)
+    public override void Decode(ReadOnlySpan<byte> payload, Utf8JsonWriter json) => Decode(payload, json, JsonStyle.Standard);
+
+    internal override JsonNode? CreateSample() => _file.Messages is [var first, ..] ? new ProtobufSample().Of(first) : null;
+
+    internal override IEnumerable<string> ListMembers(string? messageName) =>
+        FindMessage(messageName)?.Fields.Select(member => member.JsonName) ?? [];
+
+    internal override FieldQuery? Resolve(FieldQuery query, string? messageName) =>
+        FindMessage(messageName) is { } message ? ProtobufPaths.Resolve(message, query) : null;
+
+    internal override void Decode(ReadOnlySpan<byte> payload, Utf8JsonWriter json, JsonStyle style) => Decode(payload, json, style, null);
+
+    internal override void DecodeMembers(ReadOnlySpan<byte> payload, Utf8JsonWriter json, string[] members) =>
+        Decode(payload, json, JsonStyle.Searched, members);
+
+    private void Decode(ReadOnlySpan<byte> payload, Utf8JsonWriter json, JsonStyle style, string[]? members)
     {
         var (message, start) = MessageIndexes.Read(_file, payload);
         try
         {
-            new ProtobufDecoder(payload, _symbols, json, _source.DepthMax).WriteMessage(message, [Slot.Root(start, payload.Length)], 1);
+            new ProtobufDecoder(payload, _symbols, json, _source.DepthMax, style)
+            {
+                Skipped = members is null ? 0 : ProtobufDecoder.AllBut(message, members),
+            }.WriteMessage(message, [Slot.Root(start, payload.Length)], 1);
         }
         catch (Exception e) when (IsRefusedByLibrary(e))
         {
@@ -142,6 +161,7 @@ internal sealed class ProtobufSchema : ParsedSchema
         }
 
         var root = Read(source.Text, source.DepthMax);
+        root.KeepsOrder = source.IsAsWritten || source.Text.StartsWith(ProtoPrinter.OrderMark, StringComparison.Ordinal);
         new Linker(root, symbols, limits, source.IsStrict).Link();
         return (root, symbols);
     }
@@ -168,6 +188,8 @@ internal sealed class ProtobufSchema : ParsedSchema
             throw new SchemaException($"The schema is neither a .proto file nor a FileDescriptorProto in base64: {e.Message}", e);
         }
     }
+
+    private ProtoMessage? FindMessage(string? fullName) => _symbols.Find(fullName ?? Name ?? "") as ProtoMessage;
 
     private string Serialize()
     {
