@@ -199,6 +199,8 @@ public class ApiClient(Uri address, HttpMessageHandler handler) : IDisposable
     {
         string? code = TextOf(error, "code");
         string? message = TextOf(error, "message") ?? TextOf(error, "detail") ?? TextOf(error, "title");
+        // The REST Proxy's prefix tells people nothing.
+        message = message?.Replace("Payload error. ", "", StringComparison.Ordinal);
         return code is null || message is null ? message ?? code : $"{code}: {message}";
     }
 

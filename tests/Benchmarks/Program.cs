@@ -54,6 +54,9 @@ static async Task<int> RunAsync(string[] args)
         case "console-api" when args.Length > 1:
             await ConsoleApiLoad.RunAsync(args[1]);
             return 0;
+        case "search" when args.Length > 1:
+            await SearchLoad.RunAsync(args[1]);
+            return 0;
         case "balance-plan":
             PlanLoad.Run();
             return 0;
@@ -112,6 +115,7 @@ static async Task<int> RunAsync(string[] args)
                 silo SILO                startup, memory and import over HTTP
                 console-pages SILO       the first page, the idle cost and ten live pages, in Chromium
                 console-api SILO         search in a million records; lists of 10,000 topics and groups
+                search SILO              search by field in a million Avro and Protobuf records
                 schemas SILO             registrations, lookups, memory and startup of the schema registry
                 balance-plan             the balancer's plans for 100,000 partitions
                 schema-validation        produce with and without schema validation

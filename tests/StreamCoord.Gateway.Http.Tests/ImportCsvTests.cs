@@ -54,6 +54,9 @@ public sealed class ImportCsvTests
 
     [Theory]
     [InlineData(3, "above the header", "Orders\n\nid,name\n1,pear\n")]
+    [InlineData(3, "'Report 2026', seems to be a title", "Report 2026\n\nid;name\n1;a\n")]
+    [InlineData(2, "seems to be a title", "Report, 2026\nid\tname\n1\ta\n")]
+    [InlineData(3, "seems to be a title", "Report\nOctober\n\"id\"|\"name\"\n1|a\n")]
     [InlineData(1, "above the header", "Orders,,\nid,name\n1,pear\n", "?key=id")]
     [InlineData(1, "unique, non-empty column names", "fruit,,fruit\nid,name,note\n1,2,3\n")]
     [InlineData(2, "3 columns", "id,price\n1,2,50\n")]

@@ -38,7 +38,7 @@ public sealed class TopicConfigResourceTests
         Assert.Equal(("1000", false, "DYNAMIC_TOPIC_CONFIG"), Brief(set));
         Assert.Equal(
             """[{"name":"retention.ms","value":"1000","source":"DYNAMIC_TOPIC_CONFIG"},"""
-                + """{"name":"retention.ms","value":"604800000","source":"DEFAULT_CONFIG"}]""",
+                + """{"name":"log.retention.ms","value":"604800000","source":"DEFAULT_CONFIG"}]""",
             set.GetProperty("synonyms").GetRawText()
         );
         Assert.Equal(("delete", true, "DEFAULT_CONFIG"), Brief((await host.GetAsync($"{Configs}/cleanup.policy")).Json));

@@ -9,7 +9,17 @@ public sealed record Identity(
     bool IsAuthorizationEnabled,
     bool IsReadOnly,
     IReadOnlyList<string> Operations
-);
+)
+{
+    /// <summary>Whether people can sign in at an OpenID provider.</summary>
+    public bool HasProvider { get; init; }
+}
+
+/// <summary>The OpenID provider's sign-in page. The caller adds its redirect_uri, state and code_challenge to the query.</summary>
+public sealed record ProviderPage(string Address);
+
+/// <summary>What the provider has sent the browser back with, and the values of the request for it (RFC 7636).</summary>
+public sealed record ProviderCode(string Code, string Verifier, string Redirect);
 
 /// <summary>The body of a sign-in request.</summary>
 public sealed record Credentials(string User, string Password);

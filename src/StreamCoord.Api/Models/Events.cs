@@ -6,7 +6,19 @@ public sealed record Subject(string Kind, string Name);
 
 /// <summary>Who made a change.</summary>
 /// <param name="Listener">kafka, zookeeper, http, console or orleans.</param>
-public sealed record Actor(string User, string Address, string Listener);
+public sealed record Actor(string User, string Address, string Listener)
+{
+    /// <summary>Names the actor for people.</summary>
+    public string Describe() =>
+        (User == "ANONYMOUS" ? "an anonymous client" : User)
+        + (Address == "unknown" ? "" : $" at {Address}")
+        + Listener switch
+        {
+            "internal" => "",
+            "orleans" => " (.NET client)",
+            _ => $" ({Listener})",
+        };
+}
 
 /// <summary>An entry of the audit log.</summary>
 public sealed record Change(long Timestamp, Actor Actor, string Action, Subject Subject, string? Before, string? After);

@@ -11,7 +11,24 @@ public sealed record BytesPreview(long SizeBytes, bool IsCut, string? Text, byte
     /// <summary>Set for a key or value with a schema that the caller may read.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DecodedPreview? Decoded { get; init; }
+
+    /// <summary>Set instead of <see cref="Decoded"/> with <c>decode=readable</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ReadablePreview? Readable { get; init; }
 }
+
+/// <summary>The beginning of a key or value as people read it. Importing the whole text in its format gives the same value.</summary>
+/// <param name="Format">One of <see cref="Formats"/>.</param>
+/// <param name="Problem">Why it is not shown with its schema or in the requested format.</param>
+public sealed record ReadablePreview(string Format, string Text, bool IsCut, SchemaUse? Schema, string? Problem)
+{
+    /// <summary>The formats in which keys and values can be read and written.</summary>
+    public static IReadOnlyList<string> Formats { get; } = ["text", "json", "hex", "int32", "int64", "uuid", "schema"];
+}
+
+/// <summary>The schema of a key or value.</summary>
+/// <param name="Message">The Protobuf message; null for other types.</param>
+public sealed record SchemaUse(string Type, string Subject, int Version, int Id, string? Message);
 
 /// <summary>The beginning of a key or value as JSON, and its schema.</summary>
 /// <param name="Type">AVRO, JSON or PROTOBUF.</param>
@@ -48,7 +65,29 @@ public sealed record GroupPosition(string Group, long CommittedOffset);
 /// <param name="Remaining">Offsets left to search.</param>
 /// <param name="Covered">A sentence that names the topic, partition and offset reached.</param>
 /// <param name="Next">The cursor that continues after the hits sent so far; null when the search is complete.</param>
-public sealed record SearchProgress(long Searched, long Remaining, string Covered, string? Next);
+public sealed record SearchProgress(long Searched, long Remaining, string Covered, string? Next)
+{
+    /// <summary>The records that might have matched, but could not be decoded.</summary>
+    public long Undecoded { get; init; }
+
+    /// <summary>Why records may have been missed.</summary>
+    public IReadOnlyList<string> Warnings
+    {
+        get => field ?? [];
+        init;
+    }
+}
 
 /// <summary>The outcome of copying records.</summary>
-public sealed record CopyResult(long Copied);
+public sealed record CopyResult(long Copied)
+{
+    /// <summary>The records that might have matched, but could not be decoded.</summary>
+    public long Undecoded { get; init; }
+
+    /// <summary>Why records may have been missed.</summary>
+    public IReadOnlyList<string> Warnings
+    {
+        get => field ?? [];
+        init;
+    }
+}

@@ -6,44 +6,45 @@ using StreamCoord.Topics;
 namespace StreamCoord.Gateway.Http.Cluster;
 
 /// <summary>
-/// Configurations of this broker under /v3/clusters/{cluster_id}/brokers/{broker_id}/configs, and those that are set for all brokers under
+/// Configurations of a broker under /v3/clusters/{cluster_id}/brokers/{broker_id}/configs, and those that are set for all brokers under
 /// /broker-configs. Thread-safe.
 /// </summary>
-internal sealed class BrokerConfigResource(ClusterIdentity cluster, IBroker broker, IBrokers brokers, IBrokerSettings settings)
+internal sealed class BrokerConfigResource(
+    ClusterIdentity cluster,
+    IBroker broker,
+    IBrokers brokers,
+    IBrokerSettings settings,
+    IRemoteConfigs? others = null
+)
 {
-    public Task<V3List<KafkaConfig>> ListAllAsync(HttpContext context) => ListAsync(context, "-");
+    public Task<V3List<KafkaConfig>> ListAllAsync(HttpContext context) =>
+        Task.FromResult(List(context, "-", broker.NodeId, broker.Configs));
 
-    public Task<V3List<KafkaConfig>> ListAsync(HttpContext context)
+    public async Task<V3List<KafkaConfig>> ListAsync(HttpContext context)
     {
-        RequireOwn(context);
-        return ListAsync(context, broker.NodeId.ToString());
+        (NodeId node, IReadOnlyList<BrokerConfig> configs) = await FindAsync(context);
+        return List(context, node.ToString(), node, configs);
     }
 
-    public Task<KafkaConfig> GetAsync(HttpContext context)
+    public async Task<KafkaConfig> GetAsync(HttpContext context)
     {
-        RequireOwn(context);
+        (NodeId node, IReadOnlyList<BrokerConfig> configs) = await FindAsync(context);
         string name = NameIn(context);
-        BrokerConfig config = broker.Configs.FirstOrDefault(config => config.Name == name) ?? throw Unknown(name);
-        return Task.FromResult(new V3Links(context.Request, cluster).BrokerConfigOf(broker.NodeId, config));
+        BrokerConfig config = configs.FirstOrDefault(config => config.Name == name) ?? throw Unknown(name);
+        return new V3Links(context.Request, cluster).BrokerConfigOf(node, config);
     }
 
-    public async Task PutAsync(HttpContext context)
-    {
-        RequireOwn(context);
-        await AlterAsync(context, broker.NodeId, [await ConfigChanges.ReadValueAsync(context, Require(NameIn(context)))]);
-    }
+    public async Task PutAsync(HttpContext context) =>
+        await AlterAsync(context, (await FindAsync(context)).Node, [await ConfigChanges.ReadValueAsync(context, Require(NameIn(context)))]);
 
-    public Task DeleteAsync(HttpContext context)
-    {
-        RequireOwn(context);
-        return AlterAsync(context, broker.NodeId, [new ConfigChange(Require(NameIn(context)), null)]);
-    }
+    public async Task DeleteAsync(HttpContext context) =>
+        await AlterAsync(context, (await FindAsync(context)).Node, [new ConfigChange(Require(NameIn(context)), null)]);
 
     public async Task AlterAsync(HttpContext context)
     {
-        RequireOwn(context);
+        (NodeId node, _) = await FindAsync(context);
         (IReadOnlyList<ConfigChange> changes, bool validateOnly) = await ConfigChanges.ReadListAsync(context, Require);
-        await AlterAsync(context, broker.NodeId, changes, validateOnly);
+        await AlterAsync(context, node, changes, validateOnly);
     }
 
     public Task<V3List<KafkaConfig>> ListClusterWideAsync(HttpContext context)
@@ -91,28 +92,29 @@ internal sealed class BrokerConfigResource(ClusterIdentity cluster, IBroker brok
         context.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 
-    private Task<V3List<KafkaConfig>> ListAsync(HttpContext context, string address)
+    private V3List<KafkaConfig> List(HttpContext context, string address, NodeId node, IReadOnlyList<BrokerConfig> configs)
     {
         RequestParameters.RequireCluster(context, cluster);
         var links = new V3Links(context.Request, cluster);
-        IEnumerable<KafkaConfig> configs = broker.Configs.Select(config => links.BrokerConfigOf(broker.NodeId, config));
-        return Task.FromResult(links.List("KafkaBrokerConfigList", $"/brokers/{address}/configs", configs));
+        return links.List(
+            "KafkaBrokerConfigList",
+            $"/brokers/{address}/configs",
+            configs.Select(config => links.BrokerConfigOf(node, config))
+        );
     }
 
-    // A broker knows only its own options.
-    private void RequireOwn(HttpContext context)
+    private async Task<(NodeId Node, IReadOnlyList<BrokerConfig> Configs)> FindAsync(HttpContext context)
     {
         RequestParameters.RequireCluster(context, cluster);
         LiveBroker asked = BrokerResource.RequireBroker(context, brokers);
-        if (asked.NodeId != broker.NodeId)
-        {
-            RequestException.Throw(
+        return asked.NodeId == broker.NodeId ? (asked.NodeId, broker.Configs)
+            : others is not null && await others.FindAsync(asked.NodeId) is { } configs ? (asked.NodeId, configs)
+            : throw new RequestException(
                 GatewayErrors.NotFound(
                     $"This silo is broker {broker.NodeId} and does not have the configs of broker {asked.NodeId}. "
                         + $"Send the request to that broker{(asked.HttpAddress is { } address ? $", at {address}" : "")}."
                 )
             );
-        }
     }
 
     private static string NameIn(HttpContext context) => RequestParameters.Route(context, "config");

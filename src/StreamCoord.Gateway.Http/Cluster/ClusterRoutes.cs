@@ -95,6 +95,7 @@ internal static class ClusterRoutes
             configs.ListAsync,
             "Brokers",
             "List a broker's configs",
+            new LivePart(),
             new ClusterNeeds(AclOperation.DescribeConfigs)
         );
         routes.Map(

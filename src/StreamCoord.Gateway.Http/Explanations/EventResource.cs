@@ -71,9 +71,12 @@ internal sealed class EventResource(IEventLog events, ITreeInspector tree, ZNode
     {
         var query = ListQuery.Of(context);
         string? kind = RequestParameters.Query(context, "kind");
+        string? except = RequestParameters.Query(context, "except");
         ZNodeCaller caller = await znodes.CallerAsync(context);
         return query.Apply(
-            (await ReadAsync(partition, withRoutine: true)).Where(recorded => (kind is null || recorded.Kind == kind) && MaySee(recorded)),
+            (await ReadAsync(partition, withRoutine: true)).Where(recorded =>
+                (kind is null || recorded.Kind == kind) && recorded.Kind != except && MaySee(recorded)
+            ),
             recorded =>
                 $"{recorded.Text} {recorded.Kind} {recorded.Name} "
                 + $"{recorded.Origin?.User} {recorded.Origin?.Address} {recorded.Origin?.Listener}"

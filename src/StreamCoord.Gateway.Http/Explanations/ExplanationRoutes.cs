@@ -31,6 +31,7 @@ internal static class ExplanationRoutes
         [
             Describe,
             new ApiParameter("kind", "query", "Only this kind of subject, such as topic or session."),
+            new ApiParameter("except", "query", "Not this kind of subject."),
             .. ListQuery.Parameters,
         ];
         routes.MapQuery(

@@ -1,3 +1,4 @@
+using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Gateway.Http.Groups;
 using StreamCoord.Topics;
@@ -9,6 +10,7 @@ internal static class Findings
 {
     private const int ListedMax = 10;
     private const int NotCommittingMs = 60_000;
+    private const int CommitSeconds = 10;
     private const int LongTransactionMs = 5_000;
 
     // A partition is hot if it has this share of a group's lag, and the lag is more than a few fetches.
@@ -50,28 +52,21 @@ internal static class Findings
         string summary = facts switch
         {
             { Offline: [var offline, ..] } => offline,
-            _ when lag > 0 => $"The group is {lag} record(s) behind{CauseOfLag(facts, worst!, lag)}.",
+            _ when lag > 0 => $"The group is {Counted.Of(lag, "record")} behind{CauseOfLag(facts, worst!, lag)}.",
             { IsRebalancing: true } => "The group is rebalancing.",
             { Lags: [] } => "The group has committed no offsets, so its lag is unknown.",
             _ => "The group has no lag.",
         };
+        string[] members = facts.Group.Members is [] && lag > 0 ? [] : [$"It has {Counted.Of(facts.Group.Members.Count, "member")}."];
         string[] largest =
             lag == 0
                 ? []
                 :
                 [
-                    $"The largest lag is {worst!.RecordCount} record(s) in {worst.Partition}, "
+                    $"The largest lag is {Counted.Of(worst!.RecordCount, "record")} in {worst.Partition}, "
                         + $"assigned to {worst.Reader?.MemberId ?? "no member"}.",
                 ];
-        return new Explanation(
-            summary,
-            [
-                $"It has {facts.Group.Members.Count} member(s), and its state is {facts.Group.State}.",
-                .. largest,
-                .. Limit(facts.Offline.Skip(1)),
-            ],
-            []
-        );
+        return new Explanation(summary, [.. members, .. largest, .. Limit(facts.Offline.Skip(1))], []);
     }
 
     private static string CauseOfLag(GroupFacts facts, ConsumerLag worst, long lag) =>
@@ -81,9 +76,19 @@ internal static class Findings
             { Group.Members: [] } => ", and has no members",
             { Blocking: { } transaction } => $", because read_committed consumers wait for {transaction.Describe()}",
             _ when worst.Reader is null => $", because no member is assigned to {worst.Partition}",
-            { SinceCommitMs: >= NotCommittingMs } => $", and its members have not committed for {facts.SinceCommitMs / 60_000} minute(s)",
+            { SinceCommitMs: >= NotCommittingMs } =>
+                $", and its members have not committed for {Counted.Of(facts.SinceCommitMs / 60_000, "minute")}",
             { Lags.Count: > 1 } when lag >= HotRecordsMin && worst.RecordCount >= HotShare * lag =>
                 $", mostly in one partition, {worst.Partition}, so more members would not help",
+            { LagSeconds: <= CommitSeconds } => ", which is normal: they are only seconds old, and consumers commit at intervals",
+            { LagSeconds: not null, RecordsPerSecond: >= 1 } =>
+                $", because records have arrived faster than its members process them, and {facts.RecordsPerSecond:0} more arrive "
+                    + (
+                        facts.Group.Members.Count < facts.Lags.Count
+                            ? "each second. Add members"
+                            : "each second. Add partitions and members"
+                    ),
+            { LagSeconds: not null } => ", because its members are still working through earlier records. Hardly any new ones arrive",
             _ => ", which its members have not yet processed and committed",
         };
 
@@ -107,7 +112,7 @@ internal static class Findings
     private static string[] Limit(IEnumerable<string> findings)
     {
         string[] all = [.. findings];
-        return all.Length <= ListedMax ? all : [.. all[..ListedMax], $"{all.Length - ListedMax} similar finding(s) are not listed."];
+        return all.Length <= ListedMax ? all : [.. all[..ListedMax], $"And {all.Length - ListedMax} more of this kind."];
     }
 }
 
@@ -120,6 +125,12 @@ internal sealed record GroupFacts(
     long SinceCommitMs
 )
 {
+    /// <summary>The age of the oldest record that the group has not committed; null if it is unknown.</summary>
+    public double? LagSeconds { get; init; }
+
+    /// <summary>How fast the group's topics are written.</summary>
+    public double RecordsPerSecond { get; init; }
+
     public bool IsRebalancing => Group.State is not ("STABLE" or "EMPTY");
 }
 

@@ -74,7 +74,18 @@ internal sealed class StreamExplanationResource(
             offline.Count > 0
                 ? []
                 : [.. (await groups.ListLagsAsync(group)).Where(lag => context.AllowsTopic(AclOperation.Describe, lag.Partition.Topic))];
-        return new GroupFacts(group, lags, offline, await FindBlockingAsync(context, lags), committed.SinceCommitMs);
+        var facts = new GroupFacts(group, lags, offline, await FindBlockingAsync(context, lags), committed.SinceCommitMs);
+        return lags.Any(lag => lag.RecordCount > 0) ? WithFigures(facts, await FigureView.OfAsync(context)) : facts;
+    }
+
+    private static GroupFacts WithFigures(GroupFacts facts, FigureView view)
+    {
+        GroupSummary? summary = view.Snapshot.Groups.GetValueOrDefault(facts.Group.GroupId) is { } group ? view.Summarize(group) : null;
+        return facts with
+        {
+            LagSeconds = summary?.LagSeconds,
+            RecordsPerSecond = summary?.Topics.Sum(topic => view.Snapshot.Topics.GetValueOrDefault(topic)?.Rates.RecordsIn) ?? 0,
+        };
     }
 
     // A group is blocked if it has reached the last stable offset. A transaction marker can be between the two.

@@ -151,7 +151,10 @@ internal static class GroupRoutes
             "Figures",
             "Preview an offset reset",
             describe,
-            new ApiParameter("to", "query", "earliest, latest or milliseconds since 1970. Required."),
+            new ApiParameter("to", "query", "earliest, latest or milliseconds since 1970. Required without offset."),
+            new ApiParameter("offset", "query", "An offset, which is limited to those of each partition."),
+            new ApiParameter("partition", "query", "Only this partition."),
+            Records.RecordDecoder.Parameter,
             new ApiParameter("topic", "query", "Default: the topics in which the group has committed offsets.")
         );
     }

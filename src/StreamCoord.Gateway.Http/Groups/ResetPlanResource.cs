@@ -1,7 +1,6 @@
 using System.Globalization;
 using StreamCoord.Api.Models;
 using StreamCoord.Gateway.Http.Records;
-using StreamCoord.Gateway.Http.Schemas;
 using StreamCoord.Groups;
 using StreamCoord.Partitions;
 using StreamCoord.Security;
@@ -16,8 +15,10 @@ internal sealed class ResetPlanResource(IGrainFactory grains, RangeReader reader
 
     public async Task<Page<PlannedOffset>> GetAsync(HttpContext context)
     {
+        long? wanted = RequestParameters.OptionalNumber(context, "offset");
         long timestampMs = RequestParameters.Query(context, "to") switch
         {
+            null when wanted is not null => OffsetTimestamps.Earliest,
             "earliest" => OffsetTimestamps.Earliest,
             "latest" => OffsetTimestamps.Latest,
             var text when long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long number) => number,
@@ -39,11 +40,12 @@ internal sealed class ResetPlanResource(IGrainFactory grains, RangeReader reader
         var decoder = new RecordDecoder(context);
         CancellationToken stop = context.RequestAborted;
         PlannedOffset[] plan = await topics
-            .SelectMany(topic => TopicLookup.Partitions(topic, null))
+            .SelectMany(topic => TopicLookup.Partitions(topic, RequestParameters.OptionalPartition(context)))
             .SelectAsync(async partition =>
             {
                 OffsetRange range = await reader.FindRangeAsync(partition, timestampMs, stop);
-                long offset = range.From.Value;
+                long offset = Math.Clamp(wanted ?? 0, range.From.Value, range.To.Value);
+                range.From = new Offset(offset);
                 List<RecordPreview> next = readable.Contains(partition.Topic)
                     ? await reader.PreviewAsync(range, 1, PreviewBytes, decoder, stop)
                     : [];

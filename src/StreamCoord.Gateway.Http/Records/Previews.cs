@@ -2,7 +2,6 @@ using System.Buffers;
 using System.Text;
 using System.Text.Unicode;
 using StreamCoord.Api.Models;
-using StreamCoord.Gateway.Http.Schemas;
 using StreamCoord.Records;
 using StreamCoord.Schemas.Registry;
 
@@ -16,7 +15,8 @@ internal static class Previews
     private const int HeadersMax = 100;
     private const int HeaderBytesMin = 128;
 
-    public static int BytesMaxOf(HttpContext context) => RequestParameters.Number(context, "value_bytes", BytesDefault, 0, BytesDefault);
+    public static int BytesMaxOf(HttpContext context, int max = BytesDefault) =>
+        RequestParameters.Number(context, "value_bytes", BytesDefault, 0, max);
 
     /// <summary>The limit applies to the key, to the value, and to the first 100 headers together.</summary>
     public static RecordPreview Of(TopicPartition partition, in RecordSlice record, int bytesMax, RecordDecoder decoder)
@@ -34,8 +34,8 @@ internal static class Previews
             partition.Partition,
             record.Offset.Value,
             record.TimestampMs,
-            record.Key is { } key ? Of(key.Span, decoder.Decode(partition.Topic, record, isKey: true), bytesMax) : null,
-            record.Value is { } value ? Of(value.Span, decoder.Decode(partition.Topic, record, isKey: false), bytesMax) : null,
+            Of(partition.Topic, record, isKey: true, bytesMax, decoder),
+            Of(partition.Topic, record, isKey: false, bytesMax, decoder),
             headers
         );
     }
@@ -51,6 +51,11 @@ internal static class Previews
             ? new BytesPreview(bytes.Length, isCut, null, shown.ToArray())
             : new BytesPreview(bytes.Length, isCut, new string(text[..length]), null);
     }
+
+    private static BytesPreview? Of(string topic, in RecordSlice record, bool isKey, int bytesMax, RecordDecoder decoder) =>
+        (isKey ? record.Key : record.Value) is not { } data ? null
+        : decoder.IsReadable ? Of(data.Span, bytesMax) with { Readable = decoder.Read(topic, data.Span, record.Headers, isKey, bytesMax) }
+        : Of(data.Span, decoder.Decode(topic, record, isKey), bytesMax);
 
     private static BytesPreview Of(ReadOnlySpan<byte> bytes, Decoded? decoded, int bytesMax) =>
         decoded is { Schema: var schema } && Of(decoded.Json, bytesMax) is { Text: { } json, IsCut: var isCut }

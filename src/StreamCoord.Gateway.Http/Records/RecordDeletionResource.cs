@@ -18,11 +18,7 @@ internal sealed class RecordDeletionResource(IGrainFactory grains)
         }
         TopicDescription topic = await TopicLookup.DescribeAsync(grains, name);
         TopicLookup.RequirePartition(topic, partition);
-        if (
-            !TopicConfigDefinition
-                .SplitWords(TopicConfigs.Value(context.Complete(topic).Configs, TopicConfigs.CleanupPolicy))
-                .Contains("delete")
-        )
+        if (TopicConfigs.IsOnlyCompacted(context.Complete(topic).Configs))
         {
             RequestException.Throw(
                 GatewayErrors.Of(

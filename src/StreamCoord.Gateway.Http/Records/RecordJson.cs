@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Text.Unicode;
-using StreamCoord.Gateway.Http.Schemas;
 using StreamCoord.Records;
 
 namespace StreamCoord.Gateway.Http.Records;

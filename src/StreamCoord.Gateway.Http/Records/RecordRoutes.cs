@@ -1,7 +1,6 @@
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Api.Models;
-using StreamCoord.Gateway.Http.Schemas;
 using StreamCoord.Security;
 
 namespace StreamCoord.Gateway.Http.Records;
@@ -59,6 +58,8 @@ internal static class RecordRoutes
             new ApiParameter("max_bytes", "query", "Approximate limit: 1 to 16777216, default 1048576. At least one batch is read."),
             new ApiParameter("max_wait_ms", "query", "Time to wait for records: 0 (default) to 30000."),
             RecordDecoder.Parameter,
+            RecordFormats.KeyParameter,
+            RecordFormats.ValueParameter,
             new ApiAnswer(StatusCodes.Status200OK, Json, "records, next_offset, high_watermark.")
         );
         routes.MapModel(
@@ -85,6 +86,8 @@ internal static class RecordRoutes
             new TopicNeeds(AclOperation.Read),
             new ApiParameter("from", "query", "'latest' (default) or 'earliest'."),
             RecordDecoder.Parameter,
+            RecordFormats.KeyParameter,
+            RecordFormats.ValueParameter,
             new ApiParameter("Last-Event-ID", "header", "The event id to resume after."),
             events
         );
@@ -97,6 +100,8 @@ internal static class RecordRoutes
             new ChangesNothing(),
             new TopicNeeds(AclOperation.Read),
             RecordDecoder.Parameter,
+            RecordFormats.KeyParameter,
+            RecordFormats.ValueParameter,
             new ApiBody(["text/plain"], "The event id to resume after."),
             events
         );
@@ -131,6 +136,11 @@ internal static class RecordRoutes
                 resume,
                 keySchema,
                 valueSchema,
+                RecordFormats.KeyParameter,
+                RecordFormats.ValueParameter,
+                new ApiParameter("key_message", "query", "The Protobuf message of keys. Default: the schema's first."),
+                new ApiParameter("value_message", "query", "The Protobuf message of values."),
+                new ApiParameter("partition", "query", "The partition of all records."),
                 lines,
                 imported,
                 RequestLimits.StreamedBody.Instance,
@@ -152,14 +162,22 @@ internal static class RecordRoutes
             new ApiParameter("partition", "query", "Only this partition."),
             new ApiParameter("cursor", "query", "'next' of the previous page, with the same order and partition."),
             new ApiParameter("limit", "query", "The page size: 1 to 1000, default 50."),
-            ValueBytes
+            new ApiParameter("offset", "query", "The offset to start at in each partition."),
+            ValueBytes,
+            RecordDecoder.Parameter,
+            RecordFormats.KeyParameter,
+            RecordFormats.ValueParameter
         );
         routes.MapQuery(
             Record,
             context => context.Create<RecordResource>().GetAsync(context),
             Tag,
-            "Get the first 4 KiB of a record, and the offsets of its groups",
-            Read
+            "Get the beginning of a record, and the offsets of its groups",
+            Read,
+            new ApiParameter(ValueBytes.Name, "query", "Bytes to return of the key and value: 0 to 1048576, default 4096."),
+            RecordDecoder.Parameter,
+            RecordFormats.KeyParameter,
+            RecordFormats.ValueParameter
         );
         routes.Map(
             "GET",
@@ -187,7 +205,9 @@ internal static class RecordRoutes
                 .. RecordScans.Parameters,
                 new ApiParameter("cursor", "query", "'next' of a progress event, to continue with the same conditions."),
                 new ApiParameter("limit", "query", "Stop after this many hits; default 500."),
+                new ApiParameter("order", "query", "oldest (the default), partition by partition; or newest first, in one topic."),
                 ValueBytes,
+                RecordDecoder.Parameter,
                 new ApiAnswer(
                     StatusCodes.Status200OK,
                     "text/event-stream",

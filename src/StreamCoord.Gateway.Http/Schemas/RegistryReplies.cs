@@ -65,7 +65,8 @@ internal static class RegistryReplies
         {
             json.WriteNumber("id", version.Id);
         }
-        if (isRecent)
+        // Python's client needs the GUID, but sends the other header only with a body.
+        if (isRecent || call.Http.Request.Headers.ContainsKey("Confluent-Client-Version"))
         {
             json.WriteString("guid", view == SchemaView.Registered ? version.ComputeGuid() : version.Guid);
         }

@@ -6,8 +6,10 @@ namespace StreamCoord.Gateway.Http.Schemas;
 /// <summary>Checks ACLs on subjects. The settings of a whole context belong to the subject <c>__GLOBAL</c>.</summary>
 internal static class RegistryRights
 {
-    public static bool MayRead(this HttpContext context, string subject) =>
-        context.Features.Get<HttpCaller>()?.Allows(AclOperation.Read, AclResourceType.Subject, NameOf(subject)) ?? true;
+    public static bool MayRead(this HttpContext context, string subject) => context.AllowsSubject(AclOperation.Read, subject);
+
+    public static bool AllowsSubject(this HttpContext context, AclOperation operation, string subject) =>
+        context.Features.Get<HttpCaller>()?.Allows(operation, AclResourceType.Subject, NameOf(subject)) ?? true;
 
     /// <summary>Whether the caller has GLOBAL_READ. A wildcard ACL or the absence of ACLs does not reveal protected names.</summary>
     public static bool MayListAll(this HttpContext context) =>

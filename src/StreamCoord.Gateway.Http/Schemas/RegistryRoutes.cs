@@ -27,7 +27,9 @@ internal static class RegistryRoutes
 
     public static void MapSchemaRegistry(this IEndpointRouteBuilder routes)
     {
-        // Without a registry, as in a gateway that is hosted alone, the routes do not exist.
+        SchemaBrowser.Map(routes);
+
+        // Without a registry, as in a gateway that is hosted alone, Confluent's routes do not exist.
         if (routes.ServiceProvider.GetService<RegistryServices>() is not { } services)
         {
             return;

@@ -91,7 +91,7 @@ internal static class SubjectResource
                 throw new RegistryException(RegistryError.VersionNotFound, $"Version {number} not found.");
             }
             using ParserMemory? memory = await ParserMemory.TakeAsync(call.Http, call.Parser, state, subject, request);
-            IReadOnlyList<string> problems = Parse(call, state, subject, request, isNew: true).FindProblems(against);
+            IReadOnlyList<string> problems = Parse(call, state, subject, request, isNew: true).FindProblems(against, call.Flag("plain"));
             var verdict = new JsonObject { ["is_compatible"] = problems.Count == 0 };
             if (call.Flag("verbose"))
             {

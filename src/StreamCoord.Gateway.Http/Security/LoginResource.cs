@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Options;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
+using StreamCoord.Gateway.Http.Schemas;
 using StreamCoord.Security;
 
 namespace StreamCoord.Gateway.Http.Security;
@@ -11,7 +12,8 @@ internal sealed class LoginResource(
     LoginTickets tickets,
     HttpAuthentication authentication,
     ClusterIdentity cluster,
-    IOptions<HttpGatewayOptions> options
+    IOptions<HttpGatewayOptions> options,
+    ISignInProvider? provider = null
 )
 {
     private static readonly AclOperation[] Operations =
@@ -34,15 +36,50 @@ internal sealed class LoginResource(
             await authentication.DelayFailureAsync(context);
             throw new RequestException(GatewayErrors.Unauthenticated("The user or the password is wrong."));
         }
+        SignIn(context, body.User, isOfProvider: false);
+    }
+
+    public async Task<ProviderPage> GetProviderAsync(HttpContext context) =>
+        new(await AskProviderAsync(context, asked => asked.FindPageAsync()));
+
+    public async Task PostCodeAsync(HttpContext context)
+    {
+        if (await JsonBody.ReadAsync(context, ApiJson.Default.ProviderCode) is not ({ } code, { } verifier, { } redirect))
+        {
+            throw new RequestException(GatewayErrors.InvalidRequest("Specify code, verifier and redirect."));
+        }
+        TokenUser user = await AskProviderAsync(context, asked => asked.RedeemAsync(code, verifier, redirect));
+        SignIn(context, user.Name, isOfProvider: true);
+    }
+
+    private async Task<T> AskProviderAsync<T>(HttpContext context, Func<ISignInProvider, Task<T>> ask)
+    {
+        try
+        {
+            return await ask(
+                provider ?? throw new RequestException(GatewayErrors.NotFound("This silo has no provider. Set StreamCoord:OAuth:ClientId."))
+            );
+        }
+        catch (SaslException failure)
+        {
+            await authentication.DelayFailureAsync(context, failure.Message);
+            throw new RequestException(
+                failure.IsRetriable ? GatewayErrors.Unavailable(failure.Message) : GatewayErrors.Unauthenticated(failure.Message)
+            );
+        }
+    }
+
+    private void SignIn(HttpContext context, string user, bool isOfProvider)
+    {
         context.Response.Cookies.Append(
             ApiClient.LoginCookie,
-            tickets.Issue(body.User),
+            tickets.Issue(user, isOfProvider),
             new CookieOptions
             {
                 HttpOnly = true,
                 SameSite = SameSiteMode.Strict,
                 Secure = context.Request.IsHttps,
-                MaxAge = LoginTickets.Lifetime,
+                MaxAge = LoginTickets.LifetimeOf(isOfProvider),
             }
         );
         context.Response.StatusCode = StatusCodes.Status204NoContent;
@@ -62,11 +99,15 @@ internal sealed class LoginResource(
                 options.Value.ReadOnly,
                 allowed
             )
+            {
+                HasProvider = provider is not null,
+            }
         );
 
         bool Allows(AclOperation operation) =>
             topic is not null ? context.AllowsTopic(operation, topic)
             : group is not null ? context.AllowsGroup(operation, group)
+            : RequestParameters.Query(context, "schema") is { } subject ? context.AllowsSubject(operation, subject)
             : context.AllowsCluster(operation);
     }
 }

@@ -125,13 +125,33 @@ internal static class SecurityRoutes
             new ApiBody([Json], "user, password."),
             new ApiAnswer(StatusCodes.Status204NoContent, null, "Sets a cookie that every silo accepts for 12 hours.")
         );
+        routes.MapModel(
+            "GET",
+            "/v1/login/provider",
+            logins.GetProviderAsync,
+            "Users",
+            "Find the OpenID provider's page",
+            new CallerNeeded()
+        );
+        routes.Map(
+            "POST",
+            "/v1/login/provider",
+            logins.PostCodeAsync,
+            "Users",
+            "Sign in with the provider's code",
+            new ChangesNothing(),
+            new CallerNeeded(),
+            new ApiBody([Json], "code, verifier (RFC 7636), redirect."),
+            new ApiAnswer(StatusCodes.Status204NoContent, null, "Sets a cookie that every silo accepts for one hour.")
+        );
         routes.MapQuery(
             "/v1/me",
             logins.GetAsync,
             "Users",
             "Describe the caller and its rights on the cluster",
             new ApiParameter("topic", "query", "List the rights on this topic instead."),
-            new ApiParameter("group", "query", "List the rights on this group instead.")
+            new ApiParameter("group", "query", "List the rights on this group instead."),
+            new ApiParameter("schema", "query", "List the rights on this subject instead.")
         );
     }
 

@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
-using StreamCoord.Gateway.Http.Schemas;
+using StreamCoord.Gateway.Http.Records;
 using StreamCoord.Security;
 
 namespace StreamCoord.Gateway.Http.V2;
@@ -176,6 +176,8 @@ internal static class V2Routes
             new ApiParameter("timeout", "query", "Time to wait for records: 0 to 30000 ms. Default: the consumer's setting."),
             new ApiParameter("max_bytes", "query", "Approximate limit on key and value bytes. At least one record is returned."),
             RecordDecoder.Parameter,
+            RecordFormats.KeyParameter,
+            RecordFormats.ValueParameter,
             new ApiAnswer(
                 StatusCodes.Status200OK,
                 MediaTypes.Binary,

@@ -1,4 +1,5 @@
 using System.Globalization;
+using StreamCoord.Api;
 using StreamCoord.Topics;
 
 namespace StreamCoord.Gateway.Http.V2;
@@ -31,7 +32,7 @@ internal static class V2Topics
             ? topic.Partitions[partition]
             : throw new RequestException(
                 GatewayErrors.PartitionNotFound(
-                    $"Partition {text} not found: topic '{topic.Name}' has {topic.Partitions.Count} partition(s)."
+                    $"Partition {text} not found: topic '{topic.Name}' has {Counted.Of(topic.Partitions.Count, "partition")}."
                 )
             );
     }

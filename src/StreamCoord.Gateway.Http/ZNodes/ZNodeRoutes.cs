@@ -263,7 +263,8 @@ internal static class ZNodeRoutes
             context => context.WithEvents<TreeResource>().GetAsync(context),
             Browser,
             "Describe a znode",
-            Path
+            Path,
+            new ApiParameter("data_bytes", "query", "Bytes to return of the data: 0 to 1048576, default 65536.")
         );
         routes.MapQuery(
             "/v1/tree/children",

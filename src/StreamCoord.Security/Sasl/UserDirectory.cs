@@ -84,5 +84,9 @@ public sealed class UserDirectory(IReadOnlyDictionary<string, string> configured
         return HMACSHA256.HashData(key, Encoding.UTF8.GetBytes(message));
     }
 
+    /// <summary>Signs a message about a user of the OpenID provider. No password gives its key, because the label is not UTF-8.</summary>
+    public byte[] SignForProvider(string message) =>
+        HMACSHA256.HashData(HMACSHA256.HashData(SigningSecret ?? secret, (byte[])[byte.MaxValue]), Encoding.UTF8.GetBytes(message));
+
     private byte[] Fingerprint(string password) => HMACSHA256.HashData(secret, Encoding.UTF8.GetBytes(password));
 }

@@ -27,6 +27,9 @@ internal sealed class OpenIdProvider : IAsyncDisposable
     /// <summary>How often the keys have been requested.</summary>
     public int KeyRequests => Volatile.Read(ref _keyRequests);
 
+    /// <summary>The token that the client console:secret gets for a browser, and a state to return instead of the browser's.</summary>
+    public (string? Token, string? State) SignIn { get; set; }
+
     private string KeyId => $"key-{_keys.Count}";
 
     public static async Task<OpenIdProvider> StartAsync()
@@ -35,6 +38,8 @@ internal sealed class OpenIdProvider : IAsyncDisposable
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         builder.Logging.ClearProviders();
         var provider = new OpenIdProvider(builder.Build());
+        provider._server.Map("/authorize", (IApplicationBuilder app) => app.Run(provider.AuthorizeAsync));
+        provider._server.Map("/token", (IApplicationBuilder app) => app.Run(provider.RedeemAsync));
         provider._server.Run(provider.AnswerAsync);
         await provider._server.StartAsync(TestContext.Current.CancellationToken);
         provider.Issuer = provider._server.Urls.First();
@@ -86,6 +91,28 @@ internal sealed class OpenIdProvider : IAsyncDisposable
 
     private static string Encode(Dictionary<string, object> part) => Base64Url.EncodeToString(JsonSerializer.SerializeToUtf8Bytes(part));
 
+    // The code names what it was issued for, so nothing has to be remembered.
+    private Task AuthorizeAsync(HttpContext context)
+    {
+        IQueryCollection query = context.Request.Query;
+        string code = $"{query["client_id"]} {query["code_challenge_method"]} {query["code_challenge"]} {query["redirect_uri"]}";
+        context.Response.Redirect(
+            query["redirect_uri"] + QueryString.Create("code", code).Add("state", SignIn.State ?? $"{query["state"]}").Value
+        );
+        return Task.CompletedTask;
+    }
+
+    private async Task RedeemAsync(HttpContext context)
+    {
+        IFormCollection form = await context.Request.ReadFormAsync(context.RequestAborted);
+        string challenge = Base64Url.EncodeToString(SHA256.HashData(Encoding.ASCII.GetBytes($"{form["code_verifier"]}")));
+        bool isValid =
+            form["code"] == $"console S256 {challenge} {form["redirect_uri"]}"
+            && context.Request.Headers.Authorization == $"Basic {Convert.ToBase64String("console:secret"u8)}";
+        object answer = isValid ? new { access_token = SignIn.Token, expires_in = 300 } : new { error = "invalid_grant" };
+        await context.Response.WriteAsync(JsonSerializer.Serialize(answer), context.RequestAborted);
+    }
+
     private Task AnswerAsync(HttpContext context)
     {
         if (IsDown)
@@ -97,7 +124,13 @@ internal sealed class OpenIdProvider : IAsyncDisposable
         RSAParameters key = _keys[^1].ExportParameters(includePrivateParameters: false);
         object answer =
             context.Request.Path == "/.well-known/openid-configuration"
-                ? new { issuer = Issuer, jwks_uri = $"{Issuer}/keys" }
+                ? new
+                {
+                    issuer = Issuer,
+                    jwks_uri = $"{Issuer}/keys",
+                    authorization_endpoint = $"{Issuer}/authorize",
+                    token_endpoint = $"{Issuer}/token",
+                }
                 : new
                 {
                     keys = new[]

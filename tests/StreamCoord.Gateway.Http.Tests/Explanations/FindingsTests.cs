@@ -12,7 +12,10 @@ public sealed class FindingsTests
     [InlineData("RECONCILING", 10, 0, "because it is rebalancing")]
     [InlineData("STABLE", 10, 120_000, "not committed for 2 minute")]
     [InlineData("STABLE", 5_000, 0, "mostly in one partition")]
-    public void Lag_HasItsCause(string state, long lag, long sinceCommitMs, string expected)
+    [InlineData("STABLE", 10, 0, "which is normal", 3.0, 50)]
+    [InlineData("STABLE", 10, 0, "faster than .* 50 more .* Add members", 300.0, 50)]
+    [InlineData("STABLE", 1, 0, "1 record behind, .* earlier records", 300.0)]
+    public void Lag_HasItsCause(string state, long lag, long sinceCommitMs, string expected, double? age = null, double rate = 0)
     {
         var member = new GroupMemberView("m", null, "c", []);
         ConsumerLag[] lags = [new(new("t", 0), Offset.Zero, new Offset(lag), member), new(new("t", 1), Offset.Zero, Offset.Zero, member)];
@@ -20,7 +23,13 @@ public sealed class FindingsTests
         Assert.Matches(
             expected,
             Findings
-                .OfGroup(new GroupFacts(new GroupView("g", state, "CONSUMER", false, "", [member]), lags, [], null, sinceCommitMs))
+                .OfGroup(
+                    new GroupFacts(new GroupView("g", state, "CONSUMER", false, "", [member]), lags, [], null, sinceCommitMs)
+                    {
+                        LagSeconds = age,
+                        RecordsPerSecond = rate,
+                    }
+                )
                 .Summary
         );
     }

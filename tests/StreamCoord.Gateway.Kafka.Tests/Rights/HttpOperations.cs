@@ -145,6 +145,10 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
         GET /v1/groups/{group}/lags: Describe Group
         GET /v1/groups/{group}/reset-plan: Describe Group
         POST /v1/login: open
+        GET /v1/login/provider: open
+        POST /v1/login/provider: open
+        GET /v1/schemas: open
+        GET /v1/schemas/version: open
         GET /v1/me: open
         GET /v1/quotas: DescribeConfigs Cluster
         PATCH /v1/quotas: AlterConfigs Cluster

@@ -58,6 +58,35 @@ public sealed class MovingTests
     }
 
     [Fact]
+    public async Task AnImport_KeepsWhatItCannotParse_AndGoesOnAfterARefusal()
+    {
+        await using RegistryServer source = await StartAsync();
+        await using RegistryServer target = await StartAsync();
+        await source.RegisterAsync("a", RecordOf("a"), "{'id':1}");
+        await target.RegisterAsync("other", RecordOf("b"), "{'id':1}");
+        await source.ExpectAsync("PUT /mode?force=true", new { mode = "IMPORT" }, "{}");
+        var broken = new
+        {
+            id = 2,
+            schemaType = "PROTOBUF",
+            schema = "message A{map<string,Nope> a=1;}",
+        };
+        var reordered = new { schemaType = "PROTOBUF", schema = "message A{map<string,A> a=1; message B{}}" };
+        await source.ExpectAsync("POST /subjects/b/versions", broken, "{'id':2}");
+        await source.ExpectAsync("POST /subjects/c/versions", broken with { id = 3, schema = reordered.schema }, "{'id':3}");
+
+        ToolResult result = await Tool.RunAsync(["schemas", "import", "--from", source.Url, "--url", target.Url]);
+
+        Assert.Equal(ExitCodes.Refused, result.Code);
+        Assert.Matches("Cannot import .*'a'.*\nImported .*'b'.*'Nope'", result.Error);
+        await target.ExpectAsync("GET /schemas/ids/2", $"{{'schema':'{broken.schema}','guid':null}}");
+        // Text that is stored without the order mark is still found by the text that it was made from.
+        await target.ExpectAsync("POST /subjects/c/versions", reordered, "{'id':3}");
+        target.Http.DefaultRequestHeaders.Add("Confluent-Client-Version", "python/2.14.0");
+        Assert.NotNull((await target.ExpectAsync("GET /subjects/c/versions/latest", "{'id':3}"))!["guid"]);
+    }
+
+    [Fact]
     public async Task ARestoredBackup_HasTheSchemas_AndContinuesTheirIds()
     {
         using var directory = new TemporaryDirectory();

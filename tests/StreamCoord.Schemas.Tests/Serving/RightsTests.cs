@@ -57,6 +57,19 @@ public sealed class RightsTests : IAsyncLifetime
         await As("admin").RegisterAsync("s", RecordOf("a"), "{'id':1}");
     }
 
+    [Fact]
+    public async Task TheConsolesRoutes_ShowOnlyWhatIsReadable()
+    {
+        string[] acl = ["acls", "add", "--principal", "reader", "--operation", "read", "--subject", "s"];
+        (await Tool.RunAsync([.. acl, "--user", "admin:secret", "--url", _server.Url])).Done();
+
+        await As("admin").ExpectAsync("GET /v1/schemas", "{'items':[{'name':'s','compatibility':'BACKWARD'}]}");
+        await As("reader").ExpectAsync("GET /v1/schemas/version?subject=s", "{'subject':{'id':1,'compatibility':null,'mode':null}}");
+        await As("other").ExpectAsync("GET /v1/schemas", "{'items':[]}");
+        Assert.Contains("'status':403", await As("other").SendAsync("/v1/schemas/version?subject=s"));
+        Assert.DoesNotContain("'kind':'schema'", await As("other").SendAsync("/v1/names?filter=s"));
+    }
+
     public async ValueTask DisposeAsync()
     {
         await _server.DisposeAsync();

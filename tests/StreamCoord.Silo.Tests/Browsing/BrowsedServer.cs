@@ -101,10 +101,10 @@ public sealed class BrowsedServer : IAsyncLifetime
     public Task ProduceAsync(string topic, params IEnumerable<object> records) =>
         ImportAsync(topic, string.Join('\n', records.Select(record => JsonSerializer.Serialize(record))));
 
-    public Task ImportAsync(string topic, string lines) =>
+    public Task ImportAsync(string topic, string lines, string query = "") =>
         Api.SendAsync(
             HttpMethod.Put,
-            $"/v1/topics/{topic}/records:import",
+            $"/v1/topics/{topic}/records:import?{query}",
             new StringContent(lines, Encoding.UTF8, "application/x-ndjson"),
             Stop
         );

@@ -1,6 +1,7 @@
 using System.Net;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Silo.Tests.Browsing;
 
@@ -24,6 +25,10 @@ public sealed class RecordSearchTests(BrowsedServer server) : IClassFixture<Brow
     [InlineData("json", "$.items[0].n == null", "1")]
     [InlineData("json", "$.items[0].n == 'x'", "")]
     [InlineData("json", "$.id", "")]
+    [InlineData("json", "$.items or $.customer.id == 7 and $.absent", "1")]
+    [InlineData("json", "($.items || $['the city'] == 'München') && !($.customer.id>7)", "0")]
+    [InlineData("json", "NOT $.items", "0")]
+    [InlineData("json", "$['the city'] != 'O'Brien or so'", "0")]
     public async Task Condition_SelectsItsRecords(string name, string condition, string offsets)
     {
         string topic = $"{Guid.NewGuid()}";
@@ -66,6 +71,42 @@ public sealed class RecordSearchTests(BrowsedServer server) : IClassFixture<Brow
 
         Assert.Equal((1, 3), (stopped.Searched, stopped.Remaining));
         Assert.Equal(["needle 1", "needle 2", "needle 3"], before.Concat(after).Select(hit => hit.Value!.Text));
+    }
+
+    [Theory]
+    [InlineData(2)]
+    [InlineData(300)]
+    public async Task NewestFirst_FindsEachHitOnce_AndCountsEachRecordOnce(int oneIn)
+    {
+        var random = new Random(TestSeed.Next());
+        string topic = $"{Guid.NewGuid()}";
+        await server.CreateAsync(topic, 4);
+        var records = Enumerable
+            .Range(1, 8_000)
+            .Select(timestamp => new
+            {
+                timestamp,
+                partition = random.Next(1, 4),
+                value = random.Next(oneIn) == 0 ? "[1]"
+                : timestamp % 9 == 0 ? "?"
+                : "[0]",
+            })
+            .ToList();
+        await server.ProduceAsync(topic, records);
+
+        List<(RecordPreview[] Hits, SearchProgress Progress)> pages = [];
+        for (string? next = ""; next is not null; next = pages[^1].Progress.Next)
+        {
+            string cursor = next == "" ? "" : $"&cursor={next}";
+            pages.Add(await server.SearchAsync($"topic={topic}&json=$[0]==1&order=newest&limit={random.Next(1, 6_000 / oneIn)}{cursor}"));
+        }
+
+        Assert.Equal(
+            records.Where(each => each.value == "[1]").Select(each => (long)each.timestamp).Reverse(),
+            pages.SelectMany(page => page.Hits).Select(hit => hit.Timestamp)
+        );
+        Assert.Equal(records.Count, pages.Sum(page => page.Progress.Searched));
+        Assert.Equal(records.Count(each => each.value == "?"), pages.Sum(page => page.Progress.Undecoded));
     }
 
     [Fact]
@@ -129,6 +170,9 @@ public sealed class RecordSearchTests(BrowsedServer server) : IClassFixture<Brow
     [InlineData("records:search?json=$.a==", HttpStatusCode.BadRequest)]
     [InlineData("records:search?json=$.a=={}", HttpStatusCode.BadRequest)]
     [InlineData("records:search?json=$.a==1e999", HttpStatusCode.BadRequest)]
+    [InlineData("records:search?json=($.a", HttpStatusCode.BadRequest)]
+    [InlineData("records:search?json=$.a and", HttpStatusCode.BadRequest)]
+    [InlineData("records:search?order=newest", HttpStatusCode.BadRequest)]
     [InlineData("records:search?cursor=x", HttpStatusCode.BadRequest)]
     [InlineData("records:search?topic=absent", HttpStatusCode.NotFound)]
     [InlineData("records:export?topic=__znodes", HttpStatusCode.Forbidden)]

@@ -108,7 +108,8 @@ public sealed partial class OptionsDocumentTests
         return Assemblies
             .SelectMany(assembly => XDocument.Load(Path.Combine(AppContext.BaseDirectory, $"{assembly}.xml")).Descendants("member"))
             .Where(member =>
-                member.Attribute("name")!.Value.StartsWith("P:", StringComparison.Ordinal) && member.Element("summary") is not null
+                member.Attribute("name")!.Value.StartsWith("P:StreamCoord.", StringComparison.Ordinal)
+                && member.Element("summary") is not null
             )
             .ToDictionary(member => member.Attribute("name")!.Value, member => member.Element("summary")!);
     }

@@ -158,9 +158,10 @@ internal sealed partial class HttpAuthentication(
         || ApiVersions.IsV2(path)
         || ApiVersions.IsV3(path);
 
-    // The console needs these three to show its sign-in page. Each part of /v1/live is admitted like a request of its own.
+    // The console needs these to show its sign-in page. Each part of /v1/live is admitted like a request of its own.
     private static bool NeedsLogin(PathString path) =>
-        path.StartsWithSegments("/v1", StringComparison.OrdinalIgnoreCase) && path.Value is not ("/v1/login" or "/v1/me" or "/v1/live");
+        path.StartsWithSegments("/v1", StringComparison.OrdinalIgnoreCase)
+        && path.Value is not ("/v1/login" or "/v1/login/provider" or "/v1/me" or "/v1/live");
 
     private static bool HasNeeds(EndpointMetadataCollection? metadata) =>
         metadata is not null

@@ -9,11 +9,13 @@ namespace StreamCoord.Gateway.Http;
 /// <summary>
 /// Issues and checks the value of the login cookie: user, expiry and signature. Every silo accepts it, and a new password revokes it.
 /// </summary>
-internal sealed class LoginTickets(UserDirectory users, TimeProvider time)
+internal sealed class LoginTickets(UserDirectory users, TimeProvider time, ISignInProvider? provider = null)
 {
-    public static readonly TimeSpan Lifetime = TimeSpan.FromHours(12);
+    /// <summary>The provider cannot revoke a ticket, so its users sign in more often.</summary>
+    public static TimeSpan LifetimeOf(bool isOfProvider) => TimeSpan.FromHours(isOfProvider ? 1 : 12);
 
-    public string Issue(string user) => Write(user, (time.GetUtcNow() + Lifetime).ToUnixTimeSeconds());
+    public string Issue(string user, bool isOfProvider) =>
+        Write(user, (time.GetUtcNow() + LifetimeOf(isOfProvider)).ToUnixTimeSeconds(), isOfProvider);
 
     /// <summary>Returns null for a ticket that is malformed, forged, revoked or expired.</summary>
     public string? FindUser(string? ticket)
@@ -28,14 +30,18 @@ internal sealed class LoginTickets(UserDirectory users, TimeProvider time)
             return null;
         }
         string user = Encoding.UTF8.GetString(Base64Url.DecodeFromChars(name));
-        return CryptographicOperations.FixedTimeEquals(Encoding.UTF8.GetBytes(ticket), Encoding.UTF8.GetBytes(Write(user, expires)))
-            ? user
-            : null;
+        return IsSigned(isOfProvider: false) || (provider is not null && IsSigned(isOfProvider: true)) ? user : null;
+
+        bool IsSigned(bool isOfProvider) =>
+            CryptographicOperations.FixedTimeEquals(
+                Encoding.UTF8.GetBytes(ticket),
+                Encoding.UTF8.GetBytes(Write(user, expires, isOfProvider))
+            );
     }
 
-    private string Write(string user, long expires)
+    private string Write(string user, long expires, bool isOfProvider)
     {
         string claims = string.Create(CultureInfo.InvariantCulture, $"{Base64Url.EncodeToString(Encoding.UTF8.GetBytes(user))}.{expires}");
-        return $"{claims}.{Base64Url.EncodeToString(users.Sign(user, claims))}";
+        return $"{claims}.{Base64Url.EncodeToString(isOfProvider ? users.SignForProvider(claims) : users.Sign(user, claims))}";
     }
 }

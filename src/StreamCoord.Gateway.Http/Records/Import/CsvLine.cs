@@ -16,6 +16,8 @@ internal sealed class CsvLine(ImportTarget target, ImportBatches batches, Import
     : IImportLine,
         IDisposable
 {
+    private const int TitleRowsMax = 5;
+
     private static readonly UTF8Encoding Utf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
     private readonly PooledBuffer _value = new();
@@ -23,6 +25,10 @@ internal sealed class CsvLine(ImportTarget target, ImportBatches batches, Import
     private char? _separator;
     private List<string>? _columns;
     private int? _key;
+
+    // False from a guessed separator until a row after the header has it too, or too many for a title lack it.
+    private bool _isSeparatorSure;
+    private int _unsureRows;
     private readonly StringBuilder _begun = new();
     private bool _isOpen;
     private long _firstLine;
@@ -89,7 +95,7 @@ internal sealed class CsvLine(ImportTarget target, ImportBatches batches, Import
 
     private async ValueTask AppendAsync(byte[]? key, List<string> cells, long timestampMs)
     {
-        int? partition = key is null ? null : Partitioner.ForKey(key, target.PartitionCount);
+        int? partition = target.Partition ?? (key is null ? null : Partitioner.ForKey(key, target.PartitionCount));
         if (!progress.IsMissing(partition))
         {
             return;
@@ -100,9 +106,7 @@ internal sealed class CsvLine(ImportTarget target, ImportBatches batches, Import
         {
             throw new LineException(ImportErrors.TooLong(_value.WrittenBytes, target));
         }
-        RecordBatchBuilder builder = partition is { } number
-            ? await batches.ForPartitionAsync(number, recordBytes)
-            : await batches.ForAnyAsync(recordBytes);
+        RecordBatchBuilder builder = await batches.ForAsync(partition, recordBytes);
         builder.Append(timestampMs, key is null ? NullableBytes.Null : key, _value.WrittenSpan);
     }
 
@@ -114,7 +118,7 @@ internal sealed class CsvLine(ImportTarget target, ImportBatches batches, Import
             string text = Utf8.GetString(line);
             if (_separator is null && CsvRow.NamedSeparator(text) is { } named)
             {
-                _separator = named;
+                (_separator, _isSeparatorSure) = (named, true);
                 return null;
             }
             return _isOpen ? Continue(text) : Begin(text);
@@ -133,6 +137,10 @@ internal sealed class CsvLine(ImportTarget target, ImportBatches batches, Import
     {
         _firstLine = progress.Line;
         _separator ??= string.IsNullOrWhiteSpace(text) ? null : CsvRow.FindSeparator(text);
+        if (!_isSeparatorSure && _columns is not null && !string.IsNullOrWhiteSpace(text))
+        {
+            RequireSameSeparator(text, _columns);
+        }
         List<string>? cells = CsvRow.Parse(text, _separator ?? ',');
         _isOpen = cells is null;
         if (_isOpen)
@@ -140,6 +148,20 @@ internal sealed class CsvLine(ImportTarget target, ImportBatches batches, Import
             _begun.Clear().Append(text);
         }
         return cells;
+    }
+
+    // A title such as "Report" or "Report, 2026" passes for a header row, but the rows below it have another separator.
+    private void RequireSameSeparator(string row, List<string> columns)
+    {
+        char found = CsvRow.FindSeparator(row);
+        _isSeparatorSure = CsvRow.CountSeparators(row, _separator!.Value) > 0 || ++_unsureRows > TitleRowsMax;
+        if (!_isSeparatorSure && CsvRow.CountSeparators(row, found) > 0)
+        {
+            throw Refusal(
+                $"The first row, '{string.Join(", ", columns)}', seems to be a title, because this row has another separator. "
+                    + "Remove any lines above the header, or name the separator in a first line such as sep=,"
+            );
+        }
     }
 
     private List<string>? Continue(string text)

@@ -9,11 +9,11 @@ internal static class CsvRow
     private static readonly char[] Separators = [',', ';', '\t', '|'];
 
     /// <summary>Returns the most frequent separator outside quotes.</summary>
-    public static char FindSeparator(string row)
-    {
-        string outside = string.Concat(row.Split(Quote).Where((_, index) => index % 2 == 0));
-        return Separators.MaxBy(separator => outside.Count(letter => letter == separator));
-    }
+    public static char FindSeparator(string row) => Separators.MaxBy(separator => CountSeparators(row, separator));
+
+    /// <summary>Counts a character outside quotes.</summary>
+    public static int CountSeparators(string row, char separator) =>
+        row.Split(Quote).Where((_, index) => index % 2 == 0).Sum(outside => outside.AsSpan().Count(separator));
 
     /// <summary>Returns the separator of Excel's <c>sep=;</c> line, or null for any other line.</summary>
     public static char? NamedSeparator(string line) =>

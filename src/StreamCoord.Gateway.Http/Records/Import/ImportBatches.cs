@@ -37,6 +37,10 @@ internal sealed class ImportBatches(ImportTarget target, IReadOnlyList<Partition
             ? _unplaced.ForLine(progress.Line)
             : null;
 
+    /// <summary>Returns a builder with room for a record of a partition, or of any.</summary>
+    public ValueTask<RecordBatchBuilder> ForAsync(int? partition, long recordBytes) =>
+        partition is { } number ? ForPartitionAsync(number, recordBytes) : ForAnyAsync(recordBytes);
+
     /// <summary>Like <see cref="TryForAny"/>, but first sends the current batch if it is full.</summary>
     public async ValueTask<RecordBatchBuilder> ForAnyAsync(long recordBytes)
     {

@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Buffers.Text;
 using System.Text.Json;
-using StreamCoord.Gateway.Http.Schemas;
 using StreamCoord.Records;
 
 namespace StreamCoord.Gateway.Http.Records;
@@ -88,7 +87,8 @@ internal sealed class ImportRecord : IDisposable
             System.Runtime.InteropServices.CollectionsMarshal.AsSpan(_headers)
         );
 
-    public void Encode(RecordEncoders encoders) => (_key, _value) = (Encode(_key, encoders.Key), Encode(_value, encoders.Value));
+    public void Encode((PartEncoder? Key, PartEncoder? Value) encoders) =>
+        (_key, _value) = (Encode(_key, encoders.Key), Encode(_value, encoders.Value));
 
     /// <inheritdoc/>
     public void Dispose() => _bytes.Dispose();
@@ -96,13 +96,13 @@ internal sealed class ImportRecord : IDisposable
     private NullableBytes Slice((int At, int Length)? part) =>
         part is { } bytes ? _bytes.WrittenSpan.Slice(bytes.At, bytes.Length) : NullableBytes.Null;
 
-    private (int At, int Length)? Encode((int At, int Length)? part, RecordEncoder? encoder)
+    private (int At, int Length)? Encode((int At, int Length)? part, PartEncoder? encoder)
     {
         if (encoder is null || part is not { } text)
         {
             return part;
         }
-        byte[] encoded = encoder.EncodeLine(_bytes.WrittenMemory.Slice(text.At, text.Length));
+        byte[] encoded = encoder.Encode(_bytes.WrittenMemory.Slice(text.At, text.Length));
         _bytes.Write(encoded);
         return (_bytes.WrittenBytes - encoded.Length, encoded.Length);
     }
@@ -198,7 +198,7 @@ internal sealed class ImportRecord : IDisposable
             case "partition" when reader.TokenType == JsonTokenType.Number && reader.TryGetInt32(out int partition) && partition >= 0:
                 Partition = partition;
                 return;
-            case "offset" or "topic" or "key_decoded" or "value_decoded":
+            case "offset" or "topic" or "key_decoded" or "value_decoded" or "key_readable" or "value_readable":
                 reader.Skip();
                 return;
             case "timestamp" or "partition":
@@ -206,7 +206,8 @@ internal sealed class ImportRecord : IDisposable
                 return;
             default:
                 Refuse(
-                    $"Unknown member '{name}'. Valid members are key, key_base64, value, value_base64, headers, timestamp and partition."
+                    $"Unknown member '{name}'. Valid members are key, key_base64, value, value_base64, headers, timestamp and partition. "
+                        + "To store each line as a value, import the file as text: with the content type text/plain, or without --json."
                 );
                 return;
         }

@@ -1,4 +1,3 @@
-using StreamCoord.Gateway.Http.Schemas;
 using StreamCoord.Records;
 using StreamCoord.Topics;
 
@@ -17,7 +16,10 @@ internal sealed record ImportTarget(string Topic, int PartitionCount, int BatchB
     /// <summary>The target batch size: large enough to write efficiently, small enough that pipelining starts early.</summary>
     public int BatchBytesTarget => Math.Min(BatchBytesWanted, BatchBytesMax);
 
-    public RecordEncoders Encoders { get; init; }
+    public (PartEncoder? Key, PartEncoder? Value) Encoders { get; init; }
+
+    /// <summary>The partition of all records, or null.</summary>
+    public int? Partition { get; init; }
 
     public static ImportTarget Of(TopicDescription topic, HttpGatewayOptions options)
     {

@@ -27,14 +27,12 @@ internal sealed class JsonLine(ImportTarget target, ImportBatches batches, Impor
         {
             throw new LineException(ImportErrors.NoKey(target));
         }
-        int? partition = PartitionOfRecord();
+        int? partition = target.Partition ?? PartitionOfRecord();
         if (!progress.IsMissing(partition))
         {
             return;
         }
-        RecordBatchBuilder builder = partition is { } number
-            ? await batches.ForPartitionAsync(number, recordBytes)
-            : await batches.ForAnyAsync(recordBytes);
+        RecordBatchBuilder builder = await batches.ForAsync(partition, recordBytes);
         _record.AppendTo(builder, timestampMs);
     }
 

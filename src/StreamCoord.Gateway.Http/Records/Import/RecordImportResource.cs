@@ -2,7 +2,6 @@ using System.IO.Pipelines;
 using System.Text;
 using System.Text.Json;
 using Microsoft.Extensions.Options;
-using StreamCoord.Gateway.Http.Schemas;
 using StreamCoord.Memory;
 using StreamCoord.Topics;
 
@@ -41,18 +40,28 @@ internal sealed class RecordImportResource(
         }
     }
 
-    private async Task ImportAsync(HttpContext context, string topic, PipeReader text, ImportFormat format)
+    private async Task<ImportTarget> FindTargetAsync(HttpContext context, string topic, ImportFormat format)
     {
-        TopicDescription description = await TopicLookup.DescribeOrCreateAsync(grains, context, topic);
-        RecordEncoders encoders = await new SchemaResolver(context, topic).ResolveAsync(
-            SchemaChoice.OfQuery(context, "key"),
-            SchemaChoice.OfQuery(context, "value")
+        // Before the topic is created, so that a misspelled one without a schema is not.
+        (PartEncoder?, PartEncoder?) encoders = (
+            await PartEncoder.OfAsync(context, topic, isKey: true),
+            await PartEncoder.OfAsync(context, topic, isKey: false)
         );
         if (format.Kind == ImportKind.Csv && encoders != default)
         {
-            RequestException.Throw(GatewayErrors.InvalidRequest("CSV cannot be imported with a schema. Send one JSON value per line."));
+            RequestException.Throw(
+                GatewayErrors.InvalidRequest("CSV cannot be imported with a schema or a format. Send one JSON value per line.")
+            );
         }
-        ImportTarget target = ImportTarget.Of(context.Complete(description), options.Value) with { Encoders = encoders };
+        TopicDescription description = await TopicLookup.DescribeOrCreateAsync(grains, context, topic);
+        int? partition = RequestParameters.OptionalPartition(context);
+        TopicLookup.RequirePartition(description, partition ?? 0);
+        return ImportTarget.Of(context.Complete(description), options.Value) with { Encoders = encoders, Partition = partition };
+    }
+
+    private async Task ImportAsync(HttpContext context, string topic, PipeReader text, ImportFormat format)
+    {
+        ImportTarget target = await FindTargetAsync(context, topic, format);
         ImportProgress progress = ProgressOf(context, target);
         PartitionImport[] lanes =
         [

@@ -12,7 +12,8 @@ internal sealed class TextLine(ImportTarget target, ImportBatches batches, Impor
 {
     public ValueTask TakeAsync(ReadOnlyMemory<byte> line, long timestampMs)
     {
-        if (!progress.IsMissing(partition: null))
+        // A blank line is a text, but not a value of another format.
+        if (!progress.IsMissing(target.Partition) || (target.Encoders.Value is not null && line.Span.Trim(" \t\r"u8).IsEmpty))
         {
             return ValueTask.CompletedTask;
         }
@@ -28,13 +29,13 @@ internal sealed class TextLine(ImportTarget target, ImportBatches batches, Impor
         {
             throw new LineException(ImportErrors.NoKey(target));
         }
-        line = target.Encoders.Value is { } encoder ? encoder.EncodeLine(line) : line;
+        line = target.Encoders.Value is { } encoder ? encoder.Encode(line) : line;
         long recordBytes = RecordBatchBuilder.RecordSizeBytesMax(0, line.Length);
         if (!target.Fits(recordBytes))
         {
             throw new LineException(ImportErrors.TooLong(line.Length, target));
         }
-        if (batches.TryForAny(recordBytes) is { } builder)
+        if (target.Partition is null && batches.TryForAny(recordBytes) is { } builder)
         {
             builder.Append(timestampMs, NullableBytes.Null, line.Span);
             return ValueTask.CompletedTask;
@@ -43,5 +44,5 @@ internal sealed class TextLine(ImportTarget target, ImportBatches batches, Impor
     }
 
     private async ValueTask TakeSlowAsync(ReadOnlyMemory<byte> line, long recordBytes, long timestampMs) =>
-        (await batches.ForAnyAsync(recordBytes)).Append(timestampMs, NullableBytes.Null, line.Span);
+        (await batches.ForAsync(target.Partition, recordBytes)).Append(timestampMs, NullableBytes.Null, line.Span);
 }

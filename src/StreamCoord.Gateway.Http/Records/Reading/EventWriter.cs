@@ -1,5 +1,4 @@
 using System.Text;
-using StreamCoord.Gateway.Http.Schemas;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
 

@@ -35,6 +35,12 @@ internal sealed record MergeCursor(long TimestampMs, int Index, Offset Position,
         }
     }
 
+    /// <summary>A partition that was added after the cursor has only newer records, so its position is 0.</summary>
+    public async Task<Offset> FindPositionAsync(RangeReader reader, int index, OffsetRange log, CancellationToken stop) =>
+        Positions.Count > 0 ? Positions.ElementAtOrDefault(index)
+        : index == Index ? Position
+        : await reader.FindTimeAsync(log, TimestampMs, isAfter: index < Index, stop);
+
     public override string ToString()
     {
         long[] numbers = [Math.Max(0, TimestampMs), Index, Position.Value, .. Positions.Select(offset => offset.Value)];

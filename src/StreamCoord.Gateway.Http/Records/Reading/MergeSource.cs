@@ -1,5 +1,4 @@
 using StreamCoord.Api.Models;
-using StreamCoord.Gateway.Http.Schemas;
 
 namespace StreamCoord.Gateway.Http.Records;
 

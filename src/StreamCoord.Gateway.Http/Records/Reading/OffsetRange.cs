@@ -14,6 +14,9 @@ internal sealed class OffsetRange(TopicPartition partition, Offset from, Offset 
 
     public long Count => Math.Max(0, To - From);
 
+    /// <summary>The timestamp of the first record that was read.</summary>
+    public long? FirstTimestampMs { get; set; }
+
     public IsolationLevel Isolation { get; init; }
 
     /// <summary>Why the offsets could not be determined, or null.</summary>

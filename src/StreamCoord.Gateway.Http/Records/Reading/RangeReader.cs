@@ -1,5 +1,4 @@
 using StreamCoord.Api.Models;
-using StreamCoord.Gateway.Http.Schemas;
 using StreamCoord.Memory;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
@@ -25,6 +24,12 @@ internal sealed class RangeReader(PartitionReads reads, RequestMemory memory)
         Offset from = end == Offset.Zero ? end : await reads.RequireOffsetAsync(partition, fromMs ?? OffsetTimestamps.Earliest, stop);
         return new OffsetRange(partition, from == Offset.None ? end : Offset.Min(from, end), end);
     }
+
+    /// <summary>The offset of the first record at, or else after, a time.</summary>
+    public async Task<Offset> FindTimeAsync(OffsetRange log, long timestampMs, bool isAfter, CancellationToken stop) =>
+        isAfter && timestampMs == long.MaxValue
+            ? log.To
+            : (await FindRangeAsync(log.Partition, isAfter ? timestampMs + 1 : timestampMs, stop)).From;
 
     /// <summary>Reads the first records of a range.</summary>
     public async Task<List<RecordPreview>> PreviewAsync(
@@ -115,6 +120,7 @@ internal sealed class RangeReader(PartitionReads reads, RequestMemory memory)
             if (record.Offset >= range.From)
             {
                 range.From = record.Offset + 1;
+                range.FirstTimestampMs ??= record.TimestampMs;
                 if (!await visit(record))
                 {
                     return false;

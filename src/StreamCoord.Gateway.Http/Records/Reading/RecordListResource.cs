@@ -1,5 +1,4 @@
 using StreamCoord.Api.Models;
-using StreamCoord.Gateway.Http.Schemas;
 using StreamCoord.Topics;
 
 namespace StreamCoord.Gateway.Http.Records;
@@ -14,6 +13,7 @@ internal sealed class RecordListResource(IGrainFactory grains, HeardTopics heard
         int limit = RequestParameters.Number(context, "limit", 50, 1, 1_000);
         int bytesMax = Previews.BytesMaxOf(context);
         long? atMs = RequestParameters.OptionalNumber(context, "at");
+        long? atOffset = RequestParameters.OptionalNumber(context, "offset");
         MergeCursor? cursor = RequestParameters.Query(context, "cursor") is { } text ? MergeCursor.Parse(text) : null;
         CancellationToken stop = context.RequestAborted;
         TopicDescription topic = TopicLookup.Unwrap(await heard.FindAsync(name, grains.GetGrain<ITopicGrain>(name).Describe));
@@ -25,8 +25,9 @@ internal sealed class RecordListResource(IGrainFactory grains, HeardTopics heard
             {
                 OffsetRange log = await reader.FindRangeAsync(each.Item, null, stop);
                 Offset position =
-                    cursor is not null ? await ResumeAsync(cursor, each.Index, log, stop)
-                    : atMs is { } timestampMs ? await FindAsync(log, timestampMs, isAfter: isBackwards, stop)
+                    cursor is not null ? await cursor.FindPositionAsync(reader, each.Index, log, stop)
+                    : atOffset is { } offset ? Offset.Min(new Offset(offset), log.To) + (isBackwards ? 1 : 0)
+                    : atMs is { } timestampMs ? await reader.FindTimeAsync(log, timestampMs, isAfter: isBackwards, stop)
                     : isBackwards ? log.To
                     : log.From;
                 return new MergeSource(reader, log, position, isBackwards, bytesMax, decoder);
@@ -65,15 +66,4 @@ internal sealed class RecordListResource(IGrainFactory grains, HeardTopics heard
             }
         }
     }
-
-    // A partition that was added after the cursor has only newer records, so its position is 0.
-    private async Task<Offset> ResumeAsync(MergeCursor cursor, int index, OffsetRange log, CancellationToken stop) =>
-        cursor.Positions.Count > 0 ? cursor.Positions.ElementAtOrDefault(index)
-        : index == cursor.Index ? cursor.Position
-        : await FindAsync(log, cursor.TimestampMs, isAfter: index < cursor.Index, stop);
-
-    private async Task<Offset> FindAsync(OffsetRange log, long timestampMs, bool isAfter, CancellationToken stop) =>
-        isAfter && timestampMs == long.MaxValue
-            ? log.To
-            : (await reader.FindRangeAsync(log.Partition, isAfter ? timestampMs + 1 : timestampMs, stop)).From;
 }

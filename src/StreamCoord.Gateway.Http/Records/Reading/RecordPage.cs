@@ -1,6 +1,5 @@
 using System.IO.Pipelines;
 using System.Text.Json;
-using StreamCoord.Gateway.Http.Schemas;
 using StreamCoord.Memory;
 using StreamCoord.Partitions;
 using StreamCoord.Records;

@@ -1,5 +1,4 @@
 using System.Globalization;
-using StreamCoord.Gateway.Http.Schemas;
 using StreamCoord.Memory;
 using StreamCoord.Partitions;
 

@@ -2,7 +2,6 @@ using System.Globalization;
 using Microsoft.Net.Http.Headers;
 using StreamCoord.Api.Models;
 using StreamCoord.Figures;
-using StreamCoord.Gateway.Http.Schemas;
 using StreamCoord.Memory;
 using StreamCoord.Records;
 using StreamCoord.Security;
@@ -21,10 +20,8 @@ internal sealed class RecordResource(
     public async Task<RecordDetail> GetAsync(HttpContext context)
     {
         OffsetRange range = RangeOf(context);
-        if (
-            await reader.PreviewAsync(range, 1, Previews.BytesDefault, new RecordDecoder(context), context.RequestAborted)
-            is not [var record]
-        )
+        int bytesMax = Previews.BytesMaxOf(context, RecordDecoder.WholeBytesMax);
+        if (await reader.PreviewAsync(range, 1, bytesMax, new RecordDecoder(context), context.RequestAborted) is not [var record])
         {
             throw Missing(range);
         }

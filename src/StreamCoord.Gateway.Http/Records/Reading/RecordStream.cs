@@ -1,5 +1,4 @@
 using System.IO.Pipelines;
-using StreamCoord.Gateway.Http.Schemas;
 using StreamCoord.Memory;
 using StreamCoord.Topics;
 

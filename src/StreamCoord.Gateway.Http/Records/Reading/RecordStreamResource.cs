@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
-using StreamCoord.Gateway.Http.Schemas;
 using StreamCoord.Partitions;
 using StreamCoord.Topics;
 

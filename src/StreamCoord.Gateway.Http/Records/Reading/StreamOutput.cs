@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.IO.Pipelines;
-using StreamCoord.Gateway.Http.Schemas;
 using StreamCoord.Memory;
 using StreamCoord.Partitions;
 using StreamCoord.Records;

@@ -53,7 +53,10 @@ internal sealed class RecordCopyResource(
                 }
             );
         }
-        await JsonReply.WriteModelAsync(context, new CopyResult(lanes.Sum(lane => lane.RecordCount)));
+        await JsonReply.WriteModelAsync(
+            context,
+            new CopyResult(lanes.Sum(lane => lane.RecordCount)) { Undecoded = scan.Tally.Undecoded, Warnings = scan.Progress.Warnings }
+        );
     }
 
     private async Task CopyAsync(HttpContext context, RecordScan scan, ImportTarget target, ImportBatches batches)

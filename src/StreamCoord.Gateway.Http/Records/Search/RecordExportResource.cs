@@ -1,5 +1,4 @@
 using System.Text.Json;
-using StreamCoord.Gateway.Http.Schemas;
 using StreamCoord.Partitions;
 
 namespace StreamCoord.Gateway.Http.Records;
@@ -16,14 +15,13 @@ internal sealed class RecordExportResource(RecordScans scans, StreamSlots slots,
         string name = context.Request.Query["topic"] is [{ } topic] ? topic : "records";
         string contentType = format == "csv" ? "text/csv; charset=utf-8" : "application/x-ndjson";
         using var download = new Download(context, contentType, $"{name}.{format}", slots.Memory, time);
-        await (format == "csv" ? WriteCsvAsync(scan, download) : WriteJsonAsync(scan, download, decoder));
+        await (format == "csv" ? WriteCsvAsync(scan, download, decoder) : WriteJsonAsync(scan, download, decoder));
         await download.SendAsync();
     }
 
-    private static async Task WriteCsvAsync(RecordScan scan, Download download)
+    private static async Task WriteCsvAsync(RecordScan scan, Download download, RecordDecoder? decoder)
     {
-        var csv = new CsvExport(download.Buffer, download.SendIfLargeAsync);
-        download.Buffer.Write(CsvExport.Heading);
+        var csv = new CsvExport(download.Buffer, download.SendIfLargeAsync, decoder is null ? null : scan.Decoder);
         while (!scan.IsComplete)
         {
             await scan.StepAsync(async record =>
@@ -32,6 +30,7 @@ internal sealed class RecordExportResource(RecordScans scans, StreamSlots slots,
                 return true;
             });
         }
+        await csv.EndAsync();
     }
 
     private static async Task WriteJsonAsync(RecordScan scan, Download download, RecordDecoder? decoder)

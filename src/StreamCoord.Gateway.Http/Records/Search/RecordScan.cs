@@ -1,5 +1,4 @@
 using StreamCoord.Api.Models;
-using StreamCoord.Gateway.Http.Schemas;
 using StreamCoord.Records;
 using StreamCoord.Security;
 
@@ -19,7 +18,7 @@ internal sealed class RecordScan(
 )
 {
     private int _index;
-    private long _searched;
+    private string? _firstUndecoded;
     private long _lastReadBytes;
 
     public bool IsComplete => _index == ranges.Count;
@@ -29,45 +28,74 @@ internal sealed class RecordScan(
     /// <summary>The partition that is being read.</summary>
     public TopicPartition Partition => ranges[_index].Partition;
 
+    public IReadOnlyList<OffsetRange> Ranges => ranges;
+
+    /// <summary>Includes the record that is being visited.</summary>
+    public ScanTally Tally { get; private set; }
+
     public SearchProgress Progress =>
         IsComplete
-            ? new SearchProgress(_searched, 0, "Searched all selected records.", null)
-            : new SearchProgress(
-                _searched,
-                ranges.Skip(_index).Sum(range => range.Count),
-                $"Searched up to offset {ranges[_index].From} in partition {Partition.Partition} of topic '{Partition.Topic}'.",
-                new ScanCursor(Partition, ranges[_index].From).ToString()
-            );
+            ? Describe(Tally)
+            : Describe(Tally) with
+            {
+                Remaining = ranges.Skip(_index).Sum(range => range.Count),
+                Covered = $"Searched up to offset {ranges[_index].From} in partition {Partition.Partition} of topic '{Partition.Topic}'.",
+                Next = new ScanCursor(Partition, ranges[_index].From).ToString(),
+            };
+
+    /// <summary>The progress of a search that is complete.</summary>
+    public SearchProgress Describe(ScanTally tally) =>
+        new(tally.Searched, 0, "Searched all selected records.", null)
+        {
+            Undecoded = tally.Undecoded,
+            Warnings = [.. filter.Warnings, .. tally.Warn(_firstUndecoded)],
+        };
 
     /// <summary>Passes on the matches of one fetch. If records are unreadable, throws and moves the position past them.</summary>
     public async Task StepAsync(RecordVisitor visit)
+    {
+        OffsetRange range = ranges[_index];
+        if (range.Failure is { } failure)
+        {
+            _index++;
+            throw new RequestException(failure);
+        }
+        await ReadAsync(range, visit);
+        _index += range.Count == 0 ? 1 : 0;
+    }
+
+    /// <summary>Like <see cref="StepAsync"/>, for a caller that reads parts of the ranges in its own order.</summary>
+    public async Task ReadAsync(OffsetRange range, RecordVisitor visit)
     {
         await limit.PassAsync(_lastReadBytes, context.RequestAborted);
         if (stopping.IsCancellationRequested)
         {
             throw new RequestException(GatewayErrors.Unavailable("The silo is stopping. Continue on another silo, or after its restart."));
         }
-        OffsetRange range = ranges[_index];
-        context.RequireTopic(AclOperation.Read, range.Partition.Topic);
-        if (range.Failure is { } failure)
-        {
-            _index++;
-            throw new RequestException(failure);
-        }
+        string topic = range.Partition.Topic;
+        context.RequireTopic(AclOperation.Read, topic);
+        using var key = new SearchedPart(Decoder, topic, isKey: true);
+        using var value = new SearchedPart(Decoder, topic, isKey: false);
         _lastReadBytes = await reader.ReadAsync(
             range,
             record =>
-            {
-                _searched++;
-                Task prepared = Decoder.PrepareAsync(range.Partition.Topic, record);
-                return prepared.IsCompleted ? FilterAsync(record) : FilterAfterAsync(prepared, record);
-            },
+                Decoder.PrepareAsync(topic, record) is { IsCompleted: false } prepared
+                    ? FilterAfterAsync(prepared, record)
+                    : FilterAsync(record),
             context.RequestAborted
         );
-        _index += range.Count == 0 ? 1 : 0;
 
-        ValueTask<bool> FilterAsync(in RecordSlice record) =>
-            filter.Matches(record, Decoder, range.Partition.Topic) ? visit(record) : new(true);
+        ValueTask<bool> FilterAsync(in RecordSlice record)
+        {
+            bool? isMatch = filter.Matches(record, key, value);
+            Tally += new ScanTally(1, isMatch is null ? 1 : 0);
+            if (isMatch is null && _firstUndecoded is null)
+            {
+                string problem = value.Problem ?? key.Problem ?? "Its value is not a JSON object or array.";
+                _firstUndecoded = $"offset {record.Offset} in partition {range.Partition.Partition} of '{topic}'. {problem}";
+            }
+            return isMatch == true ? visit(record) : new(true);
+        }
 
         async ValueTask<bool> FilterAfterAsync(Task prepared, RecordSlice record)
         {

@@ -22,11 +22,13 @@ internal sealed class RecordScans(
         new("text", "query", "Text in the key, the value or a header value, ignoring case."),
         new("key", "query", "The exact key."),
         new("header", "query", "A header's name, or name=value."),
-        new("json", "query", "A path in the value with an optional comparison, such as $.customer.id == 7."),
+        new("json", "query", "Paths and comparisons with and, or and not, such as $.customer.id == 7 and not $.paid == true."),
         new("from", "query", "The earliest timestamp, in milliseconds since 1970."),
         new("to", "query", "Only records before this timestamp."),
         new("from_offset", "query", "The first offset in each partition."),
         new("to_offset", "query", "Only records before this offset."),
+        RecordFormats.KeyParameter,
+        RecordFormats.ValueParameter,
     ];
 
     public async Task<RecordScan> BeginAsync(HttpContext context, IsolationLevel isolation, ScanCursor? cursor = null)

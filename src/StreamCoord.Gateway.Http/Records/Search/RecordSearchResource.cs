@@ -2,28 +2,26 @@ using System.Buffers;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using StreamCoord.Api;
+using StreamCoord.Api.Models;
 using StreamCoord.Memory;
 using StreamCoord.Partitions;
-using StreamCoord.Records;
 
 namespace StreamCoord.Gateway.Http.Records;
 
 /// <summary><c>GET /v1/records:search</c>: streams matches. The cursor of each progress event is just after the hits before it.</summary>
-internal sealed class RecordSearchResource(RecordScans scans, StreamSlots slots, TimeProvider time)
+internal sealed class RecordSearchResource(RecordScans scans, RangeReader reader, StreamSlots slots, TimeProvider time)
 {
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromMilliseconds(100);
 
     public async Task GetAsync(HttpContext context)
     {
         int limit = RequestParameters.Number(context, "limit", 500, 1, int.MaxValue);
-        int bytesMax = Previews.BytesMaxOf(context);
-        ScanCursor? cursor = RequestParameters.Query(context, "cursor") is { } text ? ScanCursor.Parse(text) : null;
         using IDisposable slot = slots.Take();
-        RecordScan scan = await scans.BeginAsync(context, IsolationLevel.ReadUncommitted, cursor);
+        ISearch scan = await BeginAsync(context);
         EventStreamReply.Begin(context);
         try
         {
-            await SearchAsync(context, scan, limit, bytesMax);
+            await SearchAsync(context, scan, limit);
             Write(context, "event: progress"u8, scan.Progress);
         }
         catch (Exception failure) when (FailureTranslation.Expected(failure) is { } error)
@@ -34,7 +32,30 @@ internal sealed class RecordSearchResource(RecordScans scans, StreamSlots slots,
         await SendAsync(context);
     }
 
-    private async Task SearchAsync(HttpContext context, RecordScan scan, int limit, int bytesMax)
+    private async Task<ISearch> BeginAsync(HttpContext context)
+    {
+        int bytesMax = Previews.BytesMaxOf(context);
+        string? cursor = RequestParameters.Query(context, "cursor");
+        if (RequestParameters.Choice(context, "order", "oldest", "newest") == "oldest")
+        {
+            ScanCursor? start = cursor is null ? null : ScanCursor.Parse(cursor);
+            return new ForwardSearch(await scans.BeginAsync(context, IsolationLevel.ReadUncommitted, start), bytesMax);
+        }
+        if (context.Request.Query["topic"].Count != 1)
+        {
+            RequestException.Throw(GatewayErrors.InvalidRequest("A search from the newest record needs exactly one topic."));
+        }
+        RecordScan scan = await scans.BeginAsync(context, IsolationLevel.ReadUncommitted);
+        return await BackwardSearch.BeginAsync(
+            scan,
+            reader,
+            cursor is null ? null : MergeCursor.Parse(cursor),
+            bytesMax,
+            context.RequestAborted
+        );
+    }
+
+    private async Task SearchAsync(HttpContext context, ISearch scan, int limit)
     {
         (int hits, long unsentBytes, long reportedAt) = (0, 0, time.GetTimestamp());
         while (!scan.IsComplete && hits < limit)
@@ -46,9 +67,9 @@ internal sealed class RecordSearchResource(RecordScans scans, StreamSlots slots,
             await scan.StepAsync(WriteHitAsync);
         }
 
-        async ValueTask<bool> WriteHitAsync(RecordSlice record)
+        async ValueTask<bool> WriteHitAsync(RecordPreview hit)
         {
-            unsentBytes += Write(context, "event: hit"u8, Previews.Of(scan.Partition, record, bytesMax, scan.Decoder));
+            unsentBytes += Write(context, "event: hit"u8, hit);
             if (++hits == 1)
             {
                 await ReportAsync();

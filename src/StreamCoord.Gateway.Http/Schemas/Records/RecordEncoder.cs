@@ -10,14 +10,19 @@ namespace StreamCoord.Gateway.Http.Schemas;
 /// <summary>Converts JSON to a key or value with a schema id in front.</summary>
 internal sealed record RecordEncoder(SchemaVersion Version, ParsedSchema Schema)
 {
-    public byte[] Encode(JsonElement data, Func<string, GatewayError> errorOf)
+    public byte[] Encode(
+        JsonElement data,
+        Func<string, GatewayError> errorOf,
+        JsonStyle style = JsonStyle.Standard,
+        string? messageName = null
+    )
     {
         using var bytes = new PooledBuffer();
         bytes.Write(stackalloc byte[SchemaId.NumberBytes] { 0, 0, 0, 0, 0 });
         BinaryPrimitives.WriteInt32BigEndian(bytes.WrittenSpan[1..], Version.Id);
         try
         {
-            Schema.Encode(data, bytes);
+            Schema.Encode(data, bytes, messageName, style);
             return bytes.WrittenSpan.ToArray();
         }
         catch (SchemaException refusal)

@@ -23,7 +23,7 @@ internal sealed class SchemaResolver(HttpContext context, string topic)
     private static RequestException Refusal(int code, string detail) =>
         new(GatewayErrors.Unprocessable(detail) with { ConfluentCode = code });
 
-    private async ValueTask<RecordEncoder> ResolveAsync(SchemaChoice choice)
+    public async ValueTask<RecordEncoder> ResolveAsync(SchemaChoice choice)
     {
         if (_known.TryGetValue(choice, out RecordEncoder? known))
         {

@@ -25,7 +25,8 @@ internal static class ConfigModels
             definition.Name,
             own ?? (isInternal ? null : settings.ValueOf(definition)) ?? definition.Default,
             own is null ? [.. inherited] : [new SetConfig(definition.Name, own, ConfigSource.Topic), .. inherited],
-            definition.Default
+            definition.Default,
+            definition.DefaultName
         ) with
         {
             TopicName = topic.Name,
@@ -57,9 +58,17 @@ internal static class ConfigModels
     }
 
     // The first entry of 'set' is the effective value.
-    private static KafkaConfig Describe(string name, string value, IReadOnlyList<SetConfig> set, string? @default)
+    private static KafkaConfig Describe(
+        string name,
+        string value,
+        IReadOnlyList<SetConfig> set,
+        string? @default,
+        string? defaultName = null
+    )
     {
-        IReadOnlyList<SetConfig> synonyms = @default is null ? set : [.. set, new SetConfig(name, @default, ConfigSource.Default)];
+        IReadOnlyList<SetConfig> synonyms = @default is null
+            ? set
+            : [.. set, new SetConfig(defaultName ?? name, @default, ConfigSource.Default)];
         return new KafkaConfig(
             TopicName: null,
             BrokerId: null,

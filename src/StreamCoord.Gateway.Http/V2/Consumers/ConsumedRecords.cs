@@ -1,6 +1,5 @@
 using System.Text.Json;
 using StreamCoord.Gateway.Http.Records;
-using StreamCoord.Gateway.Http.Schemas;
 using StreamCoord.Memory;
 using StreamCoord.Partitions;
 using StreamCoord.Records;

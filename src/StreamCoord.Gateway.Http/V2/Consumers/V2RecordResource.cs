@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Globalization;
 using System.IO.Pipelines;
 using Microsoft.Extensions.Options;
-using StreamCoord.Gateway.Http.Schemas;
+using StreamCoord.Gateway.Http.Records;
 using StreamCoord.Memory;
 using StreamCoord.Security;
 

@@ -1,14 +1,23 @@
 using StreamCoord.Api.Models;
 using StreamCoord.Events;
+using StreamCoord.Gateway.Http.Schemas;
 using StreamCoord.Groups;
+using StreamCoord.Schemas;
 using StreamCoord.Security;
 using StreamCoord.Topics;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Gateway.Http.ZNodes;
 
-/// <summary>Finds the topics, groups, sessions and znodes that the caller may see, by a part of their name.</summary>
-internal sealed class NameResource(IGrainFactory grains, HeardTopics topics, ITreeInspector tree, ZNodeRequests requests, TimeProvider time)
+/// <summary>Finds the topics, groups, subjects, sessions and znodes that the caller may see, by a part of their name.</summary>
+internal sealed class NameResource(
+    IGrainFactory grains,
+    HeardTopics topics,
+    ITreeInspector tree,
+    ZNodeRequests requests,
+    TimeProvider time,
+    ISchemaRegistry? registry = null
+)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
@@ -23,6 +32,7 @@ internal sealed class NameResource(IGrainFactory grains, HeardTopics topics, ITr
         [
             .. Of(SubjectKinds.Topic, names.Where(topic => context.AllowsTopic(AclOperation.Describe, topic))),
             .. Of(SubjectKinds.Group, (await ListGroupsAsync()).Where(group => context.AllowsGroup(AclOperation.Describe, group))),
+            .. Of(SubjectKinds.Schema, registry?.Current.Subjects.Keys.Where(context.MayRead) ?? []),
             .. Of(SubjectKinds.Session, sessions.Select(session => session.Id.ToString())),
             .. Of(SubjectKinds.ZNode, paths),
         ];

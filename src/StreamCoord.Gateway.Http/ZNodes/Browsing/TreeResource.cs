@@ -11,7 +11,8 @@ namespace StreamCoord.Gateway.Http.ZNodes;
 internal sealed class TreeResource(ITreeInspector tree, ZNodeRequests requests)
 {
     public const int MatchesMax = 10_000;
-    private const int DataBytesMax = 65_536;
+    private const int DataBytesDefault = 65_536;
+    private const int DataBytesMax = 1_048_576;
 
     public async Task<ZNodeDetail> GetAsync(HttpContext context)
     {
@@ -20,7 +21,9 @@ internal sealed class TreeResource(ITreeInspector tree, ZNodeRequests requests)
         ZNodeReply acl = await requests.SendAsync(context, caller, new GetAclOperation(path));
         return new ZNodeDetail(
             Summarize(path, znode.Stat!.Value),
-            znode.Data is { } data ? Previews.Of(data.Span, DataBytesMax) : null,
+            znode.Data is { } data
+                ? Previews.Of(data.Span, RequestParameters.Number(context, "data_bytes", DataBytesDefault, 0, DataBytesMax))
+                : null,
             ToJson(znode.Stat.Value),
             [.. acl.Acl!.Select(AclText.Format)]
         );

@@ -13,7 +13,6 @@ namespace StreamCoord.Silo.Connections;
 /// </remarks>
 internal sealed partial class OpenIdKeys(OAuthSettings settings, TimeProvider time, ILogger logger) : IDisposable
 {
-    private const string Discovery = ".well-known/openid-configuration";
     private const int DocumentBytesMax = 1024 * 1024;
 
     private static readonly TimeSpan ProviderTimeout = TimeSpan.FromSeconds(5);
@@ -21,7 +20,7 @@ internal sealed partial class OpenIdKeys(OAuthSettings settings, TimeProvider ti
     /// <summary>The pause between fetches, so that forged tokens cannot flood the provider.</summary>
     private static readonly TimeSpan FetchInterval = TimeSpan.FromSeconds(1);
 
-    private readonly HttpClient _http = new() { Timeout = ProviderTimeout, MaxResponseContentBufferSize = DocumentBytesMax };
+    private readonly HttpClient _http = CreateClient();
 
     // Guards the two tasks. All callers that arrive before a fetch has sent its request share it.
     private readonly Lock _lock = new();
@@ -29,6 +28,9 @@ internal sealed partial class OpenIdKeys(OAuthSettings settings, TimeProvider ti
     private Task<KeySet>? _queued;
 
     private volatile KeySet _current = new([], null, null, null);
+
+    /// <summary>Creates a client that limits the time and size of the provider's responses.</summary>
+    public static HttpClient CreateClient() => new() { Timeout = ProviderTimeout, MaxResponseContentBufferSize = DocumentBytesMax };
 
     /// <summary>Returns the keys, after fetching them if they are older than <see cref="OAuthSettings.JwksRefreshMs"/>.</summary>
     public async ValueTask<KeySet> GetAsync()
@@ -90,7 +92,7 @@ internal sealed partial class OpenIdKeys(OAuthSettings settings, TimeProvider ti
     private async Task<KeySet> DownloadAsync()
     {
         long startedAt = time.GetTimestamp();
-        Uri address = settings.JwksUrl ?? new Uri($"{settings.Issuer!.TrimEnd('/')}/{Discovery}");
+        Uri address = settings.JwksUrl ?? settings.Discovery;
         OpenIdConnectConfiguration? provider = settings.JwksUrl is null ? new(await _http.GetStringAsync(address)) : null;
         if (provider is not null)
         {

@@ -84,6 +84,10 @@ internal static class SiloApplication
         {
             builder.Services.AddSingleton(options.OAuth).AddSingleton<ITokenVerifier, OpenIdTokens>();
         }
+        if (options.OAuth.ClientId is not null)
+        {
+            builder.Services.AddSingleton<ISignInProvider, OpenIdSignIn>();
+        }
         builder.Services.AddSingleton(provider => new UserDirectory(
             options.KafkaUsers,
             provider.GetRequiredService<ISecurityStore>(),

@@ -40,9 +40,24 @@ internal sealed class OAuthSettings
     /// <value>30,000.</value>
     public required int ClockSkewMs { get; init; }
 
+    /// <summary><c>OAuth:ClientId</c>: the console's client at the provider. With it, people can sign in to the console there.</summary>
+    /// <value>None.</value>
+    public string? ClientId { get; init; }
+
+    /// <summary><c>OAuth:ClientSecret</c>: that client's secret.</summary>
+    /// <value>None, for a public client.</value>
+    public string? ClientSecret { get; init; }
+
+    /// <summary><c>OAuth:Scope</c>: the scopes that the console asks for.</summary>
+    /// <value>openid profile email.</value>
+    public string? Scope { get; init; }
+
+    public Uri Discovery => new($"{Issuer!.TrimEnd('/')}/.well-known/openid-configuration");
+
     public static OAuthSettings Read(SettingsReader settings)
     {
         const string AudienceKey = "OAuth:Audience";
+        const string ClientIdKey = "OAuth:ClientId";
         const string JwksUrlKey = "OAuth:JwksUrl";
         string? issuer = settings.Text(IssuerKey, accepted: "a URL");
         string? keys = settings.Text(JwksUrlKey, accepted: "a URL");
@@ -57,7 +72,14 @@ internal sealed class OAuthSettings
             ),
             UserClaim = settings.Text("OAuth:UserClaim", "sub", "a claim name")!,
             ClockSkewMs = settings.Number("OAuth:ClockSkewMs", 30_000, 0, 3_600_000),
+            ClientId = settings.Text(ClientIdKey, accepted: "a client id"),
+            ClientSecret = settings.Text("OAuth:ClientSecret", accepted: "a secret"),
+            Scope = settings.Text("OAuth:Scope", "openid profile email", "scopes, separated by spaces"),
         };
+        if (options.ClientId is { } client)
+        {
+            RequireSafeUrl(IssuerKey, issuer ?? throw SettingsReader.Refuse(ClientIdKey, client, $"it needs StreamCoord:{IssuerKey}"));
+        }
         if (options.Issuer is not null && options.Audiences.Count == 0)
         {
             throw SettingsReader.Refuse(

@@ -2,14 +2,16 @@ using System.Buffers;
 using StreamCoord.Records;
 using StreamCoord.Schemas.Formats;
 
-namespace StreamCoord.Gateway.Http.Schemas;
+namespace StreamCoord.Gateway.Http.Records;
 
 /// <summary>Bounds decoded JSON, which can be far larger than its record.</summary>
 internal sealed class DecodedBuffer : IBufferWriter<byte>, IDisposable
 {
-    private const int BytesMax = 16 * 1024 * 1024;
+    public const int BytesMax = 16 * 1024 * 1024;
 
     private readonly PooledBuffer _bytes = new();
+
+    public ReadOnlyMemory<byte> Written => _bytes.WrittenMemory;
 
     public void Advance(int count) => _bytes.Advance(count);
 
@@ -20,7 +22,7 @@ internal sealed class DecodedBuffer : IBufferWriter<byte>, IDisposable
 
     public Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
 
-    public byte[] ToArray() => _bytes.WrittenSpan.ToArray();
+    public void Clear() => _bytes.Truncate(0);
 
     public void Dispose() => _bytes.Dispose();
 }

@@ -1,15 +1,14 @@
-using System.Globalization;
 using System.Text;
 using System.Text.Json;
-using System.Text.RegularExpressions;
+using StreamCoord.Schemas.Formats;
 
 namespace StreamCoord.Gateway.Http.Records;
 
 /// <summary>
 /// A JSON path with an optional comparison, such as <c>$.customer.id == 7</c>. Reads a document only as far as its first match, and builds
-/// no tree. Immutable.
+/// no tree. Not thread-safe.
 /// </summary>
-internal sealed partial class JsonCondition
+internal sealed class JsonComparison
 {
     private readonly Step[] _steps;
     private readonly string _operator;
@@ -17,49 +16,34 @@ internal sealed partial class JsonCondition
     private readonly string? _text;
     private readonly decimal _number;
 
-    private JsonCondition(Match match)
+    // Times are compared without their Z, which would sort a whole second after its fractions.
+    private readonly bool _isUtcTime;
+
+    /// <exception cref="FormatException">The number is too large.</exception>
+    public JsonComparison(FieldQuery query, string @operator)
     {
-        _steps = [.. match.Groups["step"].Captures.Select(step => Step.Parse(step.Value))];
-        _operator = match.Groups["operator"].Value;
-        string literal = match.Groups["literal"].Value;
-        if (literal is ['\'', .. var quoted, '\''])
+        _steps = [.. query.Steps.Select(step => new Step(step.Name is null ? null : Encoding.UTF8.GetBytes(step.Name), step.Index))];
+        _operator = @operator;
+        if (query.Literal is { } literal)
         {
-            (_type, _text) = (JsonTokenType.String, quoted);
-        }
-        else if (literal.Length > 0)
-        {
-            var reader = new Utf8JsonReader(Encoding.UTF8.GetBytes(literal));
+            var reader = new Utf8JsonReader(Encoding.UTF8.GetBytes(literal.GetRawText()));
             reader.Read();
             _type = reader.TokenType;
             _text = _type == JsonTokenType.String ? reader.GetString() : null;
             _number = _type == JsonTokenType.Number ? reader.GetDecimal() : 0;
-            if (reader.Read())
-            {
-                throw new FormatException();
-            }
+            _isUtcTime = _text is [.., 'Z'] && reader.TryGetDateTime(out _);
         }
     }
 
-    /// <summary>Returns null if the text is not a condition.</summary>
-    public static JsonCondition? TryParse(string text)
-    {
-        try
-        {
-            return Syntax().Match(text.Trim()) is { Success: true } match ? new JsonCondition(match) : null;
-        }
-        catch (Exception failure) when (failure is JsonException or FormatException or InvalidOperationException)
-        {
-            return null;
-        }
-    }
+    /// <summary>True once a document has had the path.</summary>
+    public bool HasFoundPath { get; private set; }
 
-    public bool Matches(ReadOnlySpan<byte> document)
+    /// <summary>True once the path has led to a value of the literal's type.</summary>
+    public bool HasFoundType { get; private set; }
+
+    /// <summary>Returns null if the document is not JSON.</summary>
+    public bool? Matches(ReadOnlySpan<byte> document)
     {
-        // The reader reports other formats by an exception, which costs as much as searching 100 records.
-        if (document.Trim(" \t\r\n"u8) is not ([(byte)'{', .., (byte)'}'] or [(byte)'[', .., (byte)']']))
-        {
-            return false;
-        }
         try
         {
             var reader = new Utf8JsonReader(document, new JsonReaderOptions { MaxDepth = int.MaxValue });
@@ -67,7 +51,7 @@ internal sealed partial class JsonCondition
         }
         catch (Exception failure) when (failure is JsonException or InvalidOperationException)
         {
-            return false;
+            return null;
         }
     }
 
@@ -98,6 +82,9 @@ internal sealed partial class JsonCondition
     private bool Satisfies(ref Utf8JsonReader reader)
     {
         int? order = reader.TokenType == _type ? Compare(ref reader) : null;
+        HasFoundPath = true;
+        HasFoundType |=
+            order is not null || reader.TokenType == JsonTokenType.Null || _type is not (JsonTokenType.Number or JsonTokenType.String);
         return _operator switch
         {
             "==" => order == 0,
@@ -117,25 +104,10 @@ internal sealed partial class JsonCondition
             JsonTokenType.Number when reader.TryGetDecimal(out decimal number) => number.CompareTo(_number),
             JsonTokenType.Number => reader.ValueSpan[0] == '-' ? -1 : 1,
             JsonTokenType.String when _operator is "==" or "!=" => reader.ValueTextEquals(_text) ? 0 : 1,
+            JsonTokenType.String when _isUtcTime => reader.GetString().AsSpan().TrimEnd('Z').SequenceCompareTo(_text.AsSpan()[..^1]),
             JsonTokenType.String => string.CompareOrdinal(reader.GetString(), _text),
             _ => 0,
         };
 
-    [GeneratedRegex(
-        """^\$(?<step>\.[\w@$-]+|\[(?:[0-9]{1,9}|\*|'[^']*'|"[^"]*")\]){1,64}(?:\s*(?<operator>[=!]=|[<>]=?)\s*(?<literal>\S.*))?$"""
-    )]
-    private static partial Regex Syntax();
-
-    /// <summary>Selects a member by name, an array element by index, or, with neither, every element.</summary>
-    private readonly record struct Step(byte[]? Name, int? Index)
-    {
-        public static Step Parse(string text) =>
-            text switch
-            {
-                ['.', .. var name] => new Step(Encoding.UTF8.GetBytes(name), null),
-                [_, '\'' or '"', .. var name, _, _] => new Step(Encoding.UTF8.GetBytes(name), null),
-                "[*]" => default,
-                _ => new Step(null, int.Parse(text[1..^1], CultureInfo.InvariantCulture)),
-            };
-    }
+    private readonly record struct Step(byte[]? Name, int? Index);
 }

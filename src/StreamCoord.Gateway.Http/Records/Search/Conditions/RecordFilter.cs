@@ -1,5 +1,4 @@
 using System.Text;
-using StreamCoord.Gateway.Http.Schemas;
 using StreamCoord.Records;
 
 namespace StreamCoord.Gateway.Http.Records;
@@ -27,18 +26,31 @@ internal sealed class RecordFilter
 
     public long? FromMs { get; }
 
-    public bool Matches(in RecordSlice record, RecordDecoder decoder, string topic) =>
-        !(record.TimestampMs < FromMs || record.TimestampMs >= _toMs)
-        && (_key is null || (record.Key is { } key && key.Span.SequenceEqual(_key)))
-        && (_header is null || HasHeader(record, _header))
-        && ((_text is null && _json is null) || HasContent(record, decoder, topic));
+    public IEnumerable<string> Warnings => _json?.Warnings ?? [];
+
+    /// <summary>Returns null if the outcome depends on a key or value that cannot be decoded.</summary>
+    public bool? Matches(in RecordSlice record, SearchedPart key, SearchedPart value)
+    {
+        if (record.TimestampMs < FromMs || record.TimestampMs >= _toMs || (_header is not null && !HasHeader(record, _header)))
+        {
+            return false;
+        }
+        key.MoveTo(record);
+        value.MoveTo(record, _text is null ? _json?.Members : null);
+        bool? isMatch = _key is null ? true : key.IsEqualTo(_key);
+        if (isMatch != false && _text is not null && !HasHeaderText(record, _text))
+        {
+            isMatch &= key.Contains(_text) | value.Contains(_text);
+        }
+        return isMatch == false || _json is null ? isMatch : isMatch & _json.Evaluate(key, value);
+    }
 
     private static JsonCondition ParseJson(string text) =>
         JsonCondition.TryParse(text)
         ?? throw new RequestException(
             GatewayErrors.InvalidRequest(
                 $"'{text}' is not a JSON condition. Specify a path such as $.customer.id or $.items[*].name, optionally followed by "
-                    + "==, !=, <, <=, > or >= and a number, a quoted string, true, false or null."
+                    + "==, !=, <, <=, > or >= and a number, a quoted string, true, false or null. Combine them with and, or and not."
             )
         );
 
@@ -54,7 +66,7 @@ internal sealed class RecordFilter
         return false;
     }
 
-    private static bool HasText(in RecordSlice record, TextCondition text)
+    private static bool HasHeaderText(in RecordSlice record, TextCondition text)
     {
         foreach (RecordHeaderView header in record.Headers)
         {
@@ -63,19 +75,6 @@ internal sealed class RecordFilter
                 return true;
             }
         }
-        return text.Matches(record.Key.GetValueOrDefault().Span) || text.Matches(record.Value.GetValueOrDefault().Span);
-    }
-
-    private bool HasContent(in RecordSlice record, RecordDecoder decoder, string topic)
-    {
-        byte[]? key = decoder.Decode(topic, record, isKey: true)?.Json;
-        byte[]? value = decoder.Decode(topic, record, isKey: false)?.Json;
-        return (
-                _text is null
-                || HasText(record, _text)
-                || (key is not null && _text.Matches(key))
-                || (value is not null && _text.Matches(value))
-            )
-            && (_json is null || _json.Matches(value ?? record.Value.GetValueOrDefault().Span) || (key is not null && _json.Matches(key)));
+        return false;
     }
 }

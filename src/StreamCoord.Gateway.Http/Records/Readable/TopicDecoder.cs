@@ -1,4 +1,4 @@
-namespace StreamCoord.Gateway.Http.Schemas;
+namespace StreamCoord.Gateway.Http.Records;
 
 /// <summary>A request's decoder and the topic that it reads.</summary>
 internal sealed record TopicDecoder(RecordDecoder Records, string Topic)
