@@ -15,6 +15,9 @@ internal sealed class CliException(int exitCode, string message) : Exception(mes
     /// <summary>The position from which a failed import can resume; null if it stored nothing, and for other errors.</summary>
     public string? Resume { get; init; }
 
+    /// <summary>The root cause of a failure, with the period that the operating system's messages lack.</summary>
+    public static string SentenceOf(Exception failure) => $"{failure.GetBaseException().Message.TrimEnd('.')}.";
+
     /// <summary>Creates the exception for an invalid command line.</summary>
     public static CliException Usage(string message) => new(ExitCodes.Usage, message);
 }

@@ -51,7 +51,7 @@ internal static class CommandLine
         {
             return await StartCommand.RunAsync([.. arguments.Skip(1)], terminal);
         }
-        ParseResult parsed = Build(terminal).Parse(arguments);
+        ParseResult parsed = Build(terminal).Parse(Habits.Translate([.. arguments]));
         int code = await parsed.InvokeAsync(
             new InvocationConfiguration
             {
@@ -95,6 +95,7 @@ internal static class CommandLine
         Add(root, ExplainCommands.All(), terminal);
         Add(root, UserCommands.All(), terminal);
         Add(root, AclCommands.All(), terminal);
+        Add(root, QuotaCommands.All(), terminal);
         Command cluster = Add(root, ClusterCommands.All(), terminal);
         Add(cluster, BalanceCommands.All(), terminal);
         Add(root, RestoreCommands.All(), terminal);

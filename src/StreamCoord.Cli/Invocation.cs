@@ -45,6 +45,19 @@ internal sealed record Invocation(ParseResult Arguments, GatewayClient Gateway, 
     /// <summary>Gets the elements of a list relative to the cluster's path.</summary>
     public async Task<T[]> ListClusterAsync<T>(string path) => [.. (await GetClusterAsync<V3List<T>>(path)).Data];
 
+    /// <summary>Gets all pages of a list.</summary>
+    public async Task<List<T>> ListAllAsync<T>(string path)
+    {
+        List<T> all = [];
+        Page<T> page;
+        do
+        {
+            page = await Gateway.GetAsync<Page<T>>(GatewayClient.Query(path, ("offset", all.Count), ("limit", 1_000)), Stop);
+            all.AddRange(page.Items);
+        } while (page.Items.Count > 0 && all.Count < page.Total);
+        return all;
+    }
+
     /// <summary>Sends a request relative to the cluster's path.</summary>
     public async Task SendClusterAsync(HttpMethod method, string path, JsonNode? body) =>
         await Gateway.SendAsync(method, await ClusterPathAsync(path), body is null ? null : GatewayClient.Json(body), Stop);

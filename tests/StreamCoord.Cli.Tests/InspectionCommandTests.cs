@@ -11,7 +11,7 @@ public sealed class InspectionCommandTests(OneSilo silo)
         string[] history = (await silo.RunAsync(["znodes", "history", "/undone"])).Done().Lines;
         (await silo.RunAsync(["znodes", "restore", "/undone", history[1].Split(' ')[0]])).Done();
 
-        Assert.EndsWith("deleted by ANONYMOUS at 127.0.0.1 (http)", history[0], StringComparison.Ordinal);
+        Assert.EndsWith("deleted by an anonymous client at 127.0.0.1 (http)", history[0], StringComparison.Ordinal);
         Assert.Equal("one [2J", history[2].Trim());
         Assert.Equal("one\e[2J\n", (await silo.RunAsync(["znodes", "get", "/undone"])).Done().Out);
     }

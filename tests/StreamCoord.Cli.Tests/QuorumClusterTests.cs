@@ -33,6 +33,8 @@ public sealed class QuorumClusterTests : IAsyncDisposable
         await _cluster.StartAsync(1, 2, 3);
         await _cluster.AwaitHealthyAsync(2);
         await RunUnderLoadAsync("cluster replicate 3");
+        await RunAsync("cluster config 3 --set log.retention.ms=123456789", 1);
+        await Poll.ForAsync(() => _cluster.RunAsync(2, "cluster config 3"), shown => shown.Lines.Contains("log.retention.ms=123456789"));
         await AssertRefusedAsync("cluster replicate 4", "there are 3 nodes");
         await AssertRefusedAsync("cluster add 4", "Node 4 is not running");
         await AssertRefusedAsync("cluster remove 4", "Node 4 is not a member");

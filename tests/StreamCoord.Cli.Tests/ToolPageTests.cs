@@ -64,7 +64,7 @@ public sealed partial class ToolPageTests(OneSilo silo)
     )]
     private static partial Regex Command();
 
-    [GeneratedRegex("[.](log|csv|jsonl?)$")]
+    [GeneratedRegex("[.](log|csv|jsonl?|proto)$")]
     private static partial Regex FileName();
 
     [GeneratedRegex("'[^']*'|[^ ']+")]

@@ -2,8 +2,8 @@ using System.CommandLine;
 using System.Globalization;
 using System.Net.Http.Headers;
 using System.Text.Json.Nodes;
+using StreamCoord.Api;
 using StreamCoord.Cli.Http;
-using StreamCoord.Cli.Output;
 
 namespace StreamCoord.Cli.Commands;
 

@@ -28,6 +28,7 @@ internal static class ClusterCommands
                     new Command("drain", "Reassign all replicas of a broker before removing it. Repeat to see progress.") { Broker },
                     DrainAsync
                 ),
+                .. BrokerCommands.All(Broker),
                 .. ResizeCommands.All(),
                 (ScaleCommand.Create(), ScaleCommand.RunAsync),
                 (UncleanElectionCommand.Create(), UncleanElectionCommand.RunAsync),
@@ -50,6 +51,10 @@ internal static class ClusterCommands
         KafkaBroker[] brokers = await call.ListClusterAsync<KafkaBroker>("/brokers");
         HashSet<int> alive = [.. brokers.Select(broker => broker.BrokerId)];
         List<PartitionPlacement> partitions = await ListPartitionsAsync(call);
+        // The console's figures. A caller who may not describe the cluster gets those of the topics that it can see.
+        IReadOnlyList<BrokerSummary> figures = await TryReadAsync(call, "/v1/brokers?limit=1000") is { } listed
+            ? JsonSerializer.Deserialize(listed, ApiJson.Of<Page<BrokerSummary>>())!.Items
+            : [];
         BrokerLoad[] loads =
         [
             .. brokers.Select(broker => new BrokerLoad(
@@ -58,7 +63,9 @@ internal static class ClusterCommands
                 broker.Port,
                 broker.Rack,
                 partitions.Count(partition => partition.Leader == broker.BrokerId),
-                partitions.Count(partition => partition.Brokers.Contains(broker.BrokerId))
+                partitions.Count(partition => partition.Brokers.Contains(broker.BrokerId)),
+                figures.FirstOrDefault(each => each.Id == broker.BrokerId)?.Leaders,
+                figures.FirstOrDefault(each => each.Id == broker.BrokerId)?.Replicas
             )),
         ];
         string[] offline = NamesOf(partitions.Where(partition => !alive.Contains(partition.Leader)));
@@ -110,7 +117,13 @@ internal static class ClusterCommands
         var columns = new Columns("BROKER", "ADDRESS", "RACK", "LEADERS", "REPLICAS");
         foreach (BrokerLoad broker in status.Brokers)
         {
-            columns.Add(broker.BrokerId, $"{broker.Host}:{broker.Port}", broker.Rack, broker.Leaders, broker.Replicas);
+            columns.Add(
+                broker.BrokerId,
+                $"{broker.Host}:{broker.Port}",
+                broker.Rack,
+                broker.AllLeaders ?? broker.Leaders,
+                broker.AllReplicas ?? broker.Replicas
+            );
         }
         columns.WriteTo(writer);
         if (status.Quorum is { } quorum)
@@ -140,7 +153,17 @@ internal static class ClusterCommands
                 .Select(partition => $"{partition.Topic}-{partition.Partition}"),
         ];
 
-    private sealed record BrokerLoad(int BrokerId, string Host, int Port, string? Rack, int Leaders, int Replicas);
+    // Only the last two include the internal topics. Scripts read the others from the JSON.
+    private sealed record BrokerLoad(
+        int BrokerId,
+        string Host,
+        int Port,
+        string? Rack,
+        int Leaders,
+        int Replicas,
+        int? AllLeaders,
+        int? AllReplicas
+    );
 
     private sealed record Status(
         string? ClusterId,

@@ -18,12 +18,12 @@ internal static class ConsumeCommand
     {
         Description = "Start at the oldest record instead of the end.",
     };
-    private static readonly Option<int?> Partition = new("--partition") { Description = "One partition only." };
+    private static readonly Option<int?> Partition = new("--partition", "-p") { Description = "One partition only." };
     private static readonly Option<string?> Offset = new("--offset")
     {
         Description =
             "Start at earliest, latest, -10 for the last ten records of each partition, a time such as 2026-01-31T12:00:00Z, "
-            + "or with --partition an offset.",
+            + "an age such as 1h, or with --partition an offset.",
     };
     private static readonly Option<string?> Group = new("--group", "-g")
     {
@@ -33,9 +33,12 @@ internal static class ConsumeCommand
     {
         Description = "Print existing records, partition by partition, then exit.",
     };
-    private static readonly Option<long?> MaxMessages = new("--max-messages", "-n") { Description = "Exit after this many records." };
+    private static readonly Option<long?> MaxMessages = new("--max-messages", "-n", "-c", "--num")
+    {
+        Description = "Exit after this many records.",
+    };
     private static readonly Option<int?> TimeoutMs = new("--timeout-ms") { Description = "Exit after this long without a record." };
-    private static readonly Option<string?> Format = new("--format")
+    private static readonly Option<string?> Format = new("--format", "-f")
     {
         Description = $"Output format, such as '%k=%s\\n': {RecordFormat.Places}.",
     };
@@ -47,7 +50,10 @@ internal static class ConsumeCommand
         Description = "Print the timestamp in milliseconds since 1970.",
     };
 
-    private static readonly Option<bool> Decode = new("--decode") { Description = "Print keys and values that have a schema as JSON." };
+    private static readonly Option<bool> Decode = new("--decode")
+    {
+        Description = "Print what has a schema in Avro's or Protobuf's own JSON. See also --readable.",
+    };
 
     public static Command Create() =>
         new("consume", "Print records as they arrive, until Ctrl-C.")
@@ -66,6 +72,9 @@ internal static class ConsumeCommand
             PrintOffset,
             PrintTimestamp,
             Decode,
+            FormatOptions.Readable,
+            FormatOptions.Key,
+            FormatOptions.Value,
         };
 
     public static async Task<int> RunAsync(Invocation call)
@@ -97,7 +106,7 @@ internal static class ConsumeCommand
 
     private static RecordSourceOptions SourceOf(Invocation call)
     {
-        string? offset = call.Value(Offset);
+        string? offset = call.Value(Offset) is [_, ..] word && word.All(char.IsAsciiLetter) ? call.TimeOf(word) : call.Value(Offset);
         if (
             call.Value(Group) is not null
             && (call.Value(Partition) is not null || offset is not (null or "earliest" or "latest") || call.Value(ToEnd))
@@ -116,13 +125,17 @@ internal static class ConsumeCommand
         {
             throw CliException.Usage("--offset needs --partition for an absolute offset, because offsets are per partition.");
         }
+        string decode =
+            FormatOptions.IsReadable(call) ? "readable"
+            : call.Value(Decode) ? "true"
+            : "false";
         return new RecordSourceOptions(
             call.Value(Topics),
             call.Value(Group),
             call.Value(Partition),
             offset ?? (call.Value(FromBeginning) || call.Value(ToEnd) ? "earliest" : "latest"),
             call.Value(ToEnd),
-            call.Value(Decode)
+            GatewayClient.Query("", [("decode", decode), .. FormatOptions.ParametersOf(call)]).TrimStart('?')
         );
     }
 
@@ -141,6 +154,15 @@ internal static class ConsumeCommand
             "%s",
         ];
         var format = RecordFormat.Parse(call.Value(Format) ?? string.Join("\\t", places) + "\\n");
-        return record => format.Print(record, call.Terminal);
+        return record =>
+        {
+            format.Print(record, call.Terminal);
+            if ((record["value_readable"]?["problem"] ?? record["key_readable"]?["problem"]) is { } problem)
+            {
+                call.Terminal.Error.WriteLine(
+                    ModelOutput.OneLine($"Offset {record["offset"]} of partition {record["partition"]}: {problem}")
+                );
+            }
+        };
     }
 }

@@ -238,7 +238,7 @@ internal static class GroupCommands
                 partition,
                 call.Value(ToEarliest) ? "earliest"
                     : call.Value(ToLatest) ? "latest"
-                    : TopicCommands.TimeOf(call.Value(ToDatetime)!)
+                    : call.TimeOf(call.Value(ToDatetime)!)
             );
         }
         long wanted = call.Value(ToOffset)

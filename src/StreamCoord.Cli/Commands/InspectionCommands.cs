@@ -1,17 +1,22 @@
 using System.CommandLine;
+using System.Globalization;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Cli.Output;
 
 namespace StreamCoord.Cli.Commands;
 
-/// <summary>The commands that list changes and locks.</summary>
+/// <summary>The commands that print what the console's pages list.</summary>
 internal static class InspectionCommands
 {
     private static readonly Option<string?> Filter = new("--filter") { Description = "Only entries that contain this text." };
     private static readonly Option<string?> Kind = new("--kind") { Description = "Only this kind of subject, such as topic or acl." };
     private static readonly Option<int?> Limit = new("--limit") { Description = "The number of entries: 1 to 1000, default 50." };
     private static readonly Option<int?> Skip = new("--skip") { Description = "The number of entries to skip." };
+    private static readonly Argument<string> Text = new("text") { Description = "A part of the name." };
+    private static readonly Option<string?> Topic = new("--topic") { Description = "The figures of this topic." };
+    private static readonly Option<string?> Group = new("--group") { Description = "The figures of this group." };
+    private static readonly Option<string?> Range = new("--range") { Description = "hour (the default) or week." };
 
     public static CommandGroup All() =>
         new(
@@ -24,8 +29,68 @@ internal static class InspectionCommands
                 (new Command("locks", "List locks with their holders and waiters.") { Filter, Limit, Skip }, call =>
                     ListAsync<LockSummary>(call, "/v1/locks", Lines)
                 ),
+                (new Command("find", "Find topics, groups, subjects, sessions and znodes by name.") { Text, Limit, Skip }, call =>
+                    ListAsync<Subject>(call, ApiClient.Query("/v1/names", ("filter", call.Value(Text))), found =>
+                        [$"{found.Kind} {found.Name}"]
+                    )
+                ),
+                (
+                    new Command("decisions", "List rebalances, elections and ended sessions with their reasons.")
+                    {
+                        Filter,
+                        Kind,
+                        Limit,
+                        Skip,
+                    },
+                    call =>
+                        ListAsync<Decision>(call, ApiClient.Query("/v1/decisions", ("kind", call.Value(Kind))), made =>
+                            [$"{ModelOutput.Time(made.Timestamp)} {made.Subject.Kind} {made.Subject.Name}: {made.Message}"]
+                        )
+                ),
+                (new Command("problems", "List what needs attention."), call =>
+                    call.ShowAsync<Overview>("/v1/overview", overview =>
+                        overview.Problems.Select(problem => problem.Message).DefaultIfEmpty("All is well.")
+                    )
+                ),
+                (new Command("figures", "Print rates, sizes or lag over time, as CSV.") { Topic, Group, Range }, call =>
+                    call.ShowAsync<Series>(
+                        ApiClient.Query(
+                            "/v1/series",
+                            ("topic", call.Value(Topic)),
+                            ("group", call.Value(Group)),
+                            ("range", call.Value(Range))
+                        ),
+                        Lines
+                    )
+                ),
             ]
         );
+
+    public static (Command, CommandLine.CommandAction)[] OfZNodes(Argument<string> path) =>
+        [
+            (new Command("find", "Find paths below a znode.") { path, Filter, Limit, Skip }, call =>
+                ListAsync<ZNodeSummary>(call, ApiClient.Query("/v1/tree/search", ("path", call.Value(path))), znode => [znode.Path])
+            ),
+            (new Command("watchers", "List the sessions that watch a znode.") { path, Filter, Limit, Skip }, call =>
+                ListAsync<Watcher>(call, ApiClient.Query("/v1/tree/watchers", ("path", call.Value(path))), each =>
+                    [$"{each.Session} {each.Address} {each.Kind}"]
+                )
+            ),
+        ];
+
+    private static IEnumerable<string> Lines(Series series) =>
+        series
+            .Timestamps.Select(
+                (time, i) =>
+                    string.Join(
+                        ',',
+                        [
+                            ModelOutput.Time(time),
+                            .. series.Values.Values.Select(values => values[i]?.ToString(CultureInfo.InvariantCulture)),
+                        ]
+                    )
+            )
+            .Prepend(string.Join(',', ["time", .. series.Values.Keys]));
 
     private static Task<int> ListAsync<T>(Invocation call, string path, Func<T, IEnumerable<string>> lines) =>
         call.ShowAsync<Page<T>>(

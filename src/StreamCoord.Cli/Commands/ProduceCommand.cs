@@ -3,8 +3,9 @@ using System.CommandLine.Parsing;
 using System.Text;
 using System.Text.Json.Nodes;
 using Spectre.Console;
+using StreamCoord.Api;
+using StreamCoord.Api.Models;
 using StreamCoord.Cli.Http;
-using StreamCoord.Cli.Output;
 
 namespace StreamCoord.Cli.Commands;
 
@@ -51,6 +52,13 @@ internal static class ProduceCommand
         Description = "Encode JSON values with this schema id, or the 'latest' of TOPIC-value.",
     };
 
+    private static readonly Option<string?> Message = new("--value-message")
+    {
+        Description = "The Protobuf message of values. Default: the schema's first.",
+    };
+    private static readonly Option<string?> Partition = new("--partition", "-p") { Description = "The partition of all records." };
+    private static readonly Option<string?> Key = new("--key", "-k") { Description = "The key of all records, without --key-separator." };
+
     public static Command Create() =>
         new("produce", "Produce one record per input line and wait until all are durable.")
         {
@@ -66,6 +74,11 @@ internal static class ProduceCommand
             Resume,
             KeySchema,
             ValueSchema,
+            Message,
+            FormatOptions.Key,
+            FormatOptions.Value,
+            Partition,
+            Key,
         };
 
     public static async Task<int> RunAsync(Invocation call)
@@ -77,13 +90,17 @@ internal static class ProduceCommand
             call.Value(NullMarker),
             Pairs.Parse(call.Value(Headers), "--header"),
             call.Value(TextEncoding)
-        );
+        )
+        {
+            Key = call.Value(Key),
+        };
         if ((lines.IsJson || lines.IsCsv) && (lines.NeedsParsing || lines.IsJson == lines.IsCsv))
         {
             throw CliException.Usage(
-                "--json and --csv cannot be combined with each other or with --key-separator, --null-marker or --header."
+                "--json and --csv cannot be combined with each other or with --key, --key-separator, --null-marker or --header."
             );
         }
+        await (call.Terminal.IsInteractive ? CheckTargetAsync(call, call.Value(Topic)) : Task.CompletedTask);
         FileInfo? file = call.Value(File);
         await using Stream input = file?.OpenRead() ?? call.Terminal.OpenInput();
         JsonNode reply = await WithProgressAsync(call, file, progress => SendAsync(call, new LineContent(input, lines, progress)));
@@ -91,6 +108,31 @@ internal static class ProduceCommand
             call.Terminal.Error.WriteLine($"{Counted.Of((long?)reply["records"], "record is", "records are")} durable.")
         );
         return ExitCodes.Done;
+    }
+
+    // Only a person is asked or warned. Scripts rely on topics being created, and on lines being stored as they are.
+    private static async Task CheckTargetAsync(Invocation call, string topic)
+    {
+        if (
+            await call.Gateway.FindAsync(await call.ClusterPathAsync(TopicCommands.PathOf(topic)), call.Stop) is null
+            && !await call.Terminal.ConfirmAsync($"There is no topic '{topic}', so it will be created.", call.Stop)
+        )
+        {
+            throw new CliException(ExitCodes.Refused, "Nothing was produced.");
+        }
+        var subjects = await call.Gateway.FindAsync<Page<SubjectSummary>>(ApiClient.Query("/v1/schemas", ("topic", topic)), call.Stop);
+        if (
+            (call.Value(ValueSchema) ?? call.Value(FormatOptions.Value)) is null
+            && !call.Value(JsonLines)
+            && subjects?.Items.Any(subject => subject.Name == $"{topic}-value" && !subject.IsDeleted) == true
+            && !await call.Terminal.ConfirmAsync(
+                $"The values of '{topic}' have a schema, but are encoded only with --value-format schema.",
+                call.Stop
+            )
+        )
+        {
+            throw new CliException(ExitCodes.Refused, "Nothing was produced.");
+        }
     }
 
     private static async Task<JsonNode> SendAsync(Invocation call, LineContent lines)
@@ -101,6 +143,10 @@ internal static class ProduceCommand
             ("resume", Resume),
             ("key_schema", KeySchema),
             ("value_schema", ValueSchema),
+            ("value_message", Message),
+            ("key_format", FormatOptions.Key),
+            ("value_format", FormatOptions.Value),
+            ("partition", Partition),
         ];
         string query = string.Join(
             '&',

@@ -1,6 +1,6 @@
 using System.CommandLine;
+using StreamCoord.Api;
 using StreamCoord.Api.Models;
-using StreamCoord.Cli.Output;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Cli.Commands;

@@ -1,93 +1,150 @@
 using System.CommandLine;
-using System.Net.Http.Headers;
-using System.Text;
-using System.Text.Json;
 using System.Text.Json.Nodes;
+using DiffPlex.DiffBuilder;
+using DiffPlex.DiffBuilder.Model;
 using StreamCoord.Api;
-using StreamCoord.Cli.Http;
-using StreamCoord.Cli.SchemaImport;
+using StreamCoord.Api.Models;
+using StreamCoord.Cli.Output;
 
 namespace StreamCoord.Cli.Commands;
 
 /// <summary><c>streamcoord schemas</c>.</summary>
 internal static class SchemaCommands
 {
-    private const string UserVariable = "STREAMCOORD_FROM_USER";
-    private const string TokenVariable = "STREAMCOORD_FROM_TOKEN";
-
-    private static readonly Option<string> From = new("--from") { Description = "The source registry's URL.", Required = true };
-    private static readonly Option<string?> User = new("--from-user")
+    private static readonly Argument<string> Name = new("subject") { Description = "The subject, such as orders-value." };
+    private static readonly Argument<string?> Scope = new("subject")
     {
-        Description = $"The source's user:password. Default: {UserVariable}.",
+        Description = "Default: the whole registry.",
+        Arity = ArgumentArity.ZeroOrOne,
     };
-    private static readonly Option<string?> Token = new("--from-token")
+    private static readonly Option<string?> Topic = new("--topic") { Description = "Only the subjects of this topic." };
+    private static readonly Option<int?> Version = new("--version", "-v") { Description = "The version. Default: the latest." };
+    private static readonly Option<int?> OnlyVersion = new("--version", "-v") { Description = "Only this version. Default: all." };
+    private static readonly Option<int?> From = new("--from") { Description = "The version to compare with. Default: the one before." };
+    private static readonly Option<bool> Permanent = new("--permanent")
     {
-        Description = $"The source's bearer token. Default: {TokenVariable}.",
+        Description = "Remove what was deleted before. Its records may become unreadable.",
     };
-    private static readonly Option<string?> Authorities = new("--from-cacert") { Description = "PEM file of the source's CA." };
+    private static readonly Option<string?> Level = new("--compatibility")
+    {
+        Description = "none, backward, forward or full, the last three also with _transitive; or default.",
+    };
+    private static readonly Option<string?> Mode = new("--mode") { Description = "readwrite, readonly, import or default." };
 
     public static CommandGroup All() =>
         new(
             "schemas",
             "The schema registry.",
             [
-                (
-                    new Command("import", "Copy another registry, keeping ids and versions. Repeatable.")
-                    {
-                        From,
-                        User,
-                        Token,
-                        Authorities,
-                    },
-                    ImportAsync
+                (new Command("list", "List the subjects.") { Topic }, ListAsync),
+                (new Command("describe", "Show a subject's versions, references and topics.") { Name, Version }, call =>
+                    ShowAsync(call, Lines)
                 ),
+                (new Command("get", "Print a schema.") { Name, Version }, call =>
+                    ShowAsync(call, detail => detail.Text.TrimEnd().Split('\n'))
+                ),
+                (
+                    new Command("sample", "Print a value to edit and produce with --value-format schema.") { Name, Version },
+                    PrintSampleAsync
+                ),
+                (new Command("diff", "Compare two versions.") { Name, Version, From }, CompareAsync),
+                .. SchemaFileCommands.All(Name),
+                (new Command("config", "Show or change the compatibility level and the mode.") { Scope, Level, Mode }, ConfigureAsync),
+                (
+                    new Command("delete", "Delete a subject or a version. Its records stay readable.") { Name, OnlyVersion, Permanent },
+                    DeleteAsync
+                ),
+                (SchemaImportCommand.Create(), SchemaImportCommand.RunAsync),
             ]
         );
 
-    private static async Task<int> ImportAsync(Invocation call)
+    private static SchemaSubject SubjectOf(Invocation call) => new(call.Gateway, call.Value(Name), call.Stop);
+
+    private static Task<SchemaDetail> GetAsync(Invocation call, int? version) =>
+        call.Gateway.GetAsync<SchemaDetail>(SubjectOf(call).PathOf(version), call.Stop);
+
+    private static Task<int> ShowAsync(Invocation call, Func<SchemaDetail, IEnumerable<string>> lines) =>
+        call.ShowAsync(SubjectOf(call).PathOf(call.Value(Version)), lines);
+
+    private static IEnumerable<string> Lines(SchemaDetail detail) =>
+        [
+            $"Subject {detail.Subject.Name}: compatibility {detail.Subject.Compatibility ?? "-"}, mode {detail.Subject.Mode ?? "-"}",
+            .. detail.Subject.Topics.Select(topic => $"Topic {topic}"),
+            .. detail.Versions.Select(each => $"Version {each.Number}: id {each.Id}, {each.Type}{(each.IsDeleted ? ", deleted" : "")}"),
+            .. detail.References.Select(link => $"References {link.Name}={link.Subject}:{link.Version}"),
+            .. detail.ReferencedBy.Select(link => $"Referenced by {link.Subject}:{link.Version}"),
+            .. ModelOutput.Lines(detail.Problem),
+        ];
+
+    private static async Task<int> ListAsync(Invocation call)
     {
-        RegistryContents source = await ReadSourceAsync(call);
-        RegistryContents present = await RegistryContents.ReadAsync(call.Gateway, source.Scopes, call.Stop);
-        int imported = await new RegistryImport(call.Gateway, source, present, call.Stop).RunAsync();
-        string? mode = (string?)(await call.Gateway.GetAsync("mode", call.Stop))["mode"];
-        call.Print(
-            new JsonObject
-            {
-                ["imported"] = imported,
-                ["present"] = source.Versions.Count - imported,
-                ["mode"] = mode,
-            },
-            $"Versions imported: {imported}. Already present: {source.Versions.Count - imported}. The registry's mode is {mode}."
+        List<SubjectSummary> subjects = await call.ListAllAsync<SubjectSummary>(
+            ApiClient.Query("/v1/schemas", ("topic", call.Value(Topic)))
         );
+        var columns = new Columns("SUBJECT", "TYPE", "VERSION", "ID", "COMPATIBILITY", "TOPIC");
+        foreach (SubjectSummary each in subjects)
+        {
+            columns.Add(
+                each.Name,
+                each.Type,
+                each.IsDeleted ? "deleted" : each.Version,
+                each.Id,
+                each.Compatibility,
+                string.Join(',', each.Topics)
+            );
+        }
+        call.Print(subjects, () => columns.WriteTo(call.Out));
         return ExitCodes.Done;
     }
 
-    private static async Task<RegistryContents> ReadSourceAsync(Invocation call)
+    private static async Task<int> PrintSampleAsync(Invocation call)
     {
-        if (
-            !Uri.TryCreate(call.Value(From)!.TrimEnd('/') + "/", UriKind.Absolute, out Uri? url)
-            || url is not { Scheme: "http" or "https", UserInfo: "" }
-        )
-        {
-            throw CliException.Usage("--from needs a URL such as http://registry:8081. Pass credentials with --from-user.");
-        }
-        using var source = new ApiClient(url, GatewayClient.HandlerFor(call.Value(Authorities)));
-        source.Headers.Authorization =
-            (call.Value(Token) ?? Environment.GetEnvironmentVariable(TokenVariable)) is { } token
-                ? new AuthenticationHeaderValue("Bearer", token)
-            : (call.Value(User) ?? Environment.GetEnvironmentVariable(UserVariable)) is { } user
-                ? new AuthenticationHeaderValue("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(user)))
-            : null;
-        try
-        {
-            return await RegistryContents.ReadAsync(source, [], call.Stop);
-        }
-        catch (Exception failure) when (failure is HttpRequestException or JsonException or InvalidOperationException)
-        {
-            throw new CliException(
-                failure is HttpRequestException { StatusCode: null } ? ExitCodes.Unreachable : ExitCodes.Refused,
-                $"The registry at {url} cannot be read: {failure.GetBaseException().Message} Check --from and its credentials."
-            );
-        }
+        SchemaDetail detail = await GetAsync(call, call.Value(Version));
+        string sample = detail.Sample
+            ?? throw new CliException(ExitCodes.Refused, detail.Problem ?? "No sample can be made of this schema.");
+        await call.Out.WriteLineAsync(Invocation.Write(JsonNode.Parse(sample)!));
+        return ExitCodes.Done;
+    }
+
+    private static async Task<int> CompareAsync(Invocation call)
+    {
+        SchemaDetail after = await GetAsync(call, call.Value(Version));
+        int from = call.Value(From)
+            ?? after.Versions.FirstOrDefault(each => each.Number < after.Version.Number)?.Number
+            ?? throw new CliException(ExitCodes.Refused, $"There is no version before {after.Version.Number}. Choose one with --from.");
+        DiffPaneModel diff = InlineDiffBuilder.Diff((await GetAsync(call, from)).Text, after.Text, ignoreWhiteSpace: false);
+        string[] lines =
+        [
+            $"--- version {from}",
+            $"+++ version {after.Version.Number}",
+            .. diff.Lines.Select(line => SignOf(line.Type) + ModelOutput.OneLine(line.Text)),
+        ];
+        call.Print(lines, () => Array.ForEach(lines, call.Out.WriteLine));
+        return ExitCodes.Done;
+
+        static char SignOf(ChangeType change) =>
+            change == ChangeType.Inserted ? '+'
+            : change == ChangeType.Deleted ? '-'
+            : ' ';
+    }
+
+    private static async Task<int> ConfigureAsync(Invocation call)
+    {
+        var subject = new SchemaSubject(call.Gateway, call.Value(Scope) ?? "", call.Stop);
+        await subject.ConfigureAsync(call.Value(Level), call.Value(Mode));
+        (string level, string mode) = await subject.ReadSettingsAsync();
+        call.Print(new JsonObject { ["compatibility"] = level, ["mode"] = mode }, $"Compatibility {level}, mode {mode}.");
+        return ExitCodes.Done;
+    }
+
+    private static async Task<int> DeleteAsync(Invocation call)
+    {
+        (string name, int? version) = (call.Value(Name), call.Value(OnlyVersion));
+        await SubjectOf(call).DeleteAsync(version, call.Value(Permanent));
+        call.Print(
+            new JsonObject { ["deleted"] = name, ["version"] = version },
+            $"Deleted {(version is null ? "" : $"version {version} of ")}subject '{name}'."
+        );
+        return ExitCodes.Done;
     }
 }

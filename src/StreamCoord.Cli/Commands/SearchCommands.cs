@@ -23,6 +23,7 @@ internal static class SearchCommands
     {
         Description = "ndjson (the default), which 'produce --json' reads, or csv.",
     };
+    private static readonly Option<bool> Newest = new("--newest") { Description = "Search one topic from its newest record." };
 
     // By the name of their query parameter.
     private static readonly Dictionary<string, Option<string?>> Conditions = new()
@@ -30,19 +31,37 @@ internal static class SearchCommands
         ["text"] = new("--text") { Description = "Text in the key, the value or a header value, ignoring case." },
         ["key"] = new("--key") { Description = "The exact key." },
         ["header"] = new("--header") { Description = "A header's name, or name=value." },
-        ["json"] = new("--json-path") { Description = "A condition on a JSON value, such as '$.customer.id == 7'." },
-        ["from"] = new("--from") { Description = "The earliest time: milliseconds since 1970, or such as 2026-01-31T12:00:00Z." },
+        ["json"] = new("--json-path", "--where") { Description = "A condition on fields, such as '$.id == 7 and not $.paid == true'." },
+        ["from"] = new("--from") { Description = "The earliest time: milliseconds since 1970, or such as 1h or 2026-01-31T12:00:00Z." },
         ["to"] = new("--to") { Description = "Only records before this time." },
-        ["partition"] = new("--partition") { Description = "One partition only." },
+        ["partition"] = new("--partition", "-p") { Description = "One partition only." },
         ["from_offset"] = new("--from-offset") { Description = "The first offset." },
         ["to_offset"] = new("--to-offset") { Description = "Only records before this offset." },
+        ["key_format"] = FormatOptions.Key,
+        ["value_format"] = FormatOptions.Value,
     };
 
     public static (Command, CommandLine.CommandAction) Search() =>
-        (WithConditions(new Command("search", "Find records by text, key, header or JSON path.") { Topics, MaxMessages }), SearchAsync);
+        (
+            WithConditions(
+                new Command("search", "Find records by text, key, header or JSON path.")
+                {
+                    Topics,
+                    MaxMessages,
+                    Newest,
+                    FormatOptions.Readable,
+                }
+            ),
+            SearchAsync
+        );
 
     public static (Command, CommandLine.CommandAction) Export() =>
-        (WithConditions(new Command("export", "Print a topic's matching records as JSON lines or CSV.") { Source, Format }), ExportAsync);
+        (
+            WithConditions(
+                new Command("export", "Print a topic's matching records as JSON lines or CSV.") { Source, Format, FormatOptions.Readable }
+            ),
+            ExportAsync
+        );
 
     public static (Command, CommandLine.CommandAction) Copy() =>
         (WithConditions(new Command("copy", "Copy a topic's matching records inside the cluster.") { Source, Target }), CopyAsync);
@@ -57,21 +76,28 @@ internal static class SearchCommands
     }
 
     // An empty value is sent too: --key '' must not select every record.
-    private static string PathOf(Invocation call, string verb, string[] topics, (string, object?) parameter) =>
-        ApiClient.Query($"/v1/records:{verb}", parameter)
+    private static string PathOf(Invocation call, string verb, string[] topics, params (string, object?)[] parameters) =>
+        ApiClient.Query($"/v1/records:{verb}", parameters)
         + string.Concat(topics.Select(topic => $"&topic={ApiClient.Escape(topic)}"))
         + string.Concat(
             from condition in Conditions
             let text = call.Value(condition.Value)
             where text is not null
-            select $"&{condition.Key}={ApiClient.Escape(condition.Key is "from" or "to" ? TopicCommands.TimeOf(text) : text)}"
+            select $"&{condition.Key}={ApiClient.Escape(condition.Key is "from" or "to" ? call.TimeOf(text) : text)}"
         );
 
     private static async Task<int> SearchAsync(Invocation call)
     {
-        string path = PathOf(call, "search", call.Value(Topics), ("limit", call.Value(MaxMessages) ?? int.MaxValue));
+        string path = PathOf(
+            call,
+            "search",
+            call.Value(Topics),
+            ("limit", call.Value(MaxMessages) ?? int.MaxValue),
+            ("order", call.Value(Newest) ? "newest" : null),
+            ("decode", !call.IsJson || FormatOptions.IsReadable(call) ? "readable" : null)
+        );
         using var request = new HttpRequestMessage(HttpMethod.Get, path);
-        (long found, long searched) = (0, 0);
+        (long found, SearchProgress? progress) = (0, null);
         await foreach (SseItem<string> item in call.Gateway.StreamAsync(request, call.Stop))
         {
             switch (item.EventType)
@@ -83,32 +109,43 @@ internal static class SearchCommands
                     );
                     break;
                 case "progress":
-                    searched = JsonSerializer.Deserialize(item.Data, ApiJson.Default.SearchProgress)!.Searched;
+                    progress = JsonSerializer.Deserialize(item.Data, ApiJson.Default.SearchProgress);
                     break;
                 case "problem":
                     throw new CliException(ExitCodes.Refused, $"The search is incomplete: {JsonNode.Parse(item.Data)!["detail"]}");
             }
         }
-        await call.Terminal.Error.WriteLineAsync($"{found} found in {Counted.Of(searched, "record")}.");
+        await call.Terminal.Error.WriteLineAsync($"{found} found in {Counted.Of(progress?.Searched ?? 0, "record")}.");
+        Warn(call, progress?.Warnings ?? []);
         return ExitCodes.Done;
     }
 
     private static string LineOf(RecordPreview hit) =>
         $"{hit.Topic}\t{hit.Partition}\t{hit.Offset}\t{TextOf(hit.Key)}\t{TextOf(hit.Value)}";
 
-    // Control characters would break the line or command the terminal.
     private static string TextOf(BytesPreview? bytes) =>
         bytes is null
             ? "null"
-            : string.Concat(
-                (bytes.Decoded?.Json ?? bytes.Text ?? $"base64:{Convert.ToBase64String(bytes.Base64!)}").Select(c =>
-                    char.IsControl(c) ? ' ' : c
-                )
-            ) + ((bytes.Decoded?.IsCut ?? bytes.IsCut) ? "…" : "");
+            : ModelOutput.OneLine(bytes.Readable?.Text ?? bytes.Text ?? $"base64:{Convert.ToBase64String(bytes.Base64!)}")
+                + ((bytes.Readable?.IsCut ?? bytes.IsCut) ? "…" : "");
+
+    private static void Warn(Invocation call, IReadOnlyList<string> warnings)
+    {
+        foreach (string warning in warnings)
+        {
+            call.Terminal.Error.WriteLine(ModelOutput.OneLine(warning));
+        }
+    }
 
     private static async Task<int> ExportAsync(Invocation call)
     {
-        string path = PathOf(call, "export", [call.Value(Source)], ("format", call.Value(Format) ?? "ndjson"));
+        string path = PathOf(
+            call,
+            "export",
+            [call.Value(Source)],
+            ("format", call.Value(Format) ?? "ndjson"),
+            ("decode", FormatOptions.IsReadable(call) ? "readable" : null)
+        );
         using HttpResponseMessage response = await call.Gateway.OpenAsync(HttpMethod.Get, path, call.Stop);
         await using Stream body = await response.Content.ReadAsStreamAsync(call.Stop);
         await body.CopyToAsync(call.Terminal.Bytes, call.Stop);
@@ -120,6 +157,7 @@ internal static class SearchCommands
         string path = PathOf(call, "copy", [call.Value(Source)], ("target", call.Value(Target)));
         CopyResult result = await call.Gateway.SendAsync<CopyResult>(HttpMethod.Post, path, null, call.Stop);
         call.Print(result, $"Records copied to '{call.Value(Target)}': {result.Copied}.");
+        Warn(call, result.Warnings);
         return ExitCodes.Done;
     }
 }

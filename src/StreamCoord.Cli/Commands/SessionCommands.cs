@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Globalization;
 using System.Text.Json.Nodes;
 using StreamCoord.Api;
 
@@ -35,7 +36,7 @@ internal static class SessionCommands
         {
             foreach ((string id, JsonNode? paths) in sessions.AsObject())
             {
-                call.Out.WriteLine(id);
+                call.Out.WriteLine(long.TryParse(id, CultureInfo.InvariantCulture, out long number) ? $"0x{number:x}" : id);
                 paths!.AsArray().ToList().ForEach(path => call.Out.WriteLine($"  {path}"));
             }
         });

@@ -1,9 +1,9 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Text.Json.Nodes;
+using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Cli.Http;
-using StreamCoord.Cli.Output;
 
 namespace StreamCoord.Cli.Commands;
 
@@ -16,9 +16,15 @@ internal static class TopicCommands
         Description = "The topics. Default: all.",
         Arity = ArgumentArity.ZeroOrMore,
     };
-    private static readonly Option<int?> Partitions = new("--partitions") { Description = "Number of partitions." };
-    private static readonly Option<int?> ReplicationFactor = new("--replication-factor") { Description = "Replicas per partition." };
-    private static readonly Option<string[]> Configs = new("--config") { Description = "name=value. Repeatable." };
+    private static readonly Option<int?> Partitions = new("--partitions", "-p") { Description = "Number of partitions." };
+    private static readonly Option<int?> ReplicationFactor = new("--replication-factor", "-r", "--replicas")
+    {
+        Description = "Replicas per partition.",
+    };
+    private static readonly Option<string[]> Configs = new("--config", "-c", "--topic-config", "--set")
+    {
+        Description = "name=value. Repeatable.",
+    };
     private static readonly Option<string[]> DeleteConfigs = new("--delete-config")
     {
         Description = "A config to reset to its default. Repeatable.",
@@ -31,7 +37,7 @@ internal static class TopicCommands
         DefaultValueFactory = _ => "latest",
     };
 
-    private static readonly Option<int?> Partition = new("--partition") { Description = "One partition only." };
+    private static readonly Option<int?> Partition = new("--partition", "-p") { Description = "One partition only." };
     private static readonly Option<string> Before = new("--before")
     {
         Description =
@@ -79,19 +85,6 @@ internal static class TopicCommands
     /// <summary>Finds a partition's offset for a time.</summary>
     public static async Task<long> FindOffsetAsync(Invocation call, string topic, int partition, string at) =>
         (await call.Gateway.GetAsync<PartitionOffset>($"{PartitionPath(topic, partition)}/offset?at={at}", call.Stop)).Offset;
-
-    /// <summary>Converts a time to the gateway's format: earliest, latest or milliseconds since 1970.</summary>
-    public static string TimeOf(string text) =>
-        text switch
-        {
-            "earliest" or "latest" => text,
-            _ when long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out _) => text,
-            _ when DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time) =>
-                time.ToUnixTimeMilliseconds().ToString(CultureInfo.InvariantCulture),
-            _ => throw CliException.Usage(
-                $"'{text}' is not a valid time. Use earliest, latest, milliseconds since 1970 or something like 2026-01-31T12:00:00Z."
-            ),
-        };
 
     private static async Task<int> ListAsync(Invocation call)
     {
@@ -232,7 +225,7 @@ internal static class TopicCommands
         List<PartitionStart> starts = [];
         foreach (int partition in call.Value(Partition) is { } one ? [one] : await ListPartitionsAsync(call, topic))
         {
-            long end = isOffset ? offset : await FindOffsetAsync(call, topic, partition, TimeOf(before));
+            long end = isOffset ? offset : await FindOffsetAsync(call, topic, partition, call.TimeOf(before));
             string path = $"{PartitionPath(topic, partition)}/records?before={end}";
             starts.Add(await call.Gateway.SendAsync<PartitionStart>(HttpMethod.Delete, path, null, call.Stop));
         }
@@ -245,7 +238,7 @@ internal static class TopicCommands
     private static async Task<int> ShowOffsetsAsync(Invocation call)
     {
         string topic = call.Value(Topic);
-        string at = TimeOf(call.Value(Time)!);
+        string at = call.TimeOf(call.Value(Time)!);
         List<PartitionOffset> offsets = [];
         foreach (int partition in await ListPartitionsAsync(call, topic))
         {

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Net.ServerSentEvents;
 using System.Text;
 using System.Text.Json.Nodes;
+using StreamCoord.Api;
 using StreamCoord.Cli.Http;
 using StreamCoord.Cli.Output;
 
@@ -30,7 +31,7 @@ internal static class ZNodeCommands
     {
         Description = "Create an ephemeral znode and keep it until Ctrl-C.",
     };
-    private static readonly Option<bool> Sequential = new("--sequential") { Description = "Append a sequence number to the name." };
+    private static readonly Option<bool> Sequential = new("--sequential", "-s") { Description = "Append a sequence number to the name." };
     private static readonly Option<bool> Container = new("-c", "--container")
     {
         Description = "Delete the znode when its last child is deleted.",
@@ -66,6 +67,7 @@ internal static class ZNodeCommands
                 (new Command("delete", "Delete a znode without children.") { Path, Version }, DeleteAsync),
                 (new Command("deleteall", "Delete a znode and everything below it.") { Path }, DeleteAllAsync),
                 .. ZNodeHistoryCommands.All(),
+                .. InspectionCommands.OfZNodes(Path),
                 (new Command("getAcl", "Print a znode's access control list.") { Path }, GetAclAsync),
                 (new Command("setAcl", "Set a znode's access control list.") { Path, Acl }, SetAclAsync),
                 (new Command("watch", "Print changes until Ctrl-C.") { Path, Mode }, WatchAsync),
@@ -75,20 +77,17 @@ internal static class ZNodeCommands
 
     /// <summary>The URL path of a znode.</summary>
     public static string AddressOf(string path, string query = "") =>
-        path is ['/', .. var rest]
-            ? $"/v1/znodes/{string.Join('/', rest.Split('/').Select(GatewayClient.Escape))}{(query.Length > 0 ? $"?{query}" : "")}"
-            : throw CliException.Usage($"'{path}' is not a valid path: it must start with a slash.");
+        $"{ZNodeCalls.RouteOf(RequireAbsolute(path))}{(query.Length > 0 ? $"?{query}" : "")}";
+
+    private static string RequireAbsolute(string path) =>
+        path is ['/', ..] ? path : throw CliException.Usage($"'{path}' is not a valid path: it must start with a slash.");
 
     /// <summary>Appends a child name to a path.</summary>
     public static string Join(string parent, string name) => parent == "/" ? $"/{name}" : $"{parent}/{name}";
 
     /// <summary>The names of a znode's children.</summary>
-    public static async Task<IReadOnlyList<string>> ChildrenOfAsync(Invocation call, string path) =>
-        [
-            .. (await call.Gateway.GetAsync(AddressOf(path, "view=children"), call.Stop))["children"]!
-                .AsArray()
-                .Select(name => (string)name!),
-        ];
+    public static Task<IReadOnlyList<string>> ChildrenOfAsync(Invocation call, string path) =>
+        call.Gateway.ListChildrenAsync(RequireAbsolute(path), call.Stop);
 
     /// <summary>Creates the missing ancestors of a path.</summary>
     public static async Task CreateParentsAsync(Invocation call, string path)
@@ -107,7 +106,7 @@ internal static class ZNodeCommands
         string path = call.Value(Path);
         if (call.Value(Recursive))
         {
-            List<string> paths = await ListBelowAsync(call, path);
+            List<string> paths = [.. await call.Gateway.ListSubtreeAsync(RequireAbsolute(path), call.Stop)];
             call.Print(new JsonArray([.. paths.Select(name => JsonValue.Create(name))]), () => paths.ForEach(call.Out.WriteLine));
             return ExitCodes.Done;
         }
@@ -121,17 +120,6 @@ internal static class ZNodeCommands
             }
         });
         return ExitCodes.Done;
-    }
-
-    // Parents before their children, as ls -R of zkCli.
-    private static async Task<List<string>> ListBelowAsync(Invocation call, string path)
-    {
-        List<string> paths = [path];
-        foreach (string name in await ChildrenOfAsync(call, path))
-        {
-            paths.AddRange(await ListBelowAsync(call, Join(path, name)));
-        }
-        return paths;
     }
 
     private static async Task<int> GetAsync(Invocation call)
@@ -179,12 +167,8 @@ internal static class ZNodeCommands
 
     private static async Task<int> DeleteAllAsync(Invocation call)
     {
-        List<string> paths = await ListBelowAsync(call, call.Value(Path));
-        foreach (string path in Enumerable.Reverse(paths))
-        {
-            await call.Gateway.SendAsync(HttpMethod.Delete, AddressOf(path), null, call.Stop);
-        }
-        call.Print(new JsonObject { ["deleted"] = paths.Count }, $"Deleted {Counted.Of(paths.Count, "znode")}.");
+        int count = await call.Gateway.DeleteSubtreeAsync(RequireAbsolute(call.Value(Path)), call.Stop);
+        call.Print(new JsonObject { ["deleted"] = count }, $"Deleted {Counted.Of(count, "znode")}.");
         return ExitCodes.Done;
     }
 

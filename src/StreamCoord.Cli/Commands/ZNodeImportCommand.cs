@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using StreamCoord.Api;
 using StreamCoord.Cli.Output;
 using StreamCoord.Cli.ZNodes;
 using StreamCoord.Cli.ZooKeeper;

@@ -41,7 +41,7 @@ internal sealed class GatewayClient : ApiClient
             throw new CliException(
                 ExitCodes.Unreachable,
                 $"{Address} has a certificate that cannot be trusted: "
-                    + $"{untrusted.Message} Specify its CA file with --cacert or STREAMCOORD_CACERT."
+                    + $"{CliException.SentenceOf(untrusted)} Specify its CA file with --cacert or STREAMCOORD_CACERT."
             );
         }
         catch (HttpRequestException failure)
@@ -53,7 +53,7 @@ internal sealed class GatewayClient : ApiClient
             throw new CliException(
                 ExitCodes.Unreachable,
                 $"{Address} closed the connection during the upload: "
-                    + $"{failure.GetBaseException().Message} Some records may have been stored. See the silo's log for details."
+                    + $"{CliException.SentenceOf(failure)} Some records may have been stored. See the silo's log for details."
             );
         }
         catch (HttpRequestException failure)
@@ -61,7 +61,7 @@ internal sealed class GatewayClient : ApiClient
             throw new CliException(
                 ExitCodes.Unreachable,
                 $"No response from {Address}: "
-                    + $"{failure.GetBaseException().Message} Is a silo running there? Set the address with --url or STREAMCOORD_URL."
+                    + $"{CliException.SentenceOf(failure)} Is a silo running there? Set the address with --url or STREAMCOORD_URL."
             );
         }
     }

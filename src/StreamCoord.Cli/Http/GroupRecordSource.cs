@@ -100,9 +100,9 @@ internal static class GroupRecordSource
         foreach (string member in (string[])["key", "value"])
         {
             result[$"{member}_base64"] = record[member]?.DeepClone();
-            if (record[$"{member}_decoded"] is { } decoded)
+            foreach (string form in new[] { $"{member}_decoded", $"{member}_readable" }.Where(name => record[name] is not null))
             {
-                result[$"{member}_decoded"] = decoded.DeepClone();
+                result[form] = record[form]!.DeepClone();
             }
             if ((string?)record[member] is { } base64 && Convert.FromBase64String(base64) is var bytes && Utf8.IsValid(bytes))
             {

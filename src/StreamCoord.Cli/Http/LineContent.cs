@@ -132,7 +132,7 @@ internal sealed class LineContent : HttpContent
     {
         if (_options.KeySeparator is not { } separator)
         {
-            return new JsonObject { ["value"] = ValueOf(line) };
+            return new JsonObject { ["key"] = _options.Key, ["value"] = ValueOf(line) };
         }
         int at = line.IndexOf(separator, StringComparison.Ordinal);
         return at < 0 ? null : new JsonObject { ["key"] = line[..at], ["value"] = ValueOf(line[(at + separator.Length)..]) };

@@ -18,6 +18,9 @@ internal sealed record LineOptions(
     Encoding? Encoding
 )
 {
+    /// <summary>The key of lines without a separator, or null.</summary>
+    public string? Key { get; init; }
+
     /// <summary>Whether the tool must parse the lines itself.</summary>
-    public bool NeedsParsing => KeySeparator is not null || NullMarker is not null || Headers.Count > 0;
+    public bool NeedsParsing => Key is not null || KeySeparator is not null || NullMarker is not null || Headers.Count > 0;
 }

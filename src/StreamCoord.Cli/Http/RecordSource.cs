@@ -68,7 +68,7 @@ internal static class RecordSource
     {
         if (!long.TryParse(from, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long offset))
         {
-            return await TopicCommands.FindOffsetAsync(call, topic, partition, TopicCommands.TimeOf(from));
+            return await TopicCommands.FindOffsetAsync(call, topic, partition, call.TimeOf(from));
         }
         return offset >= 0
             ? offset

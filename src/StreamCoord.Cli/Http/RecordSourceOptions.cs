@@ -9,15 +9,12 @@ namespace StreamCoord.Cli.Http;
 /// precedence.
 /// </param>
 /// <param name="ToEnd">Whether to stop at the end offset that each partition has when reading of it starts.</param>
-/// <param name="Decodes">Whether to convert records with a registered schema to JSON.</param>
+/// <param name="DecodeParameter">The part of the query that says how to decode keys and values.</param>
 internal sealed record RecordSourceOptions(
     IReadOnlyList<string> Topics,
     string? Group,
     int? Partition,
     string From,
     bool ToEnd,
-    bool Decodes = false
-)
-{
-    public string DecodeParameter => Decodes ? "decode=true" : "decode=false";
-}
+    string DecodeParameter
+);

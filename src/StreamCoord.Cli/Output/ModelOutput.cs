@@ -16,16 +16,19 @@ internal static class ModelOutput
         {
             foreach (string line in lines(model))
             {
-                call.Out.WriteLine(string.Concat(line.Select(character => char.IsControl(character) ? ' ' : character)));
+                call.Out.WriteLine(OneLine(line));
             }
         });
         return ExitCodes.Done;
     }
 
+    /// <summary>Control characters would break the line or command the terminal.</summary>
+    public static string OneLine(string text) => string.Concat(text.Select(character => char.IsControl(character) ? ' ' : character));
+
     public static string Time(long timestampMs) =>
         DateTimeOffset.FromUnixTimeMilliseconds(timestampMs).ToString("u", CultureInfo.InvariantCulture);
 
-    public static string By(Actor? actor) => actor is null ? "" : $" by {actor.User} at {actor.Address} ({actor.Listener})";
+    public static string By(Actor? actor) => actor is null ? "" : $" by {actor.Describe()}";
 
     public static string[] Lines(string? text) => text?.Split('\n', StringSplitOptions.RemoveEmptyEntries) ?? [];
 }

@@ -72,8 +72,8 @@ internal sealed class RecordFormat
     private static Action<JsonNode, IBufferWriter<byte>> Place(char letter) =>
         letter switch
         {
-            's' => (record, output) => output.Write(BytesOf(record, "value") ?? Null),
-            'S' => (record, output) => Write(output, LengthOf(record, "value")),
+            's' or 'v' => (record, output) => output.Write(BytesOf(record, "value") ?? Null),
+            'S' or 'V' => (record, output) => Write(output, LengthOf(record, "value")),
             'k' => (record, output) => output.Write(BytesOf(record, "key") ?? Null),
             'K' => (record, output) => Write(output, LengthOf(record, "key")),
             't' => (record, output) => Write(output, record["topic"]),
@@ -101,8 +101,11 @@ internal sealed class RecordFormat
 
     private static int LengthOf(JsonNode record, string member) => BytesOf(record, member)?.Length ?? -1;
 
+    private static JsonNode? WholeText(JsonNode? readable) => (bool?)readable?["is_cut"] == false ? readable!["text"] : null;
+
     private static byte[]? BytesOf(JsonNode record, string member) =>
-        (string?)(record[$"{member}_decoded"]?["json"] ?? record[member]) is { } text ? Encoding.UTF8.GetBytes(text)
+        (string?)(WholeText(record[$"{member}_readable"]) ?? record[$"{member}_decoded"]?["json"] ?? record[member]) is { } text
+            ? Encoding.UTF8.GetBytes(text)
         : (string?)record[$"{member}_base64"] is { } base64 ? Convert.FromBase64String(base64)
         : null;
 }

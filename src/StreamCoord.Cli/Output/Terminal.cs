@@ -61,6 +61,16 @@ internal sealed record Terminal(TextWriter Out, TextWriter Error, Func<Stream> O
         return password;
     }
 
+    /// <summary>Prints a warning. If the standard input is a terminal, returns whether the user wants to continue.</summary>
+    public async Task<bool> ConfirmAsync(string warning, CancellationToken stop)
+    {
+        await Error.WriteLineAsync(ReadKey is null ? warning : $"{warning} Continue? [y/N]");
+        return ReadKey is null
+            || await Task.Factory.StartNew(ReadKey, stop, TaskCreationOptions.LongRunning, TaskScheduler.Default).WaitAsync(stop)
+                is 'y'
+                    or 'Y';
+    }
+
     private static string? ReadLine(Func<char> readKey)
     {
         const char CtrlD = '\u0004';

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using StreamCoord.Api;
+using StreamCoord.Api.Models;
 
 namespace StreamCoord.Cli.SchemaImport;
 
@@ -10,6 +11,13 @@ internal sealed class RegistryImport(ApiClient target, RegistryContents source, 
 
     // The target's modes right now.
     private readonly Dictionary<string, string?> _modes = new(present.Modes);
+
+    private readonly HashSet<ListedVersion> _refused = [];
+
+    /// <summary>A sentence for each version that was refused, or was stored but cannot be used.</summary>
+    public List<string> Problems { get; } = [];
+
+    public int RefusedCount => _refused.Count;
 
     /// <summary>Returns the number of versions added. After a failure, the target has its earlier modes.</summary>
     public async Task<int> RunAsync()
@@ -26,11 +34,12 @@ internal sealed class RegistryImport(ApiClient target, RegistryContents source, 
             foreach (ListedVersion version in missing)
             {
                 await SetModeAsync(version.Subject, ImportMode);
-                await SendAsync(version, HttpMethod.Post, "/versions", version.Body);
+                await AddAsync(version);
             }
             // Last, and referrers first, because only live versions can be referred to.
             foreach (
                 ListedVersion version in ordered
+                    .Except(_refused)
                     .Where(version => version.IsDeleted && present.Versions.GetValueOrDefault(version.Key) is not { IsDeleted: true })
                     .Reverse()
             )
@@ -42,8 +51,8 @@ internal sealed class RegistryImport(ApiClient target, RegistryContents source, 
             {
                 await CopyConfigAsync(scope);
             }
-            final = source;
-            return missing.Count;
+            final = RefusedCount == 0 ? source : present;
+            return missing.Count - RefusedCount;
         }
         finally
         {
@@ -51,6 +60,27 @@ internal sealed class RegistryImport(ApiClient target, RegistryContents source, 
             {
                 await SetModeAsync(scope, final.Modes[scope]);
             }
+        }
+    }
+
+    private async Task AddAsync(ListedVersion version)
+    {
+        try
+        {
+            await SendAsync(version, HttpMethod.Post, "/versions", version.Body);
+        }
+        catch (CliException refusal) when (refusal.ExitCode == ExitCodes.Refused)
+        {
+            _refused.Add(version);
+            Problems.Add(refusal.Message);
+            return;
+        }
+        if (
+            await target.FindAsync<SchemaDetail>(new SchemaSubject(target, version.Subject).PathOf(version.Number), stop) is
+            { Problem: { } problem }
+        )
+        {
+            Problems.Add($"Imported {version}, but its records cannot be decoded here. {problem}");
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -61,7 +62,7 @@ internal static class ZNodeExport
                     (string?)next.ZNode["data_base64"] is { } base64 ? Convert.FromBase64String(base64) : null,
                     [.. next.ZNode["acl"]?.AsArray().Select(entry => (string?)entry ?? "") ?? []],
                     [.. children.Select(child => child.Name)],
-                    (int?)next.ZNode["children_created"]
+                    CountOf(next.ZNode["children_created"])
                 )
             );
             foreach ((string name, JsonNode child) in children.Reverse())
@@ -90,5 +91,12 @@ internal static class ZNodeExport
     }
 
     private static string NameOf(JsonNode? child, string parent) =>
-        (string?)child?["name"] ?? throw new JsonException($"A child of '{(parent.Length == 0 ? "/" : parent)}' has no name.");
+        (string?)child?["name"] is { Length: > 0 } name
+            ? name
+            : throw new JsonException($"A child of '{(parent.Length == 0 ? "/" : parent)}' has no name.");
+
+    private static int? CountOf(JsonNode? count) =>
+        count is null ? null
+        : int.TryParse(count.ToString(), NumberStyles.Float, CultureInfo.InvariantCulture, out int number) ? number
+        : throw new JsonException($"{count.GetPath()} must be a whole number.");
 }

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using StreamCoord.Api;
 using StreamCoord.Cli.Commands;
 using StreamCoord.Cli.Http;
 using StreamCoord.Cli.Output;

@@ -1,0 +1,46 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using StreamCoord.Api;
+using StreamCoord.Api.Models;
+using StreamCoord.Cli.Output;
+
+namespace StreamCoord.Cli.Commands;
+
+/// <summary>The subcommands of <c>cluster</c> for a broker's configuration and for moving replicas.</summary>
+internal static class BrokerCommands
+{
+    private static readonly Option<string[]> Set = new("--set")
+    {
+        Description = "name=value; an empty value restores the default. Repeatable.",
+    };
+
+    public static (Command, CommandLine.CommandAction)[] All(Argument<int> broker) =>
+        [
+            (new Command("config", "Show or change a broker's configuration.") { broker, Set }, call =>
+                ConfigureAsync(call, call.Value(broker))
+            ),
+            (new Command("reassignments", "List the replicas that are being moved."), ListMovesAsync),
+        ];
+
+    private static async Task<int> ConfigureAsync(Invocation call, int broker)
+    {
+        string path = $"/brokers/{broker}/configs";
+        foreach ((string name, string value) in Pairs.Parse(call.Value(Set), Set.Name))
+        {
+            JsonObject? body = value is "" ? null : new() { ["value"] = value };
+            await call.SendClusterAsync(body is null ? HttpMethod.Delete : HttpMethod.Put, $"{path}/{ApiClient.Escape(name)}", body);
+        }
+        return await call.ShowAsync<V3List<KafkaConfig>>(await call.ClusterPathAsync(path), list =>
+            list.Data.Select(config => $"{config.Name}={config.Value}")
+        );
+    }
+
+    private static async Task<int> ListMovesAsync(Invocation call) =>
+        await call.ShowAsync<V3List<KafkaReassignment>>(await call.ClusterPathAsync("/topics/-/partitions/-/reassignment"), list =>
+            list.Data.Select(Describe).DefaultIfEmpty("No replica is being moved.")
+        );
+
+    private static string Describe(KafkaReassignment move) =>
+        $"{move.TopicName}-{move.PartitionId}: adding [{string.Join(',', move.AddingReplicas)}], "
+        + $"removing [{string.Join(',', move.RemovingReplicas)}]";
+}
