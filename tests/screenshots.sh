@@ -4,6 +4,6 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 tests/run.sh Console -explicit only -class '*.Screenshots'
-for picture in overview-Light topic-Light group-Dark history-Light; do
+for picture in overview-Light decoded-Light schema-Light group-Dark history-Light; do
     cp "TestResults/screenshots/$picture-1280.png" "docs/images/${picture%-*}.png"
 done

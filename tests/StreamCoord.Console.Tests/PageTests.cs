@@ -13,17 +13,23 @@ public sealed class PageTests(SampleCluster sample)
         ("search", "search?q=order&topics=orders&json=%24.customer.id+%3D%3D+7", "order-507"),
         ("topics", "topics", "invoices"),
         ("topic", "topic?name=orders", "Older records"),
+        ("traffic", "topic?name=orders&tab=traffic", "Records written per second"),
         ("partitions", "topic?name=orders&tab=partitions", "Partition 2"),
-        ("configuration", "topic?name=orders&tab=configuration", "2592000000"),
+        ("configuration", "topic?name=orders&tab=configuration", "30 days"),
         ("record", "record?topic=orders&partition=0&offset=0", "\"status\": \"paid\""),
-        ("produce", "produce", "Tombstone"),
-        ("groups", "groups", "billing"),
+        ("decoded", "topic?name=payments", "19.99"),
+        ("produce", "produce?name=payments", "Encoded with payments-value, version 2"),
+        ("schemas", "schemas", "payments-value"),
+        ("schema", "schema?name=payments-value&compare=1", "…"),
+        ("register", "register?name=payments-value", "Test compatibility"),
+        ("groups", "groups", "Which groups read which topics"),
         ("group", "group?name=billing", "biller-1"),
         ("znodes", "znodes?name=/shop", "world:anyone"),
         ("history", "znodes?name=/shop/config&tab=history", "\"shipping\": 4.9"),
         ("locks", "locks", "report-worker-1"),
         ("sessions", "locks?tab=sessions", "/locks/nightly-report"),
         ("brokers", "brokers", "controller"),
+        ("broker", "broker?name=1&all=true", "log.retention.ms"),
         ("balance", "balance", "nothing to balance"),
         ("changes", "changes", "/shop/config"),
         ("access", "access", "Authorization is off"),
@@ -83,6 +89,9 @@ public sealed class PageTests(SampleCluster sample)
         await using Tab tab = await sample.OpenAsync("produce?name=markup");
         await tab.TypeAsync(("Key", Html), ("Value", Html + new string('x', 100_000)), ("Headers", "trace=<script>"));
         await tab.ClickAsync("Send");
+        await tab.ShowsAsync("There is no topic 'markup'.");
+        Assert.Null(await sample.Api.FindAsync("/topics/markup", Stop));
+        await tab.ClickAsync("Create the topic and send");
         await tab.ShowsAsync("Wrote 1 record");
         await tab.ClickAsync("File");
         await tab
@@ -100,7 +109,7 @@ public sealed class PageTests(SampleCluster sample)
 
         await tab.GoAsync("record?topic=markup&partition=0&offset=0");
         await tab.ShowsAsync(Html);
-        await tab.ShowsAsync("100 kB; only the beginning is shown");
+        await Expect(tab.Page.Locator("pre").First).ToHaveTextAsync(Html + new string('x', 100_000));
         IDownload download = await tab.Page.RunAndWaitForDownloadAsync(() => tab.ClickAsync("Download"));
         Assert.Equal(Html.Length + 100_000, new FileInfo(await download.PathAsync()).Length);
         await tab.OpenDialogAsync("Send again");
@@ -135,6 +144,7 @@ public sealed class PageTests(SampleCluster sample)
         await tab.TypeAsync(("Filter", "$.customer.id == 7"));
         await tab.ClickAsync("Show");
         await Expect(tab.Rows("Records")).ToHaveCountAsync(6);
+        await Expect(tab.Rows("Records")).ToContainTextAsync(["order-507", "order-407", "order-307", "order-207", "order-107", "order-7"]);
     }
 
     [Fact]
@@ -144,7 +154,7 @@ public sealed class PageTests(SampleCluster sample)
         await tab.OpenDialogAsync("Create child");
         await tab.TypeAsync(("Name", "a b?#"), ("Data", "one"));
         await tab.ClickAsync("Create child", "a b?#");
-        await tab.ShowsAsync("Delete znode");
+        await tab.ShowsAsync("Znodes / a b?#");
         await tab.OpenDialogAsync("Edit data");
         await sample.Session.SetAsync("/a b?#", "other client", cancellationToken: Stop);
         await tab.ShowsAsync("other client");

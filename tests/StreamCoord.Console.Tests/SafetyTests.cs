@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using Microsoft.Playwright;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
+using StreamCoord.Conformance.Tests.Kafka;
 using StreamCoord.Server;
 using StreamCoord.Testing;
 using StreamCoord.TestSupport;
@@ -72,6 +73,37 @@ public sealed class SafetyTests(SampleCluster sample)
             await tab.TypeAsync(fields);
             await tab.ClickAsync(action);
         }
+    }
+
+    [Fact]
+    public async Task AUserOfTheProvider_SignsIn_OnlyWithItsOwnAttemptAndTheRightAudience()
+    {
+        const string Link = "Sign in with your identity provider";
+        await using OpenIdProvider provider = await OpenIdProvider.StartAsync();
+        await using StreamCoordServer server = await Secured
+            .WithSetting("Authorization:SuperUsers", "User:olivia")
+            .WithSetting("OAuth:Issuer", provider.Issuer)
+            .WithSetting("OAuth:Audience", "kafka")
+            .WithSetting("OAuth:ClientId", "console")
+            .WithSetting("OAuth:ClientSecret", "secret")
+            .WithTopic("protected")
+            .StartAsync(Stop);
+        await using Tab tab = await sample.OpenAsync("signin?back=topics", server.HttpAddress);
+        tab.Provider = new Uri(provider.Issuer);
+
+        provider.SignIn = (provider.Issue("olivia"), State: "of another browser");
+        await tab.ClickAsync(Link);
+        await tab.ShowsAsync("Signing in at the provider failed.");
+        await tab.GoAsync("signin?back=topics");
+        provider.SignIn = (provider.Issue("olivia", audience: "another app"), null);
+        await tab.ClickAsync(Link);
+        await tab.ShowsAsync("Signing in at the provider failed.");
+        provider.SignIn = (provider.Issue("olivia"), null);
+        await tab.ClickAsync(Link);
+
+        await tab.ShowsAsync("Sign out olivia");
+        await Expect(tab.Rows("Topics")).ToContainTextAsync(["protected"]);
+        Assert.True(Assert.Single(await tab.Page.Context.CookiesAsync()) is { HttpOnly: true, SameSite: SameSiteAttribute.Strict });
     }
 
     [Fact]

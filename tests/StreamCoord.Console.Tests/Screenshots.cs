@@ -17,6 +17,7 @@ public sealed class Screenshots(SampleCluster sample)
         {
             await tab.GoAsync(url);
             await tab.ShowsAsync(text);
+            await (name == "decoded" ? ExpandAsync(tab) : Task.CompletedTask);
             foreach (ColorScheme scheme in new[] { ColorScheme.Light, ColorScheme.Dark })
             {
                 await tab.Page.EmulateMediaAsync(new() { ColorScheme = scheme });
@@ -29,6 +30,12 @@ public sealed class Screenshots(SampleCluster sample)
                 }
             }
         }
+    }
+
+    private static async Task ExpandAsync(Tab tab)
+    {
+        await tab.Rows("Records").GetByRole(AriaRole.Button).Nth(1).DispatchEventAsync("click");
+        await tab.ShowsAsync("Edit and send");
     }
 
     // Gives the charts something to show.

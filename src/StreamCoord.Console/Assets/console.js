@@ -68,6 +68,31 @@ const actions = {
 };
 document.addEventListener('click', ({ target }) => actions[target.dataset.action]?.(target));
 
+// Filters change the URL here, because a late answer from the server would undo a click on a link. The window hears an event last,
+// so the server learns the text before the URL.
+
+window.addEventListener('input', ({ target: { dataset: { parameter }, value } }) => {
+  if (parameter) {
+    const url = new URL(location);
+    url.searchParams.delete('skip');
+    value ? url.searchParams.set(parameter, value) : url.searchParams.delete(parameter);
+    Blazor.navigateTo(url.href, { replaceHistoryEntry: true });
+  }
+});
+
+// Charts show the sample under the pointer.
+
+document.addEventListener('pointermove', ({ target, clientX }) => {
+  const plot = target.closest?.('[data-points]');
+  if (plot) {
+    const { left, width } = plot.getBoundingClientRect();
+    const points = plot.dataset.points.split('|');
+    const index = Math.round(Math.min(1, Math.max(0, (clientX - left) / width)) * (points.length - 1));
+    plot.dataset.point = points[index];
+    plot.style.setProperty('--at', `${100 * index / Math.max(1, points.length - 1)}%`);
+  }
+});
+
 // Keyboard. A key activates the element whose data-key names it.
 
 const keysSwitch = document.getElementById('keys');

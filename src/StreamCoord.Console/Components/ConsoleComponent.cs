@@ -10,7 +10,7 @@ public abstract class ConsoleComponent : ComponentBase
     [CascadingParameter]
     internal PageUrl Url { get; set; } = null!;
 
-    /// <summary>The caller, with its rights on the page's topic or group, or else on the cluster. Null until it has loaded.</summary>
+    /// <summary>The caller, with its rights on the page's topic, group or subject, or else on the cluster. Null until loaded.</summary>
     [CascadingParameter]
     internal Identity? Me { get; set; }
 

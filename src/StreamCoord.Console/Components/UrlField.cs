@@ -1,3 +1,5 @@
+using StreamCoord.Api.Models;
+
 namespace StreamCoord.WebConsole.Components;
 
 /// <summary>A field of a <see cref="UrlForm"/>.</summary>
@@ -11,6 +13,11 @@ public sealed record UrlField(string Name, string Label, string? Example = null)
 
     /// <summary>The values to select from, the default first; null for free text.</summary>
     public string[]? Choices { get; init; }
+
+    /// <summary>A CSS class for its width.</summary>
+    internal string? Width { get; init; }
+
+    internal static string[] Formats { get; } = ["auto", .. ReadablePreview.Formats];
 
     /// <summary>Creates a time field.</summary>
     public static UrlField Time(string name, string label) => new(name, label, "14:05 or 2026-01-31 14:05") { IsTime = true };

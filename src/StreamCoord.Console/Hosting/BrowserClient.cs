@@ -9,6 +9,7 @@ namespace StreamCoord.WebConsole.Hosting;
 internal sealed class BrowserClient : ApiClient
 {
     public const string LoginPath = "/v1/login";
+    public const string ProviderPath = "/v1/login/provider";
 
     private readonly bool _isReadOnly;
 
@@ -46,8 +47,22 @@ internal sealed class BrowserClient : ApiClient
     public static bool IsExpected(Exception failure) =>
         failure is HttpRequestException or IOException or OperationCanceledException or FormatException;
 
+    /// <summary>Runs an action. Returns the message of an expected failure, or null.</summary>
+    public static async Task<string?> TryAsync(Func<Task> action)
+    {
+        try
+        {
+            await action();
+            return null;
+        }
+        catch (Exception failure) when (IsExpected(failure))
+        {
+            return failure.Message;
+        }
+    }
+
     protected override Task<HttpResponseMessage> AskAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
-        _isReadOnly && request.Method != HttpMethod.Get && request.RequestUri!.OriginalString != LoginPath
+        _isReadOnly && request.Method != HttpMethod.Get && request.RequestUri!.OriginalString is not (LoginPath or ProviderPath)
             ? throw new HttpRequestException("This console is read-only. Start it without --read-only.", null, HttpStatusCode.Forbidden)
             : base.AskAsync(request, cancellationToken);
 }

@@ -22,7 +22,7 @@ internal sealed class ConsoleApplication(ConsoleOptions options, IServiceProvide
     private const string Policy = "default-src 'self'; base-uri 'self'; form-action 'self'; frame-ancestors 'none'";
 
     /// <summary>Bounds the text that can be pasted into a form.</summary>
-    private const int MessageBytesMax = 2 * 1024 * 1024;
+    private const int MessageBytesMax = 2 * EditedBytes.LengthMax;
 
     // Built on the thread pool, because requests arrive on socket threads.
     private readonly Task<(ServiceProvider Services, RequestDelegate Pipeline)> _built = Task.Run(() => Build(options, host));
@@ -84,15 +84,17 @@ internal sealed class ConsoleApplication(ConsoleOptions options, IServiceProvide
         services.AddDataProtection().UseEphemeralDataProtectionProvider();
 
         ServiceProvider provider = services.BuildServiceProvider();
-        var forms = new FormRoutes(options);
+        var logins = new SignInRoutes(options);
         IApplicationBuilder app = new ApplicationBuilder(provider)
             .UseRouting()
             .UseEndpoints(routes =>
             {
                 routes.MapBlazorHub(hub => hub.Transports = HttpTransportType.WebSockets);
-                routes.MapPost("/actions/sign-in", forms.SignInAsync);
-                routes.MapPost("/actions/sign-out", forms.SignOutAsync);
-                routes.MapMethods("/actions/download", ["GET", "POST"], forms.DownloadAsync);
+                routes.MapPost("/actions/sign-in", logins.SignInAsync);
+                routes.MapPost("/actions/sign-out", logins.SignOutAsync);
+                routes.MapGet("/actions/provider", logins.GoToProviderAsync);
+                routes.MapGet(SignInRoutes.ReturnPath, logins.ReturnFromProviderAsync);
+                routes.MapMethods("/actions/download", ["GET", "POST"], new DownloadRoute(options).DownloadAsync);
             });
         return (provider, app.Build());
     }

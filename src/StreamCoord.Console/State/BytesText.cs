@@ -1,6 +1,5 @@
 using System.Text;
-using System.Text.Encodings.Web;
-using System.Text.Json;
+using StreamCoord.Api;
 using StreamCoord.Api.Models;
 
 namespace StreamCoord.WebConsole.State;
@@ -10,41 +9,30 @@ internal static class BytesText
 {
     private const int RowBytes = 16;
 
-    // Blazor inserts the result as a text node, so it needs no HTML escaping.
-    private static readonly JsonSerializerOptions Indented = new()
-    {
-        WriteIndented = true,
-        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
-    };
-
     public static string Line(BytesPreview? bytes) =>
         bytes is null ? "(null)"
-        : bytes.Decoded is { } decoded ? decoded.Json + (decoded.IsCut ? "…" : "")
-        : (bytes.Text ?? $"0x{Convert.ToHexStringLower(bytes.Base64!)}") + (bytes.IsCut ? "…" : "");
+        : bytes.Readable is { } readable ? readable.Text + (readable.IsCut ? "…" : "")
+        : (IsText(bytes) ? bytes.Text : $"0x{Convert.ToHexStringLower(Raw(bytes))}") + (bytes.IsCut ? "…" : "");
 
-    public static string? Schema(BytesPreview? bytes) =>
-        bytes?.Decoded is { } decoded ? $"{decoded.Subject}, version {decoded.Version}, id {decoded.Id}" : null;
+    /// <summary>Says how a key or value was read.</summary>
+    public static string? Origin(BytesPreview? bytes) =>
+        bytes?.Readable is { Schema: { } schema }
+            ? $"{schema.Subject}, version {schema.Version}, id {schema.Id}"
+            : bytes?.Readable?.Problem ?? bytes?.Readable?.Format;
+
+    public static bool IsText(BytesPreview bytes) => bytes.Text?.Any(c => c is (< ' ' or '\x7F') and not ('\t' or '\n' or '\r')) == false;
+
+    public static byte[] Raw(BytesPreview bytes) => bytes.Base64 ?? Encoding.UTF8.GetBytes(bytes.Text!);
 
     public static string Text(BytesPreview bytes) => bytes.Text ?? Encoding.UTF8.GetString(bytes.Base64!);
 
     /// <summary>Returns the most readable form.</summary>
-    public static string Best(BytesPreview? bytes) => bytes is null ? "" : Json(bytes.Text) ?? bytes.Text ?? Hex(bytes);
+    public static string Best(BytesPreview? bytes) =>
+        bytes is null ? ""
+        : IsText(bytes) ? IndentedJson.Of(bytes.Text) ?? bytes.Text!
+        : Hex(bytes);
 
-    /// <summary>Returns null unless the text is a JSON object or array.</summary>
-    public static string? Json(string? text)
-    {
-        try
-        {
-            return text?.TrimStart() is ['{' or '[', ..] ? JsonSerializer.Serialize(JsonElement.Parse(text), Indented) : null;
-        }
-        catch (JsonException)
-        {
-            return null;
-        }
-    }
-
-    public static string Hex(BytesPreview bytes) =>
-        string.Join('\n', (bytes.Base64 ?? Encoding.UTF8.GetBytes(bytes.Text!)).Chunk(RowBytes).Select(Row));
+    public static string Hex(BytesPreview bytes) => string.Join('\n', Raw(bytes).Chunk(RowBytes).Select(Row));
 
     private static string Row(byte[] row, int index)
     {

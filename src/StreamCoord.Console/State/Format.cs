@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using StreamCoord.Api.Models;
 
@@ -44,7 +45,33 @@ internal static class Format
                 .ToString("yyyy-MM-dd HH:mm:ss", Invariant),
         };
 
-    public static string Who(Actor? actor) => actor is null ? Unknown : $"{actor.User}{At(actor.Address)} ({actor.Listener})";
+    public static string Who(Actor? actor) => actor?.Describe() ?? Unknown;
+
+    /// <summary>Turns a constant such as BACKWARD_TRANSITIVE or PreparingRebalance into words.</summary>
+    public static string Words(string? constant) =>
+        constant switch
+        {
+            null or "" => Unknown,
+            "JSON" => "JSON Schema",
+            "READWRITE" => "Read and write",
+            "READONLY" or "READONLY_OVERRIDE" => "Read-only",
+            "DYNAMIC_TOPIC_CONFIG" => "This topic",
+            "DYNAMIC_BROKER_CONFIG" => "This broker",
+            "DYNAMIC_DEFAULT_BROKER_CONFIG" => "All brokers",
+            "STATIC_BROKER_CONFIG" => "The silo's options",
+            "DEFAULT_CONFIG" => "Default",
+            _ => char.ToUpperInvariant(constant[0]) + JsonNamingPolicy.SnakeCaseLower.ConvertName(constant)[1..].Replace('_', ' '),
+        };
+
+    /// <summary>Returns a configuration's value with the unit in its name, or null if that adds nothing.</summary>
+    public static string? Setting(string name, string value) =>
+        (long.TryParse(value, Invariant, out long number) ? name.Split('.')[^1] : null, number) switch
+        {
+            ("ms" or "bytes", -1 or long.MaxValue) => "No limit",
+            ("ms", >= 1_000) => Duration(number / 1_000.0),
+            ("bytes", >= 1_000) => Size(number),
+            _ => null,
+        };
 
     public static string At(string? address) => address is null or "unknown" ? "" : $" at {address}";
 

@@ -21,6 +21,8 @@ internal sealed class PageUrl(string relative, TimeZoneInfo localZone)
 
     public string? this[string name] => _query.GetValueOrDefault(name) is [{ Length: > 0 } value, ..] ? value : null;
 
+    public IEnumerable<(string, object?)> Formats => Pick("key_format", "value_format");
+
     public static string Download(string source) => ApiClient.Query("actions/download", ("source", source));
 
     public long? Number(string name) => long.TryParse(this[name], CultureInfo.InvariantCulture, out long number) ? number : null;
@@ -37,12 +39,25 @@ internal sealed class PageUrl(string relative, TimeZoneInfo localZone)
         ApiClient.Query($"./{page}", [.. parameters, .. Pick("tz")]);
 
     public string To(RecordPreview record) =>
-        To("record", ("topic", record.Topic), ("partition", record.Partition), ("offset", record.Offset));
+        To("record", [("topic", record.Topic), ("partition", record.Partition), ("offset", record.Offset), .. Formats]);
+
+    public string ToSchema(string subject, int version) => To("schema", ("name", subject), ("version", version));
+
+    public string ToEdit(RecordPreview record) =>
+        To("produce", [("name", record.Topic), ("partition", record.Partition), ("offset", record.Offset), .. Formats]);
+
+    /// <summary>Makes a route of the API return readable keys and values, in the formats that this page has chosen.</summary>
+    public string Readable(string route, int? bytesMax = null) =>
+        ApiClient.Query(route, [("decode", "readable"), ("value_bytes", bytesMax), .. Formats]);
+
+    public static string RouteOf(string topic, long partition, long offset) =>
+        $"/v1/topics/{ApiClient.Escape(topic)}/partitions/{partition}/records/{offset}";
 
     public string To(Subject subject) =>
         subject.Kind switch
         {
-            "topic" or "group" or "session" => To(subject.Kind, ("name", subject.Name)),
+            "schema" when subject.Name is "" or [.., ':'] => To("schemas"),
+            "topic" or "group" or "session" or "schema" => To(subject.Kind, ("name", subject.Name)),
             "znode" => To("znodes", ("name", subject.Name)),
             "user" or "acl" or "quota" => To("access", ("tab", $"{subject.Kind}s")),
             _ => To("brokers"),

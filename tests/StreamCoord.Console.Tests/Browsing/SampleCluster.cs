@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Confluent.Kafka;
 using Microsoft.Playwright;
 using StreamCoord.Api;
@@ -15,6 +16,12 @@ namespace StreamCoord.WebConsole.Tests.Browsing;
 public sealed class SampleCluster : IAsyncLifetime
 {
     public const int Orders = 600;
+
+    public const string Payment = """
+        {"type":"record","name":"Payment","fields":[{"name":"orderId","type":"long"},{"name":"customer","type":["null","string"]},
+          {"name":"amount","type":{"type":"bytes","logicalType":"decimal","precision":10,"scale":2}},
+          {"name":"due","type":{"type":"int","logicalType":"date"}}]}
+        """;
 
     private const int PatienceMs = 45_000;
 
@@ -55,6 +62,31 @@ public sealed class SampleCluster : IAsyncLifetime
         Session = await Server.Client.OpenSessionAsync();
         await new DistributedLock(Session, "/locks/nightly-report", "report-worker-1").AcquireAsync();
         await ConsumeAndLeaveAsync("billing");
+        await AddPaymentsAsync("payments", "AVRO", Payment);
+        string next = Payment[..^2] + """,{"name":"currency","type":"string","default":"EUR"}]}""";
+        await new SchemaSubject(Api, "payments-value").RegisterAsync("AVRO", next, []);
+    }
+
+    /// <summary>Creates a topic with a schema, and with the payments of orders 100 to 119 under 64-bit keys.</summary>
+    public async Task AddPaymentsAsync(string topic, string type, string schema, string? message = null)
+    {
+        await new SchemaSubject(Api, $"{topic}-value").RegisterAsync(type, schema, []);
+        IEnumerable<string> lines =
+            from id in Enumerable.Range(100, 20)
+            let value = $$"""{"orderId":{{id}},"customer":"Müller","amount":{{id - 86}}.99,"due":"2024-10-04"}"""
+            select JsonSerializer.Serialize(
+                new
+                {
+                    key = $"{id}",
+                    value,
+                    headers = new[] { new { name = "trace", value_base64 = "AP8=" } },
+                }
+            );
+        string route = ApiClient.Query(
+            $"/v1/topics/{topic}/records:import?key_format=int64&value_format=schema",
+            ("value_message", message)
+        );
+        await Api.SendAsync(HttpMethod.Put, route, new StringContent(string.Join('\n', lines), null, "application/x-ndjson"), default);
     }
 
     /// <summary>Leaves a group without members that has committed offset 1 in each partition of the orders.</summary>

@@ -23,7 +23,8 @@ internal sealed class Tab : IAsyncDisposable
         Page = page;
         page.PageError += (_, error) => _faults.Enqueue(error);
         page.Console += (_, message) => Note(message.Type == "error" && !ExpectsOutage, message.Text);
-        page.Request += (_, request) => Note(!server.IsBaseOf(new Uri(request.Url)), $"Request to {request.Url}");
+        page.Request += (_, request) =>
+            Note(!server.IsBaseOf(new Uri(request.Url)) && Provider?.IsBaseOf(new Uri(request.Url)) != true, $"Request to {request.Url}");
     }
 
     public IPage Page { get; }
@@ -33,11 +34,16 @@ internal sealed class Tab : IAsyncDisposable
     /// <summary>Accepts the errors that the browser logs for failed connections.</summary>
     public bool ExpectsOutage { get; set; }
 
+    /// <summary>The one other host that the tab may visit.</summary>
+    public Uri? Provider { get; set; }
+
     public ILocator Rows(string table) =>
         Page.GetByRole(AriaRole.Region, new() { Name = table, Exact = true }).Locator("> table > tbody > tr");
 
     /// <summary>Finds a link or button of the open dialog, or else of the page.</summary>
     public ILocator Control(string name) => Scope.Locator("a, button, summary").And(Page.GetByText(name, new() { Exact = true })).First;
+
+    public ILocator Field(string label) => Scope.GetByLabel(label).And(Page.Locator("input, textarea")).First;
 
     private ILocator Scope => Page.Locator("#app, dialog[open]").Last;
 
@@ -56,12 +62,19 @@ internal sealed class Tab : IAsyncDisposable
         await Expect(Page.Locator("dialog[open]")).ToBeVisibleAsync();
     }
 
+    /// <summary>Submits the open dialog, and waits until it has closed.</summary>
+    public async Task SubmitAsync(string name)
+    {
+        await ClickAsync(name);
+        await Expect(Page.Locator("dialog[open]")).ToHaveTextAsync(Array.Empty<string>());
+    }
+
     /// <summary>Types into the fields whose labels contain the given texts.</summary>
     public async Task TypeAsync(params (string Label, string Text)[] fields)
     {
         foreach ((string label, string text) in fields)
         {
-            await Scope.GetByLabel(label).And(Page.Locator("input, textarea")).First.FillAsync(text);
+            await Field(label).FillAsync(text);
         }
     }
 

@@ -1,0 +1,68 @@
+using System.Text.Json.Nodes;
+using StreamCoord.Api.Models;
+
+namespace StreamCoord.WebConsole.State;
+
+/// <summary>A record that is being typed or corrected.</summary>
+internal sealed class RecordDraft
+{
+    private const int PreviewedHeadersMax = 100;
+
+    private RecordPreview? _original;
+
+    public PartDraft Key { get; } = new("key");
+
+    public PartDraft Value { get; } = new("value");
+
+    public bool IsTombstone { get; set; }
+
+    /// <summary>Lines of name=value.</summary>
+    public string Headers { get; set; } = "";
+
+    public int? Partition { get; set; }
+
+    /// <summary>Returns why a record cannot be corrected here, or null.</summary>
+    public static string? FindObstacle(RecordPreview record) =>
+        record.Headers.Count == PreviewedHeadersMax
+        || record
+            .Headers.Select(header => header.Value)
+            .Concat([record.Key, record.Value])
+            .Any(bytes => bytes is { IsCut: true } or { Readable.IsCut: true })
+            ? "The record is too large to edit here."
+            : null;
+
+    /// <exception cref="FormatException">Only the beginning of the record is known.</exception>
+    public void StartFrom(RecordPreview record)
+    {
+        _original = FindObstacle(record) is { } obstacle ? throw new FormatException(obstacle) : record;
+        Key.StartFrom(record.Key);
+        Value.StartFrom(record.Value);
+        (IsTombstone, Partition) = (record.Value is null, record.Partition);
+        // The new record has its schema ids in front, and these headers would take precedence over them.
+        Headers = string.Join('\n', record.Headers.Where(header => PartWithIdIn(header)?.Readable?.Schema is null).Select(LineOf));
+
+        BytesPreview? PartWithIdIn(HeaderPreview header) =>
+            header.Name == "__key_schema_id" ? record.Key
+            : header.Name == "__value_schema_id" ? record.Value
+            : null;
+    }
+
+    /// <summary>Returns a line for an import.</summary>
+    /// <exception cref="FormatException">A header has no equals sign.</exception>
+    public string ToJson() =>
+        new JsonObject
+        {
+            ["key"] = Key.Content.Text.Length == 0 && _original?.Key?.SizeBytes != 0 ? null : Key.Content.Restored,
+            ["value"] = IsTombstone ? null : Value.Content.Restored,
+            ["headers"] = new JsonArray([.. Headers.Split('\n').Where(line => !string.IsNullOrWhiteSpace(line)).Select(HeaderOf)]),
+            ["partition"] = Partition,
+        }.ToJsonString();
+
+    private static string LineOf(HeaderPreview header) => $"{header.Name}={BytesText.Line(header.Value)}".ReplaceLineEndings(" ");
+
+    // A line that was not changed keeps its exact bytes.
+    private JsonNode HeaderOf(string line) =>
+        _original?.Headers.FirstOrDefault(header => LineOf(header) == line) is (var name, var value)
+            ? new JsonObject { ["name"] = name, ["value_base64"] = value is null ? null : Convert.ToBase64String(BytesText.Raw(value)) }
+            : Format.ParsePairs(line)[0]!.DeepClone();
+}

@@ -1,0 +1,73 @@
+using Microsoft.Playwright;
+using StreamCoord.WebConsole.Tests.Browsing;
+
+namespace StreamCoord.WebConsole.Tests;
+
+public sealed class AdministrationTests(SampleCluster sample)
+{
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task ASubtree_IsBrowsedEditedProtectedAndDeleted()
+    {
+        string large = new('x', 70_000);
+        await sample.Api.SendAsync(HttpMethod.Post, "/v1/znodes/branch", null, Stop);
+        await sample.Api.SendAsync(HttpMethod.Post, "/v1/znodes/branch/leaf", new StringContent($"{large}\r\nold"), Stop);
+        await using Tab tab = await sample.OpenAsync("znodes");
+
+        await tab.Page.GetByLabel("Children of /branch").ClickAsync();
+        await tab.ClickAsync("leaf");
+        await tab.ShowsAsync("Znodes / branch / leaf");
+        await tab.OpenDialogAsync("Edit data");
+        await tab.TypeAsync(("Data", (await tab.Field("Data").InputValueAsync()).Replace("old", "new")));
+        await tab.SubmitAsync("Edit data");
+        await tab.OpenDialogAsync("Edit ACL");
+        await tab.TypeAsync(("Entries", "world:anyone:ra\nip:10.0.0.1:w"));
+        await tab.SubmitAsync("Edit ACL");
+
+        await tab.ShowsAsync("ip:10.0.0.1:w");
+        Assert.Equal($"{large}\r\nnew", (string?)(await sample.Api.GetAsync("/v1/znodes/branch/leaf", Stop))["text"]);
+
+        await tab.GoAsync("znodes?name=/branch");
+        await tab.OpenDialogAsync("Delete znode");
+        await tab.ShowsAsync("It also deletes 1 child");
+        await tab.TypeAsync(("to confirm", "/branch"));
+        await tab.SubmitAsync("Delete znode");
+        await tab.ShowsAsync("The root stays.");
+        Assert.Null(await sample.Api.FindAsync("/v1/znodes/branch", Stop));
+    }
+
+    [Fact]
+    public async Task AChart_ShowsTheValueUnderThePointer()
+    {
+        await using Tab tab = await sample.OpenAsync();
+        ILocator plot = tab.Page.GetByRole(AriaRole.Figure).Filter(new() { HasText = "Stored" }).Locator(".plot");
+
+        await plot.DispatchEventAsync("pointermove", new { clientX = 0 });
+
+        Assert.Matches(@"B at \d\d-\d\d \d\d:", await plot.GetAttributeAsync("data-point"));
+    }
+
+    [Fact]
+    public async Task PartitionsAreAdded_AndAGroupIsResetToAnOffset()
+    {
+        await sample.Api.SendAsync(HttpMethod.Put, "/v1/topics/grown/records:import", new StringContent("first\nsecond\nthird"), Stop);
+        await sample.ConsumeAndLeaveAsync("rewound");
+        await using Tab tab = await sample.OpenAsync("topic?name=grown&from_offset=1");
+        await Expect(tab.Rows("Records").Locator(".value")).ToHaveTextAsync(["second", "third"]);
+
+        await tab.OpenDialogAsync("Add partitions");
+        await tab.SubmitAsync("Add partitions");
+        await Expect(tab.Page.Locator("dt:text-is('Partitions') + dd")).ToHaveTextAsync("2");
+
+        await tab.GoAsync("group?name=rewound");
+        await tab.OpenDialogAsync("Reset offsets");
+        await tab.TypeAsync(("Reset to", "101"), ("Only this partition", "2"), ("to confirm", "rewound"));
+        await tab.ShowsAsync("1 partition will be reset.");
+        await tab.SubmitAsync("Reset offsets");
+        await Expect(tab.Page.Locator("dt:text-is('Lag in records') + dd")).ToHaveTextAsync($"{SampleCluster.Orders - 103}");
+
+        await tab.GoAsync("brokers");
+        await Expect(tab.Control("Drain")).ToHaveCountAsync(0);
+    }
+}
