@@ -12,6 +12,16 @@ TIMEOUT_S = 60
 BATCH = 20
 
 
+def retry(call):
+    """The client leaves it to the app to repeat a transactional call that has lost its connection."""
+    while True:
+        try:
+            return call()
+        except KafkaException as failure:
+            if not failure.args[0].retriable():
+                raise
+
+
 def work(endpoint, source, target, name):
     # With the default 10 s reconnect backoff, the 6 s session would expire before the client reconnects.
     both = {'bootstrap.servers': endpoint, 'reconnect.backoff.max.ms': 1000, 'log_level': 0}
@@ -27,8 +37,9 @@ def work(endpoint, source, target, name):
         producer.begin_transaction()
         for message in messages:
             producer.produce(target, message.value().upper())
-        producer.send_offsets_to_transaction(consumer.position(consumer.assignment()), consumer.consumer_group_metadata(), TIMEOUT_S)
-        producer.commit_transaction(TIMEOUT_S)
+        positions = consumer.position(consumer.assignment())
+        retry(lambda: producer.send_offsets_to_transaction(positions, consumer.consumer_group_metadata(), TIMEOUT_S))
+        retry(lambda: producer.commit_transaction(TIMEOUT_S))
         print(len(messages), flush=True)
 
 
