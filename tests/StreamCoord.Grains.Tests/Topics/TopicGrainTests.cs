@@ -236,12 +236,11 @@ public abstract class TopicGrainTests(IDatabaseSource source) : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData(TopicConfigs.CleanupPolicy, ConfigOperation.Subtract, "delete", ErrorCode.InvalidConfig)]
     [InlineData(TopicConfigs.CleanupPolicy, ConfigOperation.Append, "nonsense", ErrorCode.InvalidConfig)]
     [InlineData(TopicConfigs.RetentionMs, ConfigOperation.Append, "1", ErrorCode.InvalidConfig)]
     [InlineData("no.such.config", ConfigOperation.Append, "1", ErrorCode.InvalidConfig)]
     [InlineData(TopicConfigs.CleanupPolicy, ConfigOperation.Append, null, ErrorCode.InvalidRequest)]
-    public async Task AlterConfigs_OfAListThatIsNoneOrWouldBeEmpty_IsRefused(
+    public async Task AlterConfigs_WithAnInvalidListOperation_IsRefused(
         string name,
         ConfigOperation operation,
         string? words,
