@@ -28,7 +28,7 @@ command -v kcat >/dev/null || packages+=(kcat)
 command -v node >/dev/null || packages+=(nodejs)
 command -v npm >/dev/null || packages+=(npm)
 # The console's tests.
-command -v chromium >/dev/null || packages+=(chromium)
+command -v chromium-headless-shell >/dev/null || packages+=(chromium-headless-shell)
 
 if [[ ${#packages[@]} -gt 0 ]] && ! command -v apt-get >/dev/null; then
     cat >&2 <<END

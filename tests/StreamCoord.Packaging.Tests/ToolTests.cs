@@ -21,7 +21,14 @@ public sealed class ToolTests(PackageFeed feed) : IAsyncLifetime
         await _tool.StopAsync();
 
         using var newer = new TemporaryDirectory();
-        await feed.ReleaseAsync("1.3.0", newer.Path, "src/StreamCoord.Cli", "--no-restore", "-p:BuildProjectReferences=false");
+        await feed.ReleaseAsync(
+            "1.3.0",
+            newer.Path,
+            "src/StreamCoord.Cli",
+            "--no-restore",
+            "-p:BuildProjectReferences=false",
+            "-p:PublishReadyToRun=false"
+        );
         await _tool.UpdateAsync(newer.Path);
 
         await _tool.StartAsync();

@@ -6,7 +6,8 @@ namespace StreamCoord.WebConsole.Tests.Browsing;
 /// <summary>Starts the Chromium on the PATH, so that Playwright has nothing to download.</summary>
 internal static class Chromium
 {
-    private static readonly string[] Names = ["chromium", "chromium-browser", "google-chrome"];
+    // The headless shell comes first, because the full browser builds a window for each test.
+    private static readonly string[] Names = ["chromium-headless-shell", "chromium", "chromium-browser", "google-chrome"];
 
     public static Task<IBrowser> LaunchAsync(IPlaywright playwright) =>
         playwright.Chromium.LaunchAsync(
