@@ -49,6 +49,25 @@ public static class BrokerConfigTable
         Option("group.consumer.min.heartbeat.interval.ms", "Groups:ConsumerHeartbeatIntervalMsMin"),
         Option("group.consumer.min.session.timeout.ms", "Groups:ConsumerSessionTimeoutMsMin"),
         Option("group.consumer.session.timeout.ms", "Groups:ConsumerSessionTimeoutMs"),
+        Option("errors.deadletterqueue.auto.create.topics.enable", "Shares:CreatesDeadLetterTopics"),
+        Option("errors.deadletterqueue.topic.name.prefix", "Shares:DeadLetterPrefix"),
+        Option("group.share.delivery.count.limit", "Shares:DeliveryLimit"),
+        Option("group.share.heartbeat.interval.ms", "Shares:HeartbeatIntervalMs"),
+        Option("group.share.max.delivery.count.limit", "Shares:DeliveryLimitMax"),
+        Option("group.share.max.heartbeat.interval.ms", "Shares:HeartbeatIntervalMsMax"),
+        Option("group.share.max.partition.max.record.locks", "Shares:RecordLocksMax"),
+        Option("group.share.max.record.lock.duration.ms", "Shares:LockDurationMsMax"),
+        Option("group.share.max.session.timeout.ms", "Shares:SessionTimeoutMsMax"),
+        Option("group.share.max.share.sessions", "Shares:SessionsMax"),
+        Option("group.share.max.size", "Shares:MembersMax"),
+        Option("group.share.min.delivery.count.limit", "Shares:DeliveryLimitMin"),
+        Option("group.share.min.heartbeat.interval.ms", "Shares:HeartbeatIntervalMsMin"),
+        Option("group.share.min.partition.max.record.locks", "Shares:RecordLocksMin"),
+        Option("group.share.min.record.lock.duration.ms", "Shares:LockDurationMsMin"),
+        Option("group.share.min.session.timeout.ms", "Shares:SessionTimeoutMsMin"),
+        Option("group.share.partition.max.record.locks", "Shares:RecordLocks"),
+        Option("group.share.record.lock.duration.ms", "Shares:LockDurationMs"),
+        Option("group.share.session.timeout.ms", "Shares:SessionTimeoutMs"),
         Option("group.initial.rebalance.delay.ms", "Groups:InitialRebalanceDelayMs"),
         Option("group.max.session.timeout.ms", "Groups:SessionTimeoutMsMax"),
         Option("group.max.size", "Groups:MembersMax"),
@@ -139,19 +158,15 @@ public static class BrokerConfigTable
             transaction.state.log.segment.bytes
             """
         ),
-        .. Refused("Both protocols are enabled.", "group.coordinator.rebalance.protocols"),
+        .. Refused("All protocols are enabled.", "group.coordinator.rebalance.protocols"),
         .. Refused(
-            "No share groups.",
+            "Share groups keep their state in __consumer_offsets.",
             """
-            group.share.delivery.count.limit group.share.heartbeat.interval.ms group.share.max.groups group.share.max.heartbeat.interval.ms
-            group.share.max.record.lock.duration.ms group.share.max.session.timeout.ms group.share.max.size
-            group.share.min.heartbeat.interval.ms group.share.min.record.lock.duration.ms group.share.min.session.timeout.ms
-            group.share.partition.max.record.locks group.share.record.lock.duration.ms group.share.session.timeout.ms
             share.coordinator.append.linger.ms share.coordinator.load.buffer.size share.coordinator.snapshot.update.records.per.snapshot
             share.coordinator.state.topic.compression.codec share.coordinator.state.topic.min.isr
             share.coordinator.state.topic.num.partitions share.coordinator.state.topic.replication.factor
             share.coordinator.state.topic.segment.bytes share.coordinator.threads share.coordinator.write.timeout.ms
-            share.fetch.purgatory.purge.interval.requests
+            share.fetch.purgatory.purge.interval.requests group.share.max.groups
             """
         ),
         .. Refused(

@@ -284,9 +284,21 @@ public enum ErrorCode : short
     /// <summary>The transaction cannot continue. The producer must abort it and can then start another (KIP-890).</summary>
     TransactionAbortable = 120,
 
+    /// <summary>The member does not hold the record.</summary>
+    InvalidRecordState = 121,
+
+    /// <summary>The share session has ended.</summary>
+    ShareSessionNotFound = 122,
+
+    /// <summary>The share session expects another epoch.</summary>
+    InvalidShareSessionEpoch = 123,
+
     /// <summary>The regular expression is invalid or too complex.</summary>
     InvalidRegularExpression = 128,
 
     /// <summary>The client has reached another cluster or broker than it meant, and must bootstrap again (KIP-1242).</summary>
     RebootstrapRequired = 129,
+
+    /// <summary>The broker has too many share sessions.</summary>
+    ShareSessionLimitReached = 133,
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using StreamCoord.Shares;
 using StreamCoord.Topics;
 
 namespace StreamCoord.Groups;
@@ -18,6 +19,7 @@ public sealed class GroupConfigs
     /// <summary>Builds the definitions from the options.</summary>
     public GroupConfigs(GroupOptions options)
     {
+        Shares = new ShareConfigs(options.Shares);
         All =
         [
             Int("consumer.assignment.interval.ms", 0, 0, 15_000, AssignsAtOnce) with
@@ -39,8 +41,12 @@ public sealed class GroupConfigs
                 options.ConsumerSessionTimeoutMsMax,
                 "The session timeout of consumer group members."
             ),
+            .. Shares.All.OrderBy(definition => definition.Name, StringComparer.Ordinal),
         ];
     }
+
+    /// <summary>The configurations of share groups.</summary>
+    public ShareConfigs Shares { get; }
 
     /// <summary>Every configuration, sorted by name (ordinal).</summary>
     public IReadOnlyList<TopicConfigDefinition> All { get; }
@@ -50,22 +56,31 @@ public sealed class GroupConfigs
         int.Parse(configs.GetValueOrDefault(name) ?? Find(name)!.Default, CultureInfo.InvariantCulture);
 
     /// <summary>Returns an error message, or null if all names and values are valid.</summary>
-    public string? Check(IReadOnlyDictionary<string, string> configs)
+    public string? Check(IReadOnlyDictionary<string, string> configs) =>
+        Check(configs, definition => definition)
+        ?? CheckHeartbeat(configs, ShareConfigs.HeartbeatIntervalMs, ShareConfigs.SessionTimeoutMs);
+
+    /// <summary>Checks stored values. Those of share groups may be out of bounds: ignoring them all would turn dead letters off.</summary>
+    public string? CheckStored(IReadOnlyDictionary<string, string> configs) =>
+        Check(configs, definition => Shares.All.Contains(definition) ? definition with { Min = 0, Max = int.MaxValue } : definition);
+
+    private string? Check(IReadOnlyDictionary<string, string> configs, Func<TopicConfigDefinition, TopicConfigDefinition> adjust)
     {
         foreach ((string name, string value) in configs)
         {
             string? problem = Find(name) is { } definition
-                ? definition.Check(value)
+                ? adjust(definition).Check(value)
                 : $"There is no group configuration '{name}'. Valid names: {string.Join(", ", All.Select(each => each.Name))}.";
             if (problem is not null)
             {
                 return problem;
             }
         }
-        return Value(configs, ConsumerHeartbeatIntervalMs) < Value(configs, ConsumerSessionTimeoutMs)
-            ? null
-            : $"{ConsumerHeartbeatIntervalMs} must be less than {ConsumerSessionTimeoutMs}.";
+        return CheckHeartbeat(configs, ConsumerHeartbeatIntervalMs, ConsumerSessionTimeoutMs);
     }
+
+    private string? CheckHeartbeat(IReadOnlyDictionary<string, string> configs, string interval, string timeout) =>
+        Value(configs, interval) < Value(configs, timeout) ? null : $"{interval} must be less than {timeout}.";
 
     private TopicConfigDefinition? Find(string name) => All.FirstOrDefault(definition => definition.Name == name);
 

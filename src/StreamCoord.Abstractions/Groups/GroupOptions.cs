@@ -1,3 +1,5 @@
+using StreamCoord.Shares;
+
 namespace StreamCoord.Groups;
 
 /// <summary>Limits and timeouts for consumer groups and committed offsets. Immutable; a change needs a restart.</summary>
@@ -5,6 +7,9 @@ public sealed class GroupOptions
 {
     /// <summary>The supported server-side assignors; the first is the default.</summary>
     public static IReadOnlyList<string> ConsumerAssignors { get; } = ["uniform", "range"];
+
+    /// <summary>The options of share groups.</summary>
+    public ShareOptions Shares { get; init; } = new();
 
     /// <summary>
     /// <c>Groups:OffsetsPartitions</c>: the partition count of <c>__consumer_offsets</c> in a new cluster. 1 to 1000. Once the topic

@@ -8,4 +8,7 @@ public enum GroupType
 
     /// <summary>The coordinator assigns partitions and each member reconciles independently (KIP-848).</summary>
     Consumer = 1,
+
+    /// <summary>Members share partitions, and lock single records (KIP-932).</summary>
+    Share = 2,
 }

@@ -54,10 +54,14 @@ public sealed record TopicConfigDefinition(
     /// <summary>The name under which the default is listed among the synonyms: the broker's, if it has one.</summary>
     public string DefaultName => BrokerNames is [var first, ..] ? first.Name : Name;
 
+    /// <summary>Describes and tests a text that is not one of a few words.</summary>
+    internal (string Description, Func<string, bool> IsValid)? Form { get; init; }
+
     /// <summary>A description of the valid values.</summary>
     public string Accepted =>
         Type switch
         {
+            _ when Form is { } form => form.Description,
             TopicConfigType.Boolean => Words.Count == 0 ? "true or false" : Words[0],
             TopicConfigType.WordList when Name == TopicConfigs.LeaderRacks => "a comma-separated list of racks",
             TopicConfigType.WordList when Words.Count == 0 => "a comma-separated list of partition:broker, or *",
@@ -73,6 +77,7 @@ public sealed record TopicConfigDefinition(
         value = Clean(value);
         bool legal = Type switch
         {
+            _ when Form is { } form => form.IsValid(value),
             TopicConfigType.Boolean => value is "true" or "false" && (Words.Count == 0 || Words.Contains(value)),
             TopicConfigType.Word when Words.Count == 0 => value is "" or ['/', _, ..],
             TopicConfigType.WordList when Words.Count == 0 => Name == TopicConfigs.LeaderRacks || SplitWords(value).All(IsReplica),

@@ -21,6 +21,7 @@ public static class TopicConfigs
     public const string ValueSchemaValidation = "confluent.value.schema.validation";
     public const string ValueSubjectNameStrategy = "confluent.value.subject.name.strategy";
     public const string DeleteRetentionMs = "delete.retention.ms";
+    public const string AcceptsDeadLetters = "errors.deadletterqueue.group.enable";
     public const string FileDeleteDelayMs = "file.delete.delay.ms";
     public const string FlushMessages = "flush.messages";
     public const string FlushMs = "flush.ms";
@@ -81,6 +82,7 @@ public static class TopicConfigs
         Words(ValueSchemaValidation, TopicConfigType.Boolean, "false", [], "Accept only values with a schema id of their subject."),
         Strategy(ValueSubjectNameStrategy),
         Long(DeleteRetentionMs, 86_400_000, 0, Unlimited, "How long compaction keeps a tombstone."),
+        new(AcceptsDeadLetters, TopicConfigType.Boolean, "false", 0, 0, [], "Whether share groups may write dead letters here."),
         Long(FileDeleteDelayMs, 60_000, 0, Unlimited, "The delay before deleting a segment file."),
         Long(
             FlushMessages,

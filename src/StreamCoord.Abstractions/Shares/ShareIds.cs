@@ -1,0 +1,18 @@
+namespace StreamCoord.Shares;
+
+/// <summary>The rules for the ids in share requests.</summary>
+public static class ShareIds
+{
+    private const int GroupLengthMax = 1_000;
+    private const int MemberLengthMax = 36;
+
+    /// <summary>Returns an error message, or null if the group id is valid.</summary>
+    public static string? Check(string? groupId) =>
+        string.IsNullOrWhiteSpace(groupId) || groupId.Length > GroupLengthMax
+            ? $"The group id must have 1 to {GroupLengthMax} characters."
+            : null;
+
+    /// <summary>Returns an error message, or null if both ids are valid.</summary>
+    public static string? Check(string? groupId, string? memberId) =>
+        memberId is { Length: > 0 and <= MemberLengthMax } ? Check(groupId) : $"The member id must have 1 to {MemberLengthMax} characters.";
+}

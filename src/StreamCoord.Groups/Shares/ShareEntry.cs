@@ -1,0 +1,30 @@
+namespace StreamCoord.Groups.Shares;
+
+/// <summary>What an unfinished record is doing.</summary>
+internal enum ShareState : byte
+{
+    Available,
+    Held,
+
+    /// <summary>It waits for its time.</summary>
+    Waiting,
+
+    /// <summary>It waits for an earlier record with its key.</summary>
+    Withheld,
+
+    /// <summary>It waits for its dead letter to be written.</summary>
+    Archiving,
+    Finished,
+}
+
+/// <summary>An unfinished record, in 32 bytes.</summary>
+/// <param name="DueMs">When its lock or its wait ends, on the monotonic clock.</param>
+/// <param name="Key">The hash of its key; 0 if it keeps no order.</param>
+/// <param name="Note">The member that holds it, or the reason for its dead letter.</param>
+/// <param name="State">Its state.</param>
+/// <param name="Deliveries">Its deliveries, including the current one.</param>
+/// <param name="Index">Its place in its page.</param>
+internal readonly record struct ShareEntry(long DueMs, long Key, string? Note, ShareState State, byte Deliveries = 0, short Index = 0)
+{
+    public long DeadlineMs => State is ShareState.Held or ShareState.Waiting ? DueMs : long.MaxValue;
+}

@@ -1,0 +1,153 @@
+using System.Collections.Concurrent;
+using StreamCoord.Groups.Consumer;
+using StreamCoord.Groups.Storage;
+using StreamCoord.Shares;
+
+namespace StreamCoord.Groups.Shares;
+
+/// <summary>A partition's summary, the leader that may change it, that leader's last version, and the topic's size when it began.</summary>
+internal sealed record StoredHead(Guid Writer, long Version, int PartitionCount, ShareHead Head);
+
+/// <summary>
+/// A share group at its coordinator. Changes apply at once, and the host appends their records in order. Pure. Only <see cref="Topics"/>,
+/// <see cref="IsArchiving"/> and <see cref="List"/> are thread-safe.
+/// </summary>
+/// <remarks>A large change takes several batches, so its records are ordered such that any prefix loses no unfinished record.</remarks>
+public sealed class ShareGroup(string groupId)
+{
+    private readonly ConcurrentDictionary<TopicIdPartition, StoredHead> _heads = new();
+    private readonly ConcurrentDictionary<TopicIdPartition, Dictionary<long, byte[]?>> _pages = new();
+    private List<ShareRecord> _unwritten = [];
+
+    /// <summary>The members, which are not stored.</summary>
+    public ShareMembers Members { get; } = new(groupId);
+
+    /// <summary>Whether the group has its own record.</summary>
+    public bool Exists { get; private set; }
+
+    /// <summary>The topics in which it has progress.</summary>
+    public IEnumerable<TopicId> Topics => _heads.Select(head => head.Key.TopicId).Distinct();
+
+    /// <summary>Whether a leader has dead letters to write.</summary>
+    public bool IsArchiving => _heads.Any(head => head.Value.Head.IsArchiving);
+
+    /// <summary>Returns its entry in the list of groups.</summary>
+    public GroupListing List(long nowMs) => new(groupId, "share", Members.StateAt(nowMs), GroupType.Share);
+
+    /// <summary>Applies a stored record.</summary>
+    public void Apply(ShareRecord record)
+    {
+        switch (record)
+        {
+            case { Page: ShareRecords.GroupPage }:
+                Exists = record.Value is not null;
+                break;
+            case { Page: ShareRecords.HeadPage, Value: null }:
+                _heads.TryRemove(record.Partition, out _);
+                _pages.TryRemove(record.Partition, out _);
+                break;
+            case { Page: ShareRecords.HeadPage }:
+                _heads[record.Partition] = ShareRecords.ReadHead(record.Value);
+                break;
+            case { Value: null }:
+                PagesOf(record.Partition).Remove(record.Page);
+                break;
+            default:
+                PagesOf(record.Partition)[record.Page] = record.Value;
+                break;
+        }
+    }
+
+    /// <summary>Returns the records of the changes since the last call.</summary>
+    public IReadOnlyList<ShareRecord> TakeRecords()
+    {
+        (List<ShareRecord> taken, _unwritten) = (_unwritten, []);
+        return taken;
+    }
+
+    /// <summary>Stores the group if it is new.</summary>
+    public void Create()
+    {
+        if (!Exists)
+        {
+            Change(new(default, ShareRecords.GroupPage, ShareRecords.BeginValue().ToArray()));
+        }
+    }
+
+    /// <summary>
+    /// Gives a partition's state to a new writer, which fences the previous one. Returns null if there is neither state nor a start. A
+    /// partition that was added to a known topic starts at 0.
+    /// </summary>
+    public ShareSnapshot? Open(TopicIdPartition partition, Guid writer, long? start, int partitionCount)
+    {
+        if (!_heads.TryGetValue(partition, out StoredHead? stored))
+        {
+            bool wasAdded = _heads.Any(other =>
+                other.Key.TopicId == partition.TopicId && other.Value.PartitionCount <= partition.Partition
+            );
+            if ((wasAdded ? 0 : start) is not { } end)
+            {
+                return null;
+            }
+            stored = new(writer, 0, partitionCount, new ShareHead(end));
+        }
+        Change(ShareRecords.Head(partition, stored with { Writer = writer, Version = 0 }));
+        return new(stored.Head, PagesOf(partition).ToDictionary());
+    }
+
+    /// <summary>Stores a leader's changes. Returns false if it is fenced. A write that is repeated or late changes nothing.</summary>
+    public bool TryWrite(TopicIdPartition partition, Guid writer, long version, ShareSnapshot changes)
+    {
+        if (!_heads.TryGetValue(partition, out StoredHead? stored) || stored.Writer != writer)
+        {
+            return false;
+        }
+        if (version > stored.Version)
+        {
+            foreach ((long number, byte[]? page) in changes.Pages.OrderBy(page => page.Key))
+            {
+                if (page is not null || PagesOf(partition).ContainsKey(number))
+                {
+                    Change(new(partition, number, page));
+                }
+            }
+            Change(ShareRecords.Head(partition, stored with { Version = version, Head = changes.Head }));
+        }
+        return true;
+    }
+
+    /// <summary>Lets a partition start anew at an offset, and fences its writer.</summary>
+    public void Reset(TopicIdPartition partition, long start, int partitionCount)
+    {
+        Change(ShareRecords.Head(partition, new(Guid.Empty, 0, partitionCount, new ShareHead(start))));
+        DeletePages(partition);
+    }
+
+    /// <summary>Deletes the progress in a topic.</summary>
+    public void Forget(TopicId topicId)
+    {
+        foreach (TopicIdPartition partition in _heads.Keys.Where(partition => partition.TopicId == topicId))
+        {
+            DeletePages(partition);
+            Change(new(partition, ShareRecords.HeadPage, null));
+        }
+    }
+
+    /// <summary>Deletes the group.</summary>
+    public void Delete()
+    {
+        Topics.ToList().ForEach(Forget);
+        Change(new(default, ShareRecords.GroupPage, null));
+    }
+
+    private Dictionary<long, byte[]?> PagesOf(TopicIdPartition partition) => _pages.GetOrAdd(partition, static _ => []);
+
+    private void DeletePages(TopicIdPartition partition) =>
+        PagesOf(partition).Keys.ToList().ForEach(number => Change(new(partition, number, null)));
+
+    private void Change(ShareRecord record)
+    {
+        Apply(record);
+        _unwritten.Add(record);
+    }
+}

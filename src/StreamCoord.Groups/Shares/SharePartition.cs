@@ -1,0 +1,350 @@
+using System.Runtime.InteropServices;
+using StreamCoord.Clocks;
+using StreamCoord.Groups.Storage;
+using StreamCoord.Shares;
+
+namespace StreamCoord.Groups.Shares;
+
+/// <summary>
+/// Decides which records of one partition a share group delivers, retries and gives up on (ADR 0037). The host reads the log and stores the
+/// changes. Times are monotonic. Pure; not thread-safe.
+/// </summary>
+/// <remarks>Every offset below <see cref="End"/> is either tracked or finished, so one slow record holds up no other.</remarks>
+public sealed class SharePartition
+{
+    // These bound the state while dead letters cannot be written.
+    private const int ReasonLengthMax = 500;
+    private const int ReasonsMax = 10_000;
+
+    private readonly UnfinishedRecords _records = new();
+
+    // For each key with an unfinished record, the offsets that are withheld behind it.
+    private readonly Dictionary<long, Queue<long>?> _lines = [];
+    private long _retries;
+    private long _failures;
+
+    /// <summary>
+    /// Loads stored state, without locks. Offsets from the log's end on are forgotten, because new records will get them.
+    /// </summary>
+    /// <exception cref="GroupFormatException">A page is malformed.</exception>
+    public SharePartition(ShareSnapshot stored, long logEnd, ShareSettings settings, ClockReading now)
+    {
+        (Settings, End, _retries, _failures) = (settings, Math.Min(stored.Head.End, logEnd), stored.Head.Retries, stored.Head.Failures);
+        List<long> beyond = [];
+        foreach ((long number, byte[]? page) in stored.Pages.OrderBy(page => page.Key))
+        {
+            foreach (ShareEntry entry in SharePages.Read(page, now))
+            {
+                long offset = (number * UnfinishedRecords.PageOffsets) + entry.Index;
+                if (offset < End)
+                {
+                    Track(offset, entry, now.SteadyMs);
+                }
+                else
+                {
+                    beyond.Add(offset);
+                }
+            }
+        }
+        _ = _records.TakeChanged();
+        beyond.ForEach(Finish);
+        Version += End < stored.Head.End ? 1 : 0;
+    }
+
+    /// <summary>The group's current settings.</summary>
+    public ShareSettings Settings { get; set; }
+
+    /// <summary>The first offset that has not been read.</summary>
+    public long End { get; private set; }
+
+    /// <summary>The first unfinished offset.</summary>
+    public long Start => _records.First ?? End;
+
+    /// <summary>Rises with each change that must be stored. Locks need not be.</summary>
+    public long Version { get; private set; }
+
+    /// <summary>When <see cref="Advance"/> is next due, or <see cref="long.MaxValue"/>.</summary>
+    public long NextDeadlineMs => _records.NextDeadlineMs;
+
+    /// <summary>The number of locked records.</summary>
+    public int InFlight => _records.CountOf(ShareState.Held);
+
+    /// <summary>Whether dead letters must be written.</summary>
+    public bool IsArchiving => _records.CountOf(ShareState.Archiving) > 0;
+
+    /// <summary>Whether the limit allows another lock.</summary>
+    public bool CanLock => InFlight < Settings.RecordLocks;
+
+    /// <summary>Whether the limit on waiting records allows reading on.</summary>
+    public bool CanAdmit => _records.Count - InFlight < Settings.WaitingMax;
+
+    /// <summary>Returns the first offset in a range that may have a record to deliver, or null.</summary>
+    public long? FindNext(long from, long to)
+    {
+        long next = CanLock ? _records.In(ShareState.Available, from).FirstOrDefault(CanAdmit ? End : to) : to;
+        return next < to ? next : null;
+    }
+
+    /// <summary>Tracks the next record of the log, given the hash of its key or 0, and the earliest time of its delivery.</summary>
+    public void Admit(long offset, long key, long dueMs, long nowMs)
+    {
+        Invariant.Holds(offset >= End);
+        End = offset + 1;
+        Version += dueMs > nowMs ? 1 : 0;
+        Track(offset, new ShareEntry(dueMs, key, null, ShareState.Available), nowMs);
+    }
+
+    /// <summary>Finishes offsets that have no record for the group, because they were deleted, compacted or aborted.</summary>
+    public void Skip(long from, long to)
+    {
+        Invariant.Holds(from <= End);
+        foreach (long offset in _records.Below(Math.Min(to, End), from).ToArray())
+        {
+            if (_records[offset].State is not (ShareState.Held or ShareState.Archiving))
+            {
+                Finish(offset);
+            }
+        }
+        End = Math.Max(End, to);
+    }
+
+    /// <summary>Returns how often an available record has been delivered; null for any other offset.</summary>
+    public int? FindAvailable(long offset) => _records[offset] is { State: ShareState.Available } entry ? entry.Deliveries : null;
+
+    /// <summary>A record that crashes its worker must not use up the deliveries of others, so it is sent alone after several.</summary>
+    public bool IsSuspect(int deliveries) => deliveries >= Math.Max(2, (Settings.DeliveryLimit + 1) / 2);
+
+    /// <summary>Locks an available record.</summary>
+    public void Acquire(long offset, string memberId, long nowMs)
+    {
+        ShareEntry entry = _records[offset];
+        Invariant.Holds(entry.State == ShareState.Available);
+        _records[offset] = new(nowMs + Settings.LockDurationMs, entry.Key, memberId, ShareState.Held, (byte)(entry.Deliveries + 1));
+    }
+
+    /// <summary>Applies all acknowledgements or none. As in Kafka, those below the start succeed without effect.</summary>
+    public GroupReply Acknowledge(string memberId, IReadOnlyList<Acknowledgement> acknowledgements, long nowMs)
+    {
+        Advance(nowMs);
+        if (CheckForm(acknowledgements) is { } malformed)
+        {
+            return malformed;
+        }
+        List<(long Offset, Acknowledgement Answer)> held = [];
+        foreach (Acknowledgement answer in acknowledgements)
+        {
+            foreach (long offset in OffsetsOf(answer))
+            {
+                if (!IsHeldBy(offset, memberId))
+                {
+                    return new(
+                        ErrorCode.InvalidRecordState,
+                        $"This worker does not hold offset {offset}: it was answered, its lock has expired, or the leader has changed."
+                    );
+                }
+                held.Add((offset, answer));
+            }
+        }
+        held.ForEach(each => Apply(each.Offset, each.Answer, nowMs));
+        return GroupReply.Done;
+    }
+
+    /// <summary>Releases all that a member holds. The deliveries count.</summary>
+    public void Release(string memberId, long nowMs)
+    {
+        foreach (long offset in _records.In(ShareState.Held).Where(offset => IsHeldBy(offset, memberId)).ToArray())
+        {
+            Retry(offset, nowMs);
+        }
+    }
+
+    /// <summary>Ends the locks and waits that are due.</summary>
+    public void Advance(long nowMs)
+    {
+        foreach (long offset in NextDeadlineMs > nowMs ? [] : _records.Due(nowMs).ToArray())
+        {
+            if (_records[offset] is { State: ShareState.Waiting } entry)
+            {
+                Offer(offset, entry, nowMs);
+            }
+            else
+            {
+                Retry(offset, nowMs);
+            }
+        }
+    }
+
+    /// <summary>Lists records that need a dead letter.</summary>
+    public IReadOnlyList<FailedRecord> ListFailed(long from, int countMax) =>
+        [
+            .. _records
+                .In(ShareState.Archiving, from)
+                .Take(countMax)
+                .Select(offset => new FailedRecord(offset, _records[offset].Deliveries, _records[offset].Note ?? "")),
+        ];
+
+    /// <summary>Finishes a record whose dead letter is durable.</summary>
+    public void Archive(FailedRecord record) => Finish(record.Offset);
+
+    /// <summary>Returns what has changed since the last call.</summary>
+    public ShareSnapshot TakeChanges(ClockReading now) =>
+        new(
+            new ShareHead(End, _retries, _failures, IsArchiving),
+            _records
+                .TakeChanged()
+                .ToDictionary(page => page.Number, page => page.Entries is null ? null : SharePages.Write(page.Entries, now))
+        );
+
+    /// <summary>Counts the records.</summary>
+    public ShareProgress Describe(SharePartitionId partition, long highWatermark) =>
+        new(partition)
+        {
+            Start = Start,
+            Depth = _records.Count + Math.Max(0, highWatermark - End),
+            InFlight = InFlight,
+            Waiting = _records.CountOf(ShareState.Waiting),
+            Withheld = _records.CountOf(ShareState.Withheld),
+            Archiving = _records.CountOf(ShareState.Archiving),
+            Retries = _retries,
+            Failures = _failures,
+            Problem =
+                !CanAdmit ? $"No new records are read, because {ShareConfigs.WaitingMax} is reached."
+                : !CanLock ? $"The workers hold as many records as {ShareConfigs.RecordLocks} allows."
+                : null,
+        };
+
+    private GroupReply? CheckForm(IReadOnlyList<Acknowledgement> acknowledgements)
+    {
+        long last = -1;
+        foreach (Acknowledgement answer in acknowledgements)
+        {
+            if (answer.First <= last || answer.First > answer.Last || !Enum.IsDefined(answer.Type))
+            {
+                return new(ErrorCode.InvalidRequest, "Acknowledgements need ascending ranges that do not overlap, and known types.");
+            }
+            if (answer.DelayMs is < 0 or > Acknowledgement.DelayMsMax)
+            {
+                return new(ErrorCode.InvalidRequest, "A delay must be between 0 and 366 days.");
+            }
+            if (answer.Type == AcknowledgeType.Renew && !Settings.AllowsRenewal)
+            {
+                return new(ErrorCode.InvalidRecordState, $"Locks cannot be renewed, because the group's {ShareConfigs.Renewal} is false.");
+            }
+            last = answer.Last;
+        }
+        return last < End
+            ? null
+            : new(
+                _records.Count == 0 ? ErrorCode.InvalidRecordState : ErrorCode.OffsetOutOfRange,
+                $"This leader has not delivered offset {last}."
+            );
+    }
+
+    // Gaps are never tracked, so a client may name those as well.
+    private IEnumerable<long> OffsetsOf(Acknowledgement answer) =>
+        answer.Type == AcknowledgeType.Gap ? _records.Below(answer.Last + 1, answer.First)
+        : answer.Last < Start ? []
+        : Enumerable.Sequence(Math.Max(answer.First, Start), answer.Last, 1);
+
+    private bool IsHeldBy(long offset, string memberId) => _records[offset] is { State: ShareState.Held } entry && entry.Note == memberId;
+
+    private void Apply(long offset, Acknowledgement answer, long nowMs)
+    {
+        switch (answer.Type)
+        {
+            case AcknowledgeType.Release:
+                Retry(offset, nowMs, answer.DelayMs, answer.Reason);
+                break;
+            case AcknowledgeType.Reject:
+                GiveUp(offset, answer.Reason ?? "A worker rejected the record.");
+                break;
+            case AcknowledgeType.Renew:
+                _records[offset] = _records[offset] with { DueMs = nowMs + Settings.LockDurationMs };
+                break;
+            case AcknowledgeType.Return:
+                Offer(offset, _records[offset] with { DueMs = 0, Deliveries = (byte)(_records[offset].Deliveries - 1) }, nowMs);
+                break;
+            default:
+                Finish(offset);
+                break;
+        }
+    }
+
+    private void Track(long offset, ShareEntry entry, long nowMs)
+    {
+        if (entry.Key != 0 && !_lines.TryAdd(entry.Key, null))
+        {
+            (CollectionsMarshal.GetValueRefOrNullRef(_lines, entry.Key) ??= new()).Enqueue(offset);
+            _records[offset] = entry with { State = ShareState.Withheld };
+        }
+        else if (entry.State == ShareState.Archiving)
+        {
+            _records[offset] = entry;
+        }
+        else
+        {
+            Offer(offset, entry, nowMs);
+        }
+    }
+
+    private void Offer(long offset, ShareEntry entry, long nowMs) =>
+        _records[offset] = entry with { State = entry.DueMs > nowMs ? ShareState.Waiting : ShareState.Available, Note = null };
+
+    private void Retry(long offset, long nowMs, long? delayMs = null, string? reason = null)
+    {
+        ShareEntry entry = _records[offset];
+        if (entry.Deliveries >= Settings.DeliveryLimit)
+        {
+            GiveUp(offset, reason ?? "The record reached the delivery limit.");
+            return;
+        }
+        (_retries, Version) = (_retries + 1, Version + 1);
+        Offer(offset, entry with { DueMs = nowMs + (delayMs ?? BackoffMs(offset, entry.Deliveries)) }, nowMs);
+    }
+
+    // Varies by up to 20%, so that records that failed together do not return together.
+    private long BackoffMs(long offset, int deliveries) =>
+        Settings.DoublesBackoff
+            ? (long)
+                Math.Min(
+                    Settings.BackoffMsMax,
+                    Math.ScaleB(Settings.BackoffMs, deliveries - 1) * (80 + ((offset + deliveries) * 17 % 41)) / 100
+                )
+            : Settings.BackoffMs;
+
+    private void GiveUp(long offset, string reason)
+    {
+        (_failures, Version) = (_failures + 1, Version + 1);
+        if (Settings.DeadLetterTopic is null)
+        {
+            Finish(offset);
+            return;
+        }
+        int length = _records.CountOf(ShareState.Archiving) < ReasonsMax ? Math.Min(reason.Length, ReasonLengthMax) : 0;
+        _records[offset] = _records[offset] with { State = ShareState.Archiving, Note = reason[..length] };
+    }
+
+    private void Finish(long offset)
+    {
+        ShareEntry entry = _records[offset];
+        _records[offset] = entry with { State = ShareState.Finished };
+        Version++;
+        if (entry.Key == 0 || entry.State == ShareState.Withheld)
+        {
+            return;
+        }
+        while (_lines[entry.Key] is { } line && line.TryDequeue(out long next))
+        {
+            // Retention may have finished it. If it has a time, Advance compares that.
+            if (_records[next] is { State: ShareState.Withheld } withheld)
+            {
+                Offer(next, withheld, nowMs: 0);
+                return;
+            }
+        }
+        _lines.Remove(entry.Key);
+    }
+}
+
+/// <summary>A record that a share group has given up on.</summary>
+public sealed record FailedRecord(long Offset, int Deliveries, string Reason);

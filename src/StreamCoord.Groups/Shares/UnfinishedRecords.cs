@@ -1,0 +1,179 @@
+using System.Runtime.InteropServices;
+
+namespace StreamCoord.Groups.Shares;
+
+/// <summary>
+/// The unfinished records of a share partition, by offset. Millions can wait, so only pages of offsets are indexed, and a changed page is
+/// indexed again at the next query. Do not change records while enumerating them. Not thread-safe.
+/// </summary>
+internal sealed class UnfinishedRecords
+{
+    /// <summary>Part of the stored format.</summary>
+    public const int PageOffsets = 1_024;
+
+    private const int States = (int)ShareState.Finished;
+
+    private readonly Dictionary<long, Page> _pages = [];
+    private readonly int[] _counts = new int[States];
+    private readonly HashSet<long> _unwritten = [];
+    private readonly List<Page> _unindexed = [];
+
+    // Page numbers.
+    private readonly SortedSet<long> _all = [];
+    private readonly SortedSet<long>[] _byState = [.. Enumerable.Range(0, States).Select(_ => new SortedSet<long>())];
+    private readonly SortedSet<(long DeadlineMs, long Number)> _byDeadline = [];
+
+    public int Count { get; private set; }
+
+    public long? First => Indexed(_all).Count == 0 ? null : (_all.Min * PageOffsets) + _pages[_all.Min].Entries[0].Index;
+
+    public long NextDeadlineMs => Indexed(_byDeadline).Count == 0 ? long.MaxValue : _byDeadline.Min.DeadlineMs;
+
+    /// <summary>A record that is not here is finished.</summary>
+    public ShareEntry this[long offset]
+    {
+        get =>
+            _pages.TryGetValue(offset / PageOffsets, out Page? page) && page.Find(offset) is >= 0 and var at
+                ? page.Entries[at]
+                : new(0, 0, null, ShareState.Finished);
+        set
+        {
+            Page page = Touch(offset / PageOffsets);
+            value = value with { Index = (short)(offset % PageOffsets) };
+            int at = page.Find(offset);
+            Tally(value.State, 1);
+            if (at < 0)
+            {
+                page.Entries.Insert(~at, value);
+                return;
+            }
+            Tally(page.Entries[at].State, -1);
+            page.Entries[at] = value;
+        }
+    }
+
+    public int CountOf(ShareState state) => _counts[(int)state];
+
+    public IEnumerable<long> In(ShareState state, long from = 0) =>
+        CountOf(state) == 0
+            ? []
+            : Scan(Indexed(_byState[(int)state]).GetViewBetween(from / PageOffsets, long.MaxValue), (offset, entry) =>
+                entry.State == state && offset >= from
+            );
+
+    public IEnumerable<long> Below(long to, long from) =>
+        from >= to
+            ? []
+            : Scan(Indexed(_all).GetViewBetween(from / PageOffsets, to / PageOffsets), (offset, _) => offset >= from && offset < to);
+
+    public IEnumerable<long> Due(long nowMs) =>
+        Scan(Indexed(_byDeadline).TakeWhile(page => page.DeadlineMs <= nowMs).Select(page => page.Number), (_, entry) =>
+            entry.DeadlineMs <= nowMs
+        );
+
+    /// <summary>Returns the pages that have changed since the last call; null for one that is now empty.</summary>
+    public (long Number, List<ShareEntry>? Entries)[] TakeChanged()
+    {
+        (long, List<ShareEntry>?)[] changed =
+        [
+            .. Indexed(_unwritten).Select(number => (number, _pages.GetValueOrDefault(number)?.Entries)),
+        ];
+        _unwritten.Clear();
+        return changed;
+    }
+
+    private void Tally(ShareState state, int change)
+    {
+        if (state != ShareState.Finished)
+        {
+            _counts[(int)state] += change;
+            Count += change;
+        }
+    }
+
+    private IEnumerable<long> Scan(IEnumerable<long> numbers, Func<long, ShareEntry, bool> isWanted)
+    {
+        foreach (long number in numbers)
+        {
+            foreach (ShareEntry entry in _pages[number].Entries)
+            {
+                long offset = (number * PageOffsets) + entry.Index;
+                if (isWanted(offset, entry))
+                {
+                    yield return offset;
+                }
+            }
+        }
+    }
+
+    private Page Touch(long number)
+    {
+        Page page = CollectionsMarshal.GetValueRefOrAddDefault(_pages, number, out _) ??= new Page(number);
+        if (!page.IsTouched)
+        {
+            page.IsTouched = true;
+            _unindexed.Add(page);
+        }
+        return page;
+    }
+
+    private T Indexed<T>(T index)
+    {
+        foreach (Page page in _unindexed)
+        {
+            _byDeadline.Remove((page.DeadlineMs, page.Number));
+            int states = page.Summarize();
+            for (int state = 0; state < States; state++)
+            {
+                _ = (states & (1 << state)) == 0 ? _byState[state].Remove(page.Number) : _byState[state].Add(page.Number);
+            }
+            _unwritten.Add(page.Number);
+            if (states == 0)
+            {
+                _pages.Remove(page.Number);
+                _all.Remove(page.Number);
+                continue;
+            }
+            _all.Add(page.Number);
+            _byDeadline.Add((page.DeadlineMs, page.Number));
+        }
+        _unindexed.Clear();
+        return index;
+    }
+
+    private sealed class Page(long number)
+    {
+        public long Number => number;
+
+        /// <summary>Sorted by index.</summary>
+        public List<ShareEntry> Entries { get; } = [];
+
+        public long DeadlineMs { get; private set; }
+
+        public bool IsTouched { get; set; }
+
+        public int Find(long offset) => CollectionsMarshal.AsSpan(Entries).BinarySearch(new Place((int)(offset % PageOffsets)));
+
+        /// <summary>Drops finished records, and returns the states of the others as bits.</summary>
+        public int Summarize()
+        {
+            Entries.RemoveAll(static entry => entry.State == ShareState.Finished);
+            if (Entries.Count < Entries.Capacity / 4)
+            {
+                Entries.TrimExcess();
+            }
+            (int states, long deadlineMs) = (0, long.MaxValue);
+            foreach (ref readonly ShareEntry entry in CollectionsMarshal.AsSpan(Entries))
+            {
+                (states, deadlineMs) = (states | (1 << (int)entry.State), Math.Min(deadlineMs, entry.DeadlineMs));
+            }
+            (DeadlineMs, IsTouched) = (deadlineMs, false);
+            return states;
+        }
+    }
+
+    private readonly struct Place(int index) : IComparable<ShareEntry>
+    {
+        public int CompareTo(ShareEntry other) => index - other.Index;
+    }
+}

@@ -1,0 +1,81 @@
+using StreamCoord.Groups.Consumer;
+using StreamCoord.Groups.Shares;
+using StreamCoord.Groups.Storage;
+using StreamCoord.Shares;
+
+namespace StreamCoord.Groups.Tests.Shares;
+
+public sealed class SharePartitionTests
+{
+    private static readonly ShareSettings Defaults = new ShareConfigs(new()).Read(new Dictionary<string, string>());
+
+    private readonly SharePartition _partition = new(new(new(0), new Dictionary<long, byte[]?>()), 0, Defaults, 0);
+
+    [Fact]
+    public void ExponentialBackoff_Doubles_UpToItsMaximum()
+    {
+        _partition.Settings = Defaults with { BackoffMs = 2_000, BackoffMsMax = 10_000, DoublesBackoff = true };
+        _partition.Admit(0, 0, 0, 0);
+        long nowMs = 0;
+        foreach (int expectedMs in new[] { 2_000, 4_000, 8_000, 12_500 })
+        {
+            _partition.Acquire(0, "m", nowMs);
+            _partition.Release("m", nowMs);
+            Assert.InRange(_partition.NextDeadlineMs - nowMs, expectedMs * 0.8, Math.Min(10_000, expectedMs * 1.2));
+            _partition.Advance(nowMs = _partition.NextDeadlineMs);
+        }
+    }
+
+    [Fact]
+    public void Retention_BehindAHeldRecord_KeepsTheOrderOfItsKey()
+    {
+        Enumerable.Range(0, 3).ToList().ForEach(offset => _partition.Admit(offset, 7, 0, 0));
+        _partition.Acquire(0, "m", 0);
+
+        _partition.Skip(0, 2);
+
+        Assert.Null(_partition.FindNext(0, 3));
+        _partition.Acknowledge("m", [new(0, 0, AcknowledgeType.Accept)], 0);
+        Assert.Equal(2, _partition.FindNext(0, 3));
+    }
+
+    [Fact]
+    public void TheStoredFormat_Stays()
+    {
+        _partition.Settings = Defaults with { DeadLetterTopic = "dlq" };
+        _partition.Admit(1_025, 0, 0, 0);
+        _partition.Admit(1_027, 7, 9, 0);
+        _partition.Acquire(1_025, "m", 0);
+        _partition.Acknowledge("m", [new(1_025, 1_025, AcknowledgeType.Reject, Reason: "x")], 0);
+        var group = new ShareGroup("g");
+        group.Open(default, Guid.Empty, 0, 3);
+        group.TryWrite(default, Guid.Empty, 5, _partition.TakeChanges(0));
+
+        IReadOnlyList<ShareRecord> records = group.TakeRecords();
+
+        Assert.Equal($"03E80267{0:X32}{0:X8}{1:X16}", Convert.ToHexString(ShareRecords.Key("g", records[1])));
+        Assert.Equal($"000003010C02780203{9:X16}{7:X16}", Convert.ToHexString(records[1].Value!));
+        Assert.Equal($"0000{0:X32}{5:X16}{3:X8}{1_028:X16}{0:X16}{1:X16}01", Convert.ToHexString(records[2].Value!));
+    }
+
+    [Fact]
+    public void Members_SharePartitionsEvenly_UntilTheirSessionsEnd()
+    {
+        TopicImage topics = TopicImage.Empty.With("t", new("t", TopicId.NewId(), 3));
+        var members = new ShareMembers("g");
+
+        ErrorCode[] joined =
+        [
+            .. Enumerable
+                .Range(0, 5)
+                .Select(i => members.Heartbeat(new() { MemberId = $"{i}", TopicNames = ["t"] }, topics, Defaults, 4, i).Error),
+        ];
+
+        Assert.Equal(ErrorCode.GroupMaxSizeReached, joined[^1]);
+        Assert.Equal(["02", "02", "1", "1"], Assignments(10));
+        Assert.Equal(["012"], Assignments(45_002));
+
+        IEnumerable<string> Assignments(long nowMs) =>
+            members.Describe(topics, nowMs).Members.Select(member => string.Concat(member.Assignment[0].Partitions));
+    }
+}

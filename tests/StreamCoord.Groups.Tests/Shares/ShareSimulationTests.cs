@@ -1,0 +1,185 @@
+using StreamCoord.Groups.Shares;
+using StreamCoord.Groups.Storage;
+using StreamCoord.Shares;
+using StreamCoord.TestSupport;
+
+namespace StreamCoord.Groups.Tests.Shares;
+
+/// <summary>Workers crash, stall and answer late or twice, while leaders and coordinators die at any record of a write.</summary>
+public sealed class ShareSimulationTests
+{
+    [Fact]
+    public void EveryRecordEnds_WithOneHolderAtATime_InTheOrderOfItsKey()
+    {
+        var seeds = new Random(TestSeed.Next());
+        for (int run = 0; run < 150; run++)
+        {
+            new World(new Random(seeds.Next())).Run();
+        }
+    }
+
+    private sealed class World(Random random)
+    {
+        private const int Count = 200;
+
+        // Gaps spread the records over many pages.
+        private readonly (long Offset, int Key, long DueMs)[] _log =
+        [
+            .. Enumerable.Range(0, Count).Select(i => (i * 37L, random.Next(12), random.Next(9) == 0 ? random.NextInt64(900_000) : 0)),
+        ];
+        private readonly ShareSettings _settings = new ShareConfigs(new()).Read(new Dictionary<string, string>()) with
+        {
+            DeadLetterTopic = "dlq",
+            RecordLocks = random.Next(1, 20),
+            WaitingMax = random.Next(5, 300),
+            BackoffMs = random.Next(2) * 2_000,
+        };
+        private readonly List<ShareRecord> _durable = [];
+        private readonly List<(string Member, long Offset)> _received = [];
+        private readonly Dictionary<long, (string Member, long UntilMs)> _locks = [];
+
+        // Completed or written as a dead letter: under this leader, and durably.
+        private readonly HashSet<long> _ended = [];
+        private readonly HashSet<long> _confirmed = [];
+        private readonly HashSet<long> _everEnded = [];
+        private ShareGroup _group = null!;
+        private SharePartition _leader = null!;
+        private Guid _writer;
+        private long _storedVersion;
+        private long _nowMs = 1;
+
+        private long LogEnd => _log[^1].Offset + 1;
+
+        public void Run()
+        {
+            Elect();
+            Action[] steps = [Take, Take, Take, Answer, Answer, Answer, Answer, Store, Bury, () => _nowMs += random.Next(9_000)];
+            for (int step = 0; _leader.Start < LogEnd; step++)
+            {
+                Assert.True(step < 200_000, "The queue is stuck.");
+                _leader.Advance(_nowMs);
+                (
+                    random.Next(150) switch
+                    {
+                        0 => KillLeader,
+                        1 or 2 => KillWorker,
+                        _ => steps[random.Next(steps.Length)],
+                    }
+                )();
+            }
+            Store();
+            Elect();
+            Assert.Equal(_log.Select(record => record.Offset), _everEnded.Order());
+            Assert.Equal(0, _leader.Describe(default, LogEnd).Depth);
+        }
+
+        private void Take()
+        {
+            if (_leader.FindNext(0, LogEnd) is not { } next)
+            {
+                return;
+            }
+            (long offset, int key, long dueMs) = _log.First(record => record.Offset >= next);
+            _leader.Skip(next, offset);
+            if (offset >= _leader.End)
+            {
+                _leader.Admit(offset, key, dueMs, _nowMs);
+            }
+            if (_leader.FindAvailable(offset) is not { } deliveries)
+            {
+                return;
+            }
+            Assert.InRange(deliveries, 0, _settings.DeliveryLimit - 1);
+            Assert.True(dueMs <= _nowMs && _locks.GetValueOrDefault(offset).UntilMs <= _nowMs);
+            Assert.False(_confirmed.Contains(offset) || _ended.Contains(offset));
+            Assert.DoesNotContain(_log, other =>
+                key != 0 && other.Key == key && other.Offset < offset && !_everEnded.Contains(other.Offset)
+            );
+            string member = $"{random.Next(5)}";
+            _leader.Acquire(offset, member, _nowMs);
+            _locks[offset] = (member, _nowMs + _settings.LockDurationMs);
+            _received.Add((member, offset));
+        }
+
+        private void Answer()
+        {
+            if (_received.Count == 0)
+            {
+                return;
+            }
+            int at = random.Next(_received.Count);
+            (string member, long offset) = _received[at];
+            _received.RemoveRange(at, random.Next(4) == 0 ? 0 : 1);
+            var type = (AcknowledgeType)random.Next(1, 6);
+            bool holds = _locks.TryGetValue(offset, out var held) && held.Member == member && held.UntilMs > _nowMs;
+
+            Assert.Equal(
+                holds || offset < _leader.Start,
+                _leader.Acknowledge(member, [new(offset, offset, type)], _nowMs).Error == ErrorCode.None
+            );
+
+            if (holds)
+            {
+                _locks[offset] = (member, type == AcknowledgeType.Renew ? _nowMs + _settings.LockDurationMs : 0);
+            }
+            if (holds && type == AcknowledgeType.Accept)
+            {
+                End(offset);
+            }
+        }
+
+        private void Bury()
+        {
+            foreach (FailedRecord failed in _leader.ListFailed(0, 3))
+            {
+                _leader.Archive(failed);
+                End(failed.Offset);
+            }
+        }
+
+        private void End(long offset)
+        {
+            Assert.True(_ended.Add(offset) && !_confirmed.Contains(offset));
+            _everEnded.Add(offset);
+        }
+
+        private void Store()
+        {
+            if (_leader.Version > _storedVersion)
+            {
+                Assert.True(_group.TryWrite(default, _writer, _storedVersion = _leader.Version, _leader.TakeChanges(_nowMs)));
+                _durable.AddRange(_group.TakeRecords());
+            }
+            _confirmed.UnionWith(_ended);
+        }
+
+        private void KillWorker()
+        {
+            _leader.Release("0", _nowMs);
+            _locks.Where(held => held.Value.Member == "0").ToList().ForEach(held => _locks.Remove(held.Key));
+        }
+
+        private void KillLeader()
+        {
+            (Guid old, ShareSnapshot last) = (_writer, _leader.TakeChanges(_nowMs));
+            _group.TryWrite(default, old, _leader.Version, last);
+            _durable.AddRange(_group.TakeRecords().Take(random.Next(4)));
+            Elect();
+            Assert.False(_group.TryWrite(default, old, long.MaxValue, last));
+        }
+
+        private void Elect()
+        {
+            (_group, _writer, _storedVersion) = (new ShareGroup("g"), Guid.NewGuid(), 0);
+            // Compaction keeps the last record of each key.
+            foreach (ShareRecord record in Enumerable.Reverse(_durable).DistinctBy(record => record.Page).Reverse())
+            {
+                _group.Apply(ShareRecords.Read(ShareRecords.Key("g", record), record.Value)!.Value.Record);
+            }
+            _leader = new SharePartition(_group.Open(default, _writer, 0, 1)!, LogEnd, _settings, _nowMs);
+            _durable.AddRange(_group.TakeRecords());
+            _locks.Clear();
+            _ended.Clear();
+        }
+    }
+}
