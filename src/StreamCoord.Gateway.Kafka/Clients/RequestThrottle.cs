@@ -33,6 +33,9 @@ internal sealed class RequestThrottle(ClientQuotas? quotas, string user, string 
     /// <summary>The maximum bytes that the quota allows in one fetch.</summary>
     public long FetchBytesMax => quotas?.WindowBytes(user, clientId) ?? long.MaxValue;
 
+    /// <summary>Records bytes that are sent even above the quota, because their records are locked.</summary>
+    public void Delivered(long bytes) => Raise(quotas?.Record(QuotaKind.ConsumerByteRate, user, clientId, bytes) ?? TimeSpan.Zero);
+
     /// <summary>Records produced bytes.</summary>
     public void Produced(long bytes) => Raise(quotas?.Record(QuotaKind.ProducerByteRate, user, clientId, bytes) ?? TimeSpan.Zero);
 

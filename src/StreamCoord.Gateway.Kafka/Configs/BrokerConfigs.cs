@@ -5,6 +5,7 @@ using StreamCoord.Gateway.Kafka.Fetching;
 using StreamCoord.Groups;
 using StreamCoord.Partitions;
 using StreamCoord.Security;
+using StreamCoord.Shares;
 using StreamCoord.Topics;
 using StreamCoord.Transactions;
 
@@ -193,12 +194,54 @@ internal sealed class BrokerConfigs
             );
     }
 
+    private static IEnumerable<BrokerConfig> OfShares(ShareOptions shares)
+    {
+        var defaults = new ShareOptions();
+        return
+        [
+            new(
+                "errors.deadletterqueue.auto.create.topics.enable",
+                TopicConfigType.Boolean,
+                Flag(shares.CreatesDeadLetterTopics),
+                Flag(false),
+                "Whether missing dead letter topics are created."
+            ),
+            Text(
+                "errors.deadletterqueue.topic.name.prefix",
+                shares.DeadLetterPrefix,
+                defaults.DeadLetterPrefix,
+                "The prefix of dead letter topics."
+            ),
+            Limit("group.share.delivery.count.limit", options => options.DeliveryLimit),
+            Limit("group.share.heartbeat.interval.ms", options => options.HeartbeatIntervalMs),
+            Limit("group.share.max.delivery.count.limit", options => options.DeliveryLimitMax),
+            Limit("group.share.max.heartbeat.interval.ms", options => options.HeartbeatIntervalMsMax),
+            Limit("group.share.max.partition.max.record.locks", options => options.RecordLocksMax),
+            Limit("group.share.max.record.lock.duration.ms", options => options.LockDurationMsMax),
+            Limit("group.share.max.session.timeout.ms", options => options.SessionTimeoutMsMax),
+            Limit("group.share.max.share.sessions", options => options.SessionsMax),
+            Limit("group.share.max.size", options => options.MembersMax),
+            Limit("group.share.min.delivery.count.limit", options => options.DeliveryLimitMin),
+            Limit("group.share.min.heartbeat.interval.ms", options => options.HeartbeatIntervalMsMin),
+            Limit("group.share.min.partition.max.record.locks", options => options.RecordLocksMin),
+            Limit("group.share.min.record.lock.duration.ms", options => options.LockDurationMsMin),
+            Limit("group.share.min.session.timeout.ms", options => options.SessionTimeoutMsMin),
+            Limit("group.share.partition.max.record.locks", options => options.RecordLocks),
+            Limit("group.share.record.lock.duration.ms", options => options.LockDurationMs),
+            Limit("group.share.session.timeout.ms", options => options.SessionTimeoutMs),
+        ];
+
+        BrokerConfig Limit(string name, Func<ShareOptions, int> read) =>
+            Number(name, read(shares), read(defaults), "A default or limit of share groups.");
+    }
+
     private static IEnumerable<BrokerConfig> OfGroups(GroupOptions groups)
     {
         var defaults = new GroupOptions();
         string assignors = string.Join(',', GroupOptions.ConsumerAssignors);
         return
         [
+            .. OfShares(groups.Shares),
             new(
                 "group.consumer.assignors",
                 TopicConfigType.WordList,
@@ -297,8 +340,8 @@ internal sealed class BrokerConfigs
             new(
                 "group.coordinator.rebalance.protocols",
                 TopicConfigType.WordList,
-                "classic,consumer",
-                "classic,consumer",
+                "classic,consumer,share",
+                "classic,consumer,share",
                 "Supported group protocols."
             ),
         ];

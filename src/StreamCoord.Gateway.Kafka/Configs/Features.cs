@@ -17,6 +17,8 @@ internal static class Features
         ("kraft.version", 1),
         // Level 25: Apache Kafka 4.0. Admin tools derive the broker version from it.
         ("metadata.version", 25),
+        // Level 2: share groups (KIP-932) with dead letters (KIP-1191).
+        ("share.version", 2),
         // Level 2: the transactions of KIP-890.
         ("transaction.version", 2),
     ];

@@ -19,6 +19,8 @@ internal static class AuditedRequests
                 or UnregisterBrokerRequest
                 or DeleteGroupsRequest
                 or OffsetDeleteRequest
+                or AlterShareGroupOffsetsRequest
+                or DeleteShareGroupOffsetsRequest
                 or OffsetCommitRequest { GenerationIdOrMemberEpoch: < 0 }
                 or CreateAclsRequest
                 or DeleteAclsRequest

@@ -50,7 +50,7 @@ internal sealed class FindCoordinatorHandler(ICoordinators coordinators, IBroker
         );
     }
 
-    // Groups (0) and transactional ids (1); share groups are not served.
+    // Groups (0) and transactional ids (1). Only Kafka's brokers ask for a share coordinator (2).
     private Outcome Find(sbyte keyType, string key, KafkaRequestContext context)
     {
         IAccess access = context.Access;

@@ -1,6 +1,7 @@
 using System.Collections.Frozen;
 using StreamCoord.Groups;
 using StreamCoord.Partitions;
+using StreamCoord.Shares;
 using StreamCoord.Topics;
 using StreamCoord.Transactions;
 using StreamCoord.ZNodes;
@@ -15,7 +16,7 @@ public static class GrainRights
 {
     /// <summary>The table.</summary>
     public static IReadOnlyList<GrainRight> All { get; } =
-    [.. OfPartitions(), .. OfTopics(), .. OfGroups(), .. OfTransactions(), .. OfZNodes()];
+    [.. OfPartitions(), .. OfTopics(), .. OfGroups(), .. OfShareGroups(), .. OfTransactions(), .. OfZNodes()];
 
     private static readonly FrozenDictionary<(Type Grain, string Method), GrainRight> Rows = All.ToFrozenDictionary(row =>
         (row.Grain, row.Method)
@@ -192,6 +193,63 @@ public static class GrainRights
         yield return new(typeof(IGroupCatalogueGrain), nameof(IGroupCatalogueGrain.ListConfigured), call =>
             call.Cluster(AclOperation.DescribeConfigs)
         );
+    }
+
+    private static IEnumerable<GrainRight> OfShareGroups()
+    {
+        Type grain = typeof(IShareGroupGrain);
+        yield return new(
+            grain,
+            nameof(IShareGroupGrain.Heartbeat),
+            call => Both(MayRead(call), call.Topics(AclOperation.Describe, call.Argument<ConsumerHeartbeatRequest>(0).TopicNames ?? [])),
+            ConsumerHeartbeatReply.Refused
+        );
+        yield return new(
+            grain,
+            nameof(IShareGroupGrain.Describe),
+            call => call.Group(AclOperation.Describe),
+            (error, message) => ConsumerGroupDescription.Refused(error, message, "")
+        );
+        yield return new(
+            grain,
+            nameof(IShareGroupGrain.DescribeProgress),
+            call => call.Group(AclOperation.Describe),
+            ShareProgressReply.Refused
+        )
+        {
+            Show = (access, reply) =>
+                (ShareProgressReply)reply with
+                {
+                    Partitions =
+                    [
+                        .. ((ShareProgressReply)reply).Partitions.Where(each =>
+                            access.Allows(AclOperation.Describe, AclResourceType.Topic, each.Partition.Topic)
+                        ),
+                    ],
+                },
+        };
+        yield return new(
+            grain,
+            nameof(IShareGroupGrain.Reset),
+            call => MayTake(call, call.Argument<IReadOnlyList<OffsetToCommit>>(0).Select(offset => offset.Partition.Topic)),
+            OffsetsReply.Refused
+        );
+        yield return new(
+            grain,
+            nameof(IShareGroupGrain.Forget),
+            call => Both(call.Group(AclOperation.Delete), call.Topics(AclOperation.Read, [call.Argument<string>(0)])),
+            Refuse
+        );
+        yield return new(grain, nameof(IShareGroupGrain.Delete), call => call.Group(AclOperation.Delete), Refuse);
+
+        Type queue = typeof(IQueueGrain);
+        yield return new(queue, nameof(IQueueGrain.Take), call => MayTake(call, call.Argument<string>(0)), TakeReply.Refused);
+        yield return new(queue, nameof(IQueueGrain.Acknowledge), call => MayTake(call, call.Argument<TopicPartition>(0).Topic), Refuse);
+        yield return new(queue, nameof(IQueueGrain.Release), call => MayTake(call, call.Argument<string>(0)), Refuse);
+
+        static ErrorCode MayTake(OutsideCall call, params IEnumerable<string> topics) =>
+            Both(MayRead(call), call.Topics(AclOperation.Read, topics));
+        static GroupReply Refuse(ErrorCode error, string message) => new(error, message);
     }
 
     private static IEnumerable<GrainRight> OfTransactions()

@@ -171,7 +171,8 @@ internal sealed partial class ConfigFolder : IDisposable
         }
     }
 
-    private async Task RefreshAsync(string name)
+    /// <summary>Updates the cache for a name now.</summary>
+    public async Task RefreshAsync(string name)
     {
         await _refreshing.WaitAsync();
         try

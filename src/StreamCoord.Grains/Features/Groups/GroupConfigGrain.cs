@@ -1,17 +1,22 @@
 using Microsoft.Extensions.Logging;
 using StreamCoord.Events;
 using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.Shares;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Groups;
+using StreamCoord.Shares;
 using StreamCoord.Topics;
 
 namespace StreamCoord.Grains.Groups;
 
 /// <summary>Reads and alters one group's configuration. Stateless; the znode version detects concurrent changes.</summary>
 [SiloLocalPlacement, GrainType("groupconfig")]
-internal sealed partial class GroupConfigGrain(GroupConfigStore store, ILogger<GroupConfigGrain> logger, IEventLog? events = null)
-    : Grain,
-        IGroupConfigGrain
+internal sealed partial class GroupConfigGrain(
+    GroupConfigStore store,
+    ILogger<GroupConfigGrain> logger,
+    IEventLog? events = null,
+    DeadLetterTopics? deadLetters = null
+) : Grain, IGroupConfigGrain
 {
     private const int AttemptsMax = 10;
 
@@ -32,6 +37,15 @@ internal sealed partial class GroupConfigGrain(GroupConfigStore store, ILogger<G
                 if (TryChange(present, changes, out Dictionary<string, string> changed) is { } refusal)
                 {
                     return refusal;
+                }
+                if (
+                    deadLetters is not null
+                    && changes.Any(change => change.Name == ShareConfigs.DeadLetterTopic)
+                    && store.Definitions.Shares.Read(changed).DeadLetterTopic is { } target
+                    && await deadLetters.CheckAsync(GroupId, target) is { } problem
+                )
+                {
+                    return GroupConfigReply.Refused(ErrorCode.InvalidConfig, problem);
                 }
                 if (validateOnly || (changed.Count == 0 && version < 0) || await store.TryWriteAsync(GroupId, changed, version))
                 {

@@ -1,7 +1,9 @@
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Groups;
 using StreamCoord.Groups.Consumer;
+using StreamCoord.Shares;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Grains.Groups;
@@ -14,7 +16,8 @@ internal sealed class GroupConfigStore(GroupConfigs definitions, TreeFollowing p
     /// <summary>Every client of the tree may set a group's configuration, as with Kafka's own znodes.</summary>
     private static readonly IReadOnlyList<AclEntry> Writable = [new(ZNodePermissions.Read | ZNodePermissions.Write, "world", "anyone")];
 
-    private readonly ConfigFolder _folder = new(GroupConfigPaths.Root, Writable, definitions.Check, parts, logger);
+    private readonly ConfigFolder _folder = new(GroupConfigPaths.Root, Writable, definitions.CheckStored, parts, logger);
+    private readonly ConditionalWeakTable<IReadOnlyDictionary<string, string>, ShareSettings> _parsed = [];
 
     /// <summary>The supported settings.</summary>
     public GroupConfigs Definitions => definitions;
@@ -28,6 +31,13 @@ internal sealed class GroupConfigStore(GroupConfigs definitions, TreeFollowing p
             definitions.Value(configs, GroupConfigs.ConsumerHeartbeatIntervalMs)
         );
     }
+
+    /// <summary>Returns a share group's cached settings.</summary>
+    public ShareSettings SettingsOf(string groupId) =>
+        _parsed.GetValue(_folder.Find(GroupConfigPaths.NameOf(groupId)), definitions.Shares.Read);
+
+    /// <summary>Fills the cache, which has only the defaults just after startup.</summary>
+    public Task RefreshAsync(string groupId) => _folder.RefreshAsync(GroupConfigPaths.NameOf(groupId));
 
     /// <summary>Lists the groups that have overrides.</summary>
     public async Task<IReadOnlyList<string>> ListAsync() => [.. (await _folder.ListAsync()).Select(Uri.UnescapeDataString)];

@@ -8,4 +8,9 @@ namespace StreamCoord.Grains.Groups;
 /// and the group id.
 /// </summary>
 [Alias("StreamCoord.ILedConsumerGroupGrain")]
-internal interface ILedConsumerGroupGrain : IConsumerGroupGrain;
+internal interface ILedConsumerGroupGrain : IConsumerGroupGrain
+{
+    /// <summary>Adds a share group to the term if the id is free. Every kind of group begins here, so only one gets an id.</summary>
+    [Alias("YieldToShares")]
+    Task<GroupReply> YieldToShares();
+}

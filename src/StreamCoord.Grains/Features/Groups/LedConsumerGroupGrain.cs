@@ -4,6 +4,7 @@ using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Coordinators;
 using StreamCoord.Grains.Partitions;
 using StreamCoord.Groups;
+using StreamCoord.Shares;
 using StreamCoord.Transactions;
 
 namespace StreamCoord.Grains.Groups;
@@ -37,6 +38,8 @@ internal sealed class LedConsumerGroupGrain(
 
     private string GroupId => NodeKey.Parse(this.GetPrimaryKeyString()).Key;
 
+    private string IdIsTaken => $"Group '{GroupId}' is a share group. Use another id for consumers.";
+
     public override Task OnActivateAsync(CancellationToken cancellationToken)
     {
         _timer = this.RegisterGrainTimer(
@@ -53,7 +56,11 @@ internal sealed class LedConsumerGroupGrain(
     }
 
     public Task<JoinGroupReply> Join(JoinGroupRequest request) =>
-        RunAsync(live => live.JoinAsync(request), (error, message) => JoinGroupReply.Refused(error, message, request.MemberId));
+        RunAsync(
+            live => live.JoinAsync(request),
+            (error, message) => JoinGroupReply.Refused(error, message, request.MemberId),
+            () => Task.FromResult(JoinGroupReply.Refused(ErrorCode.InconsistentGroupProtocol, IdIsTaken, request.MemberId))
+        );
 
     public Task<SyncGroupReply> Sync(SyncGroupRequest request) => RunAsync(live => live.SyncAsync(request), SyncGroupReply.Refused);
 
@@ -126,7 +133,8 @@ internal sealed class LedConsumerGroupGrain(
     ) =>
         RunAsync(
             live => Task.FromResult(live.Fetch(partitions, member, isStable)),
-            (error, message) => new FetchOffsetsReply(error, message, [])
+            (error, message) => new FetchOffsetsReply(error, message, []),
+            () => Task.FromResult(_live!.Fetch(partitions, null, isStable))
         );
 
     public Task<OffsetsReply> DeleteOffsets(IReadOnlyList<TopicPartition> partitions) =>
@@ -135,7 +143,24 @@ internal sealed class LedConsumerGroupGrain(
     public Task<GroupDescription> Describe() =>
         RunAsync(live => Task.FromResult(live.Describe()), (error, message) => GroupDescription.Refused(error, message, GroupId));
 
-    public Task<GroupReply> Delete() => RunAsync(live => live.DeleteAsync(), (error, message) => new GroupReply(error, message));
+    public Task<GroupReply> Delete() =>
+        RunAsync(
+            live => live.DeleteAsync(),
+            (error, message) => new GroupReply(error, message),
+            () => GrainFactory.GetGrain<IShareGroupGrain>(GroupId).Delete()
+        );
+
+    public Task<GroupReply> YieldToShares() =>
+        RunAsync(
+            live =>
+                Task.FromResult(
+                    live.TryYield()
+                        ? GroupReply.Done
+                        : new(ErrorCode.GroupIdNotFound, $"Group '{GroupId}' is not a share group. Use another id.")
+                ),
+            (error, message) => new GroupReply(error, message),
+            () => Task.FromResult(GroupReply.Done)
+        );
 
     public Task Maintain() =>
         RunAsync(
@@ -148,7 +173,11 @@ internal sealed class LedConsumerGroupGrain(
         );
 
     // The only place where expected failures are converted to error responses.
-    private async Task<T> RunAsync<T>(Func<LiveGroup, Task<T>> action, Func<ErrorCode, string, T> refuse)
+    private async Task<T> RunAsync<T>(
+        Func<LiveGroup, Task<T>> action,
+        Func<ErrorCode, string, T> refuse,
+        Func<Task<T>>? ofShareGroup = null
+    )
     {
         LiveGroup live;
         try
@@ -166,7 +195,9 @@ internal sealed class LedConsumerGroupGrain(
         {
             return refuse(ErrorCode.CoordinatorLoadInProgress, "The coordinator is loading offsets or topic metadata. Try again.");
         }
-        return await action(live);
+        return !live.IsShareGroup ? await action(live)
+            : ofShareGroup is null ? refuse(ErrorCode.GroupIdNotFound, IdIsTaken)
+            : await ofShareGroup();
     }
 
     private async ValueTask<LiveGroup> EnsureLiveAsync()

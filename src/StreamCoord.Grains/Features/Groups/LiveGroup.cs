@@ -98,6 +98,12 @@ internal sealed partial class LiveGroup
 
     private bool Exists => _group.HasMembers || _group.State is not (GroupState.Empty or GroupState.Dead) || !_stored.IsEmpty;
 
+    /// <summary>True if a share group has this id.</summary>
+    public bool IsShareGroup => _term.Shares.ContainsKey(_group.GroupId) && !Exists;
+
+    /// <summary>Gives the id to a new share group, unless this group uses it.</summary>
+    public bool TryYield() => !Exists && _writesInFlight == 0 && _term.Shares.TryAdd(_group.GroupId, new(_group.GroupId));
+
     public Task<JoinGroupReply> JoinAsync(JoinGroupRequest request)
     {
         if (_consumers is { } consumers && !TryBecomeClassic())

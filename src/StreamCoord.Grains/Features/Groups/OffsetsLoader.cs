@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using StreamCoord.Grains.Coordinators;
+using StreamCoord.Groups.Shares;
 using StreamCoord.Groups.Storage;
 using StreamCoord.Records;
 
@@ -9,6 +10,10 @@ namespace StreamCoord.Grains.Groups;
 internal sealed class OffsetsLoader
 {
     private readonly ConcurrentDictionary<string, StoredGroup> _groups = new();
+    private readonly ConcurrentDictionary<string, ShareGroup> _shares = new();
+
+    /// <summary>The share groups that were loaded.</summary>
+    public ConcurrentDictionary<string, ShareGroup> ListShares() => new(_shares.Where(group => group.Value.Exists));
 
     /// <summary>Reads everything below an offset.</summary>
     public async Task<ConcurrentDictionary<string, StoredGroup>> LoadAsync(CoordinatorLog log, Offset end)
@@ -30,6 +35,11 @@ internal sealed class OffsetsLoader
         if (ConsumerGroupRecords.Read(record.Key.Span, record.Value.Span, record.Value.IsNull) is { } consumers)
         {
             _groups.GetOrAdd(consumers.GroupId, static groupId => new StoredGroup(groupId)).Apply([consumers.Change]);
+            return;
+        }
+        if (ShareRecords.Read(record.Key.Span, record.Value.Span) is { } share)
+        {
+            _shares.GetOrAdd(share.GroupId, static groupId => new ShareGroup(groupId)).Apply(share.Record);
             return;
         }
         if (GroupRecords.ReadKey(record.Key.Span) is not { } key)

@@ -38,6 +38,9 @@ internal sealed class OffsetsPartitions(
     }
 
     /// <inheritdoc/>
-    protected override async Task<OffsetsTerm> LoadAsync(CoordinatorLog log, Offset end) =>
-        new(log, await new OffsetsLoader().LoadAsync(log, end));
+    protected override async Task<OffsetsTerm> LoadAsync(CoordinatorLog log, Offset end)
+    {
+        var loader = new OffsetsLoader();
+        return new(log, await loader.LoadAsync(log, end)) { Shares = loader.ListShares() };
+    }
 }

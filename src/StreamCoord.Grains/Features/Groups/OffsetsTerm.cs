@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using StreamCoord.Grains.Coordinators;
+using StreamCoord.Groups.Shares;
 using StreamCoord.Log.Producers;
 using StreamCoord.Partitions;
 
@@ -23,6 +24,9 @@ internal sealed class OffsetsTerm(CoordinatorLog log, ConcurrentDictionary<strin
 
     /// <summary>The groups that exist.</summary>
     public IEnumerable<StoredGroup> Groups => groups.Values;
+
+    /// <summary>The share groups, by id. Each is changed only by its grain, ahead of the log.</summary>
+    public ConcurrentDictionary<string, ShareGroup> Shares { get; init; } = new();
 
     /// <summary>The producers admitted to commit transactional offsets to this partition.</summary>
     public TransactionAdmission Transactions { get; } = new();

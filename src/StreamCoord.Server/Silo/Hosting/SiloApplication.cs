@@ -19,6 +19,7 @@ using StreamCoord.Grains.Groups;
 using StreamCoord.Grains.Health;
 using StreamCoord.Grains.Partitions;
 using StreamCoord.Grains.SchemaStore;
+using StreamCoord.Grains.Shares;
 using StreamCoord.Grains.Startup;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Grains.Transactions;
@@ -123,6 +124,7 @@ internal static class SiloApplication
             .AddEvents()
             .AddSchemas(options.Schemas)
             .AddGroups(options.Groups)
+            .AddShares()
             .AddFigures(new FigureOptions(options.KeepsFigures))
             .AddBalancing(options.Balance)
             .AddTransactions(options.Transactions);

@@ -11,6 +11,7 @@ internal static class Telemetry
 {
     private const string OtlpEndpoint = "OTEL_EXPORTER_OTLP_ENDPOINT";
 
+    private const string QueuesMeter = "StreamCoord.Queues";
     private const string RequestsMeter = "Microsoft.AspNetCore.Hosting";
 
     /// <summary>
@@ -63,7 +64,9 @@ internal static class Telemetry
 
     // HTTP request metrics are exempt, because they are labelled by path, method and status.
     private static MetricStreamConfiguration? Bound(Instrument instrument) =>
-        instrument.Meter.Name == RequestsMeter ? null : new MetricStreamConfiguration { CardinalityLimit = LabelCombinationsMax };
+        instrument.Meter.Name is RequestsMeter or QueuesMeter
+            ? null
+            : new MetricStreamConfiguration { CardinalityLimit = LabelCombinationsMax };
 
     /// <summary>A separate method, so that the exporter's assemblies are loaded only when needed.</summary>
     private static void SendToCollector(OpenTelemetryBuilder telemetry)

@@ -1,4 +1,5 @@
 using StreamCoord.Groups;
+using StreamCoord.Shares;
 
 namespace StreamCoord.Silo.Options;
 
@@ -48,6 +49,7 @@ internal static class GroupSettings
         }
         return new GroupOptions
         {
+            Shares = ReadShares(settings),
             OffsetsPartitions = settings.Number("Groups:OffsetsPartitions", defaults.OffsetsPartitions, 1, PartitionsMax),
             SessionTimeoutMsMin = sessionTimeoutMsMin,
             SessionTimeoutMsMax = sessionTimeoutMsMax,
@@ -73,12 +75,96 @@ internal static class GroupSettings
         };
     }
 
-    private static Range ReadRange(SettingsReader settings, string name, int value, int min, int max)
+    private static ShareOptions ReadShares(SettingsReader settings)
+    {
+        var defaults = new ShareOptions();
+        Range lockDurationMs = ReadRange(
+            settings,
+            "Shares:LockDurationMs",
+            defaults.LockDurationMs,
+            defaults.LockDurationMsMin,
+            defaults.LockDurationMsMax,
+            1_000,
+            3_600_000
+        );
+        Range deliveryLimit = ReadRange(
+            settings,
+            "Shares:DeliveryLimit",
+            defaults.DeliveryLimit,
+            defaults.DeliveryLimitMin,
+            defaults.DeliveryLimitMax,
+            2,
+            25
+        );
+        Range recordLocks = ReadRange(
+            settings,
+            "Shares:RecordLocks",
+            defaults.RecordLocks,
+            defaults.RecordLocksMin,
+            defaults.RecordLocksMax,
+            100,
+            10_000
+        );
+        Range sessionTimeoutMs = ReadRange(
+            settings,
+            "Shares:SessionTimeoutMs",
+            defaults.SessionTimeoutMs,
+            defaults.SessionTimeoutMsMin,
+            defaults.SessionTimeoutMsMax
+        );
+        Range heartbeatIntervalMs = ReadRange(
+            settings,
+            "Shares:HeartbeatIntervalMs",
+            defaults.HeartbeatIntervalMs,
+            defaults.HeartbeatIntervalMsMin,
+            defaults.HeartbeatIntervalMsMax
+        );
+        if (heartbeatIntervalMs.Value >= sessionTimeoutMs.Value)
+        {
+            throw SettingsReader.Refuse(
+                "Shares:HeartbeatIntervalMs",
+                $"{heartbeatIntervalMs.Value}",
+                "it must be less than Shares:SessionTimeoutMs"
+            );
+        }
+        return new ShareOptions
+        {
+            LockDurationMs = lockDurationMs.Value,
+            LockDurationMsMin = lockDurationMs.Min,
+            LockDurationMsMax = lockDurationMs.Max,
+            DeliveryLimit = deliveryLimit.Value,
+            DeliveryLimitMin = deliveryLimit.Min,
+            DeliveryLimitMax = deliveryLimit.Max,
+            RecordLocks = recordLocks.Value,
+            RecordLocksMin = recordLocks.Min,
+            RecordLocksMax = recordLocks.Max,
+            SessionTimeoutMs = sessionTimeoutMs.Value,
+            SessionTimeoutMsMin = sessionTimeoutMs.Min,
+            SessionTimeoutMsMax = sessionTimeoutMs.Max,
+            HeartbeatIntervalMs = heartbeatIntervalMs.Value,
+            HeartbeatIntervalMsMin = heartbeatIntervalMs.Min,
+            HeartbeatIntervalMsMax = heartbeatIntervalMs.Max,
+            MembersMax = settings.Number("Shares:MembersMax", defaults.MembersMax, 1, 1_000),
+            SessionsMax = settings.Number("Shares:SessionsMax", defaults.SessionsMax, 1, int.MaxValue),
+            DeadLetterPrefix = settings.Text("Shares:DeadLetterPrefix", defaults.DeadLetterPrefix, "a prefix, or *")!,
+            CreatesDeadLetterTopics = settings.Flag("Shares:CreatesDeadLetterTopics", false),
+        };
+    }
+
+    private static Range ReadRange(
+        SettingsReader settings,
+        string name,
+        int value,
+        int min,
+        int max,
+        int lowest = 1,
+        int highest = int.MaxValue
+    )
     {
         var read = new Range(
-            settings.Number(name, value, 1, int.MaxValue),
-            settings.Number($"{name}Min", min, 1, int.MaxValue),
-            settings.Number($"{name}Max", max, 1, int.MaxValue)
+            settings.Number(name, value, lowest, highest),
+            settings.Number($"{name}Min", min, lowest, highest),
+            settings.Number($"{name}Max", max, lowest, highest)
         );
         return read.Min <= read.Value && read.Value <= read.Max
             ? read

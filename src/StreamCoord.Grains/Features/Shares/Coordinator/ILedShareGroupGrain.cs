@@ -1,0 +1,27 @@
+using StreamCoord.Groups;
+using StreamCoord.Shares;
+
+namespace StreamCoord.Grains.Shares;
+
+/// <summary>
+/// A share group on its presumed coordinator, which also stores the state of its partitions. Key: the node and the group id.
+/// </summary>
+[Alias("StreamCoord.ILedShareGroupGrain")]
+internal interface ILedShareGroupGrain : IShareGroupGrain
+{
+    /// <summary>Returns a partition's state and fences its earlier writers. With a start, it creates missing state and the group.</summary>
+    [Alias("Open")]
+    Task<OpenedShare> Open(SharePartitionId partition, Guid writer, long? start);
+
+    /// <summary>Stores changes durably. Idempotent. An error that is not retriable means that the writer is fenced.</summary>
+    [Alias("Write")]
+    Task<GroupReply> Write(SharePartitionId partition, Guid writer, long version, ShareSnapshot changes);
+}
+
+/// <summary>The stored state of a share partition; null if it has none.</summary>
+[GenerateSerializer, Immutable, Alias("StreamCoord.OpenedShare")]
+internal sealed record OpenedShare(
+    [property: Id(0)] ErrorCode Error,
+    [property: Id(1)] string? Message,
+    [property: Id(2)] ShareSnapshot? State = null
+);

@@ -1,0 +1,257 @@
+using Orleans.Concurrency;
+using StreamCoord.Clocks;
+using StreamCoord.Events;
+using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.Coordinators;
+using StreamCoord.Grains.Groups;
+using StreamCoord.Grains.Replicas;
+using StreamCoord.Groups;
+using StreamCoord.Groups.Consumer;
+using StreamCoord.Groups.Shares;
+using StreamCoord.Groups.Storage;
+using StreamCoord.Shares;
+
+namespace StreamCoord.Grains.Shares;
+
+/// <summary>
+/// Hosts a share group on the leader of its <c>__consumer_offsets</c> partition. Each call changes the group within one turn, and responds
+/// when that change and all earlier ones are durable. A failed write ends the term, which discards the group in memory.
+/// </summary>
+[Reentrant, NodePlacement, GrainType("led-share-group")]
+internal sealed class LedShareGroupGrain(
+    OffsetsPartitions logs,
+    GroupServices around,
+    ISharePartitions partitions,
+    ShareRoutes routes,
+    ReplicaRegistry replicas,
+    GroupOptions options,
+    TimeProvider time
+) : Grain, ILedShareGroupGrain
+{
+    private (OffsetsTerm Term, Task<ErrorCode[]> Done)? _newestWrite;
+
+    private string GroupId => field ??= NodeKey.Parse(this.GetPrimaryKeyString()).Key;
+
+    private long NowMs => time.Read().SteadyMs;
+
+    public Task<ConsumerHeartbeatReply> Heartbeat(ConsumerHeartbeatRequest request) =>
+        ShareMembers.Check(GroupId, request) is { } problem
+            ? Task.FromResult(ConsumerHeartbeatReply.Refused(ErrorCode.InvalidRequest, problem))
+            : RunAsync(
+                group =>
+                    group.Members.Heartbeat(
+                        request,
+                        around.Topics.Current,
+                        partitions.SettingsOf(GroupId),
+                        options.Shares.MembersMax,
+                        NowMs
+                    ),
+                ConsumerHeartbeatReply.Refused,
+                creates: request.Epoch == GroupEpoch.Joining
+            );
+
+    public Task<ConsumerGroupDescription> Describe() =>
+        RunAsync(
+            group => group.Members.Describe(around.Topics.Current, NowMs),
+            (error, message) => ConsumerGroupDescription.Refused(error, message, GroupId)
+        );
+
+    public async Task<ShareProgressReply> DescribeProgress()
+    {
+        TopicId[] topics = [];
+        GroupReply found = await ChangeAsync(group => topics = [.. group.Topics]);
+        foreach (TopicId topic in topics)
+        {
+            // A new or unreadable topic is missing from the image too, but it has rows.
+            if (around.Topics.Current.Find(topic) is null && await replicas.FindRowAsync(topic, 0) is null)
+            {
+                await ChangeAsync(group => group.Forget(topic));
+            }
+        }
+        return new(found.Error, found.Message, await AskLeadersAsync(PartitionsOf(topics), reloads: false));
+    }
+
+    public async Task<OffsetsReply> Reset(IReadOnlyList<OffsetToCommit> offsets)
+    {
+        List<PartitionOutcome> outcomes = [];
+        List<(SharePartitionId Partition, long Start, int Count)> valid = [];
+        foreach (OffsetToCommit offset in offsets)
+        {
+            SharedTopic? topic = await partitions.FindTopicAsync(offset.Partition.Topic);
+            SharePartitionId? partition = topic?.Find(offset.Partition.Partition);
+            ErrorCode error =
+                partition is null ? ErrorCode.UnknownTopicOrPartition
+                : offset.Offset < Offset.Zero ? ErrorCode.InvalidRequest
+                : ErrorCode.None;
+            outcomes.Add(new(offset.Partition, error));
+            if (error == ErrorCode.None)
+            {
+                valid.Add((partition!.Value, offset.Offset.Value, topic!.PartitionCount));
+            }
+        }
+        GroupReply reply = await AdministerAsync(
+            "Reset offsets of",
+            group =>
+            {
+                valid.ForEach(each => group.Reset(IdOf(each.Partition), each.Start, each.Count));
+                return [.. valid.Select(each => each.Partition)];
+            },
+            creates: true
+        );
+        return new(reply.Error, reply.Message, reply.Error == ErrorCode.None ? outcomes : []);
+    }
+
+    public Task<GroupReply> Forget(string topic) => AdministerAsync("Deleted offsets of", group =>
+        {
+            if (around.Topics.FindId(topic) is not { } id || !group.Topics.Contains(id))
+            {
+                throw new ShareException(ErrorCode.UnknownTopicOrPartition, $"Group '{GroupId}' has not read a topic '{topic}'.");
+            }
+            group.Forget(id);
+            return PartitionsOf([id]);
+        });
+
+    public Task<GroupReply> Delete() => AdministerAsync("Deleted", group =>
+        {
+            SharePartitionId[] read = PartitionsOf(group.Topics);
+            group.Delete();
+            return read;
+        });
+
+    public async Task<OpenedShare> Open(SharePartitionId partition, Guid writer, long? start)
+    {
+        int count = Math.Max(partition.Partition + 1, (await partitions.FindTopicAsync(partition.Topic))?.PartitionCount ?? 0);
+        return await RunAsync(
+            group => new OpenedShare(ErrorCode.None, null, group.Open(IdOf(partition), writer, start, count)),
+            (error, message) => new(error, message),
+            creates: start is not null
+        );
+    }
+
+    public Task<GroupReply> Write(SharePartitionId partition, Guid writer, long version, ShareSnapshot changes) =>
+        RunAsync(
+            group =>
+                group.TryWrite(IdOf(partition), writer, version, changes)
+                    ? GroupReply.Done
+                    : new(ErrorCode.InvalidRecordState, "The partition was reset, or has another leader."),
+            (error, message) => new(error, message)
+        );
+
+    private static TopicIdPartition IdOf(SharePartitionId partition) => new(partition.TopicId, partition.Partition);
+
+    private SharePartitionId[] PartitionsOf(IEnumerable<TopicId> topics) =>
+        [
+            .. topics
+                .Select(around.Topics.Current.Find)
+                .OfType<ImageTopic>()
+                .OrderBy(topic => topic.Name, StringComparer.Ordinal)
+                .SelectMany(topic => new SharedTopic(topic.Name, topic.TopicId, topic.PartitionCount).Partitions),
+        ];
+
+    private Task<ShareProgress[]> AskLeadersAsync(SharePartitionId[] asked, bool reloads) =>
+        Task.WhenAll(
+            asked.Select(partition =>
+                routes.ToLeaderAsync(
+                    GroupId,
+                    partition,
+                    leader => leader.Describe(reloads),
+                    (error, message) => new(partition, error) { Problem = message }
+                )
+            )
+        );
+
+    // A leader that misses the news is fenced at its next write.
+    private async Task<GroupReply> AdministerAsync(string action, Func<ShareGroup, SharePartitionId[]> change, bool creates = false)
+    {
+        SharePartitionId[] changed = [];
+        GroupReply reply = await ChangeAsync(
+            group =>
+                changed =
+                    group.Members.StateAt(NowMs) == GroupState.Empty
+                        ? change(group)
+                        : throw new ShareException(ErrorCode.NonEmptyGroup, $"Group '{GroupId}' has members. Stop them first."),
+            creates
+        );
+        if (reply.Error == ErrorCode.None)
+        {
+            around.Events?.Changed(action, SubjectKinds.Group, GroupId);
+        }
+        await AskLeadersAsync(changed, reloads: true);
+        return reply;
+    }
+
+    private Task<GroupReply> ChangeAsync(Action<ShareGroup> change, bool creates = false) =>
+        RunAsync(
+            group =>
+            {
+                change(group);
+                return GroupReply.Done;
+            },
+            (error, message) => new(error, message),
+            creates
+        );
+
+    private async Task<T> RunAsync<T>(Func<ShareGroup, T> action, Func<ErrorCode, string, T> refuse, bool creates = false)
+    {
+        try
+        {
+            OffsetsTerm term = await EnterAsync(creates);
+            if (!term.Shares.TryGetValue(GroupId, out ShareGroup? group))
+            {
+                return refuse(
+                    creates ? ErrorCode.CoordinatorNotAvailable : ErrorCode.GroupIdNotFound,
+                    $"There is no share group '{GroupId}'."
+                );
+            }
+            group.Create();
+            T reply = action(group);
+            return (await WriteAsync(term, group)).All(error => error == ErrorCode.None)
+                ? reply
+                : refuse(ErrorCode.NotCoordinator, "The outcome is not known: the group could not be written. Try again.");
+        }
+        catch (ShareException refusal)
+        {
+            return refuse(refusal.Error, refusal.Message);
+        }
+        catch (CoordinatorUnavailableException failure)
+        {
+            return refuse(failure.Error, failure.Message);
+        }
+        catch (TimeoutException)
+        {
+            return refuse(ErrorCode.CoordinatorLoadInProgress, "The coordinator is loading. Try again.");
+        }
+    }
+
+    private async ValueTask<OffsetsTerm> EnterAsync(bool creates)
+    {
+        var wait = TimeSpan.FromMilliseconds(options.LoadWaitMs);
+        await around.Topics.Ready.WaitAsync(wait, time);
+        OffsetsTerm term = await logs.Of(GroupId).GetTermAsync().WaitAsync(wait, time);
+        if (creates && !term.Shares.ContainsKey(GroupId))
+        {
+            GroupReply yielded = ShareIds.Check(GroupId) is { } problem
+                ? new(ErrorCode.InvalidGroupId, problem)
+                : await GrainFactory.GetGrain<ILedConsumerGroupGrain>(this.GetPrimaryKeyString()).YieldToShares();
+            ShareException.ThrowIfFailed(yielded.Error, yielded.Message);
+        }
+        return term;
+    }
+
+    private Task<ErrorCode[]> WriteAsync(OffsetsTerm term, ShareGroup group)
+    {
+        CoordinatorRecord[] records =
+        [
+            .. group.TakeRecords().Select(record => new CoordinatorRecord(ShareRecords.Key(GroupId, record), record.Value)),
+        ];
+        if (records.Length > 0 || _newestWrite?.Term != term)
+        {
+            _newestWrite = (term, Task.WhenAll(CoordinatorLog.Split(records).Select(batch => term.AppendAsync(records[batch], _ => { }))));
+        }
+        if (!group.Exists)
+        {
+            term.Shares.TryRemove(GroupId, out _);
+        }
+        return term.HasEnded ? Task.FromResult<ErrorCode[]>([ErrorCode.NotCoordinator]) : _newestWrite!.Value.Done;
+    }
+}

@@ -1,0 +1,58 @@
+using StreamCoord.Groups;
+using StreamCoord.Shares;
+using StreamCoord.Topics;
+
+namespace StreamCoord.Grains.Shares;
+
+/// <summary>
+/// Decides whether a topic can take dead letters. They are written without a user's rights, so the topic must consent. Thread-safe.
+/// </summary>
+internal sealed class DeadLetterTopics(GroupOptions options, IGrainFactory grains)
+{
+    /// <summary>Returns why a group cannot use a topic, or null.</summary>
+    public async Task<string?> CheckAsync(string groupId, string name) =>
+        (await grains.GetGrain<IShareGroupGrain>(groupId).DescribeProgress()).Partitions.Any(read => read.Partition.Topic == name)
+            ? $"Group '{groupId}' reads '{name}', so its dead letters need another topic."
+            : Check(name, await grains.GetGrain<ITopicGrain>(name).Describe());
+
+    /// <summary>Returns the partition for the dead letters of a partition.</summary>
+    /// <exception cref="ShareException">The topic cannot take them.</exception>
+    public async Task<TopicPartition> FindAsync(string name, int source)
+    {
+        ITopicGrain topic = grains.GetGrain<ITopicGrain>(name);
+        TopicReply reply = await topic.Describe();
+        if (Check(name, reply) is { } problem)
+        {
+            throw new ShareException(ErrorCode.InvalidConfig, problem);
+        }
+        if (reply.Topic is null)
+        {
+            reply = await topic.Create(
+                new(
+                    null,
+                    null,
+                    new Dictionary<string, string> { [TopicConfigs.AcceptsDeadLetters] = "true", [TopicConfigs.CleanupPolicy] = "delete" },
+                    ValidateOnly: false
+                )
+            );
+            ShareException.ThrowIfFailed(reply.Error, reply.Message);
+        }
+        return new(name, source % reply.Topic!.Partitions.Count);
+    }
+
+    private string? Check(string name, TopicReply reply) =>
+        (reply.EffectiveConfigs ?? reply.Topic?.Configs) switch
+        {
+            _ when !name.StartsWith(options.Shares.DeadLetterPrefix.TrimEnd('*'), StringComparison.Ordinal) =>
+                $"The name of a dead letter topic must begin with '{options.Shares.DeadLetterPrefix}' (Shares:DeadLetterPrefix).",
+            null when reply.Error != ErrorCode.UnknownTopicOrPartition => reply.Message ?? reply.Error.WireName(),
+            null => options.Shares.CreatesDeadLetterTopics
+                ? null
+                : $"There is no topic '{name}'. Create it with {TopicConfigs.AcceptsDeadLetters}=true.",
+            var configs when configs.GetValueOrDefault(TopicConfigs.AcceptsDeadLetters) != "true" =>
+                $"Topic '{name}' does not accept dead letters. Set its {TopicConfigs.AcceptsDeadLetters} to true.",
+            var configs when configs.GetValueOrDefault(TopicConfigs.CleanupPolicy, "").Contains("compact", StringComparison.Ordinal) =>
+                $"Topic '{name}' is compacted, which would delete dead letters. Use another topic.",
+            _ => null,
+        };
+}

@@ -1,0 +1,114 @@
+using StreamCoord.Clocks;
+using StreamCoord.Grains.Replicas;
+using StreamCoord.Groups;
+using StreamCoord.Groups.Shares;
+using StreamCoord.Log;
+using StreamCoord.Shares;
+
+namespace StreamCoord.Grains.Shares;
+
+/// <summary>
+/// A silo's right to serve a share partition, and the writer of its state. It ends with the leader epoch, or when the coordinator fences
+/// it. It outlasts a change of coordinator, so that the locks do. Called only by its grain.
+/// </summary>
+internal sealed class ShareTerm(string groupId, SharePartitionId partition, PartitionReplica replica, ShareServices services)
+{
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
+
+    private readonly Guid _writer = Guid.NewGuid();
+    private readonly LeaderEpoch _epoch = replica.Log.Epoch;
+    private bool _hasEnded;
+
+    // The newest durable version, and the write in flight.
+    private long _stored;
+    private Task _writing = Task.CompletedTask;
+
+    public string GroupId => groupId;
+
+    public SharePartitionId Partition => partition;
+
+    public PartitionLog Log => replica.Log;
+
+    public bool HasEnded =>
+        _hasEnded |=
+            !replica.IsLeading || replica.IsRemoved || Log.Epoch != _epoch || services.Replicas.HandingOver.IsCancellationRequested;
+
+    /// <summary>A failed record of the dead letter topic is already there, and writing it again would never end.</summary>
+    public ShareSettings Settings =>
+        services.Configs.SettingsOf(groupId) is var set && set.DeadLetterTopic == partition.Topic
+            ? set with
+            {
+                DeadLetterTopic = null,
+            }
+            : set;
+
+    public static ShareException NotLeader(SharePartitionId partition) =>
+        new(ErrorCode.NotLeaderOrFollower, $"This node does not serve {partition.Named} now. Refresh metadata and retry.");
+
+    public void End() => _hasEnded = true;
+
+    public void RequireLease()
+    {
+        if (HasEnded || replica.CheckRead() is not null)
+        {
+            throw NotLeader(partition);
+        }
+    }
+
+    public async Task<ShareSnapshot?> OpenAsync(long? start)
+    {
+        OpenedShare opened = await services.Routes.ToCoordinatorAsync(
+            groupId,
+            group => group.Open(partition, _writer, start),
+            (error, message) => new(error, message)
+        );
+        if (start is not null || opened.Error != ErrorCode.GroupIdNotFound)
+        {
+            // Share consumers do not expect a coordinator's errors from a fetch.
+            ShareException.ThrowIfFailed(opened.Error.IsRetriable() ? ErrorCode.NotLeaderOrFollower : opened.Error, opened.Message);
+        }
+        return opened.State;
+    }
+
+    /// <summary>Returns true when all changes so far are durable, or false if the term ends first.</summary>
+    public async Task<bool> StoreAsync(SharePartition core)
+    {
+        long wanted = core.Version;
+        while (_stored < wanted && !HasEnded)
+        {
+            await (_writing.IsCompleted ? _writing = WriteAsync(core) : _writing);
+        }
+        return _stored >= wanted;
+    }
+
+    private async Task WriteAsync(SharePartition core)
+    {
+        try
+        {
+            // Lets the acknowledgements that are already queued join this write.
+            await Task.Yield();
+            (long version, ShareSnapshot changes) = (core.Version, core.TakeChanges(services.Time.Read()));
+            while (!HasEnded)
+            {
+                GroupReply reply = await services.Routes.ToCoordinatorAsync(
+                    groupId,
+                    group => group.Write(partition, _writer, version, changes),
+                    (error, message) => new(error, message)
+                );
+                if (reply.Error == ErrorCode.None)
+                {
+                    _stored = version;
+                    return;
+                }
+                _hasEnded |= !reply.Error.IsRetriable();
+                await Task.Delay(RetryDelay, services.Time);
+            }
+        }
+        catch
+        {
+            // A later write would lack these pages.
+            End();
+            throw;
+        }
+    }
+}
