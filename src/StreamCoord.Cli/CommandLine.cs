@@ -95,6 +95,7 @@ internal static class CommandLine
         Add(root, ExplainCommands.All(), terminal);
         Add(root, UserCommands.All(), terminal);
         Add(root, AclCommands.All(), terminal);
+        Add(root, QueueCommands.All(), terminal);
         Add(root, QuotaCommands.All(), terminal);
         Command cluster = Add(root, ClusterCommands.All(), terminal);
         Add(cluster, BalanceCommands.All(), terminal);

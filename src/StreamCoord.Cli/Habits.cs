@@ -10,11 +10,11 @@ internal static class Habits
         line switch
         {
             ["--url" or "--user" or "--cacert" or "--output" or "-o", _, .. var rest] => [.. line[..2], .. Translate(rest)],
-            ["topic" or "group" or "schema" or "znode" or "session" or "user" or "acl" or "quota", .. var rest] => Translate([
+            ["topic" or "group" or "schema" or "znode" or "session" or "user" or "acl" or "quota" or "queue", .. var rest] => Translate([
                 $"{line[0]}s",
                 .. rest,
             ]),
-            ["topics" or "groups" or "schemas" or "sessions" or "users" or "acls" or "quotas", "ls", .. var rest] =>
+            ["topics" or "groups" or "schemas" or "sessions" or "users" or "acls" or "quotas" or "queues", "ls", .. var rest] =>
             [
                 line[0],
                 "list",

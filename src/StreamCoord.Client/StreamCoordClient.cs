@@ -71,6 +71,9 @@ public sealed class StreamCoordClient
         return new Consumer(options, _calls, _logging.CreateLogger<Consumer>());
     }
 
+    /// <summary>Uses a topic as a work queue.</summary>
+    public JobQueue Queue(string topic) => new(topic, _calls);
+
     /// <summary>Opens a session with the znode tree. The caller must dispose it.</summary>
     /// <param name="options">The options; null for the defaults.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>

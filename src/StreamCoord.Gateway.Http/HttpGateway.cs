@@ -7,6 +7,7 @@ using StreamCoord.Figures;
 using StreamCoord.Gateway.Http.Cluster;
 using StreamCoord.Gateway.Http.Explanations;
 using StreamCoord.Gateway.Http.Groups;
+using StreamCoord.Gateway.Http.Queues;
 using StreamCoord.Gateway.Http.Records;
 using StreamCoord.Gateway.Http.Schemas;
 using StreamCoord.Gateway.Http.Security;
@@ -120,6 +121,7 @@ public static class HttpGateway
         app.MapRecordRoutes();
         app.MapTopicRoutes();
         app.MapGroupRoutes();
+        app.MapQueueRoutes();
         app.MapClusterRoutes();
         app.MapSecurityRoutes();
         app.MapV2Routes();

@@ -16,6 +16,7 @@ public sealed class HttpFeatureTests
         "Records",
         "Topics",
         "Groups",
+        "Queues",
         "Cluster",
         "Security",
         "ZNodes",

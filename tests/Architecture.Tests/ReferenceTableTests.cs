@@ -67,6 +67,7 @@ public sealed class ReferenceTableTests
         ["SampleHosting"] = ["StreamCoord.Client"],
         ["ConfigPush"] = ["SampleHosting"],
         ["FencedLock"] = ["SampleHosting"],
+        ["MailQueue"] = ["SampleHosting"],
         ["LeaderAndWorkers"] = ["SampleHosting"],
         ["LogPipeline"] = ["SampleHosting", "StreamCoord.Processing"],
         ["PythonAndGrains"] = ["SampleHosting", "StreamCoord.Streaming"],

@@ -54,6 +54,12 @@ static async Task<int> RunAsync(string[] args)
         case "console-api" when args.Length > 1:
             await ConsoleApiLoad.RunAsync(args[1]);
             return 0;
+        case "queues" when args.Length > 1:
+            await QueueLoad.RunAsync(args[1]);
+            return 0;
+        case "queue-delays":
+            await QueueDelays.RunAsync();
+            return 0;
         case "search" when args.Length > 1:
             await SearchLoad.RunAsync(args[1]);
             return 0;
@@ -113,6 +119,8 @@ static async Task<int> RunAsync(string[] args)
                 znodes [DIRECTORY]       znode creates, sets, reads and watches, in process
                 million SILO             a million znodes: time, memory, restart, disk after compaction
                 silo SILO                startup, memory and import over HTTP
+                queues SILO              100 share consumers on one partition
+                queue-delays             a million waiting records
                 console-pages SILO       the first page, the idle cost and ten live pages, in Chromium
                 console-api SILO         search in a million records; lists of 10,000 topics and groups
                 search SILO              search by field in a million Avro and Protobuf records

@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using StreamCoord.Client;
 using StreamCoord.Client.Recipes;
+using StreamCoord.Cluster.Tests.Load;
 using StreamCoord.Cluster.Tests.Running;
 using StreamCoord.ZNodes;
 
@@ -36,17 +37,20 @@ public sealed class ClientLibraryTests(SharedCluster shared, ITestOutputHelper o
                 ConcurrentQueue<Zxid> written = new();
                 ConcurrentDictionary<string, bool> acknowledged = new();
                 ConcurrentDictionary<string, bool> read = new();
+                var queue = new QueueWorkers(cluster, client, "app");
+                await queue.PrepareAsync();
                 Task[] work =
                 [
                     WriteAsync(client, written, enough.Token),
                     ProduceAsync(client, acknowledged, enough.Token),
                     ConsumeAsync(client, read, enough.Token),
+                    .. queue.Start(enough.Token),
                 ];
                 foreach (ClusterNode node in cluster.Nodes)
                 {
                     await node.KillAsync();
                     long killed = Stopwatch.GetTimestamp();
-                    await AwaitMoreAsync(work, () => written.Count, () => acknowledged.Count, () => read.Count);
+                    await AwaitMoreAsync(work, () => written.Count, () => acknowledged.Count, () => read.Count, () => queue.ConfirmedCount);
                     output.WriteLine(
                         $"All clients resumed {Stopwatch.GetElapsedTime(killed).TotalSeconds:0.0} s after silo {node.Number} was killed."
                     );
@@ -55,6 +59,7 @@ public sealed class ClientLibraryTests(SharedCluster shared, ITestOutputHelper o
                 }
                 int all = acknowledged.Count;
                 await AwaitAsync(work, () => read.Count >= all && acknowledged.Keys.Take(all).All(read.ContainsKey));
+                await AwaitAsync(work, () => Enumerable.Range(0, all).All(i => queue.HasFinished($"{i}")));
                 await enough.CancelAsync();
                 await Task.WhenAll(work);
 

@@ -1,4 +1,7 @@
 using Microsoft.Playwright;
+using StreamCoord.Client;
+using StreamCoord.TestSupport;
+using StreamCoord.Topics;
 using StreamCoord.WebConsole.Tests.Browsing;
 
 namespace StreamCoord.WebConsole.Tests;
@@ -35,6 +38,34 @@ public sealed class AdministrationTests(SampleCluster sample)
         await tab.SubmitAsync("Delete znode");
         await tab.ShowsAsync("The root stays.");
         Assert.Null(await sample.Api.FindAsync("/v1/znodes/branch", Stop));
+    }
+
+    [Fact]
+    public async Task AQueue_GetsDeadLetters_WhichArePutBack()
+    {
+        StreamCoordClient client = sample.Server.Client;
+        await client.Topics.CreateAsync(
+            "dlq.tasks",
+            1,
+            null,
+            new Dictionary<string, string> { [TopicConfigs.AcceptsDeadLetters] = "true" },
+            Stop
+        );
+        await sample.Api.SendAsync(HttpMethod.Put, "/v1/topics/tasks/records:import", new StringContent("poison"), Stop);
+        await using IAsyncEnumerator<QueueJob> jobs = client.Queue("tasks").ConsumeAsync("doers", null, Stop).GetAsyncEnumerator(Stop);
+        await jobs.MoveNextAsync();
+        await using Tab tab = await sample.OpenAsync("group?name=doers");
+
+        await tab.ClickAsync("Configuration");
+        await tab.Rows("Configuration").Filter(new() { HasText = "topic.name" }).GetByRole(AriaRole.Button).ClickAsync();
+        await tab.TypeAsync(("topic.name", "dlq.tasks"));
+        await tab.SubmitAsync("Change");
+        await jobs.Current.RejectAsync(null, Stop);
+        await Poll.UntilAsync(async () => await client.Queue("tasks").DescribeAsync("doers", Stop) is [{ Depth: 0 }]);
+        await tab.OpenDialogAsync("Redrive");
+        await tab.SubmitAsync("Redrive");
+
+        await tab.ShowsAsync("Put 1 record back.");
     }
 
     [Fact]

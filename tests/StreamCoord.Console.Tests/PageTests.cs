@@ -24,6 +24,8 @@ public sealed class PageTests(SampleCluster sample)
         ("register", "register?name=payments-value", "Test compatibility"),
         ("groups", "groups", "Which groups read which topics"),
         ("group", "group?name=billing", "biller-1"),
+        ("queues", "queues", "shippers"),
+        ("queue", "queue?name=shippers", "Start offset"),
         ("znodes", "znodes?name=/shop", "world:anyone"),
         ("history", "znodes?name=/shop/config&tab=history", "\"shipping\": 4.9"),
         ("locks", "locks", "report-worker-1"),

@@ -82,6 +82,7 @@ public sealed class EmbeddingTests : IDisposable
         }
 
         Assert.Equal("a", await app.ConsumeAsync(1));
+        Assert.Equal("a", (await client.Queue("orders").ConsumeAsync("workers", null, token).FirstAsync(token)).Record.ValueText);
         await outside.StopAsync(token);
     }
 

@@ -15,6 +15,10 @@ public sealed class CoordinationSamplesTests(SiloFixture coord)
     }
 
     [Fact]
+    public async Task TheJobOfACrashedWorker_GoesToAnother() =>
+        Assert.Contains("'two' has sent sales@example.com on delivery 2", await RunAsync("MailQueue"));
+
+    [Fact]
     public async Task AChangeOfConfiguration_ReachesAllProcesses()
     {
         string[] lines = await RunAsync("ConfigPush");

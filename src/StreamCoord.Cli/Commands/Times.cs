@@ -27,6 +27,12 @@ internal static partial class Times
             ),
         };
 
+    /// <summary>Converts a duration to milliseconds.</summary>
+    public static long DurationOf(string text) =>
+        Age.Match(text) is { Success: true } match && text[0] != '-'
+            ? MillisecondsOf(match)
+            : throw CliException.Usage($"'{text}' is not a duration. Use something like 30s, 1h30m or 2d.");
+
     private static long MillisecondsOf(Match age) =>
         age.Groups["count"]
             .Captures.Zip(age.Groups["unit"].Captures, (count, unit) =>

@@ -1,5 +1,6 @@
 using StreamCoord.Client.Calls;
 using StreamCoord.Groups;
+using StreamCoord.Topics;
 
 namespace StreamCoord.Client;
 
@@ -83,6 +84,20 @@ public sealed class GroupAdmin
         IReadOnlyList<TopicPartition> partitions,
         CancellationToken cancellationToken = default
     ) => ChangeOffsetsAsync(groupId, group => group.DeleteOffsets(partitions), cancellationToken);
+
+    /// <summary>Changes the configuration of a group, which need not exist. A null value restores the default.</summary>
+    /// <exception cref="StreamCoordException">A name or value is invalid.</exception>
+    public async Task AlterConfigsAsync(string groupId, IReadOnlyList<ConfigChange> changes, CancellationToken cancellationToken = default)
+    {
+        GroupConfigReply reply = await _calls
+            .AskAsync(
+                grains => grains.GetGrain<IGroupConfigGrain>(groupId).Alter(changes, validateOnly: false),
+                found => found.Error,
+                cancellationToken
+            )
+            .ConfigureAwait(false);
+        GrainCalls.Require(reply.Error, reply.Message);
+    }
 
     /// <summary>Deletes an empty group and its offsets. Returns false if the group does not exist.</summary>
     /// <exception cref="StreamCoordException">The group has members.</exception>

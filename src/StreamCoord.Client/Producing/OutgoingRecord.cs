@@ -1,5 +1,6 @@
 using System.Text;
 using StreamCoord.Records;
+using StreamCoord.Shares;
 
 namespace StreamCoord.Client;
 
@@ -37,4 +38,12 @@ public readonly record struct OutgoingRecord
 
     private static ReadOnlyMemory<byte>? Bytes(byte[]? array) =>
         array is null ? default(ReadOnlyMemory<byte>?) : new ReadOnlyMemory<byte>(array);
+
+    /// <summary>Returns a copy that work queues do not deliver before a time. Consumer groups get it at once.</summary>
+    public OutgoingRecord NotBefore(DateTimeOffset time) =>
+        this with
+        {
+            Headers = (RecordHeader[])
+                [.. Headers.Span, new(QueueHeaders.NotBefore, Encoding.UTF8.GetBytes($"{time.ToUnixTimeMilliseconds()}"))],
+        };
 }

@@ -3,6 +3,7 @@ using StreamCoord.Brokers;
 using StreamCoord.Clocks;
 using StreamCoord.Events;
 using StreamCoord.Gateway.Http.Groups;
+using StreamCoord.Gateway.Http.Queues;
 using StreamCoord.Groups;
 using StreamCoord.Partitions;
 using StreamCoord.Security;
@@ -34,7 +35,13 @@ internal sealed class StreamExplanationResource(
 
     public async Task<Explanation> ExplainGroupAsync(HttpContext context)
     {
-        GroupView group = await groups.GetAsync(RequestParameters.Group(context));
+        string name = RequestParameters.Group(context);
+        GroupView? group = await groups.FindAsync(name);
+        if (group is null && await context.Create<QueueResource>().FindAsync(context, name) is { } queue)
+        {
+            return QueueFindings.Of(queue);
+        }
+        group ??= await groups.GetAsync(name);
         Explanation explanation = await events.CompleteAsync(
             Findings.OfGroup(await CollectAsync(context, group)),
             SubjectKinds.Group,

@@ -71,7 +71,7 @@ internal sealed class GroupReader(IGrainFactory grains, PartitionReads reads)
         return new ConsumerLag(committed.Partition, committed.Offset, end.Offset, reader) { Start = start.Offset };
     }
 
-    private async Task<GroupView?> FindAsync(string groupId)
+    public async Task<GroupView?> FindAsync(string groupId)
     {
         if (groupId.Length == 0)
         {

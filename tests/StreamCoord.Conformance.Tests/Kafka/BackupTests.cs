@@ -1,6 +1,9 @@
 using System.Formats.Tar;
+using System.Net.Http.Json;
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
+using StreamCoord.Api;
+using StreamCoord.Api.Models;
 using StreamCoord.TestSupport;
 using StreamCoord.TestSupport.Processes;
 
@@ -51,6 +54,10 @@ public sealed class BackupTests : IDisposable
             Enumerable.Range(95, 5).Select(i => (new KafkaOffset(i), $"value {i}")),
             compacted.TakeLast(5).Select(result => (result.Offset, result.Message.Value))
         );
+        Assert.Equal(
+            ["value 95", "value 96", "value 97", "value 98", "value 99"],
+            (await TakeAsync(restored, "compacted")).TakeLast(5).Select(job => job.Record.Value!.Text)
+        );
         Assert.Equal(100, (await ProduceAsync(restored, "compacted", [("6", "value 100")])).Value);
     }
 
@@ -66,6 +73,9 @@ public sealed class BackupTests : IDisposable
             {
                 member.Commit([new KafkaPartitionOffset(new KafkaPartition("read", 0), 7)]);
             }
+            IReadOnlyList<TakenJob> jobs = await TakeAsync(silo, "read");
+            await silo.Http.PostAsJsonAsync("/v1/queues/workers/complete", new { jobs[1].Receipt }, Cancelled);
+            await silo.Http.PostAsJsonAsync("/v1/queues/workers/retry", new { jobs[3].Receipt, delay_ms = 3_600_000 }, Cancelled);
             using IProducer<string, string> committed = BeginTransaction(silo, "committed");
             committed.CommitTransaction();
             using IProducer<string, string> aborted = BeginTransaction(silo, "aborted");
@@ -78,6 +88,7 @@ public sealed class BackupTests : IDisposable
         await using SiloProcess restored = await RestoreAsync();
         using IConsumer<string, string> again = ConsumerOf(restored, "readers");
         Assert.Equal(7, again.Committed([new KafkaPartition("read", 0)], Limit).Single().Offset.Value);
+        Assert.Equal([0, 2, 4, 5, 6, 7, 8, 9], (await TakeAsync(restored, "read")).Select(job => job.Record.Offset));
         // The transaction that was open at backup time is aborted when its producer reconnects or it times out.
         using IProducer<string, string> returned = BeginTransaction(restored, "open");
         returned.CommitTransaction();
@@ -176,4 +187,10 @@ public sealed class BackupTests : IDisposable
     }
 
     private Task<SiloProcess> RestoreAsync() => SiloProcess.StartAsync(_directory.Combine("restored"));
+
+    private static async Task<IReadOnlyList<TakenJob>> TakeAsync(SiloProcess silo, string topic)
+    {
+        using var api = new ApiClient(silo.Http.BaseAddress!, new SocketsHttpHandler());
+        return (await api.SendAsync<TakenJobs>(HttpMethod.Post, $"/v1/queues/workers/topics/{topic}/take?limit=100", null, Cancelled)).Jobs;
+    }
 }

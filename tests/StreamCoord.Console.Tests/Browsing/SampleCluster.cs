@@ -62,6 +62,7 @@ public sealed class SampleCluster : IAsyncLifetime
         Session = await Server.Client.OpenSessionAsync();
         await new DistributedLock(Session, "/locks/nightly-report", "report-worker-1").AcquireAsync();
         await ConsumeAndLeaveAsync("billing");
+        await Api.SendAsync(HttpMethod.Post, "/v1/queues/shippers/topics/orders/take?limit=12", null, default);
         await AddPaymentsAsync("payments", "AVRO", Payment);
         string next = Payment[..^2] + """,{"name":"currency","type":"string","default":"EUR"}]}""";
         await new SchemaSubject(Api, "payments-value").RegisterAsync("AVRO", next, []);

@@ -58,6 +58,15 @@ internal sealed class GrainOperations(SecureSiloFixture fixture) : IAsyncDisposa
         IConsumerGroupGrain.Describe: Describe Group
         IConsumerGroupGrain.Delete: Delete Group
         IConsumerGroupGrain.Maintain: silos
+        IShareGroupGrain.Heartbeat: Read Group, Describe Topic
+        IShareGroupGrain.Describe: Describe Group
+        IShareGroupGrain.DescribeProgress: Describe Group
+        IShareGroupGrain.Reset: Read Group, Read Topic
+        IShareGroupGrain.Forget: Delete Group, Read Topic
+        IShareGroupGrain.Delete: Delete Group
+        IQueueGrain.Take: Read Group, Read Topic
+        IQueueGrain.Acknowledge: Read Group, Read Topic
+        IQueueGrain.Release: Read Group, Read Topic
         IGroupConfigGrain.Describe: DescribeConfigs Group
         IGroupConfigGrain.Alter: AlterConfigs Group
         IGroupCatalogueGrain.List: shown Describe Group
@@ -199,7 +208,11 @@ internal sealed class GrainOperations(SecureSiloFixture fixture) : IAsyncDisposa
             var call = (Task)
                 method.Invoke(
                     Find(grains, method.DeclaringType!, name),
-                    [.. method.GetParameters().Select(parameter => ArgumentOf(parameter.ParameterType, name))]
+                    [
+                        .. method
+                            .GetParameters()
+                            .Select(parameter => parameter.Name == "topic" ? name : ArgumentOf(parameter.ParameterType, name)),
+                    ]
                 )!;
             await call;
             object? reply = call.GetType().GetProperty("Result")?.GetValue(call);
@@ -265,6 +278,8 @@ internal sealed class GrainOperations(SecureSiloFixture fixture) : IAsyncDisposa
             : type == typeof(CommitTransactionOffsetsRequest) ? new CommitTransactionOffsetsRequest(name, 1, 0, true, commit)
             : type == typeof(EnterTransactionRequest) ? new EnterTransactionRequest(1, 0, partitions, EnterMode.Add)
             : type == typeof(IReadOnlyList<TopicPartition>) ? partitions
+            : type == typeof(TopicPartition) ? partitions[0]
+            : type == typeof(IReadOnlyList<OffsetToCommit>) ? commit.Offsets
             : type == typeof(string) ? ""
             : type.IsValueType ? Activator.CreateInstance(type)
             : null;

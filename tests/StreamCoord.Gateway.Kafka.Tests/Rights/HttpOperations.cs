@@ -144,6 +144,17 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
         GET /v1/groups/{group}/members: Describe Group
         GET /v1/groups/{group}/lags: Describe Group
         GET /v1/groups/{group}/reset-plan: Describe Group
+        GET /v1/queues?filter={group}: shown Describe Group
+        GET /v1/queues/{group}: Describe Group
+        GET /v1/queues/{group}/configs: DescribeConfigs Group
+        PATCH /v1/queues/{group}/configs: AlterConfigs Group
+        POST /v1/queues/{group}/topics/{topic}/take: Read Group Read Topic
+        POST /v1/queues/{group}/topics/{topic}/reset: Read Group Read Topic
+        POST /v1/queues/{group}/complete: Read Group
+        POST /v1/queues/{group}/retry: Read Group
+        POST /v1/queues/{group}/reject: Read Group
+        POST /v1/queues/{group}/renew: Read Group
+        POST /v1/queues/{group}/redrive: Read Group
         POST /v1/login: open
         GET /v1/login/provider: open
         POST /v1/login/provider: open

@@ -357,6 +357,51 @@ internal sealed class KafkaOperations(SecureSiloFixture fixture)
             name => new ConsumerGroupDescribeRequest { GroupIds = [name] },
             Group(AclOperation.Describe)
         );
+        yield return Of<ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse>(
+            1,
+            name => new() { GroupId = name, SubscribedTopicNames = [name] },
+            Group(AclOperation.Read),
+            Topic(AclOperation.Describe)
+        );
+        yield return Of<ShareGroupDescribeRequest, ShareGroupDescribeResponse>(
+            1,
+            name => new() { GroupIds = [name] },
+            Group(AclOperation.Describe)
+        );
+        yield return Of<ShareFetchRequest, ShareFetchResponse>(
+            1,
+            name => new() { GroupId = name, MemberId = "m" },
+            Group(AclOperation.Read)
+        );
+        yield return Of<ShareAcknowledgeRequest, ShareAcknowledgeResponse>(
+            1,
+            name =>
+                new()
+                {
+                    GroupId = name,
+                    MemberId = "m",
+                    ShareSessionEpoch = 1,
+                },
+            Group(AclOperation.Read)
+        );
+        yield return Of<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse>(
+            0,
+            name => new() { Groups = [new() { GroupId = name, Topics = [new() { TopicName = name, Partitions = [0] }] }] },
+            Group(AclOperation.Describe),
+            Topic(AclOperation.Describe)
+        );
+        yield return Of<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse>(
+            0,
+            name => new() { GroupId = name, Topics = [new() { TopicName = name, Partitions = [new()] }] },
+            Group(AclOperation.Read),
+            Topic(AclOperation.Read)
+        );
+        yield return Of<DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsResponse>(
+            0,
+            name => new() { GroupId = name, Topics = [new() { TopicName = name }] },
+            Group(AclOperation.Delete),
+            Topic(AclOperation.Read)
+        );
         yield return Of<ListConfigResourcesRequest, ListConfigResourcesResponse>(
             1,
             _ => new ListConfigResourcesRequest(),

@@ -1,6 +1,7 @@
 using StreamCoord.Gateway.Kafka.Tests.Client;
 using StreamCoord.Protocol.Kafka.Messages;
 using StreamCoord.Protocol.ZooKeeper;
+using StreamCoord.Security;
 
 namespace StreamCoord.Gateway.Kafka.Tests.Rights;
 
@@ -42,6 +43,32 @@ public sealed class RightsMatrixTests(SecureSiloFixture fixture)
     public Task KafkaOperations_AskForPermissions() => CheckAsync(new KafkaOperations(fixture).All());
 
     [Fact]
+    public async Task AShareFetch_AlsoNeedsReadOnTheTopicThatItsIdNames()
+    {
+        string name = fixture.NewName();
+        await using KafkaClient admin = await fixture.LogInAsync("admin");
+        await admin.CreateTopicAsync(name);
+        Guid id = (await admin.AskAsync<MetadataRequest, MetadataResponse>(new() { Topics = [new() { Name = name }] }, 12))
+            .Topics[0]
+            .TopicId;
+        await admin.AllowAsync($"User:{Authorized}", name, new Right(AclOperation.Read, AclResourceType.Group));
+        await using KafkaClient client = await fixture.LogInAsync(Authorized);
+
+        var response = await client.AskAsync<ShareFetchRequest, ShareFetchResponse>(
+            new()
+            {
+                GroupId = name,
+                MemberId = "m",
+                Topics = [new() { TopicId = id, Partitions = [new()] }],
+            },
+            1
+        );
+
+        await admin.TakeAllAsync($"User:{Authorized}");
+        Assert.Equal((short)ErrorCode.TopicAuthorizationFailed, response.Responses[0].Partitions[0].ErrorCode);
+    }
+
+    [Fact]
     public Task ZooKeeperOperations_AskForPermissions() => CheckAsync(new ZooKeeperOperations(fixture).All());
 
     [Fact]
@@ -69,6 +96,10 @@ public sealed class RightsMatrixTests(SecureSiloFixture fixture)
         foreach (Operation operation in operations)
         {
             string name = fixture.NewName();
+            if (operation.Name.Contains("/v1/queues", StringComparison.Ordinal))
+            {
+                await admin.AskAsync<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse>(new() { GroupId = name }, 0);
+            }
             await PrepareAsync(admin, name);
             expected.Add(
                 Row(

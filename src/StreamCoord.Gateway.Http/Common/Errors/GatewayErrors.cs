@@ -122,6 +122,7 @@ internal static class GatewayErrors
                 StatusCodes.Status403Forbidden,
                 ConfluentAuthorization
             ),
+            ErrorCode.InvalidRecordState => (StatusCodes.Status409Conflict, StatusCodes.Status409Conflict),
             ErrorCode.OffsetOutOfRange => (StatusCodes.Status416RangeNotSatisfiable, StatusCodes.Status416RangeNotSatisfiable),
             ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge => (
                 StatusCodes.Status413PayloadTooLarge,

@@ -1,0 +1,153 @@
+using System.CommandLine;
+using System.Net.Http.Json;
+using StreamCoord.Api;
+using StreamCoord.Api.Models;
+using StreamCoord.Cli.Output;
+
+namespace StreamCoord.Cli.Commands;
+
+/// <summary><c>streamcoord queues</c>.</summary>
+internal static class QueueCommands
+{
+    private static readonly Argument<string> Group = new("group") { Description = "The share group." };
+    private static readonly Argument<string> Topic = new("topic") { Description = "The topic." };
+    private static readonly Argument<string> Receipt = new("receipt") { Description = "The receipt that 'take' printed." };
+    private static readonly Option<int?> Count = new("--count", "-n") { Description = "The most jobs to take. Default: 1." };
+    private static readonly Option<string?> Wait = new("--wait") { Description = "How long to wait for a job, up to 20s." };
+    private static readonly Option<string?> Delay = new("--delay") { Description = "Such as 30s or 2d. Default: the group's backoff." };
+    private static readonly Option<string?> Reason = new("--reason") { Description = "The message of a dead letter." };
+    private static readonly Option<string[]> Set = new("--set") { Description = "name=value; no value restores the default. Repeatable." };
+    private static readonly Option<string> To = new("--to") { Description = "earliest, latest or a time.", Required = true };
+    private static readonly string[] Titles = ["DEPTH", "READY", "IN-FLIGHT", "WAITING", "RETRIES", "FAILURES", "OLDEST-SECONDS"];
+
+    public static CommandGroup All() =>
+        new(
+            "queues",
+            "Work queues (share groups).",
+            [
+                (new Command("list", "List the share groups."), ListAsync),
+                (new Command("describe", "Show a group's depth by partition.") { Group }, DescribeAsync),
+                (new Command("config", "Show or change a group's configuration.") { Group, Set }, ConfigureAsync),
+                (
+                    new Command("take", "Lock jobs, and print each one's receipt, delivery count, key and value.")
+                    {
+                        Group,
+                        Topic,
+                        Count,
+                        Wait,
+                    },
+                    TakeAsync
+                ),
+                (new Command("complete", "Finish a job.") { Group, Receipt }, call => AnswerAsync(call, "Completed the job.")),
+                (new Command("retry", "Let a job be delivered again.") { Group, Receipt, Delay, Reason }, call =>
+                    AnswerAsync(call, "Released the job.")
+                ),
+                (new Command("reject", "Give up on a job.") { Group, Receipt, Reason }, call => AnswerAsync(call, "Rejected the job.")),
+                (new Command("renew", "Extend a job's lock.") { Group, Receipt }, call => AnswerAsync(call, "Renewed the lock.")),
+                (new Command("redrive", "Put a group's dead letters back.") { Group }, RedriveAsync),
+                (new Command("reset", "Let a group without members start anew.") { Group, Topic, To }, call =>
+                    ChangeAsync(call, HttpMethod.Post, $"{TopicPathOf(call)}/reset?to={call.TimeOf(call.Value(To)!)}", "Reset the group.")
+                ),
+                (new Command("delete", "Delete a group without members.") { Group }, DeleteAsync),
+            ]
+        );
+
+    private static string PathOf(Invocation call) => $"/v1/queues/{ApiClient.Escape(call.Value(Group))}";
+
+    private static string TopicPathOf(Invocation call) => $"{PathOf(call)}/topics/{ApiClient.Escape(call.Value(Topic))}";
+
+    private static object?[] Cells(QueueFigures? of) =>
+        [of?.Depth, of?.Ready, of?.InFlight, of?.Waiting + of?.Withheld, of?.Retries, of?.Failures, of?.OldestSeconds];
+
+    private static async Task<int> ListAsync(Invocation call)
+    {
+        List<QueueSummary> queues = await call.ListAllAsync<QueueSummary>("/v1/queues");
+        var columns = new Columns(["GROUP", "TOPICS", "MEMBERS", .. Titles]);
+        queues.ForEach(queue => columns.Add([queue.Name, string.Join(',', queue.Topics), queue.Members, .. Cells(queue.Figures)]));
+        call.Print(queues, () => columns.WriteTo(call.Out));
+        return ExitCodes.Done;
+    }
+
+    private static async Task<int> DescribeAsync(Invocation call)
+    {
+        QueueDetail queue = await call.Gateway.GetAsync<QueueDetail>(PathOf(call), call.Stop);
+        var columns = new Columns(["TOPIC", "PARTITION", "START-OFFSET", .. Titles, "PROBLEM"]);
+        foreach (QueuePartition each in queue.Partitions)
+        {
+            columns.Add([each.Topic, each.Partition, each.StartOffset, .. Cells(each.Figures), each.Problem]);
+        }
+        call.Print(queue, () => columns.WriteTo(call.Out));
+        return ExitCodes.Done;
+    }
+
+    private static Task<int> ConfigureAsync(Invocation call)
+    {
+        var changes = new QueueChanges(
+            Pairs.Parse(call.Value(Set), Set.Name).ToDictionary(pair => pair.Key, pair => pair.Value is "" ? null : pair.Value)
+        );
+        return changes.Configs!.Count > 0
+            ? ChangeAsync(
+                call,
+                HttpMethod.Patch,
+                $"{PathOf(call)}/configs",
+                "Changed the configuration.",
+                JsonContent.Create(changes, ApiJson.Default.QueueChanges)
+            )
+            : call.ShowAsync<Page<QueueSetting>>($"{PathOf(call)}/configs", all => all.Items.Select(each => $"{each.Name}={each.Value}"));
+    }
+
+    private static async Task<int> TakeAsync(Invocation call)
+    {
+        string path = ApiClient.Query(
+            $"{TopicPathOf(call)}/take?decode=readable",
+            ("limit", call.Value(Count)),
+            ("wait_ms", Times.DurationOf(call.Value(Wait) ?? "0s"))
+        );
+        TakenJobs taken = await call.Gateway.SendAsync<TakenJobs>(HttpMethod.Post, path, null, call.Stop);
+        call.Print(taken, () =>
+            taken
+                .Jobs.ToList()
+                .ForEach(job => call.Out.WriteLine($"{job.Receipt}\t{job.DeliveryCount}\t{Text(job.Record.Key)}\t{Text(job.Record.Value)}"))
+        );
+        return ExitCodes.Done;
+
+        static string Text(BytesPreview? bytes) => ModelOutput.OneLine(bytes?.Readable?.Text ?? "null");
+    }
+
+    private static Task<int> AnswerAsync(Invocation call, string done)
+    {
+        var answer = new JobAnswer(
+            call.Value(Receipt),
+            call.Value(Delay) is { } delay ? Times.DurationOf(delay) : null,
+            call.Value(Reason)
+        );
+        return ChangeAsync(
+            call,
+            HttpMethod.Post,
+            $"{PathOf(call)}/{call.Arguments.CommandResult.Command.Name}",
+            done,
+            JsonContent.Create(answer, ApiJson.Default.JobAnswer)
+        );
+    }
+
+    private static async Task<int> RedriveAsync(Invocation call)
+    {
+        RedriveResult result = await call.Gateway.SendAsync<RedriveResult>(HttpMethod.Post, $"{PathOf(call)}/redrive", null, call.Stop);
+        call.Print(result, result.Describe());
+        return result.Missing == 0 ? ExitCodes.Done : ExitCodes.Refused;
+    }
+
+    private static async Task<int> DeleteAsync(Invocation call)
+    {
+        // The route would also delete a consumer group.
+        await call.Gateway.GetAsync(PathOf(call), call.Stop);
+        return await ChangeAsync(call, HttpMethod.Delete, $"/v1/groups/{ApiClient.Escape(call.Value(Group))}", "Deleted the group.");
+    }
+
+    private static async Task<int> ChangeAsync(Invocation call, HttpMethod method, string path, string done, HttpContent? body = null)
+    {
+        await call.Gateway.SendAsync(method, path, body, call.Stop);
+        call.Print(new { Group = call.Value(Group) }, done);
+        return ExitCodes.Done;
+    }
+}

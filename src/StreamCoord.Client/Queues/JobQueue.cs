@@ -1,0 +1,53 @@
+using System.Runtime.CompilerServices;
+using StreamCoord.Client.Calls;
+using StreamCoord.Client.Queues;
+using StreamCoord.Shares;
+
+namespace StreamCoord.Client;
+
+/// <summary>
+/// A topic as a work queue: each record goes to one worker of a share group, which answers it on its own. Safe for concurrent use.
+/// </summary>
+public sealed class JobQueue
+{
+    private readonly string _topic;
+    private readonly GrainCalls _calls;
+
+    internal JobQueue(string topic, GrainCalls calls) => (_topic, _calls) = (topic, calls);
+
+    /// <summary>
+    /// Takes jobs without end, also across outages, and renews their locks. Jobs that are unanswered when the loop ends are released.
+    /// </summary>
+    /// <param name="group">The share group. A new one starts at the earliest record, unless it is configured otherwise.</param>
+    /// <param name="options">The options; null for the defaults.</param>
+    /// <param name="cancellationToken">Ends the loop.</param>
+    /// <exception cref="StreamCoordException">The topic is missing, a permission is missing, or the group is of another type.</exception>
+    public async IAsyncEnumerable<QueueJob> ConsumeAsync(
+        string group,
+        JobOptions? options = null,
+        [EnumeratorCancellation] CancellationToken cancellationToken = default
+    )
+    {
+        options ??= new JobOptions();
+        StreamCoordClient.Require(options.Check(), typeof(JobOptions));
+        var worker = new QueueWorker(_topic, group, options, _calls);
+        await using (worker.ConfigureAwait(false))
+        {
+            while (true)
+            {
+                yield return await worker.NextAsync(cancellationToken).ConfigureAwait(false);
+            }
+        }
+    }
+
+    /// <summary>Returns how far a group is in each partition; nothing if it has not read this topic.</summary>
+    /// <exception cref="StreamCoordException">There is no such share group.</exception>
+    public async Task<IReadOnlyList<ShareProgress>> DescribeAsync(string group, CancellationToken cancellationToken = default)
+    {
+        ShareProgressReply reply = await _calls
+            .AskAsync(grains => grains.GetGrain<IShareGroupGrain>(group).DescribeProgress(), found => found.Error, cancellationToken)
+            .ConfigureAwait(false);
+        GrainCalls.Require(reply.Error, reply.Message);
+        return [.. reply.Partitions.Where(each => each.Partition.Topic == _topic)];
+    }
+}

@@ -1,0 +1,50 @@
+using StreamCoord.Client.Queues;
+using StreamCoord.Shares;
+
+namespace StreamCoord.Client;
+
+/// <summary>
+/// A record that is locked for this worker. Answer it once. An answer returns true when it is durable, and false if the lock was lost, in
+/// which case the job may run again. It throws <see cref="StreamCoordException"/> if the cluster stays unreachable.
+/// </summary>
+public sealed class QueueJob
+{
+    private readonly QueueWorker _worker;
+
+    internal QueueJob(QueueWorker worker, ConsumedRecord record, int deliveryCount, CancellationToken lockLost) =>
+        (_worker, Record, DeliveryCount, LockLost) = (worker, record, deliveryCount, lockLost);
+
+    /// <summary>The key, value and headers.</summary>
+    public ConsumedRecord Record { get; }
+
+    /// <summary>1 for the first delivery.</summary>
+    public int DeliveryCount { get; }
+
+    /// <summary>Cancelled when the lock could not be renewed, so that another worker may have the job.</summary>
+    public CancellationToken LockLost { get; }
+
+    /// <summary>Finishes the job.</summary>
+    public Task<bool> CompleteAsync(CancellationToken cancellationToken = default) =>
+        _worker.AnswerAsync(this, Answer(AcknowledgeType.Accept), cancellationToken);
+
+    /// <summary>
+    /// Lets the job be delivered again after a delay, or after the group's backoff. After its last delivery, it becomes a dead letter with
+    /// this reason.
+    /// </summary>
+    public Task<bool> RetryAsync(TimeSpan? delay = null, string? reason = null, CancellationToken cancellationToken = default) =>
+        _worker.AnswerAsync(
+            this,
+            Answer(AcknowledgeType.Release) with
+            {
+                DelayMs = (long?)delay?.TotalMilliseconds,
+                Reason = reason,
+            },
+            cancellationToken
+        );
+
+    /// <summary>Gives up on the job. It becomes a dead letter, if the group has a topic for them.</summary>
+    public Task<bool> RejectAsync(string? reason = null, CancellationToken cancellationToken = default) =>
+        _worker.AnswerAsync(this, Answer(AcknowledgeType.Reject) with { Reason = reason }, cancellationToken);
+
+    internal Acknowledgement Answer(AcknowledgeType type) => new(Record.Offset.Value, Record.Offset.Value, type);
+}

@@ -1,0 +1,145 @@
+using System.Collections.Concurrent;
+using StreamCoord.Client.Calls;
+using StreamCoord.Groups;
+using StreamCoord.Records;
+using StreamCoord.Shares;
+
+namespace StreamCoord.Client.Queues;
+
+/// <summary>
+/// One member of a share group: takes jobs and keeps their locks. Only <see cref="AnswerAsync"/> is safe for concurrent use.
+/// </summary>
+internal sealed class QueueWorker(string topic, string group, JobOptions options, GrainCalls calls) : IAsyncDisposable
+{
+    private const int WaitMs = 5_000;
+    private const int BytesMax = 1024 * 1024;
+
+    private readonly string _memberId = $"{Guid.NewGuid()}";
+    private readonly IQueueGrain _queue = calls.Grains.GetGrain<IQueueGrain>(group);
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly Queue<QueueJob> _prefetched = new();
+
+    // The unanswered jobs. Whoever removes one ends its renewal.
+    private readonly ConcurrentDictionary<QueueJob, HeldLock> _held = new();
+    private Task? _membership;
+
+    public async ValueTask<QueueJob> NextAsync(CancellationToken cancellationToken)
+    {
+        _membership ??= Background.Run(StayAsync);
+        var backoff = new Backoff(20, 1_000);
+        QueueJob? job;
+        cancellationToken.ThrowIfCancellationRequested();
+        while (!_prefetched.TryDequeue(out job) || job.LockLost.IsCancellationRequested)
+        {
+            if (job is null && !await TryTakeAsync(cancellationToken).ConfigureAwait(false))
+            {
+                await backoff.WaitAsync(calls.Time, cancellationToken).ConfigureAwait(false);
+            }
+        }
+        return job;
+    }
+
+    public async Task<bool> AnswerAsync(QueueJob job, Acknowledgement answer, CancellationToken cancellationToken)
+    {
+        if (!_held.TryRemove(job, out HeldLock? held))
+        {
+            return false;
+        }
+        using (held)
+        {
+            GroupReply reply = await calls
+                .AskAsync(_ => SendAsync(job, answer), found => found.Error, cancellationToken)
+                .ConfigureAwait(false);
+            // A new leader may not even have read up to the offset.
+            if (reply.Error is ErrorCode.InvalidRecordState or ErrorCode.OffsetOutOfRange)
+            {
+                return false;
+            }
+            GrainCalls.Require(reply.Error, reply.Message);
+            return true;
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stopping.CancelAsync().ConfigureAwait(false);
+        await Task.WhenAll(_prefetched.Select(job => TryAsync(() => SendAsync(job, job.Answer(AcknowledgeType.Return)))))
+            .ConfigureAwait(false);
+        foreach (QueueJob job in _held.Keys)
+        {
+            if (_held.TryRemove(job, out HeldLock? held))
+            {
+                held.Lose();
+            }
+        }
+        await Task.WhenAll(TryAsync(() => _queue.Release(topic, _memberId)), _membership ?? Task.CompletedTask).ConfigureAwait(false);
+        _stopping.Dispose();
+    }
+
+    private async Task<bool> TryTakeAsync(CancellationToken cancellationToken)
+    {
+        var request = new TakeRequest(_memberId, options.Prefetch, BytesMax, WaitMs) { StartsAtEarliest = true };
+        TakeReply? reply = await TryAsync(() => _queue.Take(topic, request), WaitMs, cancellationToken).ConfigureAwait(false);
+        if (reply is null || reply.Error.IsRetriable())
+        {
+            return false;
+        }
+        GrainCalls.Require(reply.Error, reply.Message);
+        // The data is not disposed, because the app may keep the records.
+        foreach (TakenRecords taken in reply.Partitions)
+        {
+            foreach ((RecordSlice record, int deliveryCount) in taken.Read())
+            {
+                Hold(new ConsumedRecord(taken.Partition.Named, record), deliveryCount, TimeSpan.FromMilliseconds(reply.LockMs));
+            }
+        }
+        return true;
+    }
+
+    private void Hold(ConsumedRecord record, int deliveryCount, TimeSpan duration)
+    {
+        var held = new HeldLock(duration, options.RenewFor, calls.Time);
+        var job = new QueueJob(this, record, deliveryCount, held.Lost);
+        _held[job] = held;
+        held.Lost.Register(() => _held.TryRemove(job, out _));
+        held.Keep(() => TryAsync(() => SendAsync(job, job.Answer(AcknowledgeType.Renew))));
+        _prefetched.Enqueue(job);
+    }
+
+    // Taking needs no membership. It shows the worker, and keeps the group from being reset or deleted.
+    private async Task StayAsync()
+    {
+        IShareGroupGrain coordinator = calls.Grains.GetGrain<IShareGroupGrain>(group);
+        var join = new ConsumerHeartbeatRequest
+        {
+            MemberId = _memberId,
+            TopicNames = [topic],
+            ClientId = AppDomain.CurrentDomain.FriendlyName,
+            ClientHost = Environment.MachineName,
+        };
+        while (!_stopping.IsCancellationRequested)
+        {
+            ConsumerHeartbeatReply? reply = await TryAsync(() => coordinator.Heartbeat(join)).ConfigureAwait(false);
+            var interval = TimeSpan.FromMilliseconds(reply?.Error == ErrorCode.None ? reply.HeartbeatIntervalMs : WaitMs);
+            await Task.Delay(interval, calls.Time, _stopping.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+        await TryAsync(() => coordinator.Heartbeat(join with { Epoch = GroupEpoch.Leaving })).ConfigureAwait(false);
+    }
+
+    private Task<GroupReply> SendAsync(QueueJob job, Acknowledgement answer) =>
+        _queue.Acknowledge(job.Record.Partition, _memberId, [answer]);
+
+    // Returns null if no silo responds.
+    private async Task<T?> TryAsync<T>(Func<Task<T>> call, int waitMs = 0, CancellationToken cancellationToken = default)
+        where T : class
+    {
+        try
+        {
+            return await calls.AttemptAsync(call(), waitMs, cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (GrainFailures.IsTransient(failure))
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,70 @@
+using System.Globalization;
+using StreamCoord.Api;
+using StreamCoord.Api.Models;
+using StreamCoord.Gateway.Http.Records;
+using StreamCoord.Groups;
+using StreamCoord.Memory;
+using StreamCoord.Partitions;
+using StreamCoord.Records;
+using StreamCoord.Security;
+using StreamCoord.Shares;
+
+namespace StreamCoord.Gateway.Http.Queues;
+
+/// <summary>Takes and answers jobs. A receipt names the record and its holder, so any silo can take the answer.</summary>
+internal sealed class JobResource(IGrainFactory grains)
+{
+    public async Task<TakenJobs> TakeAsync(HttpContext context)
+    {
+        (string topic, IQueueGrain queue, var decoder) = (RequestParameters.Topic(context), QueueOf(context), new RecordDecoder(context));
+        var request = new TakeRequest(
+            $"{Guid.NewGuid():N}",
+            RequestParameters.Number(context, "limit", 1, 1, 1_000),
+            RequestMemory.SmallBytesMax,
+            RequestParameters.Number(context, "wait_ms", 0, 0, FetchRequest.MaxWaitMsLimit)
+        )
+        {
+            StartsAtEarliest = true,
+        };
+        Task<TakeReply> taking = queue.Take(topic, request);
+        await using CancellationTokenRegistration left = context.RequestAborted.Register(() =>
+            queue.Release(topic, request.MemberId).Ignore()
+        );
+        TakeReply reply = await taking;
+        RequestException.ThrowIfFailed(reply.Error, reply.Message);
+        List<TakenJob> jobs = [];
+        foreach (TakenRecords taken in reply.Partitions)
+        {
+            using RecordData data = taken.Data;
+            foreach ((RecordSlice record, int deliveryCount) in taken.Read())
+            {
+                string receipt = $"{request.MemberId}:{topic}:{taken.Partition.Partition}:{record.Offset}";
+                jobs.Add(new(receipt, deliveryCount, Previews.Of(taken.Partition.Named, record, int.MaxValue, decoder)));
+            }
+        }
+        return new(jobs, reply.LockMs);
+    }
+
+    public async Task AnswerAsync(HttpContext context, AcknowledgeType type)
+    {
+        JobAnswer answer = await JsonBody.ReadAsync(context, ApiJson.Default.JobAnswer);
+        if (
+            answer.Receipt?.Split(':') is not [var memberId, var topic, var index, var position]
+            || !int.TryParse(index, CultureInfo.InvariantCulture, out int partition)
+            || !long.TryParse(position, CultureInfo.InvariantCulture, out long offset)
+        )
+        {
+            throw new RequestException(GatewayErrors.InvalidRequest("'receipt' must be the receipt that came with the job."));
+        }
+        context.RequireTopic(AclOperation.Read, topic);
+        GroupReply reply = await QueueOf(context)
+            .Acknowledge(new(topic, partition), memberId, [new(offset, offset, type, answer.DelayMs, answer.Reason)]);
+        RequestException.ThrowIfFailed(
+            reply.Error == ErrorCode.OffsetOutOfRange ? ErrorCode.InvalidRecordState : reply.Error,
+            reply.Message
+        );
+        context.Response.StatusCode = StatusCodes.Status204NoContent;
+    }
+
+    private IQueueGrain QueueOf(HttpContext context) => grains.GetGrain<IQueueGrain>(RequestParameters.Group(context));
+}

@@ -1,0 +1,32 @@
+using Microsoft.Extensions.Time.Testing;
+using StreamCoord.Client.Queues;
+using StreamCoord.Groups;
+using StreamCoord.TestSupport;
+
+namespace StreamCoord.Client.Tests.Queues;
+
+public sealed class HeldLockTests
+{
+    [Fact]
+    public async Task ALock_IsRenewedUpToTheLimit_AndThenLost()
+    {
+        var time = new FakeTimeProvider();
+        using var held = new HeldLock(TimeSpan.FromSeconds(30), TimeSpan.FromSeconds(55), time);
+        int renewals = 0;
+        held.Keep(() =>
+        {
+            Interlocked.Increment(ref renewals);
+            return Task.FromResult<GroupReply?>(GroupReply.Done);
+        });
+
+        for (int expected = 1; expected <= 5; expected++)
+        {
+            time.Advance(TimeSpan.FromSeconds(10));
+            await Poll.UntilAsync(() => Volatile.Read(ref renewals) == expected);
+        }
+
+        Assert.False(held.Lost.IsCancellationRequested);
+        await Poll.AdvanceUntilAsync(() => time.Advance(TimeSpan.FromSeconds(10)), () => held.Lost.IsCancellationRequested);
+        Assert.Equal(5, renewals);
+    }
+}
