@@ -243,6 +243,17 @@ groups:
           summary: A scheduled backup is six hours late.
           description: Check that the controller has the Backup options, and read its log. If backups take this long, raise the limit.
 
+  - name: streamcoord-queues
+    rules:
+      - alert: StreamCoordDeadLettersStuck
+        expr: streamcoord_queue_archiving > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Share group {{ $labels.group }} cannot write its dead letters."
+          description: The records are kept until retention deletes them. 'streamcoord explain group' names the cause.
+
   - name: streamcoord-tls
     rules:
       - alert: StreamCoordCertificateEnds
