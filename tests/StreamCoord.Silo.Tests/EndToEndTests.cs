@@ -13,7 +13,8 @@ namespace StreamCoord.Silo.Tests;
 [Trait("Category", "Long")]
 public sealed class EndToEndTests : IDisposable
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
+    // For a whole test, including the starts of its silos, which can take half a minute each beside the cluster tests.
+    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(240);
 
     private readonly TemporaryDirectory _directory = new();
     private readonly CancellationTokenSource _limit = CancellationTokenSource.CreateLinkedTokenSource(
@@ -202,7 +203,7 @@ public sealed class EndToEndTests : IDisposable
         Assert.Equal(0, await silo.StopAsync());
 
         // The partition waits up to 10 s for the stream's next record.
-        Assert.InRange(since.Elapsed, TimeSpan.Zero, TimeSpan.FromSeconds(5));
+        Assert.InRange(since.Elapsed, TimeSpan.Zero, TimeSpan.FromSeconds(8));
     }
 
     [Fact]

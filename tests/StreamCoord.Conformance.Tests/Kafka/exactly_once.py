@@ -25,7 +25,8 @@ def retry(call):
 def work(endpoint, source, target, name):
     # With the default 10 s reconnect backoff, the 6 s session would expire before the client reconnects.
     both = {'bootstrap.servers': endpoint, 'reconnect.backoff.max.ms': 1000, 'log_level': 0}
-    producer = Producer({**both, 'transactional.id': name, 'transaction.timeout.ms': 20000})
+    # The transaction must outlast the silo's restart on a busy machine. A killed worker's is aborted by its successor.
+    producer = Producer({**both, 'transactional.id': name, 'transaction.timeout.ms': 180000})
     consumer = Consumer({**both, 'group.id': name, 'auto.offset.reset': 'earliest', 'enable.auto.commit': False,
                          'isolation.level': 'read_committed', 'session.timeout.ms': 6000})
     producer.init_transactions(TIMEOUT_S)
