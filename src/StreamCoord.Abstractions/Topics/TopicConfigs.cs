@@ -226,6 +226,7 @@ public static class TopicConfigs
             or KeySubjectNameStrategy
             or ValueSchemaValidation
             or ValueSubjectNameStrategy
+            or AcceptsDeadLetters
             or FencePath
             or LeaderRacks
             or ZNodesPath => [],
