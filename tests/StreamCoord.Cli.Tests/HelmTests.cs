@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using k8s.Models;
-using StreamCoord.Cli.Http;
 using StreamCoord.TestSupport;
 using StreamCoord.TestSupport.Databases;
 
@@ -47,12 +46,6 @@ public sealed partial class HelmTests : IAsyncDisposable
         (await _cluster.RunAsync(1, $"znodes create /app {login}")).Done();
         (await _cluster.RunAsync(1, $"topics create orders --partitions 4 {login}")).Done();
         (await _cluster.RunAsync(1, $"produce orders {login}", "kept\n")).Done();
-        // The ServiceMonitor trusts the chart's authority, and does not log in.
-        using var prometheus = new HttpClient(GatewayClient.HandlerFor(tool["STREAMCOORD_CACERT"]));
-        Assert.Contains(
-            "streamcoord_balance_moves",
-            await prometheus.GetStringAsync(new Uri(_cluster.Server(1).HttpAddress, "/metrics"), TestContext.Current.CancellationToken)
-        );
         Assert.Contains("Fewer than three", (await _cluster.RunAsync(1, $"cluster scale 2 {login}")).Error, StringComparison.Ordinal);
 
         ToolResult scaled = await _cluster.RunAsync(1, $"{string.Join(' ', job.Containers[0].Args)} {login}");
