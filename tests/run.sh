@@ -12,7 +12,7 @@
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit 1
 
-readonly project_time_limit=2400 # seconds
+readonly project_time_limit=2100 # seconds
 readonly long_trait='Trait("Category", "Long")'
 passed=0 failed=0 skipped=0
 

@@ -13,8 +13,7 @@ namespace StreamCoord.Silo.Tests;
 [Trait("Category", "Long")]
 public sealed class EndToEndTests : IDisposable
 {
-    // For a whole test, including the starts of its silos, which can take half a minute each beside the cluster tests.
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(240);
+    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
 
     private readonly TemporaryDirectory _directory = new();
     private readonly CancellationTokenSource _limit = CancellationTokenSource.CreateLinkedTokenSource(
@@ -35,7 +34,7 @@ public sealed class EndToEndTests : IDisposable
     public async Task TheReadme_ImportsPagesAndFollowsAFile_AndFindsItAfterAKill()
     {
         JsonElement before;
-        await using (SiloProcess silo = await SiloProcess.StartAsync(_directory.Path))
+        await using (SiloProcess silo = await StartAsync(_directory.Path))
         {
             JsonElement imported = await OkAsync(
                 silo,
@@ -55,10 +54,25 @@ public sealed class EndToEndTests : IDisposable
             await silo.KillAsync();
         }
 
-        await using SiloProcess again = await SiloProcess.StartAsync(_directory.Path);
+        await using SiloProcess again = await StartAsync(_directory.Path);
         JsonElement after = await OkAsync(again, HttpMethod.Get, "/v1/topics/lines/partitions/0/records?offset=0");
         Assert.Equal([.. Values(before), "live"], Values(after));
         Assert.Equal(before.GetProperty("records")[3].GetRawText(), after.GetProperty("records")[3].GetRawText());
+    }
+
+    [Fact]
+    public async Task Metrics_NeedNoLogin_WhenTheApiDoes()
+    {
+        await using SiloProcess silo = await StartAsync(
+            _directory.Path,
+            "--StreamCoord:Authorization:Enabled=true",
+            "--StreamCoord:Http:RequiresLogin=true"
+        );
+
+        using HttpResponseMessage refused = await silo.Http.GetAsync("/v1/topics", Cancelled);
+
+        Assert.Equal(HttpStatusCode.Unauthorized, refused.StatusCode);
+        Assert.Contains("streamcoord_log_", await silo.Http.GetStringAsync("/metrics", Cancelled), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -66,7 +80,7 @@ public sealed class EndToEndTests : IDisposable
     {
         const string V2 = "application/vnd.kafka.v2+json";
         // The limit is a setting of the whole process.
-        await using SiloProcess silo = await SiloProcess.StartAsync(_directory.Path);
+        await using SiloProcess silo = await StartAsync(_directory.Path);
         await OkAsync(silo, HttpMethod.Post, "/consumers/readers", "{\"name\":\"one\"}", V2);
         (HttpStatusCode status, string answer) = await SendAsync(
             silo,
@@ -85,7 +99,7 @@ public sealed class EndToEndTests : IDisposable
     public async Task AStream_ContinuesOverAKill_WithNothingTwiceAndNothingLeftOut()
     {
         string? lastEventId;
-        await using (SiloProcess silo = await SiloProcess.StartAsync(_directory.Path))
+        await using (SiloProcess silo = await StartAsync(_directory.Path))
         {
             await OkAsync(silo, HttpMethod.Put, "/v1/topics/lines/records:import", "one\ntwo\nthree\n", "text/plain");
             using EventReader events = await EventReader.OpenAsync(silo, "lines", "earliest", null, Cancelled);
@@ -94,7 +108,7 @@ public sealed class EndToEndTests : IDisposable
             await silo.KillAsync();
         }
 
-        await using SiloProcess again = await SiloProcess.StartAsync(_directory.Path);
+        await using SiloProcess again = await StartAsync(_directory.Path);
         using EventReader resumed = await EventReader.OpenAsync(again, "lines", "latest", lastEventId, Cancelled);
         await OkAsync(again, HttpMethod.Put, "/v1/topics/lines/records:import", "four\n", "text/plain");
         Assert.Equal(["three", "four"], await resumed.ReadValuesAsync(2, Cancelled));
@@ -192,7 +206,7 @@ public sealed class EndToEndTests : IDisposable
     [Fact]
     public async Task Silo_StopsAtOnce_AfterTheReaderOfAStreamHasGone()
     {
-        await using SiloProcess silo = await SiloProcess.StartAsync(_directory.Path);
+        await using SiloProcess silo = await StartAsync(_directory.Path);
         await OkAsync(silo, HttpMethod.Put, "/v1/topics/lines/records:import", "one\n", "text/plain");
         using (EventReader reader = await EventReader.OpenAsync(silo, "lines", "earliest", null, TestContext.Current.CancellationToken))
         {
@@ -203,7 +217,7 @@ public sealed class EndToEndTests : IDisposable
         Assert.Equal(0, await silo.StopAsync());
 
         // The partition waits up to 10 s for the stream's next record.
-        Assert.InRange(since.Elapsed, TimeSpan.Zero, TimeSpan.FromSeconds(8));
+        Assert.InRange(since.Elapsed, TimeSpan.Zero, TimeSpan.FromSeconds(5));
     }
 
     [Fact]
@@ -260,7 +274,7 @@ public sealed class EndToEndTests : IDisposable
     [Fact]
     public async Task Metrics_CountWhatIsWrittenAndFlushed()
     {
-        await using SiloProcess silo = await SiloProcess.StartAsync(_directory.Path);
+        await using SiloProcess silo = await StartAsync(_directory.Path);
         await OkAsync(silo, HttpMethod.Put, "/v1/topics/lines/records:import", "first\n", "text/plain");
         string metrics = await ScrapeAsync();
 
@@ -330,4 +344,13 @@ public sealed class EndToEndTests : IDisposable
 
     private static IEnumerable<string?> Values(JsonElement page) =>
         page.GetProperty("records").EnumerateArray().Select(record => record.GetProperty("value").GetString());
+
+    // A start has its own time limit, so the limit for requests begins after it.
+    private async Task<SiloProcess> StartAsync(string directory, params string[] options)
+    {
+        _limit.CancelAfter(Timeout.InfiniteTimeSpan);
+        SiloProcess silo = await SiloProcess.StartAsync(directory, options);
+        _limit.CancelAfter(Limit);
+        return silo;
+    }
 }
