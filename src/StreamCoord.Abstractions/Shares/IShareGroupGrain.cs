@@ -24,7 +24,7 @@ public interface IShareGroupGrain : IGrainWithStringKey
     [Alias("DescribeProgress")]
     Task<ShareProgressReply> DescribeProgress();
 
-    /// <summary>Lets a group without members start anew at these offsets, and creates it if needed.</summary>
+    /// <summary>Resets a group without members to these offsets, and creates it if needed.</summary>
     [Alias("Reset")]
     Task<OffsetsReply> Reset(IReadOnlyList<OffsetToCommit> offsets);
 

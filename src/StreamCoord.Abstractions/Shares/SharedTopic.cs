@@ -1,6 +1,6 @@
 namespace StreamCoord.Shares;
 
-/// <summary>A topic that a share group reads. Progress is kept by id, so a recreated topic starts anew.</summary>
+/// <summary>A topic that a share group reads. Progress is kept by id, so a recreated topic has none.</summary>
 public sealed record SharedTopic(string Name, TopicId TopicId, int PartitionCount)
 {
     /// <summary>All of its partitions.</summary>

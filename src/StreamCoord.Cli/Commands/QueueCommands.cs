@@ -45,7 +45,7 @@ internal static class QueueCommands
                 (new Command("reject", "Give up on a job.") { Group, Receipt, Reason }, call => AnswerAsync(call, "Rejected the job.")),
                 (new Command("renew", "Extend a job's lock.") { Group, Receipt }, call => AnswerAsync(call, "Renewed the lock.")),
                 (new Command("redrive", "Put a group's dead letters back.") { Group }, RedriveAsync),
-                (new Command("reset", "Let a group without members start anew.") { Group, Topic, To }, call =>
+                (new Command("reset", "Reset a group without members.") { Group, Topic, To }, call =>
                     ChangeAsync(call, HttpMethod.Post, $"{TopicPathOf(call)}/reset?to={call.TimeOf(call.Value(To)!)}", "Reset the group.")
                 ),
                 (new Command("delete", "Delete a group without members.") { Group }, DeleteAsync),

@@ -19,7 +19,7 @@ internal sealed class QueueWorker(string topic, string group, JobOptions options
     private readonly CancellationTokenSource _stopping = new();
     private readonly Queue<QueueJob> _prefetched = new();
 
-    // The unanswered jobs. Whoever removes one ends its renewal.
+    // The unanswered jobs. The caller that removes one ends its renewal.
     private readonly ConcurrentDictionary<QueueJob, HeldLock> _held = new();
     private Task? _membership;
 

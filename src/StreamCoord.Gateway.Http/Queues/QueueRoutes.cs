@@ -48,7 +48,7 @@ internal static class QueueRoutes
             Queue + "/topics/{topic}/reset",
             context => Queues(context).ResetAsync(context),
             Tag,
-            "Let a share group without members start anew",
+            "Reset a share group without members",
             Reads,
             new TopicNeeds(AclOperation.Read),
             new ApiParameter("to", "query", "earliest, latest or milliseconds since 1970."),

@@ -9,7 +9,7 @@ using TopicAnswer = StreamCoord.Protocol.Kafka.Messages.AlterShareGroupOffsetsRe
 
 namespace StreamCoord.Gateway.Kafka.Handlers;
 
-/// <summary>Lets a share group without members start anew at given offsets.</summary>
+/// <summary>Resets a share group without members to given offsets.</summary>
 internal sealed class AlterShareGroupOffsetsHandler(IGrainFactory grains, TopicIdLookup topicIds)
     : ApiHandler<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse>
 {

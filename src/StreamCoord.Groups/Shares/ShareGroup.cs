@@ -116,7 +116,7 @@ public sealed class ShareGroup(string groupId)
         return true;
     }
 
-    /// <summary>Lets a partition start anew at an offset, and fences its writer.</summary>
+    /// <summary>Resets a partition to an offset, and fences its writer.</summary>
     public void Reset(TopicIdPartition partition, long start, int partitionCount)
     {
         Change(ShareRecords.Head(partition, new(Guid.Empty, 0, partitionCount, new ShareHead(start))));

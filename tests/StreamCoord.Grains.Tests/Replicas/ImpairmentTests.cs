@@ -78,7 +78,7 @@ public sealed class ImpairmentTests
         (TrioNode leader, TrioNode follower) = (trio.Nodes[0], trio.Nodes[1]);
         follower.Disk.CapacityBytes = follower.Disk.UsedBytes;
 
-        // The clock stands still, so the follower cannot leave because of its lag.
+        // The clock is stopped, so the follower cannot leave because of its lag.
         Task<AppendReply> append = leader.AppendAsync("goes on");
         await trio.UntilAsync(() =>
         {
