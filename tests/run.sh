@@ -36,6 +36,8 @@ run_project() {
         "$@" -noColor -result-xml "$results/$name.xml" >"$results/$name.log" 2>&1
     echo $? >"$results/$name.exit"
     echo "  $name: $(summary_of "$name")"
+    # This signal makes xargs run one more project at a time.
+    [[ $name != StreamCoord.Cluster.Tests ]] || kill -USR1 "$PPID"
 }
 
 summary_of() {
@@ -78,7 +80,8 @@ list_skipped() {
 # idle compiler process exits.
 list_projects() {
     {
-        printf 'StreamCoord.%s.Tests\n' Cluster Packaging Conformance Silo Console Grains Gateway.Kafka Log Cli Client Streaming Quorum
+        printf 'StreamCoord.%s.Tests\n' Cluster Packaging Conformance Silo Cli Console Grains Gateway.Kafka Log Client Samples \
+            Streaming Quorum
         basename -a tests/*.Tests
     } | awk '!seen[$0]++'
 }
@@ -149,8 +152,11 @@ echo "Testing ..."
 export DOTNET_TC_CallCountingDelayMs=0x3E8
 export -f run_project summary_of
 export results project_time_limit
-# Most projects also wait for timeouts and clients, so it takes one more than there are cores to keep them busy.
-printf '%s\n' "${projects[@]}" | xargs -P "$(($(nproc) < 4 ? $(nproc) + 1 : 5))" -I{} bash -c 'run_project "$@"' _ {} "${options[@]}"
+# Most projects also wait for timeouts and clients, so it takes one more than there are cores to keep them busy. The
+# cluster tests count twice while they run, because their three silos need most of two cores.
+parallel=$(($(nproc) < 4 ? $(nproc) + 1 : 5))
+[[ ${projects[0]} == StreamCoord.Cluster.Tests ]] && parallel=$((parallel - 1))
+printf '%s\n' "${projects[@]}" | xargs -P "$parallel" -I{} bash -c 'run_project "$@"' _ {} "${options[@]}"
 for project in "${projects[@]}"; do
     count_project "$project"
 done

@@ -28,7 +28,8 @@ internal sealed class SampleProcess : IAsyncDisposable
             {
                 RedirectStandardOutput = true,
                 RedirectStandardError = true,
-                WorkingDirectory = Path.GetTempPath(),
+                // A host watches everything below this directory for changes of its configuration.
+                WorkingDirectory = AppContext.BaseDirectory,
             },
         };
         _process.OutputDataReceived += Add;

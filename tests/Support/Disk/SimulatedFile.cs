@@ -5,15 +5,15 @@ internal sealed class SimulatedFile
 {
     private readonly List<Change> _unflushed = [];
     private byte[] _durable;
+    private int _durableLength;
     private byte[] _content;
     private int _length;
-    private bool _lost;
 
     public SimulatedFile(byte[] content)
     {
-        _durable = content;
+        _durable = content.ToArray();
         _content = content.ToArray();
-        _length = content.Length;
+        _length = _durableLength = content.Length;
     }
 
     public long LengthBytes => _length;
@@ -41,32 +41,19 @@ internal sealed class SimulatedFile
 
     public void Flush()
     {
-        if (!_lost)
-        {
-            _durable = Content();
-            _unflushed.Clear();
-            return;
-        }
-        // The kernel marks the pages of a failed flush as clean, so only later writes reach the disk.
-        byte[] durable = _durable;
-        int length = durable.Length;
         foreach (Change change in _unflushed)
         {
-            Apply(ref durable, ref length, change, change.Bytes.Length);
+            Apply(ref _durable, ref _durableLength, change, change.Bytes.Length);
         }
-        _durable = durable[..length];
         _unflushed.Clear();
     }
 
-    public void LoseUnflushed()
-    {
-        _lost = true;
-        _unflushed.Clear();
-    }
+    // The kernel marks the pages of a failed flush as clean, so only later writes reach the disk.
+    public void LoseUnflushed() => _unflushed.Clear();
 
     public byte[] ContentAfterCrash(Random random)
     {
-        byte[] content = _durable.ToArray();
+        byte[] content = _durable[.._durableLength];
         int length = content.Length;
         int survivors = random.Next(_unflushed.Count + 1);
         for (int i = 0; i < survivors; i++)

@@ -1,21 +1,23 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
 namespace StreamCoord.TestSupport.Security;
 
-/// <summary>A certificate authority for tests. Owns its key.</summary>
+/// <summary>A certificate authority for tests. Those with the same name have the same key, so give a stranger another name.</summary>
 public sealed class TestAuthority : IDisposable
 {
     private static readonly DateTimeOffset From = DateTimeOffset.UnixEpoch.AddYears(50);
     private static readonly DateTimeOffset To = DateTimeOffset.UnixEpoch.AddYears(120);
+    private static readonly ConcurrentDictionary<(string Authority, long Serial), byte[]> Keys = new();
 
     private readonly X509Certificate2 _own;
     private long _serial;
 
     public TestAuthority(string name = "CN=Test Authority")
     {
-        using var key = RSA.Create(2048);
+        using RSA key = KeyOf(name, serial: 0);
         var request = new CertificateRequest(name, key, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1);
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(certificateAuthority: true, false, 0, critical: true));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign, critical: true));
@@ -32,17 +34,26 @@ public sealed class TestAuthority : IDisposable
     /// <param name="until">The expiry time. By default, the certificate outlasts any test.</param>
     public X509Certificate2 Issue(string subject, string certificatePath, string keyPath, DateTimeOffset? until = null)
     {
-        using var key = RSA.Create(2048);
+        long serial = Interlocked.Increment(ref _serial);
+        using RSA key = KeyOf(_own.Subject, serial);
         var request = new CertificateRequest(subject, key, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1);
         var names = new SubjectAlternativeNameBuilder();
         names.AddIpAddress(IPAddress.Loopback);
         names.AddDnsName("localhost");
         request.CertificateExtensions.Add(names.Build());
-        X509Certificate2 issued = request.Create(_own, From, until ?? To, BitConverter.GetBytes(Interlocked.Increment(ref _serial)));
+        X509Certificate2 issued = request.Create(_own, From, until ?? To, BitConverter.GetBytes(serial));
         File.WriteAllText(keyPath, key.ExportPkcs8PrivateKeyPem());
         File.WriteAllText(certificatePath, issued.ExportCertificatePem());
         return issued;
     }
 
     public void Dispose() => _own.Dispose();
+
+    // Generating a key takes longer than most tests.
+    private static RSA KeyOf(string authority, long serial)
+    {
+        var key = RSA.Create(2048);
+        key.ImportRSAPrivateKey(Keys.GetOrAdd((authority, serial), _ => key.ExportRSAPrivateKey()), out _);
+        return key;
+    }
 }

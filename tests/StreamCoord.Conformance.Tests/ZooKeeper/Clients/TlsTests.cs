@@ -59,6 +59,23 @@ public sealed class TlsTests : IAsyncLifetime
         Assert.Equal(["mine", "NoAuth"], lines);
     }
 
+    [Fact]
+    public async Task TheTool_ReadsOverTls_FromATrustedServer()
+    {
+        await File.WriteAllLinesAsync(
+            PemOf("both"),
+            [.. File.ReadLines(PemOf("bob")), .. File.ReadLines(KeyOf("bob"))],
+            TestContext.Current.CancellationToken
+        );
+        string[] compare = ["znodes", "compare", $"tls://{_silo!.ZooKeeper}", $"tls://{_silo.ZooKeeper}"];
+        (string trust, string identity) = ($"--zookeeper-cacert={PemOf("ca")}", $"--zookeeper-cert={PemOf("both")}");
+        await ImportTests.RunAsync(_silo, "znodes", "create", "/a");
+
+        Assert.StartsWith("Compared 1 znode: 0", (await ImportTests.RunAsync(_silo, [.. compare, trust, identity])).Out);
+        Assert.Contains("certificate", (await ImportTests.RunAsync(_silo, [.. compare, identity])).Error);
+        Assert.Contains("No ZooKeeper server is reachable", (await ImportTests.RunAsync(_silo, [.. compare, trust])).Error);
+    }
+
     private string PemOf(string name) => _directory.Combine($"{name}.pem");
 
     private string KeyOf(string name) => _directory.Combine($"{name}.key");
