@@ -122,7 +122,7 @@ public sealed class LinearizabilityTests(ITestOutputHelper output)
     {
         int seed = unchecked(TestSeed.Next() + run);
         output.WriteLine($"STREAMCOORD_TEST_SEED={unchecked(seed - run)}");
-        await using TreeSilo silo = await TreeSilo.StartAsync();
+        await using TreeSilo silo = await TreeSilo.StartAsync(TreeWorker.SiloOptions);
         Zxid first = silo.Tree.AppliedZxid;
         var history = new History();
         await history.ObserveAsync(0, ZNodeCaller.Anonymous, Root, true, () => silo.RunAsync(Root));

@@ -32,10 +32,12 @@ public sealed class TermTests(ITestOutputHelper output)
         RunAsync(
             async (silo, random, history) =>
             {
-                silo.Disk.CapacityBytes = silo.Disk.UsedBytes + random.Next(2_000);
+                int freeBytesMax = random.Next(2_000);
                 ZNodeReply reply;
                 do
                 {
+                    // The silo frees megabytes if the disk fills while it creates its write-ahead log.
+                    silo.Disk.CapacityBytes = Math.Min(silo.Disk.CapacityBytes, silo.Disk.UsedBytes + freeBytesMax);
                     var write = new SetDataOperation("/t", BitConverter.GetBytes(-random.Next()));
                     reply = await history.ObserveAsync(101, ZNodeCaller.Anonymous, write, false, () => silo.RunAsync(write));
                 } while (reply.IsOk);
@@ -152,7 +154,7 @@ public sealed class TermTests(ITestOutputHelper output)
         int seed = TestSeed.Next();
         output.WriteLine($"STREAMCOORD_TEST_SEED={seed}");
         var random = new Random(seed);
-        await using TreeSilo silo = await TreeSilo.StartAsync();
+        await using TreeSilo silo = await TreeSilo.StartAsync(TreeWorker.SiloOptions);
         var workload = new TreeWorkload(silo, seed);
         await workload.CreateRootAsync();
         LeaderEpoch before = await silo.Sequencer.GetTerm();

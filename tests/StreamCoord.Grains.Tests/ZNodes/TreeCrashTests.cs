@@ -100,7 +100,12 @@ public sealed class TreeCrashTests(ITestOutputHelper output)
     private static TreeSiloOptions Small(long historyMs) =>
         new()
         {
-            ZNodes = new ZNodeOptions { CheckpointBytes = 65_536, HistoryMs = historyMs },
+            ZNodes = new ZNodeOptions
+            {
+                CheckpointBytes = 65_536,
+                HistoryMs = historyMs,
+                SessionTimeoutMsMax = TreeWorker.SessionTimeoutMs,
+            },
             Log = (LogOptions options) => options.MaintenanceBytesPerSecond = 0,
         };
 

@@ -8,11 +8,17 @@ namespace StreamCoord.Grains.Tests.ZNodes;
 /// </summary>
 internal sealed class TreeWorker(TreeSilo silo, History history, int client, Random random)
 {
+    /// <summary>Longer than any test: workers send no heartbeats, and the checkers reject every change that no client sent.</summary>
+    public const int SessionTimeoutMs = 3_600_000;
+
     private const int Keys = 6;
 
     private int _number;
     private Zxid _seen;
     private ZNodeCaller _caller = ZNodeCaller.Anonymous;
+
+    /// <summary>The options of a silo that grants <see cref="SessionTimeoutMs"/>.</summary>
+    public static TreeSiloOptions SiloOptions => new() { ZNodes = new ZNodeOptions { SessionTimeoutMsMax = SessionTimeoutMs } };
 
     public async Task StepAsync(bool withMultisAndSessions)
     {
@@ -60,8 +66,12 @@ internal sealed class TreeWorker(TreeSilo silo, History history, int client, Ran
             _caller = ZNodeCaller.Anonymous;
             return closed;
         }
-        ZNodeReply opened = await WriteAsync(new OpenSessionOperation(40_000, new NodeId(1)));
-        _caller = opened.Session is { } grant ? new ZNodeCaller(grant.Session, []) : _caller;
+        ZNodeReply opened = await WriteAsync(new OpenSessionOperation(SessionTimeoutMs, new NodeId(1)));
+        if (opened.Session is { } grant)
+        {
+            Assert.Equal(SessionTimeoutMs, grant.TimeoutMs);
+            _caller = new ZNodeCaller(grant.Session, []);
+        }
         return opened;
     }
 
