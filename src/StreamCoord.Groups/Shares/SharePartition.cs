@@ -108,6 +108,16 @@ public sealed class SharePartition
         End = Math.Max(End, to);
     }
 
+    /// <summary>Skips the offsets below the log's start. Returns how many of them were unfinished, including unread ones.</summary>
+    public long SkipDeleted(long logStart)
+    {
+        (long unread, int tracked) = (Math.Max(0, logStart - End), _records.Count);
+        Skip(0, logStart);
+        // Stored, so that the next leader does not count them again.
+        Version += unread > 0 ? 1 : 0;
+        return unread + tracked - _records.Count;
+    }
+
     /// <summary>Returns how often an available record has been delivered; null for any other offset.</summary>
     public int? FindAvailable(long offset) => _records[offset] is { State: ShareState.Available } entry ? entry.Deliveries : null;
 

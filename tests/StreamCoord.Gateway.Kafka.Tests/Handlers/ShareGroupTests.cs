@@ -114,6 +114,30 @@ public sealed class ShareGroupTests(SiloFixture fixture) : TopicTests(fixture)
     }
 
     [Fact]
+    public async Task AWorker_IsThrottledByTheConsumerQuota()
+    {
+        await PrepareAsync();
+        await Client.AskAsync<AlterClientQuotasRequest, AlterClientQuotasResponse>(
+            new()
+            {
+                Entries =
+                [
+                    new()
+                    {
+                        Entity = [new() { EntityType = "client-id", EntityName = Group }],
+                        Ops = [new() { Key = "consumer_byte_rate", Value = 5 }],
+                    },
+                ],
+            },
+            1
+        );
+        await using KafkaClient limited = await KafkaClient.ConnectAsync(Fixture.Silo.Kafka, Group);
+
+        Assert.InRange((await FetchAsync("a", 10, 1, limited)).ThrottleTimeMs, 1, int.MaxValue);
+        Assert.Equal(0, (await FetchAsync("b", 10, 1, Client)).ThrottleTimeMs);
+    }
+
+    [Fact]
     public async Task Sessions_AreLimited()
     {
         using var directory = new TemporaryDirectory();
@@ -165,7 +189,7 @@ public sealed class ShareGroupTests(SiloFixture fixture) : TopicTests(fixture)
 
     private int NextEpoch(string member) => (_epochs[member] = _epochs.GetValueOrDefault(member) + 1) - 1;
 
-    private async Task<string> TakeAsync(string member, int count, sbyte mode = 1, KafkaClient? client = null)
+    private Task<ShareFetchResponse> FetchAsync(string member, int count, sbyte mode, KafkaClient client)
     {
         var request = new ShareFetchRequest
         {
@@ -178,7 +202,12 @@ public sealed class ShareGroupTests(SiloFixture fixture) : TopicTests(fixture)
             ShareAcquireMode = mode,
             Topics = [new() { TopicId = _topicId, Partitions = [new()] }],
         };
-        ShareFetchResponse response = await (client ?? Client).AskAsync<ShareFetchRequest, ShareFetchResponse>(request, 2);
+        return client.AskAsync<ShareFetchRequest, ShareFetchResponse>(request, 2);
+    }
+
+    private async Task<string> TakeAsync(string member, int count, sbyte mode = 1, KafkaClient? client = null)
+    {
+        ShareFetchResponse response = await FetchAsync(member, count, mode, client ?? Client);
         return response.ErrorCode != 0
             ? $"{(ErrorCode)response.ErrorCode}"
             : string.Join(

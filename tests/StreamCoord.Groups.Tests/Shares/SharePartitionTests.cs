@@ -27,6 +27,20 @@ public sealed class SharePartitionTests
     }
 
     [Fact]
+    public void Retention_CountsUnfinishedAndUnreadRecords_Once()
+    {
+        Enumerable.Range(0, 3).ToList().ForEach(offset => _partition.Admit(offset, 0, 0, 0));
+        _partition.Acquire(1, "m", 0);
+        _partition.Acknowledge("m", [new(1, 1, AcknowledgeType.Accept)], 0);
+
+        Assert.Equal(9, _partition.SkipDeleted(10));
+        Assert.Equal(
+            0,
+            new SharePartition(new(_partition.TakeChanges(0).Head, new Dictionary<long, byte[]?>()), 20, Defaults, 0).SkipDeleted(10)
+        );
+    }
+
+    [Fact]
     public void Retention_BehindAHeldRecord_KeepsTheOrderOfItsKey()
     {
         Enumerable.Range(0, 3).ToList().ForEach(offset => _partition.Admit(offset, 7, 0, 0));

@@ -10,6 +10,7 @@ internal sealed record ShareServices(
     GroupConfigStore Configs,
     DeadLetterTopics DeadLetters,
     ReplicaRegistry Replicas,
+    ShareMetrics Metrics,
     IGrainFactory Grains,
     TimeProvider Time,
     ILogger<ShareServices> Logger

@@ -11,6 +11,7 @@ internal sealed class ShareMetrics : IDisposable
 
     private readonly Meter _meter = new("StreamCoord.Queues");
     private readonly TimeProvider _time;
+    private readonly Counter<long> _deleted;
     private volatile Dictionary<string, IReadOnlyList<ShareProgress>> _groups = [];
 
     // When they were last collected. Volatile.
@@ -19,6 +20,7 @@ internal sealed class ShareMetrics : IDisposable
     public ShareMetrics(TimeProvider time)
     {
         _time = time;
+        _deleted = _meter.CreateCounter<long>("streamcoord.queue.deleted", "{record}", "Records that were deleted unfinished.");
         _meter.CreateObservableGauge(
             "streamcoord.queue.depth",
             () => Measure(all => all.Sum(each => each.Depth)),
@@ -72,6 +74,9 @@ internal sealed class ShareMetrics : IDisposable
     public bool AreRead => _time.Read().SteadyMs - Volatile.Read(ref _readMs) < InterestMs;
 
     public void Publish(Dictionary<string, IReadOnlyList<ShareProgress>> groups) => _groups = groups;
+
+    /// <summary>Counted by the partition's leader. It reports 0 first, so that Prometheus sees the first increase.</summary>
+    public void CountDeleted(string groupId, string topic, long count) => _deleted.Add(count, new("group", groupId), new("topic", topic));
 
     public void Dispose() => _meter.Dispose();
 

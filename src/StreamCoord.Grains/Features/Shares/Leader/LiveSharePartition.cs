@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using StreamCoord.Clocks;
 using StreamCoord.Groups;
 using StreamCoord.Groups.Shares;
@@ -11,7 +12,7 @@ namespace StreamCoord.Grains.Shares;
 /// A share partition in one term: connects its rules to the log, the clock and the store. Called only by its grain, one turn at a time;
 /// methods interleave at awaits.
 /// </summary>
-internal sealed class LiveSharePartition(SharePartition core, ShareTerm term, ShareServices services, Action changed) : IDisposable
+internal sealed partial class LiveSharePartition(SharePartition core, ShareTerm term, ShareServices services, Action changed) : IDisposable
 {
     private static readonly TimeSpan StoreTimeout = TimeSpan.FromSeconds(10);
 
@@ -23,7 +24,7 @@ internal sealed class LiveSharePartition(SharePartition core, ShareTerm term, Sh
 
     // The last take in line for the readers.
     private Task _taking = Task.CompletedTask;
-    private long _logStart;
+    private long _logStart = -1;
     private long _storingVersion;
     private (long Offset, long TimestampMs) _oldest = (-1, 0);
 
@@ -45,7 +46,12 @@ internal sealed class LiveSharePartition(SharePartition core, ShareTerm term, Sh
         if (term.Log.StartOffset.Value > _logStart)
         {
             _logStart = term.Log.StartOffset.Value;
-            core.Skip(0, _logStart);
+            long deleted = core.SkipDeleted(_logStart);
+            services.Metrics.CountDeleted(term.GroupId, term.Partition.Topic, deleted);
+            if (deleted > 0)
+            {
+                LogDeleted(services.Logger, deleted, term.Partition.Named, term.GroupId);
+            }
         }
         core.Advance(NowMs);
     }
@@ -174,4 +180,12 @@ internal sealed class LiveSharePartition(SharePartition core, ShareTerm term, Sh
         (bool isFirst, IsNew) = (IsNew, false);
         return delivery.ToReply(term.Partition) with { IsFirst = isFirst };
     }
+
+    [LoggerMessage(
+        2652,
+        LogLevel.Warning,
+        "Up to {Count} records of {Partition} were deleted before share group '{GroupId}' finished them. "
+            + "Raise the topic's retention, or add workers."
+    )]
+    private static partial void LogDeleted(ILogger logger, long count, TopicPartition partition, string groupId);
 }
