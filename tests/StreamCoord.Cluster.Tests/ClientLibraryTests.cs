@@ -3,6 +3,7 @@ using System.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using StreamCoord.Client;
+using StreamCoord.Client.Calls;
 using StreamCoord.Client.Recipes;
 using StreamCoord.Cluster.Tests.Load;
 using StreamCoord.Cluster.Tests.Running;
@@ -39,12 +40,14 @@ public sealed class ClientLibraryTests(SharedCluster shared, ITestOutputHelper o
                 ConcurrentDictionary<string, bool> read = new();
                 var queue = new QueueWorkers(cluster, client, "app");
                 await queue.PrepareAsync();
+                var careless = new CarelessWorkers(host.Services.GetRequiredService<ClusterConnection>().Grains, client, "app");
                 Task[] work =
                 [
                     WriteAsync(client, written, enough.Token),
                     ProduceAsync(client, acknowledged, enough.Token),
                     ConsumeAsync(client, read, enough.Token),
                     .. queue.Start(enough.Token),
+                    careless.RunAsync(enough.Token),
                 ];
                 foreach (ClusterNode node in cluster.Nodes)
                 {
@@ -60,6 +63,7 @@ public sealed class ClientLibraryTests(SharedCluster shared, ITestOutputHelper o
                 int all = acknowledged.Count;
                 await AwaitAsync(work, () => read.Count >= all && acknowledged.Keys.Take(all).All(read.ContainsKey));
                 await AwaitAsync(work, () => Enumerable.Range(0, all).All(i => queue.HasFinished($"{i}")));
+                await AwaitAsync(work, () => careless.HasAnsweredLate);
                 await enough.CancelAsync();
                 await Task.WhenAll(work);
 
