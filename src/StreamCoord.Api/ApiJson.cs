@@ -13,6 +13,11 @@ namespace StreamCoord.Api;
 [JsonSerializable(typeof(Page<GroupSummary>))]
 [JsonSerializable(typeof(Page<LockSummary>))]
 [JsonSerializable(typeof(Page<MemberSummary>))]
+[JsonSerializable(typeof(Page<MirrorDetail>))]
+[JsonSerializable(typeof(MirrorCheckResult))]
+[JsonSerializable(typeof(Page<TierPartitionDetail>))]
+[JsonSerializable(typeof(TierSummary))]
+[JsonSerializable(typeof(TierVerification))]
 [JsonSerializable(typeof(Page<QueueSetting>))]
 [JsonSerializable(typeof(Page<QueueSummary>))]
 [JsonSerializable(typeof(QueueChanges))]
@@ -70,6 +75,8 @@ namespace StreamCoord.Api;
 [JsonSerializable(typeof(VerificationResult))]
 [JsonSerializable(typeof(ZNodeDetail))]
 [JsonSerializable(typeof(ZNodeHistory))]
+[JsonSerializable(typeof(ImportedZNode))]
+[JsonSerializable(typeof(ZNodeImportResult))]
 public sealed partial class ApiJson : JsonSerializerContext
 {
     /// <summary>The contract of a type that is listed above, or is part of one.</summary>

@@ -32,7 +32,7 @@ public sealed class TopicConfigsTests
     [InlineData("retention.ms", " 1000 ", true)]
     [InlineData("preallocate", "FALSE", true)]
     [InlineData("preallocate", "true", true)]
-    [InlineData("remote.storage.enable", "true", false)]
+    [InlineData("remote.storage.enable", "true", true)]
     [InlineData("unclean.leader.election.enable", "true", false)]
     [InlineData("leader.replication.throttled.replicas", "0:1,1:2", true)]
     [InlineData("leader.replication.throttled.replicas", "*", true)]

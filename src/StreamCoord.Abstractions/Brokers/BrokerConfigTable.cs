@@ -212,18 +212,21 @@ public static class BrokerConfigTable
             sasl.oauthbearer.token.endpoint.url sasl.server.callback.handler.class security.providers
             """
         ),
+        Option("remote.log.manager.copy.max.bytes.per.second", "Tier:UploadBytesPerSecond"),
+        Option("remote.log.manager.task.interval.ms", "Tier:UploadIntervalMs"),
+        Option("remote.log.storage.system.enable", "Tier:Location"),
         .. Refused(
-            "No remote storage.",
+            "Use options `Tier:…`, and quotas for reads.",
             """
             remote.fetch.max.wait.ms remote.list.offsets.request.timeout.ms remote.log.index.file.cache.total.size.bytes
-            remote.log.manager.copier.thread.pool.size remote.log.manager.copy.max.bytes.per.second remote.log.manager.copy.quota.window.num
+            remote.log.manager.copier.thread.pool.size remote.log.manager.copy.quota.window.num
             remote.log.manager.copy.quota.window.size.seconds remote.log.manager.expiration.thread.pool.size
             remote.log.manager.fetch.max.bytes.per.second remote.log.manager.fetch.quota.window.num
-            remote.log.manager.fetch.quota.window.size.seconds remote.log.manager.task.interval.ms remote.log.manager.thread.pool.size
+            remote.log.manager.fetch.quota.window.size.seconds remote.log.manager.thread.pool.size
             remote.log.metadata.custom.metadata.max.bytes remote.log.metadata.manager.class.name remote.log.metadata.manager.class.path
             remote.log.metadata.manager.impl.prefix remote.log.metadata.manager.listener.name remote.log.reader.max.pending.tasks
             remote.log.reader.threads remote.log.storage.manager.class.name remote.log.storage.manager.class.path
-            remote.log.storage.manager.impl.prefix remote.log.storage.system.enable
+            remote.log.storage.manager.impl.prefix
             """
         ),
         .. Refused(

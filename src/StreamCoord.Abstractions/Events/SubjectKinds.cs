@@ -30,6 +30,9 @@ public static class SubjectKinds
     /// <summary>A subject or context of the schema registry.</summary>
     public const string Schema = "schema";
 
+    /// <summary>A mirror of another cluster.</summary>
+    public const string Mirror = "mirror";
+
     /// <summary>The whole cluster.</summary>
     public const string Cluster = "cluster";
 }

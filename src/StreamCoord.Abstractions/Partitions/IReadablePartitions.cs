@@ -18,6 +18,9 @@ public interface IReadablePartitions
     /// </summary>
     FetchReply? TryLocate(TopicPartition partition, Offset from, int maxBytes, IsolationLevel isolation) => null;
 
+    /// <summary>Starts the download that a fetch needs, and returns it. Null if the fetch would not wait for the tier.</summary>
+    Task? TryDownload(TopicPartition partition, Offset from) => null;
+
     /// <summary>The partition's offset range. Null if the partition is not readable here.</summary>
     PartitionRange? TryGetRange(TopicPartition partition);
 

@@ -26,6 +26,15 @@ public static class OffsetTimestamps
 
     /// <summary>The record with the largest timestamp (KIP-734).</summary>
     public const long MaxTimestamp = -3;
+
+    /// <summary>The first offset on the leader's disk (KIP-405).</summary>
+    public const long EarliestLocal = -4;
+
+    /// <summary>The last uploaded offset (KIP-1005).</summary>
+    public const long LatestTiered = -5;
+
+    /// <summary>The first offset that is not yet uploaded (KIP-1023).</summary>
+    public const long EarliestPendingUpload = -6;
 }
 
 /// <summary>The response to a request that moves the log start offset (Kafka's DeleteRecords).</summary>

@@ -65,4 +65,12 @@ public sealed record Push
     /// </summary>
     [Id(11)]
     public Offset ExpectedOffset { get; init; }
+
+    /// <summary>The tier has the records below this offset, so the replica may delete them from its disk. Older silos send 0.</summary>
+    [Id(12)]
+    public Offset TieredEnd { get; init; }
+
+    /// <summary>For a reset that skips the tier's records: their producer state, as a snapshot file.</summary>
+    [Id(13)]
+    public byte[]? Producers { get; init; }
 }

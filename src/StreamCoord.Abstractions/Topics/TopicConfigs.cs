@@ -50,6 +50,7 @@ public static class TopicConfigs
     public const string SegmentMs = "segment.ms";
     public const string FencePath = "streamcoord.fence.path";
     public const string LeaderRacks = "streamcoord.leader.racks";
+    public const string Mirror = "streamcoord.mirror";
     public const string ZNodesPath = "streamcoord.znodes.path";
     public const string UncleanLeaderElectionEnable = "unclean.leader.election.enable";
 #pragma warning restore CS1591
@@ -57,7 +58,6 @@ public static class TopicConfigs
     private const long Unlimited = long.MaxValue;
     private const long MinuteMs = 60_000;
     private const long HourMs = 60 * MinuteMs;
-    private const string NoRemoteStorage = "No remote storage.";
 
     private static readonly TopicConfigDefinition[] Definitions = Complete([
         Words(
@@ -95,14 +95,8 @@ public static class TopicConfigs
         Replicas(FollowerThrottledReplicas, "The replicas to which follower.replication.throttled.rate applies."),
         Int(IndexIntervalBytes, 4_096, 0, int.MaxValue, "Log bytes between index entries."),
         Replicas(LeaderThrottledReplicas, "The replicas to which leader.replication.throttled.rate applies."),
-        Long(LocalRetentionBytes, -2, -2, Unlimited, NoRemoteStorage) with
-        {
-            Acts = false,
-        },
-        Long(LocalRetentionMs, -2, -2, Unlimited, NoRemoteStorage) with
-        {
-            Acts = false,
-        },
+        Long(LocalRetentionBytes, -2, -2, Unlimited, "The size of a tiered log to keep on the disk; -2 for retention.bytes."),
+        Long(LocalRetentionMs, -2, -2, Unlimited, "How long uploaded records stay on the disk; -2 for retention.ms."),
         Long(MaxCompactionLagMs, Unlimited, 1, Unlimited, "The longest a record stays uncompacted."),
         Int(MaxMessageBytes, 1_048_588, 0, int.MaxValue, "The largest batch accepted."),
         Long(MessageTimestampAfterMaxMs, 3_600_000, 0, Unlimited, "How far a timestamp may be ahead of the leader's clock."),
@@ -115,9 +109,15 @@ public static class TopicConfigs
         {
             Acts = false,
         },
-        Never(RemoteLogCopyDisable, NoRemoteStorage),
-        Never(RemoteLogDeleteOnDisable, NoRemoteStorage),
-        Never(RemoteStorageEnable, NoRemoteStorage),
+        Words(RemoteLogCopyDisable, TopicConfigType.Boolean, "false", [], "Stops uploads. Uploaded records stay readable."),
+        Words(
+            RemoteLogDeleteOnDisable,
+            TopicConfigType.Boolean,
+            "false",
+            [],
+            "Confirms that turning tiering off deletes the tier's records."
+        ),
+        Words(RemoteStorageEnable, TopicConfigType.Boolean, "false", [], "Uploads the records to the tier."),
         Long(RetentionBytes, -1, long.MinValue, Unlimited, "The log size to retain; negative for no limit."),
         Long(RetentionMs, 604_800_000, -1, Unlimited, "How long to retain segments; -1 for no limit."),
         Int(SegmentBytes, 1_073_741_824, 14, int.MaxValue, "The maximum segment size."),
@@ -126,6 +126,10 @@ public static class TopicConfigs
         Long(SegmentMs, 604_800_000, 1, Unlimited, "The age that rolls a segment."),
         new(FencePath, TopicConfigType.Word, "", 0, 0, [], "If set, only the holder of this lock may produce."),
         new(LeaderRacks, TopicConfigType.WordList, "", 0, 0, [], "If set, balancing moves the leaders to these racks."),
+        new(Mirror, TopicConfigType.Word, "", 0, 0, [], "Set by the service while this mirror writes the topic.")
+        {
+            Form = ("the name of a mirror, or empty", name => name.Length == 0 || TopicName.Check(name) is null),
+        },
         new(ZNodesPath, TopicConfigType.Word, "", 0, 0, [], "If set, the topic is a read-only change feed of this subtree."),
         Never(UncleanLeaderElectionEnable, "An out-of-sync replica never leads automatically."),
     ]);
@@ -229,6 +233,7 @@ public static class TopicConfigs
             or AcceptsDeadLetters
             or FencePath
             or LeaderRacks
+            or Mirror
             or ZNodesPath => [],
             _ => [new($"log.{name}")],
         };

@@ -1,0 +1,54 @@
+namespace StreamCoord.Partitions;
+
+/// <summary>
+/// Shows and checks a cluster's tiered storage. Thread-safe. Calls throw <see cref="IOException"/> while the znode tree is unavailable.
+/// </summary>
+public interface ITiers
+{
+    /// <summary>Asks all silos for the tiered partitions that they lead, of one topic or of all.</summary>
+    Task<TierStatus> DescribeAsync(string? topic);
+
+    /// <summary>Returns why tiering cannot be turned on for a topic now, or null.</summary>
+    Task<string?> FindObstacleAsync();
+
+    /// <summary>Downloads and checks all objects of a partition.</summary>
+    Task<TierCheck> VerifyAsync(TopicId topicId, int partition, CancellationToken cancellationToken);
+
+    /// <summary>Stops keeping objects for the existing backups, which may then no longer be restored.</summary>
+    Task ReleaseBackupsAsync();
+}
+
+/// <summary>
+/// The state of the tier. The location is null if this silo has none. Backups counts those that keep objects from being deleted.
+/// </summary>
+[GenerateSerializer, Immutable, Alias("StreamCoord.TierStatus")]
+public sealed record TierStatus(
+    [property: Id(0)] string? Location,
+    [property: Id(1)] TieredPartition[] Partitions,
+    [property: Id(2)] string[] Problems,
+    [property: Id(3)] int Backups = 0
+);
+
+/// <summary>Where a partition's records are.</summary>
+/// <param name="Partition">The partition.</param>
+/// <param name="Start">The first readable offset.</param>
+/// <param name="LocalStart">The first offset on the leader's disk.</param>
+/// <param name="RemoteEnd">The offset after the last upload.</param>
+/// <param name="LocalBytes">The size on the leader's disk.</param>
+/// <param name="RemoteBytes">The size in the tier.</param>
+/// <param name="PendingBytes">What is not uploaded.</param>
+/// <param name="Reason">Why bytes are still local.</param>
+[GenerateSerializer, Immutable, Alias("StreamCoord.TieredPartition")]
+public sealed record TieredPartition(
+    [property: Id(0)] TopicPartition Partition,
+    [property: Id(1)] Offset Start,
+    [property: Id(2)] Offset LocalStart,
+    [property: Id(3)] Offset RemoteEnd,
+    [property: Id(4)] long LocalBytes,
+    [property: Id(5)] long RemoteBytes,
+    [property: Id(6)] long PendingBytes,
+    [property: Id(7)] string Reason
+);
+
+/// <summary>The intact objects of a partition, and the first problems with the others.</summary>
+public sealed record TierCheck(int Objects, long SizeBytes, IReadOnlyList<string> Problems);

@@ -1,0 +1,74 @@
+namespace StreamCoord.Api.Models;
+
+/// <summary>How to reach a source. The certificates and the key are PEM text, and imply TLS. It is never returned.</summary>
+/// <param name="SaslMechanism">PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512.</param>
+public sealed record MirrorConnection(
+    string? BootstrapServers,
+    bool? Tls = null,
+    string? CaCertificate = null,
+    string? Certificate = null,
+    string? Key = null,
+    string? SaslMechanism = null,
+    string? User = null,
+    string? Password = null
+)
+{
+    /// <inheritdoc/>
+    public override string ToString() => BootstrapServers ?? "";
+}
+
+/// <summary>A new mirror or a change. What is left out has its default, or stays.</summary>
+/// <param name="Topics">Names or regular expressions; empty for all.</param>
+/// <param name="BytesPerSecond">The limit per silo; 0 for none.</param>
+public sealed record MirrorDefinition(
+    MirrorConnection? Source = null,
+    string[]? Topics = null,
+    string[]? ExcludedTopics = null,
+    string[]? Znodes = null,
+    bool? Groups = null,
+    bool? Acls = null,
+    long? BytesPerSecond = null,
+    bool? Paused = null
+);
+
+/// <summary>A mirror of another cluster.</summary>
+/// <param name="State">copying, paused, promoting or promoted.</param>
+/// <param name="Problems">What keeps it from copying, or blocks a move.</param>
+/// <param name="Warnings">What was or may be lost.</param>
+public sealed record MirrorDetail(
+    string Name,
+    string BootstrapServers,
+    string State,
+    MirrorDefinition Settings,
+    IReadOnlyList<MirrorTopic> Topics,
+    IReadOnlyList<MirrorGroup> Groups,
+    MirrorZNodes? Znodes,
+    IReadOnlyList<string> Problems,
+    IReadOnlyList<string> Warnings
+);
+
+/// <summary>A mirrored topic.</summary>
+/// <param name="State">resyncing, copying, paused, stopped, promoting or promoted.</param>
+/// <param name="Lag">The source's offsets that are not here; null if unknown.</param>
+/// <param name="PromotedAt">After the promotion, the offset of each partition at which the copy ended.</param>
+public sealed record MirrorTopic(string Name, string State, int Partitions, long? Lag, IReadOnlyList<long> PromotedAt);
+
+/// <summary>A group of the source. Once it has moved here, its offsets are no longer copied.</summary>
+public sealed record MirrorGroup(string Name, bool HasMoved, bool IsActiveAtSource);
+
+/// <summary>The mirrored subtrees, with the source's last applied zxid.</summary>
+public sealed record MirrorZNodes(string State, long Zxid, long? Lag);
+
+/// <summary>What a mirror would copy, and what it would not.</summary>
+/// <param name="Bytes">The size of one replica; null if the source does not show it.</param>
+public sealed record MirrorCheckResult(
+    string ClusterId,
+    int Topics,
+    int Partitions,
+    long Offsets,
+    long? Bytes,
+    int Groups,
+    int Acls,
+    IReadOnlyList<string> Problems,
+    IReadOnlyList<string> LeftBehind
+);
