@@ -140,7 +140,7 @@ public sealed class ScramCredential
     public static int DigestBytes(SaslMechanism mechanism) =>
         mechanism == SaslMechanism.ScramSha256 ? SHA256.HashSizeInBytes : SHA512.HashSizeInBytes;
 
-    private static byte[] Hash(SaslMechanism mechanism, string password, byte[] salt, int iterations)
+    internal static byte[] Hash(SaslMechanism mechanism, string password, byte[] salt, int iterations)
     {
         string prepared = SaslPrep.TryPrepare(password) ?? throw new SaslException("The password contains prohibited characters.");
         return Rfc2898DeriveBytes.Pbkdf2(
@@ -152,7 +152,7 @@ public sealed class ScramCredential
         );
     }
 
-    private static byte[] Hmac(SaslMechanism mechanism, ReadOnlySpan<byte> key, ReadOnlySpan<byte> data) =>
+    internal static byte[] Hmac(SaslMechanism mechanism, ReadOnlySpan<byte> key, ReadOnlySpan<byte> data) =>
         mechanism == SaslMechanism.ScramSha256 ? HMACSHA256.HashData(key, data) : HMACSHA512.HashData(key, data);
 
     private static byte[] Digest(SaslMechanism mechanism, ReadOnlySpan<byte> data) =>
