@@ -69,6 +69,14 @@ public static class ZNodePath
     /// <summary>The last segment; empty for the root. The path must be legal.</summary>
     public static ReadOnlySpan<char> NameOf(ReadOnlySpan<char> path) => path[(path.LastIndexOf('/') + 1)..];
 
+    /// <summary>Whether a path is that of a descendant. Both paths must be legal.</summary>
+    public static bool IsBelow(ReadOnlySpan<char> path, ReadOnlySpan<char> ancestor) =>
+        path.Length > ancestor.Length && path.StartsWith(ancestor) && (ancestor.Length == 1 || path[ancestor.Length] == '/');
+
+    /// <summary>The ancestors below the root, topmost first. The path must be legal.</summary>
+    public static IEnumerable<string> AncestorsOf(string path) =>
+        Enumerable.Range(1, path.Length - 1).Where(i => path[i] == '/').Select(i => path[..i]);
+
     /// <summary>Appends a sequence number, zero-padded to ten characters including any minus sign, as in Java.</summary>
     public static string AppendSequence(string path, int n) =>
         n >= 0

@@ -1,4 +1,5 @@
 using StreamCoord.ZNodes;
+using StreamCoord.ZNodes.Copies;
 
 namespace StreamCoord.Coordination.Tree;
 
@@ -17,6 +18,23 @@ internal readonly record struct NodeImage(
 {
     /// <summary>Returns true if this image records the znode's creation in the given transaction, rather than a data change.</summary>
     public bool IsBirth(Zxid zxid) => Czxid == zxid && Version == 0;
+
+    /// <summary>The znode without its data.</summary>
+    public WholeZNode ToWhole(string path, ChildCounters counters) =>
+        new()
+        {
+            Path = path,
+            Acl = Acl,
+            Czxid = Czxid,
+            Mzxid = Mzxid,
+            CtimeMs = CtimeMs,
+            MtimeMs = MtimeMs,
+            Version = Version,
+            Aversion = Aversion,
+            Owner = Owner.Value,
+            ChildrenCreated = counters.Cversion,
+            Pzxid = counters.Pzxid,
+        };
 
     /// <summary>The image of a znode that a transaction creates.</summary>
     public static NodeImage Created(Zxid zxid, long nowMs, NodeOwner owner, IReadOnlyList<AclEntry> acl, int dataLength) =>

@@ -19,6 +19,10 @@ public sealed class PathSearch(ZNodeTree tree, ZNodeCaller caller, string below,
     /// <summary>Returns whether the caller may list all existing ancestors of a path.</summary>
     public static bool MaySee(ZNodeTree tree, ZNodeCaller caller, ReadOnlySpan<char> path)
     {
+        if (tree.Holds.Hides(path))
+        {
+            return false;
+        }
         ZNode? ancestor = null;
         while (ancestor is null && path.Length > 1)
         {

@@ -16,6 +16,8 @@ internal sealed class PendingNode
     /// <summary>The newest transaction that touched it.</summary>
     public Zxid LastZxid { get; set; }
 
+    public bool HasCountersRecord => Counters != new ChildCounters(0, Image.Czxid);
+
     public ZNodeStat Stat => StatRules.Report(Image, Counters, ChildCount);
 
     public static PendingNode From(ZNode? node) =>

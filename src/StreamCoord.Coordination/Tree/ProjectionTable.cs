@@ -123,7 +123,7 @@ internal sealed class ProjectionTable : IWatcherSets
         {
             _watches.Created(path.ToString(), zxid, node.Acl, node.Parent!.Acl);
         }
-        else if (node.Image.Mzxid == zxid)
+        else
         {
             _watches.DataChanged(path.ToString(), zxid, node.Acl);
         }

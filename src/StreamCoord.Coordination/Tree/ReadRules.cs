@@ -91,7 +91,7 @@ public static class ReadRules
             return new ZNodeReply
             {
                 Zxid = tree.Applied,
-                Stat = node.Stat,
+                Stat = VisibleStat(tree, node),
                 Data = ReadOnlyMemory<byte>.Empty,
             };
         }
@@ -100,7 +100,7 @@ public static class ReadRules
             return new ZNodeReply
             {
                 Zxid = tree.Applied,
-                Stat = node.Stat,
+                Stat = VisibleStat(tree, node),
                 Data = read.Data,
             };
         }
@@ -112,7 +112,7 @@ public static class ReadRules
         return new ZNodeReply
         {
             Zxid = tree.Applied,
-            Stat = node.Stat,
+            Stat = VisibleStat(tree, node),
             Data = data,
         };
     }
@@ -124,7 +124,9 @@ public static class ReadRules
             {
                 Zxid = tree.Applied,
                 Stat = StatOf(tree, node, get.Path),
-                Names = NamesOf(node, get.Filter),
+                Names = tree.Holds.HasImports
+                    ? [.. NamesOf(node, get.Filter).Except(tree.HiddenChildrenOf(node).Select(child => child.Name))]
+                    : NamesOf(node, get.Filter),
             }
             : refusal!;
     }
@@ -170,7 +172,11 @@ public static class ReadRules
     private static ZNodeReply CountDescendants(ZNodeTree tree, ZNodeCaller caller, string path)
     {
         return TryFind(tree, caller, path, ZNodePermissions.Read, out ZNodeReply? refusal) is { } node
-            ? new ZNodeReply { Zxid = tree.Applied, Count = node.DescendantCount }
+            ? new ZNodeReply
+            {
+                Zxid = tree.Applied,
+                Count = node.DescendantCount - tree.HiddenBelow(path).Sum(root => 1 + root.DescendantCount),
+            }
             : refusal!;
     }
 
@@ -205,7 +211,7 @@ public static class ReadRules
 
     private static ZNode? TryFind(ZNodeTree tree, ZNodeCaller caller, string path, ZNodePermissions needed, out ZNodeReply? refusal)
     {
-        ZNode? node = path is ['/', ..] && (path.Length == 1 || path[^1] != '/') ? tree.Find(path) : null;
+        ZNode? node = path is ['/', ..] && (path.Length == 1 || path[^1] != '/') ? tree.FindVisible(path) : null;
         refusal =
             node is null ? ZNodeReply.Refused(ZNodeError.NoNode, $"{path} does not exist.", tree.Applied)
             : AclRules.Allows(node.Acl, needed, caller.Identities) ? null
@@ -219,5 +225,10 @@ public static class ReadRules
 
     // The data of a quota's stats znode is computed, not stored.
     private static ZNodeStat StatOf(ZNodeTree tree, ZNode node, string path) =>
-        tree.UsageTextAt(path) is { } usage ? node.Stat with { DataLength = usage.Length } : node.Stat;
+        tree.UsageTextAt(path) is { } usage ? node.Stat with { DataLength = usage.Length } : VisibleStat(tree, node);
+
+    private static ZNodeStat VisibleStat(ZNodeTree tree, ZNode node) =>
+        tree.Holds.HasImports && node.ChildCount > 0
+            ? StatRules.Report(node.Image, node.Counters, node.ChildCount - tree.HiddenChildrenOf(node).Count())
+            : node.Stat;
 }

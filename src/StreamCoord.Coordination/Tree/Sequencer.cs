@@ -1,7 +1,9 @@
 using StreamCoord.Clocks;
 using StreamCoord.Coordination.Acls;
+using StreamCoord.Coordination.Copies;
 using StreamCoord.Coordination.Sessions;
 using StreamCoord.ZNodes;
+using StreamCoord.ZNodes.Copies;
 
 namespace StreamCoord.Coordination.Tree;
 
@@ -26,6 +28,7 @@ public sealed class Sequencer
     private readonly ZNodeOptions _options;
     private readonly PendingTree _pending;
     private readonly TransactionEmitter _emit;
+    private readonly CopySequencer _copies;
     private readonly SessionIds _sessionIds = new();
 
     // The live sessions and their ephemeral paths, including in-flight changes.
@@ -51,6 +54,7 @@ public sealed class Sequencer
             Invariant.Holds(Zxid.FirstOf(epoch) > tree.Applied);
             _pending = new PendingTree(tree);
             _usage = new PendingUsage(tree);
+            _copies = new CopySequencer(tree, _pending, _emit, options);
             foreach (SessionId session in tree.Sessions.Keys)
             {
                 _ephemerals.Add(session, [.. tree.EphemeralPathsOf(session)]);
@@ -148,13 +152,50 @@ public sealed class Sequencer
             {
                 return Refuse(ZNodeError.NotEmpty, $"{path} has children.");
             }
-            if (!ReapRules.IsDue(node.Image.Owner, node.ChildCount, node.Counters.Cversion, node.Image.MtimeMs, now))
+            if (
+                _copies.Holds.HolderOf(path) is not null
+                || !ReapRules.IsDue(node.Image.Owner, node.ChildCount, node.Counters.Cversion, node.Image.MtimeMs, now)
+            )
             {
                 return Refuse(ZNodeError.BadVersion, $"{path} has not expired.");
             }
             return Commit(Remove(path, node, LastZxid.Next()));
         }
     }
+
+    /// <summary>Executes one step of a copy, which <see cref="CopyPaths"/> names.</summary>
+    public ZNodeReply Copy(string copy, CopyStep step, ClockReading now)
+    {
+        lock (_tree.Gate)
+        {
+            Settle(now.NowMs);
+            if (IsSuperseded)
+            {
+                return Refuse(ZNodeError.ConnectionLoss, "This sequencer was fenced by a newer one.");
+            }
+            Zxid zxid = LastZxid.Next();
+            _pending.BeginUndoable();
+            try
+            {
+                _copies.Execute(copy, step, zxid, now.SteadyMs);
+            }
+            catch (CopyRefusedException refusal)
+            {
+                _pending.EndUndoable(keep: false);
+                _emit.Abort();
+                return Refuse(refusal.Error, refusal.Message);
+            }
+            _pending.EndUndoable(keep: true);
+            if (step is HoldSubtree { Replaces: true } hold)
+            {
+                RemoveEphemerals(new SubtreeSet(hold.Root), zxid);
+            }
+            return Commit(new ZNodeReply { Zxid = zxid });
+        }
+    }
+
+    /// <summary>Returns an import that will not finish and must be discarded, or null.</summary>
+    public string? FindAbandonedImport(ClockReading now) => _copies.FindAbandoned(now.SteadyMs);
 
     private void Settle(long nowMs)
     {
@@ -202,7 +243,7 @@ public sealed class Sequencer
             return Refuse(ZNodeError.NoNode, $"{parentPath} does not exist.");
         }
         string path = IsSequential(create.Mode) ? ZNodePath.AppendSequence(create.Path, parent.Counters.Cversion) : create.Path;
-        bool exists = _pending.Find(path) is not null;
+        bool exists = FindVisible(path) is not null;
         if (!exists && Forbid(caller, ZNodePermissions.Create, path) is { } forbidden)
         {
             return forbidden;
@@ -353,11 +394,7 @@ public sealed class Sequencer
         {
             return NoAuth(ZNodePermissions.Delete, closed);
         }
-        if (
-            Guard is not null
-            && paths.Select(path => Forbid(caller, ZNodePermissions.Delete, path)).FirstOrDefault(refused => refused is not null)
-                is { } below
-        )
+        if (paths.Select(path => Forbid(caller, ZNodePermissions.Delete, path)).FirstOrDefault(refused => refused is not null) is { } below)
         {
             return below;
         }
@@ -464,7 +501,7 @@ public sealed class Sequencer
         {
             return refusal;
         }
-        if (_pending.Find(check.Path) is not { } node)
+        if (FindVisible(check.Path) is not { } node)
         {
             return NoNode(check.Path);
         }
@@ -488,7 +525,7 @@ public sealed class Sequencer
         {
             return NoAuth(ZNodePermissions.Read, parentPath);
         }
-        return _pending.Find(check.Path) is { } node && Fits(check.RefusedVersion, node.Image.Version)
+        return FindVisible(check.Path) is { } node && Fits(check.RefusedVersion, node.Image.Version)
             ? Refuse(ZNodeError.NodeExists, $"{check.Path} exists.")
             : new ZNodeReply { Zxid = zxid };
     }
@@ -559,6 +596,15 @@ public sealed class Sequencer
         return new ZNodeReply { Zxid = zxid };
     }
 
+    // Otherwise the end of their sessions would change a held subtree.
+    private void RemoveEphemerals(SubtreeSet subtree, Zxid zxid)
+    {
+        foreach (string path in _ephemerals.Values.SelectMany(paths => paths).Where(path => subtree.Covers(path)).ToArray())
+        {
+            Remove(path, _pending.Find(path)!, zxid);
+        }
+    }
+
     private void Own(NodeOwner owner, string path)
     {
         if (owner.IsEphemeral)
@@ -626,7 +672,12 @@ public sealed class Sequencer
     private static bool Fits(int expected, int version) => expected == WriteOperation.AnyVersion || expected == version;
 
     private ZNodeReply? Forbid(ZNodeCaller caller, ZNodePermissions change, string path) =>
-        Guard?.Check(caller, change, path) is { } refusal ? Refuse(refusal.Error, refusal.Message) : null;
+        _copies.Holds.HolderOf(path) is { } copy ? Refuse(ZNodeError.NoAuth, CopyPaths.Explain(copy, path))
+        : CopyPaths.Contains(path) ? Refuse(ZNodeError.NoAuth, $"{path} belongs to the service: users cannot change it.")
+        : Guard?.Check(caller, change, path) is { } refusal ? Refuse(refusal.Error, refusal.Message)
+        : null;
+
+    private PendingNode? FindVisible(string path) => _copies.Holds.Hides(path) ? null : _pending.Find(path);
 
     private ZNodeReply NoNode(string path) => Refuse(ZNodeError.NoNode, $"{path} does not exist.");
 

@@ -12,11 +12,11 @@ internal sealed class TransactionEmitter(ITransactionWriter writer)
     /// <summary>The time of the next transaction, milliseconds since 1970.</summary>
     public long NowMs { get; set; }
 
-    public void Node(string path, Zxid zxid, in NodeImage image, ReadOnlyMemory<byte>? data)
+    public void Node(string path, Zxid zxid, in NodeImage image, ReadOnlyMemory<byte>? data, bool isCopiedBirth = false)
     {
         Begin(zxid);
         Ensure(ref _value, TreeRecordCodec.NodeValueBytesMax(image.Acl));
-        int bytes = TreeRecordCodec.WriteNode(_value, image);
+        int bytes = TreeRecordCodec.WriteNode(_value, image, isCopiedBirth);
         writer.Put(KeyOf(TreeRecordKind.Node, path), _value.AsSpan(0, bytes), data.GetValueOrDefault().Span);
     }
 
@@ -28,11 +28,13 @@ internal sealed class TransactionEmitter(ITransactionWriter writer)
         {
             writer.Delete(KeyOf(TreeRecordKind.Acl, path));
         }
-        if (node.Counters.Cversion != 0)
+        if (node.HasCountersRecord)
         {
-            writer.Delete(KeyOf(TreeRecordKind.Counters, path));
+            CountersDeleted(path);
         }
     }
+
+    public void CountersDeleted(string path) => writer.Delete(KeyOf(TreeRecordKind.Counters, path));
 
     public void Acl(string path, Zxid zxid, IReadOnlyList<AclEntry> acl, int aversion)
     {
@@ -65,14 +67,18 @@ internal sealed class TransactionEmitter(ITransactionWriter writer)
     public void Secret(byte[] secret) => writer.Put([(byte)TreeRecordKind.Secret, (byte)':'], secret);
 
     /// <summary>Writes the zxid, with which every batch begins. Calling it again within a transaction has no effect.</summary>
-    public void Begin(Zxid zxid)
+    public void Begin(Zxid zxid, bool isHidden = false)
     {
         if (!_hasBegun)
         {
             _hasBegun = true;
             writer.Begin(NowMs);
             TreeRecordCodec.WriteZxid(_value, zxid);
-            writer.Put([(byte)TreeRecordKind.Zxid, (byte)':'], _value.AsSpan(0, TreeRecordCodec.ZxidBytes));
+            writer.Put(
+                [(byte)TreeRecordKind.Zxid, (byte)':'],
+                _value.AsSpan(0, TreeRecordCodec.ZxidBytes),
+                isHidden ? TreeRecordCodec.HiddenMark : []
+            );
         }
     }
 

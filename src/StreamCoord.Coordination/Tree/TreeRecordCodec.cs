@@ -40,7 +40,20 @@ internal static class TreeRecordCodec
 
         /// <summary>An ACL and its version follow. Otherwise the ACL is open, at version 0.</summary>
         HasAcl = 8,
+
+        /// <summary>The record creates the znode, although its czxid is that of another tree.</summary>
+        IsCopiedBirth = 16,
     }
+
+    /// <summary>Follows the zxid of a transaction that clients must not notice.</summary>
+    public static ReadOnlySpan<byte> HiddenMark => [1];
+
+    /// <summary>Whether a zxid value has the <see cref="HiddenMark"/>.</summary>
+    public static bool IsHidden(ReadOnlySpan<byte> value) => value[ZxidBytes..].StartsWith(HiddenMark);
+
+    /// <summary>Whether a znode value, which has this image, creates the znode in the given transaction.</summary>
+    public static bool IsBirth(ReadOnlySpan<byte> value, in NodeImage image, Zxid zxid) =>
+        image.IsBirth(zxid) || ((NodeFlags)value[1]).HasFlag(NodeFlags.IsCopiedBirth);
 
     /// <summary>Writes a key and returns its length. The buffer needs 2 bytes plus 3 per path character.</summary>
     public static int WritePathKey(Span<byte> target, TreeRecordKind kind, ReadOnlySpan<char> path)
@@ -73,12 +86,13 @@ internal static class TreeRecordCodec
     }
 
     /// <summary>Writes a znode value without its data, which the caller appends. Returns the length.</summary>
-    public static int WriteNode(Span<byte> target, in NodeImage image)
+    public static int WriteNode(Span<byte> target, in NodeImage image, bool isCopiedBirth = false)
     {
         NodeFlags flags = image.DataLength < 0 ? NodeFlags.None : NodeFlags.HasData;
         flags |= image.Mzxid == image.Czxid && image.Version == 0 && image.MtimeMs == image.CtimeMs ? NodeFlags.None : NodeFlags.WasSet;
         flags |= image.Owner == NodeOwner.None ? NodeFlags.None : NodeFlags.HasOwner;
         flags |= ReferenceEquals(image.Acl, AclEntry.Open) && image.Aversion == 0 ? NodeFlags.None : NodeFlags.HasAcl;
+        flags |= isCopiedBirth ? NodeFlags.IsCopiedBirth : NodeFlags.None;
         var writer = new SpanWriter(target);
         writer.Byte(Format);
         writer.Byte((byte)flags);

@@ -1,4 +1,5 @@
 using System.Text;
+using StreamCoord.Coordination.Copies;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Coordination.Tree;
@@ -9,6 +10,9 @@ public static class TreeRecords
     /// <summary>The zxid in the record that begins a transaction's batch; null for every other record.</summary>
     public static Zxid? ZxidOf(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) =>
         key is [(byte)TreeRecordKind.Zxid, (byte)':'] ? TreeRecordCodec.ReadZxid(value) : null;
+
+    /// <summary>Whether the value of a zxid record begins a transaction of an unfinished import, which has no events.</summary>
+    public static bool IsHidden(ReadOnlySpan<byte> value) => TreeRecordCodec.IsHidden(value);
 
     /// <summary>Returns the watch event for a record, or null if the record triggers none.</summary>
     /// <param name="key">The record's key.</param>
@@ -24,10 +28,17 @@ public static class TreeRecords
         switch ((TreeRecordKind)key[0])
         {
             case TreeRecordKind.Node when isTombstone:
-                return new WatchEvent(WatchEventType.Deleted, PathOf(key), zxid);
+                string path = PathOf(key);
+                return CopyPaths.RootPublishedBy(path) is { } root
+                    ? new WatchEvent(WatchEventType.Created, root, zxid)
+                    : new WatchEvent(WatchEventType.Deleted, path, zxid);
             case TreeRecordKind.Node:
                 NodeImage image = TreeRecordCodec.ReadNode(value, null, out _);
-                return new WatchEvent(image.IsBirth(zxid) ? WatchEventType.Created : WatchEventType.DataChanged, PathOf(key), zxid);
+                return new WatchEvent(
+                    TreeRecordCodec.IsBirth(value, image, zxid) ? WatchEventType.Created : WatchEventType.DataChanged,
+                    PathOf(key),
+                    zxid
+                );
             case TreeRecordKind.Counters when !isTombstone:
                 return new WatchEvent(WatchEventType.ChildrenChanged, PathOf(key), zxid);
             default:

@@ -143,6 +143,23 @@ internal sealed class ZNode(string name, ZNode? parent)
         }
     }
 
+    /// <summary>This znode and its descendants, each after its children. The tree must not change during the enumeration.</summary>
+    public IEnumerable<ZNode> ChildrenFirst()
+    {
+        var open = new Stack<(ZNode Node, IEnumerator<ZNode>? Children)>([(this, Children?.GetEnumerator())]);
+        while (open.TryPeek(out (ZNode Node, IEnumerator<ZNode>? Children) top))
+        {
+            if (top.Children?.MoveNext() == true)
+            {
+                open.Push((top.Children.Current, top.Children.Current.Children?.GetEnumerator()));
+            }
+            else
+            {
+                yield return open.Pop().Node;
+            }
+        }
+    }
+
     private Branch EnsureBranch() => _branch ??= new Branch { Counters = Counters };
 
     /// <summary>Writes the path into a buffer and returns it. Returns an empty span if the buffer is too small.</summary>

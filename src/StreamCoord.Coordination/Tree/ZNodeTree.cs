@@ -1,5 +1,6 @@
 using System.Text;
 using StreamCoord.Clocks;
+using StreamCoord.Coordination.Copies;
 using StreamCoord.Coordination.Quotas;
 using StreamCoord.Coordination.Watches;
 using StreamCoord.ZNodes;
@@ -33,6 +34,9 @@ public sealed class ZNodeTree : IWatcherSets
 
     // The zxid of the batch being applied.
     private Zxid _applying;
+
+    // Whether that batch belongs to an unfinished import, and so fires no watches.
+    private bool _isHidden;
 
     // Set by CompleteLoad. Until then, no watches fire and quota usage is not tracked.
     private bool _isLoaded;
@@ -100,6 +104,8 @@ public sealed class ZNodeTree : IWatcherSets
 
     internal QuotaTable Quotas { get; } = new();
 
+    internal HoldTable Holds { get; private set; } = new();
+
     internal ZNode Root => _root;
 
     /// <summary>Applies one log record. A batch starts with its zxid record and ends with a call to <see cref="CompleteBatch"/>.</summary>
@@ -114,6 +120,7 @@ public sealed class ZNodeTree : IWatcherSets
         {
             case TreeRecordKind.Zxid:
                 _applying = TreeRecordCodec.ReadZxid(value);
+                _isHidden = TreeRecordCodec.IsHidden(value);
                 break;
             case TreeRecordKind.Node when isTombstone:
                 RemoveNode(DecodePath(key));
@@ -162,6 +169,7 @@ public sealed class ZNodeTree : IWatcherSets
             }
         }
         Quotas.Recount(Measure);
+        Holds = HoldTable.Of(this);
         _isLoaded = true;
     }
 
@@ -184,8 +192,9 @@ public sealed class ZNodeTree : IWatcherSets
         [
             .. _reapable
                 .Where(node => ReapRules.IsDue(node.Owner, node.ChildCount, node.Counters.Cversion, node.MtimeMs, now))
-                .Take(countMax)
-                .Select(node => node.Path),
+                .Select(node => node.Path)
+                .Where(path => Holds.HolderOf(path) is null)
+                .Take(countMax),
         ];
     }
 
@@ -202,7 +211,18 @@ public sealed class ZNodeTree : IWatcherSets
     public IEnumerable<IWatcher> WatchersOf(string path, WatchKinds kinds) => FindProjection(path)?.Watchers.Having(kinds) ?? [];
 
     /// <summary>The Stat of a znode, or null.</summary>
-    public ZNodeStat? FindStat(string path) => Find(path)?.Stat;
+    public ZNodeStat? FindStat(string path) => FindVisible(path)?.Stat;
+
+    /// <summary>
+    /// The Stat that decides whether a reconnecting client has missed a change. A mirrored znode's zxids say nothing about that, so it
+    /// counts as changed by its mirror's latest transaction.
+    /// </summary>
+    public ZNodeStat? FindStatForWatch(string path) =>
+        (FindStat(path), Holds.HolderOf(path)) switch
+        {
+            ({ } stat, { } mirror) when Find(mirror)?.Image.Mzxid is { } written => stat with { Mzxid = written, Pzxid = written },
+            (var stat, _) => stat,
+        };
 
     /// <summary>Returns the pinned paths that no longer have watches. Each is returned once.</summary>
     public IReadOnlyList<string> TakeUnwatched() => _projections.TakeUnwatched();
@@ -238,6 +258,16 @@ public sealed class ZNodeTree : IWatcherSets
         !Quotas.IsEmpty && QuotaPaths.PrefixOfStats(path) is { } prefix && Quotas.Find(prefix) is { } quota && quota.Path == prefix
             ? Encoding.ASCII.GetBytes(quota.Usage.Format())
             : null;
+
+    /// <summary>Finds a znode, unless it belongs to an unfinished import.</summary>
+    internal ZNode? FindVisible(ReadOnlySpan<char> path) => Holds.Hides(path) ? null : Find(path);
+
+    /// <summary>The topmost znodes of unfinished imports below a path.</summary>
+    internal IEnumerable<ZNode> HiddenBelow(string path) =>
+        Holds.HiddenRoots.Where(root => ZNodePath.IsBelow(root, path)).Select(root => Find(root)).OfType<ZNode>();
+
+    /// <summary>The children of a znode that belong to unfinished imports.</summary>
+    internal IEnumerable<ZNode> HiddenChildrenOf(ZNode parent) => HiddenBelow(parent.Path).Where(root => root.Parent == parent);
 
     internal ZNode? Find(ReadOnlySpan<char> path)
     {
@@ -324,7 +354,7 @@ public sealed class ZNodeTree : IWatcherSets
         NodeImage image = TreeRecordCodec.ReadNode(value, Acls, out ReadOnlySpan<byte> data);
         ZNode node = FindOrAdd(path);
         int lengthBefore = Math.Max(node.Image.DataLength, 0);
-        bool isNew = image.IsBirth(_applying);
+        bool isNew = TreeRecordCodec.IsBirth(value, image, _applying);
         SetImage(node, image);
         node.DataOffset = offset;
         _projections.FindProjection(path)?.SetData(offset, image.DataLength < 0 ? null : data.ToArray());
@@ -335,7 +365,14 @@ public sealed class ZNodeTree : IWatcherSets
         }
         CountQuota(path, isNew ? 1 : 0, data.Length - (isNew ? 0 : lengthBefore));
         NoteQuotaLimits(path, data);
-        _projections.NotifyWritten(path, node, isNew, _applying);
+        if (isNew)
+        {
+            Holds.Created(path);
+        }
+        if (!_isHidden)
+        {
+            _projections.NotifyWritten(path, node, isNew, _applying);
+        }
     }
 
     private void ApplyAcl(ReadOnlySpan<char> path, ReadOnlySpan<byte> value, bool isTombstone)
@@ -467,6 +504,22 @@ public sealed class ZNodeTree : IWatcherSets
         if (_isLoaded)
         {
             CountQuota(path, -1, -length);
+            Holds.Deleted(path);
+            if (!_isHidden)
+            {
+                NotifyDeleted(path, node, parent);
+            }
+        }
+    }
+
+    private void NotifyDeleted(ReadOnlySpan<char> path, ZNode node, ZNode parent)
+    {
+        if (CopyPaths.RootPublishedBy(path) is { } root && Find(root) is { } published)
+        {
+            _projections.NotifyWritten(root, published, isNew: true, _applying);
+        }
+        else
+        {
             _projections.NotifyDeleted(path, node, parent, _applying);
         }
     }

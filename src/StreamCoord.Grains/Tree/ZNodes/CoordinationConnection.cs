@@ -158,7 +158,7 @@ internal sealed class CoordinationConnection : ICoordinationConnection, IWatcher
             ZNodeTree tree = _service.Tree;
             lock (tree.Gate)
             {
-                foreach (ReplayStep step in WatchReplayRules.Steps(watches, tree.FindStat))
+                foreach (ReplayStep step in WatchReplayRules.Steps(watches, tree.FindStatForWatch))
                 {
                     if (step.Due is { } due)
                     {

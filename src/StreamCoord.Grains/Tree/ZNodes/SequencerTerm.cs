@@ -5,6 +5,7 @@ using StreamCoord.Coordination.Tree;
 using StreamCoord.Grains.ZNodes.Inspection;
 using StreamCoord.Partitions;
 using StreamCoord.ZNodes;
+using StreamCoord.ZNodes.Copies;
 
 namespace StreamCoord.Grains.ZNodes;
 
@@ -185,6 +186,25 @@ internal sealed partial class SequencerTerm : IDisposable
         return CommitAsync();
     }
 
+    /// <summary>Executes the steps of a copy up to the first that fails, and returns the last reply.</summary>
+    public async Task<ZNodeReply> CopyAsync(string copy, IReadOnlyList<CopyStep> steps)
+    {
+        EndIfExhausted();
+        var reply = new ZNodeReply { Zxid = _sequencer.LastZxid };
+        for (int i = 0; i < steps.Count && reply.IsOk && !HasEnded; i++)
+        {
+            reply = _sequencer.Copy(copy, steps[i], _time.Read());
+        }
+        if (reply.Error == ZNodeError.ConnectionLoss)
+        {
+            End(reply.Message);
+        }
+        return await CommitAsync() ? reply : Lost(1).Replies[0];
+    }
+
+    /// <inheritdoc cref="Sequencer.FindAbandonedImport"/>
+    public string? FindAbandonedImport() => _sequencer.FindAbandonedImport(_time.Read());
+
     /// <summary>Deletes expired container and TTL znodes.</summary>
     public Task ReapAsync(IReadOnlyList<string> paths)
     {
@@ -204,10 +224,7 @@ internal sealed partial class SequencerTerm : IDisposable
 
     private async Task<WriteBatchReply> ExecuteAsync(WriteBatch batch)
     {
-        if (_sequencer.IsExhausted)
-        {
-            End("The epoch's zxid counter is exhausted.");
-        }
+        EndIfExhausted();
         if (HasEnded)
         {
             return Lost(batch.Requests.Count);
@@ -258,6 +275,14 @@ internal sealed partial class SequencerTerm : IDisposable
             return reply with { Session = Grant(opened.Session, opened.TimeoutMs, _owners.Take(opened.Session)) };
         }
         return reply;
+    }
+
+    private void EndIfExhausted()
+    {
+        if (_sequencer.IsExhausted)
+        {
+            End("The epoch's zxid counter is exhausted.");
+        }
     }
 
     private void WarnOfQuotas()

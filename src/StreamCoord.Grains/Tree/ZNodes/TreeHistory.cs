@@ -123,6 +123,10 @@ internal sealed class TreeHistory(TreeFeed feed, TreeLog log)
             {
                 if (TreeRecords.ZxidOf(record.Key.Span, record.Value.Span) is { } own)
                 {
+                    if (TreeRecords.IsHidden(record.Value.Span))
+                    {
+                        break;
+                    }
                     zxid = own;
                 }
                 else if (

@@ -1,3 +1,4 @@
+using System.Data.Common;
 using StreamCoord.Grains.InternalLogs;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Replicas;
@@ -58,6 +59,20 @@ internal sealed class TreeLog
     /// <summary>Completes when records may be available at an offset, or immediately if the local disk is failing.</summary>
     public Task WaitForRecordsAsync(Offset offset, CancellationToken cancellationToken) =>
         _log.IsDiskFailing ? Task.CompletedTask : _log.WaitForRecordsAsync(offset, cancellationToken);
+
+    /// <summary>Claims a leader epoch above the given one. All later epochs exceed it too.</summary>
+    /// <exception cref="CoordinationUnavailableException">This replica cannot lead.</exception>
+    public async Task RaiseEpochAsync(LeaderEpoch above)
+    {
+        try
+        {
+            await _replica!.LeadAsync(isNewTerm: true, above);
+        }
+        catch (Exception failure) when (failure is LeadershipRefusedException or IOException or DbException)
+        {
+            throw new CoordinationUnavailableException($"The znode log cannot begin a new epoch: {failure.Message}");
+        }
+    }
 
     /// <summary>Returns the log's size on disk, in bytes.</summary>
     public async Task<long> MeasureAsync() => (await _log.MeasureAsync()).SizeBytes;

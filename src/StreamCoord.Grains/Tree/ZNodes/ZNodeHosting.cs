@@ -2,9 +2,11 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.ZNodes.Copies;
 using StreamCoord.Grains.ZNodes.Streams;
 using StreamCoord.Security;
 using StreamCoord.ZNodes;
+using StreamCoord.ZNodes.Copies;
 
 namespace StreamCoord.Grains.ZNodes;
 
@@ -39,6 +41,10 @@ public static class ZNodeHosting
         services.AddSingleton<ZNodeGrains>();
         services.AddSingleton<ColdReads>();
         services.AddSingleton<WriteBatcher>();
+        services.AddSingleton<CopyCalls>();
+        services.AddSingleton<TreeImporter>();
+        services.AddSingleton<ITreeImporter>(provider => provider.GetRequiredService<TreeImporter>());
+        services.AddSingleton<TreeMirrors>();
         services.AddSingleton<SessionHeartbeats>();
         services.TryAddSingleton(new AuthorizationOptions());
         // ACLs are stored in the tree itself, so resolve their store lazily, on the first change.

@@ -3,9 +3,11 @@ using Microsoft.Extensions.Logging;
 using Orleans.Concurrency;
 using StreamCoord.Clocks;
 using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.ZNodes.Copies;
 using StreamCoord.Grains.ZNodes.Inspection;
 using StreamCoord.Partitions;
 using StreamCoord.ZNodes;
+using StreamCoord.ZNodes.Copies;
 
 namespace StreamCoord.Grains.ZNodes;
 
@@ -18,6 +20,7 @@ namespace StreamCoord.Grains.ZNodes;
 [Reentrant, NodePlacement, GrainType("znodetree")]
 internal sealed partial class ZNodeTreeGrain(
     TreeFeed feed,
+    TreeLog treeLog,
     ZNodeOptions options,
     TreeMetrics metrics,
     ServiceZNodeGuard guard,
@@ -25,7 +28,7 @@ internal sealed partial class ZNodeTreeGrain(
     TimeProvider time,
     ILogger<ZNodeTreeGrain> logger,
     SessionClients? clients = null
-) : Grain, IZNodeTreeGrain
+) : Grain, IZNodeTreeGrain, ITreeCopyGrain
 {
     private const int ReapedMax = 10_000;
 
@@ -43,6 +46,9 @@ internal sealed partial class ZNodeTreeGrain(
     /// interrupt the replicas that are catching up.
     /// </summary>
     private TermReply? _waiting;
+
+    // The removal of abandoned imports. It runs beside the timer, which must keep ticking.
+    private Task _discarding = Task.CompletedTask;
 
     private IPartitionGrain Partition => GrainFactory.GetGrain<IPartitionGrain>(new TopicPartition(IZNodeTreeGrain.TreeName, 0).ToString());
 
@@ -104,6 +110,19 @@ internal sealed partial class ZNodeTreeGrain(
     /// <inheritdoc/>
     public async Task<ZNodeReply> ResumeSession(SessionId session, ReadOnlyMemory<byte> password, int? timeoutMs) =>
         (await EnsureTermAsync()).Resume(session, password.Span, timeoutMs);
+
+    /// <inheritdoc/>
+    public async Task<ZNodeReply> Copy(string copy, CopyStep[] steps) => await (await EnsureTermAsync()).CopyAsync(copy, steps);
+
+    /// <inheritdoc/>
+    public async Task RaiseEpoch(LeaderEpoch above)
+    {
+        while (await EnsureTermAsync() is var term && term.Epoch <= above)
+        {
+            await treeLog.RaiseEpochAsync(above);
+            term.Dispose();
+        }
+    }
 
     private async Task<WriteBatchReply> SubmitToNextAsync(WriteBatch batch) => await (await EnsureTermAsync()).SubmitAsync(batch);
 
@@ -178,6 +197,19 @@ internal sealed partial class ZNodeTreeGrain(
     {
         SequencerTerm term = await EnsureTermAsync();
         await term.ExpireAsync(clients);
+        if (_discarding.IsCompleted && term.FindAbandonedImport() is { } import)
+        {
+            LogDiscarding(logger, import);
+            _discarding = RunTimerAsync(() => DiscardAsync(term, import));
+        }
+    }
+
+    private async Task DiscardAsync(SequencerTerm term, string import)
+    {
+        while (await term.CopyAsync(import, [new DiscardImport()]) is { IsOk: true } reply)
+        {
+            await feed.WaitAppliedAsync(reply.Zxid);
+        }
     }
 
     private async Task ReapAsync()
@@ -214,4 +246,7 @@ internal sealed partial class ZNodeTreeGrain(
 
     [LoggerMessage(2421, LogLevel.Information, "Sequencer epoch {Epoch} started.")]
     private static partial void LogBegun(ILogger logger, LeaderEpoch epoch);
+
+    [LoggerMessage(2422, LogLevel.Warning, "The import {Import} did not finish. Its znodes were never visible, and are being deleted.")]
+    private static partial void LogDiscarding(ILogger logger, string import);
 }

@@ -1,0 +1,54 @@
+using StreamCoord.Coordination.Copies;
+using StreamCoord.Grains.Cluster;
+using StreamCoord.ZNodes;
+using StreamCoord.ZNodes.Copies;
+
+namespace StreamCoord.Grains.ZNodes.Copies;
+
+/// <summary>Sends the steps of copies to the sequencer. Every failure is a <see cref="CopyRefusedException"/>. Thread-safe.</summary>
+internal sealed class CopyCalls(ZNodeGrains grains, TreeFeed feed, IClusterNodes nodes, IClusterManifestProvider manifests)
+{
+    private ITreeCopyGrain Sequencer => grains.Sequencer.AsReference<ITreeCopyGrain>();
+
+    /// <summary>Checks that no silo would ignore holds, and brings this silo's tree up to date.</summary>
+    public Task PrepareAsync()
+    {
+        NodeId[] older = [.. nodes.Alive.Select(replica => replica.Node).Except(nodes.WithInterface(manifests, ITreeCopyGrain.TypeName))];
+        return older.Length == 0
+            ? SyncAsync()
+            : throw new CopyRefusedException(
+                ZNodeError.RequestTimeout,
+                $"Znodes cannot be copied while these brokers are starting or run an older version: {string.Join(", ", older)}. "
+                    + "Finish the upgrade and retry."
+            );
+    }
+
+    public Task SyncAsync() => CallAsync(async () => await feed.WaitAppliedAsync(await grains.Sequencer.Sync()));
+
+    /// <summary>Makes this tree's zxids continue above those of a source.</summary>
+    public Task ExceedAsync(Zxid source) => CallAsync(() => Sequencer.RaiseEpoch(CopyRules.EpochAbove(source)));
+
+    /// <summary>Completes when the steps are durable and applied on this silo.</summary>
+    public Task RunAsync(string copy, params IReadOnlyList<CopyStep> steps) =>
+        CallAsync(async () =>
+        {
+            ZNodeReply reply = await Sequencer.Copy(copy, [.. steps]);
+            await feed.WaitAppliedAsync(reply.Zxid);
+            if (!reply.IsOk)
+            {
+                throw new CopyRefusedException(reply.Error, reply.Message!);
+            }
+        });
+
+    private static async Task CallAsync(Func<Task> call)
+    {
+        try
+        {
+            await call();
+        }
+        catch (Exception failure) when (failure is OrleansException or TimeoutException or CoordinationUnavailableException)
+        {
+            throw new CopyRefusedException(ZNodeError.ConnectionLoss, $"The znode tree is unavailable: {failure.Message}");
+        }
+    }
+}

@@ -1,0 +1,21 @@
+using StreamCoord.ZNodes;
+using StreamCoord.ZNodes.Copies;
+
+namespace StreamCoord.Grains.ZNodes.Copies;
+
+/// <summary>The sequencer's calls for imports and mirrors. Older silos lack them.</summary>
+[Alias("StreamCoord.ITreeCopyGrain"), GrainInterfaceType(TypeName)]
+internal interface ITreeCopyGrain : IGrainWithStringKey
+{
+    const string TypeName = "treecopy";
+
+    /// <inheritdoc cref="SequencerTerm.CopyAsync"/>
+    [Alias("Copy")]
+    Task<ZNodeReply> Copy(string copy, [Immutable] CopyStep[] steps);
+
+    /// <summary>
+    /// Ensures that all further zxids have a higher epoch. If that takes a new term, writes in flight get ConnectionLoss.
+    /// </summary>
+    [Alias("RaiseEpoch")]
+    Task RaiseEpoch(LeaderEpoch above);
+}
