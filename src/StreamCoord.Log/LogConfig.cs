@@ -48,6 +48,21 @@ public sealed record LogConfig
     /// <summary><c>streamcoord.znodes.path</c>; null for none.</summary>
     public required string? ZNodesPath { get; init; }
 
+    /// <summary><c>streamcoord.mirror</c>; null unless a mirror writes the log.</summary>
+    public string? Mirror { get; init; }
+
+    /// <summary><c>remote.storage.enable</c>.</summary>
+    public bool IsTiered { get; init; }
+
+    /// <summary>The topic is tiered, and <c>remote.log.copy.disable</c> is false.</summary>
+    public bool Uploads { get; init; }
+
+    /// <summary>How long uploaded records stay on the disk; negative for as long as they are retained.</summary>
+    public long LocalRetentionMs { get; init; } = -1;
+
+    /// <summary><c>local.retention.bytes</c>; negative for no limit of its own.</summary>
+    public long LocalRetentionBytes { get; init; } = -1;
+
     /// <summary><c>flush.messages</c>; 1 makes an acks=all append wait for the disk.</summary>
     public required long FlushMessages { get; init; }
 
@@ -129,6 +144,11 @@ public sealed record LogConfig
             DeleteRetentionMs = TopicConfigs.Number(configs, TopicConfigs.DeleteRetentionMs),
             FileDeleteDelayMs = TopicConfigs.Number(configs, TopicConfigs.FileDeleteDelayMs),
             FencePath = PathOf(configs, TopicConfigs.FencePath),
+            Mirror = PathOf(configs, TopicConfigs.Mirror),
+            IsTiered = TierConfigs.IsEnabled(configs),
+            Uploads = TierConfigs.Uploads(configs),
+            LocalRetentionMs = TierConfigs.LocalRetentionMs(configs),
+            LocalRetentionBytes = TopicConfigs.Number(configs, TopicConfigs.LocalRetentionBytes),
             ZNodesPath = PathOf(configs, TopicConfigs.ZNodesPath),
             KeySubjectStrategy = StrategyOf(configs, TopicConfigs.KeySchemaValidation, TopicConfigs.KeySubjectNameStrategy),
             ValueSubjectStrategy = StrategyOf(configs, TopicConfigs.ValueSchemaValidation, TopicConfigs.ValueSubjectNameStrategy),

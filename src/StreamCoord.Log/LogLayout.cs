@@ -25,7 +25,7 @@ public static class LogLayout
     /// <summary>The format version while the data directory has a write-ahead log, which must be replayed.</summary>
     public const int FormatVersionWithWal = 2;
 
-    /// <summary>The name of the state file, whose content <see cref="StateOf"/> returns.</summary>
+    /// <summary>The name of the state file, whose content <see cref="StateOf(Offset, Offset)"/> returns.</summary>
     public const string StateFileName = LogState.FileName;
 
     /// <summary>A partition's directory, relative to the data directory, with forward slashes.</summary>
@@ -42,4 +42,11 @@ public static class LogLayout
     /// <param name="start">The first offset that may be read.</param>
     /// <param name="gapsBelow">Offsets may be missing between the batches of segments that begin below this one.</param>
     public static byte[] StateOf(Offset start, Offset gapsBelow) => new LogState(start, Offset.Zero, gapsBelow, []).ToBytes();
+
+    /// <summary>Like <see cref="StateOf(Offset, Offset)"/>, for a log whose records below its local start are in the tier.</summary>
+    public static byte[] StateOf(Offset start, Offset localStart, Offset gapsBelow) =>
+        new LogState(localStart, Offset.Zero, gapsBelow, []) { RemoteStart = start < localStart ? start : null }.ToBytes();
+
+    /// <summary>The name of the file with the producer state at an offset.</summary>
+    public static string SnapshotName(Offset offset) => SegmentFileName.Snapshot(offset);
 }

@@ -5,6 +5,7 @@ using StreamCoord.Log.Appending;
 using StreamCoord.Log.Maintenance;
 using StreamCoord.Log.Space;
 using StreamCoord.Log.Storage;
+using StreamCoord.Log.Tiering;
 using StreamCoord.Log.WriteAhead;
 using StreamCoord.Partitions;
 
@@ -106,6 +107,12 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
     /// <summary>Returns a topic's name for log messages, or null if it is unknown. Must not block.</summary>
     public Func<TopicId, string?>? FindTopicName { get; init; }
 
+    /// <summary>Whether a topic holds the service's own state, which must never wait for the tier. Must not block.</summary>
+    public Func<TopicId, bool>? IsInternal { get; init; }
+
+    /// <summary>Where tiered topics keep their older records, or null.</summary>
+    public Tier? Tier { get; init; }
+
     internal LogIo Io => _context.Io;
 
     /// <summary>The log of a partition. Cheap: nothing is read or created before it is used.</summary>
@@ -173,6 +180,8 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
         new(_context, DirectoryOf(topicId, partition), config, topicId == _ungated ? null : Gate)
         {
             Activity = new LogActivity(topicId, _active),
+            RemotePart =
+                Tier is { } tier && IsInternal?.Invoke(topicId) != true ? new(() => new RemoteLog(tier, new(topicId, partition))) : null,
             FindName = () => FindTopicName?.Invoke(topicId) is { } topic ? $"{topic}-{partition}" : null,
         };
 

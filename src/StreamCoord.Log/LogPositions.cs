@@ -32,8 +32,9 @@ internal sealed class LogPositions
     // start until the high watermark reaches it.
     private Offset _uncertainEnd = Offset.None;
 
-    // The log start offset.
+    // The first local offset, and the first readable one, which is not above it.
     private long _start;
+    private long _readableStart;
 
     // Follows min(_visible, _commitLimit), but is at least _start. Only truncation lowers it.
     private long _highWatermark;
@@ -51,6 +52,9 @@ internal sealed class LogPositions
     private long _commitLimit = NoLimit.Value;
 
     /// <summary>The first offset that may be read.</summary>
+    public Offset ReadableStart => new(Interlocked.Read(ref _readableStart));
+
+    /// <summary>The first offset that is read from this disk.</summary>
     public Offset Start => new(Interlocked.Read(ref _start));
 
     /// <summary>The high watermark: consumers read only below it.</summary>
@@ -129,6 +133,7 @@ internal sealed class LogPositions
         lock (_gate)
         {
             isMoved = log.EndOffset != End || log.FlushedOffset != Flushed;
+            Interlocked.Exchange(ref _readableStart, log.ReadableStart.Value);
             Interlocked.Exchange(ref _start, log.StartOffset.Value);
             Interlocked.Exchange(ref _end, log.EndOffset.Value);
             Interlocked.Exchange(ref _flushed, log.FlushedOffset.Value);
@@ -185,7 +190,7 @@ internal sealed class LogPositions
     private Offset FindStable()
     {
         Offset committed = HighWatermark;
-        Offset begin = Offset.Min(Start, committed);
+        Offset begin = Offset.Min(ReadableStart, committed);
         _undecided!.ForgetBelow(committed);
         return committed < _uncertainEnd ? begin : Offset.Max(Offset.Min(committed, _undecided.First ?? committed), begin);
     }

@@ -56,13 +56,14 @@ internal static partial class LogRecovery
             // All remaining records are below the start offset, so restart the log there.
             segments.ForEach(segment => SegmentFiles.DeleteFiles(context, segment));
             segments.Clear();
-            SegmentFiles.DeleteSnapshots(context, directory, above: Offset.None);
+            SegmentFiles.DeleteSnapshots(context, directory, above: Offset.None, except: start);
         }
         if (segments.Count == 0)
         {
             log.Epochs.Restore(state?.Epochs ?? []);
             log.Epochs.TruncateTo(start);
-            log.Producers.Clear();
+            // A replica that starts after the tier's records was given their producer state.
+            log.ReadSnapshot(start, log.Producers);
             log.SnapshotOffset = start;
             end = start;
         }

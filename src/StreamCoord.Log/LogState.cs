@@ -8,7 +8,7 @@ namespace StreamCoord.Log;
 /// The <c>state</c> file: partition metadata that cannot be derived from the batches. Written when a segment is sealed or a value must be
 /// made durable. Recovery reads later changes from the batches. Layout: docs/internals/log-files.md.
 /// </summary>
-/// <param name="StartOffset">The first offset that clients may read.</param>
+/// <param name="StartOffset">The first offset that is read from this disk.</param>
 /// <param name="CleanedTo">The log is compacted below this offset.</param>
 /// <param name="GapsBelow">
 /// Segments that start below this offset may have offset gaps, from compaction on this replica or on its leader.
@@ -19,18 +19,22 @@ internal sealed record LogState(Offset StartOffset, Offset CleanedTo, Offset Gap
     public const string FileName = "state";
 
     private const uint Kind = 0x5343_5354; // "SCST"
+    private const ushort VersionWithTier = 3;
     private const ushort Version = 2;
     private const ushort VersionWithoutGaps = 1;
     private const int FixedSizeBytes = 28;
     private const int OldFixedSizeBytes = 20;
     private const int EpochSizeBytes = 12;
 
+    /// <summary>The first offset that clients may read, if earlier records are in the tier. Only then is version 3 written.</summary>
+    public Offset? RemoteStart { get; init; }
+
     public void Write(ILogDisk disk, string directory) => CheckedFile.Write(disk, Path.Combine(directory, FileName), ToBytes());
 
     /// <summary>The content of the file.</summary>
     public byte[] ToBytes()
     {
-        byte[] content = new byte[FixedSizeBytes + Epochs.Count * EpochSizeBytes];
+        byte[] content = new byte[FixedSizeBytes + Epochs.Count * EpochSizeBytes + (RemoteStart is null ? 0 : sizeof(long))];
         BinaryPrimitives.WriteInt64BigEndian(content, StartOffset.Value);
         BinaryPrimitives.WriteInt64BigEndian(content.AsSpan(8), CleanedTo.Value);
         BinaryPrimitives.WriteInt64BigEndian(content.AsSpan(16), GapsBelow.Value);
@@ -41,14 +45,18 @@ internal sealed record LogState(Offset StartOffset, Offset CleanedTo, Offset Gap
             BinaryPrimitives.WriteInt32BigEndian(entry, Epochs[i].Epoch.Value);
             BinaryPrimitives.WriteInt64BigEndian(entry[4..], Epochs[i].StartOffset.Value);
         }
-        return CheckedFile.ToBytes(Kind, Version, content);
+        if (RemoteStart is { } remote)
+        {
+            BinaryPrimitives.WriteInt64BigEndian(content.AsSpan(^sizeof(long)), remote.Value);
+        }
+        return CheckedFile.ToBytes(Kind, RemoteStart is null ? Version : VersionWithTier, content);
     }
 
     /// <summary>Null when the file is missing or damaged.</summary>
     public static LogState? TryRead(ILogDisk disk, string directory)
     {
         if (
-            CheckedFile.TryRead(disk, Path.Combine(directory, FileName), Kind, Version, out ushort version)
+            CheckedFile.TryRead(disk, Path.Combine(directory, FileName), Kind, VersionWithTier, out ushort version)
             is not { Length: >= OldFixedSizeBytes } content
         )
         {
@@ -66,6 +74,10 @@ internal sealed record LogState(Offset StartOffset, Offset CleanedTo, Offset Gap
         }
         var cleanedTo = new Offset(BinaryPrimitives.ReadInt64BigEndian(content.AsSpan(8)));
         Offset gapsBelow = version == VersionWithoutGaps ? cleanedTo : new Offset(BinaryPrimitives.ReadInt64BigEndian(content.AsSpan(16)));
-        return new LogState(new Offset(BinaryPrimitives.ReadInt64BigEndian(content)), cleanedTo, gapsBelow, epochs);
+        return new LogState(new Offset(BinaryPrimitives.ReadInt64BigEndian(content)), cleanedTo, gapsBelow, epochs)
+        {
+            RemoteStart =
+                version == VersionWithTier ? new Offset(BinaryPrimitives.ReadInt64BigEndian(content.AsSpan(^sizeof(long)))) : null,
+        };
     }
 }

@@ -64,7 +64,11 @@ internal sealed class OpenLog
 
     public LeaderEpochHistory Epochs { get; } = new();
 
+    /// <summary>The first offset that is read from this disk.</summary>
     public Offset StartOffset { get; private set; }
+
+    /// <summary>The first offset that clients may read. Those below <see cref="StartOffset"/> are in the tier.</summary>
+    public Offset ReadableStart { get; private set; }
 
     public Offset EndOffset { get; set; }
 
@@ -115,10 +119,14 @@ internal sealed class OpenLog
     {
         Volatile.Write(ref _segments, [.. segments]);
         StartOffset = startOffset;
+        // The tier deletes what is below the readable start, so lost segments or a lost or outdated state file must not raise it. If the
+        // tier has no such records, the leader corrects it.
+        bool mayHaveLostFiles = _owner.HasTier && startOffset > (state?.GapsBelow ?? Offset.Zero);
+        ReadableStart = state?.RemoteStart ?? (mayHaveLostFiles ? state?.StartOffset ?? Offset.Zero : startOffset);
         EndOffset = endOffset;
         (FlushedOffset, _flushedPosition) = (endOffset, Segments is [.., Segment active] ? active.SizeBytes : 0);
         _isActiveNameInDoubt = Segments is [.., { SizeBytes: 0 }];
-        CleanedTo = state?.CleanedTo ?? Offset.Zero;
+        CleanedTo = Offset.Min(state?.CleanedTo ?? Offset.Zero, endOffset);
         GapsBelow = state?.GapsBelow ?? Offset.Zero;
     }
 
@@ -245,16 +253,19 @@ internal sealed class OpenLog
     }
 
     /// <summary>Raises the start offset; durable on return. Retention later deletes the segments below it.</summary>
-    public void SetStartOffset(Offset offset)
+    public void SetStartOffset(Offset offset) => SetStartOffsets(offset, Offset.Max(offset, StartOffset));
+
+    /// <summary>Raises the first readable offset and the first local one; durable on return.</summary>
+    public void SetStartOffsets(Offset readable, Offset offset)
     {
-        Invariant.Holds(offset >= StartOffset && offset <= EndOffset);
+        Invariant.Holds(ReadableStart <= readable && readable <= offset && offset >= StartOffset && offset <= EndOffset);
         if (offset > FlushedOffset)
         {
             Flush();
         }
-        Offset before = StartOffset;
+        (Offset, Offset) before = (ReadableStart, StartOffset);
         EpochStart[] epochsBefore = Epochs.Snapshot;
-        StartOffset = offset;
+        (ReadableStart, StartOffset) = (readable, offset);
         Epochs.ForgetBelow(offset);
         try
         {
@@ -262,7 +273,7 @@ internal sealed class OpenLog
         }
         catch (IOException)
         {
-            StartOffset = before;
+            (ReadableStart, StartOffset) = before;
             Epochs.Restore(epochsBefore);
             throw;
         }
@@ -308,23 +319,27 @@ internal sealed class OpenLog
     /// <summary>
     /// Durably records a start offset beyond the log end. The caller must reopen the log; recovery then deletes all segments.
     /// </summary>
-    public void ResetTo(Offset start)
+    public void ResetTo(Offset start, Offset readable, byte[]? producers)
     {
         Invariant.Holds(start > EndOffset);
         _context.Disk.CreateDirectory(Directory);
-        new LogState(start, CleanedTo, GapsBelow, []).Write(_context.Disk, Directory);
+        if (producers is not null)
+        {
+            CheckedFile.Write(_context.Disk, PathOf(SegmentFileName.Snapshot(start)), producers);
+        }
+        new LogState(start, CleanedTo, GapsBelow, []) { RemoteStart = readable < start ? readable : null }.Write(_context.Disk, Directory);
     }
 
     /// <summary>
     /// Retires the oldest segments; their files remain for <c>file.delete.delay.ms</c>. Raises the start offset first, so a crash leaves
     /// extra files but never a hole.
     /// </summary>
-    public void DeleteOldest(int count, long nowMs)
+    public void DeleteOldest(int count, long nowMs, bool staysReadable)
     {
         Segment[] segments = Segments;
         Invariant.Holds(count < segments.Length);
         Offset start = Offset.Max(StartOffset, segments[count].BaseOffset);
-        SetStartOffset(start);
+        SetStartOffsets(staysReadable ? ReadableStart : start, start);
         Volatile.Write(ref _segments, segments[count..]);
         foreach (Segment segment in segments[..count])
         {
@@ -389,5 +404,9 @@ internal sealed class OpenLog
             ? active.SizeBytes
             : active.SizeBytes - (active.Index.FloorOffset(SnapshotOffset)?.Position ?? 0);
 
-    private void WriteState() => new LogState(StartOffset, CleanedTo, GapsBelow, Epochs.Entries).Write(_context.Disk, Directory);
+    private void WriteState() =>
+        new LogState(StartOffset, CleanedTo, GapsBelow, Epochs.Entries)
+        {
+            RemoteStart = ReadableStart < StartOffset ? ReadableStart : null,
+        }.Write(_context.Disk, Directory);
 }

@@ -7,6 +7,7 @@ using StreamCoord.Log.Producers;
 using StreamCoord.Log.Reading;
 using StreamCoord.Log.Space;
 using StreamCoord.Log.Storage;
+using StreamCoord.Log.Tiering;
 using StreamCoord.Log.WriteAhead;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
@@ -66,6 +67,9 @@ public sealed partial class PartitionLog
     // The value of CompactionLimit; unlimited by default. Accessed atomically from any thread.
     private long _compactionLimit = long.MaxValue;
 
+    // The value of TieredEnd. Volatile.
+    private long _tieredEnd;
+
     // The last compaction check, or null. Written by the maintenance thread; any thread may read it.
     private volatile CompactionLook? _lastLook;
 
@@ -91,7 +95,24 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>The first offset that may be read. Known after <see cref="RecoverAsync"/>.</summary>
-    public Offset StartOffset => Positions.Start;
+    public Offset StartOffset => Positions.ReadableStart;
+
+    /// <summary>The first offset that is read from this disk. Earlier ones, down to <see cref="StartOffset"/>, are in the tier.</summary>
+    public Offset LocalStartOffset => Positions.Start;
+
+    /// <summary>The tier has the records below this offset, so this disk need not keep them. Zero until the leader knows it.</summary>
+    public Offset TieredEnd
+    {
+        get => new(Volatile.Read(ref _tieredEnd));
+        set
+        {
+            if (value != TieredEnd)
+            {
+                Volatile.Write(ref _tieredEnd, value.Value);
+                Changed?.Invoke();
+            }
+        }
+    }
 
     /// <summary>The high watermark: consumers read only below it. Known after <see cref="RecoverAsync"/>.</summary>
     public Offset HighWatermark => Positions.HighWatermark;
@@ -160,7 +181,7 @@ public sealed partial class PartitionLog
     /// The first corrupt or missing offset found by recovery or a read, or null. Cleared when truncation or a higher start offset removes
     /// it.
     /// </summary>
-    public Offset? DamagedFrom => Health.DamagedFrom is { } from && from >= StartOffset ? from : null;
+    public Offset? DamagedFrom => Health.DamagedFrom is { } from && from >= LocalStartOffset ? from : null;
 
     /// <summary>True if the last write failed because the disk is full or faulty.</summary>
     public bool IsDiskFailing => SinceDiskFailure is not null;
@@ -287,6 +308,13 @@ public sealed partial class PartitionLog
         );
 
     /// <summary>
+    /// Appends another cluster's batches at their own offsets, like <see cref="AppendAsync"/> with acks=all. Fails with
+    /// <see cref="ErrorCode.FencedLeaderEpoch"/> unless the log is mirrored, has this epoch and ends at <paramref name="end"/>.
+    /// </summary>
+    public Task<AppendReply> AppendMirroredAsync(Memory<byte> batches, Offset end, LeaderEpoch epoch) =>
+        EnqueueAsync(MirrorAdmission.Admit(batches, end, epoch));
+
+    /// <summary>
     /// Appends a commit or abort marker; durable on completion if the topic's flush policy requires it. Fails if the log has seen a newer
     /// producer epoch (<see cref="ErrorCode.InvalidProducerEpoch"/>) or coordinator epoch
     /// (<see cref="ErrorCode.TransactionCoordinatorFenced"/>).
@@ -317,9 +345,17 @@ public sealed partial class PartitionLog
         IsolationLevel isolation = IsolationLevel.ReadUncommitted,
         int batchBytesMax = int.MaxValue
     ) =>
-        _queries.TryReadTail(from, maxBytes, isolation) is { } newest
-            ? Task.FromResult(newest)
-            : ReadFromDiskAsync(from, maxBytes, isolation, batchBytesMax);
+        _queries.TryReadTail(from, maxBytes, isolation) is { } newest ? Task.FromResult(newest)
+        : HasTier || IsRemote(from) ? _queries.ReadAnyTierAsync(from, maxBytes, isolation, batchBytesMax)
+        : ReadFromDiskAsync(from, maxBytes, isolation, batchBytesMax);
+
+    /// <summary>Starts the download that a read of an offset needs, and returns it. Null if the read would not wait for the tier.</summary>
+    public Task? TryDownload(Offset from) =>
+        HasTier && IsRemote(from) && Remote.DownloadAsync(from) is { IsCompleted: false } running ? running : null;
+
+    /// <summary>Returns the producer state at a local offset, for a replica that starts there.</summary>
+    public Task<byte[]> SnapshotProducersAsync(Offset offset) =>
+        QueryAsync(log => ProducerSnapshot.At(offset, LocalRanges.ProducersAt(log, offset)));
 
     /// <summary>
     /// Like <see cref="ReadAsync"/>, but returns <see cref="FileRecords"/> and never waits. Returns null if the batches are small, not
@@ -354,10 +390,13 @@ public sealed partial class PartitionLog
 
     /// <summary>Finds an offset by time; see <see cref="IPartitionGrain.FindOffset"/>.</summary>
     public Task<OffsetReply> FindOffsetAsync(long timestampMs, IsolationLevel isolation = IsolationLevel.ReadUncommitted) =>
-        _context.Io.Reads.RunAsync(() => _queries.FindOffset(timestampMs, isolation));
+        IsTiered || IsRemote(StartOffset)
+            ? TierSearch.FindOffsetAsync(this, timestampMs, isolation)
+            : FindLocalOffsetAsync(timestampMs, isolation);
 
     /// <summary>The timestamp of the first record at or after an offset, or -1. Does not count as a client's read.</summary>
-    public Task<long> FindTimestampAsync(Offset from) => _context.Io.Reads.RunAsync(() => _queries.FindTimestamp(from));
+    public Task<long> FindTimestampAsync(Offset from) =>
+        IsRemote(from) ? TierSearch.FindTimestampAsync(this, from) : _context.Io.Reads.RunAsync(() => _queries.FindTimestamp(from));
 
     /// <summary>Raises the start offset; see <see cref="IPartitionGrain.DeleteRecords"/>.</summary>
     public Task<DeleteRecordsReply> DeleteRecordsAsync(Offset before) => _context.Io.Appends.RunAsync(() => DeleteRecords(before));
@@ -371,7 +410,7 @@ public sealed partial class PartitionLog
             {
                 OpenLog log = EnsureOpen();
                 Offset target = Offset.Min(start, HighWatermark);
-                if (target > log.StartOffset)
+                if (target > log.ReadableStart)
                 {
                     RaiseStart(target);
                 }
@@ -408,12 +447,11 @@ public sealed partial class PartitionLog
     public Task<IReadOnlyList<EpochStart>> ReadEpochsAsync() => _context.Io.Reads.RunAsync(() => EnsureOpen().Epochs.Entries);
 
     /// <summary>Returns the end offset of an epoch; see <see cref="LeaderEpochHistory.EndOf"/>.</summary>
-    public Task<EpochStart> FindEpochEndAsync(LeaderEpoch epoch) =>
-        _context.Io.Reads.RunAsync(() =>
-        {
-            LeaderEpochHistory epochs = EnsureOpen().Epochs;
-            return epochs.EndOf(epoch, EndOffset, Epoch);
-        });
+    public async Task<EpochStart> FindEpochEndAsync(LeaderEpoch epoch)
+    {
+        EpochStart local = await _context.Io.Reads.RunAsync(() => EnsureOpen().Epochs.EndOf(epoch, EndOffset, Epoch));
+        return HasTier && IsRemote(local.StartOffset + -1) ? await TierSearch.FindEpochEndAsync(this, epoch, local) : local;
+    }
 
     /// <summary>Returns the known idempotent producers, ordered by id.</summary>
     public Task<IReadOnlyList<ProducerDescription>> ReadProducersAsync() =>
@@ -444,7 +482,7 @@ public sealed partial class PartitionLog
     /// Whether compaction may be due: since the last check, the log grew, its configuration changed, or records reached a lag limit. Does
     /// not open the log.
     /// </summary>
-    public bool MayNeedCompaction => Config.Compacts && _lastLook?.Holds(EndOffset, Config, _context.Now.SteadyMs) != true;
+    public bool MayNeedCompaction => Config.Compacts && !IsTiered && _lastLook?.Holds(EndOffset, Config, _context.Now.SteadyMs) != true;
 
     /// <summary>Runs compaction if it is due.</summary>
     public Task CompactAsync() => _context.Io.Maintenance.RunAsync(() => new LogMaintenance(_context, this).RunCompaction());
@@ -493,6 +531,26 @@ public sealed partial class PartitionLog
 
     /// <summary>Identifies the log in messages.</summary>
     internal string Label => FindName?.Invoke() is { } name ? $"{name} ({Directory})" : Directory;
+
+    internal LogContext Context => _context;
+
+    /// <summary>Opens the partition's part of the tier; null if the silo has no tier.</summary>
+    internal Lazy<RemoteLog>? RemotePart { get; init; }
+
+    internal bool HasTier => RemotePart is not null;
+
+    internal bool IsTiered => HasTier && Config.IsTiered;
+
+    internal RemoteLog Remote =>
+        RemotePart?.Value ?? throw new TierException("The records are in the cluster's tier, but this silo was started without --tier.");
+
+    internal bool IsRemote(Offset offset) => offset < LocalStartOffset && offset >= StartOffset;
+
+    /// <summary>Runs a read on an I/O thread, and keeps the log open meanwhile.</summary>
+    internal Task<T> QueryAsync<T>(Func<OpenLog, T> query) => _context.Io.Reads.RunAsync(() => KeepOpen(() => query(EnsureOpen())));
+
+    internal Task<OffsetReply> FindLocalOffsetAsync(long timestampMs, IsolationLevel isolation) =>
+        _context.Io.Reads.RunAsync(() => _queries.FindOffset(timestampMs, isolation));
 
     internal LogTerm Term { get; } = new();
 
@@ -609,7 +667,7 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>Acknowledges the appends below the high watermark. Any thread.</summary>
-    internal void SettleCommitted() => Term.Uncommitted.Settle(Positions.HighWatermark, Positions.Start);
+    internal void SettleCommitted() => Term.Uncommitted.Settle(Positions.HighWatermark, Positions.ReadableStart);
 
     /// <summary>Runs a disk operation. If it fails, truncates the log to a known good offset and rethrows.</summary>
     internal void GuardDisk(Offset endBefore, Action action)
@@ -664,11 +722,11 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>Discards all records and restarts the log at an offset beyond its end. Durable on return.</summary>
-    internal OpenLog ResetTo(Offset start)
+    internal OpenLog ResetTo(Offset start, Offset readable, byte[]? producers)
     {
         OpenLog log = _open!;
         GuardDisk(log.FlushedOffset, log.SettleFlush);
-        log.ResetTo(start);
+        log.ResetTo(start, readable, producers);
         ReleaseFiles();
         return EnsureOpen();
     }
@@ -683,21 +741,21 @@ public sealed partial class PartitionLog
             {
                 return new DeleteRecordsReply(
                     ErrorCode.OffsetOutOfRange,
-                    $"Offset {before} is not in the log, which holds offsets {log.StartOffset} up to {HighWatermark}.",
-                    log.StartOffset
+                    $"Offset {before} is not in the log, which holds offsets {log.ReadableStart} up to {HighWatermark}.",
+                    log.ReadableStart
                 );
             }
             try
             {
-                if (target > log.StartOffset)
+                if (target > log.ReadableStart)
                 {
                     RaiseStart(target);
                 }
-                return new DeleteRecordsReply(ErrorCode.None, null, log.StartOffset);
+                return new DeleteRecordsReply(ErrorCode.None, null, log.ReadableStart);
             }
             catch (IOException exception)
             {
-                return new DeleteRecordsReply(ErrorCode.KafkaStorageError, DiskErrors.Describe(exception), log.StartOffset);
+                return new DeleteRecordsReply(ErrorCode.KafkaStorageError, DiskErrors.Describe(exception), log.ReadableStart);
             }
         }
     }
@@ -722,16 +780,12 @@ public sealed partial class PartitionLog
     private Task<FetchReply> ReadFromDiskAsync(Offset from, int maxBytes, IsolationLevel isolation, int batchBytesMax) =>
         _context.Io.Reads.RunAsync(() => _queries.Read(from, maxBytes, isolation, batchBytesMax));
 
-    private Task<AppendReply> EnqueueAsync(Memory<byte> bytes, RequiredAcks acks, AppendOrigin origin)
+    private Task<AppendReply> EnqueueAsync(Memory<byte> bytes, RequiredAcks acks, AppendOrigin origin) =>
+        EnqueueAsync(BatchAdmission.Admit(bytes, acks, Config, DecompressedBytesMax, _context.Now, origin));
+
+    private Task<AppendReply> EnqueueAsync((PendingAppend?, AppendReply?) admitted)
     {
-        (PendingAppend? append, AppendReply? refusal) = BatchAdmission.Admit(
-            bytes,
-            acks,
-            Config,
-            DecompressedBytesMax,
-            _context.Now,
-            origin
-        );
+        (PendingAppend? append, AppendReply? refusal) = admitted;
         if (append is null)
         {
             return Task.FromResult(refusal!);

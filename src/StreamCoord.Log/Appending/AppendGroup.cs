@@ -12,6 +12,10 @@ internal static class AppendGroup
         }
     }
 
+    /// <summary>Counts the records of the appends that were not rejected. A mirror's batches can cover many more offsets.</summary>
+    public static long CountRecords(this IReadOnlyList<PendingAppend> group) =>
+        group.Where(append => !append.IsAnswered).SelectMany(append => append.Batches).Sum(batch => (long)batch.Header.RecordCount);
+
     /// <summary>Rejects appends that require a different leader epoch and returns the rest.</summary>
     public static IReadOnlyList<PendingAppend> WithoutFenced(this IReadOnlyList<PendingAppend> group, LeaderEpoch epoch)
     {

@@ -37,7 +37,11 @@ internal sealed class BatchAppender(OpenLog log)
         long sizeBytes = 0;
         foreach (PendingAppend request in group)
         {
-            if (IsSettledByProducer(request, transactions))
+            bool isSettled =
+                request.IsMirrored || config.Mirror is not null
+                    ? MirrorAdmission.TrySettle(request, config.Mirror, log.StartOffset, next)
+                    : IsSettledByProducer(request, transactions);
+            if (isSettled)
             {
                 continue;
             }

@@ -100,8 +100,9 @@ internal sealed partial class GroupWriter(LogContext context, PartitionLog owner
         Offset before = log.EndOffset;
         long sizeBytes = 0;
         owner.GuardDisk(before, () => sizeBytes = log.Appender.Append(group, epoch, config, owner.Transactions));
-        context.Metrics.Appended(sizeBytes, log.EndOffset - before, group.Count);
-        owner.Activity?.Appended(log.EndOffset - before, sizeBytes);
+        long records = config.Mirror is null ? log.EndOffset - before : group.CountRecords();
+        context.Metrics.Appended(sizeBytes, records, group.Count);
+        owner.Activity?.Appended(records, sizeBytes);
         Publish(log);
         bool isFlushDue = config.WaitsForFlush
             ? group.Any(append => append.Acks == RequiredAcks.All && !append.IsAnswered)

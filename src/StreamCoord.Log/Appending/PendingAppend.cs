@@ -13,7 +13,11 @@ internal readonly record struct AppendOrigin(
     bool IsFromCoordinator,
     bool ResumesInline = false,
     IRecordFilter? Filter = null
-);
+)
+{
+    /// <summary>True for a mirror's batches, which already have their offsets.</summary>
+    public bool IsMirrored { get; init; }
+}
 
 /// <summary>
 /// An in-flight append: created by the caller, assigned offsets by the log writer, and completed once. Not thread-safe; the queue transfers
@@ -38,6 +42,8 @@ internal sealed class PendingAppend(AdmittedBatch[] batches, int sizeBytes, Requ
     public LeaderEpoch? OnlyEpoch => origin.OnlyEpoch;
 
     public bool IsFromCoordinator => origin.IsFromCoordinator;
+
+    public bool IsMirrored => origin.IsMirrored;
 
     /// <summary>When it was queued, by the log's clock.</summary>
     public long QueuedTimestamp { get; set; }

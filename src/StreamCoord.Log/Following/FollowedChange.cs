@@ -11,6 +11,12 @@ public sealed record FollowedChange
     /// </summary>
     public Offset BeginAt { get; init; } = Offset.None;
 
+    /// <summary>The leader's first readable offset. If it is below <see cref="BeginAt"/>, the records between are in the tier.</summary>
+    public Offset? ReadableFrom { get; init; }
+
+    /// <summary>The producer state at <see cref="BeginAt"/>, from <see cref="PartitionLog.SnapshotProducersAsync"/>, or null.</summary>
+    public byte[]? Producers { get; init; }
+
     /// <summary>Step 2: truncate the log to this offset; <see cref="Offset.None"/> to skip.</summary>
     public Offset CutTo { get; init; } = Offset.None;
 

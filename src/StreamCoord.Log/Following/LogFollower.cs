@@ -26,7 +26,7 @@ internal sealed class LogFollower(LogContext context, PartitionLog owner, LogFlu
             OpenLog log = owner.EnsureOpen();
             Check(log, change, batches);
             owner.Term.End(ErrorCode.NotLeaderOrFollower, "This replica is now a follower. Refresh metadata and retry.");
-            log = CutEnd(CutBeginning(log, change.BeginAt), change.CutTo);
+            log = CutEnd(CutBeginning(log, change), change.CutTo);
             Append(log, batches);
             if (!change.MustFlush)
             {
@@ -74,17 +74,24 @@ internal sealed class LogFollower(LogContext context, PartitionLog owner, LogFlu
         batches.CheckFollow(start, end, epochBefore, hasSegment: log.Segments.Length > 0 && !isEmptied);
     }
 
-    private OpenLog CutBeginning(OpenLog log, Offset start)
+    private OpenLog CutBeginning(OpenLog log, FollowedChange change)
     {
+        Offset start = change.BeginAt;
         if (start <= log.StartOffset)
         {
             return log;
         }
+        Offset readable = Offset.Max(log.ReadableStart, Offset.Min(start, change.ReadableFrom ?? start));
+        if (change.Producers is not null && change.CutTo == start)
+        {
+            // The earlier batches may differ from the leader's too, and then so does their producer state.
+            log = CutEnd(log, log.StartOffset);
+        }
         if (start > log.EndOffset)
         {
-            return owner.ResetTo(start);
+            return owner.ResetTo(start, readable, change.Producers);
         }
-        owner.RaiseStart(start);
+        owner.UnderLock(open => open.SetStartOffsets(readable, start));
         return log;
     }
 

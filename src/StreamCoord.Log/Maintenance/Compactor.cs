@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging;
-using StreamCoord.Clocks;
 using StreamCoord.Log.Producers;
 using StreamCoord.Log.Reading;
 using StreamCoord.Log.Segments;
@@ -21,16 +20,12 @@ internal sealed partial class Compactor(LogContext context, PartitionLog owner, 
     private const int WriteBytes = 1024 * 1024;
 
     private readonly IoBudget _budget = new(context.Time, context.Options.MaintenanceBytesPerSecond);
-    private readonly KeyOffsetMap _newest = new(context.Options.CompactionKeysMax);
-    private readonly ClockReading _now = context.Now;
-    private readonly TransactionCleaner _transactions = new(AbortedSearch.RangesFrom(log, Offset.Zero));
-    private readonly HashSet<Offset> _keptMarkers = [];
-    private bool _hasSeenAll = true;
-    private bool _isGroupChanged;
+    private readonly BatchCleaner _cleaner = new(config, context.Options.CompactionKeysMax, context.Now);
 
     /// <summary>Carries out a plan.</summary>
     public void Run(CompactionPlan plan)
     {
+        _cleaner.UseAborted(AbortedSearch.RangesFrom(log, Offset.Zero));
         long bytesBefore = log.SizeBytes;
         Offset mappedTo = MapKeys(plan);
         HashSet<Offset> indispensable = FindIndispensable(plan);
@@ -60,15 +55,10 @@ internal sealed partial class Compactor(LogContext context, PartitionLog owner, 
                 if (
                     result == ScanResult.Batch
                     && scanner.Header.NextOffset > plan.DirtyFrom
-                    && !scanner.Header.IsControl
-                    && !_transactions.IsAborted(scanner.Header)
+                    && !_cleaner.TryMap(scanner.Header, scanner.Bytes.Span)
                 )
                 {
-                    if (_newest.IsFull)
-                    {
-                        return mappedTo;
-                    }
-                    MapBatch(scanner.Bytes.Span);
+                    return mappedTo;
                 }
                 mappedTo = Offset.Max(mappedTo, scanner.NextOffset);
                 _budget.Use(scanner.NextPosition - scanner.Position);
@@ -76,18 +66,6 @@ internal sealed partial class Compactor(LogContext context, PartitionLog owner, 
             mappedTo = Offset.Max(mappedTo, segment.NextOffset);
         }
         return mappedTo;
-    }
-
-    private void MapBatch(ReadOnlySpan<byte> batch)
-    {
-        using var reader = new RecordReader(batch);
-        while (reader.MoveNext(out RecordView record))
-        {
-            if (!record.Key.IsNull)
-            {
-                _newest.Put(record.Key.Span, record.Offset);
-            }
-        }
     }
 
     // Returns the last offsets of batches whose headers must be retained. Each producer's latest batch preserves its state. The final batch
@@ -108,11 +86,11 @@ internal sealed partial class Compactor(LogContext context, PartitionLog owner, 
     private bool RewriteGroup(IReadOnlyList<Segment> group, Offset mappedTo, HashSet<Offset> indispensable)
     {
         string path = group[0].LogPath + SegmentFileName.CleanedSuffix;
-        _isGroupChanged = false;
+        _cleaner.HasChanged = false;
         int? sizeBytes = WriteCleaned(group, path, mappedTo, indispensable);
-        if (sizeBytes is not { } size || (group.Count == 1 && !_isGroupChanged))
+        if (sizeBytes is not { } size || (group.Count == 1 && !_cleaner.HasChanged))
         {
-            _hasSeenAll &= sizeBytes is not null;
+            _cleaner.HasSeenAll &= sizeBytes is not null;
             context.Disk.DeleteInSteps(path);
             return true;
         }
@@ -150,7 +128,7 @@ internal sealed partial class Compactor(LogContext context, PartitionLog owner, 
             AbortedIndex.Write(
                 context.Disk,
                 group[0].AbortedPath + SegmentFileName.CleanedSuffix,
-                [.. before.Where(range => _keptMarkers.Contains(range.MarkerOffset))]
+                [.. before.Where(range => _cleaner.KeptMarkers.Contains(range.MarkerOffset))]
             );
         }
     }
@@ -168,7 +146,7 @@ internal sealed partial class Compactor(LogContext context, PartitionLog owner, 
             ScanResult result;
             while ((result = scanner.Next()) == ScanResult.Batch)
             {
-                CleanBatch(scanner.Header, scanner.Bytes.Span, mappedTo, indispensable, output);
+                _cleaner.Clean(scanner.Header, scanner.Bytes.Span, mappedTo, indispensable, output);
                 if (output.WrittenBytes >= WriteBytes)
                 {
                     WriteOut(file, output, ref written);
@@ -194,84 +172,6 @@ internal sealed partial class Compactor(LogContext context, PartitionLog owner, 
         written += output.WrittenBytes;
         _budget.Use(output.WrittenBytes);
         output.Truncate(0);
-    }
-
-    private void CleanBatch(
-        in BatchHeader header,
-        ReadOnlySpan<byte> batch,
-        Offset mappedTo,
-        HashSet<Offset> indispensable,
-        PooledBuffer output
-    )
-    {
-        if (header.NextOffset > mappedTo)
-        {
-            KeepWhole(header, batch, output);
-            return;
-        }
-        bool horizonPassed =
-            header.HasDeleteHorizon && _now.AgeMs(header.BaseTimestampMs - config.DeleteRetentionMs) >= config.DeleteRetentionMs;
-        if (header.IsControl)
-        {
-            bool isDue = _transactions.IsWithoutRecords(header) && _hasSeenAll;
-            if (!isDue)
-            {
-                KeepWhole(header, batch, output);
-                return;
-            }
-            Filter(header, batch, (in RecordView _) => !horizonPassed, indispensable, output);
-            if (!horizonPassed)
-            {
-                _keptMarkers.Add(header.BaseOffset);
-            }
-            return;
-        }
-        _transactions.Met(header);
-        bool isAborted = _transactions.IsAborted(header);
-        Filter(
-            header,
-            batch,
-            (in RecordView record) =>
-                !isAborted
-                && !record.Key.IsNull
-                && _newest.IsNewest(record.Key.Span, record.Offset)
-                && !(record.Value.IsNull && horizonPassed),
-            indispensable,
-            output
-        );
-    }
-
-    private void KeepWhole(in BatchHeader header, ReadOnlySpan<byte> batch, PooledBuffer output)
-    {
-        if (header.IsControl)
-        {
-            _keptMarkers.Add(header.BaseOffset);
-        }
-        output.Write(batch[..header.SizeBytes]);
-    }
-
-    private void Filter(
-        in BatchHeader header,
-        ReadOnlySpan<byte> batch,
-        RecordPredicate keeps,
-        HashSet<Offset> indispensable,
-        PooledBuffer output
-    )
-    {
-        int before = output.WrittenBytes;
-        long horizonMs = config.DeleteRetentionMs > long.MaxValue - _now.NowMs ? long.MaxValue : _now.NowMs + config.DeleteRetentionMs;
-        FilterResult result = BatchRewriter.Filter(batch, keeps, horizonMs, output);
-        if (result.Problem != BatchProblem.None)
-        {
-            // The CRC is valid but the records cannot be parsed. Keep the batch unchanged.
-            output.Truncate(before);
-            KeepWhole(header, batch, output);
-        }
-        else if (result.KeptCount == 0 && !indispensable.Contains(header.LastOffset))
-        {
-            output.Truncate(before);
-        }
-        _isGroupChanged |= !output.WrittenSpan[before..].SequenceEqual(batch[..header.SizeBytes]);
     }
 
     // Runs the action under the log's lock. Returns false without running it if the log was closed or truncated during the pass.

@@ -15,6 +15,9 @@ internal sealed partial class LogMaintenance(LogContext context, PartitionLog ow
     private readonly LogConfig _config = owner.Config;
     private readonly bool _isDiskFull = context.Space.Level >= DiskLevel.Full;
 
+    // Compacting a tiered log here could drop a tombstone whose key is still in the tier.
+    private bool CompactsHere => _config.Compacts && !owner.IsTiered && !owner.IsRemote(owner.StartOffset);
+
     /// <summary>
     /// Runs the tasks that are due, unless maintenance is paused. After a disk failure, logs it and leaves the work to the next round.
     /// </summary>
@@ -76,10 +79,7 @@ internal sealed partial class LogMaintenance(LogContext context, PartitionLog ow
     {
         lock (owner.Writer)
         {
-            return !owner.IsOpen
-                && !_config.Compacts
-                && owner.UnchangedSegments is { } segments
-                && Retention.CountExpired(segments, owner.StartOffset, owner.HighWatermark, _config, _now) == 0;
+            return !owner.IsOpen && !CompactsHere && owner.UnchangedSegments is { } segments && CountDue(segments).Count == 0;
         }
     }
 
@@ -124,14 +124,18 @@ internal sealed partial class LogMaintenance(LogContext context, PartitionLog ow
 
     private void ApplyRetention(OpenLog log, bool hasDeletedFiles)
     {
+        RollForTier(log);
         // The log may have been reopened since its timestamps were loaded outside the lock.
         LearnTimes(log);
         SegmentFacts[] facts =
         [
-            .. log.Segments.Select(segment => new SegmentFacts(segment.NextOffset, segment.SizeBytes, segment.ReadNewestMs(_now.NowMs))),
+            .. log.Segments.Select(segment => new SegmentFacts(segment.NextOffset, segment.SizeBytes, segment.ReadNewestMs(_now.NowMs))
+            {
+                WrittenMs = (owner.IsTiered && segment.MaxTimestampMs > _now.NowMs ? segment.Log.ModifiedMs : null) ?? long.MaxValue,
+            }),
         ];
-        int count = Retention.CountExpired(facts, log.StartOffset, owner.HighWatermark, _config, _now);
-        owner.UnchangedSegments = count == 0 && !hasDeletedFiles && !_config.Compacts ? facts : null;
+        (int count, bool staysReadable) = CountDue(facts);
+        owner.UnchangedSegments = count == 0 && !hasDeletedFiles && !CompactsHere ? facts : null;
         if (count == 0)
         {
             return;
@@ -141,15 +145,47 @@ internal sealed partial class LogMaintenance(LogContext context, PartitionLog ow
             log.Roll();
         }
         long sizeBytes = facts.Take(count).Sum(segment => segment.SizeBytes);
-        log.DeleteOldest(count, _now.NowMs);
-        LogRetained(context.Logger, log.Label, count, sizeBytes, log.StartOffset);
+        log.DeleteOldest(count, _now.NowMs, staysReadable);
+        if (!staysReadable)
+        {
+            LogRetained(context.Logger, log.Label, count, sizeBytes, log.StartOffset);
+        }
+    }
+
+    // While the oldest records are only in the tier, the leader applies the total retention there.
+    private (int Count, bool StaysReadable) CountDue(SegmentFacts[] segments)
+    {
+        bool isAllLocal = !owner.IsRemote(owner.StartOffset);
+        int expired = isAllLocal ? Retention.CountExpired(segments, owner.StartOffset, owner.HighWatermark, _config, _now) : 0;
+        return expired > 0 || (isAllLocal && !owner.IsTiered)
+            ? (expired, false)
+            : (
+                Retention.CountUploaded(segments, owner.LocalStartOffset, Offset.Min(owner.TieredEnd, owner.HighWatermark), _config, _now),
+                true
+            );
+    }
+
+    // Only whole segments are deleted, so one must not be much larger or older than the local retention.
+    private void RollForTier(OpenLog log)
+    {
+        if (_config.Uploads && log.Segments is [.., { SizeBytes: > 0 } active] && active.BaseOffset < owner.TieredEnd)
+        {
+            long ageMs = Math.Max(log.ActiveAgeMs, active.FirstTimestampMs < 0 ? 0 : _now.AgeMs(active.FirstTimestampMs));
+            if (
+                (_config.LocalRetentionMs >= 0 && ageMs > _config.LocalRetentionMs)
+                || (_config.LocalRetentionBytes >= 0 && active.SizeBytes > _config.LocalRetentionBytes)
+            )
+            {
+                log.Roll();
+            }
+        }
     }
 
     private void Compact()
     {
         // Compaction first writes a new segment, which must not take the space that the service's own state needs.
         if (
-            !_config.Compacts
+            !CompactsHere
             || (_isDiskFull && Math.Min(owner.EnsureOpen().SizeBytes, _config.SegmentBytes) > context.Space.Usage.FreeBytes / 2)
         )
         {

@@ -13,8 +13,9 @@ internal sealed class TransactionCleaner
     private readonly Dictionary<long, List<AbortedRange>> _aborted = [];
     private readonly HashSet<long> _withRecords = [];
 
-    public TransactionCleaner(IEnumerable<AbortedRange> aborted)
+    public void Use(IEnumerable<AbortedRange> aborted)
     {
+        _aborted.Clear();
         foreach (AbortedRange range in aborted)
         {
             if (!_aborted.TryGetValue(range.ProducerId, out List<AbortedRange>? ranges))

@@ -24,7 +24,12 @@ internal sealed record ProducerSnapshot(Offset Offset, Offset SegmentBase, int P
     private const int BatchSizeBytes = 32;
 
     /// <summary>Writes the snapshot; durable when this returns.</summary>
-    public void Write(ILogDisk disk, string path, ProducerStates producers)
+    public void Write(ILogDisk disk, string path, ProducerStates producers) => CheckedFile.Write(disk, path, ToBytes(producers));
+
+    /// <summary>The file for a segment that begins at an offset.</summary>
+    public static byte[] At(Offset offset, ProducerStates producers) => new ProducerSnapshot(offset, offset, 0, -1, -1).ToBytes(producers);
+
+    private byte[] ToBytes(ProducerStates producers)
     {
         int sizeBytes = FixedSizeBytes + producers.Producers.Values.Sum(entry => ProducerSizeBytes + entry.Batches.Count * BatchSizeBytes);
         byte[] content = new byte[sizeBytes];
@@ -39,16 +44,20 @@ internal sealed record ProducerSnapshot(Offset Offset, Offset SegmentBase, int P
         {
             WriteEntry(ref rest, producerId, entry);
         }
-        CheckedFile.Write(disk, path, Kind, Version, content);
+        return CheckedFile.ToBytes(Kind, Version, content);
     }
 
     /// <summary>
     /// Reads a snapshot and puts its producers into <paramref name="producers"/>; null, and no producers, when it is missing or damaged.
     /// </summary>
-    public static ProducerSnapshot? TryRead(ILogDisk disk, string path, ProducerStates producers)
+    public static ProducerSnapshot? TryRead(ILogDisk disk, string path, ProducerStates producers) =>
+        TryParse(CheckedFile.ReadAll(disk, path), path, producers);
+
+    /// <summary>Like <see cref="TryRead"/>, for the file's bytes.</summary>
+    public static ProducerSnapshot? TryParse(byte[]? bytes, string path, ProducerStates producers)
     {
         producers.Clear();
-        if (CheckedFile.TryRead(disk, path, Kind, Version, out ushort version) is not { Length: >= FixedSizeBytes } content)
+        if (CheckedFile.TryParse(bytes, path, Kind, Version, out ushort version) is not { Length: >= FixedSizeBytes } content)
         {
             return null;
         }

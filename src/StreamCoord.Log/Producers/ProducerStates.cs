@@ -110,6 +110,10 @@ internal sealed class ProducerStates
     {
         if (!header.HasProducer)
         {
+            if (header.IsControl && MirrorBatches.IsProducerReset(batch))
+            {
+                Reset(header.BaseOffset);
+            }
             return null;
         }
         if (header.IsControl)
@@ -142,6 +146,16 @@ internal sealed class ProducerStates
                 _producers.Remove(producerId);
             }
         }
+    }
+
+    // A transaction is still open here only if its records were deleted.
+    private void Reset(Offset offset)
+    {
+        foreach (ProducerEntry entry in _producers.Values.Where(entry => entry.OpenFrom != Offset.None))
+        {
+            Undecided.Marked(entry.OpenFrom, offset);
+        }
+        _producers.Clear();
     }
 
     private AbortedRange? Marked(in BatchHeader header, TransactionMarker marker)

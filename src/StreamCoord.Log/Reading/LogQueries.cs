@@ -1,4 +1,5 @@
 using StreamCoord.Log.Segments;
+using StreamCoord.Log.Tiering;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
 using StreamCoord.Replication;
@@ -32,6 +33,10 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
                 continue;
             }
             FetchReply reply = Reply(outcome.Data, range, FindAborted(log, outcome.Data, range));
+            if (IfStillLocal(log, from, reply) is null)
+            {
+                continue;
+            }
             if (outcome.Damage is { } damage)
             {
                 NoteDamage(damage);
@@ -56,7 +61,7 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
             return null;
         }
         RecordData? data = from >= range.Readable ? RecordData.Empty : LogReader.TryReadTail(log, from, range.Readable, maxBytes);
-        return data is null ? null : Reply(data, range, FindAborted(log, data, range));
+        return data is null ? null : IfStillLocal(log, from, Reply(data, range, FindAborted(log, data, range)));
     }
 
     /// <summary>See <see cref="PartitionLog.TryLocate"/>.</summary>
@@ -78,7 +83,7 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
         )
         {
             var records = new SegmentRecords(owner, truncations, segment, batches, context);
-            return Reply(new RecordData(records, records.SizeBytes), range, aborted);
+            return IfStillLocal(log, from, Reply(new RecordData(records, records.SizeBytes), range, aborted));
         }
         segment.Release();
         return null;
@@ -124,6 +129,55 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
             : null;
     }
 
+    // If the segment was deleted meanwhile, the read has skipped records that the tier may still have.
+    private static FetchReply? IfStillLocal(OpenLog log, Offset from, FetchReply reply)
+    {
+        if (from >= log.StartOffset)
+        {
+            return reply;
+        }
+        reply.Data.Dispose();
+        return null;
+    }
+
+    /// <summary>Reads from this disk or, below the local start, from the tier.</summary>
+    public async Task<FetchReply> ReadAnyTierAsync(Offset from, int maxBytes, IsolationLevel isolation, int batchBytesMax)
+    {
+        while (true)
+        {
+            if (!owner.IsRemote(from))
+            {
+                FetchReply local = await context.Io.Reads.RunAsync(() => Read(from, maxBytes, isolation, batchBytesMax));
+                if (local.Error != ErrorCode.OffsetOutOfRange || from < local.LogStartOffset || from > local.HighWatermark)
+                {
+                    return local;
+                }
+            }
+            var range = new ReadRange(
+                from,
+                owner.LastStableOffset,
+                owner.HighWatermark,
+                owner.StartOffset,
+                isolation == IsolationLevel.ReadCommitted,
+                owner.LocalStartOffset
+            );
+            RemoteRead read = await owner.Remote.ReadAsync(from, range.Readable, maxBytes, batchBytesMax);
+            if (read is { Error: ErrorCode.None, SkipTo: { } next })
+            {
+                from = next;
+                continue;
+            }
+            return Reply(read.Data, range, range.IsCommitted ? read.Aborted : []) with
+            {
+                Error = read.Error,
+                Message = read.Message,
+                NeededBytes = read.NeededBytes,
+                LogStartOffset = read.Error == ErrorCode.OffsetOutOfRange ? read.SkipTo!.Value : range.Start,
+                SkipTo = read.Error == ErrorCode.CorruptMessage ? read.SkipTo ?? range.LocalStart : Offset.None,
+            };
+        }
+    }
+
     private void NoteDamage(DamagedRange damage)
     {
         context.Metrics.Damaged();
@@ -144,7 +198,14 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
 
     // Reads the last stable offset before the high watermark, so that it cannot exceed it.
     private ReadRange RangeOf(OpenLog log, Offset from, IsolationLevel isolation) =>
-        new(from, owner.LastStableOffset, owner.HighWatermark, log.StartOffset, isolation == IsolationLevel.ReadCommitted);
+        new(
+            from,
+            owner.LastStableOffset,
+            owner.HighWatermark,
+            log.ReadableStart,
+            isolation == IsolationLevel.ReadCommitted,
+            log.StartOffset
+        );
 
     private static IReadOnlyList<AbortedTransaction> FindAborted(OpenLog log, RecordData data, in ReadRange range) =>
         range.IsCommitted && data.Bytes.Length > 0 ? AbortedSearch.Find(log, range.From, EndOf(data)) : [];
@@ -170,6 +231,10 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
             case OffsetTimestamps.Latest:
                 return new OffsetReply(ErrorCode.None, null, readable, -1, log.Epochs.Latest);
             case OffsetTimestamps.Earliest:
+                return new OffsetReply(ErrorCode.None, null, log.ReadableStart, -1, log.Epochs.EpochOf(log.ReadableStart));
+            case OffsetTimestamps.LatestTiered or OffsetTimestamps.EarliestPendingUpload:
+                return new OffsetReply(ErrorCode.None, null, Offset.None, -1, LeaderEpoch.Unknown);
+            case OffsetTimestamps.EarliestLocal:
                 return new OffsetReply(ErrorCode.None, null, log.StartOffset, -1, log.Epochs.EpochOf(log.StartOffset));
             case < OffsetTimestamps.MaxTimestamp:
                 return new OffsetReply(
@@ -224,9 +289,16 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
     }
 
     /// <summary>The fetch offset and a snapshot of the log offsets, which move concurrently.</summary>
-    private readonly record struct ReadRange(Offset From, Offset Stable, Offset HighWatermark, Offset Start, bool IsCommitted)
+    private readonly record struct ReadRange(
+        Offset From,
+        Offset Stable,
+        Offset HighWatermark,
+        Offset Start,
+        bool IsCommitted,
+        Offset LocalStart
+    )
     {
-        public bool IsValid => Start <= From && From <= HighWatermark;
+        public bool IsValid => LocalStart <= From && From <= HighWatermark;
 
         public Offset Readable => IsCommitted ? Stable : HighWatermark;
     }

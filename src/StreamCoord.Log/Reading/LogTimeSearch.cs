@@ -88,7 +88,7 @@ internal static class LogTimeSearch
         return newestMs;
     }
 
-    private static long NewestInBatch(ReadOnlySpan<byte> batch, Offset start)
+    public static long NewestInBatch(ReadOnlySpan<byte> batch, Offset start)
     {
         long newestMs = -1;
         using var reader = new RecordReader(batch);
@@ -127,7 +127,7 @@ internal static class LogTimeSearch
         return null;
     }
 
-    private static TimedRecord? FirstInBatch(ReadOnlySpan<byte> batch, long timestampMs, Offset start)
+    public static TimedRecord? FirstInBatch(ReadOnlySpan<byte> batch, long timestampMs, Offset start)
     {
         using var reader = new RecordReader(batch);
         while (reader.MoveNext(out RecordView record))

@@ -46,11 +46,11 @@ internal static class SegmentFiles
         return segments;
     }
 
-    public static void DeleteSnapshots(LogContext context, string directory, Offset above)
+    public static void DeleteSnapshots(LogContext context, string directory, Offset above, Offset? except = null)
     {
         foreach ((string name, Offset offset) in NamesWith(context.Disk, directory, SegmentFileName.SnapshotSuffix))
         {
-            if (offset > above)
+            if (offset > above && offset != except)
             {
                 context.Disk.Delete(Path.Combine(directory, name));
             }

@@ -60,10 +60,13 @@ internal static class CheckedFile
     public static byte[]? TryRead(ILogDisk disk, string path, uint kind, ushort versionMax) => TryRead(disk, path, kind, versionMax, out _);
 
     /// <summary>Reads the content and also returns the file's format version.</summary>
-    public static byte[]? TryRead(ILogDisk disk, string path, uint kind, ushort versionMax, out ushort version)
+    public static byte[]? TryRead(ILogDisk disk, string path, uint kind, ushort versionMax, out ushort version) =>
+        TryParse(ReadAll(disk, path), path, kind, versionMax, out version);
+
+    /// <summary>Checks the bytes of such a file, and returns their content or null. The path is for messages.</summary>
+    public static byte[]? TryParse(byte[]? bytes, string path, uint kind, ushort versionMax, out ushort version)
     {
         version = 0;
-        byte[]? bytes = ReadAll(disk, path);
         if (bytes is null || bytes.Length < HeaderSizeBytes || BinaryPrimitives.ReadUInt32BigEndian(bytes) != kind)
         {
             return null;

@@ -19,7 +19,7 @@ public static class DiskErrors
     public static string Describe(IOException exception) =>
         exception switch
         {
-            NewerFormatException => exception.Message,
+            NewerFormatException or Tiering.TierException => exception.Message,
             _ when IsFull(exception) =>
                 "The disk is full (or the file-size limit or quota was reached). None of these records was written. "
                     + "Free up space or lower retention; appends resume automatically.",

@@ -1,0 +1,25 @@
+namespace StreamCoord.Log.Tiering;
+
+/// <summary>Where a cluster stores the manifests of its tiered partitions. Thread-safe. Calls throw <see cref="IOException"/>.</summary>
+public interface ITierCatalog
+{
+    /// <summary>Returns the folder that only this cluster writes and deletes in. A restored cluster has another.</summary>
+    Task<string> FindOwnerAsync();
+
+    /// <summary>Waits until reads see all completed writes. Returns a point in time that grows with every write.</summary>
+    Task<long> SyncAsync();
+
+    /// <summary>Lists the partitions that have a manifest.</summary>
+    Task<IReadOnlyList<TierPartition>> ListAsync();
+
+    /// <summary>Returns a partition's manifest, or null.</summary>
+    Task<TierManifest?> ReadAsync(TierPartition partition);
+
+    /// <summary>
+    /// Stores a manifest if its <see cref="TierManifest.Version"/> is the next one. After a failure, it may be stored or not.
+    /// </summary>
+    Task WriteAsync(TierPartition partition, TierManifest manifest);
+
+    /// <summary>Returns the point at which the oldest kept backup began, or <see cref="long.MaxValue"/>.</summary>
+    Task<long> FindOldestPinAsync();
+}

@@ -1,0 +1,29 @@
+using System.Diagnostics.Metrics;
+
+namespace StreamCoord.Log.Tiering;
+
+/// <summary>Counts a silo's requests to the tier, by operation. Thread-safe.</summary>
+internal sealed class TierMetrics : IDisposable
+{
+    private readonly Meter _meter = new("StreamCoord.Tier");
+    private readonly Counter<long> _requests;
+    private readonly Counter<long> _failures;
+    private readonly Counter<long> _transferred;
+
+    public TierMetrics()
+    {
+        _requests = _meter.CreateCounter<long>("streamcoord.tier.requests", "{request}", "Uploads, downloads and deletions.");
+        _failures = _meter.CreateCounter<long>("streamcoord.tier.failures", "{request}", "Those that failed or found damage.");
+        _transferred = _meter.CreateCounter<long>("streamcoord.tier.transferred", "By", "The bytes of those that succeeded.");
+    }
+
+    public void Count(string operation, int sizeBytes, bool hasFailed)
+    {
+        var label = new KeyValuePair<string, object?>("operation", operation);
+        _requests.Add(1, label);
+        _failures.Add(hasFailed ? 1 : 0, label);
+        _transferred.Add(hasFailed ? 0 : sizeBytes, label);
+    }
+
+    public void Dispose() => _meter.Dispose();
+}

@@ -1,0 +1,166 @@
+using StreamCoord.Log.Epochs;
+
+namespace StreamCoord.Log.Tiering;
+
+/// <summary>
+/// A leader's work on the tier for one partition and epoch. <see cref="RetainAsync"/>, <see cref="UploadAsync"/> and <see
+/// cref="RewriteAsync"/> may run concurrently, but each only once at a time. They throw <see cref="IOException"/> and can be repeated.
+/// </summary>
+public sealed class TierWriter
+{
+    private readonly PartitionLog _log;
+    private readonly LeaderEpoch _epoch;
+    private readonly ManifestWriter _manifest;
+    private readonly TierUploader _uploader;
+    private readonly TierRetention _retention;
+    private readonly TierRewriter _rewriter;
+
+    private TierWriter(PartitionLog log, LeaderEpoch epoch, ManifestWriter manifest)
+    {
+        (_log, _epoch, _manifest) = (log, epoch, manifest);
+        (_uploader, _retention, _rewriter) = (new(log, epoch, manifest), new(log, manifest), new(log, manifest));
+    }
+
+    /// <summary>Whether another writer must be opened.</summary>
+    public bool HasEnded => _manifest.IsBroken || _log.Epoch != _epoch;
+
+    /// <summary>What the tier has.</summary>
+    public TierManifest Manifest => _manifest.Current;
+
+    /// <summary>The size of the records that are not uploaded.</summary>
+    public long PendingBytes => _uploader.PendingBytes;
+
+    /// <summary>Whether <see cref="UploadAsync"/> has work.</summary>
+    public bool IsUploadDue => !HasEnded && _uploader.IsDue;
+
+    /// <summary>Says why records are still on the disk.</summary>
+    public string Reason =>
+        !_log.Config.Uploads ? "Uploads are off, because remote.log.copy.disable is true."
+        : _uploader.From >= _log.EndOffset
+            ? (
+                _log.LocalStartOffset >= _log.EndOffset ? "Nothing is on the disk."
+                : _log.Config is { LocalRetentionMs: < 0, LocalRetentionBytes: < 0 }
+                    ? "All is uploaded. It also stays on the disk until you set local.retention.ms or local.retention.bytes."
+                : "All is uploaded. A segment leaves the disk once all of it is past the local retention."
+            )
+        : _uploader.From >= _log.LastStableOffset && _log.LastStableOffset < _log.HighWatermark
+            ? $"Uploads wait for the transaction that is open from offset {_log.LastStableOffset}."
+        : _uploader.From >= Offset.Min(_log.HighWatermark, _log.FlushedOffset)
+            ? "Uploads wait until the records are replicated and flushed."
+        : IsUploadDue ? "Uploading."
+        : $"The newest records will be uploaded within {Math.Max(1, _uploader.DueInMs / 1_000)} s, or when they fill an object.";
+
+    /// <summary>Fences earlier writers. If the tier has records that the log has since replaced, it drops them.</summary>
+    public static async Task<TierWriter> OpenAsync(PartitionLog log, LeaderEpoch epoch, CancellationToken stop)
+    {
+        var writer = new TierWriter(log, epoch, await ManifestWriter.OpenAsync(log.Remote, epoch));
+        // A complete backup was restored. The original cluster's objects are not needed, and may be gone.
+        long end =
+            writer.Manifest.BytesOutside(writer._manifest.Owner) > 0 && !log.IsRemote(log.StartOffset)
+                ? 0
+                : FindCommonEnd(log, writer.Manifest);
+        await (end < writer.Manifest.End ? writer.CutAsync(end, stop) : Task.CompletedTask);
+        if (log.StartOffset.Value < writer.Manifest.Start || writer.Manifest.Entries.Count == 0)
+        {
+            await log.RaiseStartOffsetAsync(writer.Manifest.Entries.Count == 0 ? log.LocalStartOffset : new(writer.Manifest.Start));
+        }
+        writer.Publish();
+        return writer;
+    }
+
+    /// <summary>
+    /// For a replica that is about to lead, but may lack committed records. If the tier has more, the log continues at the tier's end.
+    /// </summary>
+    public static async Task CatchUpAsync(PartitionLog log, LeaderEpoch epoch)
+    {
+        if (!log.HasTier || (await log.Remote.LoadAsync(syncs: true)).Version == 0)
+        {
+            return;
+        }
+        TierManifest manifest = (await ManifestWriter.OpenAsync(log.Remote, epoch)).Current;
+        if (FindCommonEnd(log, manifest) < manifest.End && log.EpochBefore(log.EndOffset) <= manifest.EpochOf(manifest.End - 1))
+        {
+            byte[]? producers = await log.Remote.Tier.FindProducersAsync(manifest, CancellationToken.None);
+            await log.FollowAsync(
+                new()
+                {
+                    BeginAt = new(manifest.End),
+                    CutTo = new(manifest.End),
+                    ReadableFrom = new(manifest.Start),
+                    Producers = producers,
+                    MustFlush = true,
+                }
+            );
+        }
+    }
+
+    /// <summary>Measures what is not uploaded, and applies the total retention.</summary>
+    public async Task RetainAsync(CancellationToken stop)
+    {
+        TierManifest manifest = Manifest;
+        long pendingBytes = await _uploader.MeasureAsync();
+        await (_log.Context.Pause.IsOn ? Task.CompletedTask : _retention.ApplyAsync(manifest, pendingBytes, stop));
+    }
+
+    /// <summary>Uploads one object if that is due. Returns its size, or 0.</summary>
+    public async Task<int> UploadAsync(CancellationToken stop)
+    {
+        await _uploader.MeasureAsync();
+        int sizeBytes = IsUploadDue ? await _uploader.UploadAsync(stop) : 0;
+        Publish();
+        await _uploader.MeasureAsync();
+        return sizeBytes;
+    }
+
+    /// <summary>Whether <see cref="RewriteAsync"/> has work.</summary>
+    public Task<bool> IsRewriteDueAsync() => _rewriter.IsDueAsync();
+
+    /// <summary>Copies the objects of the cluster that this one was restored from, and compacts.</summary>
+    public Task RewriteAsync(CancellationToken stop) => _rewriter.RunAsync(stop);
+
+    /// <summary>Gives up all objects, because tiering was turned off. The log then starts with its local records.</summary>
+    public async Task ClearAsync(CancellationToken stop)
+    {
+        _log.TieredEnd = Offset.Zero;
+        await _log.RaiseStartOffsetAsync(_log.LocalStartOffset);
+        await CutAsync(0, stop);
+    }
+
+    // Two logs that have the same epoch at an offset are the same up to there.
+    private static long FindCommonEnd(PartitionLog log, TierManifest manifest)
+    {
+        EpochRanges local = log.Positions.Epochs;
+        long end = Math.Min(manifest.End, local.End.Value);
+        while (end > local.Start.Value && local.Before(new(end)) != manifest.EpochOf(end - 1))
+        {
+            end = manifest
+                .Epochs.Select(each => each.From)
+                .Concat(local.Entries.Select(each => each.StartOffset.Value))
+                .Where(from => from < end)
+                .Append(local.Start.Value)
+                .Max();
+        }
+        return end;
+    }
+
+    private Task CutAsync(long end, CancellationToken stop) =>
+        _manifest.ChangeAsync(async manifest =>
+        {
+            // A replica that no longer leads may have been truncated before the comparison.
+            _log.TieredEnd = HasEnded ? throw new TierException("This replica no longer leads the partition.") : Offset.Zero;
+            TierEntry? split = await _manifest
+                .Tier.ListAsync(manifest.Entries, entry => entry.From < end && end < entry.Next)
+                .FirstOrDefaultAsync(stop);
+            manifest = manifest with
+            {
+                Start = _log.StartOffset.Value,
+                End = end,
+                Cuts = manifest.Cuts + 1,
+                CleanedTo = Math.Min(manifest.CleanedTo, end),
+                Epochs = [.. manifest.Epochs.Where(each => each.From < end)],
+            };
+            return await _manifest.ReplaceAsync(manifest, end, long.MaxValue, split is null ? null : split with { Next = end }, stop);
+        });
+
+    private void Publish() => _log.TieredEnd = HasEnded ? _log.TieredEnd : new(Manifest.End);
+}
