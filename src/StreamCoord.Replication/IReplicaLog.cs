@@ -4,8 +4,14 @@ namespace StreamCoord.Replication;
 /// <remarks>Always <see cref="StartOffset"/> &lt;= <see cref="FlushedOffset"/> &lt;= <see cref="EndOffset"/>.</remarks>
 public interface IReplicaLog
 {
-    /// <summary>The log start offset. Everything below it was committed.</summary>
+    /// <summary>The first offset on this replica's disk. Everything below it was committed.</summary>
     Offset StartOffset { get; }
+
+    /// <summary>The first offset that clients may read. It is below <see cref="StartOffset"/> if the tier has earlier records.</summary>
+    Offset ReadableStart => StartOffset;
+
+    /// <summary>The tier is known to have the records below this offset. They are all committed.</summary>
+    Offset TieredEnd => Offset.Zero;
 
     /// <summary>The offset after the last batch.</summary>
     Offset EndOffset { get; }

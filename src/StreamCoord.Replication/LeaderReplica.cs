@@ -235,8 +235,10 @@ public sealed class LeaderReplica
         {
             return null;
         }
-        bool isReset = peer.NextOffset < _log.StartOffset;
-        Offset from = isReset ? _log.StartOffset : peer.NextOffset;
+        // A new replica, or one that has to start again anyway, does not copy what the tier has.
+        Offset first = Offset.Max(_log.StartOffset, Offset.Min(_log.TieredEnd, _log.EndOffset));
+        bool isReset = peer.NextOffset < (peer.NextOffset == Offset.Zero ? first : _log.StartOffset);
+        Offset from = isReset ? Offset.Max(first, _log.StartOffset) : peer.NextOffset;
         bool isIdle = Leases is not null && nowMs >= peer.DueMs && HasEverything(peer);
         return new PushPlan(
             node,
@@ -257,12 +259,13 @@ public sealed class LeaderReplica
     public Push Send(PushPlan plan, IReadOnlyList<BatchMark> batches, long nowMs)
     {
         // Read once, because retention does not take the owner's lock.
-        Offset start = _log.StartOffset;
+        (Offset start, Offset tieredEnd) = (_log.ReadableStart, _log.TieredEnd);
         Offset expected = Offset.Zero;
         if (_peers.TryGetValue(plan.Node, out PeerProgress? peer))
         {
             expected = peer.IsProbing ? Offset.Max(peer.AcknowledgedOffset, CommittedOn(plan.Node)) : expected;
             peer.Sent(batches.Count > 0 ? batches[^1].NextOffset : peer.NextOffset, HighWatermark, start);
+            peer.SentTieredEnd = tieredEnd;
         }
         return new Push
         {
@@ -275,6 +278,7 @@ public sealed class LeaderReplica
             Batches = batches,
             HighWatermark = HighWatermark,
             StartOffset = start,
+            TieredEnd = tieredEnd,
             IdleLeader = plan.IsIdle ? Self : null,
             EndOffset = _log.EndOffset,
             ExpectedOffset = expected,
@@ -429,7 +433,7 @@ public sealed class LeaderReplica
     private bool IsIdle(PeerProgress peer) =>
         peer.Lease is { IsEnded: false }
         && HasEverything(peer)
-        && (peer.SentHighWatermark, peer.SentStartOffset) == (HighWatermark, _log.StartOffset);
+        && (peer.SentHighWatermark, peer.SentStartOffset, peer.SentTieredEnd) == (HighWatermark, _log.ReadableStart, _log.TieredEnd);
 
     private Offset CommittedOn(NodeId node) => InSync.Members.Any(member => member.Node == node) ? Committed.Offset : Offset.Zero;
 

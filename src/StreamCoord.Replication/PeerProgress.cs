@@ -88,6 +88,9 @@ internal sealed class PeerProgress
     /// <summary>The last log start offset sent, whether or not it arrived.</summary>
     public Offset SentStartOffset { get; private set; } = Offset.None;
 
+    /// <summary>The end of the tier in the last push.</summary>
+    public Offset SentTieredEnd { get; set; }
+
     /// <summary>The next push's number.</summary>
     public long NextNumber { get; private set; }
 

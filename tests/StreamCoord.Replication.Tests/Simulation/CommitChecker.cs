@@ -11,6 +11,14 @@ internal sealed class CommitChecker
 
     public Offset End => new(_committed.Count);
 
+    public Offset DeletedTo { get; set; }
+
+    public Offset UploadedTo { get; set; }
+
+    /// <summary>Only retention makes records unreadable, and a disk drops only what is deleted or uploaded.</summary>
+    public void CheckStarts(SimulatedLog log) =>
+        Assert.True(log.ReadableStart <= DeletedTo && log.StartOffset <= Offset.Max(DeletedTo, UploadedTo), "A start offset is too high.");
+
     public int AcknowledgedCount { get; private set; }
 
     public int ReadCount { get; private set; }

@@ -136,6 +136,11 @@ internal sealed class SimulatedCluster
         {
             observer.Suspects.Remove(observed.Self.Node);
         }
+        // Chance alone can skip one pair until the end, and a follower that is still suspected cannot return to the in-sync set.
+        if (!_world.IsFaulty)
+        {
+            observer.Suspects.RemoveWhere(node => _nodes[node] is { IsUp: true, IsFrozen: false });
+        }
     }
 
     private void Disturb()

@@ -13,6 +13,10 @@ internal sealed class SimulatedLog : IReplicaLog
 
     public Offset StartOffset { get; private set; } = Offset.Zero;
 
+    public Offset ReadableStart { get; private set; }
+
+    public Offset TieredEnd { get; set; }
+
     public Offset EndOffset => _batches.Count == 0 ? StartOffset : _batches[^1].Mark.NextOffset;
 
     public Offset FlushedOffset { get; private set; } = Offset.Zero;
@@ -55,7 +59,12 @@ internal sealed class SimulatedLog : IReplicaLog
     /// <summary>Returns a copy in which everything is flushed.</summary>
     public SimulatedLog Copy()
     {
-        var copy = new SimulatedLog { StartOffset = StartOffset, FlushedOffset = EndOffset };
+        var copy = new SimulatedLog
+        {
+            StartOffset = StartOffset,
+            ReadableStart = ReadableStart,
+            FlushedOffset = EndOffset,
+        };
         copy._batches.AddRange(_batches);
         return copy;
     }
@@ -70,10 +79,11 @@ internal sealed class SimulatedLog : IReplicaLog
         FlushedOffset = Offset.Min(FlushedOffset, EndOffset);
     }
 
-    /// <summary>Advances the start offset, possibly into a batch. Durable on return.</summary>
-    public void BeginAt(Offset start)
+    /// <summary>Advances the local and the readable start, possibly into a batch. Durable on return.</summary>
+    public void BeginAt(Offset start, Offset readable)
     {
-        Assert.True(start > StartOffset);
+        Assert.True(start > StartOffset || readable > ReadableStart);
+        (ReadableStart, start) = (Offset.Max(ReadableStart, Offset.Min(readable, start)), Offset.Max(start, StartOffset));
         _batches.RemoveAll(batch => batch.Mark.NextOffset <= start);
         StartOffset = start;
         if (start > FlushedOffset)
@@ -85,6 +95,7 @@ internal sealed class SimulatedLog : IReplicaLog
     /// <summary>Drops a random suffix of the unflushed data.</summary>
     public void FailPower(Random random)
     {
+        TieredEnd = Offset.Zero;
         while (EndOffset > FlushedOffset && random.Next(3) > 0)
         {
             _batches.RemoveAt(_batches.Count - 1);

@@ -165,14 +165,27 @@ internal sealed class SimulatedNode
             }
         });
 
-    /// <summary>Simulates retention.</summary>
+    /// <summary>Simulates retention, an upload to the tier, or the deletion of uploaded records from the disk.</summary>
     public void Trim() =>
         Run(() =>
         {
             if (_leader is { } leader && leader.HighWatermark > Log.StartOffset)
             {
                 _checker.Compare(Log, leader.HighWatermark);
-                Log.BeginAt(Log.StartOffset + _world.Random.Next((int)(leader.HighWatermark - Log.StartOffset)) + 1);
+                Offset end = Log.StartOffset + _world.Random.Next((int)(leader.HighWatermark - Log.StartOffset)) + 1;
+                if (_world.Chance(50))
+                {
+                    _checker.DeletedTo = Offset.Max(_checker.DeletedTo, end);
+                    Log.BeginAt(end, end);
+                }
+                else
+                {
+                    _checker.UploadedTo = Offset.Max(_checker.UploadedTo, Log.TieredEnd = Log.Read(end + -1, 1)[0].Mark.NextOffset);
+                }
+            }
+            if (Log.StartOffset < Log.TieredEnd && Log.TieredEnd <= Log.EndOffset && _world.Chance(50))
+            {
+                Log.BeginAt(Log.TieredEnd, Log.ReadableStart);
             }
         });
 
@@ -431,7 +444,7 @@ internal sealed class SimulatedNode
         bool isRefused = verdict.Outcome == PushOutcome.Accepted && _world.IsFaulty && _world.Chance(2);
         if (!isRefused)
         {
-            CarryOut(verdict, batches);
+            CarryOut(push, verdict, batches);
         }
         Later(_world.Random.NextDouble() * 2, () =>
         {
@@ -444,21 +457,26 @@ internal sealed class SimulatedNode
             {
                 PushReply reply = isRefused ? follower.AnswerRefused(push) : follower.Answer(push, verdict);
                 Offset deletedTo = Offset.Min(push.StartOffset, follower.HighWatermark);
-                if (reply.Outcome == PushOutcome.Accepted && deletedTo > Log.StartOffset)
+                if (reply.Outcome == PushOutcome.Accepted && deletedTo > Log.ReadableStart)
                 {
-                    Log.BeginAt(deletedTo);
+                    Log.BeginAt(deletedTo, deletedTo);
                 }
+                Log.TieredEnd =
+                    reply.Outcome == PushOutcome.Accepted
+                        ? Offset.Max(Offset.Zero, Offset.Min(push.TieredEnd, follower.HighWatermark))
+                        : Log.TieredEnd;
+                _checker.CheckStarts(Log);
                 answer(reply);
             }
             NextPush();
         });
     }
 
-    private void CarryOut(in PushVerdict verdict, List<SimulatedBatch> batches)
+    private void CarryOut(Push push, in PushVerdict verdict, List<SimulatedBatch> batches)
     {
         if (verdict.BeginAt != Offset.None)
         {
-            Log.BeginAt(verdict.BeginAt);
+            Log.BeginAt(verdict.BeginAt, push.StartOffset);
         }
         if (verdict.CutTo != Offset.None)
         {

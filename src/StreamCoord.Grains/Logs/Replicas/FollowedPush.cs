@@ -16,6 +16,8 @@ internal static class FollowedPush
         new()
         {
             BeginAt = verdict.BeginAt,
+            ReadableFrom = push.StartOffset,
+            Producers = push.Producers,
             CutTo = verdict.CutTo,
             Batches = verdict.SkippedCount < push.Batches.Count ? Skip(bytes, verdict.SkippedCount) : ReadOnlyMemory<byte>.Empty,
             // A replica below the high watermark is not in sync, so no commit waits for its flush.

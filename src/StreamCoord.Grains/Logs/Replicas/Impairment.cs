@@ -95,9 +95,9 @@ internal sealed partial class Impairment(PartitionLog log, ReplicaContext contex
     /// <summary>Logs the truncations that a verdict requires.</summary>
     public void LogTruncations(LeadershipRow row, Push push, in PushVerdict verdict)
     {
-        if (verdict.BeginAt > log.EndOffset && log.EndOffset > log.StartOffset)
+        if (verdict.BeginAt > log.EndOffset && log.EndOffset > log.LocalStartOffset)
         {
-            Log(log.StartOffset, $"the leader's log starts at offset {verdict.BeginAt}");
+            Log(log.LocalStartOffset, $"the leader's log starts at offset {verdict.BeginAt}");
         }
         else if (verdict.CutTo != Offset.None)
         {

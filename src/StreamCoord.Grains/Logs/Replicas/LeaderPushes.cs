@@ -146,6 +146,9 @@ internal sealed class LeaderPushes(PartitionReplica replica, ReplicaContext cont
     {
         ReplicaRead read = plan.HasBatches ? await TryReadAsync(plan.From) : new ReplicaRead(RecordData.Empty, []);
         bool isReadable = read.Error == ErrorCode.None && (read.Batches.Count > 0 || !plan.HasBatches || plan.IsReset);
+        bool skipsTier = plan.IsReset && plan.From > replica.Log.StartOffset;
+        byte[]? producers = skipsTier ? await TrySnapshotAsync(plan.From) : null;
+        isReadable &= !skipsTier || producers is not null;
         OutgoingPush? outgoing = null;
         int owedBytes = 0;
         replica.UnderGate(leader =>
@@ -156,7 +159,8 @@ internal sealed class LeaderPushes(PartitionReplica replica, ReplicaContext cont
             }
             if (isReadable)
             {
-                outgoing = new OutgoingPush(replica, term, plan, term.Send(plan, read.Batches, context.Clock.NowMs), read.Data);
+                Push push = term.Send(plan, read.Batches, context.Clock.NowMs);
+                outgoing = new OutgoingPush(replica, term, plan, skipsTier ? push with { Producers = producers } : push, read.Data);
                 owedBytes = term.IsCatchingUp(plan.Node) ? outgoing.SizeBytes : 0;
             }
             else
@@ -174,6 +178,18 @@ internal sealed class LeaderPushes(PartitionReplica replica, ReplicaContext cont
             read.Data.Dispose();
         }
         return owedBytes;
+    }
+
+    private async Task<byte[]?> TrySnapshotAsync(Offset offset)
+    {
+        try
+        {
+            return await replica.Log.SnapshotProducersAsync(offset);
+        }
+        catch (Exception failure) when (failure is IOException or ObjectDisposedException)
+        {
+            return null;
+        }
     }
 
     private async Task<ReplicaRead> TryReadAsync(Offset from)

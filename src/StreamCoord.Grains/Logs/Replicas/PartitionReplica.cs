@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Log;
 using StreamCoord.Log.Space;
+using StreamCoord.Log.Tiering;
 using StreamCoord.Partitions;
 using StreamCoord.Replication;
 
@@ -241,14 +242,14 @@ internal sealed partial class PartitionReplica : IDisposable
 
     /// <summary>
     /// Ensures that this replica is the leader. Claims a new epoch if it is a follower, the log needs one, or <paramref name="isNewTerm"/>
-    /// is set. On completion, the epoch is stored in the table and the log accepts appends.
+    /// is set. On completion, the epoch is stored in the table and the log accepts appends. A new epoch exceeds <paramref name="above"/>.
     /// </summary>
     /// <returns>
     /// The leader epoch and the log end offset, which for a new epoch is its start offset. Each request for a new term gets a distinct
     /// epoch.
     /// </returns>
     /// <exception cref="LeadershipRefusedException">Another replica is or may be the leader, or this replica is not in sync.</exception>
-    public async Task<(LeaderEpoch Epoch, Offset EndOffset)> LeadAsync(bool isNewTerm)
+    public async Task<(LeaderEpoch Epoch, Offset EndOffset)> LeadAsync(bool isNewTerm, LeaderEpoch? above = null)
     {
         await _turn.WaitAsync();
         try
@@ -271,13 +272,49 @@ internal sealed partial class PartitionReplica : IDisposable
                     : await RecoverAsync();
                 // Read before the claim, which ends that term.
                 LeaderReplica? previous = Volatile.Read(ref _leader);
-                LeadershipRow won = await _claims.ClaimAsync(written, isNewTerm);
+                LeadershipRow won = await _claims.ClaimAsync(LeaderEpoch.Max(written, above ?? written), isNewTerm);
+                // In these two cases, no other replica has shown that this log has all that was uploaded.
+                if (
+                    !IsInternal
+                    && (UncleanEpochs.IsBetween(written, won.LeaderEpoch) || (won.HasOneCopy && previous is null && Log.Config.IsTiered))
+                )
+                {
+                    await TierWriter.CatchUpAsync(Log, won.LeaderEpoch);
+                }
                 await Log.BeginEpochAsync(won.LeaderEpoch);
                 Offset end = Log.EndOffset;
                 BeginEpoch(won, previous);
                 return (won.LeaderEpoch, end);
             }
             return (Log.Epoch, Log.EndOffset);
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
+
+    /// <summary>
+    /// Removes committed records from an offset on. The leader continues in one of the <see cref="UncleanEpochs"/>, so that followers let
+    /// it replace their records too.
+    /// </summary>
+    /// <exception cref="LeadershipRefusedException">This replica no longer leads in <paramref name="epoch"/>.</exception>
+    public async Task TruncateAsync(Offset end, LeaderEpoch epoch)
+    {
+        await _turn.WaitAsync();
+        try
+        {
+            if (Volatile.Read(ref _leader) is not { } previous || Log.Epoch != epoch)
+            {
+                throw new LeadershipRefusedException(NotLeading().Message);
+            }
+            LeadershipRow won = await _claims.ClaimAsync(new LeaderEpoch(UncleanEpochs.After(epoch).Value - 1), isNewTerm: true);
+            Log.TieredEnd = Offset.Zero;
+            await Log.TruncateAsync(end);
+            // The old limit would count the next records as committed before any follower has them.
+            Log.CommitLimit = Log.HighWatermark;
+            await Log.BeginEpochAsync(won.LeaderEpoch);
+            BeginEpoch(won, previous);
         }
         finally
         {
@@ -719,6 +756,10 @@ internal sealed partial class PartitionReplica : IDisposable
             }
             reply = _follower!.Answer(push, verdict);
             deletedTo = Offset.Min(push.StartOffset, _follower.HighWatermark);
+            if (reply.Outcome == PushOutcome.Accepted)
+            {
+                Log.TieredEnd = Offset.Max(Offset.Zero, Offset.Min(push.TieredEnd, _follower.HighWatermark));
+            }
             Settle();
         }
         if (reply.Outcome == PushOutcome.Accepted && deletedTo > Log.StartOffset)

@@ -7,7 +7,13 @@ namespace StreamCoord.Grains.Replicas;
 internal sealed class ReplicaLogView(PartitionLog log) : IReplicaLog
 {
     /// <inheritdoc/>
-    public Offset StartOffset => log.StartOffset;
+    public Offset StartOffset => log.LocalStartOffset;
+
+    /// <inheritdoc/>
+    public Offset ReadableStart => log.StartOffset;
+
+    /// <inheritdoc/>
+    public Offset TieredEnd => log.TieredEnd;
 
     /// <inheritdoc/>
     public Offset EndOffset => log.EndOffset;
