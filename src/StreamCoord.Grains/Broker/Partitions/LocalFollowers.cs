@@ -22,6 +22,8 @@ internal sealed class LocalFollowers(ReplicaRegistry replicas, ITopicNames names
             )
             : null;
 
+    public Task? TryDownload(TopicPartition partition, Offset from) => Find(partition)?.Log.TryDownload(from);
+
     public FetchReply? TryLocate(TopicPartition partition, Offset from, int maxBytes, IsolationLevel isolation) =>
         Find(partition) is { CommittedKnown.IsCompleted: true } replica ? replica.Log.TryLocate(from, maxBytes, isolation) : null;
 

@@ -68,6 +68,8 @@ internal sealed class LocalPartitions(IGrainFactory grains, LeadershipCache rows
             )
             : null;
 
+    public Task? TryDownload(TopicPartition partition, Offset from) => Find(partition)?.Log.TryDownload(from);
+
     public FetchReply? TryLocate(TopicPartition partition, Offset from, int maxBytes, IsolationLevel isolation) =>
         FindReadable(partition)?.Log.TryLocate(from, maxBytes, isolation);
 

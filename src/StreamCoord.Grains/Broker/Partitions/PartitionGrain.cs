@@ -8,6 +8,7 @@ using StreamCoord.Grains.Topics;
 using StreamCoord.Log;
 using StreamCoord.Log.Epochs;
 using StreamCoord.Log.Storage;
+using StreamCoord.Mirrors;
 using StreamCoord.Partitions;
 using StreamCoord.Topics;
 
@@ -128,6 +129,10 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain
                         $"'{_partition.Topic}' is an internal topic: clients cannot delete its records.",
                         Offset.None
                     );
+                }
+                if (replica.Log.Config.Mirror is { } mirror)
+                {
+                    return new DeleteRecordsReply(ErrorCode.PolicyViolation, MirrorMessages.ReadOnly(mirror), Offset.None);
                 }
                 Offset start = replica.Log.StartOffset;
                 DeleteRecordsReply reply = await replica.Log.DeleteRecordsAsync(before);
@@ -262,6 +267,7 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain
             : parts.Lookups.DescribeAsync(_partition.Topic, GrainFactory.GetGrain<ITopicGrain>(_partition.Topic).Describe);
         if (await FindCachedAsync(asked) is { } heard)
         {
+            await ConfigureFromTreeAsync(heard);
             await AdoptAsync(heard);
             return;
         }
@@ -290,6 +296,21 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain
                 && await parts.Replicas.FindRowAsync(topicId, _partition.Partition) is not null
                 ? topicId
                 : null;
+        }
+    }
+
+    // With the defaults, a restarted replica would accept what its topic refuses, such as a client's append to a mirror.
+    private async Task ConfigureFromTreeAsync(TopicId topicId)
+    {
+        if (await parts.Replicas.FindAsync(topicId, _partition.Partition) is not { IsConfigured: false } replica)
+        {
+            return;
+        }
+        Task<StoredTopic?> reading = parts.Topics.ReadAsync(_partition.Topic).WaitAsync(HeardTopics.Patience, parts.Time);
+        await Task.WhenAny(reading);
+        if (reading.Exception is null && await reading is { } stored && stored.TopicId == topicId && !replica.IsConfigured)
+        {
+            replica.Log.Config = LogConfig.From(parts.Settings.Current.Complete(stored.Configs));
         }
     }
 

@@ -3,12 +3,14 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using StreamCoord.Grains.Embedding;
+using StreamCoord.Grains.InternalLogs;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Partitions.Checks;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Startup;
 using StreamCoord.Log;
 using StreamCoord.Log.Storage;
+using StreamCoord.Log.Tiering;
 using StreamCoord.Partitions;
 using StreamCoord.Topics;
 
@@ -42,6 +44,8 @@ public static class PartitionHosting
         {
             WriterFailed = provider.GetService<CallbackGuard>()?.Failed,
             FindTopicName = provider.GetRequiredService<TopicLabels>().FindName,
+            Tier = provider.GetService<Tier>(),
+            IsInternal = topicId => provider.GetRequiredService<InternalTopics>().Find(topicId) is not null,
         });
         services.AddSingleton<ILogDirectory>(provider => provider.GetRequiredService<LogManager>());
         // Resolved lazily: the topic cache depends on the tree, which depends on the logs.

@@ -79,7 +79,8 @@ internal sealed partial class FollowerConfigs : BackgroundJob
         }
     }
 
-    private async Task TryConfigureAsync(TopicId topicId, PartitionReplica[] replicas)
+    /// <summary>Applies a topic's current configuration to these replicas. A failure is only logged.</summary>
+    public async Task TryConfigureAsync(TopicId topicId, PartitionReplica[] replicas)
     {
         try
         {

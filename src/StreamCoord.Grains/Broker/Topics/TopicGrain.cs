@@ -34,8 +34,9 @@ internal sealed partial class TopicGrain(
     InternalTopicConfigs internalTopics,
     MetadataStart start,
     ILogger<TopicGrain> logger,
-    IEventLog? events = null
-) : Grain, ITopicGrain, ITopicKeeperGrain
+    IEventLog? events = null,
+    ITiers? tiers = null
+) : Grain, ITopicGrain, ITopicKeeperGrain, IMirroredTopicGrain
 {
     /// <summary>The maximum number of concurrent calls to partitions.</summary>
     private const int PartitionCallsMax = 64;
@@ -129,7 +130,7 @@ internal sealed partial class TopicGrain(
     {
         return ChangeAsync(async () =>
             _topic is null
-                ? await CreateAsync(request)
+                ? MirrorTopicRules.CheckConfigs(null, request.Configs) ?? await CreateAsync(request)
                 : TopicReply.Refused(ErrorCode.TopicAlreadyExists, $"Topic '{Name}' exists already.")
         );
     }
@@ -138,45 +139,10 @@ internal sealed partial class TopicGrain(
         int partitionCount,
         bool validateOnly,
         IReadOnlyList<IReadOnlyList<NodeId>>? assignments = null
-    )
-    {
-        return ChangeExistingAsync(async topic =>
-        {
-            if (
-                (
-                    TopicRules.CheckAtRest(Refresh(topic))
-                    ?? TopicRules.CheckGrowth(topic.Partitions.Count, partitionCount)
-                    ?? CheckPlaces(topic, partitionCount, assignments)
-                ) is
-                { } refusal
-            )
-            {
-                return refusal;
-            }
-            if (await store.HoldsSchemasAsync(Name, topic.TopicId))
-            {
-                return TopicReply.Refused(ErrorCode.PolicyViolation, SchemaTopicRules.RefuseGrowth(Name));
-            }
-            IReadOnlyList<Assignment> all = Extend(topic, partitionCount, assignments);
-            if (validateOnly)
-            {
-                return TopicReply.Done(Imagine(topic.TopicId, [.. all.Select(assignment => assignment.Replicas)], topic.Configs));
-            }
-            ZNodeReply grown = await store.GrowAsync(Name, _stored!, all);
-            if (!grown.IsOk)
-            {
-                return TopicRules.TooLarge(Name, partitionCount);
-            }
-            if (assignments is not null)
-            {
-                await pins.PinAsync(topic.TopicId, topic.Partitions.Count, assignments.Count);
-            }
-            _stored = _stored! with { Assignments = all, Version = grown.Stat!.Value.Version };
-            _topic = await SettleAsync();
-            events?.TopicChanged("Added partitions to", topic, _topic);
-            return TopicReply.Done(_topic);
-        });
-    }
+    ) =>
+        ChangeExistingAsync(async topic =>
+            MirrorTopicRules.CheckGrowth(topic) ?? await GrowAsync(topic, partitionCount, validateOnly, assignments)
+        );
 
     public Task<TopicReply> MoveReplicas(int partition, IReadOnlyList<NodeId>? target, bool keepsFactor) =>
         MoveAsync(target is null ? "Cancelled a reassignment of" : "Reassigned a partition of", partition, async topic =>
@@ -193,45 +159,27 @@ internal sealed partial class TopicGrain(
     {
         return TopicName.IsInternal(Name)
             ? AlterInternalAsync(changes, validateOnly)
-            : ChangeExistingAsync(async topic =>
-            {
-                for (int attempt = 1; ; attempt++)
-                {
-                    if (TopicRules.TryChange(_stored!.Configs, changes, out Dictionary<string, string> configs) is { } refusal)
-                    {
-                        return refusal;
-                    }
-                    if (
-                        SchemaTopicRules.CheckConfigs(Name, _stored.Configs, configs) is { } problem
-                        && await store.HoldsSchemasAsync(Name, topic.TopicId)
-                    )
-                    {
-                        return TopicReply.Refused(ErrorCode.PolicyViolation, problem);
-                    }
-                    if (validateOnly)
-                    {
-                        return TopicReply.Done(topic with { Configs = configs });
-                    }
-                    ZNodeReply written = await store.ConfigureAsync(Name, _stored, configs);
-                    if (written.IsOk)
-                    {
-                        var config = new WrittenConfig(configs, null, written.Results![0].Stat!.Value.Version, written.Zxid);
-                        _stored = _stored with { Configs = configs, Written = config };
-                        events?.TopicChanged("Configured", topic, topic with { Configs = configs });
-                        await NotifyPartitionsAsync();
-                        return TopicReply.Done(_topic);
-                    }
-                    // The znode was changed concurrently, so apply the changes to its new contents.
-                    if (attempt == ConfigureAttemptsMax || !await RereadAsync())
-                    {
-                        return TopicReply.Refused(
-                            ErrorCode.RequestTimedOut,
-                            $"The configuration of topic '{Name}' is being changed concurrently. Try again."
-                        );
-                    }
-                }
-            });
+            : ChangeExistingAsync(topic => ConfigureAsync(topic, changes, validateOnly, isByMirror: false));
     }
+
+    public Task<TopicReply> Ensure(int partitionCount, IReadOnlyList<ConfigChange> changes) =>
+        ChangeAsync(async () =>
+        {
+            if (_topic is null)
+            {
+                return TopicRules.TryChange(new Dictionary<string, string>(), changes, out Dictionary<string, string> configs)
+                    ?? (
+                        MirrorTopicRules.MirrorOf(configs) is null
+                            ? Unknown()
+                            : await CreateAsync(new(partitionCount, null, configs, ValidateOnly: false))
+                    );
+            }
+            TopicReply reply =
+                changes.Count == 0 ? TopicReply.Done(_topic) : await ConfigureAsync(_topic, changes, validateOnly: false, isByMirror: true);
+            return reply.Topic?.Partitions.Count < partitionCount
+                ? await GrowAsync(reply.Topic, partitionCount, validateOnly: false, assignments: null)
+                : reply;
+        });
 
     public Task<TopicReply> Delete() =>
         ChangeExistingAsync(async topic =>
@@ -280,6 +228,100 @@ internal sealed partial class TopicGrain(
             await ShowMovesAsync([.. rows.Select(row => row.Assignment)]);
             return TopicReply.Done(topic);
         });
+    }
+
+    private async Task<TopicReply> GrowAsync(
+        TopicDescription topic,
+        int partitionCount,
+        bool validateOnly,
+        IReadOnlyList<IReadOnlyList<NodeId>>? assignments
+    )
+    {
+        if (
+            (
+                TopicRules.CheckAtRest(Refresh(topic))
+                ?? TopicRules.CheckGrowth(topic.Partitions.Count, partitionCount)
+                ?? CheckPlaces(topic, partitionCount, assignments)
+            ) is
+            { } refusal
+        )
+        {
+            return refusal;
+        }
+        if (await store.HoldsSchemasAsync(Name, topic.TopicId))
+        {
+            return TopicReply.Refused(ErrorCode.PolicyViolation, SchemaTopicRules.RefuseGrowth(Name));
+        }
+        IReadOnlyList<Assignment> all = Extend(topic, partitionCount, assignments);
+        if (validateOnly)
+        {
+            return TopicReply.Done(Imagine(topic.TopicId, [.. all.Select(assignment => assignment.Replicas)], topic.Configs));
+        }
+        ZNodeReply grown = await store.GrowAsync(Name, _stored!, all);
+        if (!grown.IsOk)
+        {
+            return TopicRules.TooLarge(Name, partitionCount);
+        }
+        if (assignments is not null)
+        {
+            await pins.PinAsync(topic.TopicId, topic.Partitions.Count, assignments.Count);
+        }
+        _stored = _stored! with { Assignments = all, Version = grown.Stat!.Value.Version };
+        _topic = await SettleAsync();
+        events?.TopicChanged("Added partitions to", topic, _topic);
+        return TopicReply.Done(_topic);
+    }
+
+    private async Task<TopicReply> ConfigureAsync(
+        TopicDescription topic,
+        IReadOnlyList<ConfigChange> changes,
+        bool validateOnly,
+        bool isByMirror
+    )
+    {
+        for (int attempt = 1; ; attempt++)
+        {
+            if (TopicRules.TryChange(_stored!.Configs, changes, out Dictionary<string, string> configs) is { } refusal)
+            {
+                return refusal;
+            }
+            if (
+                SchemaTopicRules.CheckConfigs(Name, _stored.Configs, configs) is { } problem
+                && await store.HoldsSchemasAsync(Name, topic.TopicId)
+            )
+            {
+                return TopicReply.Refused(ErrorCode.PolicyViolation, problem);
+            }
+            if (!isByMirror && await TierTopicRules.CheckAsync(_stored.Configs, settings.Current.Complete(configs), tiers) is { } untiered)
+            {
+                return untiered;
+            }
+            if (!isByMirror && MirrorTopicRules.CheckConfigs(_stored.Configs, configs) is { } reserved)
+            {
+                return reserved;
+            }
+            if (validateOnly)
+            {
+                return TopicReply.Done(topic with { Configs = configs });
+            }
+            ZNodeReply written = await store.ConfigureAsync(Name, _stored, configs);
+            if (written.IsOk)
+            {
+                var config = new WrittenConfig(configs, null, written.Results![0].Stat!.Value.Version, written.Zxid);
+                _stored = _stored with { Configs = configs, Written = config };
+                events?.TopicChanged("Configured", topic, topic with { Configs = configs });
+                await NotifyPartitionsAsync();
+                return TopicReply.Done(_topic);
+            }
+            // The znode was changed concurrently, so apply the changes to its new contents.
+            if (attempt == ConfigureAttemptsMax || !await RereadAsync())
+            {
+                return TopicReply.Refused(
+                    ErrorCode.RequestTimedOut,
+                    $"The configuration of topic '{Name}' is being changed concurrently. Try again."
+                );
+            }
+        }
     }
 
     // Tools read replica assignments from the topic znode. If this write conflicts with another, the next row change corrects the znode.
@@ -401,6 +443,10 @@ internal sealed partial class TopicGrain(
             return refusal;
         }
         Dictionary<string, string> configs = TopicConfigs.Clean(request.Configs);
+        if (await TierTopicRules.CheckAsync(null, settings.Current.Complete(configs), tiers) is { } untiered)
+        {
+            return untiered;
+        }
         var topicId = TopicId.NewId();
         IReadOnlyList<IReadOnlyList<NodeId>> assignment = request.Assignments
             ?? places.Assign(topicId, 0, partitionCount, replicationFactor);

@@ -47,7 +47,10 @@ internal sealed class TopicStore(ServiceTree tree, SchemaLedger? schemas = null)
             Assignments = assignments,
             Version = topic.Stat!.Value.Version,
             Configs = record.Config,
-            Written = await ReadConfigAsync(name, record, recorded.Stat!.Value.Mzxid),
+            Written = MirrorTopicRules.Protect(
+                record.Config,
+                TierTopicRules.Protect(record.Config, await ReadConfigAsync(name, record, recorded.Stat!.Value.Mzxid))
+            ),
             IsBeingDeleted = await ExistsAsync(TopicPaths.Deletion(name)),
         };
         return schemas is not null && await schemas.HoldsAsync(name, topicId, syncs: false) ? Protect(name, stored) : stored;

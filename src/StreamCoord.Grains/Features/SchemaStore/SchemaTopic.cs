@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging;
 using StreamCoord.Grains.InternalLogs;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
+using StreamCoord.Replication;
 using StreamCoord.Schemas.Registry;
 using StreamCoord.Topics;
 
@@ -24,6 +25,9 @@ internal sealed partial class SchemaTopic(IGrainFactory grains, ITopicNames name
     private Task<Position>? _queued;
 
     private volatile Position? _loaded;
+
+    // The leader epoch before _loaded was read. Used only by the running read.
+    private LeaderEpoch _epoch;
 
     /// <summary>Null until the topic has been read to its end once.</summary>
     public Position? Loaded => _loaded;
@@ -70,7 +74,13 @@ internal sealed partial class SchemaTopic(IGrainFactory grains, ITopicNames name
             _queued = null;
         }
         TopicId? topicId = names.FindId(options.Topic) ?? await FindIdAsync();
-        Position at = _loaded is { } known && known.TopicId == topicId ? known : new Position(topicId, Offset.Zero, new RegistryState());
+        LeaderEpoch epoch = names.Describe(options.Topic)?.Partitions[0].Epoch ?? _epoch;
+        // An unclean election or a mirror's resync may have replaced records that were already read.
+        bool isReplaced = UncleanEpochs.IsBetween(_epoch, epoch);
+        Position at =
+            _loaded is { } known && known.TopicId == topicId && !isReplaced
+                ? known
+                : new Position(topicId, Offset.Zero, new RegistryState());
         if (topicId is { } id)
         {
             await foreach (LogChunk chunk in Log.ReadAsync(at.Next))
@@ -83,6 +93,7 @@ internal sealed partial class SchemaTopic(IGrainFactory grains, ITopicNames name
                 at = new Position(id, chunk.Next, state);
             }
         }
+        _epoch = epoch;
         return _loaded = at;
     }
 

@@ -1,0 +1,54 @@
+using StreamCoord.Mirrors;
+using StreamCoord.Protocol.Kafka.Client;
+
+namespace StreamCoord.Grains.Mirrors;
+
+/// <inheritdoc cref="IMirrors"/>
+internal sealed class MirrorAdministration(MirrorServices services, MirrorCheck check) : IMirrors
+{
+    // For the grain's reply after the command's own timeout.
+    private const int GraceMs = 10_000;
+
+    public async Task<IReadOnlyList<MirrorStatus>> ListAsync()
+    {
+        await services.Tree.SyncAsync();
+        return await DescribeAsync(await services.Tree.ListAsync(MirrorStore.Root));
+    }
+
+    /// <summary>Leaves out those that were deleted meanwhile.</summary>
+    public async Task<IReadOnlyList<MirrorStatus>> DescribeAsync(IEnumerable<string> names)
+    {
+        MirrorReply[] replies = await Task.WhenAll(
+            names.Order(StringComparer.Ordinal).Select(name => SendAsync(name, new(MirrorAction.Describe, TimeoutMs: 1)))
+        );
+        return [.. replies.Where(reply => reply.Error != ErrorCode.ResourceNotFound).Select(StatusOf)];
+    }
+
+    public async Task<MirrorForecast> CheckAsync(MirrorSource source, MirrorSettings settings, CancellationToken cancellationToken)
+    {
+        try
+        {
+            using var cluster = new KafkaCluster(source, services.Time);
+            return await check.ForecastAsync(cluster, settings, cancellationToken);
+        }
+        catch (KafkaClientException failure)
+        {
+            throw new MirrorException(ErrorCode.InvalidRequest, failure.Message);
+        }
+    }
+
+    public async Task<MirrorStatus> RunAsync(string name, MirrorCommand command) =>
+        TopicName.Check(name) is not null
+            ? throw new MirrorException(ErrorCode.InvalidRequest, "A mirror's name takes up to 249 letters, digits, '.', '_' and '-'.")
+        : command.TimeoutMs is < 1 or > MirrorCommand.TimeoutMsMax
+            ? throw new MirrorException(ErrorCode.InvalidRequest, "The timeout must be above zero, and at most an hour.")
+        : StatusOf(await SendAsync(name, command));
+
+    private static MirrorStatus StatusOf(MirrorReply reply) => reply.Status ?? throw new MirrorException(reply.Error, reply.Message!);
+
+    private Task<MirrorReply> SendAsync(string name, MirrorCommand command) =>
+        services
+            .Grains.GetGrain<IMirrorGrain>(name)
+            .Run(command)
+            .WaitAsync(TimeSpan.FromMilliseconds(command.TimeoutMs + GraceMs), services.Time);
+}

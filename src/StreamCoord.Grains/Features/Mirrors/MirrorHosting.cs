@@ -1,0 +1,22 @@
+using Microsoft.Extensions.DependencyInjection;
+using StreamCoord.Grains.Startup;
+using StreamCoord.Mirrors;
+
+namespace StreamCoord.Grains.Mirrors;
+
+/// <summary>Registers <see cref="IMirrors"/> and its job. Requires brokers, events, schemas, groups and share groups.</summary>
+internal static class MirrorHosting
+{
+    public static ISiloBuilder AddMirrors(this ISiloBuilder silo)
+    {
+        silo.Services.AddSingleton<SourceSecrets>();
+        silo.Services.AddSingleton<MirrorMetrics>();
+        silo.Services.AddSingleton<IZNodeMirrors, ZNodeMirrors>();
+        silo.Services.AddSingleton<MirrorServices>();
+        silo.Services.AddSingleton<MirrorCheck>();
+        silo.Services.AddSingleton<MirrorAdministration>();
+        silo.Services.AddSingleton<IMirrors>(services => services.GetRequiredService<MirrorAdministration>());
+        silo.Services.AddParticipant<MirrorKeeper>();
+        return silo;
+    }
+}

@@ -1,0 +1,38 @@
+using Microsoft.Extensions.Logging;
+using StreamCoord.Events;
+using StreamCoord.Grains.Brokers;
+using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.Replicas;
+using StreamCoord.Grains.Topics;
+using StreamCoord.Mirrors;
+using StreamCoord.Schemas;
+using StreamCoord.Schemas.Registry;
+using StreamCoord.Security;
+using StreamCoord.Topics;
+
+namespace StreamCoord.Grains.Mirrors;
+
+/// <summary>The silo services that mirrors use. Immutable.</summary>
+internal sealed record MirrorServices(
+    ServiceTree Tree,
+    SourceSecrets Secrets,
+    IGrainFactory Grains,
+    IClusterNodes Nodes,
+    IClusterManifestProvider Manifests,
+    ClusterIdentity Identity,
+    ReplicaRegistry Replicas,
+    FollowerConfigs Configs,
+    ITopicNames Names,
+    BrokerSettingsInForce Settings,
+    ISecurityStore Security,
+    SchemaOptions Schemas,
+    ISchemaRegistry Registry,
+    MirrorMetrics Metrics,
+    IEventLog Events,
+    TimeProvider Time,
+    ILogger<MirrorServices> Logger,
+    IZNodeMirrors ZNodes
+)
+{
+    public TopicSelection SelectionOf(MirrorSettings settings) => new(settings, Schemas.Topic);
+}

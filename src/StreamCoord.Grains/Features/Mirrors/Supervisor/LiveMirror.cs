@@ -1,0 +1,194 @@
+using StreamCoord.Clocks;
+using StreamCoord.Events;
+using StreamCoord.Grains.Jobs;
+using StreamCoord.Mirrors;
+using StreamCoord.Partitions;
+using StreamCoord.Protocol.Kafka.Client;
+
+namespace StreamCoord.Grains.Mirrors;
+
+/// <summary>
+/// A running mirror. Rounds direct the tasks and advance the topics. Surveys read the source and apply what they find. Used on its grain's
+/// scheduler.
+/// </summary>
+/// <remarks>Every change takes the <see cref="Turn"/>. Nothing waits for the source in it, so a failover never does.</remarks>
+internal sealed class LiveMirror : IAsyncDisposable
+{
+    private static readonly TimeSpan RoundInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan SurveyInterval = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan SurveyPauseMax = TimeSpan.FromSeconds(15);
+    private static readonly Origin Self = new("mirror", "unknown", "internal");
+
+    private readonly MirrorServices _services;
+    private readonly MirrorSource? _source;
+    private readonly KafkaCluster? _cluster;
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly Turns _surveys = new();
+    private readonly TopicSteps _steps;
+    private Task _running = Task.CompletedTask;
+    private TimeSpan _surveyPause;
+    private long _surveyedAt;
+
+    public LiveMirror(MirrorStore store, MirrorSource? source, IZNodeMirror? znodes, MirrorServices services)
+    {
+        (Store, _source, ZNodes, _services, Stopping) = (store, source, znodes, services, _stopping.Token);
+        _cluster = source is null ? null : new KafkaCluster(source, services.Time);
+        Selection = services.SelectionOf(store.Mirror.Settings);
+        Tasks = new MirrorTasks(store, services);
+        (Topics, Groups, _steps) = (
+            new TopicSync(store, services),
+            new GroupSync(store, Tasks, services),
+            new TopicSteps(store, Tasks, services)
+        );
+    }
+
+    public Turns Turn { get; } = new();
+
+    public CancellationToken Stopping { get; }
+
+    public MirrorStore Store { get; }
+
+    public TopicSelection Selection { get; set; }
+
+    public MirrorTasks Tasks { get; }
+
+    public TopicSync Topics { get; }
+
+    public GroupSync Groups { get; }
+
+    public IZNodeMirror? ZNodes { get; }
+
+    public KafkaCluster Source =>
+        _cluster
+        ?? throw new MirrorException(
+            ErrorCode.PolicyViolation,
+            "The source's credentials cannot be decrypted, as after a restore. Set them again with 'streamcoord mirror alter'."
+        );
+
+    /// <summary>The source's last metadata. Null until it has responded, and while another cluster has its address.</summary>
+    public RemoteMetadata? Metadata { get; private set; }
+
+    public SourceSurvey? Survey { get; private set; }
+
+    /// <summary>When the source last responded to a survey of this activation, in milliseconds since 1970.</summary>
+    public long? ContactMs { get; private set; }
+
+    /// <summary>Why the last survey failed as a whole.</summary>
+    public string? SourceProblem { get; private set; }
+
+    /// <summary>What the last survey could not apply to topics.</summary>
+    public List<string> TopicProblems { get; private set; } = [];
+
+    /// <summary>Why group offsets or ACLs are not up to date.</summary>
+    public List<string> SurveyProblems { get; private set; } = [];
+
+    public List<string> RoundProblems { get; private set; } = [];
+
+    public bool IsCopying => !Store.Mirror.IsPromoted && Store.Mirror.Settings.IsPaused != true;
+
+    public void Start() => _running = Task.WhenAll(RepeatAsync(RoundInterval, RoundAsync), RepeatAsync(SurveyInterval, SurveyIfDueAsync));
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stopping.CancelAsync();
+        await (ZNodes?.DisposeAsync() ?? default);
+        await Task.WhenAny(_running);
+        _cluster?.Dispose();
+        _stopping.Dispose();
+    }
+
+    public Task RoundAsync() =>
+        Turn.RunAsync(async () =>
+        {
+            Stopping.ThrowIfCancellationRequested();
+            await Store.RequireCurrentAsync();
+            bool copies = IsCopying && Metadata is not null;
+            ILookup<string, MirrorWarning> warnings = await Tasks.ExchangeAsync(copies ? _source : null, Metadata);
+            RoundProblems = await Attempts.TryEachAsync(
+                Store.Topics.Values,
+                topic => $"Topic '{topic.Name}'",
+                topic => _steps.AdvanceAsync(topic, warnings[topic.Name])
+            );
+            if (!Store.Mirror.IsPromoted)
+            {
+                ZNodes?.Follow(copies ? _cluster : null);
+            }
+            else if (ZNodes is { Status.Step: not MirrorStep.Promoted } && await Attempts.TryAsync(ZNodes.PromoteAsync) is { } problem)
+            {
+                RoundProblems.Add($"Znodes: {problem}");
+            }
+        });
+
+    /// <summary>Reads the source, beginning after this call, and applies it. A failure becomes the <see cref="SourceProblem"/>.</summary>
+    public Task SurveyAsync(CancellationToken stop) =>
+        _surveys.RunAsync(async () => SourceProblem = await Attempts.TryAsync(ReadAndApplyAsync)).WaitAsync(stop);
+
+    /// <summary>Reads the source's ends of these topics, as far as it still has them.</summary>
+    public async Task<Dictionary<TopicPartition, Offset>> ReadEndsAsync(IEnumerable<string> topics, CancellationToken stop)
+    {
+        RemotePartition[] partitions = [.. topics.SelectMany(topic => Metadata?.Topics.GetValueOrDefault(topic)?.Partitions ?? [])];
+        Dictionary<TopicPartition, Offset> ends = await Source.ListOffsetsAsync(partitions, OffsetTimestamps.Latest, stop);
+        ends.ToList().ForEach(end => Tasks.SourceEnds[end.Key] = end.Value);
+        return ends;
+    }
+
+    private async Task RepeatAsync(TimeSpan interval, Func<Task> action)
+    {
+        RequestContext.Clear();
+        Origin.Current = Self;
+        while (!Store.IsStale)
+        {
+            RoundProblems = await Attempts.TryAsync(action) is { } problem ? [problem] : RoundProblems;
+            await Task.Delay(interval, _services.Time, Stopping);
+        }
+    }
+
+    // A large source is read less often, unless a task may need a new leader.
+    private Task SurveyIfDueAsync() =>
+        Tasks.HasProblems || _services.Time.GetElapsedTime(_surveyedAt) >= _surveyPause ? SurveyAsync(Stopping) : Task.CompletedTask;
+
+    private async Task ReadAndApplyAsync()
+    {
+        (_surveyedAt, _surveyPause) = (_services.Time.GetTimestamp(), TimeSpan.Zero);
+        RemoteMetadata metadata = await Source.ReadMetadataAsync(null, Stopping);
+        Metadata = metadata.ClusterId == Store.Mirror.SourceClusterId ? metadata : null;
+        MirrorCheck.RequireSameCluster(Store.Mirror, metadata);
+        ContactMs = _services.Time.Read().NowMs;
+        SourceSurvey survey = await SourceSurvey.ReadAsync(
+            Source,
+            metadata,
+            Store.Mirror.Settings,
+            topic => Store.Topics.ContainsKey(topic.Name) || Selection.Includes(topic),
+            Stopping
+        );
+        int size = metadata.Topics.Count + survey.Groups.Count + (metadata.Topics.Values.Sum(topic => topic.Partitions.Count) / 10);
+        _surveyPause = TimeSpan.FromMilliseconds(Math.Min(10 * size, SurveyPauseMax.TotalMilliseconds));
+        await Turn.RunAsync(() => ApplyAsync(survey));
+        await ReadEndsAsync(
+            Store.Topics.Values.Where(topic => topic.Step == MirrorStep.Promoted || !IsCopying).Select(topic => topic.Name),
+            Stopping
+        );
+    }
+
+    private async Task ApplyAsync(SourceSurvey survey)
+    {
+        Stopping.ThrowIfCancellationRequested();
+        if (!IsCopying)
+        {
+            (Survey, TopicProblems, SurveyProblems) = (survey, [], []);
+            return;
+        }
+        TopicProblems = await Attempts.TryEachAsync(
+            survey.Topics,
+            topic => $"Topic '{topic.Name}'",
+            topic => Topics.FollowAsync(topic, survey.Configs.GetValueOrDefault(topic.Name))
+        );
+        List<string?> problems = [.. survey.Problems];
+        problems.Add(await Attempts.TryAsync(async () => problems.AddRange(await Groups.CopyAsync(survey.Groups))));
+        if (survey.Acls is { } acls && Store.Mirror.Settings.CopiesAcls != false)
+        {
+            problems.Add(await Attempts.TryAsync(() => new AclSync(Store, _services.Security).CopyAsync(acls, Selection)));
+        }
+        (Survey, SurveyProblems) = (survey, [.. problems.OfType<string>()]);
+    }
+}

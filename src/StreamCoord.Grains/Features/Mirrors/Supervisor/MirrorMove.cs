@@ -1,0 +1,213 @@
+using StreamCoord.Grains.Jobs;
+using StreamCoord.Mirrors;
+using StreamCoord.Protocol.Kafka.Client;
+
+namespace StreamCoord.Grains.Mirrors;
+
+/// <summary>
+/// One command that waits for a mirror: sync, promote, failover or resync. Without names, it applies to all topics and the znodes. Used on
+/// the grain's scheduler.
+/// </summary>
+internal sealed class MirrorMove(LiveMirror mirror, string[]? names, TimeProvider time, CancellationToken stop)
+{
+    private static readonly TimeSpan PollDelay = TimeSpan.FromMilliseconds(50);
+
+    // A source whose ends stay the same for this long counts as having no producers.
+    private static readonly TimeSpan QuietTime = TimeSpan.FromMilliseconds(500);
+
+    private bool _isDecided;
+    private bool _hasGrown;
+    private string? _problem;
+
+    private IEnumerable<MirroredTopic> Topics => mirror.Store.Topics.Values.Where(topic => IsChosen(topic.Name));
+
+    private IZNodeMirror? ZNodes => names is null ? mirror.ZNodes : null;
+
+    /// <summary>What to tell the caller after a timeout.</summary>
+    public string DescribeTimeout() =>
+        (
+            _isDecided
+                ? "The change is stored, but has not finished. It continues in the background. "
+                : "The mirror did not catch up in time, and nothing was promoted. "
+        )
+        + (
+            (_isDecided ? null : _problem)
+            ?? Topics
+                .Select(mirror.FindProblem)
+                .Concat(mirror.RoundProblems)
+                .Append(ZNodes?.Status.Problem)
+                .OfType<string>()
+                .FirstOrDefault()
+            ?? (
+                _hasGrown && !_isDecided
+                    ? "The source is still being written. Stop its producers, or accept the loss with 'streamcoord mirror failover'."
+                    : "See the lag in 'streamcoord mirror status', and retry or raise --timeout."
+            )
+        );
+
+    public async Task SyncAsync() => _ = await CatchUpAsync(isForPromotion: false);
+
+    public async Task PromoteAsync()
+    {
+        if (
+            !mirror.Store.Mirror.IsPromoted
+            && names?.All(name => mirror.Store.Topics.GetValueOrDefault(name)?.Step >= MirrorStep.Finishing) != true
+        )
+        {
+            long position = await CatchUpAsync(isForPromotion: true);
+            do
+            {
+                await Task.Delay(QuietTime, time, stop);
+                (long before, position) = (position, await CatchUpAsync(isForPromotion: true));
+                _hasGrown = position != before;
+            } while (_hasGrown);
+        }
+        await MakeWritableAsync(warning: null);
+    }
+
+    public async Task FailOverAsync()
+    {
+        RequireKnown(mirror.Store.Topics.Keys);
+        await mirror.RoundAsync();
+        // Offsets that were held back for their records can be applied now. If that fails, consumers only read more again.
+        _ = await Attempts.TryAsync(() => mirror.Turn.RunAsync(() => mirror.Groups.CopyAsync(mirror.Groups.Known)));
+        string contact = mirror.ContactMs is { } ms
+            ? $"The source last responded at {DateTimeOffset.FromUnixTimeMilliseconds(ms):u}."
+            : "The source has not responded since this silo took over the mirror.";
+        await MakeWritableAsync(topic =>
+            $"Failed over with {(mirror.FindLag(topic) is { } lag ? $"a known lag of {lag}" : "an unknown lag")}. {contact} "
+            + "Later records and commits may be missing, and a transaction may be committed in only some of its partitions."
+        );
+    }
+
+    public async Task ResyncAsync()
+    {
+        SourceSurvey survey = await SurveyAsync();
+        RequireKnown(survey.Topics.Select(topic => topic.Name));
+        List<string> problems = [];
+        await mirror.Turn.RunAsync(async () =>
+        {
+            RequireCopying();
+            IEnumerable<RemoteTopic> chosen = survey.Topics.Where(topic =>
+                IsChosen(topic.Name) && NeedsResync(mirror.Store.Topics.GetValueOrDefault(topic.Name))
+            );
+            problems = await Attempts.TryEachAsync(
+                chosen,
+                topic => $"Topic '{topic.Name}'",
+                topic => mirror.Topics.BeginAsync(topic, MirrorStep.Truncating, survey.Configs.GetValueOrDefault(topic.Name))
+            );
+        });
+        await (ZNodes?.ResyncAsync(mirror.Source, stop) ?? Task.CompletedTask);
+        _isDecided = true;
+        await AwaitRoundsAsync(() => Topics.All(topic => topic.Step != MirrorStep.Truncating));
+        await mirror.SurveyAsync(stop);
+        await mirror.RoundAsync();
+        Refuse(problems.FirstOrDefault());
+    }
+
+    private static void Refuse(string? problem) =>
+        MirrorException.ThrowIfFailed(problem is null ? ErrorCode.None : ErrorCode.PolicyViolation, problem);
+
+    private bool IsChosen(string topic) => names?.Contains(topic) ?? true;
+
+    // A promoted topic is made read-only again only if it is named.
+    private bool NeedsResync(MirroredTopic? topic) =>
+        topic?.Step switch
+        {
+            null or MirrorStep.Stopped => true,
+            MirrorStep.Copying => mirror.FindProblem(topic) is not null,
+            MirrorStep.Promoted => names is not null,
+            _ => false,
+        };
+
+    private void RequireKnown(IEnumerable<string> known)
+    {
+        if (names?.Except(known).ToArray() is [_, ..] unknown)
+        {
+            throw new MirrorException(
+                ErrorCode.UnknownTopicOrPartition,
+                $"Mirror '{mirror.Store.Name}' does not copy {MirrorFindings.Quote(unknown)}. See 'streamcoord mirror status'."
+            );
+        }
+    }
+
+    private void RequireCopying() =>
+        Refuse(
+            mirror.IsCopying ? null
+            : mirror.Store.Mirror.IsPromoted ? "The mirror is promoted. To follow the source again, delete it and create another."
+            : "The mirror is paused. Run 'streamcoord mirror resume' first."
+        );
+
+    private async Task<SourceSurvey> SurveyAsync()
+    {
+        for (; ; await Task.Delay(QuietTime, time, stop))
+        {
+            RequireCopying();
+            await mirror.SurveyAsync(stop);
+            if ((_problem = mirror.SourceProblem ?? mirror.SurveyProblems.FirstOrDefault()) is null)
+            {
+                return mirror.Survey!;
+            }
+        }
+    }
+
+    // Copies what the source has now. Returns a sum of its ends, which rises with every write.
+    private async Task<long> CatchUpAsync(bool isForPromotion)
+    {
+        Dictionary<TopicPartition, Offset> ends = [];
+        do
+        {
+            await Task.Delay(_problem is null ? TimeSpan.Zero : QuietTime, time, stop);
+            await SurveyAsync();
+            RequireKnown(mirror.Store.Topics.Keys);
+            Refuse(isForPromotion && names is null ? mirror.TopicProblems.FirstOrDefault() : null);
+            _problem = await Attempts.TryAsync(async () => ends = await mirror.ReadEndsAsync(Followed().Select(topic => topic.Name), stop));
+        } while (_problem is not null);
+        ILookup<string, KeyValuePair<TopicPartition, Offset>> wanted = ends.ToLookup(end => end.Key.Topic);
+        await AwaitRoundsAsync(() =>
+        {
+            Refuse(isForPromotion ? Topics.Select(mirror.FindObstacle).OfType<string>().FirstOrDefault() : null);
+            return Followed()
+                .SelectMany(topic => wanted[topic.Name])
+                .All(end => mirror.Tasks.Find(end.Key) is { Step: MirrorStep.Copying, IsDone: true } report && report.End >= end.Value);
+        });
+        long znodes = ZNodes is null ? 0 : await ZNodes.SyncAsync(mirror.Source, stop);
+        // Now the groups' offsets are no longer held back.
+        await SurveyAsync();
+        return ends.Count + ends.Values.Sum(end => end.Value) + znodes;
+
+        IEnumerable<MirroredTopic> Followed() =>
+            Topics.Where(topic => topic.Step <= MirrorStep.Copying && mirror.FindObstacle(topic) is null);
+    }
+
+    private async Task MakeWritableAsync(Func<MirroredTopic, string>? warning)
+    {
+        await mirror.Turn.RunAsync(async () =>
+        {
+            stop.ThrowIfCancellationRequested();
+            await (names is null ? mirror.Store.SaveAsync(mirror.Store.Mirror with { IsPromoted = true }) : Task.CompletedTask);
+            _isDecided = true;
+            List<string> problems = await Attempts.TryEachAsync(
+                Topics.Where(topic => topic.Step < MirrorStep.Finishing),
+                topic => $"Topic '{topic.Name}'",
+                topic => mirror.Store.SaveAsync((warning is null ? topic : topic.Warn(warning(topic))) with { Step = MirrorStep.Finishing })
+            );
+            MirrorException.ThrowIfFailed(problems.Count == 0 ? ErrorCode.None : ErrorCode.RequestTimedOut, problems.FirstOrDefault());
+        });
+        await AwaitRoundsAsync(() =>
+            Topics.All(topic => topic.Step == MirrorStep.Promoted) && ZNodes?.Status.Step is null or MirrorStep.Promoted
+        );
+        // This round gives every replica the new configuration.
+        await mirror.RoundAsync();
+    }
+
+    private async Task AwaitRoundsAsync(Func<bool> isDone)
+    {
+        await mirror.RoundAsync().WaitAsync(stop);
+        while (!isDone())
+        {
+            await Task.Delay(PollDelay, time, stop);
+            await mirror.RoundAsync().WaitAsync(stop);
+        }
+    }
+}

@@ -1,0 +1,106 @@
+using StreamCoord.Grains.Jobs;
+using StreamCoord.Grains.Topics;
+using StreamCoord.Log;
+using StreamCoord.Mirrors;
+using StreamCoord.Schemas.Registry;
+using StreamCoord.Schemas.Writing;
+using StreamCoord.Topics;
+
+namespace StreamCoord.Grains.Mirrors;
+
+/// <summary>
+/// Moves a topic to its next step once all of its partitions have done the present one. Each step is stored before it is ordered, and can
+/// be repeated, so a promotion continues after a crash. Requires the mirror's turn.
+/// </summary>
+internal sealed class TopicSteps(MirrorStore store, MirrorTasks tasks, MirrorServices services)
+{
+    public async Task AdvanceAsync(MirroredTopic topic, IEnumerable<MirrorWarning> warnings)
+    {
+        MirroredTopic? next =
+            topic.Step == MirrorStep.Promoted ? topic
+            : topic.Step == MirrorStep.Sealing ? await ReleaseAsync(topic)
+            : services.Names.FindId(topic.Name)?.Value == topic.TopicId ? Next(topic)
+            : await ResolveAsync(topic);
+        if (next is null || topic.Step is MirrorStep.Truncating or MirrorStep.Stopped)
+        {
+            tasks.ForgetEnds(topic);
+        }
+        string[] texts = [.. warnings.Select(warning => $"Partition {warning.Partition.Partition}: {warning.Text}")];
+        await (
+            next is null ? store.ForgetAsync(topic.Name)
+            : next != topic || texts.Length > 0 ? store.SaveAsync(next.Warn(texts))
+            : Task.CompletedTask
+        );
+    }
+
+    private MirroredTopic Next(MirroredTopic topic)
+    {
+        MirrorPartitionReport[] reports = [.. topic.ListPartitions().Select(tasks.Find).OfType<MirrorPartitionReport>()];
+        bool isDone = reports.Count(report => report.IsDone) == topic.Partitions;
+        return topic.Step switch
+        {
+            < MirrorStep.Finishing when store.Mirror.IsPromoted => topic with { Step = MirrorStep.Finishing },
+            MirrorStep.Truncating when isDone => topic with { Step = MirrorStep.Copying },
+            MirrorStep.Copying when Array.Find(reports, report => report.HasDiverged) is { } diverged => topic with
+            {
+                Step = MirrorStep.Stopped,
+                Problem = $"Partition {diverged.Partition.Partition}: {diverged.Problem}",
+            },
+            MirrorStep.Copying when isDone => NoteCaughtUp(topic, reports.Min(report => report.CaughtUpMs)),
+            MirrorStep.Finishing when isDone => topic with
+            {
+                Step = MirrorStep.Sealing,
+                PromotedAt = [.. reports.Select(report => report.End.Value)],
+            },
+            _ => topic,
+        };
+    }
+
+    private static MirroredTopic NoteCaughtUp(MirroredTopic topic, long caughtUpMs) =>
+        LogConfig.From(topic.Configs) is { Compacts: true } config
+        && caughtUpMs - topic.CaughtUpMs > Math.Max(config.DeleteRetentionMs / 10, TimeSpan.MillisecondsPerMinute)
+            ? topic with
+            {
+                CaughtUpMs = caughtUpMs,
+            }
+            : topic;
+
+    // For a topic that was deleted here, or whose creation was interrupted. Returns null unless it is this mirror's.
+    private async Task<MirroredTopic?> ResolveAsync(MirroredTopic topic) =>
+        (await services.Grains.GetGrain<ITopicGrain>(topic.Name).Describe()).Topic is { } local
+        && MirrorTopicRules.MirrorOf(local.Configs) == store.Name
+            ? topic with
+            {
+                TopicId = local.TopicId.Value,
+                Partitions = local.Partitions.Count,
+            }
+            : null;
+
+    private async Task<MirroredTopic> ReleaseAsync(MirroredTopic topic)
+    {
+        if (await ResolveAsync(topic) is not null)
+        {
+            if (!topic.ListPartitions().All(partition => tasks.Find(partition) is { IsDone: true }))
+            {
+                return topic;
+            }
+            TopicReply reply = await services
+                .Grains.GetGrain<IMirroredTopicGrain>(topic.Name)
+                .Ensure(topic.Partitions, [new(TopicConfigs.Mirror, null)]);
+            MirrorException.ThrowIfFailed(reply.Error, reply.Message);
+        }
+        if (topic.Name == services.Schemas.Topic && await Attempts.TryAsync(TakeOverRegistryAsync) is { } problem)
+        {
+            topic = topic.Warn($"The schema registry is still read-only: {problem}");
+        }
+        return topic with { Step = MirrorStep.Promoted };
+    }
+
+    private async Task TakeOverRegistryAsync()
+    {
+        if ((await services.Registry.SyncAsync()).HasOtherWriter)
+        {
+            await services.Registry.WriteAsync(new SetMode(SubjectNames.DefaultScope, Modes.ReadWrite, Force: false));
+        }
+    }
+}

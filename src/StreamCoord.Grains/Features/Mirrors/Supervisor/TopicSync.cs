@@ -1,0 +1,121 @@
+using StreamCoord.Clocks;
+using StreamCoord.Grains.Topics;
+using StreamCoord.Mirrors;
+using StreamCoord.Partitions;
+using StreamCoord.Protocol.Kafka.Client;
+using StreamCoord.Topics;
+
+namespace StreamCoord.Grains.Mirrors;
+
+/// <summary>Creates the source's topics here, and lets their partition counts and settings follow. Requires the mirror's turn.</summary>
+internal sealed class TopicSync(MirrorStore store, MirrorServices services)
+{
+    /// <summary>Returns why a topic that exists here cannot become a mirror's, or null.</summary>
+    public static async Task<string?> FindConflictAsync(IGrainFactory grains, TopicDescription local, RemoteTopic source, bool mayTruncate)
+    {
+        if (MirrorTopicRules.MirrorOf(local.Configs) is { } other)
+        {
+            return $"It belongs to the mirror '{other}'. Exclude it from this one.";
+        }
+        if (local.Partitions.Count > source.Partitions.Count)
+        {
+            return "It has more partitions here than at the source. Add partitions there, delete it here, or exclude it.";
+        }
+        for (int partition = 0; partition < local.Partitions.Count && !mayTruncate; partition++)
+        {
+            PartitionDescription log = await grains
+                .GetGrain<IPartitionGrain>(new TopicPartition(local.Name, partition).ToString())
+                .Describe();
+            MirrorException.ThrowIfFailed(log.Error, log.Message);
+            if (log.LogEndOffset > Offset.Zero)
+            {
+                return "It already has records here. Exclude it, delete it here, or run 'streamcoord mirror resync', "
+                    + "which saves the records that the source lacks.";
+            }
+        }
+        return null;
+    }
+
+    /// <summary>Applies one topic of the source. Its settings are null if the source does not show them.</summary>
+    public async Task FollowAsync(RemoteTopic source, RemoteConfig[]? configs)
+    {
+        if (store.Topics.GetValueOrDefault(source.Name) is not { } topic)
+        {
+            await BeginAsync(source, MirrorStep.Copying, configs);
+        }
+        else if (topic.Step > MirrorStep.Copying)
+        {
+            return;
+        }
+        else if (topic.SourceId != source.Id && topic.SourceId != Guid.Empty && source.Id != Guid.Empty)
+        {
+            await store.SaveAsync(topic with { Step = MirrorStep.Stopped, Problem = "The source's topic was deleted and created again." });
+        }
+        else
+        {
+            await ApplyAsync(topic, source, configs is null ? topic.Configs : CopiedConfigs.Of(configs));
+        }
+    }
+
+    /// <summary>Starts to mirror a topic. In <see cref="MirrorStep.Truncating"/>, it may have records here.</summary>
+    public async Task BeginAsync(RemoteTopic source, MirrorStep step, RemoteConfig[]? configs)
+    {
+        TopicDescription? local = (await services.Grains.GetGrain<ITopicGrain>(source.Name).Describe()).Topic;
+        if (
+            local is not null
+            && MirrorTopicRules.MirrorOf(local.Configs) != store.Name
+            && await FindConflictAsync(services.Grains, local, source, step == MirrorStep.Truncating) is { } conflict
+        )
+        {
+            throw new MirrorException(ErrorCode.PolicyViolation, conflict);
+        }
+        var topic = new MirroredTopic(source.Name, source.Id, step)
+        {
+            CaughtUpMs = services.Time.Read().NowMs,
+            Warnings = store.Topics.GetValueOrDefault(source.Name)?.Warnings ?? [],
+        };
+        bool isUnknown = configs is null && local is null;
+        topic = isUnknown
+            ? topic.Warn("The source did not show its settings, so it was created to keep all records. Check them here.")
+            : topic;
+        // Saved first, so that no topic is read-only without a mirror that can promote it.
+        await store.SaveAsync(topic);
+        await ApplyAsync(topic, source, isUnknown ? CopiedConfigs.KeepEverything : CopiedConfigs.Of(configs ?? []));
+    }
+
+    private async Task ApplyAsync(MirroredTopic topic, RemoteTopic source, IReadOnlyDictionary<string, string> configs)
+    {
+        if (
+            topic.Partitions >= source.Partitions.Count
+            && configs.All(config => topic.Configs.GetValueOrDefault(config.Key) == config.Value)
+        )
+        {
+            return;
+        }
+        TopicReply local = await services.Grains.GetGrain<ITopicGrain>(topic.Name).Describe();
+        if (topic.TopicId != Guid.Empty && local.Topic?.TopicId.Value != topic.TopicId)
+        {
+            // It was deleted here, which TopicSteps will notice.
+            return;
+        }
+        ConfigChange[] changes =
+        [
+            new(TopicConfigs.Mirror, store.Name),
+            .. CopiedConfigs.Merge(
+                topic.Configs,
+                configs,
+                local.EffectiveConfigs ?? services.Settings.Current.Complete(new Dictionary<string, string>())
+            ),
+        ];
+        local = await services.Grains.GetGrain<IMirroredTopicGrain>(topic.Name).Ensure(source.Partitions.Count, changes);
+        MirrorException.ThrowIfFailed(local.Error, local.Message);
+        await store.SaveAsync(
+            topic with
+            {
+                TopicId = local.Topic!.TopicId.Value,
+                Partitions = local.Topic.Partitions.Count,
+                Configs = configs,
+            }
+        );
+    }
+}

@@ -1,0 +1,128 @@
+using StreamCoord.Clocks;
+using StreamCoord.Grains.Jobs;
+using StreamCoord.Grains.Replicas;
+using StreamCoord.Partitions;
+using StreamCoord.Protocol.Kafka.Client;
+
+namespace StreamCoord.Grains.Mirrors;
+
+/// <summary>
+/// Fetches for the partitions that one source broker leads. Used on its grain's scheduler.
+/// </summary>
+internal sealed class BrokerFetcher(string mirror, KafkaCluster source, BytePace pace, MirrorServices services)
+{
+    // With its headers, a response still fits a pooled array.
+    private const int BytesMax = 7 * 1024 * 1024;
+
+    // Responses in memory: one is flushed and the next written while a third is fetched.
+    private const int ResponsesMax = 3;
+    private const int WaitMs = 500;
+    private const int ThrottleMsMax = 30_000;
+
+    private static readonly TimeSpan IdleDelay = TimeSpan.FromMilliseconds(100);
+
+    // The first partition of the next request. A broker fills its response in order, so they take turns.
+    private int _first;
+
+    /// <summary>The fetcher ends when there are none.</summary>
+    public PartitionFollower[] Followers { get; set; } = [];
+
+    public long? BytesPerSecond { get; set; }
+
+    public async Task RunAsync(CancellationToken stop)
+    {
+        Queue<Task> writing = [];
+        while (Followers.Length > 0 && !stop.IsCancellationRequested)
+        {
+            List<PartitionFollower.Fetch> fetches = Plan();
+            if (fetches.Count == 0)
+            {
+                await Task.Delay(IdleDelay, services.Time, stop);
+            }
+            else if (await Attempts.TryAsync(async () => writing.Enqueue(await FetchAsync(fetches, stop))) is { } problem)
+            {
+                fetches.ForEach(fetch => fetch.Follower.Fail(fetch, problem));
+            }
+            await (writing.Count == ResponsesMax ? writing.Dequeue() : Task.CompletedTask);
+        }
+    }
+
+    private static async Task ReleaseAsync(RemoteFetch response, List<Task> writes)
+    {
+        await Task.WhenAll(writes);
+        response.Dispose();
+    }
+
+    private List<PartitionFollower.Fetch> Plan()
+    {
+        long nowMs = services.Time.Read().SteadyMs;
+        List<PartitionFollower.Fetch> fetches = new(Followers.Length);
+        for (int i = 0; i < Followers.Length; i++)
+        {
+            if (Followers[(_first + i) % Followers.Length].Plan(nowMs) is { } fetch)
+            {
+                fetches.Add(fetch);
+            }
+        }
+        return fetches;
+    }
+
+    // Returns the writes that are still in flight.
+    private async Task<Task> FetchAsync(List<PartitionFollower.Fetch> fetches, CancellationToken stop)
+    {
+        int bytesMax = (int)Math.Clamp(BytesPerSecond / 4 ?? BytesMax, 1, BytesMax);
+        RemoteFetch response = await source.FetchAsync(
+            [.. fetches.Select(fetch => (fetch.Follower.Source, fetch.From))],
+            bytesMax,
+            WaitMs,
+            stop
+        );
+        (List<Task> writes, List<Task> checks, List<PartitionFollower.Fetch> outOfRange) = ([], [], []);
+        (ClockReading now, int sizeBytes, PartitionFollower? starved) = (services.Time.Read(), 0, null);
+        foreach (PartitionFollower.Fetch fetch in fetches)
+        {
+            if (!response.Partitions.TryGetValue(fetch.Follower.Source.Name, out RemoteRecords records))
+            {
+                continue;
+            }
+            if (records.Error == ErrorCode.None)
+            {
+                sizeBytes += records.Bytes.Length;
+                starved ??=
+                    records.HighWatermark > fetch.From && !HasBatch(records.Bytes.Span) && fetch != fetches[0] ? fetch.Follower : null;
+                (fetch.Follower.IsVerified ? writes : checks).Add(fetch.Follower.TakeAsync(fetch, records, now));
+            }
+            else if (records.Error == ErrorCode.OffsetOutOfRange)
+            {
+                outOfRange.Add(fetch);
+            }
+            else
+            {
+                fetch.Follower.Fail(fetch, KafkaClientException.Describe(records.Error, "fetch"));
+            }
+        }
+        _first = starved is null ? (_first + 1) % Math.Max(1, Followers.Length) : Math.Max(0, Array.IndexOf(Followers, starved));
+        services.Metrics.CountFetched(mirror, sizeBytes);
+        await Task.WhenAll(checks);
+        Task writing = ReleaseAsync(response, writes);
+        await RelocateAsync(outOfRange, stop);
+        await pace.PayAsync(sizeBytes, () => stop.IsCancellationRequested || Followers.Length == 0 ? null : BytesPerSecond);
+        await Task.Delay(TimeSpan.FromMilliseconds(Math.Clamp(response.ThrottleMs, 0, ThrottleMsMax)), services.Time, stop);
+        return writing;
+    }
+
+    private static bool HasBatch(ReadOnlySpan<byte> bytes) => new Records.BatchSequence(bytes).MoveNext(out _, out _);
+
+    private async Task RelocateAsync(List<PartitionFollower.Fetch> fetches, CancellationToken stop)
+    {
+        if (fetches.Count > 0)
+        {
+            Dictionary<TopicPartition, Offset> starts = await source.ListOffsetsAsync(
+                [.. fetches.Select(fetch => fetch.Follower.Source)],
+                OffsetTimestamps.Earliest,
+                stop
+            );
+            fetches.ForEach(fetch => fetch.Follower.Relocate(fetch, starts[fetch.Follower.Source.Name]));
+        }
+    }
+}

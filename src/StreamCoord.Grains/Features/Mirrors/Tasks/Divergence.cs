@@ -1,0 +1,44 @@
+using StreamCoord.Partitions;
+using StreamCoord.Protocol.Kafka.Client;
+using StreamCoord.Records;
+
+namespace StreamCoord.Grains.Mirrors;
+
+/// <summary>Finds where a log stops being a copy of its source, by a binary search on their batches.</summary>
+internal static class Divergence
+{
+    /// <summary>
+    /// Returns the end of the last batch that both are known to have, or the log's start. Batches that cannot be compared count as
+    /// different, so the result may be too low, but never too high.
+    /// </summary>
+    public static async Task<Offset> FindAsync(MirroredLog local, KafkaCluster cluster, RemotePartition source, CancellationToken stop)
+    {
+        Offset shared = local.Log.StartOffset;
+        Offset low = Offset.Max(shared, (await cluster.ListOffsetsAsync([source], OffsetTimestamps.Earliest, stop))[source.Name]);
+        Offset high = Offset.Min(
+            local.Log.EndOffset,
+            (await cluster.ListOffsetsAsync([source], OffsetTimestamps.Latest, stop))[source.Name]
+        );
+        // Most logs have not diverged, so the last batch is tried first.
+        for (Offset probe = high + -1; low < high; probe = low + ((high - low) / 2))
+        {
+            using RemoteFetch response = await cluster.FetchAsync([(source, probe)], bytesMax: 1, waitMs: 0, stop);
+            RemoteRecords theirs = response.Partitions.GetValueOrDefault(source.Name);
+            if (theirs.Bytes.IsEmpty)
+            {
+                ErrorCode error = theirs.Error == ErrorCode.None ? ErrorCode.OffsetNotAvailable : theirs.Error;
+                throw new KafkaClientException(error, KafkaClientException.Describe(error, $"fetch offset {probe}"));
+            }
+            using RecordData ours = await local.ReadBatchAsync(probe);
+            if (MirrorBatches.AreSame(ours.Bytes.Span, theirs.Bytes.Span) == true)
+            {
+                shared = low = FetchedBatches.Read(ours.Bytes).First.NextOffset;
+            }
+            else
+            {
+                high = probe;
+            }
+        }
+        return shared;
+    }
+}

@@ -1,0 +1,87 @@
+using StreamCoord.Grains.Replicas;
+using StreamCoord.Log;
+using StreamCoord.Mirrors;
+using StreamCoord.Partitions;
+using StreamCoord.Records;
+
+namespace StreamCoord.Grains.Mirrors;
+
+/// <summary>A mirrored partition's log, in one epoch of this silo's leadership. Methods throw <see cref="MirrorException"/>.</summary>
+internal sealed record MirroredLog(TopicPartition Name, PartitionReplica Replica, LeaderEpoch Epoch)
+{
+    public PartitionLog Log => Replica.Log;
+
+    /// <summary>Queues the batches before it returns, and completes when they are committed.</summary>
+    public async Task AppendAsync(Memory<byte> batches, Offset end)
+    {
+        AppendReply reply = Replica.CheckAppend(RequiredAcks.All) is var (error, message)
+            ? AppendReply.Refused(error, message)
+            : await Log.AppendMirroredAsync(batches, end, Epoch);
+        MirrorException.ThrowIfFailed(reply.Error, reply.Message);
+    }
+
+    /// <summary>Reads the first batch that ends after an offset. The caller disposes it.</summary>
+    public async Task<RecordData> ReadBatchAsync(Offset offset)
+    {
+        if (offset < Log.LocalStartOffset)
+        {
+            FetchReply remote = await Log.ReadAsync(offset, 1);
+            MirrorException.ThrowIfFailed(remote.Error, remote.Message);
+            return remote.Data;
+        }
+        ReplicaRead read = await Log.ReadForReplicaAsync(offset, 1);
+        MirrorException.ThrowIfFailed(read.Error, $"Offset {offset} cannot be read here: {read.Error.WireName()}.");
+        return read.Data;
+    }
+
+    /// <summary>
+    /// Aborts the open transactions, which no coordinator here would end, and clears the producer state, because this cluster hands out the
+    /// same producer ids. Idempotent. Returns the number of transactions.
+    /// </summary>
+    public async Task<int> SealAsync(long nowMs)
+    {
+        Offset end = Log.EndOffset;
+        if (end == Offset.Zero)
+        {
+            return 0;
+        }
+        using RecordData last = end > Log.LocalStartOffset ? await ReadBatchAsync(end + -1) : RecordData.Empty;
+        if (!last.Bytes.IsEmpty && MirrorBatches.IsProducerReset(last.Bytes.Span))
+        {
+            return 0;
+        }
+        using var batches = new PooledBuffer();
+        int aborted = 0;
+        foreach (ProducerDescription open in (await Log.ReadProducersAsync()).Where(each => each.OpenTransactionFrom != Offset.None))
+        {
+            using RecordData marker = new TransactionMarker(IsCommit: false, open.CoordinatorEpoch).ToBatch(
+                open.ProducerId,
+                open.Epoch,
+                nowMs
+            );
+            BatchPatch.SetBaseOffset(marker.Bytes.Span, end + aborted++);
+            batches.Write(marker.Bytes.Span);
+        }
+        MirrorBatches.WriteProducerReset(end + aborted, nowMs, batches);
+        await AppendAsync(batches.WrittenMemory, end);
+        return aborted;
+    }
+
+    /// <summary>
+    /// Deletes all records, and continues at a later offset. The markers of open transactions may be among those skipped.
+    /// </summary>
+    public async Task SkipToAsync(Offset start, long nowMs)
+    {
+        Offset end = Log.EndOffset;
+        // Deleted first, because the reset would let the records of open transactions count as committed.
+        await Log.RaiseStartOffsetAsync(end);
+        if (Log.StartOffset < end)
+        {
+            throw new MirrorException(ErrorCode.NotEnoughReplicas, "Waiting for the replicas here.");
+        }
+        using var reset = new PooledBuffer();
+        MirrorBatches.WriteProducerReset(start + -1, nowMs, reset);
+        await AppendAsync(reset.WrittenMemory, end);
+        await Log.RaiseStartOffsetAsync(start);
+    }
+}

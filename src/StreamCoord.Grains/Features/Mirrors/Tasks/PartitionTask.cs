@@ -1,0 +1,126 @@
+using StreamCoord.Clocks;
+using StreamCoord.Grains.Jobs;
+using StreamCoord.Grains.Replicas;
+using StreamCoord.Mirrors;
+using StreamCoord.Protocol.Kafka.Client;
+
+namespace StreamCoord.Grains.Mirrors;
+
+/// <summary>
+/// Takes one local replica through the steps of its topic, one at a time. A step starts again after a failure, and in each new leader
+/// epoch. Used on its grain's scheduler.
+/// </summary>
+internal sealed class PartitionTask(TopicPartition name, PartitionReplica replica, MirrorServices services, Action<string> warn)
+{
+    // The step that was last completed, and the leader epoch for which that holds.
+    private (MirrorStep Step, LeaderEpoch Epoch)? _done;
+    private MirrorStep _step;
+    private string? _problem;
+
+    public Task Running { get; private set; } = Task.CompletedTask;
+
+    /// <summary>Set while the partition is copied.</summary>
+    public PartitionFollower? Follower { get; private set; }
+
+    private bool IsDone => _done == (_step, replica.Log.Epoch);
+
+    public void Follow(MirrorTopicOrder order, KafkaCluster? cluster, CancellationToken stop)
+    {
+        (string? leader, int epoch) = order.Leaders[name.Partition];
+        var source = new RemotePartition(name, order.SourceId, leader, epoch);
+        // A delayed order must not undo a promotion.
+        _step = _step >= MirrorStep.Finishing && order.Step < _step ? _step : order.Step;
+        Follower?.Redirect(source);
+        if (Running.IsCompleted && !IsDone)
+        {
+            Running = RunAsync();
+        }
+
+        async Task RunAsync() => _problem = await Attempts.TryAsync(() => StepAsync(order with { Step = _step }, cluster, source, stop));
+    }
+
+    public MirrorPartitionReport Report()
+    {
+        Offset end = replica.Log.HighWatermark;
+        var report = new MirrorPartitionReport(name, replica.TopicId, _step, IsDone && end == replica.Log.EndOffset, end, _problem);
+        return IsDone && Follower is { } copy
+            ? report with
+            {
+                IsDone = copy.IsVerified,
+                Problem = copy.Problem,
+                SourceEnd = copy.SourceEnd,
+                HasDiverged = copy.HasDiverged,
+                CaughtUpMs = copy.CaughtUpMs,
+            }
+            : report;
+    }
+
+    public Task CloseAsync()
+    {
+        (PartitionFollower? closing, Follower, _done) = (Follower, null, null);
+        return closing?.CloseAsync() ?? Task.CompletedTask;
+    }
+
+    private async Task StepAsync(MirrorTopicOrder order, KafkaCluster? cluster, RemotePartition source, CancellationToken stop)
+    {
+        await CloseAsync();
+        var log = new MirroredLog(name, replica, (await replica.LeadAsync(isNewTerm: false)).Epoch);
+        if (order.Step == MirrorStep.Copying)
+        {
+            Follower = new PartitionFollower(log, source, services.Time, warn) { CaughtUpMs = order.CaughtUpMs };
+        }
+        else if (order.Step == MirrorStep.Sealing && await log.SealAsync(services.Time.Read().NowMs) is > 0 and var aborted)
+        {
+            warn($"The promotion aborted {aborted} open transaction{(aborted == 1 ? "" : "s")}.");
+        }
+        else if (order.Step == MirrorStep.Truncating)
+        {
+            await TruncateAsync(log, order.Leaders.Length, cluster, source, stop);
+        }
+        _done = (order.Step, log.Epoch);
+    }
+
+    private async Task TruncateAsync(
+        MirroredLog log,
+        int partitionCount,
+        KafkaCluster? cluster,
+        RemotePartition source,
+        CancellationToken stop
+    )
+    {
+        Offset end = log.Log.EndOffset;
+        if (cluster is null || log.Log.HighWatermark < end)
+        {
+            throw new MirrorException(
+                ErrorCode.OffsetNotAvailable,
+                $"The resync waits for the {(cluster is null ? "source" : "replicas here")}."
+            );
+        }
+        Offset shared = await Divergence.FindAsync(log, cluster, source, stop);
+        if (shared >= end)
+        {
+            return;
+        }
+        // Compaction may have removed earlier records in favor of the tail's, so such a log is copied again.
+        Offset kept = log.Log.Config.Compacts ? log.Log.StartOffset : shared;
+        if (kept < log.Log.LocalStartOffset)
+        {
+            throw new MirrorException(
+                ErrorCode.PolicyViolation,
+                "Records that are only in the tier cannot be truncated. "
+                    + $"Save those from offset {shared} on, and delete the topic here to copy it again."
+            );
+        }
+        var tail = new SavedTail(log, services.Grains);
+        await tail.SaveAsync(shared, partitionCount, stop);
+        if (_step != MirrorStep.Truncating || log.Log.Config.Mirror is null || log.Log.EndOffset != end)
+        {
+            throw new MirrorException(ErrorCode.OffsetNotAvailable, "The partition changed during the resync.");
+        }
+        await replica.TruncateAsync(kept, log.Epoch);
+        warn(
+            $"Offsets {shared} to {end + -1} were not found at the source, and were truncated."
+                + (tail.Count == 0 ? "" : $" Their records ({tail.Count}) are in the topic '{tail.Topic}'.")
+        );
+    }
+}
