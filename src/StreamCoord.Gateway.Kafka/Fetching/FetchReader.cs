@@ -20,6 +20,9 @@ internal sealed class FetchReader(
     TimeProvider time
 )
 {
+    // Kafka's default of remote.fetch.max.wait.ms.
+    private const int DownloadWaitMs = 500;
+
     /// <summary>Returns the final pass over the partitions. The caller disposes it or takes ownership of its memory.</summary>
     /// <param name="request">The fetch request.</param>
     /// <param name="targets">The partitions to read.</param>
@@ -36,8 +39,16 @@ internal sealed class FetchReader(
         while (true)
         {
             FetchRound round = await ReadOnceAsync(request, targets, client);
-            TimeSpan left = TimeSpan.FromMilliseconds(Math.Max(request.MaxWaitMs, 0)) - time.GetElapsedTime(started);
-            if (round.SizeBytes >= request.MinBytes || round.IsUrgent || left <= TimeSpan.Zero || stopping.IsCancellationRequested)
+            // A fetch that does not wait for new records still gets those in the tier, unless it has others.
+            bool needsTier = round is { Downloads: not null, SizeBytes: 0 };
+            TimeSpan left =
+                TimeSpan.FromMilliseconds(Math.Max(request.MaxWaitMs, needsTier ? DownloadWaitMs : 0)) - time.GetElapsedTime(started);
+            if (
+                (round.SizeBytes >= request.MinBytes && !needsTier)
+                || round.IsUrgent
+                || left <= TimeSpan.Zero
+                || stopping.IsCancellationRequested
+            )
             {
                 return round;
             }
@@ -104,6 +115,12 @@ internal sealed class FetchReader(
     {
         (TopicPartition partition, var from) = (target.Partition, new Offset(target.Wanted.FetchOffset));
         int maxBytes = round.Allow(Math.Min(target.Wanted.PartitionMaxBytes, FetchLimits.PartitionBytesMax));
+        // A download continues after the fetch has returned, and holds up no other partition.
+        if ((locals.TryDownload(partition, from) ?? FollowersFor(client)?.TryDownload(partition, from)) is { } download)
+        {
+            (round.Downloads ??= []).Add(download);
+            maxBytes = 0;
+        }
         // If the response is already full, return only the partition's offsets.
         if (
             maxBytes <= 0
@@ -143,7 +160,7 @@ internal sealed class FetchReader(
     {
         using var timeout = new CancellationTokenSource(left, time);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stopping);
-        List<Task> waits = [];
+        List<Task> waits = [.. round.Downloads ?? []];
         foreach ((TopicPartition partition, Offset end) in round.Ends)
         {
             // If the partition is no longer served here, end the wait immediately.

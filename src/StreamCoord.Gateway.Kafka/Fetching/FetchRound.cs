@@ -17,6 +17,9 @@ internal sealed class FetchRound(int bytesMax, IsolationLevel isolation) : IDisp
     /// <summary>The readable end offset of each partition during this pass.</summary>
     public List<(TopicPartition Partition, Offset End)> Ends { get; } = [];
 
+    /// <summary>The downloads from the tier that partitions are waiting for; null if there are none.</summary>
+    public List<Task>? Downloads { get; set; }
+
     /// <summary>The memory that the responses reference.</summary>
     public List<IDisposable> Owned { get; } = [];
 

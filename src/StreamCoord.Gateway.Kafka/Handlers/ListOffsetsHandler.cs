@@ -12,10 +12,6 @@ namespace StreamCoord.Gateway.Kafka.Handlers;
 internal sealed class ListOffsetsHandler(IGrainFactory grains, PartitionLeaders leaders)
     : ApiHandler<ListOffsetsRequest, ListOffsetsResponse>
 {
-    private const long EarliestLocal = -4;
-    private const long LatestTiered = -5;
-    private const long EarliestPendingUpload = -6;
-
     /// <inheritdoc/>
     protected override async Task<ListOffsetsResponse> HandleAsync(ListOffsetsRequest request, KafkaRequestContext context) =>
         new()
@@ -40,18 +36,12 @@ internal sealed class ListOffsetsHandler(IGrainFactory grains, PartitionLeaders 
 
     private async Task<PartitionAnswer> FindAsync(string topic, ListOffsetsRequest.ListOffsetsPartition wanted, IsolationLevel isolation)
     {
-        // There is no tiered storage: the entire log is local.
-        if (wanted.Timestamp is LatestTiered or EarliestPendingUpload)
-        {
-            return new PartitionAnswer { PartitionIndex = wanted.PartitionIndex };
-        }
         var partition = new TopicPartition(topic, wanted.PartitionIndex);
         if (await leaders.CheckAsync(partition, wanted.CurrentLeaderEpoch) is var unserved and not ErrorCode.None)
         {
             return new PartitionAnswer { PartitionIndex = wanted.PartitionIndex, ErrorCode = (short)unserved };
         }
-        long timestamp = wanted.Timestamp == EarliestLocal ? OffsetTimestamps.Earliest : wanted.Timestamp;
-        OffsetReply reply = await grains.GetGrain<IPartitionGrain>(partition.ToString()).FindOffset(timestamp, isolation);
+        OffsetReply reply = await grains.GetGrain<IPartitionGrain>(partition.ToString()).FindOffset(wanted.Timestamp, isolation);
         return new PartitionAnswer
         {
             PartitionIndex = wanted.PartitionIndex,

@@ -5,7 +5,7 @@ using System.Text;
 
 namespace StreamCoord.TestSupport.Backups;
 
-/// <summary>A TCP relay to an HTTP server on this machine. It records the requests, and can cut or stall the responses.</summary>
+/// <summary>A TCP relay to an HTTP server on this machine. It records the requests, and can delay, refuse, cut or stall them.</summary>
 public sealed class FaultyLink : IAsyncDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
@@ -25,6 +25,12 @@ public sealed class FaultyLink : IAsyncDisposable
 
     /// <summary>The faults of the next connections: after how many bytes from the server each is closed, or goes silent.</summary>
     public ConcurrentQueue<(int AfterBytes, bool Stalls)> Faults { get; } = [];
+
+    /// <summary>Added to each GET and PUT.</summary>
+    public TimeSpan Latency { get; set; }
+
+    /// <summary>While set, each GET and PUT gets the status 503.</summary>
+    public bool IsOverloaded { get; set; }
 
     /// <summary>The request line and headers of each request.</summary>
     public IEnumerable<string> Requests => _requests;
@@ -58,6 +64,7 @@ public sealed class FaultyLink : IAsyncDisposable
     {
         using TcpClient client = accepted;
         using var server = new TcpClient();
+        client.NoDelay = server.NoDelay = true;
         await server.ConnectAsync(_server, _stop.Token);
         (int afterBytes, bool stalls) = Faults.TryDequeue(out (int, bool) fault) ? fault : (int.MaxValue, false);
         Task requests = CopyAsync(client.GetStream(), server.GetStream(), int.MaxValue);
@@ -78,6 +85,15 @@ public sealed class FaultyLink : IAsyncDisposable
             )
             {
                 _requests.Enqueue(Encoding.ASCII.GetString(buffer, 0, end));
+                await Task.Delay(Latency, _stop.Token);
+                if (IsOverloaded)
+                {
+                    await from.WriteAsync(
+                        "HTTP/1.1 503 Slow Down\r\nContent-Length: 0\r\nConnection: close\r\n\r\n"u8.ToArray(),
+                        _stop.Token
+                    );
+                    return;
+                }
             }
             await to.WriteAsync(buffer.AsMemory(0, count), _stop.Token);
             leftBytes -= count;

@@ -24,6 +24,9 @@ internal sealed partial class Backup(
     /// <inheritdoc/>
     public Zxid Zxid => zxid;
 
+    /// <summary>If set, finds what need not be copied, because the tier has it.</summary>
+    public Func<PartitionCut, CancellationToken, Task<UploadedPart?>>? FindUploaded { get; set; }
+
     /// <inheritdoc/>
     public async Task WriteAsync(Stream output, CancellationToken cancellationToken)
     {
@@ -31,13 +34,22 @@ internal sealed partial class Backup(
         await using var archive = new TarWriter(output, TarEntryFormat.Pax, leaveOpen: true);
         var files = new BackupFiles(archive, manifest.TakenAt);
         using var segment = new MemoryStream();
+        BackupManifest written = manifest;
         foreach (PartitionCut cut in cuts)
         {
-            await new PartitionCopy(grains.GetGrain<IPartitionGrain>(cut.Partition.ToString()), cut, zxid, segment, files, time).RunAsync(
-                cancellationToken
-            );
+            UploadedPart? uploaded = FindUploaded is null ? null : await FindUploaded(cut, cancellationToken);
+            written = uploaded is null ? written : written with { Version = BackupManifest.NewestVersion, Tier = uploaded.Owner };
+            await new PartitionCopy(
+                grains.GetGrain<IPartitionGrain>(cut.Partition.ToString()),
+                cut,
+                zxid,
+                segment,
+                files,
+                time,
+                uploaded
+            ).RunAsync(cancellationToken);
         }
-        await files.WriteAsync(BackupManifest.FileName, manifest.ToBytes(), cancellationToken);
+        await files.WriteAsync(BackupManifest.FileName, written.ToBytes(), cancellationToken);
         LogWritten(logger, manifest.BackupId, files.WrittenBytes);
     }
 

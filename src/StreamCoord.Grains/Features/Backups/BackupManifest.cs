@@ -22,13 +22,19 @@ internal sealed record BackupManifest(
     /// <summary>The file's name.</summary>
     public const string FileName = "restore.json";
 
-    /// <summary>The version that is written.</summary>
-    public const int NewestVersion = 1;
+    /// <summary>The version of a backup that refers to the tier. An older build would restore it without those records.</summary>
+    public const int NewestVersion = 2;
+
+    private const int CompleteVersion = 1;
+
+    /// <summary>The original cluster's folder in the tier; null if the archive has all records.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Tier { get; init; }
 
     /// <summary>Creates a manifest.</summary>
     public static BackupManifest Of(Guid backupId, string clusterId, long zxid, DateTimeOffset takenAt, IReadOnlyList<PartitionCut> cuts) =>
         new(
-            NewestVersion,
+            CompleteVersion,
             backupId,
             clusterId,
             zxid,

@@ -18,7 +18,8 @@ internal sealed class PartitionCopy(
     Zxid zxid,
     MemoryStream segment,
     BackupFiles files,
-    TimeProvider time
+    TimeProvider time,
+    UploadedPart? uploaded = null
 )
 {
     private const int SegmentBytesMax = 16 * 1024 * 1024;
@@ -37,7 +38,7 @@ internal sealed class PartitionCopy(
     private readonly string _directory = LogLayout.DirectoryOf(cut.TopicId, cut.Partition.Partition);
     private Offset _base = Offset.None;
     private Offset _start = cut.Start;
-    private Offset _next = cut.Start;
+    private Offset _next = uploaded?.End ?? cut.Start;
     private Offset _gapsBelow = Offset.Zero;
     private bool _isComplete;
 
@@ -45,21 +46,29 @@ internal sealed class PartitionCopy(
     /// <exception cref="BackupFailedException">The partition could not be read.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        if (cut.Start < cut.End)
+        if (uploaded is not null)
+        {
+            await files.WriteAsync($"{_directory}/{LogLayout.SnapshotName(uploaded.End)}", uploaded.Producers, cancellationToken);
+        }
+        if (_next < cut.End)
         {
             await CopyBatchesAsync(cancellationToken);
         }
         await FinishSegmentAsync(cancellationToken);
         if (cut.End > Offset.Zero)
         {
-            await files.WriteAsync($"{_directory}/{LogLayout.StateFileName}", LogLayout.StateOf(_start, _gapsBelow), cancellationToken);
+            await files.WriteAsync(
+                $"{_directory}/{LogLayout.StateFileName}",
+                LogLayout.StateOf(_start, Offset.Max(_start, uploaded?.End ?? _start), _gapsBelow),
+                cancellationToken
+            );
         }
     }
 
     private async Task CopyBatchesAsync(CancellationToken cancellationToken)
     {
         var log = new InternalLog(partition, (_, reason, _) => Unreadable(reason)) { Rules = new() { Retries = _retries } };
-        await foreach (LogChunk chunk in log.ReadAsync(cut.Start, cut.End, cancellationToken))
+        await foreach (LogChunk chunk in log.ReadAsync(_next, cut.End, cancellationToken))
         {
             if (chunk.IsReset)
             {
@@ -104,7 +113,8 @@ internal sealed class PartitionCopy(
             }
             if (segment.Length == 0)
             {
-                _base = header.BaseOffset;
+                // The first segment begins at the snapshot, even if compaction has left a gap there.
+                _base = _next == uploaded?.End && header.LastOffset - _next <= OffsetSpanMax ? _next : header.BaseOffset;
             }
             _gapsBelow = header.BaseOffset > _next ? header.BaseOffset : _gapsBelow;
             segment.Write(batch);

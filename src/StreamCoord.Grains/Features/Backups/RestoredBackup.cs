@@ -23,6 +23,8 @@ public sealed class RestoredBackup
     /// <summary>The manifest's file name in a data directory.</summary>
     public static string FileName => BackupManifest.FileName;
 
+    internal BackupManifest Manifest => _manifest;
+
     /// <summary>The source cluster.</summary>
     public string ClusterId => _manifest.ClusterId;
 

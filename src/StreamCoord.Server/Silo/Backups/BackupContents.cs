@@ -4,4 +4,5 @@ namespace StreamCoord.Silo.Backups;
 /// <param name="Manifest">The manifest's bytes.</param>
 /// <param name="PartitionCount">The number of partitions.</param>
 /// <param name="Damage">The first damage; null if all checks passed. A silo can still start on the other records.</param>
-internal sealed record BackupContents(ReadOnlyMemory<byte> Manifest, int PartitionCount, string? Damage);
+/// <param name="NeedsTier">Whether it refers to records in a tier.</param>
+internal sealed record BackupContents(ReadOnlyMemory<byte> Manifest, int PartitionCount, string? Damage, bool NeedsTier);

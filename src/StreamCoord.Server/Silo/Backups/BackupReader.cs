@@ -29,7 +29,7 @@ internal sealed partial class BackupReader(IBackupStore store, string name)
     /// <summary>Receives the relative path and the content of each log file. The content is valid only during the call.</summary>
     public Action<string, ReadOnlyMemory<byte>> Extract { get; init; } = (_, _) => { };
 
-    [GeneratedRegex($@"^{LogLayout.Root}/[A-Za-z0-9_-]+/[0-9]+/([0-9]+\.log|(?<state>{LogLayout.StateFileName}))\z")]
+    [GeneratedRegex($@"^{LogLayout.Root}/[A-Za-z0-9_-]+/[0-9]+/([0-9]+\.(log|snapshot)|(?<state>{LogLayout.StateFileName}))\z")]
     private static partial Regex LogFile { get; }
 
     /// <summary>Returns why the archive is incomplete or damaged; null if it is intact.</summary>
@@ -174,7 +174,7 @@ internal sealed partial class BackupReader(IBackupStore store, string name)
         {
             _stateFiles.Add(file);
         }
-        else
+        else if (file.EndsWith(".log", StringComparison.Ordinal))
         {
             _damage ??= FindDamage(file, content.Span);
         }
@@ -205,7 +205,7 @@ internal sealed partial class BackupReader(IBackupStore store, string name)
             );
         }
         string? damage = _damage ?? (isAltered ? "Its files do not match its checksum." : FindMissing(manifest));
-        return new BackupContents(content, manifest.Topics.Sum(topic => topic.Partitions.Count), damage);
+        return new BackupContents(content, manifest.Topics.Sum(topic => topic.Partitions.Count), damage, manifest.Tier is not null);
     }
 
     // The state file is the last file of each partition that has ever had records.

@@ -1,5 +1,6 @@
 using System.IO.Pipelines;
 using StreamCoord.Backups;
+using StreamCoord.Grains.Backups;
 using StreamCoord.Silo.Options;
 
 namespace StreamCoord.Silo.Backups;
@@ -14,7 +15,8 @@ internal sealed class BackupRun(
     string clusterId,
     BackupProgress progress,
     Func<BackupProgress, Task> save,
-    TimeProvider time
+    TimeProvider time,
+    TierBackups? tiered = null
 )
 {
     private static readonly TimeSpan AbortLimit = TimeSpan.FromSeconds(5);
@@ -30,6 +32,7 @@ internal sealed class BackupRun(
         try
         {
             await SettlePendingAsync(stop);
+            await ReleaseTierAsync(stop);
             string? name = settings.Schedule.FindOverdue(_progress.LastSuccess, time.GetUtcNow()) is null ? null : await TakeAsync(stop);
             List<StoredBackup> stored = await ListOwnAsync(stop);
             if ((name ?? stored.FirstOrDefault()?.Name) is { } newest && newest != _progress.Verified)
@@ -40,6 +43,7 @@ internal sealed class BackupRun(
             {
                 await _store.DeleteAsync(old.Name, stop);
             }
+            await ReleaseTierAsync(stop);
             await save(new BackupProgress(_progress.LastSuccess));
             return name;
         }
@@ -50,6 +54,15 @@ internal sealed class BackupRun(
             throw;
         }
     }
+
+    private Task ReleaseTierAsync(CancellationToken stop) =>
+        tiered?.KeepOnlyAsync(async () =>
+        {
+            // A former controller fails here, before it can release its successor's unfinished backup.
+            await save(_progress);
+            return (await ListOwnAsync(stop)).Select(backup => backup.Name);
+        })
+        ?? Task.CompletedTask;
 
     private async Task SettlePendingAsync(CancellationToken stop)
     {
@@ -69,7 +82,7 @@ internal sealed class BackupRun(
         await save(_progress = _progress with { Pending = name });
         var pipe = new Pipe();
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        Task producing = ProduceAsync(pipe.Writer, ended.Token);
+        Task producing = ProduceAsync(name, pipe.Writer, ended.Token);
         try
         {
             await _store.WriteAsync(name, pipe.Reader.AsStream(), stop);
@@ -114,11 +127,11 @@ internal sealed class BackupRun(
     }
 
     // Passes failures to the reader.
-    private async Task ProduceAsync(PipeWriter writer, CancellationToken stop)
+    private async Task ProduceAsync(string name, PipeWriter writer, CancellationToken stop)
     {
         try
         {
-            BackupReply reply = await backups.BeginAsync();
+            BackupReply reply = await (tiered?.BeginAsync(name) ?? backups.BeginAsync());
             await using (IBackup backup = reply.Backup ?? throw new BackupFailedException(reply.Message!))
             {
                 await backup.WriteAsync(writer.AsStream(leaveOpen: true), stop);

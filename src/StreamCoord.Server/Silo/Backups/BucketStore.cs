@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text.RegularExpressions;
 using System.Xml;
@@ -10,7 +11,7 @@ using StreamCoord.Silo.Options;
 
 namespace StreamCoord.Silo.Backups;
 
-/// <summary>Stores archives in an S3 bucket. An upload holds one part in memory. Failures are <see cref="IOException"/>s.</summary>
+/// <summary>An S3 bucket. An archive's upload holds one part in memory. Failures are <see cref="IOException"/>s.</summary>
 internal sealed partial class BucketStore(IAmazonS3 client, string bucket, string prefix, TimeSpan stallTimeout) : IBackupStore
 {
     // S3 allows 10,000 parts, and an archive's size is unknown in advance. Growing parts make room for 2.4 TiB.
@@ -28,7 +29,7 @@ internal sealed partial class BucketStore(IAmazonS3 client, string bucket, strin
 
     /// <summary>Parses <c>s3://bucket/prefix</c>.</summary>
     /// <exception cref="StartRefusedException">The location is invalid. The message omits it, because it may contain keys.</exception>
-    public static BucketStore Parse(string location, S3Settings settings)
+    public static BucketStore Parse(string location, S3Settings settings, string use = "backup")
     {
         Match match = Location.Match(location);
         string bucket = match.Groups["bucket"].Value;
@@ -40,7 +41,7 @@ internal sealed partial class BucketStore(IAmazonS3 client, string bucket, strin
                 string.Concat(folders.Select(folder => $"{folder}/")),
                 settings.StallTimeout
             )
-            : throw new StartRefusedException("The backup location must be a directory, or s3://bucket/prefix with a valid bucket name.");
+            : throw new StartRefusedException($"The {use} location must be a directory, or s3://bucket/prefix with a valid bucket name.");
     }
 
     /// <inheritdoc/>
@@ -73,10 +74,7 @@ internal sealed partial class BucketStore(IAmazonS3 client, string bucket, strin
                 UploadId = upload,
                 PartNumber = number,
                 InputStream = new MemoryStream(buffer, 0, sizeBytes),
-                // A bucket with Object Lock requires a checksum, and this is the one that all S3-compatible servers accept.
-#pragma warning disable CA5351 // It detects damage in transit. The signature authenticates the body.
-                MD5Digest = Convert.ToBase64String(MD5.HashData(buffer.AsSpan(0, sizeBytes))),
-#pragma warning restore CA5351
+                MD5Digest = DigestOf(buffer.AsSpan(0, sizeBytes)),
                 // Not all S3-compatible servers accept chunks.
                 UseChunkEncoding = false,
             };
@@ -135,16 +133,122 @@ internal sealed partial class BucketStore(IAmazonS3 client, string bucket, strin
     }
 
     /// <inheritdoc/>
-    public Task DeleteAsync(string name, CancellationToken stop) => CallAsync(client.DeleteObjectAsync(bucket, prefix + name, stop), stop);
+    public Task DeleteAsync(string key, CancellationToken stop) =>
+        CallAsync(AwaitProgressAsync(token => client.DeleteObjectAsync(bucket, prefix + key, token), stop), stop);
+
+    /// <inheritdoc/>
+    public Task PutAsync(string key, ArraySegment<byte> content, CancellationToken stop)
+    {
+        // The digest and the signature each hash the whole object, which is too long for a pool thread.
+        return Task
+            .Factory.StartNew(
+                () => CallAsync(AwaitProgressAsync(SendAsync, stop), stop),
+                stop,
+                TaskCreationOptions.LongRunning,
+                TaskScheduler.Default
+            )
+            .Unwrap();
+
+        Task<PutObjectResponse> SendAsync(Action progressed, CancellationToken token)
+        {
+            var request = new PutObjectRequest
+            {
+                BucketName = bucket,
+                Key = prefix + key,
+                InputStream = new MemoryStream(content.Array!, content.Offset, content.Count, writable: false),
+                MD5Digest = DigestOf(content),
+                UseChunkEncoding = false,
+            };
+            request.StreamTransferProgress += (_, _) => progressed();
+            progressed();
+            return client.PutObjectAsync(request, token);
+        }
+    }
+
+    /// <inheritdoc/>
+    public async Task GetAsync(string key, long position, Memory<byte> target, CancellationToken stop)
+    {
+        while (!target.IsEmpty)
+        {
+            int count = await CallAsync(
+                AwaitProgressAsync((progressed, token) => GetPartAsync(prefix + key, position, target, progressed, token), stop),
+                stop
+            );
+            position += count;
+            target = target[count..];
+        }
+    }
+
+    /// <inheritdoc/>
+    public async IAsyncEnumerable<(string Key, long SizeBytes)> ListFolderAsync(
+        string folder,
+        [EnumeratorCancellation] CancellationToken stop
+    )
+    {
+        var request = new ListObjectsV2Request { BucketName = bucket, Prefix = prefix + folder };
+        do
+        {
+            ListObjectsV2Response page = await CallAsync(
+                AwaitProgressAsync(token => client.ListObjectsV2Async(request, token), stop),
+                stop
+            );
+            foreach (S3Object entry in page.S3Objects ?? [])
+            {
+                yield return (entry.Key[prefix.Length..], entry.Size ?? 0);
+            }
+            request.ContinuationToken = page.IsTruncated == true ? page.NextContinuationToken : null;
+        } while (request.ContinuationToken is not null);
+    }
+
+    // A bucket with Object Lock requires a checksum, and this is the one that all S3-compatible servers accept.
+#pragma warning disable CA5351 // It detects damage in transit. The signature authenticates the body.
+    private static string DigestOf(ReadOnlySpan<byte> content) => Convert.ToBase64String(MD5.HashData(content));
+#pragma warning restore CA5351
+
+    // Returns how many bytes one request has brought: at least one.
+    private async Task<int> GetPartAsync(string key, long position, Memory<byte> target, Action progressed, CancellationToken stop)
+    {
+        int filled = 0;
+        try
+        {
+            var request = new GetObjectRequest
+            {
+                BucketName = bucket,
+                Key = key,
+                ByteRange = new ByteRange(position, position + target.Length - 1),
+            };
+            using GetObjectResponse response = await client.GetObjectAsync(request, stop);
+            while (filled < target.Length)
+            {
+                progressed();
+                filled +=
+                    response.ContentLength == target.Length
+                        ? await response.ResponseStream.ReadAtLeastAsync(target[filled..], 1, throwOnEndOfStream: true, stop)
+                        : throw new IOException("The server did not send the requested range.");
+            }
+        }
+        catch (AmazonS3Exception missing) when (missing.ErrorCode == "NoSuchKey")
+        {
+            throw new FileNotFoundException($"The bucket '{bucket}' has no '{key}'.", missing);
+        }
+        catch (Exception failure) when (filled > 0 && failure is IOException or OperationCanceledException)
+        {
+            // The body was cut or has stalled. The next request continues it.
+        }
+        return filled;
+    }
+
+    private Task<T> AwaitProgressAsync<T>(Func<CancellationToken, Task<T>> step, CancellationToken stop) =>
+        AwaitProgressAsync((_, token) => step(token), stop);
 
     // The client's own timeout ends when the response's headers arrive.
-    private async Task<T> AwaitProgressAsync<T>(Func<CancellationToken, Task<T>> step, CancellationToken stop)
+    private async Task<T> AwaitProgressAsync<T>(Func<Action, CancellationToken, Task<T>> step, CancellationToken stop)
     {
         using var stalled = CancellationTokenSource.CreateLinkedTokenSource(stop);
         stalled.CancelAfter(stallTimeout);
         try
         {
-            return await step(stalled.Token);
+            return await step(() => stalled.CancelAfter(stallTimeout), stalled.Token);
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {

@@ -1,14 +1,17 @@
+using System.Runtime.CompilerServices;
 using StreamCoord.Log.Storage;
 
 namespace StreamCoord.Silo.Backups;
 
-/// <summary>Stores archives in a directory, which the first write creates.</summary>
+/// <summary>A directory, which the first write creates.</summary>
 internal sealed class DirectoryStore(string directory) : IBackupStore
 {
     private const int ChunkBytes = 1024 * 1024;
 
     // EROFS, as .NET reports it in HResult on Unix.
     private const int ReadOnlyFileSystem = 30;
+
+    private static readonly TimeSpan StallTimeout = TimeSpan.FromMinutes(2);
 
     private readonly PhysicalDisk _disk = new();
 
@@ -73,16 +76,109 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
     }
 
     /// <inheritdoc/>
-    public Task DeleteAsync(string name, CancellationToken stop) =>
-        RunAsync(
+    public Task DeleteAsync(string key, CancellationToken stop) =>
+        CallAsync(
             () =>
             {
                 // The write of the newest archive may have ended between its rename and this flush.
                 _disk.FlushDirectory(directory);
-                File.Delete(Path.Combine(directory, name));
+                File.Delete(Path.Combine(directory, key));
             },
             stop
         );
+
+    /// <inheritdoc/>
+    public Task PutAsync(string key, ArraySegment<byte> content, CancellationToken stop) =>
+        CallAsync(
+            () =>
+            {
+                string path = Path.Combine(directory, key);
+                // If the mount has gone, the records must not land on the disk beneath it.
+                if (key.Split('/') is [var top, _, _, ..] && !Directory.Exists(Path.Combine(directory, top)))
+                {
+                    throw new IOException($"'{Path.Combine(directory, top)}' no longer exists. Check the mount.");
+                }
+                _disk.CreateRoot(Path.GetDirectoryName(path)!);
+                // This name is listed like an object's, so the sweep removes what a crash leaves.
+                string partial = $"{path}.partial";
+                try
+                {
+                    using (FileStream file = PrivateFile.Create(partial))
+                    {
+                        file.Write(content);
+                        Flush(file);
+                    }
+                    File.Move(partial, path, overwrite: true);
+                }
+                finally
+                {
+                    File.Delete(partial);
+                }
+                _disk.FlushDirectory(Path.GetDirectoryName(path)!);
+            },
+            stop
+        );
+
+    /// <inheritdoc/>
+    public Task GetAsync(string key, long position, Memory<byte> target, CancellationToken stop) =>
+        CallAsync(
+            () =>
+            {
+                string path = Path.Combine(directory, key);
+                using FileStream file = File.Exists(path)
+                    ? File.OpenRead(path)
+                    : throw new FileNotFoundException($"There is no file '{path}'.");
+                file.Position = position;
+                file.ReadExactly(target.Span);
+            },
+            stop
+        );
+
+    /// <inheritdoc/>
+    public async IAsyncEnumerable<(string Key, long SizeBytes)> ListFolderAsync(
+        string folder,
+        [EnumeratorCancellation] CancellationToken stop
+    )
+    {
+        var listed = new DirectoryInfo(Path.Combine(directory, folder));
+        ((string, long)[] files, DirectoryInfo[] folders) = ([], []);
+        await CallAsync(
+            () =>
+            {
+                if (listed.Exists)
+                {
+                    (files, folders) = (
+                        [.. listed.GetFiles().Where(file => file.Exists).Select(file => (folder + file.Name, file.Length))],
+                        listed.GetDirectories()
+                    );
+                }
+            },
+            stop
+        );
+        await foreach (
+            (string, long) file in files
+                .ToAsyncEnumerable()
+                .Concat(folders.ToAsyncEnumerable().SelectMany(each => ListFolderAsync($"{folder}{each.Name}/", stop)))
+        )
+        {
+            yield return file;
+        }
+    }
+
+    private async Task CallAsync(Action work, CancellationToken stop)
+    {
+        try
+        {
+            await RunAsync(work, stop).WaitAsync(StallTimeout, TimeProvider.System, stop);
+        }
+        catch (Exception failure) when (failure is TimeoutException or UnauthorizedAccessException)
+        {
+            throw new IOException(
+                $"The directory '{directory}' is not usable. Check its owner and its mount. Cause: {failure.Message}",
+                failure
+            );
+        }
+    }
 
     // A stalled network mount must block neither the pool nor the logs' threads.
     private static Task<T> RunAsync<T>(Func<T> work, CancellationToken stop) =>

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using StreamCoord.Backups;
+using StreamCoord.Grains.Backups;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Jobs;
 using StreamCoord.Silo.Hosting;
@@ -16,7 +17,8 @@ internal sealed partial class ScheduledBackups(
     ClusterIdentity identity,
     Readiness readiness,
     TimeProvider time,
-    ILogger<ScheduledBackups> logger
+    ILogger<ScheduledBackups> logger,
+    TierBackups? tiered = null
 ) : ControllerJob<BackupProgress>(Schedule, controller, new(tree, BackupProgress.Path, identity.ClusterId), time, logger)
 {
     // Shutdown waits, so that an interrupted upload is aborted.
@@ -46,7 +48,9 @@ internal sealed partial class ScheduledBackups(
     {
         BackupProgress progress = Progress ?? new BackupProgress();
         bool isDue = progress is not { Pending: null, Error: null } || FindOverdue() is not null;
-        if (isDue && await new BackupRun(settings, backups, identity.ClusterId, progress, save, Time).RunAsync(stopping) is { } name)
+        if (
+            isDue && await new BackupRun(settings, backups, identity.ClusterId, progress, save, Time, tiered).RunAsync(stopping) is { } name
+        )
         {
             LogStored(logger, name);
         }

@@ -1,4 +1,5 @@
 using StreamCoord.Grains.Brokers;
+using StreamCoord.Grains.Tiering;
 using StreamCoord.Partitions;
 using StreamCoord.Silo.Backups;
 
@@ -36,6 +37,7 @@ internal static class HealthEndpoints
         services
             .GetRequiredService<Readiness>()
             .Problems.Concat(services.FindProblems())
+            .Concat(services.GetService<TierJob>()?.Problems ?? [])
             .Append(services.GetService<ScheduledBackups>()?.Problem)
             .OfType<string>();
 

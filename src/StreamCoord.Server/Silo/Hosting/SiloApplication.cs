@@ -17,10 +17,12 @@ using StreamCoord.Grains.Events;
 using StreamCoord.Grains.Figures;
 using StreamCoord.Grains.Groups;
 using StreamCoord.Grains.Health;
+using StreamCoord.Grains.Mirrors;
 using StreamCoord.Grains.Partitions;
 using StreamCoord.Grains.SchemaStore;
 using StreamCoord.Grains.Shares;
 using StreamCoord.Grains.Startup;
+using StreamCoord.Grains.Tiering;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Grains.Transactions;
 using StreamCoord.Grains.ZNodes;
@@ -125,6 +127,8 @@ internal static class SiloApplication
             .AddSchemas(options.Schemas)
             .AddGroups(options.Groups)
             .AddShares()
+            .AddMirrors()
+            .AddTiering(resources.Tier)
             .AddFigures(new FigureOptions(options.KeepsFigures))
             .AddBalancing(options.Balance)
             .AddTransactions(options.Transactions);

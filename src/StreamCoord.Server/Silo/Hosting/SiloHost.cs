@@ -1,5 +1,6 @@
 using StreamCoord.Gateway.ZooKeeper;
 using StreamCoord.Grains.Brokers;
+using StreamCoord.Grains.Tiering;
 using StreamCoord.Silo.Options;
 using StreamCoord.ZNodes;
 
@@ -116,11 +117,17 @@ internal sealed class SiloHost : IAsyncDisposable
         CancellationToken stopping = _application.Lifetime.ApplicationStopping;
         try
         {
+            if (await Services.GetRequiredService<Tiers>().FindMismatchAsync().WaitAsync(stopping) is { } mismatch)
+            {
+                // The silo has joined already. It leaves, so that the others need not declare it dead.
+                await _application.StopAsync(CancellationToken.None);
+                throw new StartRefusedException(mismatch);
+            }
             await Services.RegisterBrokerAsync(broker).WaitAsync(stopping);
             await Services.PublishZooKeeperAsync().WaitAsync(stopping);
             return true;
         }
-        catch (Exception) when (stopping.IsCancellationRequested)
+        catch (Exception failure) when (stopping.IsCancellationRequested && failure is not StartRefusedException)
         {
             return false;
         }

@@ -3,6 +3,7 @@ using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.QuorumStore;
 using StreamCoord.Grains.Storage;
+using StreamCoord.Grains.Tiering;
 using StreamCoord.Grains.ZNodes;
 using StreamCoord.Security;
 using StreamCoord.Silo.Connections;
@@ -39,6 +40,9 @@ internal sealed class SiloResources : IAsyncDisposable
     /// <summary>The data directory's view of the shared leadership table; null for a standalone silo.</summary>
     public KnownLeadership? Known { get; private set; }
 
+    /// <summary>Null without a tier.</summary>
+    public TierSetup? Tier { get; private set; }
+
     /// <summary>Null without TLS.</summary>
     public TlsCertificates? Certificates { get; private set; }
 
@@ -67,6 +71,7 @@ internal sealed class SiloResources : IAsyncDisposable
                     logging.CreateLogger<TlsCertificates>()
                 );
             }
+            resources.Tier = await TierEntry.EnterAsync(options.Tier, options.Node.DataDirectory, cancellationToken);
             var wait = new StartupWait(starting, cancellationToken);
             await (options.Cluster.UsesQuorum ? resources.EnterQuorumAsync(wait) : resources.EnterDatabaseAsync(wait));
             resources.SigningSecret = options.Authorization.Enabled ? await resources.Store.AgreeOnLoginSecretAsync() : null;

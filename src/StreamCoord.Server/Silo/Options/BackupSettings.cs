@@ -11,7 +11,7 @@ internal sealed class BackupSettings
     /// <summary><c>Backup:Schedule</c>: when to take backups, in UTC.</summary>
     public required BackupSchedule Schedule { get; init; }
 
-    /// <summary><c>Backup:Target</c>: where scheduled backups are stored.</summary>
+    /// <summary><c>Backup:Target</c>: where scheduled backups are stored; by default, in the tier.</summary>
     public required IBackupStore Target { get; init; }
 
     /// <summary><c>Backup:Keep</c>: how many of this cluster's backups to keep; 0 keeps all.</summary>
@@ -39,7 +39,12 @@ internal sealed class BackupSettings
                     schedule,
                     "expected a cron expression for a date that exists, such as '30 2 * * *' or @daily"
                 ),
-            Target = IBackupStore.Of(target ?? throw SettingsReader.Refuse(ScheduleKey, schedule, $"it needs StreamCoord:{TargetKey}"), s3),
+            Target = IBackupStore.Of(
+                target
+                    ?? TierSettings.ReadLocation(settings)
+                    ?? throw SettingsReader.Refuse(ScheduleKey, schedule, $"it needs StreamCoord:{TargetKey}"),
+                s3
+            ),
             Keep = keep,
         };
     }

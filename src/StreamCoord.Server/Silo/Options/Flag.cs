@@ -21,6 +21,7 @@ internal sealed record Flag(string Name, string Value, string Key, string Descri
         new("--kafka", Endpoint, "StreamCoord:Kafka:Endpoint", "The Kafka listener. Default: 9092. Port 0 selects a free one."),
         new("--zookeeper", Endpoint, "StreamCoord:ZooKeeper:Endpoint", "The ZooKeeper listener. Default: 2181."),
         new("--http", Endpoint, "StreamCoord:Http:Endpoint", "The HTTP listener. Default: 8080."),
+        new("--tier", "location", "StreamCoord:Tier:Location", "A directory or s3://bucket/prefix for tiered topics. Default: none."),
         new("--config", "file", ConfigKey, "A JSON configuration file. Default: ./appsettings.json and ./streamcoord.json."),
     ];
 

@@ -23,8 +23,11 @@ internal sealed class S3Settings
     /// <summary><c>Backup:S3:SecretAccessKey</c>: the secret key; otherwise AWS_SECRET_ACCESS_KEY.</summary>
     public string? SecretAccessKey { get; init; }
 
-    /// <summary><c>Backup:S3:StallTimeoutMs</c>: how long a download waits for data before it resumes with a new request.</summary>
+    /// <summary><c>Backup:S3:StallTimeoutMs</c>: how long a transfer may stall before it is resumed or retried.</summary>
     public required TimeSpan StallTimeout { get; init; }
+
+    /// <summary><c>Backup:S3:UseCredentialChain</c>: lets the AWS SDK find the keys, such as those of the machine's role.</summary>
+    public bool UsesCredentialChain { get; init; }
 
     /// <summary>AWS_SESSION_TOKEN, if the access key is also from the environment.</summary>
     public string? SessionToken { get; init; }
@@ -42,6 +45,7 @@ internal sealed class S3Settings
             AccessKeyId = key ?? Variable("AWS_ACCESS_KEY_ID"),
             SecretAccessKey = settings.Text("Backup:S3:SecretAccessKey")?.Trim() ?? Variable("AWS_SECRET_ACCESS_KEY"),
             StallTimeout = TimeSpan.FromMilliseconds(settings.Number("Backup:S3:StallTimeoutMs", 30_000, 100, 3_600_000)),
+            UsesCredentialChain = settings.Flag("Backup:S3:UseCredentialChain", false),
             SessionToken = key is null ? Variable("AWS_SESSION_TOKEN") : null,
         };
     }
@@ -50,11 +54,12 @@ internal sealed class S3Settings
     /// <exception cref="StartRefusedException">A value is wrong or missing.</exception>
     public IAmazonS3 CreateClient(string bucket)
     {
-        if (AccessKeyId is null || SecretAccessKey is null)
+        if (!UsesCredentialChain && (AccessKeyId is null || SecretAccessKey is null))
         {
             throw new StartRefusedException(
                 $"The bucket '{bucket}' needs keys. Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, "
-                    + "or StreamCoord:Backup:S3:AccessKeyId and StreamCoord:Backup:S3:SecretAccessKey."
+                    + "or StreamCoord:Backup:S3:AccessKeyId and StreamCoord:Backup:S3:SecretAccessKey, "
+                    + "or StreamCoord:Backup:S3:UseCredentialChain."
             );
         }
         if (Region.Length == 0 || !Region.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_'))
@@ -78,12 +83,14 @@ internal sealed class S3Settings
         {
             (config.ServiceURL, config.AuthenticationRegion, config.ForcePathStyle) = (CheckEndpoint(Endpoint), Region, true);
         }
-        return new AmazonS3Client(
-            SessionToken is null
-                ? new BasicAWSCredentials(AccessKeyId, SecretAccessKey)
-                : new SessionAWSCredentials(AccessKeyId, SecretAccessKey, SessionToken),
-            config
-        );
+        return UsesCredentialChain
+            ? new AmazonS3Client(config)
+            : new AmazonS3Client(
+                SessionToken is null
+                    ? new BasicAWSCredentials(AccessKeyId, SecretAccessKey)
+                    : new SessionAWSCredentials(AccessKeyId, SecretAccessKey, SessionToken),
+                config
+            );
     }
 
     private static string CheckEndpoint(string endpoint) =>

@@ -54,6 +54,9 @@ internal sealed class SiloOptionsSet
 
     public required BackupSettings? Backup { get; init; }
 
+    /// <summary>Null without a tier.</summary>
+    public required TierSettings? Tier { get; init; }
+
     public required MemoryOptions Memory { get; init; }
 
     public required TlsSettings Tls { get; init; }
@@ -107,6 +110,7 @@ internal sealed class SiloOptionsSet
                 IPAddress.IsLoopback(listeners.Http.Address) && IPAddress.IsLoopback((listeners.HttpSecure ?? listeners.Http).Address)
             ),
             Memory = MemoryOptions.Read(settings),
+            Tier = TierSettings.Read(settings),
             Backup = BackupSettings.Read(settings),
             Tls = tls,
             OAuth = oauth,

@@ -1,0 +1,37 @@
+using Orleans.Concurrency;
+using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.Jobs;
+using StreamCoord.Partitions;
+
+namespace StreamCoord.Grains.Tiering;
+
+/// <summary>Reports on a node's tier. Key: the node.</summary>
+[Alias("StreamCoord.INodeTierGrain")]
+internal interface INodeTierGrain : IGrainWithStringKey
+{
+    [Alias("Describe")]
+    Task<TierStatus> Describe(string? topic);
+
+    /// <summary>Returns why the node cannot use the cluster's tier, or null.</summary>
+    [Alias("FindObstacle")]
+    Task<string?> FindObstacle();
+}
+
+/// <inheritdoc cref="INodeTierGrain"/>
+[Reentrant, NodePlacement, GrainType(TypeName)]
+internal sealed class NodeTierGrain(TierSetup? setup = null, TierJob? job = null, TierCatalog? catalog = null) : Grain, INodeTierGrain
+{
+    public const string TypeName = "node-tier";
+    public const string NoTier = "It has no tier. Start all silos with --tier s3://bucket/prefix, or with a directory that they share.";
+
+    public Task<TierStatus> Describe(string? topic) =>
+        Task.FromResult(
+            new TierStatus(
+                setup?.Location,
+                [.. job?.Partitions.Where(each => topic is null || each.Partition.Topic == topic) ?? []],
+                [.. job?.Problems ?? []]
+            )
+        );
+
+    public async Task<string?> FindObstacle() => catalog is null ? NoTier : await Attempts.TryAsync(catalog.FindOwnerAsync);
+}

@@ -1,0 +1,29 @@
+using Microsoft.Extensions.DependencyInjection;
+using StreamCoord.Grains.Backups;
+using StreamCoord.Grains.Startup;
+using StreamCoord.Log.Tiering;
+using StreamCoord.Partitions;
+
+namespace StreamCoord.Grains.Tiering;
+
+/// <summary>Registers <see cref="ITiers"/> and, on a silo with a tier, its jobs. Requires brokers.</summary>
+internal static class TierHosting
+{
+    public static ISiloBuilder AddTiering(this ISiloBuilder silo, TierSetup? setup)
+    {
+        silo.Services.AddSingleton<TierTree>().AddSingleton<Tiers>().AddSingleton<ITiers>(services => services.GetRequiredService<Tiers>());
+        if (setup is not null)
+        {
+            silo.Services.AddSingleton(setup).AddSingleton<TierCatalog>().AddSingleton<TierServices>().AddSingleton<TierBackups>();
+            silo.Services.AddSingleton(services => new Tier(
+                setup.Store,
+                services.GetRequiredService<TierCatalog>(),
+                setup.Options,
+                services.GetRequiredService<TimeProvider>()
+            ));
+            silo.Services.AddParticipant<TierSweepJob>();
+            silo.Services.AddParticipant<TierJob>();
+        }
+        return silo;
+    }
+}

@@ -1,0 +1,125 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
+using Microsoft.Extensions.Logging;
+using StreamCoord.Grains.Jobs;
+using StreamCoord.Grains.Replicas;
+using StreamCoord.Log.Tiering;
+using StreamCoord.Partitions;
+
+namespace StreamCoord.Grains.Tiering;
+
+/// <summary>Ticks this silo's replicas that have or had records in the tier, and reports on them. Thread-safe.</summary>
+internal sealed partial class TierJob(ReplicaRegistry replicas, TierServices services, TierSweepJob sweep, ILogger<TierJob> logger)
+    : BackgroundJob(new JobSchedule(1_000), services.Time, logger)
+{
+    private const int RoundsPerListing = 60;
+
+    // Most problems end within a few rounds, such as those of a change of leader.
+    private const int RoundsBeforeLogging = 5;
+
+    private readonly ConcurrentDictionary<PartitionReplica, TieredReplica> _tiered = new();
+    private readonly TierStep _listing = new(services.Time);
+
+    // The partitions with a manifest. They include those whose tiering was turned off while they had no leader.
+    private volatile HashSet<TierPartition> _listed = [];
+    private long _rounds;
+    private long _troubledRounds;
+    private Meter? _meter;
+
+    public IEnumerable<TieredPartition> Partitions => _tiered.Values.Select(each => each.Describe()).OfType<TieredPartition>();
+
+    public IEnumerable<string> Problems
+    {
+        get
+        {
+            string[] failing = [.. _tiered.Values.Select(each => each.Problem).OfType<string>()];
+            string?[] all =
+            [
+                _listing.Problem,
+                failing is [var first, ..] ? $"The tier's work on {failing.Length} partition(s) is failing, and is retried: {first}" : null,
+                services.Tier.ReadProblem,
+                sweep.Problem,
+            ];
+            return all.OfType<string>();
+        }
+    }
+
+    protected override Task StartAsync()
+    {
+        _meter = new Meter("StreamCoord.Tier");
+        _meter.CreateObservableGauge(
+            "streamcoord.tier.remote",
+            () => Sum(writer => writer.Manifest.SizeBytes),
+            "By",
+            "What the led partitions have in the tier."
+        );
+        _meter.CreateObservableGauge(
+            "streamcoord.tier.pending",
+            () => Sum(writer => writer.PendingBytes),
+            "By",
+            "What they have not uploaded."
+        );
+        _meter.CreateObservableGauge("streamcoord.tier.problems", () => Problems.Count(), "{problem}", "The tier's problems on this silo.");
+        return base.StartAsync();
+    }
+
+    protected override Task StopAsync(CancellationToken limit)
+    {
+        _meter?.Dispose();
+        return base.StopAsync(limit);
+    }
+
+    protected override Task RunRoundAsync(CancellationToken stopping)
+    {
+        if (_rounds++ % RoundsPerListing == 0 || _listing.Problem is not null)
+        {
+            _listing.Start(ListAsync);
+        }
+        foreach (PartitionReplica replica in replicas.All.Where(IsConcerned))
+        {
+            _tiered.GetOrAdd(replica, static (each, shared) => new TieredReplica(each, shared), services);
+        }
+        foreach ((PartitionReplica replica, TieredReplica tiered) in _tiered)
+        {
+            if (replica.IsRemoved)
+            {
+                _tiered.TryRemove(replica, out _);
+            }
+            else if (replica.IsConfigured)
+            {
+                tiered.Tick(stopping);
+            }
+        }
+        services.Tier.EvictUnused();
+        string? problem = Problems.FirstOrDefault();
+        if ((_troubledRounds = problem is null ? 0 : _troubledRounds + 1) % (5 * RoundsPerListing) == RoundsBeforeLogging)
+        {
+            LogProblem(logger, problem!);
+        }
+        return Task.CompletedTask;
+    }
+
+    private bool IsConcerned(PartitionReplica replica) =>
+        !replica.IsInternal
+        && (
+            replica.Log.Config.IsTiered
+            || replica.Log.StartOffset < replica.Log.LocalStartOffset
+            || _listed.Contains(new(replica.TopicId, replica.Partition))
+        );
+
+    private long Sum(Func<TierWriter, long> figure) => _tiered.Values.Select(each => each.Writer).OfType<TierWriter>().Sum(figure);
+
+    private async Task ListAsync()
+    {
+        await services.Catalog.FindOwnerAsync();
+        _listed = [.. await services.Catalog.ListAsync()];
+        // A replica that no client has used since the startup does not exist yet.
+        foreach (TierPartition partition in _listed.Where(each => services.Names.FindName(each.TopicId) is not null))
+        {
+            await replicas.FindAsync(partition.TopicId, partition.Partition);
+        }
+    }
+
+    [LoggerMessage(3201, LogLevel.Warning, "Tiered storage: {Problem}")]
+    private static partial void LogProblem(ILogger logger, string problem);
+}

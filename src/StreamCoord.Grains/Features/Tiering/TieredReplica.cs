@@ -1,0 +1,167 @@
+using StreamCoord.Grains.Replicas;
+using StreamCoord.Log;
+using StreamCoord.Log.Tiering;
+using StreamCoord.Partitions;
+using StreamCoord.Topics;
+
+namespace StreamCoord.Grains.Tiering;
+
+/// <summary>
+/// Runs the tier's work for one local replica. Every replica drops uploaded segments; the leader does the rest. The steps are independent,
+/// so that retention continues while an upload hangs. Ticked by one caller; read from any thread.
+/// </summary>
+internal sealed class TieredReplica(PartitionReplica replica, TierServices services)
+{
+    // After an upload, a short local retention is applied this often for a while, instead of at the next round of maintenance.
+    private const int TrimTicks = 10;
+    private const int TrimsAfterUpload = 6;
+
+    private readonly TierStep _upkeep = new(services.Time);
+    private readonly TierStep _upload = new(services.Time);
+    private readonly TierStep _rewrite = new(services.Time);
+    private readonly TierStep _trim = new(services.Time);
+    private volatile TierWriter? _writer;
+
+    // What the last trim knew, and the ticks since that changed.
+    private (Offset TieredEnd, Offset LocalStart, long Ms, long Bytes) _trimmed;
+    private int _ticks;
+
+    // The epoch in which a topic without tiering was found to have nothing in the tier.
+    private LeaderEpoch? _clearedIn;
+
+    public string? Problem => replica.IsLeading ? _upkeep.Problem ?? (Writer is null ? null : _upload.Problem ?? _rewrite.Problem) : null;
+
+    public TierWriter? Writer => _writer is { HasEnded: false } writer ? writer : null;
+
+    private PartitionLog Log => replica.Log;
+
+    public void Tick(CancellationToken stop)
+    {
+        if (replica.MayLead && (Log.Config.IsTiered || _clearedIn != Log.Epoch))
+        {
+            _upkeep.Start(() => KeepAsync(stop));
+        }
+        Trim();
+    }
+
+    /// <summary>Returns null unless this replica leads a tiered topic.</summary>
+    public TieredPartition? Describe()
+    {
+        if (!replica.IsLeading || !Log.Config.IsTiered || services.Names.FindName(replica.TopicId) is not { } topic)
+        {
+            return null;
+        }
+        (TierWriter? writer, long localBytes) = (_writer, Log.KnownSizeBytes ?? 0);
+        return new TieredPartition(
+            new(topic, replica.Partition),
+            Log.StartOffset,
+            Log.LocalStartOffset,
+            Log.TieredEnd,
+            localBytes,
+            writer?.Manifest.SizeBytes ?? 0,
+            writer?.PendingBytes ?? localBytes,
+            Problem ?? writer?.Reason ?? "The leader is starting."
+        );
+    }
+
+    private static async Task LimitAsync(SemaphoreSlim limit, Func<Task> work, CancellationToken stop)
+    {
+        await limit.WaitAsync(stop);
+        try
+        {
+            await work();
+        }
+        finally
+        {
+            limit.Release();
+        }
+    }
+
+    private void Trim()
+    {
+        LogConfig config = Log.Config;
+        (Offset, Offset, long, long) now = (Log.TieredEnd, Log.LocalStartOffset, config.LocalRetentionMs, config.LocalRetentionBytes);
+        (_ticks, _trimmed) = (now == _trimmed ? _ticks + 1 : 0, now);
+        bool mayDrop =
+            Log.LocalStartOffset < Log.TieredEnd && (_ticks < 3 || (_ticks % TrimTicks == 0 && _ticks <= TrimTicks * TrimsAfterUpload));
+        // The files of dropped segments stay for file.delete.delay.ms. A tick is a second.
+        bool mayDelete = Log.StartOffset < Log.LocalStartOffset && _ticks == (config.FileDeleteDelayMs / 1_000) + 2;
+        if (mayDrop || mayDelete)
+        {
+            _trim.Start(Log.MaintainAsync);
+        }
+    }
+
+    private async Task KeepAsync(CancellationToken stop)
+    {
+        if (Writer is null || !Log.Config.IsTiered)
+        {
+            await LimitAsync(services.Openings, () => OpenAsync(stop), stop);
+        }
+        if (Writer is not { } writer)
+        {
+            return;
+        }
+        try
+        {
+            await writer.RetainAsync(stop);
+        }
+        finally
+        {
+            _upload.Start(() => UploadAsync(writer, stop));
+            _rewrite.Start(async () =>
+                await (
+                    await writer.IsRewriteDueAsync()
+                        ? LimitAsync(services.Rewrites, () => writer.RewriteAsync(stop), stop)
+                        : Task.CompletedTask
+                )
+            );
+        }
+    }
+
+    private async Task OpenAsync(CancellationToken stop)
+    {
+        LeaderEpoch epoch = (await replica.LeadAsync(isNewTerm: false)).Epoch;
+        if (Log.Config.IsTiered)
+        {
+            (_clearedIn, _writer) = (null, await TierWriter.OpenAsync(Log, epoch, stop));
+            return;
+        }
+        // This deletes records, so it does not rely on the replica's copy of the configuration.
+        await services.Catalog.SyncAsync();
+        if (
+            services.Names.FindName(replica.TopicId) is { } name
+            && await services.Topics.ReadAsync(name) is { } topic
+            && !TierConfigs.IsEnabled(topic.Configs)
+        )
+        {
+            if (
+                _writer is not null
+                || Log.StartOffset < Log.LocalStartOffset
+                || await services.Catalog.ReadAsync(new(replica.TopicId, replica.Partition)) is { End: > 0 }
+            )
+            {
+                await (await TierWriter.OpenAsync(Log, epoch, stop)).ClearAsync(stop);
+            }
+            (_clearedIn, _writer) = (epoch, null);
+        }
+    }
+
+    private async Task UploadAsync(TierWriter writer, CancellationToken stop)
+    {
+        for (int sizeBytes = 1; sizeBytes > 0 && writer.IsUploadDue; )
+        {
+            await LimitAsync(
+                services.Uploads,
+                async () =>
+                {
+                    sizeBytes = await writer.UploadAsync(stop);
+                    await services.Pace.PayAsync(sizeBytes, () =>
+                        services.Tier.Options.UploadBytesPerSecond is > 0 and var rate && !stop.IsCancellationRequested ? rate : null
+                    );
+                },
+                stop
+            );
+        }
+    }
+}

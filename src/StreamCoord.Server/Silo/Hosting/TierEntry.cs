@@ -1,0 +1,90 @@
+using System.Net;
+using System.Text;
+using Amazon.S3;
+using StreamCoord.Grains.Backups;
+using StreamCoord.Grains.Tiering;
+using StreamCoord.Silo.Data;
+using StreamCoord.Silo.Options;
+
+namespace StreamCoord.Silo.Hosting;
+
+/// <summary>
+/// Checks a silo's tier at startup. A wrong location or key is refused. A bucket that has worked before may be down, because produce and
+/// local reads do not need it.
+/// </summary>
+internal static class TierEntry
+{
+    // Names the cluster's folder, once the silo has used the tier.
+    private const string FileName = "tier";
+
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+
+    /// <exception cref="StartRefusedException">The tier is wrong, or missing although the data needs it.</exception>
+    public static async Task<TierSetup?> EnterAsync(TierSettings? settings, string dataDirectory, CancellationToken stop)
+    {
+        string path = Path.Combine(dataDirectory, FileName);
+        string? used = File.Exists(path) ? (await File.ReadAllTextAsync(path, stop)).Trim() : null;
+        BackupManifest? restoring = RestoredBackup.Find(dataDirectory)?.Manifest;
+        if (settings is null)
+        {
+            return used is not null
+                    ? throw new StartRefusedException(
+                        $"This silo has a tier. Start it with --tier. If no topic is tiered any more, delete '{path}'."
+                    )
+                : restoring?.Tier is not null
+                    ? throw new StartRefusedException(
+                        "The restored backup refers to records in a tier. Start the silo with the original's --tier."
+                    )
+                : null;
+        }
+        await ProbeAsync(settings, used ?? restoring?.Tier, mayBeDown: used is not null, stop);
+        string done = Path.Combine(dataDirectory, RestoredBackup.DoneName);
+        restoring ??= used is null && File.Exists(done) ? BackupManifest.Read(await File.ReadAllBytesAsync(done, stop)) : null;
+        return new TierSetup(settings.Location, settings.Store, settings.Options, restoring?.Zxid ?? 0, RememberAsync)
+        {
+            KnownOwner = used,
+        };
+
+        Task RememberAsync(string owner) =>
+            Task.Factory.StartNew(
+                () => AtomicFile.Write(path, Encoding.UTF8.GetBytes($"{owner}\n")),
+                CancellationToken.None,
+                TaskCreationOptions.LongRunning,
+                TaskScheduler.Default
+            );
+    }
+
+    private static async Task ProbeAsync(TierSettings settings, string? owner, bool mayBeDown, CancellationToken stop)
+    {
+        try
+        {
+            if (owner is not null)
+            {
+                await settings
+                    .Store.GetAsync(TierSetup.MarkerOf(owner), 0, new byte[1], stop)
+                    .WaitAsync(mayBeDown ? Patience : Timeout.InfiniteTimeSpan, TimeProvider.System, stop);
+                return;
+            }
+            string probe = $"probe-{Guid.NewGuid():n}";
+            await settings.Store.PutAsync(probe, new byte[1], stop);
+            await settings.Store.GetAsync(probe, 0, new byte[1], stop);
+            await settings.Store.DeleteAsync(probe, stop);
+        }
+        catch (FileNotFoundException) when (owner is not null)
+        {
+            throw new StartRefusedException(TierSetup.DescribeMismatch(settings.Location, owner));
+        }
+        catch (Exception failure) when (failure is IOException or TimeoutException)
+        {
+            if (
+                !mayBeDown
+                || failure.InnerException
+                    is UnauthorizedAccessException
+                        or AmazonS3Exception { StatusCode: < HttpStatusCode.RequestTimeout }
+            )
+            {
+                throw new StartRefusedException($"The tier '{settings.Location}' cannot be used. {failure.Message}");
+            }
+        }
+    }
+}
