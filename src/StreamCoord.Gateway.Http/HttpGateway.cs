@@ -7,6 +7,7 @@ using StreamCoord.Figures;
 using StreamCoord.Gateway.Http.Cluster;
 using StreamCoord.Gateway.Http.Explanations;
 using StreamCoord.Gateway.Http.Groups;
+using StreamCoord.Gateway.Http.Mirrors;
 using StreamCoord.Gateway.Http.Queues;
 using StreamCoord.Gateway.Http.Records;
 using StreamCoord.Gateway.Http.Schemas;
@@ -122,6 +123,8 @@ public static class HttpGateway
         app.MapTopicRoutes();
         app.MapGroupRoutes();
         app.MapQueueRoutes();
+        app.MapMirrorRoutes();
+        app.MapTierRoutes();
         app.MapClusterRoutes();
         app.MapSecurityRoutes();
         app.MapV2Routes();

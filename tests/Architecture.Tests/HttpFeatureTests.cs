@@ -17,6 +17,7 @@ public sealed class HttpFeatureTests
         "Topics",
         "Groups",
         "Queues",
+        "Mirrors",
         "Cluster",
         "Security",
         "ZNodes",

@@ -4,6 +4,7 @@ using StreamCoord.Clocks;
 using StreamCoord.Events;
 using StreamCoord.Gateway.Http.Groups;
 using StreamCoord.Gateway.Http.Queues;
+using StreamCoord.Gateway.Http.Topics;
 using StreamCoord.Groups;
 using StreamCoord.Partitions;
 using StreamCoord.Security;
@@ -30,7 +31,9 @@ internal sealed class StreamExplanationResource(
     {
         TopicDescription topic = TopicLookup.Unwrap(await DescribeAsync(RequestParameters.Topic(context)));
         OpenTransaction[] open = [.. (await ListOpenAsync(context)).Where(transaction => transaction.Partition.Topic == topic.Name)];
-        return await events.CompleteAsync(Findings.OfTopic(topic, Alive, open), SubjectKinds.Topic, topic.Name);
+        Explanation found = Findings.OfTopic(topic, Alive, open);
+        found = found with { Evidence = [.. found.Evidence, .. await TierRoutes.ExplainAsync(context, topic)] };
+        return await events.CompleteAsync(found, SubjectKinds.Topic, topic.Name);
     }
 
     public async Task<Explanation> ExplainGroupAsync(HttpContext context)

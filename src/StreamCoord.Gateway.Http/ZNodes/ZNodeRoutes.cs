@@ -37,6 +37,7 @@ internal static class ZNodeRoutes
         services.AddOnDemand<ClusterSessionResource>();
         services.AddOnDemand<LockResource>();
         services.AddOnDemand<TreeResource>();
+        services.AddOnDemand<TreeImportResource>();
         services.AddOnDemand<HistoryResource>();
         services.AddOnDemand<NameResource>();
     }
@@ -49,6 +50,7 @@ internal static class ZNodeRoutes
         MapSessionsAndLocks(routes);
         MapTree(routes);
         MapHistory(routes);
+        MapImport(routes);
     }
 
     private static void MapZNodes(IEndpointRouteBuilder routes)
@@ -288,6 +290,25 @@ internal static class ZNodeRoutes
             [Describe, .. list]
         );
     }
+
+    private static void MapImport(IEndpointRouteBuilder routes) =>
+        routes.MapModel(
+            "POST",
+            "/v1/tree/import",
+            context => context.RequestServices.GetRequiredService<TreeImportResource>().PostAsync(context),
+            Browser,
+            "Import znodes with their versions, zxids and times: all or none",
+            new ClusterNeeds(AclOperation.Alter),
+            RequestLimits.StreamedBody.Instance,
+            new ApiParameter("zxid", "query", "The source's newest zxid. Required."),
+            new ApiParameter("count", "query", "The number of znodes in the body. Required."),
+            new ApiParameter("dry_run", "query", "true to check without writing."),
+            new ApiBody(
+                ["application/x-ndjson"],
+                "One znode per line, parents first: path, data in base64, acl as a list of permissions, scheme and id, and the numbers "
+                    + "czxid, mzxid, pzxid, ctime, mtime, version, aversion, owner and children_created."
+            )
+        );
 
     private static void MapHistory(IEndpointRouteBuilder routes)
     {

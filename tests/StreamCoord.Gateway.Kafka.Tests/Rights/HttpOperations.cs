@@ -38,6 +38,20 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
         GET /v3/clusters/{cluster}/brokers/{broker}: Describe Cluster
         GET /v3/clusters/{cluster}/brokers/{broker}/partition-replicas: Describe Cluster
         POST /v1/brokers/{broker}/drain: Alter Cluster
+        GET /v1/mirrors: Describe Cluster
+        POST /v1/mirrors:check: Alter Cluster
+        GET /v1/mirrors/{mirror}: Describe Cluster
+        PUT /v1/mirrors/{mirror}: Alter Cluster
+        PATCH /v1/mirrors/{mirror}: Alter Cluster
+        DELETE /v1/mirrors/{mirror}: Alter Cluster
+        POST /v1/mirrors/{mirror}:sync: Alter Cluster
+        POST /v1/mirrors/{mirror}:promote: Alter Cluster
+        POST /v1/mirrors/{mirror}:failover: Alter Cluster
+        POST /v1/mirrors/{mirror}:resync: Alter Cluster
+        GET /v1/tier: Describe Cluster
+        DELETE /v1/tier/backups: Alter Cluster
+        GET /v1/topics/{topic}/tier: Describe Topic
+        POST /v1/topics/{topic}/tier:verify: Alter Cluster
         GET /v1/balance: Describe Cluster
         GET /v1/balance/plan: Describe Cluster
         POST /v1/balance:configure: Alter Cluster
@@ -63,6 +77,7 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
         PUT /v3/clusters/{cluster}/broker-configs/{config}: AlterConfigs Cluster
         DELETE /v3/clusters/{cluster}/broker-configs/{config}: AlterConfigs Cluster
         POST /v1/backups: Alter Cluster
+        POST /v1/tree/import: Alter Cluster
         GET /v3/clusters/{cluster}/topics/{topic}/partitions/{partition}/offset: Describe Topic
         GET /v3/clusters/{cluster}/topics/{topic}/partitions/{partition}/replicas: Describe Topic
         GET /v3/clusters/{cluster}/topics/{topic}/partitions/{partition}/replicas/{broker}: Describe Topic

@@ -1,0 +1,143 @@
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
+using StreamCoord.Api.Models;
+using StreamCoord.Partitions;
+using StreamCoord.Security;
+using StreamCoord.Topics;
+
+namespace StreamCoord.Gateway.Http.Topics;
+
+/// <summary>The routes that show and check tiered storage.</summary>
+internal static class TierRoutes
+{
+    private const string Tag = "Tiered storage";
+
+    public static void MapTierRoutes(this IEndpointRouteBuilder routes)
+    {
+        routes.MapQuery(
+            "/v1/tier",
+            SummarizeAsync,
+            Tag,
+            "Get each topic's local and remote bytes",
+            new ClusterNeeds(AclOperation.Describe)
+        );
+        routes.MapQuery(
+            "/v1/topics/{topic}/tier",
+            DescribeAsync,
+            Tag,
+            "Get where each partition's records are, and why",
+            new TopicNeeds(AclOperation.Describe)
+        );
+        routes.MapModel(
+            "POST",
+            "/v1/topics/{topic}/tier:verify",
+            VerifyAsync,
+            Tag,
+            "Download and check all of a topic's objects",
+            new ClusterNeeds(AclOperation.Alter)
+        );
+        routes.MapModel(
+            "DELETE",
+            "/v1/tier/backups",
+            ReleaseAsync,
+            Tag,
+            "Stop keeping objects for the existing backups",
+            new ClusterNeeds(AclOperation.Alter)
+        );
+    }
+
+    /// <summary>Says why a topic's bytes are still local, for its explanation.</summary>
+    public static async Task<IEnumerable<string>> ExplainAsync(HttpContext context, TopicDescription topic) =>
+        (await ListAsync(context, topic))
+            .OrderByDescending(each => each.LocalBytes)
+            .Take(10)
+            .Select(each =>
+                $"Partition {each.Partition.Partition} has {each.LocalBytes} bytes on the disk and {each.RemoteBytes} in the tier. "
+                + each.Reason
+            );
+
+    private static async Task<TieredPartition[]> ListAsync(HttpContext context, TopicDescription topic) =>
+        TierConfigs.IsEnabled(topic.Configs) ? (await CallAsync(context, tiers => tiers.DescribeAsync(topic.Name))).Partitions : [];
+
+    private static async Task<TierSummary> SummarizeAsync(HttpContext context)
+    {
+        TierStatus status = await CallAsync(context, tiers => tiers.DescribeAsync(null));
+        IEnumerable<TierTopic> topics =
+            from partition in status.Partitions
+            group partition by partition.Partition.Topic into topic
+            where context.AllowsTopic(AclOperation.Describe, topic.Key)
+            select new TierTopic(
+                topic.Key,
+                topic.Count(),
+                topic.Sum(each => each.LocalBytes),
+                topic.Sum(each => each.RemoteBytes),
+                topic.Sum(each => each.PendingBytes)
+            );
+        return new TierSummary(status.Location, status.Backups, [.. topics], status.Problems);
+    }
+
+    private static async Task<Page<TierPartitionDetail>> DescribeAsync(HttpContext context)
+    {
+        TieredPartition[] all = await ListAsync(context, await FindTopicAsync(context));
+        return new(
+            [
+                .. all.Select(each => new TierPartitionDetail(
+                    each.Partition.Partition,
+                    each.Start.Value,
+                    each.LocalStart.Value,
+                    each.RemoteEnd.Value,
+                    each.LocalBytes,
+                    each.RemoteBytes,
+                    each.PendingBytes,
+                    each.Reason
+                )),
+            ],
+            all.Length
+        );
+    }
+
+    private static async Task<TierVerification> VerifyAsync(HttpContext context)
+    {
+        TopicDescription topic = await FindTopicAsync(context);
+        var found = new TierVerification(topic.Name, 0, 0, []);
+        foreach (int partition in TierConfigs.IsEnabled(topic.Configs) ? topic.Partitions.Select(each => each.Partition) : [])
+        {
+            TierCheck check = await CallAsync(context, tiers => tiers.VerifyAsync(topic.TopicId, partition, context.RequestAborted));
+            found = new(
+                topic.Name,
+                found.Objects + check.Objects,
+                found.SizeBytes + check.SizeBytes,
+                [.. found.Problems, .. check.Problems.Select(problem => $"Partition {partition}: {problem}")]
+            );
+        }
+        return found;
+    }
+
+    private static Task<TierSummary> ReleaseAsync(HttpContext context) => CallAsync(context, async tiers =>
+        {
+            await tiers.ReleaseBackupsAsync();
+            return await SummarizeAsync(context);
+        });
+
+    private static async Task<TopicDescription> FindTopicAsync(HttpContext context) =>
+        TopicLookup.Unwrap(
+            await context
+                .RequestServices.GetRequiredService<IGrainFactory>()
+                .GetGrain<ITopicGrain>(RequestParameters.Topic(context))
+                .Describe()
+        );
+
+    private static async Task<T> CallAsync<T>(HttpContext context, Func<ITiers, Task<T>> call)
+    {
+        ITiers tiers = context.RequestServices.GetService<ITiers>()
+            ?? throw new RequestException(GatewayErrors.NotFound("This host has no tier. Use the HTTP listener of a silo."));
+        try
+        {
+            return await call(tiers);
+        }
+        catch (IOException failure)
+        {
+            throw new RequestException(GatewayErrors.Unavailable(failure.Message));
+        }
+    }
+}
