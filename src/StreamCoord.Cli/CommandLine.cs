@@ -41,6 +41,9 @@ internal static class CommandLine
         DefaultValueFactory = _ => "text",
     }.AcceptOnlyFromAmong("text", "json");
 
+    // Built once, because the options are static and each keeps a list of all commands that it was ever added to.
+    private static readonly Lazy<RootCommand> Root = new(Build);
+
     /// <summary>Executes a command and returns its exit code.</summary>
     public delegate Task<int> CommandAction(Invocation invocation);
 
@@ -51,9 +54,9 @@ internal static class CommandLine
         {
             return await StartCommand.RunAsync([.. arguments.Skip(1)], terminal);
         }
-        ParseResult parsed = Build(terminal).Parse(Habits.Translate([.. arguments]));
+        ParseResult parsed = Root.Value.Parse(Habits.Translate([.. arguments]));
         int code = await parsed.InvokeAsync(
-            new InvocationConfiguration
+            new TerminalConfiguration(terminal)
             {
                 Output = terminal.Out,
                 Error = terminal.Error,
@@ -64,7 +67,7 @@ internal static class CommandLine
         return parsed.Errors.Count > 0 ? ExitCodes.Usage : code;
     }
 
-    private static RootCommand Build(Terminal terminal)
+    private static RootCommand Build()
     {
         var root = new RootCommand("Run StreamCoord, and manage its topics, records, groups, znodes, sessions and cluster.");
         root.Options.Add(Url);
@@ -72,8 +75,8 @@ internal static class CommandLine
         root.Options.Add(Authorities);
         root.Options.Add(Output);
         root.Subcommands.Add(StartCommand.Create());
-        Add(root, new CommandGroup(null, "", [(ConsoleCommand.Create(), ConsoleCommand.RunAsync)]), terminal);
-        Add(root, TopicCommands.All(), terminal);
+        Add(root, new CommandGroup(null, "", [(ConsoleCommand.Create(), ConsoleCommand.RunAsync)]));
+        Add(root, TopicCommands.All());
         Add(
             root,
             new CommandGroup(
@@ -84,28 +87,29 @@ internal static class CommandLine
                     (ConsumeCommand.Create(), ConsumeCommand.RunAsync),
                     SearchCommands.Search(),
                 ]
-            ),
-            terminal
+            )
         );
-        Add(root, GroupCommands.All(), terminal);
-        Add(root, SchemaCommands.All(), terminal);
-        Add(root, ZNodeCommands.All(), terminal);
-        Add(root, SessionCommands.All(), terminal);
-        Add(root, InspectionCommands.All(), terminal);
-        Add(root, ExplainCommands.All(), terminal);
-        Add(root, UserCommands.All(), terminal);
-        Add(root, AclCommands.All(), terminal);
-        Add(root, QueueCommands.All(), terminal);
-        Add(root, QuotaCommands.All(), terminal);
-        Command cluster = Add(root, ClusterCommands.All(), terminal);
-        Add(cluster, BalanceCommands.All(), terminal);
-        Add(root, RestoreCommands.All(), terminal);
-        Add(root, BenchCommands.All(), terminal);
-        root.Subcommands.Add(CompletionCommand.Create(terminal));
+        Add(root, GroupCommands.All());
+        Add(root, SchemaCommands.All());
+        Add(root, ZNodeCommands.All());
+        Add(root, SessionCommands.All());
+        Add(root, InspectionCommands.All());
+        Add(root, ExplainCommands.All());
+        Add(root, UserCommands.All());
+        Add(root, AclCommands.All());
+        Add(root, QueueCommands.All());
+        Add(root, MirrorCommands.All());
+        Add(root, TierCommands.All());
+        Add(root, QuotaCommands.All());
+        Command cluster = Add(root, ClusterCommands.All());
+        Add(cluster, BalanceCommands.All());
+        Add(root, RestoreCommands.All());
+        Add(root, BenchCommands.All());
+        root.Subcommands.Add(CompletionCommand.Create());
         return root;
     }
 
-    private static Command Add(Command root, CommandGroup group, Terminal terminal)
+    private static Command Add(Command root, CommandGroup group)
     {
         Command parent = root;
         if (group.Name is not null)
@@ -115,14 +119,15 @@ internal static class CommandLine
         }
         foreach ((Command command, CommandAction action) in group.Commands)
         {
-            command.SetAction((parsed, stop) => RunAsync(parsed, action, terminal, stop));
+            command.SetAction((parsed, stop) => RunAsync(parsed, action, stop));
             parent.Subcommands.Add(command);
         }
         return parent;
     }
 
-    private static async Task<int> RunAsync(ParseResult parsed, CommandAction action, Terminal terminal, CancellationToken stop)
+    private static async Task<int> RunAsync(ParseResult parsed, CommandAction action, CancellationToken stop)
     {
+        Terminal terminal = ((TerminalConfiguration)parsed.InvocationConfiguration).Terminal;
         try
         {
             // Not a default value of the option, because --help prints those.
@@ -161,5 +166,10 @@ internal static class CommandLine
         }
         result.AddError($"'{text}' is not a valid gateway URL. Example: http://127.0.0.1:8080.");
         return null;
+    }
+
+    private sealed class TerminalConfiguration(Terminal terminal) : InvocationConfiguration
+    {
+        public Terminal Terminal => terminal;
     }
 }

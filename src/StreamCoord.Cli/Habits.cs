@@ -22,6 +22,8 @@ internal static class Habits
             ],
             ["topics" or "groups" or "schemas" or "znodes" or "users", "rm", .. var rest] => [line[0], "delete", .. rest],
             ["topics", "produce" or "consume", ..] => Translate(line[1..]),
+            ["mirrors", .. var rest] => Translate(["mirror", .. rest]),
+            ["mirror", "list" or "ls" or "describe", .. var rest] => ["mirror", "status", .. rest],
             ["topics", "alter-config", .. var rest] => ["topics", "alter", .. rest],
             ["cluster", "info" or "health", .. var rest] => ["cluster", "status", .. rest],
             ["ls" or "get" or "set" or "stat" or "create" or "delete" or "deleteall" or "getAcl" or "setAcl", ..] => ["znodes", .. line],

@@ -110,6 +110,16 @@ public sealed partial class HelmTests : IAsyncDisposable
         );
     }
 
+    [Fact]
+    public async Task ATier_AlsoTakesTheBackups()
+    {
+        HelmRelease release = await HelmRelease.RenderAsync(_cluster.PathOf("chart"), "tier.bucket=s3://old/a", "backup.schedule=@hourly");
+
+        Assert.All(["Tier__Location", "Backup__Target"], key =>
+            Assert.Equal("s3://old/a", release.EnvironmentOf(release.Silo, 0)[Prefix + key])
+        );
+    }
+
     [Theory]
     [InlineData("replicas=2", "replicas")]
     [InlineData("replica=5", "replica")]

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Globalization;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Cli.Output;
@@ -62,7 +61,7 @@ internal static class BalanceCommands
 
     private static void Print(TextWriter writer, BalanceSummary status)
     {
-        string throttle = status.BytesPerSecond == 0 ? "none" : $"{Size(status.BytesPerSecond)}/s per silo";
+        string throttle = status.BytesPerSecond == 0 ? "none" : $"{ModelOutput.Size(status.BytesPerSecond)}/s per silo";
         writer.WriteLine($"Mode: {status.Mode}{(status.IsPaused ? ", paused" : "")}. Throttle: {throttle}.");
         writer.Write(status.Maintenance.Count == 0 ? "" : $"In maintenance: {string.Join(", ", status.Maintenance)}.{writer.NewLine}");
         writer.Write(status.Drained.Count == 0 ? "" : $"Drained: {string.Join(", ", status.Drained)}.{writer.NewLine}");
@@ -73,7 +72,7 @@ internal static class BalanceCommands
     {
         string time = secondsLeft is { } seconds ? $", about {(seconds < 120 ? $"{seconds} s" : $"{seconds / 60} min")} left" : "";
         writer.WriteLine(
-            work.MovesLeft == 0 ? "No moves." : $"{Counted.Of(work.MovesLeft, "move")}, {Size(work.BytesLeft)} to copy{time}."
+            work.MovesLeft == 0 ? "No moves." : $"{Counted.Of(work.MovesLeft, "move")}, {ModelOutput.Size(work.BytesLeft)} to copy{time}."
         );
         if (work.Moves.Count > 0)
         {
@@ -85,7 +84,7 @@ internal static class BalanceCommands
                     move.Partition,
                     string.Join(',', move.From),
                     string.Join(',', move.To),
-                    Size(move.BytesLeft),
+                    ModelOutput.Size(move.BytesLeft),
                     move.Reason
                 );
             }
@@ -96,7 +95,4 @@ internal static class BalanceCommands
             writer.WriteLine(note);
         }
     }
-
-    private static string Size(long bytes) =>
-        bytes < 100_000 ? $"{bytes} B" : string.Create(CultureInfo.InvariantCulture, $"{bytes / 1e6:#,0.#} MB");
 }

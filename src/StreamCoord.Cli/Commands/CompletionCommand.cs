@@ -1,5 +1,4 @@
 using System.CommandLine;
-using StreamCoord.Cli.Output;
 
 namespace StreamCoord.Cli.Commands;
 
@@ -35,7 +34,7 @@ internal static class CompletionCommand
         }
         """;
 
-    public static Command Create(Terminal terminal)
+    public static Command Create()
     {
         var scripts = new Dictionary<string, string>
         {
@@ -50,7 +49,7 @@ internal static class CompletionCommand
         var command = new Command("completion", "Print a shell completion script: source <(streamcoord completion bash)") { shell };
         command.SetAction(parsed =>
         {
-            terminal.Out.WriteLine(scripts[parsed.GetValue(shell)!]);
+            parsed.InvocationConfiguration.Output.WriteLine(scripts[parsed.GetValue(shell)!]);
             return ExitCodes.Done;
         });
         return command;

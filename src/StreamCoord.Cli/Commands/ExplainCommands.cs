@@ -25,7 +25,7 @@ internal static class ExplainCommands
             "Explain why something is in its current state.",
             [
                 (new Command("group", "Explain a group's lag and rebalances.") { Name }, call => ExplainAsync(call, "groups")),
-                (new Command("topic", "Explain unavailable partitions and replicas.") { Name }, call => ExplainAsync(call, "topics")),
+                (new Command("topic", "Explain unavailable replicas and local bytes.") { Name }, call => ExplainAsync(call, "topics")),
                 (new Command("session", "Explain why a session ended.") { Name }, call => ExplainAsync(call, "sessions")),
                 (new Command("access", "Show the ACL that decides a request.") { User, Operation, Type, Resource, Host }, AccessAsync),
             ]

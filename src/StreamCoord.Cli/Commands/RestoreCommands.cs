@@ -112,6 +112,7 @@ internal static class RestoreCommands
                 ["partitions"] = backup.PartitionCount,
             },
             $"Restored {backup.PartitionCount} partitions from {names[0]}. Start a silo with --data {directory}"
+                + (backup.NeedsTier ? " and the original cluster's --tier" : "")
         );
         return ExitCodes.Done;
     }

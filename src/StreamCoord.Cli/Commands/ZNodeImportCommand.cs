@@ -4,10 +4,11 @@ using StreamCoord.Api;
 using StreamCoord.Cli.Output;
 using StreamCoord.Cli.ZNodes;
 using StreamCoord.Cli.ZooKeeper;
+using StreamCoord.Protocol.ZooKeeper.Client;
 
 namespace StreamCoord.Cli.Commands;
 
-/// <summary>Imports znodes from an export file or a live ZooKeeper. Reads the whole source before writing anything.</summary>
+/// <summary>Imports znodes from an export file, ZooKeeper's files or a live ZooKeeper. Reads all before it writes.</summary>
 internal static class ZNodeImportCommand
 {
     private static readonly Argument<string?> Path = new("path") { Description = "The destination path.", Arity = ArgumentArity.ZeroOrOne };
@@ -22,16 +23,20 @@ internal static class ZNodeImportCommand
     };
     private static readonly Option<string?> FromZooKeeper = new("--from-zookeeper")
     {
-        Description = "host:port[,host:port]: read from a live ZooKeeper instead of a file.",
+        Description = "[tls://]host:port[,host:port]: read from a live ZooKeeper instead of a file.",
     };
-    private static readonly Option<string?> From = new("--path") { Description = "With --from-zookeeper: the source path. Default: /." };
+    private static readonly Option<string?> From = new("--path") { Description = "From ZooKeeper: the source path. Default: /." };
     private static readonly Option<string?> To = new("--to")
     {
-        Description = "With --from-zookeeper: the destination path. Default: the source path.",
+        Description = "From ZooKeeper: the destination path. Default: the source path.",
     };
-    private static readonly Option<string?> Auth = new("--auth")
+    private static readonly Option<string?> FromDataDirectory = new("--from-data-dir")
     {
-        Description = "With --from-zookeeper: digest credentials for the source, as user:password.",
+        Description = "The dataDir of a stopped ZooKeeper. Keeps versions, zxids and times, and imports all or nothing.",
+    };
+    private static readonly Option<string?> LogDirectory = new("--log-dir")
+    {
+        Description = "With --from-data-dir: ZooKeeper's dataLogDir, if it has one.",
     };
     private static readonly Option<bool> DryRun = new("--dry-run") { Description = "Report what would be imported without writing." };
     private static readonly Option<long> SequenceStepsMax = new("--sequence-steps-max")
@@ -42,21 +47,48 @@ internal static class ZNodeImportCommand
     private static readonly Option<bool> NoSequences = new("--no-sequences") { Description = "Do not raise sequence counters." };
 
     public static Command Create() =>
-        new("import", "Import znodes with data and ACLs from an export or a live ZooKeeper.")
+        new("import", "Import znodes with data and ACLs from an export, ZooKeeper's files or a live ZooKeeper.")
         {
             Path,
             File,
             Overwrite,
             FromZooKeeper,
+            FromDataDirectory,
+            LogDirectory,
             From,
             To,
-            Auth,
+            ZooKeeperAccess.Auth,
+            ZooKeeperAccess.Authorities,
+            ZooKeeperAccess.Certificate,
             DryRun,
             SequenceStepsMax,
             NoSequences,
         };
 
-    public static async Task<int> RunAsync(Invocation call)
+    public static Task<int> RunAsync(Invocation call) =>
+        call.Value(FromDataDirectory) is { } directory ? ImportExactlyAsync(call, directory)
+        : call.Value(LogDirectory) is null ? RecreateAsync(call)
+        : throw CliException.Usage("--log-dir needs --from-data-dir.");
+
+    private static async Task<int> ImportExactlyAsync(Invocation call, string directory)
+    {
+        Option[] unused = [Overwrite, FromZooKeeper, SequenceStepsMax, NoSequences];
+        if (
+            call.Arguments.GetValue(Path) is not null
+            || ZooKeeperAccess.IsGiven(call)
+            || unused.Any(option => call.Arguments.GetResult(option) is { Implicit: false })
+        )
+        {
+            throw CliException.Usage("--from-data-dir can be combined only with --log-dir, --path, --to and --dry-run.");
+        }
+        await new ExactImport(call, SubtreeMove.Parse(call.Value(From), call.Value(To)), call.Value(DryRun)).RunAsync(
+            directory,
+            call.Value(LogDirectory)
+        );
+        return ExitCodes.Done;
+    }
+
+    private static async Task<int> RecreateAsync(Invocation call)
     {
         string? servers = call.Value(FromZooKeeper);
         string target = TargetOf(call, servers);
@@ -75,6 +107,10 @@ internal static class ZNodeImportCommand
             Print(call, tree, SequencePlan.StepsOf(tree.ZNodes, sequences), servers);
             return ExitCodes.Done;
         }
+        catch (ZooKeeperClientException failure)
+        {
+            throw ZooKeeperAccess.Translate(failure, "Nothing was imported.");
+        }
         finally
         {
             progress.Clear();
@@ -86,21 +122,15 @@ internal static class ZNodeImportCommand
         string? path = call.Arguments.GetValue(Path);
         if (servers is null)
         {
-            return call.Value(From) is null && call.Value(To) is null && call.Value(Auth) is null
-                ? path ?? throw CliException.Usage("Specify the destination path, or --from-zookeeper and --to.")
-                : throw CliException.Usage("--path, --to and --auth need --from-zookeeper.");
+            return call.Value(From) is null && call.Value(To) is null && !ZooKeeperAccess.IsGiven(call)
+                ? path ?? throw CliException.Usage("Specify the destination path, --from-data-dir or --from-zookeeper.")
+                : throw CliException.Usage("--path, --to, --auth and certificates do not apply to an export file.");
         }
         if (path is not null)
         {
             throw CliException.Usage("With --from-zookeeper, use --path and --to instead of the path argument.");
         }
-        return
-            Array.Find([call.Value(From), call.Value(To)], option =>
-                option is not null && (option is not ['/', ..] || option is [_, .., '/'])
-            )
-                is { } wrong
-            ? throw CliException.Usage($"'{wrong}' is not a valid path: it must start with a slash and must not end with one.")
-            : call.Value(To) ?? call.Value(From) ?? "/";
+        return SubtreeMove.Parse(call.Value(From), call.Value(To)).To;
     }
 
     private static async Task<SourceTree> ReadFileAsync(Invocation call)
@@ -111,12 +141,8 @@ internal static class ZNodeImportCommand
 
     private static async Task<SourceTree> ReadZooKeeperAsync(Invocation call, string servers, ProgressLine progress)
     {
-        await using ZooKeeperConnection connection = await ZooKeeperConnection.OpenAsync(
-            ZooKeeperAddress.ParseList(servers),
-            call.Value(Auth),
-            call.Terminal.Time,
-            call.Stop
-        );
+        ZooKeeperAccess.CheckTls(call, servers);
+        await using ZooKeeperConnection connection = await ZooKeeperAccess.OpenAsync(call, servers);
         return await new ZooKeeperTreeReader(connection, call.Value(From) ?? "/", call.Stop).ReadAsync(count =>
             progress.Show($"Read {Counted.Of(count, "znode")}")
         );

@@ -23,6 +23,7 @@ internal static class ZNodeTransferCommands
         [
             (new Command("export", "Write a znode and everything below it as JSON.") { Path, File }, ExportAsync),
             (ZNodeImportCommand.Create(), ZNodeImportCommand.RunAsync),
+            (ZNodeCompareCommand.Create(), ZNodeCompareCommand.RunAsync),
         ];
 
     private static async Task<int> ExportAsync(Invocation call)

@@ -45,7 +45,7 @@ internal sealed class GatewayClient : ApiClient
             );
         }
         catch (HttpRequestException failure)
-            when (request.Content is LineContent
+            when (request.Content is LineContent or ZNodeContent
                 && failure.HttpRequestError != HttpRequestError.ConnectionError
                 && failure.GetBaseException() is SocketException or IOException
             )
@@ -53,7 +53,9 @@ internal sealed class GatewayClient : ApiClient
             throw new CliException(
                 ExitCodes.Unreachable,
                 $"{Address} closed the connection during the upload: "
-                    + $"{CliException.SentenceOf(failure)} Some records may have been stored. See the silo's log for details."
+                    + $"{CliException.SentenceOf(failure)} "
+                    + (request.Content is LineContent ? "Some records may have been stored." : "Either all znodes were imported or none.")
+                    + " See the silo's log for details."
             );
         }
         catch (HttpRequestException failure)
@@ -72,25 +74,24 @@ internal sealed class GatewayClient : ApiClient
         var handler = new SocketsHttpHandler();
         if (authorities is not null)
         {
-            var policy = new X509ChainPolicy
-            {
-                TrustMode = X509ChainTrustMode.CustomRootTrust,
-                RevocationMode = X509RevocationMode.NoCheck,
-            };
-            try
-            {
-                policy.CustomTrustStore.ImportFromPemFile(authorities);
-            }
-            catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or CryptographicException)
-            {
-                throw new CliException(
-                    ExitCodes.Usage,
-                    $"The certificates of --cacert, '{authorities}', cannot be read: {failure.Message}"
-                );
-            }
-            handler.SslOptions.CertificateChainPolicy = policy;
+            handler.SslOptions.CertificateChainPolicy = PolicyFor(authorities, "--cacert");
         }
         return handler;
+    }
+
+    /// <summary>Creates a policy that trusts only the CAs in the PEM file that an option names.</summary>
+    public static X509ChainPolicy PolicyFor(string authorities, string option)
+    {
+        var policy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
+        try
+        {
+            policy.CustomTrustStore.ImportFromPemFile(authorities);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or CryptographicException)
+        {
+            throw new CliException(ExitCodes.Usage, $"The certificates of {option}, '{authorities}', cannot be read: {failure.Message}");
+        }
+        return policy;
     }
 
     /// <inheritdoc/>

@@ -1,5 +1,6 @@
 using StreamCoord.Cli.ZNodes;
 using StreamCoord.Protocol.ZooKeeper;
+using StreamCoord.Protocol.ZooKeeper.Client;
 using StreamCoord.Protocol.ZooKeeper.Messages;
 using StreamCoord.ZNodes;
 

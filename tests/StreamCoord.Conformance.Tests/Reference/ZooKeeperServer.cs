@@ -16,7 +16,7 @@ public sealed class ZooKeeperServer : IAsyncDisposable
 
     /// <summary>Runs Java until standard input closes, which happens whenever the test process exits.</summary>
     private const string UntilInputEnds =
-        "exec 3<&0; java \"$@\" </dev/null & server=$!; (cat <&3; kill $server) >/dev/null 2>&1 & wait $server";
+        "exec 3<&0; java \"$@\" </dev/null & server=$!; (cat <&3; kill -9 $server) >/dev/null 2>&1 & wait $server";
     private const int AttemptsMax = 5;
     private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(120);
 
@@ -39,7 +39,11 @@ public sealed class ZooKeeperServer : IAsyncDisposable
     /// <param name="tickTimeMs">The tick time. Session timeouts range from 2 to 20 ticks.</param>
     /// <param name="superDigest">The superuser, as user:base64(sha1(user:password)).</param>
     /// <param name="properties">Further properties, such as <c>-Dznode.container.checkIntervalMs=500</c>.</param>
-    public static async Task<ZooKeeperServer> StartAsync(int tickTimeMs, string superDigest, params string[] properties)
+    public static Task<ZooKeeperServer> StartAsync(int tickTimeMs, string superDigest, params string[] properties) =>
+        StartInAsync(null, tickTimeMs, superDigest, properties);
+
+    /// <summary>Starts a server whose directories data and logs are in a place that outlives it. Disposal is a kill -9.</summary>
+    public static async Task<ZooKeeperServer> StartInAsync(string? place, int tickTimeMs, string superDigest, params string[] properties)
     {
         for (int attempt = 1; ; attempt++)
         {
@@ -50,7 +54,8 @@ public sealed class ZooKeeperServer : IAsyncDisposable
                 config,
                 string.Create(
                     CultureInfo.InvariantCulture,
-                    $"dataDir={directory.Path}/data\nclientPort={port}\nclientPortAddress=127.0.0.1\n"
+                    $"dataDir={place ?? directory.Path}/data\n{(place is null ? "" : $"dataLogDir={place}/logs")}\n"
+                        + $"clientPort={port}\nclientPortAddress=127.0.0.1\n"
                         + $"tickTime={tickTimeMs}\nmaxClientCnxns=0\n"
                 )
             );
@@ -89,6 +94,7 @@ public sealed class ZooKeeperServer : IAsyncDisposable
                 UntilInputEnds,
                 "sh",
                 "-Xmx256m",
+                "-XX:-UsePerfData",
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
                 "-cp",

@@ -112,7 +112,7 @@ public sealed class ImportTests
         );
     }
 
-    private static async Task<(int Code, string Out, string Error)> RunAsync(ITestSilo silo, params string[] arguments)
+    internal static async Task<(int Code, string Out, string Error)> RunAsync(ITestSilo silo, params string[] arguments)
     {
         using var output = new StringWriter { NewLine = "\n" };
         using var errors = new StringWriter { NewLine = "\n" };

@@ -1,0 +1,103 @@
+using System.CommandLine;
+using System.Net.Http.Json;
+using StreamCoord.Api;
+using StreamCoord.Api.Models;
+using StreamCoord.Cli.Mirrors;
+
+namespace StreamCoord.Cli.Commands;
+
+/// <summary>Commands that copy another cluster, and move to the copy.</summary>
+internal static class MirrorCommands
+{
+    private static readonly Argument<string> Name = new("mirror") { Description = "The mirror's name." };
+    private static readonly Argument<string?> OptionalName = new("mirror")
+    {
+        Description = "Default: all.",
+        Arity = ArgumentArity.ZeroOrOne,
+    };
+    private static readonly Option<string[]> Topics = new("--topic") { Description = "Only this topic. Can be repeated." };
+    private static readonly Option<int> Timeout = new("--timeout") { Description = "Seconds to wait.", DefaultValueFactory = _ => 30 };
+
+    public static CommandGroup All() =>
+        new(
+            "mirror",
+            "Live copies of another cluster, with the same offsets.",
+            [
+                (MirrorOptions.AddTo(new("check", "List what would and would not be copied. Changes nothing.")), CheckAsync),
+                (MirrorOptions.AddTo(new("create", "Start to copy a cluster.") { Name }), async call =>
+                    await SendAsync(call, HttpMethod.Put, PathOf(call), await MirrorOptions.ReadAsync(call, needsSource: true))
+                ),
+                (new Command("status", "Show the lag, and what blocks a move.") { OptionalName }, StatusAsync),
+                (MirrorOptions.AddTo(new("alter", "Change the topics, the limit or the credentials.") { Name }), async call =>
+                    await AlterAsync(call, await MirrorOptions.ReadAsync(call, needsSource: false))
+                ),
+                (new Command("pause", "Stop copying. The topics stay read-only.") { Name }, call => AlterAsync(call, new(Paused: true))),
+                (new Command("resume", "End a pause.") { Name }, call => AlterAsync(call, new(Paused: false))),
+                Move("sync", "Wait until the records and offsets that the source has now are here."),
+                Move("promote", "Wait for the source's end, and make the copy writable."),
+                Move("failover", "Make the copy writable without the source. What was not copied is missing."),
+                Move("resync", "Save and truncate what the source lacks, and follow it."),
+                (new Command("delete", "Delete a promoted mirror. Its data stays.") { Name }, DeleteAsync),
+            ]
+        );
+
+    private static (Command, CommandLine.CommandAction) Move(string verb, string description) =>
+        (new Command(verb, description) { Name, Topics, Timeout }, call =>
+            SendAsync(
+                call,
+                HttpMethod.Post,
+                $"{PathOf(call)}:{verb}?timeout_ms={call.Value(Timeout) * 1_000L}"
+                    + string.Concat((call.Value(Topics) ?? []).Select(topic => $"&topic={ApiClient.Escape(topic)}")),
+                null
+            )
+        );
+
+    private static string PathOf(Invocation call) => $"/v1/mirrors/{ApiClient.Escape(call.Value(Name))}";
+
+    private static JsonContent? BodyOf(MirrorDefinition? definition) =>
+        definition is null ? null : JsonContent.Create(definition, ApiJson.Default.MirrorDefinition);
+
+    private static Task<int> AlterAsync(Invocation call, MirrorDefinition change) =>
+        SendAsync(call, HttpMethod.Patch, PathOf(call), change);
+
+    private static async Task<int> SendAsync(Invocation call, HttpMethod method, string path, MirrorDefinition? definition)
+    {
+        MirrorDetail mirror = await call.Gateway.SendAsync<MirrorDetail>(method, path, BodyOf(definition), call.Stop);
+        call.Print(mirror, () => MirrorText.Write(call.Out, mirror));
+        return ExitCodes.Done;
+    }
+
+    private static async Task<int> CheckAsync(Invocation call)
+    {
+        MirrorDefinition definition = await MirrorOptions.ReadAsync(call, needsSource: true);
+        var found = await call.Gateway.SendAsync<MirrorCheckResult>(HttpMethod.Post, "/v1/mirrors:check", BodyOf(definition), call.Stop);
+        call.Print(found, () => MirrorText.Write(call.Out, found));
+        return found.Problems.Count == 0 ? ExitCodes.Done : ExitCodes.Refused;
+    }
+
+    private static async Task<int> StatusAsync(Invocation call)
+    {
+        if (call.Value(OptionalName) is { } name)
+        {
+            return await SendAsync(call, HttpMethod.Get, $"/v1/mirrors/{ApiClient.Escape(name)}", null);
+        }
+        IReadOnlyList<MirrorDetail> all = (await call.Gateway.GetAsync<Page<MirrorDetail>>("/v1/mirrors", call.Stop)).Items;
+        call.Print(all, () =>
+        {
+            call.Out.Write(all.Count == 0 ? $"There are no mirrors.{call.Out.NewLine}" : "");
+            foreach ((int index, MirrorDetail mirror) in all.Index())
+            {
+                call.Out.Write(index == 0 ? "" : call.Out.NewLine);
+                MirrorText.Write(call.Out, mirror);
+            }
+        });
+        return ExitCodes.Done;
+    }
+
+    private static async Task<int> DeleteAsync(Invocation call)
+    {
+        MirrorDetail mirror = await call.Gateway.SendAsync<MirrorDetail>(HttpMethod.Delete, PathOf(call), null, call.Stop);
+        call.Print(mirror, $"Deleted mirror '{mirror.Name}'.");
+        return ExitCodes.Done;
+    }
+}

@@ -1,0 +1,89 @@
+using System.Net.Http.Headers;
+using StreamCoord.Api;
+using StreamCoord.Api.Models;
+using StreamCoord.Cli.Http;
+using StreamCoord.Cli.Output;
+using StreamCoord.Cli.ZooKeeper.Files;
+
+namespace StreamCoord.Cli.ZNodes;
+
+/// <summary>Imports the znodes in ZooKeeper's files, and reports what stays behind.</summary>
+internal sealed class ExactImport(Invocation call, SubtreeMove move, bool isDryRun)
+{
+    private const int ListedMax = 20;
+
+    public async Task RunAsync(string dataDirectory, string? logDirectory)
+    {
+        var progress = new ProgressLine(call.Terminal);
+        try
+        {
+            progress.Show($"Reading {dataDirectory}");
+            StoredState state = await DataDirectory.ReadAsync(dataDirectory, logDirectory, call.Stop);
+            var selection = StoredSelection.Of(state.ZNodes, move);
+            int count = selection.ZNodes.Count;
+            using var body = new ZNodeContent(selection.ZNodes, sent => progress.Show($"Sent {sent} of {count} znodes"));
+            body.Headers.ContentType = new MediaTypeHeaderValue("application/x-ndjson");
+            string route = ApiClient.Query(
+                "/v1/tree/import",
+                ("zxid", state.Zxid),
+                ("count", count),
+                ("dry_run", isDryRun ? "true" : null)
+            );
+            // A refused login then arrives before the upload, instead of breaking it.
+            call.Gateway.Headers.ExpectContinue = true;
+            ZNodeImportResult result = await call.Gateway.SendAsync<ZNodeImportResult>(HttpMethod.Post, route, body, call.Stop);
+            progress.Clear();
+            Print(state, selection, result);
+        }
+        finally
+        {
+            progress.Clear();
+        }
+    }
+
+    private void Print(StoredState state, StoredSelection selection, ZNodeImportResult result)
+    {
+        string[] warnings = [.. state.Warnings, .. selection.Warnings];
+        var summary = new
+        {
+            result.Znodes,
+            result.DataBytes,
+            SourceZxid = state.Zxid.ToString(),
+            result.Zxid,
+            state.Snapshot,
+            state.Replayed,
+            EphemeralsLeftOut = selection.Ephemerals.Count,
+            selection.Ephemerals,
+            result.Reserved,
+            result.Shared,
+            Warnings = warnings,
+            DryRun = isDryRun,
+        };
+        call.Print(summary, () =>
+        {
+            call.Out.WriteLine(
+                $"{(isDryRun ? "Would import" : "Imported")} {Counted.Of(result.Znodes, "znode")} "
+                    + $"with {Counted.Of(result.DataBytes, "byte")} of data, as of ZooKeeper's zxid {state.Zxid}."
+            );
+            PrintList("Left out, because they are ephemeral. Their clients create them again:", selection.Ephemerals);
+            PrintList(
+                "Left out, because StreamCoord uses these paths. If an application needs them, give it a chroot with --to:",
+                result.Reserved
+            );
+            PrintList("These exist here, and keep their own data and ACL:", result.Shared);
+            PrintList("Warnings:", warnings);
+        });
+    }
+
+    private void PrintList(string heading, IReadOnlyList<string> lines)
+    {
+        if (lines.Count > 0)
+        {
+            call.Out.WriteLine(string.Join($"{call.Out.NewLine}  ", [heading, .. lines.Take(ListedMax)]));
+        }
+        if (lines.Count > ListedMax)
+        {
+            call.Out.WriteLine($"  and {lines.Count - ListedMax} more, which -o json lists");
+        }
+    }
+}

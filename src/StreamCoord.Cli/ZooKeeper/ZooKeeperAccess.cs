@@ -1,0 +1,81 @@
+using System.CommandLine;
+using System.Net.Security;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using StreamCoord.Cli.Http;
+using StreamCoord.Protocol.ZooKeeper.Client;
+
+namespace StreamCoord.Cli.ZooKeeper;
+
+/// <summary>The options with which commands connect over ZooKeeper's protocol.</summary>
+internal static class ZooKeeperAccess
+{
+    private const string TlsPrefix = "tls://";
+
+    public static Option<string?> Auth { get; } = new("--auth") { Description = "Digest credentials for ZooKeeper, as user:password." };
+
+    public static Option<string?> Authorities { get; } =
+        new("--zookeeper-cacert") { Description = "For tls:// addresses: a PEM file with the trusted CAs. Default: those of the system." };
+
+    public static Option<string?> Certificate { get; } =
+        new("--zookeeper-cert") { Description = "For tls:// addresses: a PEM file with a client certificate and its key." };
+
+    public static bool IsGiven(Invocation call) => (call.Value(Auth) ?? call.Value(Authorities) ?? call.Value(Certificate)) is not null;
+
+    /// <summary>Rejects certificates that no connection would use, because the user expects encryption.</summary>
+    public static void CheckTls(Invocation call, params IEnumerable<string> addresses)
+    {
+        if ((call.Value(Authorities) ?? call.Value(Certificate)) is not null && !addresses.Any(IsTls))
+        {
+            throw CliException.Usage($"{Authorities.Name} and {Certificate.Name} need an address that starts with {TlsPrefix}.");
+        }
+    }
+
+    /// <summary>Connects to one of [tls://]host:port[,host:port].</summary>
+    public static Task<ZooKeeperConnection> OpenAsync(Invocation call, string servers) =>
+        ZooKeeperConnection.OpenAsync(
+            [.. (IsTls(servers) ? servers[TlsPrefix.Length..] : servers).Split(',').Select(Parse)],
+            call.Value(Auth),
+            IsTls(servers) ? host => TlsOf(call, host) : null,
+            call.Terminal.Time,
+            call.Stop
+        );
+
+    public static CliException Translate(ZooKeeperClientException failure, string effect) =>
+        new(failure.IsUnreachable ? ExitCodes.Unreachable : ExitCodes.Refused, $"{failure.Message} {effect}");
+
+    private static bool IsTls(string servers) => servers.StartsWith(TlsPrefix, StringComparison.Ordinal);
+
+    private static ZooKeeperAddress Parse(string server) =>
+        ZooKeeperAddress.TryParse(server.Trim())
+        ?? throw CliException.Usage($"'{server}' is not a valid ZooKeeper address. Use host:port[,host:port], and --path for a path.");
+
+    private static SslClientAuthenticationOptions TlsOf(Invocation call, string host) =>
+        new()
+        {
+            TargetHost = host,
+            CertificateChainPolicy = call.Value(Authorities) is { } trusted ? GatewayClient.PolicyFor(trusted, Authorities.Name) : null,
+            ClientCertificateContext = call.Value(Certificate) is { } own ? Load(own) : null,
+        };
+
+    private static SslStreamCertificateContext Load(string file)
+    {
+        try
+        {
+            var chain = new X509Certificate2Collection();
+            chain.ImportFromPemFile(file);
+            // TLS on Windows cannot use a key that was read from PEM.
+            using var read = X509Certificate2.CreateFromPemFile(file);
+            return SslStreamCertificateContext.Create(
+                X509CertificateLoader.LoadPkcs12(read.Export(X509ContentType.Pkcs12), null),
+                chain,
+                offline: true
+            );
+        }
+        catch (Exception failure)
+            when (failure is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
+        {
+            throw CliException.Usage($"The certificate and key of {Certificate.Name}, '{file}', cannot be read: {failure.Message}");
+        }
+    }
+}

@@ -1,0 +1,95 @@
+using System.Text;
+using Confluent.Kafka;
+using Microsoft.Extensions.DependencyInjection;
+using StreamCoord.Partitions;
+using StreamCoord.Records;
+using StreamCoord.Server;
+
+namespace StreamCoord.Cli.Tests.Mirrors;
+
+/// <summary>A server in this process, as one side of a mirror.</summary>
+internal sealed class Site(StreamCoordServer server) : IAsyncDisposable
+{
+    public StreamCoordServer Server => server;
+
+    public string Kafka => server.BootstrapServers;
+
+    public static async Task<Site> StartAsync(StreamCoordServerOptions? options = null)
+    {
+        options ??= new();
+        options.Settings["Authorization:Enabled"] = "true";
+        options.Settings["Authorization:SuperUsers"] = "User:ANONYMOUS";
+        return new Site(await StreamCoordServer.StartAsync(options));
+    }
+
+    public ValueTask DisposeAsync() => server.DisposeAsync();
+
+    public Task<ToolResult> TryAsync(string line, string input = "") =>
+        Tool.RunAsync([.. line.Split(' ', StringSplitOptions.RemoveEmptyEntries), "--url", $"{server.HttpAddress}"], input);
+
+    public async Task<string> RunAsync(string line, string input = "") => (await TryAsync(line, input)).Done().Out;
+
+    public async Task<string> RefusalOfAsync(string line, string input = "")
+    {
+        ToolResult result = await TryAsync(line, input);
+        Assert.True(result.Code == ExitCodes.Refused, $"{result}");
+        return result.Error + result.Out;
+    }
+
+    public IPartitionGrain Partition(string topic, int partition = 0) =>
+        server.Services.GetRequiredService<IGrainFactory>().GetGrain<IPartitionGrain>($"{topic}/{partition}");
+
+    /// <summary>Appends one batch for each word. Its first letter is the key, and commas separate records.</summary>
+    public async Task WriteAsync(string topic, string batches, long producerId = -1)
+    {
+        foreach (string batch in batches.Split(' '))
+        {
+            using var builder = new RecordBatchBuilder();
+            (builder.ProducerId, builder.ProducerEpoch, builder.BaseSequence) =
+                producerId < 0 ? (-1, (short)-1, -1) : (producerId, (short)0, 0);
+            foreach (byte[] value in batch.Split(',').Select(Encoding.UTF8.GetBytes))
+            {
+                builder.Append(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), value[..1], value);
+            }
+            Assert.Null((await Partition(topic).Append(new(builder.Build(), RequiredAcks.All))).Message);
+        }
+    }
+
+    /// <summary>Reads the committed records with librdkafka, as "offset:value offset:value".</summary>
+    public Task<string> ReadAsync(string topic, int partition = 0, string? group = null) =>
+        Task.Factory.StartNew(
+            () =>
+            {
+                var config = new ConsumerConfig
+                {
+                    BootstrapServers = Kafka,
+                    GroupId = group ?? "reader",
+                    EnableAutoCommit = false,
+                    EnablePartitionEof = true,
+                    FetchWaitMaxMs = 10,
+                    CheckCrcs = true,
+                    AutoOffsetReset = AutoOffsetReset.Error,
+                };
+                using IConsumer<Ignore, string> consumer = new ConsumerBuilder<Ignore, string>(config).Build();
+                consumer.Assign(
+                    new TopicPartitionOffset(
+                        topic,
+                        partition,
+                        group is null ? Confluent.Kafka.Offset.Beginning : Confluent.Kafka.Offset.Stored
+                    )
+                );
+                List<string> records = [];
+                while (consumer.Consume(TimeSpan.FromMinutes(1)) is { IsPartitionEOF: false } read)
+                {
+                    records.Add($"{read.Offset.Value}:{read.Message.Value}");
+                }
+                return string.Join(' ', records);
+            },
+            CancellationToken.None,
+            TaskCreationOptions.LongRunning,
+            TaskScheduler.Default
+        );
+
+    public Task CommitAsync(string group, string topic, long offset) =>
+        server.Client.Groups.SetOffsetsAsync(group, [new(new(topic, 0), new(offset), new LeaderEpoch(7), "note")]);
+}

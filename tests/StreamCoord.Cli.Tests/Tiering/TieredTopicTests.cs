@@ -1,0 +1,116 @@
+using StreamCoord.Cli.Tests.Mirrors;
+using StreamCoord.Client;
+using StreamCoord.TestSupport;
+
+namespace StreamCoord.Cli.Tests.Tiering;
+
+public sealed class TieredTopicTests(TieredSite tiered, OneSilo plain) : IClassFixture<TieredSite>
+{
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    private Site Site => tiered.Site;
+
+    [Fact]
+    public async Task EveryKindOfReader_GetsRecordsThatAreOnlyInTheTier()
+    {
+        await Site.RunAsync("topics create read");
+        await Site.WriteAsync("read", "apple banana");
+        await using Producer producer = Site.Server.Client.CreateProducer(
+            new() { TransactionalId = "open", TransactionTimeoutMs = 600_000 }
+        );
+        await using ProducerTransaction transaction = await producer.BeginTransactionAsync(Stop);
+        await producer.ProduceAsync("read", OutgoingRecord.Of(null, "aborted"), Stop);
+        await Site.WriteAsync("read", "cherry");
+        await Site.RunAsync($"topics alter read {TieredSite.NothingLocal}");
+        await Poll.ForAsync(() => Site.RunAsync("explain topic read"), text => text.Contains("the transaction that is open from offset 2"));
+
+        await transaction.AbortAsync(Stop);
+        await TieredSite.AwaitLocalStartAsync(Site, "read", 5);
+
+        Assert.Equal("0:apple 1:banana 3:cherry", await Site.ReadAsync("read"));
+        Assert.Equal("apple\nbanana\n", await Site.RunAsync("consume read --partition 0 --offset 0 -n 2"));
+        Assert.Contains("banana", await Site.RunAsync("search read --text nan"));
+        Assert.EndsWith("apple\n", await Site.RunAsync("queues take workers read -n 1"));
+        await using Consumer consumer = Site.Server.Client.CreateConsumer(
+            new()
+            {
+                GroupId = "app",
+                Topics = ["read"],
+                OffsetReset = OffsetReset.Earliest,
+            }
+        );
+        Assert.Equal("apple", (await consumer.ReadAsync(Stop).FirstAsync(Stop)).ValueText);
+        Assert.Matches(@"read +1 +0 B +3\d\d B +0 B", await Site.RunAsync("tier status"));
+        Assert.Contains("Intact: 2 objects", await Site.RunAsync("tier verify read"));
+    }
+
+    [Fact]
+    public async Task ADamagedObject_IsNamed_AndADeletedTopicLeavesNoObject()
+    {
+        string file = Assert.Single(Directory.GetFiles(await UploadAsync("damaged", "a,b")));
+        await File.WriteAllBytesAsync(file, [1, .. (await File.ReadAllBytesAsync(file, Stop))[1..]], Stop);
+
+        ToolResult verified = await Site.TryAsync("tier verify");
+        Assert.Equal((ExitCodes.Damaged, true), (verified.Code, verified.Out.Contains($"{Path.GetFileName(file)}' is damaged")));
+        Assert.Equal(ErrorCode.KafkaStorageError, (await Site.Partition("damaged").Fetch(new(Offset.Zero, 1, 0))).Error);
+        Assert.Contains(Path.GetFileName(file), await Site.RunAsync("tier status"));
+
+        await Site.RunAsync("topics delete damaged");
+        await Poll.UntilAsync(() => !File.Exists(file));
+    }
+
+    [Fact]
+    public async Task ACompactedTopic_IsCompactedInTheTier()
+    {
+        string folder = await UploadAsync("compacted", "a1 b1", "-c cleanup.policy=compact -c min.cleanable.dirty.ratio=0");
+
+        await Site.WriteAsync("compacted", "a2 c1");
+
+        await Poll.UntilAsync(async () => await Site.ReadAsync("compacted") == "1:b1 2:a2 3:c1" && Directory.GetFiles(folder).Length == 1);
+    }
+
+    [Fact]
+    public async Task TurningItOff_NeedsAConfirmation_AndKeepsOnlyLocalRecords()
+    {
+        string folder = await UploadAsync("off", "a b");
+        Assert.Contains("Set local.retention.bytes to -2", await Site.RefusalOfAsync("topics alter off -c remote.log.copy.disable=true"));
+        Assert.Contains("must not exceed", await Site.RefusalOfAsync("topics alter off -c local.retention.ms=2 -c retention.ms=1"));
+        Assert.Contains("remote.log.delete.on.disable", await Site.RefusalOfAsync("topics alter off -c remote.storage.enable=false"));
+        await Site.RunAsync("topics alter off -c remote.log.copy.disable=true -c local.retention.bytes=-2");
+        await Site.WriteAsync("off", "c");
+        Assert.Equal("0:a 1:b 2:c", await Site.ReadAsync("off"));
+
+        await Site.RunAsync("topics alter off -c remote.storage.enable=false -c remote.log.delete.on.disable=true");
+
+        await Poll.UntilAsync(() => Directory.GetFiles(folder).Length == 0);
+        Assert.Equal("2:c", await Site.ReadAsync("off"));
+    }
+
+    [Fact]
+    public async Task AMirroredTopic_CanBeTiered_ButNotOnASiloWithoutATier()
+    {
+        Assert.Contains("--tier", (await plain.RunAsync(["topics", "create", "to-tier", "-c", "remote.storage.enable=true"])).Error);
+        (await plain.RunAsync(["produce", "to-tier"], "a\n")).Done();
+        await Site.RunAsync($"topics create to-tier {TieredSite.NothingLocal}");
+        await Site.RunAsync($"mirror create old --kafka {plain.Silo.Kafka} --topic to-tier --exclude _schemas --groups false --acls false");
+        await TieredSite.AwaitLocalStartAsync(Site, "to-tier", 1);
+        // In a new epoch, the mirror compares the last batch, which is now in the tier.
+        await Site.Partition("to-tier").BeginTerm();
+        (await plain.RunAsync(["produce", "to-tier"], "b\n")).Done();
+
+        await Site.RunAsync($"mirror promote old {MirrorTest.Patient}");
+        await Site.RunAsync("mirror delete old");
+
+        Assert.Equal("0:a 1:b", await Site.ReadAsync("to-tier"));
+    }
+
+    // Writes two records, and returns the partition's folder.
+    private async Task<string> UploadAsync(string topic, string batches, string configs = "")
+    {
+        await Site.RunAsync($"topics create {topic} {TieredSite.NothingLocal} {configs}");
+        await Site.WriteAsync(topic, batches);
+        await TieredSite.AwaitLocalStartAsync(Site, topic, 2);
+        TopicId id = (await Site.Server.Client.Topics.FindAsync(topic, Stop))!.TopicId;
+        return Directory.GetDirectories(tiered.Tier.Path, $"{id}-0", SearchOption.AllDirectories).Single();
+    }
+}
