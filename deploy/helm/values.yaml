@@ -49,6 +49,10 @@ backup:
   # or a volume claim that all pods can write.
   existingClaim: ""
 
+tier:
+  # s3://bucket/prefix for tiered topics, reached with backup.existingSecret. It also takes backups that have no other place.
+  bucket: ""
+
 postgresql:
   # A secret with connection-string, for a database that has the scripts in db/postgresql. If empty, the silos use their own quorum.
   existingSecret: ""

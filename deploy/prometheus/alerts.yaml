@@ -253,6 +253,59 @@ groups:
         annotations:
           summary: "Share group {{ $labels.group }} cannot write its dead letters."
           description: The records are kept until retention deletes them. 'streamcoord explain group' names the cause.
+      - alert: StreamCoordQueueRecordsDeleted
+        expr: increase(streamcoord_queue_deleted_total[15m]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "Records of {{ $labels.topic }} were deleted before share group {{ $labels.group }} finished them."
+          description: Raise the topic's retention, or add workers.
+
+  - name: streamcoord-mirrors
+    rules:
+      - alert: StreamCoordMirrorBlocked
+        expr: streamcoord_mirror_problems > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Mirror {{ $labels.mirror }} is not copying everything."
+          description: Run 'streamcoord mirror status', which names each problem with its remedy.
+      - alert: StreamCoordMirrorFallsBehind
+        expr: streamcoord_mirror_lag > 10000 and delta(streamcoord_mirror_lag[10m]) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The lag of mirror {{ $labels.mirror }} keeps growing."
+          description: A failover would lose these records. Check the mirror's throttle, the source's quotas and the network.
+      - alert: StreamCoordMirrorSourceWritten
+        expr: streamcoord_mirror_left_behind > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The source of mirror {{ $labels.mirror }} has records beyond the promotion."
+          description: They are not copied. Move the producers that still write there, save the records, and delete the mirror.
+
+  - name: streamcoord-tier
+    rules:
+      - alert: StreamCoordTierHasProblems
+        expr: streamcoord_tier_problems > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Tiered storage is failing on {{ $labels.instance }}."
+          description: Run "streamcoord tier status". Records stay on the disk until they are uploaded, so watch the free space.
+      - alert: StreamCoordTierFallsBehind
+        expr: streamcoord_tier_pending_bytes > 10e9 and delta(streamcoord_tier_pending_bytes[1h]) > 1e9
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: "The uploads of {{ $labels.instance }} do not keep up."
+          description: Run "streamcoord tier status TOPIC" for the cause, and check Tier:UploadBytesPerSecond.
 
   - name: streamcoord-tls
     rules:

@@ -33,6 +33,8 @@ public sealed class PageTests(SampleCluster sample)
         ("brokers", "brokers", "controller"),
         ("broker", "broker?name=1&all=true", "log.retention.ms"),
         ("balance", "balance", "nothing to balance"),
+        ("mirrors", "mirrors", "Mirrors"),
+        ("tier", "tier", "This silo has no tier."),
         ("changes", "changes", "/shop/config"),
         ("access", "access", "Authorization is off"),
     ];

@@ -73,14 +73,18 @@ Orleans:Security: Ssl
 Cluster:Nodes: {{ include "streamcoord.domain" . }}
 Cluster:Endpoint: $(POD_IP):11110
 {{- end }}
+{{- $tier := (.Values.tier).bucket }}
+{{- with $tier }}
+Tier:Location: {{ quote . }}
+{{- end }}
 {{- with .Values.backup }}
 {{- if .schedule }}
-{{- if eq (empty .bucket) (empty .existingClaim) }}
+{{- if or (and .bucket .existingClaim) (not (or .bucket .existingClaim $tier)) }}
 {{- fail "backup.schedule needs one place for the backups. Set either backup.bucket or backup.existingClaim." }}
 {{- end }}
 Backup:Schedule: {{ quote .schedule }}
 Backup:Keep: {{ .keep }}
-Backup:Target: {{ .bucket | default "/backups/streamcoord" | quote }}
+Backup:Target: {{ empty .existingClaim | ternary (.bucket | default $tier) "/backups/streamcoord" | quote }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -60,6 +60,7 @@ internal sealed class PageUrl(string relative, TimeZoneInfo localZone)
             "topic" or "group" or "session" or "schema" => To(subject.Kind, ("name", subject.Name)),
             "znode" => To("znodes", ("name", subject.Name)),
             "user" or "acl" or "quota" => To("access", ("tab", $"{subject.Kind}s")),
+            "mirror" => To("mirrors"),
             _ => To("brokers"),
         };
 }
