@@ -11,6 +11,7 @@ using StreamCoord.Benchmarks.Log;
 using StreamCoord.Benchmarks.Processing;
 using StreamCoord.Benchmarks.Silo;
 using StreamCoord.Benchmarks.Streams;
+using StreamCoord.Benchmarks.Tiering;
 using StreamCoord.Benchmarks.ZNodes;
 using StreamCoord.Benchmarks.ZooKeeper;
 
@@ -42,6 +43,9 @@ static async Task<int> RunAsync(string[] args)
         case "million" when args.Length > 1:
             await MillionLoad.RunAsync(args[1]);
             return 0;
+        case "znode-import" when args.Length > 2:
+            await ImportLoad.RunAsync(args[1], args[2]);
+            return 0;
         case "silo" when args.Length > 1:
             await SiloLoad.RunAsync(args[1]);
             return 0;
@@ -56,6 +60,12 @@ static async Task<int> RunAsync(string[] args)
             return 0;
         case "queues" when args.Length > 1:
             await QueueLoad.RunAsync(args[1]);
+            return 0;
+        case "mirror" when args.Length > 1:
+            await MirrorLoad.RunAsync(args[1]);
+            return 0;
+        case "tier" when args.Length > 2:
+            await (args[2] == "large" ? LargeTierLoad.RunAsync(args[1]) : TierLoad.RunAsync(args[1], args[2]));
             return 0;
         case "queue-delays":
             await QueueDelays.RunAsync();
@@ -118,8 +128,11 @@ static async Task<int> RunAsync(string[] args)
                 grain [DIRECTORY]        appends through the partition grain, in process
                 znodes [DIRECTORY]       znode creates, sets, reads and watches, in process
                 million SILO             a million znodes: time, memory, restart, disk after compaction
+                znode-import SILO TOOL   a million znodes from ZooKeeper's files; TOOL is a streamcoord.dll
                 silo SILO                startup, memory and import over HTTP
                 queues SILO              100 share consumers on one partition
+                mirror SILO              a backlog, the lag, and 1,000 quiet partitions
+                tier SILO PART           directory, bucket or slow-bucket: rates and latencies; large: a partition of 20 GB
                 queue-delays             a million waiting records
                 console-pages SILO       the first page, the idle cost and ten live pages, in Chromium
                 console-api SILO         search in a million records; lists of 10,000 topics and groups

@@ -82,5 +82,5 @@ public sealed class DatabaseLossTests(PostgreSqlServer server, ITestOutputHelper
     }
 
     private static Task<(int, string)> RunToExitAsync(TestCluster cluster, int node) =>
-        SiloProcess.RunToExitAsync(cluster.Node(node).DataDirectory, cluster.Store.OptionsOf(node));
+        SiloProcess.RunToExitAsync(cluster.Node(node).DataDirectory, [.. cluster.Node(node).Options]);
 }

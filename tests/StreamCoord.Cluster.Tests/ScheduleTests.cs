@@ -46,13 +46,14 @@ public sealed class ScheduleTests(SharedCluster shared, ITestOutputHelper output
         {
             output.WriteLine($"STREAMCOORD_TEST_STORE={store} STREAMCOORD_TEST_SEED={seed}");
             using Traffic traffic = await Traffic.BeginAsync(cluster, $"schedule-{seed}", seed);
+            using TieredTraffic tiered = await TieredTraffic.BeginAsync(cluster, $"schedule-{seed}-tiered", seed);
             await using var disks = new SmallDisks(cluster);
             await cluster.SetBalancingAsync(isOn: true);
             var logs = new LogWatch(cluster);
             var random = new Random(seed);
             for (int i = 0; i < schedules; i++)
             {
-                var schedule = new Schedule(cluster, disks, traffic, random.Next());
+                var schedule = new Schedule(cluster, disks, traffic, tiered, random.Next());
                 await RunAsync(schedule, output);
                 await cluster.AwaitWholeAsync();
                 Task progress = traffic.AwaitProgressAsync();
@@ -60,7 +61,7 @@ public sealed class ScheduleTests(SharedCluster shared, ITestOutputHelper output
                 await progress;
             }
             await cluster.SetBalancingAsync(isOn: false);
-            await traffic.CheckAsync();
+            await Task.WhenAll(traffic.CheckAsync(), tiered.CheckAsync());
             Assert.DoesNotContain("lacks committed records", logs.Text, StringComparison.Ordinal);
             await traffic.CheckDisksAsync();
             await disks.MoveBackAsync();

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Net;
 using StreamCoord.Cluster.Tests.Load;
 using StreamCoord.Cluster.Tests.Running;
 using StreamCoord.TestSupport;
@@ -13,6 +14,8 @@ namespace StreamCoord.Cluster.Tests;
 [Collection(nameof(OneDatabaseCluster))]
 public sealed class UpgradeTests(SharedCluster shared, PostgreSqlServer server, ITestOutputHelper output)
 {
+    private const string Tiered = """{"name":"remote.storage.enable","value":"true"}""";
+
     private static readonly TimeSpan HandOverLimit = TimeSpan.FromSeconds(10);
 
     [Fact]
@@ -36,6 +39,16 @@ public sealed class UpgradeTests(SharedCluster shared, PostgreSqlServer server, 
         }
     }
 
+    // Tiering must be refused until the last silo is upgraded, whichever build hosts the topic's grain.
+    private static async Task CheckTieringAsync(TestCluster cluster, ClusterNode upgraded)
+    {
+        string topics = $"{await cluster.FindClusterPathAsync()}/topics";
+        string body = $$"""{"topic_name":"t{{upgraded.Number}}","validate_only":true,"configs":[{{Tiered}}]}""";
+        HttpAnswer answer = await cluster.SendUntilAsync(HttpMethod.Post, topics, body, HttpStatusCode.OK, HttpStatusCode.BadRequest);
+        TestContext.Current.TestOutputHelper?.WriteLine(answer.Body);
+        Assert.Equal(cluster.Nodes.All(node => node.Build is null), answer.Status == HttpStatusCode.OK);
+    }
+
     private async Task ReplaceAsync(TestCluster cluster)
     {
         using Traffic traffic = await Traffic.BeginAsync(cluster, "upgraded", TestSeed.Next());
@@ -44,6 +57,7 @@ public sealed class UpgradeTests(SharedCluster shared, PostgreSqlServer server, 
             long since = Stopwatch.GetTimestamp();
             await node.TerminateAsync();
             await traffic.AwaitProgressAsync();
+            node.Options = node.Build is null ? node.Options : [.. node.Options, $"--StreamCoord:Tier:Location={cluster.TierDirectory}"];
             node.Build = null;
             node.Start();
             // The check that a supervisor such as Kubernetes can make before it restarts the next silo.
@@ -54,6 +68,7 @@ public sealed class UpgradeTests(SharedCluster shared, PostgreSqlServer server, 
                     + $"the longest time without an acknowledgement was {gap.TotalMilliseconds:0} ms."
             );
             Assert.True(gap < HandOverLimit);
+            await CheckTieringAsync(cluster, node);
         }
         await traffic.CheckAsync();
         await traffic.CheckDisksAsync();

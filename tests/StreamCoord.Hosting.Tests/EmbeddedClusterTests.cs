@@ -1,4 +1,6 @@
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using StreamCoord.Client;
+using StreamCoord.Server;
 using StreamCoord.TestSupport;
 using StreamCoord.TestSupport.Databases;
 
@@ -23,6 +25,8 @@ public sealed class EmbeddedClusterTests
         await using OrleansApp third = await StartAsync(3);
         await Poll.UntilAsync(async () => (await third.Client.Cluster.DescribeAsync(token)).Brokers.Count == 3);
         await third.Client.Topics.CreateAsync("orders", 3, 3, cancellationToken: token);
+        Dictionary<string, string> tiered = new() { ["remote.storage.enable"] = "true", ["local.retention.bytes"] = "0" };
+        await third.Client.Topics.CreateAsync("copied", 1, 3, tiered, cancellationToken: token);
         await third.ProduceAsync("a", partitions: 3);
         using var api = new HttpClient { BaseAddress = (await third.Status.Ready).HttpAddress };
         // The app's silo that hosts no node must not hold up the balancer.
@@ -30,6 +34,18 @@ public sealed class EmbeddedClusterTests
             () => api.GetStringAsync("/v1/balance/plan", token),
             plan => !plan.Contains("Nothing moves", StringComparison.Ordinal)
         );
+
+        await using StreamCoordServer source = await StreamCoordServer.StartAsync(cancellationToken: token);
+        await using Producer producer = source.Client.CreateProducer();
+        using var mirror = new StringContent(
+            $$"""{"source":{"bootstrap_servers":"{{source.BootstrapServers}}"} }""",
+            null,
+            "application/json"
+        );
+        (await api.PutAsync("/v1/mirrors/old", mirror, token)).EnsureSuccessStatusCode();
+        await producer.ProduceAsync("copied", OutgoingRecord.Of(null, "a"), token);
+        (await api.PostAsync("/v1/mirrors/old:promote?timeout_ms=90000", null, token)).EnsureSuccessStatusCode();
+        Assert.Equal(2, (await third.Client.Topics.DescribeAsync(new("copied", 0), token)).HighWatermark.Value);
 
         bug.SetResult();
         await first.Status.Stopped;
@@ -42,6 +58,8 @@ public sealed class EmbeddedClusterTests
         }
         await second.ProduceAsync("d", partitions: 3);
         Assert.Equal("aaabbbcccddd", await third.ConsumeAsync(12));
+        await Poll.ForAsync(() => api.GetStringAsync("/v1/topics/copied/tier", token), tier => tier.Contains("Nothing is on the disk."));
+        Assert.Contains("\"value\":\"a\"", await api.GetStringAsync("/v1/topics/copied/partitions/0/records?offset=0", token));
 
         async Task<OrleansApp> StartAsync(int node, Task? failure = null)
         {
@@ -51,6 +69,7 @@ public sealed class EmbeddedClusterTests
                 {
                     options.Settings["NodeId"] = $"{node}";
                     options.Settings["Cluster:ConnectionString"] = database;
+                    options.Settings["Tier:Location"] = data.Combine("tier");
                     options.ConfigureServices = failure is null ? null : ThrowingService.After(failure);
                 },
                 plain

@@ -23,11 +23,14 @@ internal sealed partial class BenchmarkCluster(string assembly) : IAsyncDisposab
     private readonly SiloProcess?[] _silos = new SiloProcess?[NodeCount + 2];
     private string _store = $"--StreamCoord:Cluster:Nodes={QuorumAddresses.Choose(NodeCount)}";
 
+    /// <summary>Further options for the silos that start from now on.</summary>
+    public string[] Options { get; set; } = [];
+
     public int[] ProcessIds => [.. _silos.OfType<SiloProcess>().Select(silo => silo.Id)];
 
-    public static async Task<BenchmarkCluster> StartAsync(string assembly, bool usesDatabase)
+    public static async Task<BenchmarkCluster> StartAsync(string assembly, bool usesDatabase, params string[] options)
     {
-        var cluster = new BenchmarkCluster(Path.GetFullPath(assembly));
+        var cluster = new BenchmarkCluster(Path.GetFullPath(assembly)) { Options = options };
         if (usesDatabase)
         {
             string database = await cluster._server.CreateDatabaseAsync(
@@ -55,7 +58,12 @@ internal sealed partial class BenchmarkCluster(string assembly) : IAsyncDisposab
             // Set by delay.py, in whose namespace these ports are free.
             endpoint = [.. endpoint, $"--StreamCoord:Orleans:SiloEndpoint=127.0.0.1:{firstPort + Interlocked.Increment(ref _startCount)}"];
         }
-        _silos[node - 1] = SiloProcess.Launch(assembly, SiloPlace.Loopback, data, [_store, $"--StreamCoord:NodeId={node}", .. endpoint]);
+        _silos[node - 1] = SiloProcess.Launch(
+            assembly,
+            SiloPlace.Loopback,
+            data,
+            [_store, $"--StreamCoord:NodeId={node}", .. endpoint, .. Options]
+        );
         await Silo(node).AwaitServingAsync(data);
     }
 

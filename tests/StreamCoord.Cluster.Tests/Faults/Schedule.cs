@@ -10,7 +10,7 @@ namespace StreamCoord.Cluster.Tests.Faults;
 /// A seeded sequence of faults of every kind, some overlapping. Everything is running again when it ends. A disk is wiped or rolled
 /// back only while all other replicas are in sync, because durability is not guaranteed otherwise. Not thread-safe.
 /// </summary>
-internal sealed class Schedule(TestCluster cluster, SmallDisks disks, Traffic traffic, int seed)
+internal sealed class Schedule(TestCluster cluster, SmallDisks disks, Traffic traffic, TieredTraffic tiered, int seed)
 {
     private const int FaultsMin = 2;
     private const int FaultsMax = 4;
@@ -80,7 +80,7 @@ internal sealed class Schedule(TestCluster cluster, SmallDisks disks, Traffic tr
         return kind switch
         {
             >= 117 => WhileWholeAsync(faults =>
-                faults.RollBackAsync(node, [traffic.TopicId, traffic.KafkaTopicId, TestCluster.TreeTopicId], draw)
+                faults.RollBackAsync(node, [traffic.TopicId, traffic.KafkaTopicId, tiered.TopicId, TestCluster.TreeTopicId], draw)
             ),
             >= 109 => WhileWholeAsync(faults => faults.FillAsync(node, draw)),
             >= 100 => EvictAsync(node, draw),

@@ -9,9 +9,10 @@ namespace StreamCoord.Cluster.Tests.Load;
 internal sealed class KafkaAppends(TestCluster cluster, AppendHistory history, int partitions, int seed)
 {
     private const int InFlightMax = 50;
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(5);
     private static readonly TimeSpan MetadataLimit = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan FlushLimit = TimeSpan.FromSeconds(60);
+
+    public TimeSpan Pause { get; init; } = TimeSpan.FromMilliseconds(5);
 
     /// <summary>Waits until every silo's metadata lists all brokers, so that librdkafka can find all leaders from any silo.</summary>
     public static async Task AwaitBrokersAsync(TestCluster cluster)

@@ -63,6 +63,9 @@ internal sealed class TestCluster : IAsyncDisposable
     /// <summary>The number of voters that a whole quorum has.</summary>
     public int VoterCount { get; set; } = NodeCount;
 
+    /// <summary>The tier that the silos share. Those of another build are started without it.</summary>
+    public string TierDirectory => _directory.Combine("tier");
+
     public TestDatabase Database => (TestDatabase)Store;
 
     public TestQuorum Quorum => (TestQuorum)Store;
@@ -318,7 +321,7 @@ internal sealed class TestCluster : IAsyncDisposable
             network,
             directory,
             await WallClock.BuildAsync(directory.Path),
-            build is null ? [.. BalanceOptions, .. options] : options
+            build is null ? [.. BalanceOptions, .. TierOptionsIn(directory), .. options] : options
         );
         foreach (ClusterNode node in cluster.Nodes)
         {
@@ -337,6 +340,9 @@ internal sealed class TestCluster : IAsyncDisposable
             throw;
         }
     }
+
+    private static string[] TierOptionsIn(TemporaryDirectory directory) =>
+        [$"--StreamCoord:Tier:Location={directory.Combine("tier")}", "--StreamCoord:Tier:DeleteDelayMs=2000"];
 
     private ClusterNode CreateNode(int number) =>
         new(

@@ -1,0 +1,49 @@
+using System.Globalization;
+using StreamCoord.Cluster.Tests.Load;
+using StreamCoord.Cluster.Tests.Running;
+using StreamCoord.TestSupport;
+
+namespace StreamCoord.Cluster.Tests;
+
+[Collection(nameof(OneCluster))]
+public sealed class TierTests(SharedCluster shared)
+{
+    [Fact]
+    public Task NewReplicas_StartAtTheEndOfTheTier_AndServeEverythingWhenTheyLead() =>
+        shared.RunAsync(async cluster =>
+        {
+            using TieredTraffic traffic = await TieredTraffic.BeginAsync(cluster, "tiered", TestSeed.Next(), staysLocal: true);
+            long[] ends = await traffic.AwaitUploadedAsync();
+            ClusterNode leader = await cluster.FindLeaderAsync(traffic.TopicId, 0);
+            var wrongTiers = new Queue<(string, string)>([("", "has tiered topics"), ($"{cluster.TierDirectory}-typo", "is not the one")]);
+
+            foreach (ClusterNode node in cluster.Nodes.Where(node => node != leader))
+            {
+                await node.TerminateAsync();
+                node.Wipe();
+                await AssertRefusedAsync(node, wrongTiers.Dequeue());
+                node.Start();
+                await TestCluster.AwaitInSyncAsync(node);
+                await cluster.AwaitWholeAsync();
+                Assert.InRange(LocalStartOf(node), ends[0], long.MaxValue);
+            }
+            Assert.Equal(0, LocalStartOf(leader));
+            await leader.TerminateAsync();
+            leader.Start();
+            await cluster.AwaitWholeAsync();
+
+            await traffic.CheckAsync();
+
+            long LocalStartOf(ClusterNode node) =>
+                long.Parse(Path.GetFileNameWithoutExtension(node.FindSegments(traffic.TopicId, 0)[0]), CultureInfo.InvariantCulture);
+        });
+
+    private static async Task AssertRefusedAsync(ClusterNode node, (string Location, string Message) wrong)
+    {
+        IReadOnlyList<string> right = node.Options;
+        node.Options = [.. right, $"--StreamCoord:Tier:Location={wrong.Location}"];
+        await node.StartRefusedAsync();
+        Assert.Contains(wrong.Message, node.Output, StringComparison.Ordinal);
+        node.Options = right;
+    }
+}
