@@ -32,7 +32,7 @@ public static class BrokerHosting
 
     /// <summary>
     /// Waits until topics can be served, then registers the silo in the tree and keeps it registered until shutdown. Call after the
-    /// listeners have started. Completes after the first attempt.
+    /// listeners have started. Also completes if the tree keeps refusing the registration.
     /// </summary>
     /// <exception cref="CoordinationUnavailableException">The base znodes cannot be created.</exception>
     public static async Task RegisterBrokerAsync(this IServiceProvider services, BrokerEndpoints endpoints)

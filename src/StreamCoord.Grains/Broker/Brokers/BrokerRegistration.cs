@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Topics;
 using StreamCoord.ZNodes;
 
@@ -17,7 +18,14 @@ internal sealed partial class BrokerRegistration : IAsyncDisposable
 
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(5);
 
+    /// <summary>
+    /// A joining silo can raise the number of replicas that the tree needs, which stops writes until they are in sync. The wait is short,
+    /// because a cluster that cannot write at all, for example with full disks, must still serve reads.
+    /// </summary>
+    private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(10);
+
     private readonly ServiceTree _tree;
+    private readonly MetadataStart _start;
     private readonly ControllerElection _election;
     private readonly NodeId _node;
     private readonly TimeProvider _time;
@@ -31,6 +39,7 @@ internal sealed partial class BrokerRegistration : IAsyncDisposable
 
     public BrokerRegistration(
         ServiceTree tree,
+        MetadataStart start,
         MetadataWatch watch,
         ControllerElection election,
         ClusterIdentity identity,
@@ -38,7 +47,7 @@ internal sealed partial class BrokerRegistration : IAsyncDisposable
         ILogger<BrokerRegistration> logger
     )
     {
-        (_tree, _election, _node, _time, _logger) = (tree, election, identity.NodeId, time, logger);
+        (_tree, _start, _election, _node, _time, _logger) = (tree, start, election, identity.NodeId, time, logger);
         watch.Changed += change =>
         {
             if (change.Type == WatchEventType.Deleted && change.Path is BrokerPaths.Controller || change.Path == BrokerPaths.Of(_node))
@@ -52,11 +61,12 @@ internal sealed partial class BrokerRegistration : IAsyncDisposable
     private ZNodeCaller Caller => ZNodeCaller.Service with { Session = _session!.Session };
 
     /// <summary>
-    /// Registers the silo and keeps it registered until disposal. Completes after the first attempt; failures are retried.
+    /// Registers the silo and keeps it registered until disposal. Completes when it is registered, or when the first attempts
+    /// have failed. Later rounds then retry.
     /// </summary>
     public async Task StartAsync(BrokerEndpoints endpoints)
     {
-        await TryRoundAsync(endpoints);
+        await TryAsync(() => _start.RetryAsync(() => RunRoundAsync(endpoints), StartLimit, _stopping.Token));
         _running = Task.Run(() => RunAsync(endpoints));
     }
 
@@ -106,25 +116,24 @@ internal sealed partial class BrokerRegistration : IAsyncDisposable
             await round.CancelAsync();
             if (!_stopping.IsCancellationRequested)
             {
-                await TryRoundAsync(endpoints);
+                await TryAsync(() => RunRoundAsync(endpoints));
             }
         }
     }
 
-    private async Task TryRoundAsync(BrokerEndpoints endpoints)
+    private async Task TryAsync(Func<Task> round)
     {
-        try
+        if (await Attempts.TryAsync(round) is { } reason && !_stopping.IsCancellationRequested)
         {
-            await EnsureSessionAsync();
-            await EnsureRegisteredAsync(endpoints);
-            await _election.StandAsync(Caller);
+            LogFailed(_logger, _node, reason);
         }
-#pragma warning disable CA1031 // The next round retries after any failure.
-        catch (Exception failure)
-#pragma warning restore CA1031
-        {
-            LogFailed(_logger, _node, failure.Message);
-        }
+    }
+
+    private async Task RunRoundAsync(BrokerEndpoints endpoints)
+    {
+        await EnsureSessionAsync();
+        await EnsureRegisteredAsync(endpoints);
+        await _election.StandAsync(Caller);
     }
 
     private async Task EnsureSessionAsync()

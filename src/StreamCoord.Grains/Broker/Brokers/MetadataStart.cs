@@ -37,7 +37,10 @@ internal sealed partial class MetadataStart(IClusterNodes nodes, LeadershipCache
     /// Retries an idempotent operation. In a cluster, failures may be transient: the tree's log has too few in-sync replicas until other
     /// silos start, or has just lost its leader. A standalone silo, or one whose replica of the tree is corrupt, does not retry.
     /// </summary>
-    public async Task RetryAsync(Func<Task> attempt, CancellationToken stop)
+    public Task RetryAsync(Func<Task> attempt, CancellationToken stop) => RetryAsync(attempt, Patience, stop);
+
+    /// <inheritdoc cref="RetryAsync(Func{Task}, CancellationToken)"/>
+    public async Task RetryAsync(Func<Task> attempt, TimeSpan limit, CancellationToken stop)
     {
         long since = time.GetTimestamp();
         while (true)
@@ -47,7 +50,7 @@ internal sealed partial class MetadataStart(IClusterNodes nodes, LeadershipCache
                 await attempt();
                 return;
             }
-            catch (Exception failure) when (nodes is not LoneNode && MayHeal(failure) && time.GetElapsedTime(since) < Patience)
+            catch (Exception failure) when (nodes is not LoneNode && MayHeal(failure) && time.GetElapsedTime(since) < limit)
             {
                 Log(failure.Message);
                 await Task.Delay(RetryDelay, time, stop);
