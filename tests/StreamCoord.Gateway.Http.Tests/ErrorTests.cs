@@ -33,7 +33,8 @@ public sealed class ErrorTests
         host.Cluster.Create("t");
         host.Cluster.Failure = failure;
         Answer page = await host.GetAsync("/v1/topics/t/partitions/0/records");
-        page.Problem(503, "REQUEST_TIMED_OUT");
+        string problem = page.Problem(503, "REQUEST_TIMED_OUT").GetRawText();
+        Assert.Equal(failure is CoordinationUnavailableException, problem.Contains(failure.Message, StringComparison.Ordinal));
         Assert.True(page.HasRetryAfter);
         (await host.ImportAsync("t", "a")).Problem(503, "REQUEST_TIMED_OUT");
         (await host.GetAsync(GatewayHost.V3Topics)).Confluent(503, 50003);

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using StreamCoord.Backups;
 using StreamCoord.Schemas.Registry;
+using StreamCoord.ZNodes;
 
 namespace StreamCoord.Gateway.Http;
 
@@ -32,6 +33,7 @@ internal static class FailureTranslation
             TimeoutException => GatewayErrors.Unavailable(
                 "The partition or topic did not respond in time; the operation may still complete. Try again."
             ),
+            CoordinationUnavailableException tree => GatewayErrors.Unavailable(tree.Message),
             OrleansException => GatewayErrors.Unavailable(
                 "The part of the cluster that serves this request is starting, stopping or unreachable. Try again."
             ),
