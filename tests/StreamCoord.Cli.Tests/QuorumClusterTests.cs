@@ -33,6 +33,7 @@ public sealed class QuorumClusterTests : IAsyncDisposable
         await _cluster.StartAsync(1, 2, 3);
         await _cluster.AwaitHealthyAsync(2);
         await RunUnderLoadAsync("cluster replicate 3");
+        await AssertConfigsApplyAtOnceAsync();
         await RunAsync("cluster config 3 --set log.retention.ms=123456789", 1);
         await Poll.ForAsync(() => _cluster.RunAsync(2, "cluster config 3"), shown => shown.Lines.Contains("log.retention.ms=123456789"));
         await AssertRefusedAsync("cluster replicate 4", "there are 3 nodes");
@@ -139,6 +140,21 @@ public sealed class QuorumClusterTests : IAsyncDisposable
         await _cluster.AwaitHealthyAsync(2);
         Assert.Empty(_acknowledged.Except((await RunAsync("consume orders --from-beginning --exit")).Split('\n')));
         await AssertSchemasAsync();
+    }
+
+    // Each silo leads a partition, so two of the leaders are not beside the topic's grain.
+    private async Task AssertConfigsApplyAtOnceAsync()
+    {
+        await RunAsync("topics create limited --partitions 3 --replication-factor 1");
+        for (int limit = 1_000; limit <= 4_000; limit += 1_000)
+        {
+            await RunAsync($"topics alter limited --config max.message.bytes={limit}");
+            for (int partition = 0; partition < 3; partition++)
+            {
+                (await _cluster.RunAsync(2, $"produce limited --partition {partition}", new string('x', limit - 500))).Done();
+            }
+        }
+        await RunAsync("topics delete limited");
     }
 
     // Each silo registers a schema, and must at once list those of the others.

@@ -53,6 +53,7 @@ public static class TopicHosting
         silo.Services.AddParticipant<InternalTopics>();
         silo.AddReplicas(store);
         silo.Services.AddSingleton<TopicPlaces>();
+        silo.Services.AddSingleton<RemoteReplicaConfigs>();
         silo.Services.AddSingleton<ReplicaMoves>();
         silo.Services.AddSingleton<PinnedPartitions>();
         silo.Services.AddParticipant<PreferredLeaderElection>();

@@ -15,15 +15,35 @@ public sealed class UnconfiguredReplicaTests
     public async Task AReplica_DoesNotRelyOnItselfAlone_UntilItsTopicAllowsIt(int replicas, int inSyncMin)
     {
         await using TreeSilo silo = await TreeSilo.StartAsync();
+        PartitionReplica replica = await CreateAsync(silo, replicas);
+
+        Assert.Equal(inSyncMin, replica.InSyncMin);
+        replica.Configure(LogConfig.Default, ConfigStamp.Next());
+        Assert.Equal(1, replica.InSyncMin);
+    }
+
+    [Fact]
+    public async Task AReadFromBeforeAChange_NeitherHidesItNorUndoesIt()
+    {
+        await using TreeSilo silo = await TreeSilo.StartAsync();
+        PartitionReplica replica = await CreateAsync(silo, replicas: 3);
+        var before = ConfigStamp.Next();
+
+        replica.InvalidateConfig();
+        replica.Configure(LogConfig.Default, before);
+        Assert.False(replica.IsConfigured);
+
+        replica.Configure(LogConfig.Default with { MinInsyncReplicas = 3 }, ConfigStamp.Next());
+        replica.Configure(LogConfig.Default, before);
+        Assert.Equal((true, 3), (replica.IsConfigured, replica.InSyncMin));
+    }
+
+    private static async Task<PartitionReplica> CreateAsync(TreeSilo silo, int replicas)
+    {
         var topicId = TopicId.NewId();
         ReplicaId self = silo.Services.GetRequiredService<ClusterIdentity>().Replica;
         NodeId[] nodes = [.. Enumerable.Range(1, replicas).Select(id => new NodeId(id))];
         await silo.Services.GetRequiredService<ILeadershipTable>().CreateAsync(topicId, 0, [new PartitionReplicas(nodes, [self])]);
-
-        PartitionReplica replica = (await silo.Services.GetRequiredService<ReplicaRegistry>().FindAsync(topicId, 0))!;
-
-        Assert.Equal(inSyncMin, replica.InSyncMin);
-        replica.Configure(LogConfig.Default);
-        Assert.Equal(1, replica.InSyncMin);
+        return (await silo.Services.GetRequiredService<ReplicaRegistry>().FindAsync(topicId, 0))!;
     }
 }

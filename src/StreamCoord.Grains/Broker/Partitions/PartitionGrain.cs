@@ -260,6 +260,7 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain
     private async Task LoadTopicAsync()
     {
         (_topicId, _replica) = (null, null);
+        var readAt = ConfigStamp.Next();
 
         // The topic's grain may be on a silo of a version that does not have this internal topic.
         Task<TopicReply> asked = parts.InternalTopics.Describe(_partition.Topic) is { } own
@@ -276,7 +277,10 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain
         if (reply.Topic is { } topic && _partition.Partition >= 0 && _partition.Partition < topic.Partitions.Count)
         {
             await AdoptAsync(topic.TopicId);
-            _replica?.Configure(LogConfig.From(_replica.IsInternal ? topic.Configs : parts.Settings.Current.Complete(topic.Configs)));
+            _replica?.Configure(
+                LogConfig.From(_replica.IsInternal ? topic.Configs : parts.Settings.Current.Complete(topic.Configs)),
+                readAt
+            );
         }
     }
 

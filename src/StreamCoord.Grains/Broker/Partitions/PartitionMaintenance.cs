@@ -36,6 +36,7 @@ internal sealed class PartitionMaintenance(
 
     protected override async Task RunRoundAsync(CancellationToken stopping)
     {
+        var readAt = ConfigStamp.Next();
         foreach (TopicDescription topic in internalTopics.All.Concat(await TopicCatalogue.ListAsync(grains)))
         {
             foreach (PartitionAssignment partition in topic.Partitions)
@@ -43,7 +44,10 @@ internal sealed class PartitionMaintenance(
                 stopping.ThrowIfCancellationRequested();
                 if (await replicas.FindAsync(topic.TopicId, partition.Partition) is { } replica)
                 {
-                    replica.Configure(LogConfig.From(replica.IsInternal ? topic.Configs : settings.Current.Complete(topic.Configs)));
+                    replica.Configure(
+                        LogConfig.From(replica.IsInternal ? topic.Configs : settings.Current.Complete(topic.Configs)),
+                        readAt
+                    );
                     await replica.Log.MaintainAsync();
                 }
             }

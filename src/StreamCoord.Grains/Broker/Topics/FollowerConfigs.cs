@@ -39,6 +39,7 @@ internal sealed partial class FollowerConfigs : BackgroundJob
         (_replicas, _settings, _grains, _names, _logger) = (replicas, settings, grains, names, logger);
         replicas.Added += () => _isScanDue = true;
         watch.Changed += OnChanged;
+        watch.Interrupted += () => Forget(replica => !replica.IsInternal);
         settings.Changed += () => Forget(replica => !replica.IsInternal);
     }
 
@@ -48,17 +49,13 @@ internal sealed partial class FollowerConfigs : BackgroundJob
         {
             return;
         }
-        foreach (
-            IGrouping<TopicId, PartitionReplica> topic in _replicas
-                .All.Where(replica => !replica.IsConfigured && !replica.IsInternal)
-                .GroupBy(replica => replica.TopicId)
-                .ToArray()
-        )
+        IEnumerable<PartitionReplica> due = _replicas.All.Where(replica => !replica.IsConfigured && !replica.IsInternal);
+        foreach (TopicId topicId in due.Select(replica => replica.TopicId).Distinct().ToArray())
         {
             // The next round checks whether this succeeded.
             _isScanDue = true;
             stopping.ThrowIfCancellationRequested();
-            await TryConfigureAsync(topic.Key, [.. topic]);
+            await TryRefreshAsync(topicId);
         }
     }
 
@@ -74,27 +71,33 @@ internal sealed partial class FollowerConfigs : BackgroundJob
     {
         foreach (PartitionReplica replica in _replicas.All.Where(isConcerned))
         {
-            replica.IsConfigured = false;
+            replica.InvalidateConfig();
             _isScanDue = true;
         }
     }
 
-    /// <summary>Applies a topic's current configuration to these replicas. A failure is only logged.</summary>
-    public async Task TryConfigureAsync(TopicId topicId, PartitionReplica[] replicas)
+    /// <summary>Applies a topic's current configuration to its local replicas.</summary>
+    public async Task RefreshAsync(string name)
+    {
+        var readAt = ConfigStamp.Next();
+        if ((await _grains.GetGrain<ITopicGrain>(name).Describe()).Topic is { } topic)
+        {
+            LogConfig config = LogConfig.From(_settings.Current.Complete(topic.Configs));
+            foreach (PartitionAssignment partition in topic.Partitions)
+            {
+                _replicas.TryFind(topic.TopicId, partition.Partition)?.Configure(config, readAt);
+            }
+        }
+    }
+
+    /// <summary>Runs <see cref="RefreshAsync"/>. A failure is only logged.</summary>
+    public async Task TryRefreshAsync(TopicId topicId)
     {
         try
         {
-            if (
-                _names.Value?.FindName(topicId) is { } name
-                && (await _grains.GetGrain<ITopicGrain>(name).Describe()).Topic is { } topic
-                && topic.TopicId == topicId
-            )
+            if (_names.Value?.FindName(topicId) is { } name)
             {
-                LogConfig config = LogConfig.From(_settings.Current.Complete(topic.Configs));
-                foreach (PartitionReplica replica in replicas)
-                {
-                    replica.Configure(config);
-                }
+                await RefreshAsync(name);
             }
         }
 #pragma warning disable CA1031 // The next round retries after any failure.

@@ -105,7 +105,7 @@ internal sealed class InternalTopicConfigs : ILifecycleParticipant<ISiloLifecycl
             var config = LogConfig.From(described.Configs);
             foreach (PartitionReplica replica in _replicas.All.Where(replica => replica.TopicId == described.TopicId))
             {
-                replica.Configure(config);
+                replica.Configure(config, ConfigStamp.Next());
             }
         }
     }

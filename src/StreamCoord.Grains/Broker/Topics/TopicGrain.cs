@@ -32,6 +32,7 @@ internal sealed partial class TopicGrain(
     PinnedPartitions pins,
     BrokerSettingsInForce settings,
     InternalTopicConfigs internalTopics,
+    RemoteReplicaConfigs otherNodes,
     MetadataStart start,
     ILogger<TopicGrain> logger,
     IEventLog? events = null,
@@ -638,11 +639,15 @@ internal sealed partial class TopicGrain(
         _toldConfig = stored.Written.Zxid;
         try
         {
-            await ForEachPartitionAsync(topic.Partitions.Count, partition => partition.Reconfigure());
+            // These partition grains are on this silo, whichever silo leads.
+            await Task.WhenAll(
+                ForEachPartitionAsync(topic.Partitions.Count, partition => partition.Reconfigure()),
+                otherNodes.RefreshAsync(Name)
+            );
         }
         catch (Exception failure)
         {
-            // The configuration is durable; a partition that missed it reads it when it is activated next.
+            // The configuration is durable; a silo that missed it learns of it from the tree.
             LogFailedReconfiguration(logger, failure, Name);
         }
     }

@@ -37,6 +37,10 @@ internal sealed partial class PartitionReplica : IDisposable
     // Derived from _row and the log's config. Replaced under _gate.
     private ReplicationOptions _options;
 
+    // When the applied config was read, and when it was last known to change. Written under _gate, read without locking.
+    private long _configReadAt;
+    private long _configChangedAt;
+
     // The current term, or null if not the leader. Written and mutated under _gate; status properties read it without locking.
     private LeaderReplica? _leader;
 
@@ -139,7 +143,7 @@ internal sealed partial class PartitionReplica : IDisposable
     public bool IsInternal { get; }
 
     /// <summary>True if the topic's current configuration has been applied.</summary>
-    public bool IsConfigured { get; set; }
+    public bool IsConfigured => Volatile.Read(ref _configReadAt) > Volatile.Read(ref _configChangedAt);
 
     /// <summary>The newest known in-sync set.</summary>
     public InSyncSet InSync => Volatile.Read(ref _leader)?.InSync ?? Row.InSync;
@@ -175,15 +179,27 @@ internal sealed partial class PartitionReplica : IDisposable
 
     private ReplicaId Self => _context.Self;
 
-    /// <summary>Applies the topic's configuration.</summary>
-    public void Configure(LogConfig config)
+    /// <summary>Applies the topic's configuration, unless one that was read later has been applied.</summary>
+    public void Configure(LogConfig config, ConfigStamp readAt)
     {
-        Log.Config = config;
         lock (_gate)
         {
-            IsConfigured = true;
-            AdoptOptions();
-            Settle();
+            if (readAt.Value >= _configReadAt)
+            {
+                Log.Config = config;
+                Volatile.Write(ref _configReadAt, readAt.Value);
+                AdoptOptions();
+                Settle();
+            }
+        }
+    }
+
+    /// <summary>Clears <see cref="IsConfigured"/> until a configuration is applied that was read after this call.</summary>
+    public void InvalidateConfig()
+    {
+        lock (_gate)
+        {
+            Volatile.Write(ref _configChangedAt, ConfigStamp.Next().Value);
         }
     }
 

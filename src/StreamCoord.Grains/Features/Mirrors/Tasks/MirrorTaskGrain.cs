@@ -85,7 +85,7 @@ internal sealed partial class MirrorTaskGrain(MirrorServices services) : Grain, 
         bool isMirrored = order.Step != MirrorStep.Promoted;
         if (replicas.Exists(replica => replica.Log.Config.Mirror == Name != isMirrored))
         {
-            await services.Configs.TryConfigureAsync(order.TopicId, [.. replicas]);
+            await services.Configs.TryRefreshAsync(order.TopicId);
         }
         return replicas.Where(replica => isMirrored && replica.MayLead && replica.Log.Config.Mirror == Name);
     }
