@@ -1,5 +1,7 @@
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
+using Orleans.Core.Internal;
+using Orleans.Runtime.Placement;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Brokers;
@@ -140,6 +142,8 @@ public sealed class BalanceTests : IAsyncDisposable
         Assert.Equal(ExitCodes.Refused, (await _cluster.RunAsync(1, "cluster balance maintenance 9 on")).Code);
         Assert.Equal(ExitCodes.Refused, (await _cluster.RunAsync(1, "cluster balance throttle -1")).Code);
 
+        // With the topic's grain elsewhere, it is the move that makes the leader open its unused replica.
+        await PlaceTopicGrainAsync("orders", node: 3);
         await MoveThrottledAsync("leader", partition: 0, throttledBroker: 1);
         await MoveThrottledAsync("follower", partition: 1, throttledBroker: 2);
         Assert.All((await DescribeAsync("orders")).Skip(2), each => Assert.Equal([new NodeId(1)], each.Replicas));
@@ -214,6 +218,14 @@ public sealed class BalanceTests : IAsyncDisposable
         await AwaitAsync("orders", all => Has(all[partition], 2));
 
         Assert.InRange(TimeProvider.System.GetElapsedTime(began), TimeSpan.FromSeconds(3), TimeSpan.MaxValue);
+    }
+
+    private async Task PlaceTopicGrainAsync(string topic, int node)
+    {
+        SiloAddress silo = _cluster.Server(node).Services.GetRequiredService<ILocalSiloDetails>().SiloAddress;
+        RequestContext.Set(IPlacementDirector.PlacementHintKey, silo);
+        await Topic(topic).AsReference<IGrainManagementExtension>().MigrateOnIdle();
+        await Topic(topic).Describe();
     }
 
     private async Task StartAsync()

@@ -49,12 +49,16 @@ internal sealed class CatchUpLimit(TimeProvider time, NodeId self, LeadershipCac
             PayAsync(Throttle.Move, receiver, () => ShareOf(OfMove(), receiver))
         );
 
-        long? OfLeader() => Lists(replica.Log.Config.LeaderThrottledReplicas, self) ? KafkaRates(self).Leader : null;
+        long? OfLeader() => AreListsUnknown() || Lists(replica.Log.Config.LeaderThrottledReplicas, self) ? KafkaRates(self).Leader : null;
 
-        long? OfFollower() => Lists(replica.Log.Config.FollowerThrottledReplicas, receiver) ? KafkaRates(receiver).Follower : null;
+        long? OfFollower() =>
+            AreListsUnknown() || Lists(replica.Log.Config.FollowerThrottledReplicas, receiver) ? KafkaRates(receiver).Follower : null;
 
         // A throttle that the user gave replaces the balancer's, also if it is higher.
         long? OfMove() => isBacklog && (OfLeader() ?? OfFollower()) is null && MoveBytesPerSecond is > 0 and var rate ? rate : null;
+
+        // A reassignment can open an unused replica, which then sends before it has read its topic's configuration.
+        bool AreListsUnknown() => !replica.IsConfigured && !replica.IsInternal;
 
         bool Lists(IReadOnlySet<string> replicas, NodeId node) =>
             replicas.Count > 0 && (replicas.Contains("*") || replicas.Contains($"{replica.Partition}:{node}"));
