@@ -38,6 +38,7 @@ public sealed class QuorumClusterTests : IAsyncDisposable
         await Poll.ForAsync(() => _cluster.RunAsync(2, "cluster config 3"), shown => shown.Lines.Contains("log.retention.ms=123456789"));
         await AssertRefusedAsync("cluster replicate 4", "there are 3 nodes");
         await AssertRefusedAsync("cluster add 4", "Node 4 is not running");
+        await AssertRefusedAsync("cluster replace 1 4", "Node 4 is not running");
         await AssertRefusedAsync("cluster remove 4", "Node 4 is not a member");
         await AssertRefusedAsync("cluster remove 1", "Start another broker");
 

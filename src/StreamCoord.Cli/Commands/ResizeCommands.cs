@@ -7,6 +7,8 @@ namespace StreamCoord.Cli.Commands;
 /// <summary>Commands that grow or shrink a cluster. Each can be interrupted and repeated.</summary>
 internal static class ResizeCommands
 {
+    private const int SuccessorPollsMax = 7;
+
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
     private static readonly Argument<int> Node = new("node") { Description = "The node id." };
     private static readonly Argument<int> Successor = new("new") { Description = "The id of the running node that replaces it." };
@@ -34,9 +36,14 @@ internal static class ResizeCommands
         {
             throw CliException.Usage("Name two different nodes. To replace only a disk, start the node with an empty data directory.");
         }
-        if (!await IsRunningAsync(call, successor))
+        for (int poll = 1; !await IsRunningAsync(call, successor); poll++)
         {
-            throw new CliException(ExitCodes.Refused, $"Node {successor} is not running in this cluster. Start it, and retry.");
+            if (poll == SuccessorPollsMax)
+            {
+                throw new CliException(ExitCodes.Refused, $"Node {successor} is not running in this cluster. Start it, and retry.");
+            }
+            // The other silos list a new one a moment after it is ready.
+            await Task.Delay(PollInterval, TimeProvider.System, call.Stop);
         }
         if ((await QuorumView.FindAsync(call))?.HasVoter(node) == true)
         {
