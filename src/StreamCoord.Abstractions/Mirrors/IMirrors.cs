@@ -71,7 +71,7 @@ public sealed class MirrorException(ErrorCode error, string message) : Exception
     }
 }
 
-/// <summary>What clients of a mirrored topic are told.</summary>
+/// <summary>The error messages for clients of a mirrored topic.</summary>
 public static class MirrorMessages
 {
     /// <summary>The message of <see cref="ErrorCode.PolicyViolation"/> for a write.</summary>
