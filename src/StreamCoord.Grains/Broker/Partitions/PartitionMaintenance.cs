@@ -3,6 +3,7 @@ using Microsoft.Extensions.Options;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.InternalLogs;
 using StreamCoord.Grains.Jobs;
+using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Log;
 using StreamCoord.Log.Space;
@@ -17,6 +18,7 @@ namespace StreamCoord.Grains.Partitions;
 internal sealed class PartitionMaintenance(
     IGrainFactory grains,
     ReplicaRegistry replicas,
+    LeadershipCache rows,
     LogManager logs,
     InternalTopics internalTopics,
     BrokerSettingsInForce settings,
@@ -36,6 +38,7 @@ internal sealed class PartitionMaintenance(
 
     protected override async Task RunRoundAsync(CancellationToken stopping)
     {
+        await OpenReplicasAsync(stopping);
         var readAt = ConfigStamp.Next();
         foreach (TopicDescription topic in internalTopics.All.Concat(await TopicCatalogue.ListAsync(grains)))
         {
@@ -51,6 +54,16 @@ internal sealed class PartitionMaintenance(
                     await replica.Log.MaintainAsync();
                 }
             }
+        }
+    }
+
+    // A change of configuration reaches only open replicas. One that a long round opened late would delete by an outdated retention.
+    private async Task OpenReplicasAsync(CancellationToken stopping)
+    {
+        foreach (LeadershipRow row in rows.All)
+        {
+            stopping.ThrowIfCancellationRequested();
+            await replicas.FindAsync(row.TopicId, row.Partition);
         }
     }
 
