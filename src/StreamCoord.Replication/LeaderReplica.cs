@@ -333,7 +333,8 @@ public sealed class LeaderReplica
     }
 
     /// <summary>
-    /// Marks a node that the cluster has declared dead. The next in-sync change removes it; it rejoins if it is actually alive.
+    /// Marks a node that the cluster has declared dead. It leaves the in-sync set once the other followers reply, or together with them. It
+    /// rejoins if it is actually alive.
     /// </summary>
     public void Unreachable(NodeId node)
     {
@@ -511,8 +512,12 @@ public sealed class LeaderReplica
         !IsReplaced(member.Node)
         && _peers.TryGetValue(member.Node, out PeerProgress? peer)
         && (peer.Replica ?? member) == member
-        && peer is { IsUnreachable: false, IsImpaired: false }
-        && (peer.CaughtUpMs >= nowMs - _options.LagMsMax || WaitsForAnotherToLeave(peer, nowMs));
+        && !peer.IsImpaired
+        && (
+            peer.IsUnreachable
+                ? KeepsSilentFollower(nowMs)
+                : peer.CaughtUpMs >= nowMs - _options.LagMsMax || WaitsForAnotherToLeave(peer, nowMs)
+        );
 
     // Followers that fell silent together leave together. One that left a moment before the set fell below its minimum would not be
     // eligible, although it has every committed record. Commits wait for the other follower anyway.
@@ -521,6 +526,14 @@ public sealed class LeaderReplica
             !IsCatchingUp(other.Key)
             && other.Value.CaughtUpMs >= nowMs - _options.LagMsMax
             && other.Value.CaughtUpMs < lagging.CaughtUpMs + _options.LagMsMax / 5
+        );
+
+    // Nodes that fail together are declared dead one by one. The first stays in sync until the others reply or leave, for the same reason.
+    private bool KeepsSilentFollower(long nowMs) =>
+        InSync.Members.Any(member =>
+            _peers.GetValueOrDefault(member.Node) is { IsUnreachable: false } peer
+            && (peer.AnsweredSentMs is not { } sentMs || nowMs >= sentMs + _options.LeaseMs)
+            && Keeps(member, nowMs)
         );
 
     private string WhyLeaves(ReplicaId member, long nowMs) =>

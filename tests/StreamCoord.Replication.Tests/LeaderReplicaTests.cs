@@ -71,6 +71,56 @@ public sealed class LeaderReplicaTests
         Assert.Equal([B, C], change.Eligible);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void FollowersThatAreDeclaredDeadOneByOne_LeaveTogether_AndStayEligible(bool haveReplied)
+    {
+        LeaderReplica leader = Lead([A, B, C], Options with { InSyncMin = 2 });
+        if (haveReplied)
+        {
+            Answer(leader, B, acknowledged: 10, nowMs: 0);
+            Answer(leader, C, acknowledged: 10, nowMs: 0);
+        }
+
+        leader.Unreachable(C.Node);
+        Assert.Null(leader.ProposeChange(2_000));
+        leader.Unreachable(B.Node);
+        InSyncChange change = leader.ProposeChange(2_100)!;
+
+        Assert.Equal([A], change.Members);
+        Assert.Equal([B, C], change.Eligible);
+    }
+
+    [Fact]
+    public void DeadFollower_LeavesWithASilentOne_WhenTheirLagExpires()
+    {
+        LeaderReplica leader = Lead([A, B, C], Options with { InSyncMin = 2 });
+        Answer(leader, B, acknowledged: 10, nowMs: 0);
+        Answer(leader, C, acknowledged: 10, nowMs: 300);
+        leader.Unreachable(C.Node);
+
+        Assert.Null(leader.ProposeChange(5_300));
+        InSyncChange change = leader.ProposeChange(5_301)!;
+
+        Assert.Equal([A], change.Members);
+        Assert.Equal([B, C], change.Eligible);
+    }
+
+    [Fact]
+    public void DeadFollower_LeavesAlone_AsSoonAsTheOtherReplies()
+    {
+        LeaderReplica leader = Lead([A, B, C], Options with { InSyncMin = 2 });
+        leader.Unreachable(C.Node);
+        Assert.Null(leader.ProposeChange(0));
+
+        Answer(leader, B, acknowledged: 10, nowMs: 0);
+        InSyncChange change = leader.ProposeChange(0)!;
+
+        Assert.Equal([A, B], change.Members);
+        Assert.Empty(change.Eligible);
+    }
+
     [Fact]
     public void BelowMinInsync_NothingMoreIsCommitted()
     {
@@ -90,6 +140,7 @@ public sealed class LeaderReplicaTests
     public void AChange_IsTheSameUntilTheVersionMoves()
     {
         LeaderReplica leader = Lead([A, B, C]);
+        Answer(leader, B, acknowledged: 10, nowMs: 0);
         leader.Unreachable(C.Node);
 
         InSyncChange change = leader.ProposeChange(0)!;
