@@ -1,5 +1,7 @@
 using Microsoft.Extensions.Logging;
 using StreamCoord.Grains.Jobs;
+using StreamCoord.Grains.Leadership;
+using StreamCoord.ZNodes;
 
 namespace StreamCoord.Grains.Replicas;
 
@@ -13,11 +15,12 @@ internal sealed partial class ReplicaProblems(
 {
     private const int IntervalMs = 10_000;
     private const int NamesMax = 5;
+    private const string TreeFirst = $" Run it for '{IZNodeTreeGrain.TreeName} 0' first, because that partition lists the topics.";
 
     // The lines of the last round. Only the rounds use it.
     private IReadOnlyList<string> _logged = [];
 
-    /// <summary>Returns a sentence for each cause. It names no topic, because its readers may not be allowed to see them.</summary>
+    /// <summary>Returns a sentence for each cause. It names no user's topic, because its readers may not be allowed to see them.</summary>
     public IReadOnlyList<string> Describe() => Describe(Count);
 
     /// <inheritdoc/>
@@ -41,6 +44,7 @@ internal sealed partial class ReplicaProblems(
             .Select(group =>
                 $"Node {replicas.Self} has restarted, and waits for node {group.Key} to compare logs before it leads {name(group)}. "
                 + "Start that node, with an empty data directory if its disk is lost, or run 'streamcoord cluster elect-unclean'."
+                + (group.Any(replica => replica.TopicId == TreePartition.TopicId) ? TreeFirst : "")
             );
         IEnumerable<string> contesting = active
             .Where(replica => replica.IsContesting)
