@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.IO.Pipelines;
+using Microsoft.Extensions.Time.Testing;
 using StreamCoord.Coordination.Connections;
 using StreamCoord.Gateway.ZooKeeper.Connections;
 using StreamCoord.Gateway.ZooKeeper.Dispatch;
@@ -18,6 +19,7 @@ public sealed class ReplyWriterTests : IDisposable
 
     private readonly Pipe _pipe = new(new PipeOptions(pauseWriterThreshold: 1, resumeWriterThreshold: 1, useSynchronizationContext: false));
     private readonly RequestMemory _memory = new(RequestMemory.DefaultBytesMax, RequestMemory.DefaultPatience);
+    private readonly FakeTimeProvider _time = new();
     private readonly LargeMessages _large;
     private readonly RequestWindow _window;
     private readonly ReplyWriter _writer;
@@ -31,7 +33,7 @@ public sealed class ReplyWriterTests : IDisposable
             OutstandingRequestsMax = 3,
             OutstandingBytesMax = 1_000,
         };
-        _large = new LargeMessages(_memory, TimeProvider.System);
+        _large = new LargeMessages(_memory, _time);
         _window = new RequestWindow(options, _large);
         _writer = new ReplyWriter(_pipe.Writer, _window, options, new ConnectionStatistics(TimeProvider.System), _large);
         _outbox = new Outbox(_writer, work => work(), eventsMax: 100);
@@ -158,6 +160,29 @@ public sealed class ReplyWriterTests : IDisposable
         Assert.Equal(0, _memory.TakenBytes);
         _outbox.Complete(slots[1], new ZNodeReply());
         Assert.Equal(0, _memory.TakenBytes);
+    }
+
+    [Fact]
+    public async Task ALargeReplyThatGetsNoMemory_EndsTheConnection_WithTheReason()
+    {
+        _memory.Take(_memory.BytesMax);
+        _outbox.Complete(Begin(1), new ZNodeReply { Data = new byte[LargeMessages.AnswerBytes] });
+
+        _time.Advance(_memory.Patience);
+
+        Assert.Contains("Memory:RequestBytesMax", await EndedAsync(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task AnUnreadLargeReply_EndsTheConnection_WithTheReason_IfOthersNeedItsMemory()
+    {
+        _outbox.Complete(Begin(1), new ZNodeReply { Data = new byte[LargeMessages.AnswerBytes] });
+        Task other = _memory.TakeAsync(_memory.LargeBytesMax, TestContext.Current.CancellationToken);
+
+        _time.Advance(_memory.Patience);
+
+        Assert.Contains("stopped reading", await EndedAsync(), StringComparison.Ordinal);
+        await other;
     }
 
     private Task<string?> EndedAsync() => _writer.Ended.WaitAsync(TestContext.Current.CancellationToken);

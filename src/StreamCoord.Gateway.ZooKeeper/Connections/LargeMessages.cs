@@ -52,20 +52,21 @@ internal sealed class LargeMessages(RequestMemory memory, TimeProvider time) : I
     }
 
     /// <summary>Encodes and sends a reply of the given estimated size.</summary>
-    /// <exception cref="IOException">
+    /// <exception cref="TimeoutException">
     /// The wait for memory timed out, or the client stopped reading while other requests wait for memory.
     /// </exception>
     public async Task<FlushResult> SendAsync(PipeWriter output, long answerBytes, Action<IBufferWriter<byte>> write)
     {
-        using var limit = new CancellationTokenSource(memory.Patience);
+        using var limit = new CancellationTokenSource(memory.Patience, time);
         try
         {
             await memory.TakeAsync(answerBytes, limit.Token);
         }
         catch (OperationCanceledException)
         {
-            throw new IOException(
-                $"Timed out after {memory.Patience.TotalSeconds:N0} s waiting for memory for a reply of {answerBytes} bytes."
+            throw new TimeoutException(
+                $"Timed out after {memory.Patience.TotalSeconds:N0} s waiting for memory for a reply of {answerBytes} bytes. "
+                    + "Raise Memory:RequestBytesMax or Memory:PatienceMs."
             );
         }
         try
@@ -103,7 +104,7 @@ internal sealed class LargeMessages(RequestMemory memory, TimeProvider time) : I
         Task<FlushResult> sending = output.FlushAsync().AsTask();
         return await memory.AwaitClientAsync(sending, time)
             ? await sending
-            : throw new IOException(
+            : throw new TimeoutException(
                 $"The client stopped reading a reply for {memory.Patience.TotalSeconds:N0} s while other requests were waiting for memory."
             );
     }

@@ -171,5 +171,10 @@ internal sealed class ReplyWriter(
     }
 
     private void Fail(Exception failure) =>
-        _ = failure is IOException or OperationCanceledException ? _ended.TrySetResult(null) : _ended.TrySetException(failure);
+        _ = failure switch
+        {
+            TimeoutException => _ended.TrySetResult(failure.Message),
+            IOException or OperationCanceledException => _ended.TrySetResult(null),
+            _ => _ended.TrySetException(failure),
+        };
 }
