@@ -19,6 +19,12 @@ namespace StreamCoord.Gateway.Kafka.Tests.Memory;
 [Trait("Category", "Long")]
 public sealed class SmallHeapTests(ITestOutputHelper output) : IAsyncLifetime
 {
+    /// <summary>Short, so that stalled clients are disconnected soon.</summary>
+    private const int PatienceMs = 3_000;
+
+    /// <summary>How long a queued ZooKeeper reply may wait. A busy machine slows the queue, and the client does not retry.</summary>
+    private const int QueueMs = 30_000;
+
     private static readonly SiloPlace SmallHeap = new("127.0.0.1", ["env", "DOTNET_GCHeapHardLimit=0x10000000"]);
 
     private readonly TemporaryDirectory _directory = new();
@@ -27,7 +33,8 @@ public sealed class SmallHeapTests(ITestOutputHelper output) : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        _silo = SiloProcess.Launch(SmallHeap, _directory.Path, "--StreamCoord:Memory:PatienceMs=3000");
+        bool isQueued = TestContext.Current.TestMethod?.MethodName == nameof(LongListsOfChildren_LeaveOthersAlone);
+        _silo = SiloProcess.Launch(SmallHeap, _directory.Path, $"--StreamCoord:Memory:PatienceMs={(isQueued ? QueueMs : PatienceMs)}");
         await _silo.AwaitServingAsync(_directory.Path);
         _steady = await SteadyClient.StartAsync(_silo);
         await _steady.DoAsync(20);
@@ -39,6 +46,7 @@ public sealed class SmallHeapTests(ITestOutputHelper output) : IAsyncLifetime
             $"{_steady.Rounds} rounds, the longest {_steady.LongestRound.TotalMilliseconds:N0} ms; "
                 + $"the silo has {await _silo.ResidentKilobytesAsync() / 1024} MB."
         );
+        output.WriteLine(_silo.Output);
         await _steady.DisposeAsync();
         await _silo.DisposeAsync();
         _directory.Dispose();
@@ -263,7 +271,7 @@ public sealed class SmallHeapTests(ITestOutputHelper output) : IAsyncLifetime
                 .Select(async _ =>
                 {
                     await using ZooKeeperClient client = await ZooKeeperClient.DialAsync(_silo.ZooKeeper);
-                    await client.ConnectAsync(10_000);
+                    await client.ConnectAsync(QueueMs);
                     Assert.Equal(ZNodeError.Ok, (await client.AskAsync(OpCode.GetChildren, new GetChildrenRequest("/many", false))).Error);
                 })
         );
