@@ -185,6 +185,20 @@ public sealed class ReplyWriterTests : IDisposable
         await other;
     }
 
+    [Theory]
+    [InlineData(10)]
+    [InlineData(200)]
+    public void ALongListOfNames_ReservesItsRealSize(int nameBytes)
+    {
+        const int NameCount = 20_000;
+        _writer.Begin(new RequestTicket(new GetChildrenHandler(), 1, 10, 0), null, ZNodeError.Ok, endsConnection: false);
+
+        _outbox.Complete(_outbox.Begin(0), new ZNodeReply { Names = [.. Enumerable.Repeat(new string('n', nameBytes), NameCount)] });
+
+        long expected = (NameCount * (JuteSize.Int + nameBytes)) + LargeMessages.PieceBytes;
+        Assert.InRange(_memory.TakenBytes, expected, expected + 100);
+    }
+
     private Task<string?> EndedAsync() => _writer.Ended.WaitAsync(TestContext.Current.CancellationToken);
 
     private OutboxSlot Begin(int xid, int sizeBytes = 10)

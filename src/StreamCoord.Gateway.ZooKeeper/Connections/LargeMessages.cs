@@ -14,7 +14,8 @@ internal sealed class LargeMessages(RequestMemory memory, TimeProvider time) : I
     /// <summary>The threshold for a large reply: more than one znode's data, or the names of 16,000 children.</summary>
     public const long AnswerBytes = RequestMemory.SmallBytesMax;
 
-    private const int PieceBytes = 512 * 1024;
+    /// <summary>How much of a large reply is copied into the pipe at a time.</summary>
+    public const int PieceBytes = 512 * 1024;
 
     // Limits concurrent encoding to half the processors.
     private readonly SemaphoreSlim _turns = new(Math.Max(1, Environment.ProcessorCount / 2));
@@ -57,10 +58,11 @@ internal sealed class LargeMessages(RequestMemory memory, TimeProvider time) : I
     /// </exception>
     public async Task<FlushResult> SendAsync(PipeWriter output, long answerBytes, Action<IBufferWriter<byte>> write)
     {
+        long reservedBytes = answerBytes + PieceBytes;
         using var limit = new CancellationTokenSource(memory.Patience, time);
         try
         {
-            await memory.TakeAsync(answerBytes, limit.Token);
+            await memory.TakeAsync(reservedBytes, limit.Token);
         }
         catch (OperationCanceledException)
         {
@@ -95,7 +97,7 @@ internal sealed class LargeMessages(RequestMemory memory, TimeProvider time) : I
         }
         finally
         {
-            memory.Return(answerBytes);
+            memory.Return(reservedBytes);
         }
     }
 

@@ -1,5 +1,6 @@
 using System.Buffers;
 using StreamCoord.Gateway.ZooKeeper.Dispatch;
+using StreamCoord.Protocol.ZooKeeper;
 using StreamCoord.Protocol.ZooKeeper.Messages;
 using StreamCoord.ZNodes;
 
@@ -36,6 +37,9 @@ internal sealed class PendingRequest(ReplyWriter writer, RequestTicket ticket, o
             ? ticket.Handler.WriteReply(target, header, reply, note)
             : ticket.Handler.WriteRefusal(target, header);
     }
+
+    /// <summary>Returns a reply's size with the real lengths of its names. It reads every name, so only large replies use it.</summary>
+    public long MeasureBytes(ZNodeReply reply) => (long)ticket.SizeBytes + (reply.Data?.Length ?? 0) + JuteSize.OfStrings(reply.Names);
 
     private static long EstimateBytes(ZNodeReply reply) => (reply.Data?.Length ?? 0) + (NameBytes * (reply.Names?.Count ?? 0));
 }

@@ -80,7 +80,7 @@ internal sealed class ReplyWriter(
         _isEnding = request.EndsConnection;
         if (heldBytes > LargeMessages.AnswerBytes)
         {
-            Writable = FlushAsync(isWriting: true, SendLargeAsync(request, reply, heldBytes));
+            Writable = FlushAsync(isWriting: true, SendLargeAsync(request, reply));
             return;
         }
         try
@@ -142,8 +142,8 @@ internal sealed class ReplyWriter(
     }
 
     // A separate method, so that small replies do not allocate the closure.
-    private Task<FlushResult> SendLargeAsync(PendingRequest request, ZNodeReply reply, long heldBytes) =>
-        large.SendAsync(output, heldBytes, target => request.Encode(target, reply, statistics));
+    private async Task<FlushResult> SendLargeAsync(PendingRequest request, ZNodeReply reply) =>
+        await large.SendAsync(output, request.MeasureBytes(reply), target => request.Encode(target, reply, statistics));
 
     // A large reply flushes the pipe itself.
     private async Task FlushAsync(bool isWriting, Task<FlushResult>? largeReply = null)

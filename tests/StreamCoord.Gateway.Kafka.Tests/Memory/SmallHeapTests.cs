@@ -19,12 +19,6 @@ namespace StreamCoord.Gateway.Kafka.Tests.Memory;
 [Trait("Category", "Long")]
 public sealed class SmallHeapTests(ITestOutputHelper output) : IAsyncLifetime
 {
-    /// <summary>Short, so that stalled clients are disconnected soon.</summary>
-    private const int PatienceMs = 3_000;
-
-    /// <summary>How long a queued ZooKeeper reply may wait. A busy machine slows the queue, and the client does not retry.</summary>
-    private const int QueueMs = 30_000;
-
     private static readonly SiloPlace SmallHeap = new("127.0.0.1", ["env", "DOTNET_GCHeapHardLimit=0x10000000"]);
 
     private readonly TemporaryDirectory _directory = new();
@@ -33,8 +27,7 @@ public sealed class SmallHeapTests(ITestOutputHelper output) : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        bool isQueued = TestContext.Current.TestMethod?.MethodName == nameof(LongListsOfChildren_LeaveOthersAlone);
-        _silo = SiloProcess.Launch(SmallHeap, _directory.Path, $"--StreamCoord:Memory:PatienceMs={(isQueued ? QueueMs : PatienceMs)}");
+        _silo = SiloProcess.Launch(SmallHeap, _directory.Path, "--StreamCoord:Memory:PatienceMs=3000");
         await _silo.AwaitServingAsync(_directory.Path);
         _steady = await SteadyClient.StartAsync(_silo);
         await _steady.DoAsync(20);
@@ -271,7 +264,7 @@ public sealed class SmallHeapTests(ITestOutputHelper output) : IAsyncLifetime
                 .Select(async _ =>
                 {
                     await using ZooKeeperClient client = await ZooKeeperClient.DialAsync(_silo.ZooKeeper);
-                    await client.ConnectAsync(QueueMs);
+                    await client.ConnectAsync(10_000);
                     Assert.Equal(ZNodeError.Ok, (await client.AskAsync(OpCode.GetChildren, new GetChildrenRequest("/many", false))).Error);
                 })
         );
