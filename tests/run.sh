@@ -120,11 +120,13 @@ case ${1:-} in
     ;;
 esac
 readonly results=TestResults/$suite
+has_long_tests=false
+[[ $suite == long || $suite == all ]] && has_long_tests=true
 
 command -v dotnet >/dev/null || { fail "the .NET 10 SDK is not installed (https://dot.net)"; finish; }
 if tests/install.sh --no-password; then
     export STREAMCOORD_TEST_INSTALLED=1
-elif [[ $suite == long || $suite == all ]]; then
+elif $has_long_tests; then
     fail "the long tests need all packages; run tests/install.sh"
     finish
 else
@@ -135,12 +137,15 @@ rm -rf "$results" && mkdir -p "$results"
 # Many short-lived processes share few cores, so spinning threads, JIT instrumentation and the write protection of
 # compiled code only take time from other processes.
 export DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0 DOTNET_TieredPGO=0 DOTNET_EnableWriteXorExecute=0
+# For the same reason, a method is recompiled only after 5,000 calls, and the native heap grows in steps of 8 MB.
+export DOTNET_TC_CallCountThreshold=0x1388 MALLOC_TOP_PAD_=8000000
 
 echo "Building ..."
 # One compiler process serves all projects and the packaging tests: starting it takes longer than compiling most of them.
 trap 'dotnet build-server shutdown --vbcscompiler >/dev/null 2>&1' EXIT
 dotnet build "$target" -c Release -warnaserror -warnNotAsError:NU1900,NU1901,NU1902,NU1903,NU1904,NU1905 \
-    -nologo -v quiet -clp:NoSummary -p:UseSharedCompilation=true || { fail "the build"; finish; }
+    -nologo -v quiet -clp:NoSummary -p:UseSharedCompilation=true -p:PrecompileGenerics="$has_long_tests" ||
+    { fail "the build"; finish; }
 
 if [[ $suite == fast || $suite == all ]]; then
     echo "Checking the format ..."
