@@ -80,6 +80,23 @@ public sealed class TermTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public async Task SequencerThatWasReplacedWhileIdle_BeginsANewTermForTheNextWrite()
+    {
+        await using TreeSilo silo = await TreeSilo.StartAsync();
+        await silo.MustAsync(new CreateOperation("/a", new byte[1], AclEntry.Open));
+        var write = new SetDataOperation("/a", new byte[2]);
+        (SequencerTerm rival, LeaderEpoch epoch) = await BeginRivalAsync(silo);
+        WriteBatchReply reply = await rival.SubmitAsync(new WriteBatch(Guid.Empty, 0, epoch, [new(ZNodeCaller.Anonymous, write)]));
+        await silo.Services.GetRequiredService<TreeFeed>().WaitAppliedAsync(reply.Replies[0].Zxid);
+        rival.Dispose();
+
+        ZNodeReply next = await silo.MustAsync(write).WaitAsync(TimeSpan.FromSeconds(30), TestContext.Current.CancellationToken);
+
+        Assert.Equal(2, next.Stat!.Value.Version);
+        Assert.True(await silo.Sequencer.GetTerm() > epoch);
+    }
+
+    [Fact]
     public async Task WriteInFlight_WhenTheDiskFails_IsNotKnown_AndConnectionsBreak()
     {
         await using TreeSilo silo = await TreeSilo.StartAsync();

@@ -69,10 +69,11 @@ internal sealed class WriteBatcher(ZNodeGrains grains, TreeFeed feed, ZNodeAudit
     }
 
     // The caller holds _lock.
-    private void SendWaiting()
+    private void SendWaiting(bool hasJustConnected = false)
     {
-        // Otherwise an idle silo's first write after a failover would go to the ended term, and fail.
-        if (_inFlight == 0 && feed.Tree.Applied >= Zxid.FirstOf(new LeaderEpoch(_term.Value + 1)))
+        // Otherwise an idle silo's first write after a failover would go to the ended term, and fail. A term that the
+        // sequencer has just named is used anyway: asking again could get the same answer forever, and a write makes it end.
+        if (!hasJustConnected && _inFlight == 0 && feed.Tree.Applied >= Zxid.FirstOf(new LeaderEpoch(_term.Value + 1)))
         {
             _term = LeaderEpoch.Unknown;
         }
@@ -126,7 +127,7 @@ internal sealed class WriteBatcher(ZNodeGrains grains, TreeFeed feed, ZNodeAudit
                     write.Complete(refusal);
                 }
             }
-            SendWaiting();
+            SendWaiting(hasJustConnected: true);
         }
     }
 

@@ -70,7 +70,15 @@ internal sealed partial class ZNodeTreeGrain(
     }
 
     /// <inheritdoc/>
-    public async Task<LeaderEpoch> GetTerm() => (await EnsureTermAsync()).Epoch;
+    public async Task<LeaderEpoch> GetTerm()
+    {
+        // A term learns that it was fenced only when it writes, and no silo sends writes to a term that its tree has left behind.
+        if (_term is { HasEnded: false } term && feed.Tree.Applied >= Zxid.FirstOf(new LeaderEpoch(term.Epoch.Value + 1)))
+        {
+            term.Dispose();
+        }
+        return (await EnsureTermAsync()).Epoch;
+    }
 
     /// <inheritdoc/>
     public Task<WriteBatchReply> Submit(WriteBatch batch)
