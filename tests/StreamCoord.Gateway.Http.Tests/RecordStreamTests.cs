@@ -1,7 +1,10 @@
+using System.IO.Pipelines;
 using System.Net.Http.Headers;
 using System.Text.Json;
 using Microsoft.Extensions.Time.Testing;
+using StreamCoord.Gateway.Http.Records;
 using StreamCoord.Gateway.Http.Tests.Fakes;
+using StreamCoord.Memory;
 using StreamCoord.Partitions;
 using StreamCoord.TestSupport;
 
@@ -173,6 +176,24 @@ public sealed class RecordStreamTests
         partition.Add("wakes the reader");
         await events.ReadToEndAsync();
         Assert.Contains(events.Comments, comment => comment.Contains("Stream closed", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Nothing_is_sent_after_the_first_partition_has_closed_the_stream()
+    {
+        using var sent = new MemoryStream();
+        using var ended = new CancellationTokenSource();
+        var memory = new RequestMemory(RequestMemory.DefaultBytesMax, RequestMemory.DefaultPatience);
+        using var output = new StreamOutput(new StreamPosition(), PipeWriter.Create(sent), memory, TimeProvider.System, decoder: null);
+        await output.CloseAsync("first", ended.Token);
+        long length = sent.Length;
+
+        Task later = Task.WhenAll(output.CloseAsync("second", ended.Token), output.WritePositionAsync("heartbeat", ended.Token));
+        await ended.CancelAsync();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => later);
+        Assert.NotEqual(0, length);
+        Assert.Equal(length, sent.Length);
     }
 
     [Fact]

@@ -27,7 +27,7 @@ internal sealed class PartitionTail(IPartitionGrain leader, int partition, int m
             Offset? next = NextOffset(from, reply);
             if (next is null)
             {
-                await output.WriteCommentAsync($"Stream closed: {reply.Message}", stop);
+                await output.CloseAsync($"Stream closed: {reply.Message}", stop);
                 return;
             }
             if (reply.NeededBytes > 0)

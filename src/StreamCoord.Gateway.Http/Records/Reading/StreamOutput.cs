@@ -35,8 +35,14 @@ internal sealed class StreamOutput(
     // The request memory currently reserved.
     private long _takenBytes;
 
-    /// <summary>Sends a comment line, which clients ignore.</summary>
-    public Task WriteCommentAsync(string text, CancellationToken stop) => WriteInTurnAsync(() => _events.WriteComment(text), stop);
+    /// <summary>Sends the stream's last line, a comment. Later writes wait until they are canceled.</summary>
+    public async Task CloseAsync(string text, CancellationToken stop)
+    {
+        // The turn is never released. The end of the stream cancels all writers, and Kestrel resets the connection if one is flushing.
+        await _turn.WaitAsync(stop);
+        _events.WriteComment(text);
+        await SendAsync(stop);
+    }
 
     /// <summary>Sends a comment line and the position from which the stream can resume.</summary>
     public Task WritePositionAsync(string text, CancellationToken stop) => WriteInTurnAsync(() => _events.WritePosition(text), stop);
