@@ -13,6 +13,7 @@ set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit 1
 
 readonly project_time_limit=2100 # seconds
+readonly pure_projects='Abstractions|Architecture|Coordination|Groups|Log|Protocol|Records|Replication|Security' # start no silo
 readonly long_trait='Trait("Category", "Long")'
 passed=0 failed=0 skipped=0
 
@@ -32,12 +33,16 @@ run_project() {
     shift
     # The cluster tests run one after the other and take longest. Their clients also use CPU time for as long as they run.
     [[ $name == StreamCoord.Cluster.Tests ]] && niceness=0
+    [[ $name =~ $pure_projects ]] && niceness=10
     nice -n "$niceness" timeout --kill-after=10 "$project_time_limit" dotnet "tests/$name/bin/Release/net10.0/$name.dll" \
         "$@" -noColor -result-xml "$results/$name.xml" >"$results/$name.log" 2>&1
     echo $? >"$results/$name.exit"
     echo "  $name: $(summary_of "$name")"
-    # This signal makes xargs run one more project at a time.
-    [[ $name != StreamCoord.Cluster.Tests ]] || kill -USR1 "$PPID"
+}
+
+# run_projects COUNT NAME... runs COUNT projects at a time.
+run_projects() {
+    printf '%s\n' "${@:2}" | xargs -P "$1" -I{} bash -c 'run_project "$@"' _ {} "${options[@]}"
 }
 
 summary_of() {
@@ -80,7 +85,7 @@ list_skipped() {
 # idle compiler process exits.
 list_projects() {
     {
-        printf 'StreamCoord.%s.Tests\n' Cluster Packaging Conformance Silo Cli Console Grains Gateway.Kafka Log Client Samples \
+        printf 'StreamCoord.%s.Tests\n' Cluster Packaging Silo Gateway.Kafka Grains Conformance Cli Console Log Client Samples \
             Streaming Quorum
         basename -a tests/*.Tests
     } | awk '!seen[$0]++'
@@ -156,12 +161,20 @@ echo "Testing ..."
 # Delays optimized recompilation, a third of a test process's CPU time, until its startup has been quiet for a second.
 export DOTNET_TC_CallCountingDelayMs=0x3E8
 export -f run_project summary_of
-export results project_time_limit
-# Most projects also wait for timeouts and clients, so it takes one more than there are cores to keep them busy. The
-# cluster tests count twice while they run, because their three silos need most of two cores.
-parallel=$(($(nproc) < 4 ? $(nproc) + 1 : 5))
-[[ ${projects[0]} == StreamCoord.Cluster.Tests ]] && parallel=$((parallel - 1))
-printf '%s\n' "${projects[@]}" | xargs -P "$parallel" -I{} bash -c 'run_project "$@"' _ {} "${options[@]}"
+export results project_time_limit pure_projects
+beside_cluster=() others=()
+for project in "${projects[@]}"; do
+    if [[ ${projects[0]} == StreamCoord.Cluster.Tests && ($project =~ Cluster|Packaging || $project =~ $pure_projects) ]]; then
+        beside_cluster+=("$project")
+    else
+        others+=("$project")
+    fi
+done
+# The cluster's three silos need most of two cores, and other silos would slow each of their restarts. So the cluster tests
+# share the machine only with projects that mostly compute.
+run_projects 2 "${beside_cluster[@]}"
+# The others also wait for timeouts and clients, so it takes one more than there are cores to keep them busy.
+run_projects $(($(nproc) < 4 ? $(nproc) + 1 : 5)) "${others[@]}"
 for project in "${projects[@]}"; do
     count_project "$project"
 done
