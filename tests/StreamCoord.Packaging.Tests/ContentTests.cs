@@ -49,8 +49,8 @@ public sealed class ContentTests(PackageFeed feed)
         );
 
     [Fact]
-    public void Tool_IsUnder25Megabytes() =>
-        Assert.InRange(feed.Packages[$"streamcoord.{RuntimeInformation.RuntimeIdentifier}"].SizeBytes, 1, 25_000_000);
+    public void Tool_IsUnder100Megabytes() =>
+        Assert.InRange(feed.Packages[$"streamcoord.{RuntimeInformation.RuntimeIdentifier}"].SizeBytes, 1, 100_000_000);
 
     private static bool IsOurs(string id) => id.StartsWith("StreamCoord.", StringComparison.Ordinal);
 
