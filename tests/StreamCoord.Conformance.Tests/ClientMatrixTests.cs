@@ -86,7 +86,18 @@ public sealed partial class ClientMatrixTests
             ## Kafka
 
             {Table(KafkaClients)}
-            The suite does not run Kafka's Java client, but tests its requests at the byte level.
+            When `KAFKA_HOME` names a distribution of Apache Kafka 4.2 or later, the soak also runs its clients and tools, and
+            [mirrors](../mirrors.md) from its broker. Without it, these tests are skipped.
+
+            | Client | Tested |
+            |---|---|
+            | Java's producer | idempotence, every compression, headers, transactions with offsets, fencing |
+            | Java's consumer | groups of both protocols, commits, rebalances, `read_committed` |
+            | Java's share consumer | accept, release, reject, the delivery limit, two members on one partition |
+            | `kafka-topics.sh`, `kafka-configs.sh`, `kafka-acls.sh` | creating, changing, listing and deleting |
+            | `kafka-consumer-groups.sh`, `kafka-share-groups.sh` | listing, lag, resetting offsets, deleting |
+            | The console producer, consumer and share consumer | their main use |
+            | `kafka-get-offsets.sh`, `kafka-delete-records.sh`, `kafka-broker-api-versions.sh` | their main use |
 
             ## ZooKeeper
 

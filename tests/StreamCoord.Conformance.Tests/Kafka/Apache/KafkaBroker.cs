@@ -1,0 +1,81 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Processes;
+
+namespace StreamCoord.Conformance.Tests.Kafka.Apache;
+
+/// <summary>
+/// A real Kafka broker that is its own controller, on free loopback ports. Starts on first use. Owns its directory and its process, which
+/// never outlives the tests. Thread-safe.
+/// </summary>
+public sealed class KafkaBroker : IAsyncDisposable
+{
+    /// <summary>Runs a command until standard input closes, which happens whenever the test process exits.</summary>
+    private const string UntilInputEnds =
+        "exec 3<&0; env \"$@\" </dev/null 2>&1 & server=$!; (cat <&3; kill -9 $server) >/dev/null 2>&1 & wait $server 2>/dev/null";
+
+    private readonly TemporaryDirectory _directory = new();
+    private readonly ConcurrentQueue<string> _log = new();
+    private readonly Lazy<Task<string>> _started;
+    private Process? _process;
+
+    public KafkaBroker() => _started = new(StartAsync);
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_process is not null)
+        {
+            _process.StandardInput.Close();
+            await _process.WaitForExitAsync();
+            _process.Dispose();
+        }
+        _directory.Dispose();
+    }
+
+    /// <summary>Returns the bootstrap servers once the broker serves.</summary>
+    internal Task<string> EnsureStartedAsync() => _started.Value;
+
+    private async Task<string> StartAsync()
+    {
+        KafkaDistribution kafka = KafkaDistribution.Find();
+        string[] addresses = QuorumAddresses.Choose(2).Split(',');
+        string config = _directory.Combine("server.properties");
+        await File.WriteAllTextAsync(config, Configuration(broker: addresses[0], controller: addresses[1]));
+        string[] format = ["format", "--standalone", "--cluster-id", "StreamCoordWitness000A", "--config", config];
+        await ClientProgram.RunAsync([], "env", kafka.Command(_directory.Path, "kafka-storage", format));
+
+        string[] arguments = ["-c", UntilInputEnds, "sh", .. kafka.Command(_directory.Path, "kafka-server-start", config)];
+        _process = Process.Start(new ProcessStartInfo("sh", arguments) { RedirectStandardInput = true, RedirectStandardOutput = true })!;
+        _process.OutputDataReceived += (_, line) => _log.Enqueue(line.Data ?? "");
+        _process.BeginOutputReadLine();
+        await Poll.UntilAsync(() => Serves() || _process.HasExited, pauseMsMax: 100, state: LastLines);
+        Assert.True(Serves(), $"Kafka's broker exited at startup:\n{LastLines()}");
+        return addresses[0];
+    }
+
+    private bool Serves() => _log.Any(line => line.Contains("Kafka Server started", StringComparison.Ordinal));
+
+    private string LastLines() => string.Join('\n', _log.TakeLast(50));
+
+    private string Configuration(string broker, string controller) =>
+        $"""
+            process.roles=broker,controller
+            node.id=1
+            log.dirs={_directory.Combine("data")}
+            listeners=PLAINTEXT://{broker},CONTROLLER://{controller}
+            advertised.listeners=PLAINTEXT://{broker},CONTROLLER://{controller}
+            controller.listener.names=CONTROLLER
+            controller.quorum.bootstrap.servers={controller}
+            group.initial.rebalance.delay.ms=0
+            log.cleaner.dedupe.buffer.size=2097152
+            offsets.topic.num.partitions=1
+            offsets.topic.replication.factor=1
+            transaction.state.log.num.partitions=1
+            transaction.state.log.replication.factor=1
+            transaction.state.log.min.isr=1
+            share.coordinator.state.topic.num.partitions=1
+            share.coordinator.state.topic.replication.factor=1
+            share.coordinator.state.topic.min.isr=1
+            """;
+}
