@@ -1,4 +1,5 @@
 using System.Text;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Cli.Tests;
 
@@ -47,7 +48,7 @@ internal sealed class AwaitedWriter : TextWriter
                 }
                 written = _written.Task;
             }
-            await written.WaitAsync(TimeSpan.FromSeconds(60), TestContext.Current.CancellationToken);
+            await written.WaitAsync(RealTime.Limit(seconds: 60), TestContext.Current.CancellationToken);
         }
     }
 }

@@ -12,7 +12,7 @@ using StreamCoord.Topics;
 namespace StreamCoord.Cli.Tests;
 
 /// <summary>Follows docs/operating/balancing.md with real silos and the tool.</summary>
-[Trait("Category", "Long")]
+[RunsIn(TestTier.Soak)]
 public sealed class BalanceTests : IAsyncDisposable
 {
     private const int Partitions = 8;

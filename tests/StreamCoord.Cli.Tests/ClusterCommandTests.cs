@@ -5,7 +5,6 @@ using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Cli.Tests;
 
-[Trait("Category", "Long")]
 public sealed class ClusterCommandTests(OneSilo silo)
 {
     [Fact]

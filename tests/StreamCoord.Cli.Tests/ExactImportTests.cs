@@ -12,7 +12,6 @@ using StreamCoord.ZNodes.Copies;
 namespace StreamCoord.Cli.Tests;
 
 /// <summary>An import raises the tree's epoch, which interrupts other clients' writes, so these tests have their own silos.</summary>
-[Trait("Category", "Long")]
 public sealed class ExactImportTests : IDisposable
 {
     private const long SourceZxid = 0x5000_0000_0099;
@@ -23,7 +22,7 @@ public sealed class ExactImportTests : IDisposable
 
     public void Dispose() => _directory.Dispose();
 
-    [Theory]
+    [Theory, RunsIn(TestTier.Soak)]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Zxids_StayAboveTheSources_AfterAFailoverAndARestore(bool usesDatabase)

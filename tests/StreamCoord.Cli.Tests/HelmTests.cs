@@ -7,7 +7,6 @@ using StreamCoord.TestSupport.Databases;
 namespace StreamCoord.Cli.Tests;
 
 /// <summary>Renders deploy/helm, and runs silos and the scaling job with the rendered settings.</summary>
-[Trait("Category", "Long")]
 public sealed partial class HelmTests : IAsyncDisposable
 {
     private const string Prefix = "StreamCoord__";
@@ -21,7 +20,7 @@ public sealed partial class HelmTests : IAsyncDisposable
         await _database.DisposeAsync();
     }
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task TheDefaults_GiveASecuredCluster_ThatShrinksSafely()
     {
         HelmRelease release = await HelmRelease.RenderAsync(

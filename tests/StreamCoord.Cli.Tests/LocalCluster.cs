@@ -13,7 +13,7 @@ internal sealed class LocalCluster : IAsyncDisposable
     private readonly TemporaryDirectory _directory = new();
     private readonly Socket[] _ports = [.. Enumerable.Range(0, 5).Select(_ => Reserve())];
     private readonly ConcurrentDictionary<int, StreamCoordServer> _running = new();
-    private readonly CancellationTokenSource _deadline = new(TimeSpan.FromMinutes(3));
+    private readonly CancellationTokenSource _deadline = new(RealTime.Limit(seconds: 180));
 
     public LocalCluster() => Settings["Cluster:Nodes"] = Nodes;
 

@@ -6,7 +6,6 @@ using StreamCoord.TestSupport.Security;
 namespace StreamCoord.Cli.Tests;
 
 /// <summary>Tests a silo whose certificate is signed by a CA that this machine does not trust.</summary>
-[Trait("Category", "Long")]
 public sealed class PrivateAuthorityTests : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();

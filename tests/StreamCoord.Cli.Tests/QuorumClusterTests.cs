@@ -8,7 +8,7 @@ using StreamCoord.TestSupport.Security;
 namespace StreamCoord.Cli.Tests;
 
 /// <summary>Follows docs/operating/cluster.md with real silos and the tool.</summary>
-[Trait("Category", "Long")]
+[RunsIn(TestTier.Soak)]
 public sealed class QuorumClusterTests : IAsyncDisposable
 {
     private readonly LocalCluster _cluster = new();
@@ -105,7 +105,7 @@ public sealed class QuorumClusterTests : IAsyncDisposable
         await _cluster.StopAsync(1);
         await _cluster.StopAsync(3);
         await AssertRefusedAsync("cluster add 2", "A majority of the quorum's voters");
-        await _cluster.StopAsync(2).WaitAsync(TimeSpan.FromSeconds(45), Cancelled);
+        await _cluster.StopAsync(2).WaitAsync(RealTime.Limit(seconds: 45), Cancelled);
     }
 
     private async Task AssertKeptWaitingAsync((string, string) setting, string reason)

@@ -8,7 +8,6 @@ using StreamCoord.TestSupport.Backups;
 namespace StreamCoord.Cli.Tests;
 
 /// <summary>Lists and restores the backups that a server takes on a schedule.</summary>
-[Trait("Category", "Long")]
 public sealed class RestoreCommandTests : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();

@@ -8,7 +8,6 @@ namespace StreamCoord.Client.Tests;
 /// <summary>
 /// Kills and restarts a silo while an external producer and group use it. The clients recover automatically, without loss or duplicates.
 /// </summary>
-[Trait("Category", "Long")]
 public sealed class RestartTests : IAsyncLifetime
 {
     private const int Partitions = 3;

@@ -9,7 +9,6 @@ using StreamCoord.ZNodes;
 namespace StreamCoord.Client.Tests;
 
 /// <summary>Runs real silos whose own znodes are below <c>ZNodes:ServiceRoot</c>.</summary>
-[Trait("Category", "Long")]
 public sealed class ServiceRootTests : IDisposable
 {
     private const string Option = "--StreamCoord:ZNodes:ServiceRoot=";
@@ -61,7 +60,7 @@ public sealed class ServiceRootTests : IDisposable
             }
         });
 
-    [Theory]
+    [Theory, RunsIn(TestTier.Soak)]
     [InlineData("/", Root)]
     [InlineData(Root, "/")]
     [InlineData(Root, "/other")]

@@ -7,6 +7,7 @@ using StreamCoord.TestSupport.Processes;
 namespace StreamCoord.Cluster.Tests;
 
 /// <summary>Tests silos that return under other ports and host names.</summary>
+[Store(StoreKind.Quorum)]
 public sealed class AddressChangeTests(PostgreSqlServer server)
 {
     [Fact]

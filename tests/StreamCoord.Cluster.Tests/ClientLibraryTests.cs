@@ -7,6 +7,7 @@ using StreamCoord.Client.Calls;
 using StreamCoord.Client.Recipes;
 using StreamCoord.Cluster.Tests.Load;
 using StreamCoord.Cluster.Tests.Running;
+using StreamCoord.TestSupport;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Cluster.Tests;
@@ -18,7 +19,7 @@ public sealed class ClientLibraryTests(SharedCluster shared, ITestOutputHelper o
     private const int Partitions = 3;
     private const int Progress = 50;
 
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan Limit = RealTime.Limit(seconds: 120);
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 

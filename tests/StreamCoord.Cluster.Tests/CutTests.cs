@@ -13,7 +13,7 @@ public sealed class CutTests(SharedCluster shared, ITestOutputHelper output)
 {
     private static readonly TimeSpan FailOverLimit = TimeSpan.FromSeconds(15);
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Gate)]
     public Task ALeaderThatIsCutOffFromAllPeers_IsReplaced() =>
         shared.RunAsync(async cluster =>
         {
@@ -35,7 +35,7 @@ public sealed class CutTests(SharedCluster shared, ITestOutputHelper output)
             ]);
             TimeSpan down = await traffic.AwaitProgressAsync();
             output.WriteLine($"A leader was cut off: znodes and every partition are written again after {down.TotalMilliseconds:0} ms.");
-            Assert.True(down < FailOverLimit);
+            RealTime.AssertUnder(FailOverLimit, down);
 
             await heal();
             await traffic.CheckAsync();

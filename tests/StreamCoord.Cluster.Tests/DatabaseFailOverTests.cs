@@ -27,7 +27,7 @@ public sealed class DatabaseFailOverTests(SharedCluster shared, ITestOutputHelpe
             await traffic.CheckAsync();
         });
 
-    [Fact]
+    [Fact, Store(StoreKind.PostgreSql)]
     public Task WithoutItsDatabase_TheClusterKeepsServingPartitionsWithALeader() => shared.RunAsync(StoreKind.PostgreSql, async cluster =>
         {
             using Traffic traffic = await Traffic.BeginAsync(cluster, "database", TestSeed.Next());
@@ -59,7 +59,7 @@ public sealed class DatabaseFailOverTests(SharedCluster shared, ITestOutputHelpe
             await traffic.CheckAsync();
         });
 
-    [Fact]
+    [Fact, Store(StoreKind.PostgreSql)]
     public Task RandomFaults_LoseNothingThatWasAcknowledged() =>
         ScheduleTests.RunAsync(shared, StoreKind.PostgreSql, TestSeed.Next(), schedules: 2, output);
 }

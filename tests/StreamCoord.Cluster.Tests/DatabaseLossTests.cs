@@ -12,6 +12,7 @@ namespace StreamCoord.Cluster.Tests;
 /// A cluster whose database is lost, restored or confused with another one, and one whose last in-sync disk is lost: no acknowledged record
 /// or znode may be lost, and the cluster must serve again.
 /// </summary>
+[Store(StoreKind.PostgreSql)]
 public sealed class DatabaseLossTests(PostgreSqlServer server, ITestOutputHelper output)
 {
     [Fact]

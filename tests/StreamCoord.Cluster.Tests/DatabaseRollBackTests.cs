@@ -4,6 +4,7 @@ namespace StreamCoord.Cluster.Tests;
 
 /// <summary>The main case of <see cref="RollBackTests"/> over PostgreSQL, where the restored silo can start without the others.</summary>
 [Collection(nameof(OneDatabaseCluster))]
+[Store(StoreKind.PostgreSql)]
 public sealed class DatabaseRollBackTests(SharedCluster shared)
 {
     [Fact]

@@ -60,7 +60,7 @@ public sealed class DiskFaultTests(SharedCluster shared, ITestOutputHelper outpu
             const string Topic = "damaged";
             int seed = TestSeed.Next();
             ClusterNode damaged = cluster.Nodes[new Random(seed).Next(TestCluster.NodeCount)];
-            output.WriteLine($"STREAMCOORD_TEST_SEED={seed} damages node {damaged.Number}.");
+            output.WriteLine($"Node {damaged.Number} is damaged.");
             // It is the preferred leader, so an election can restore its leadership.
             await CreateTopicsAsync(cluster, [Topic, Traffic.KafkaTopicOf(Topic)], damaged);
             using Traffic traffic = await Traffic.BeginAsync(cluster, Topic, seed);

@@ -28,7 +28,7 @@ public sealed class FailOverTests(SharedCluster shared, ITestOutputHelper output
         });
 
     /// <summary>The silo is also a follower of most other partitions, which it must catch up with.</summary>
-    [Fact]
+    [Fact, RunsIn(TestTier.Gate)]
     public Task AKilledLeaderOfTheTree_IsReplaced_AndCatchesUp() =>
         shared.RunAsync(async cluster =>
         {
@@ -40,7 +40,7 @@ public sealed class FailOverTests(SharedCluster shared, ITestOutputHelper output
             output.WriteLine(
                 $"Killed leader of the tree: znodes and every partition are written again after {down.TotalMilliseconds:0} ms."
             );
-            Assert.True(down < FailOverLimit);
+            RealTime.AssertUnder(FailOverLimit, down);
             // The list still includes the stopped silo, which is expected to return.
             await cluster.AwaitServerListAsync();
             leader.Start();
@@ -93,7 +93,7 @@ public sealed class FailOverTests(SharedCluster shared, ITestOutputHelper output
             await traffic.CheckAsync();
         });
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Gate)]
     public Task ALeaderThatIsAskedToStop_HandsOver() =>
         shared.RunAsync(async cluster =>
         {
@@ -111,7 +111,7 @@ public sealed class FailOverTests(SharedCluster shared, ITestOutputHelper output
                     $"Hand-over: the longest time without an acknowledgement in partition {partition} was {gap.TotalMilliseconds:0} ms, "
                         + $"{traffic.Http.DescribeGap(partition, since)}."
                 );
-                Assert.True(gap < HandOverLimit);
+                RealTime.AssertUnder(HandOverLimit, gap);
             }
             output.WriteLine(cluster.FindLines(traffic.TopicId));
             leader.Start();
@@ -138,7 +138,7 @@ public sealed class FailOverTests(SharedCluster shared, ITestOutputHelper output
             await traffic.CheckAsync();
         });
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Gate)]
     public Task AClusterThatIsKilledAtOnce_LosesNothing_AndIsTheSameOnEveryDisk() =>
         shared.RunAsync(async cluster =>
         {

@@ -10,7 +10,7 @@ namespace StreamCoord.Cluster.Tests;
 /// <summary>Adds and permanently removes silos under client load.</summary>
 public sealed class GrowthTests(PostgreSqlServer server, ITestOutputHelper output)
 {
-    private static readonly TimeSpan DrainLimit = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan DrainLimit = RealTime.Limit(seconds: 180);
 
     [Fact]
     public async Task AFourthSilo_TakesThePlaceOfTheFirst()

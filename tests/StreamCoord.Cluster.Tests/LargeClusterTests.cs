@@ -7,6 +7,7 @@ using StreamCoord.TestSupport.Databases;
 namespace StreamCoord.Cluster.Tests;
 
 /// <summary>Tests seven silos with five voters under client load. They are too many for a small machine, so they run on request.</summary>
+[Store(StoreKind.Quorum)]
 public sealed class LargeClusterTests(PostgreSqlServer server, ITestOutputHelper output)
 {
     private static readonly TimeSpan StartLimit = 3 * TestCluster.WholeLimit;

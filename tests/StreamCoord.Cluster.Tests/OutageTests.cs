@@ -10,6 +10,7 @@ namespace StreamCoord.Cluster.Tests;
 /// <summary>Tests what an operator can see and do while the database or other silos are down.</summary>
 /// <remarks>Each test stops two of three silos, and only with a database can the third still change the leadership table.</remarks>
 [Collection(nameof(OneDatabaseCluster))]
+[Store(StoreKind.PostgreSql)]
 public sealed partial class OutageTests(SharedCluster shared)
 {
     /// <summary>systemd kills after 90 s, and Kubernetes after 30.</summary>
@@ -52,7 +53,7 @@ public sealed partial class OutageTests(SharedCluster shared)
                 await TestCluster.AwaitAnswerAsync(left, "/metrics", @"streamcoord_replication_under_replicated\{[^}]*\} [1-9]");
                 var since = Stopwatch.StartNew();
                 await stopped.TerminateAsync();
-                Assert.InRange(since.Elapsed, TimeSpan.Zero, StopLimit);
+                RealTime.AssertUnder(StopLimit, since.Elapsed);
             }
             finally
             {
@@ -76,7 +77,7 @@ public sealed partial class OutageTests(SharedCluster shared)
                 }
                 var stopping = Stopwatch.StartNew();
                 await node.TerminateAsync();
-                Assert.InRange(stopping.Elapsed, TimeSpan.Zero, TimeSpan.FromSeconds(10));
+                RealTime.AssertUnder(TimeSpan.FromSeconds(10), stopping.Elapsed);
                 Assert.DoesNotContain(node.LogOfItsStop.Split('\n'), line => Complaint().IsMatch(line));
                 await AwaitDepartureAsync(cluster, node);
             }
@@ -92,7 +93,7 @@ public sealed partial class OutageTests(SharedCluster shared)
             var since = Stopwatch.StartNew();
             await first.TerminateAsync();
 
-            Assert.InRange(since.Elapsed, TimeSpan.Zero, TimeSpan.FromSeconds(10));
+            RealTime.AssertUnder(TimeSpan.FromSeconds(10), since.Elapsed);
             cluster.StartAll();
             await cluster.AwaitWholeAsync();
         });

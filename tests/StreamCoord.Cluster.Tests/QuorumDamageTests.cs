@@ -10,6 +10,7 @@ namespace StreamCoord.Cluster.Tests;
 
 /// <summary>Tests silos whose <c>quorum.log</c> is corrupt, old or unwritable.</summary>
 [Collection(nameof(OneCluster))]
+[Store(StoreKind.Quorum)]
 public sealed class QuorumDamageTests(SharedCluster shared)
 {
     [Fact]

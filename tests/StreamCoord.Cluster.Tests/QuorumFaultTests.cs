@@ -8,6 +8,7 @@ namespace StreamCoord.Cluster.Tests;
 
 /// <summary>Tests client traffic during faults of the Raft leader, and after the loss of a majority.</summary>
 [Collection(nameof(OneCluster))]
+[Store(StoreKind.Quorum)]
 public sealed class QuorumFaultTests(SharedCluster shared, ITestOutputHelper output)
 {
     private static readonly TimeSpan FailOverLimit = TimeSpan.FromSeconds(15);
@@ -75,7 +76,7 @@ public sealed class QuorumFaultTests(SharedCluster shared, ITestOutputHelper out
             await TestCluster.AwaitAnswerAsync(survivor, "/health/problems", "quorum has been unreachable since");
             var stopping = Stopwatch.StartNew();
             await survivor.TerminateAsync();
-            Assert.InRange(stopping.Elapsed, TimeSpan.Zero, TimeSpan.FromSeconds(10));
+            RealTime.AssertUnder(TimeSpan.FromSeconds(10), stopping.Elapsed);
             await loss.RecoverAsync();
 
             await traffic.AwaitProgressAsync();
@@ -88,6 +89,6 @@ public sealed class QuorumFaultTests(SharedCluster shared, ITestOutputHelper out
         // An HTTP append calls the topic's grain, which may be across the broken link.
         TimeSpan down = await traffic.AwaitProgressAsync(includesHttpAppends: !isBridge);
         output.WriteLine($"Znodes and every partition are written again after {down.TotalMilliseconds:0} ms.");
-        Assert.InRange(down, TimeSpan.Zero, isBridge ? LagMax + FailOverLimit : FailOverLimit);
+        RealTime.AssertUnder(isBridge ? LagMax + FailOverLimit : FailOverLimit, down);
     }
 }

@@ -123,7 +123,7 @@ public abstract partial class RejoinTests
 
         // The leader itself rejects the password.
         Assert.True(answer.StatusCode is HttpStatusCode.ServiceUnavailable or HttpStatusCode.Unauthorized, $"{answer}");
-        Assert.InRange(since.Elapsed, TimeSpan.Zero, TimeSpan.FromSeconds(25));
+        RealTime.AssertUnder(TimeSpan.FromSeconds(25), since.Elapsed);
     }
 
     private static async Task AwaitNotReadyAsync(ClusterNode node)
@@ -143,14 +143,16 @@ public abstract partial class RejoinTests
         await watch.Cluster.AwaitWholeAsync();
 
         Report($"The silo is in sync {since.ElapsedMilliseconds} ms after the {fault}.");
-        Assert.InRange(since.Elapsed, TimeSpan.Zero, ReturnLimit);
+        RealTime.AssertUnder(ReturnLimit, since.Elapsed);
         Assert.All(watch.Cluster.Nodes, each => Assert.Equal((0, each == node ? 1 : 0), watch.ExitsAndRestartsOf(each)));
         watch.AssertQuiet();
     }
 }
 
 [Collection(nameof(OneCluster))]
+[Store(StoreKind.Quorum)]
 public sealed class QuorumRejoinTests(SharedCluster shared) : RejoinTests(shared, StoreKind.Quorum);
 
 [Collection(nameof(OneDatabaseCluster))]
+[Store(StoreKind.PostgreSql)]
 public sealed class DatabaseRejoinTests(SharedCluster shared) : RejoinTests(shared, StoreKind.PostgreSql);

@@ -37,14 +37,13 @@ public sealed class ScheduleTests(SharedCluster shared, ITestOutputHelper output
     }
 
     [Theory]
-    [MemberData(nameof(Seeds), DisableDiscoveryEnumeration = true)]
+    [MemberData(nameof(Seeds))]
     public Task Faults_InAnyOrder_LoseNothingThatWasAcknowledged(int seed) =>
         RunAsync(shared, TestCluster.SelectedStore ?? StoreKind.Quorum, seed, SchedulesInTurn, output);
 
     internal static Task RunAsync(SharedCluster shared, StoreKind store, int seed, int schedules, ITestOutputHelper output) =>
         shared.RunAsync(store, async cluster =>
         {
-            output.WriteLine($"STREAMCOORD_TEST_STORE={store} STREAMCOORD_TEST_SEED={seed}");
             using Traffic traffic = await Traffic.BeginAsync(cluster, $"schedule-{seed}", seed);
             using TieredTraffic tiered = await TieredTraffic.BeginAsync(cluster, $"schedule-{seed}-tiered", seed);
             await using var disks = new SmallDisks(cluster);

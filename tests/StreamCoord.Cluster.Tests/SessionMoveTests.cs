@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using StreamCoord.Cluster.Tests.Running;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Cluster.Tests;
 
@@ -7,7 +8,7 @@ namespace StreamCoord.Cluster.Tests;
 [Collection(nameof(OneCluster))]
 public sealed class SessionMoveTests(SharedCluster shared)
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan Limit = RealTime.Limit(seconds: 120);
 
     [Fact]
     public Task ExactlyOneSilo_SaysThatItLeads() =>

@@ -67,7 +67,7 @@ public sealed class UpgradeTests(SharedCluster shared, PostgreSqlServer server, 
                 $"Node {node.Number} is replaced after {Stopwatch.GetElapsedTime(since).TotalMilliseconds:0} ms; "
                     + $"the longest time without an acknowledgement was {gap.TotalMilliseconds:0} ms."
             );
-            Assert.True(gap < HandOverLimit);
+            RealTime.AssertUnder(HandOverLimit, gap);
             await CheckTieringAsync(cluster, node);
         }
         await traffic.CheckAsync();

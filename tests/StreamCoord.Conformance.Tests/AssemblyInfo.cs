@@ -1,1 +1,1 @@
-[assembly: Trait("Category", "Long")]
+[assembly: RunsIn(TestTier.Gate)]

@@ -12,8 +12,9 @@ namespace StreamCoord.Conformance.Tests;
 /// <summary>
 /// Runs the same random sequences on a real ZooKeeper server and on a silo's HTTP API. The replies and final trees must match.
 /// <c>STREAMCOORD_CONFORMANCE_SEEDS</c> and <c>STREAMCOORD_CONFORMANCE_OPERATIONS</c> set the number and length of sequences.
-/// <c>STREAMCOORD_TEST_SEED</c> repeats one.
+/// <c>STREAMCOORD_TEST_SEED</c> adds one.
 /// </summary>
+[RunsIn(TestTier.Soak)]
 public sealed class GoldenComparisonTests
 {
     private const int TickTimeMs = 30_000;
@@ -21,10 +22,7 @@ public sealed class GoldenComparisonTests
     private const int DifferencesMax = 20;
     private const string SuperUser = "super:test";
 
-    public static TheoryData<int> Seeds =>
-        Number("STREAMCOORD_TEST_SEED", 0) is var seed and not 0
-            ? [seed]
-            : [.. Enumerable.Range(1, Number("STREAMCOORD_CONFORMANCE_SEEDS", 5))];
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, Number("STREAMCOORD_CONFORMANCE_SEEDS", 5)).Union([TestSeed.Next()])];
 
     [Theory]
     [MemberData(nameof(Seeds), DisableDiscoveryEnumeration = true)]

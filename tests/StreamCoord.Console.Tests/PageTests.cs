@@ -44,7 +44,7 @@ public sealed class PageTests(SampleCluster sample)
     [Fact]
     public Task EveryPage_PassesAxe() => VisitAllAsync(ColorScheme.Light, 1280);
 
-    [Fact, Trait("Category", "Long")]
+    [Fact, RunsIn(TestTier.Soak)]
     public Task EveryPage_PassesAxe_InDarkModeOnAPhone() => VisitAllAsync(ColorScheme.Dark, 390);
 
     [Fact]

@@ -8,7 +8,7 @@ namespace StreamCoord.WebConsole.Tests;
 /// <summary>Takes pictures of every page into TestResults/screenshots. Run by tests/screenshots.sh.</summary>
 public sealed class Screenshots(SampleCluster sample)
 {
-    [Fact(Explicit = true)]
+    [Fact(Explicit = true), RunsIn(TestTier.Soak)]
     public async Task Take()
     {
         await TradeAsync(TestContext.Current.CancellationToken);

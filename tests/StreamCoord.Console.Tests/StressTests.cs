@@ -11,7 +11,7 @@ using StreamCoord.ZNodes;
 
 namespace StreamCoord.WebConsole.Tests;
 
-[Trait("Category", "Long")]
+[RunsIn(TestTier.Soak)]
 public sealed class StressTests(SampleCluster sample)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;

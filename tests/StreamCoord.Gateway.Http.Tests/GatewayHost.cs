@@ -13,6 +13,7 @@ using StreamCoord.Brokers;
 using StreamCoord.Gateway.Http.Tests.Fakes;
 using StreamCoord.Gateway.Http.Tests.ZNodes;
 using StreamCoord.Security;
+using StreamCoord.TestSupport;
 using StreamCoord.TestSupport.Security;
 using StreamCoord.Topics;
 using StreamCoord.ZNodes;
@@ -30,7 +31,7 @@ public sealed class GatewayHost : IAsyncDisposable
         _app = app;
         Cluster = cluster;
         Coordination = coordination;
-        Client = new HttpClient { BaseAddress = new Uri(app.Urls.Single()), Timeout = TimeSpan.FromSeconds(60) };
+        Client = new HttpClient { BaseAddress = new Uri(app.Urls.Single()), Timeout = RealTime.Limit(seconds: 60) };
     }
 
     public FakeCluster Cluster { get; }

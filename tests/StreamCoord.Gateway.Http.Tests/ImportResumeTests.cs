@@ -5,6 +5,7 @@ using CsCheck;
 using StreamCoord.Gateway.Http.Records;
 using StreamCoord.Gateway.Http.Tests.Fakes;
 using StreamCoord.Partitions;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Gateway.Http.Tests;
 
@@ -93,6 +94,7 @@ public sealed class ImportResumeTests
         string?[] members = ["\"key\":\"a\",", "\"key\":\"b\",", "\"key\":\"c\",", "\"partition\":1,", "", null];
         Gen<string?> place = Gen.Int[0, members.Length - 1].Select(i => members[i]);
         await Gen.Select(place.Array[1, 400], Gen.Int[1, 4], Gen.Int[0, 30].Array[0, 5])
+            .Seeded()
             .SampleAsync(
                 async (places, partitionCount, failures) =>
                 {
@@ -145,7 +147,7 @@ public sealed class ImportResumeTests
         {
             await stream.WriteAsync(Encoding.UTF8.GetBytes(first));
             await stream.FlushAsync();
-            await pause.WaitAsync(TimeSpan.FromSeconds(30));
+            await pause.WaitAsync(RealTime.Limit(seconds: 30));
             await stream.WriteAsync(Encoding.UTF8.GetBytes(second));
         }
 

@@ -5,6 +5,7 @@ using System.Text.Json;
 using CsCheck;
 using StreamCoord.Gateway.Http.Tests.Fakes;
 using StreamCoord.Partitions;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Gateway.Http.Tests;
 
@@ -51,6 +52,7 @@ public sealed class RecordImportTests
         await using GatewayHost host = await GatewayHost.StartAsync();
         int run = 0;
         await Gen.Select(Gen.Byte[8, 14].Array[0, 5000], Gen.Int[1, 700])
+            .Seeded()
             .SampleAsync(
                 async (bytes, chunkBytes) =>
                 {

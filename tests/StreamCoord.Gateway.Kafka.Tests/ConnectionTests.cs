@@ -104,7 +104,6 @@ public sealed class ConnectionTests(SiloFixture fixture)
     public async Task RandomBytes_NeverDisturbTheSilo()
     {
         int seed = TestSeed.Next();
-        TestContext.Current.TestOutputHelper?.WriteLine($"STREAMCOORD_TEST_SEED={seed}");
         var random = new Random(seed);
         for (int i = 0; i < 200; i++)
         {

@@ -11,6 +11,7 @@ using StreamCoord.ZNodes;
 namespace StreamCoord.Gateway.ZooKeeper.Tests;
 
 /// <summary>Bad input gets a reply or closes its connection, without affecting other connections.</summary>
+[RunsIn(TestTier.Gate)]
 public sealed class BadInputTests(SiloFixture fixture)
 {
     private const int JuteMaxBufferBytes = 1_048_575;
@@ -153,7 +154,6 @@ public sealed class BadInputTests(SiloFixture fixture)
     public async Task RandomBytes_NeverDisturbTheSilo()
     {
         int seed = TestSeed.Next();
-        TestContext.Current.TestOutputHelper?.WriteLine($"STREAMCOORD_TEST_SEED={seed}");
         var random = new Random(seed);
         for (int i = 0; i < 200; i++)
         {
@@ -185,7 +185,7 @@ public sealed class BadInputTests(SiloFixture fixture)
         await using ZooKeeperClient writer = await fixture.ConnectAsync();
         await writer.CreateAsync(path);
         await silent.AskAsync(OpCode.AddWatch, new AddWatchRequest(path, 0));
-        await WriteUntilDroppedAsync(writer, path, silent).WaitAsync(TimeSpan.FromSeconds(60), TestContext.Current.CancellationToken);
+        await WriteUntilDroppedAsync(writer, path, silent).WaitAsync(RealTime.Limit(seconds: 60), TestContext.Current.CancellationToken);
 
         await writer.PingAsync();
     }

@@ -8,7 +8,7 @@ using StreamCoord.ZNodes;
 namespace StreamCoord.Gateway.ZooKeeper.Tests;
 
 /// <summary>Tests the ClickHouse Keeper extensions and how clients discover them.</summary>
-[Trait("Category", "Long")]
+[RunsIn(TestTier.Gate)]
 public sealed class KeeperTests(SiloFixture plain, KeeperSilo keeper) : IClassFixture<KeeperSilo>
 {
     [Fact]

@@ -12,7 +12,7 @@ using StreamCoord.ZNodes;
 namespace StreamCoord.Gateway.ZooKeeper.Tests;
 
 /// <summary>Tests the listener options.</summary>
-[Trait("Category", "Long")]
+[RunsIn(TestTier.Gate)]
 public sealed class ListenerOptionTests : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();

@@ -11,7 +11,7 @@ using StreamCoord.ZNodes;
 namespace StreamCoord.Gateway.ZooKeeper.Tests;
 
 /// <summary>Tests a silo that requires authentication and has a larger request limit and custom session timeouts.</summary>
-[Trait("Category", "Long")]
+[RunsIn(TestTier.Gate)]
 public sealed class RequiredAuthenticationTests : IAsyncLifetime
 {
     private const int MiB = 1_048_576;

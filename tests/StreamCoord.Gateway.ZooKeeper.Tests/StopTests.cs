@@ -8,7 +8,7 @@ using StreamCoord.ZNodes;
 namespace StreamCoord.Gateway.ZooKeeper.Tests;
 
 /// <summary>A stopping silo replies to accepted requests, and sessions survive the restart.</summary>
-[Trait("Category", "Long")]
+[RunsIn(TestTier.Gate)]
 public sealed class StopTests : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();

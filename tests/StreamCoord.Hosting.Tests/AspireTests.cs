@@ -21,7 +21,7 @@ public sealed class AspireTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    [Fact(Timeout = 90_000)]
+    [TimedFact(seconds: 90)]
     public async Task Tool_ServesBothClientsThroughAspiresProxies()
     {
         using var data = new TemporaryDirectory();
@@ -79,7 +79,7 @@ public sealed class AspireTests
         await host.StopAsync(Token);
     }
 
-    [Fact(Timeout = 60_000)]
+    [TimedFact(seconds: 60)]
     public async Task Container_GivesEachNetworkItsOwnListener()
     {
         using var data = new TemporaryDirectory();

@@ -6,10 +6,10 @@ using StreamCoord.TestSupport.Databases;
 
 namespace StreamCoord.Hosting.Tests;
 
-[Trait("Category", "Long")]
+[RunsIn(TestTier.Soak)]
 public sealed class EmbeddedClusterTests
 {
-    [Fact(Timeout = 90_000)]
+    [TimedFact(seconds: 90)]
     public async Task ThreeNodes_FailOver_WhenOneFailsOrItsSiloStops()
     {
         CancellationToken token = TestContext.Current.CancellationToken;

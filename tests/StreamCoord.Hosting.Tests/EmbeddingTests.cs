@@ -12,7 +12,7 @@ namespace StreamCoord.Hosting.Tests;
 
 public sealed class EmbeddingTests : IDisposable
 {
-    private const int LimitMs = 60_000;
+    private const int LimitSeconds = 60;
 
     private readonly TemporaryDirectory _data = new();
 
@@ -34,7 +34,7 @@ public sealed class EmbeddingTests : IDisposable
         await app.Status.Ready;
     }
 
-    [Fact(Timeout = LimitMs)]
+    [TimedFact(LimitSeconds)]
     public async Task OneSilo_ServesBesideTheApp_AndKeepsRecordsOverARestart()
     {
         string data = _data.Combine("new");
@@ -60,7 +60,7 @@ public sealed class EmbeddingTests : IDisposable
         Assert.Contains("Mode: standalone", await reply.ReadToEndAsync(TestContext.Current.CancellationToken), StringComparison.Ordinal);
     }
 
-    [Fact(Timeout = LimitMs)]
+    [TimedFact(LimitSeconds)]
     public async Task OutsideClient_UsesTheAppsGateway()
     {
         CancellationToken token = TestContext.Current.CancellationToken;
@@ -86,7 +86,7 @@ public sealed class EmbeddingTests : IDisposable
         await outside.StopAsync(token);
     }
 
-    [Fact(Timeout = LimitMs)]
+    [TimedFact(LimitSeconds)]
     public async Task PortOrDirectoryInUse_LeavesTheAppRunning()
     {
         await using StreamCoordServer other = await StreamCoordServer.StartAsync(null, TestContext.Current.CancellationToken);
@@ -110,7 +110,7 @@ public sealed class EmbeddingTests : IDisposable
         await app.AssertRefusedAsync(reason);
     }
 
-    [Fact(Timeout = LimitMs)]
+    [TimedFact(LimitSeconds)]
     public async Task FailureDuringStartup_LeavesTheAppRunning()
     {
         await using OrleansApp app = await OrleansApp.StartAsync(_data.Path, options =>
@@ -120,7 +120,7 @@ public sealed class EmbeddingTests : IDisposable
         await app.AssertRefusedAsync(ThrowingService.Reason).WaitAsync(TestContext.Current.CancellationToken);
     }
 
-    [Theory(Timeout = LimitMs)]
+    [TimedTheory(LimitSeconds)]
     [InlineData(false)]
     [InlineData(true)]
     public async Task ThrowingService_StopsOnlyStreamCoord(bool inTimer)
@@ -140,7 +140,7 @@ public sealed class EmbeddingTests : IDisposable
         Assert.Equal("a", await successor.ConsumeAsync(1));
     }
 
-    [Fact(Timeout = LimitMs)]
+    [TimedFact(LimitSeconds)]
     public async Task SecondSiloWithoutADatabase_IsRefused_AndGetsNoWork()
     {
         CancellationToken token = TestContext.Current.CancellationToken;

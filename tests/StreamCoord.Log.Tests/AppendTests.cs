@@ -1,6 +1,7 @@
 using StreamCoord.Log.Segments;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Log.Tests;
 
@@ -54,7 +55,7 @@ public sealed class AppendTests
                 (
                     await harness
                         .AppendAsync(harness.Record("alone"))
-                        .WaitAsync(TimeSpan.FromSeconds(20), TestContext.Current.CancellationToken)
+                        .WaitAsync(RealTime.Limit(seconds: 20), TestContext.Current.CancellationToken)
                 ).Error
             );
         }
@@ -98,7 +99,7 @@ public sealed class AppendTests
             );
             await harness
                 .Log.WaitForRecordsAsync(new Offset(i), TestContext.Current.CancellationToken)
-                .WaitAsync(TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken);
+                .WaitAsync(RealTime.Limit(seconds: 60), TestContext.Current.CancellationToken);
             await append;
         }
     }

@@ -1,4 +1,5 @@
 using StreamCoord.Log.Storage;
+using StreamCoord.TestSupport;
 using StreamCoord.Threads;
 
 namespace StreamCoord.Log.Tests;
@@ -10,7 +11,7 @@ internal static class IdleThreads
     {
         var spare = new SpareThreads(1);
         spare.Offer();
-        Assert.True(SpinWait.SpinUntil(() => pool.TryDefer(new NoWork()) is not null, TimeSpan.FromMinutes(1)));
+        Assert.True(SpinWait.SpinUntil(() => pool.TryDefer(new NoWork()) is not null, RealTime.Limit(seconds: 60)));
         spare.RunBorrowed();
     }
 

@@ -1,5 +1,6 @@
 using StreamCoord.Log.Storage;
 using StreamCoord.Partitions;
+using StreamCoord.TestSupport;
 using StreamCoord.Threads;
 
 namespace StreamCoord.Log.Tests;
@@ -56,7 +57,7 @@ public sealed class IoThreadPoolTests
         Task<AppendReply> first = harness.AppendAsync(harness.Record("deferred"));
         bool isBorrowed = !SpareThreads.IsOffered;
         Task<AppendReply> second = harness.AppendAsync(harness.Record("next"));
-        bool isWritten = SpinWait.SpinUntil(() => second.IsCompleted, TimeSpan.FromMinutes(1));
+        bool isWritten = SpinWait.SpinUntil(() => second.IsCompleted, RealTime.Limit(seconds: 60));
         spare.RunBorrowed();
 
         Assert.Equal((true, true, 0, 1), (isBorrowed, isWritten, (await first).BaseOffset.Value, (await second).BaseOffset.Value));

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using StreamCoord.Log.Storage;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Log.Tests;
 
@@ -7,7 +8,7 @@ public sealed class ParallelWorkTests : IDisposable
 {
     private const int ThreadCount = 3;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Patience = RealTime.Limit(seconds: 60);
 
     private readonly IoThreadPool _threads = new("test-parallel", ThreadCount);
 

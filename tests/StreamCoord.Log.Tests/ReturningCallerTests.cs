@@ -2,6 +2,7 @@ using Microsoft.Extensions.Time.Testing;
 using StreamCoord.Log.Appending;
 using StreamCoord.Log.Storage;
 using StreamCoord.Partitions;
+using StreamCoord.TestSupport;
 using StreamCoord.Threads;
 
 namespace StreamCoord.Log.Tests;
@@ -153,7 +154,7 @@ public sealed class ReturningCallerTests : IDisposable
 
     private List<(int, bool)> AwaitGroups()
     {
-        SpinWait.SpinUntil(() => !_queue.IsBusy, TimeSpan.FromMinutes(1));
+        SpinWait.SpinUntil(() => !_queue.IsBusy, RealTime.Limit(seconds: 60));
         return [.. _groups];
     }
 

@@ -1,2 +1,2 @@
-[assembly: Trait("Category", "Long")]
 [assembly: AssemblyFixture(typeof(StreamCoord.Packaging.Tests.PackageFeed))]
+[assembly: RunsIn(TestTier.Soak)]

@@ -11,7 +11,6 @@ namespace StreamCoord.Processing.Tests;
 /// Kills, pauses and replaces the application, and kills the StreamCoord silo, while numbers are produced. Each number must be copied and
 /// counted exactly once.
 /// </summary>
-[Trait("Category", "Long")]
 public sealed class ExactlyOnceTests(ITestOutputHelper output) : IAsyncLifetime
 {
     private const int Partitions = 3;
@@ -53,7 +52,6 @@ public sealed class ExactlyOnceTests(ITestOutputHelper output) : IAsyncLifetime
     public async Task EachRecord_CountsOnce_WhateverIsKilledOrPaused()
     {
         int seed = TestSeed.Next();
-        output.WriteLine($"STREAMCOORD_TEST_SEED={seed}");
         var random = new Random(seed);
         await using Producer producer = _host.Client().CreateProducer();
         using var feeding = CancellationTokenSource.CreateLinkedTokenSource(Stop);

@@ -72,7 +72,6 @@ public sealed class MessageTests
     private static void Run(string name, string check)
     {
         int seed = TestSeed.Next();
-        TestContext.Current.TestOutputHelper?.WriteLine($"STREAMCOORD_TEST_SEED={seed}");
         Type type = KafkaMessages.Types.Single(one => one.Name == name);
         short first = KafkaMessages.VersionMinOf(type);
         short last = KafkaMessages.VersionMaxOf(type);

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using StreamCoord.Quorum.Discovery;
 using StreamCoord.Quorum.Raft;
 using StreamCoord.Quorum.State;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Quorum.Tests;
 
@@ -113,7 +114,9 @@ public sealed class QuorumMemberTests : IAsyncLifetime
         _quorum.Disks[node].OnFlush = () => throw new InvalidOperationException("The reason.");
 
         await AppendAsync(_leader);
-        Exception failure = await _quorum.Members[node].Failure.WaitAsync(TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken);
+        Exception failure = await _quorum
+            .Members[node]
+            .Failure.WaitAsync(RealTime.Limit(seconds: 60), TestContext.Current.CancellationToken);
 
         Assert.EndsWith("The reason.", failure.Message, StringComparison.Ordinal);
         await Assert.ThrowsAsync<QuorumUnavailableException>(() => AppendAsync(node));

@@ -1,4 +1,5 @@
 using CsCheck;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Records.Tests;
 
@@ -7,6 +8,7 @@ public sealed class BatchRewriterTests
     [Fact]
     public void Filtering_keeps_exactly_the_survivors_at_their_offsets() =>
         Gen.Select(Gen.OneOf(Batches.Codecs), Gen.Select(Batches.GenRecord, Gen.Bool).Array[1, 20])
+            .Seeded()
             .Sample(
                 (codec, choices) =>
                 {

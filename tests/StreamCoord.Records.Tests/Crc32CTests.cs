@@ -1,4 +1,5 @@
 using CsCheck;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Records.Tests;
 
@@ -17,6 +18,7 @@ public sealed class Crc32CTests
     [Fact]
     public void Long_inputs_agree_with_one_bit_at_a_time() =>
         Gen.Select(Gen.Byte.Array[0, 200], Gen.Int[0, 40_000])
+            .Seeded()
             .Sample(
                 (seed, length) =>
                 {

@@ -1,4 +1,5 @@
 using CsCheck;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Records.Tests;
 
@@ -44,6 +45,7 @@ public sealed class HostileBytesTests
     [MemberData(nameof(EveryCodec))]
     public void A_batch_damaged_under_a_right_crc_never_throws_and_reads_only_what_was_checked(CompressionCodec codec) =>
         Gen.Select(Batches.GenRecord.Array[1, 6], Gen.Select(Gen.Int[0, 100_000], Gen.Byte).Array[1, 4])
+            .Seeded()
             .Sample(
                 (records, changes) =>
                 {
@@ -65,6 +67,7 @@ public sealed class HostileBytesTests
     public void Random_bytes_never_throw() =>
         Gen
             .Byte.Array[0, 300]
+            .Seeded()
             .Sample(
                 bytes =>
                 {
@@ -85,6 +88,7 @@ public sealed class HostileBytesTests
     [MemberData(nameof(EveryCodec))]
     public void Decompressing_anything_never_throws_and_keeps_the_limit(CompressionCodec codec) =>
         Gen.Select(Gen.Byte.Array[0, 2000], Gen.Select(Gen.Int[0, 100_000], Gen.Byte).Array[0, 4], Gen.Int[0, 3000], Gen.Bool)
+            .Seeded()
             .Sample(
                 (plain, changes, sizeBytesMax, startFromValid) =>
                 {

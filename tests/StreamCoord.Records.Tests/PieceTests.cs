@@ -2,6 +2,7 @@ using System.Text;
 using CsCheck;
 using Snappier;
 using StreamCoord.Records.Compression;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Records.Tests;
 
@@ -18,6 +19,7 @@ public sealed class PieceTests
     [InlineData(CompressionCodec.Zstd)]
     public void A_large_block_is_decompressed_in_pieces(CompressionCodec codec) =>
         Gen.Select(Gen.Byte.Array[1, 300].Array[1, 20], Gen.Int)
+            .Seeded()
             .Sample(
                 (words, seed) =>
                 {
@@ -35,6 +37,7 @@ public sealed class PieceTests
         byte[] compressed = Compress(CompressionCodec.Snappy, Mix([Encoding.UTF8.GetBytes("some words"), [0]], new Random(1)));
         Gen.Select(Gen.Int[0, compressed.Length - 1], Gen.Byte)
             .Array[1, 4]
+            .Seeded()
             .Sample(
                 changes =>
                 {

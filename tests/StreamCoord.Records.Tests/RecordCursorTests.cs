@@ -1,4 +1,5 @@
 using CsCheck;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Records.Tests;
 
@@ -13,6 +14,7 @@ public sealed class RecordCursorTests
     [MemberData(nameof(EveryCodec))]
     public void It_reads_what_a_reader_reads_also_of_damaged_batches(CompressionCodec codec) =>
         Gen.Select(Batches.GenRecord.Array[1, 10], Gen.Select(Gen.Int[0, 100_000], Gen.Byte).Array[0, 3])
+            .Seeded()
             .Sample(
                 (records, changes) =>
                 {

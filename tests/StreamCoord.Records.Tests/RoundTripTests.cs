@@ -1,4 +1,5 @@
 using CsCheck;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Records.Tests;
 
@@ -13,6 +14,7 @@ public sealed class RoundTripTests
     public void What_is_built_is_valid_and_reads_the_same(CompressionCodec codec) =>
         Batches
             .GenRecord.Array[1, 30]
+            .Seeded()
             .Sample(
                 records =>
                 {
@@ -29,6 +31,7 @@ public sealed class RoundTripTests
     [Fact]
     public void Recompressing_keeps_every_record_and_every_other_field() =>
         Gen.Select(Gen.OneOf(Batches.Codecs), Gen.OneOf(Batches.Codecs), Batches.GenRecord.Array[1, 10])
+            .Seeded()
             .Sample(
                 (from, to, records) =>
                 {

@@ -1,4 +1,5 @@
 using CsCheck;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Records.Tests;
 
@@ -7,6 +8,7 @@ public sealed class VarintTests
     [Fact]
     public void Numbers_come_back_and_take_the_size_announced() =>
         Gen.OneOf(Gen.Long, Gen.Long[-300, 300], Gen.OneOf(long.MinValue, long.MaxValue, int.MinValue, int.MaxValue, 0L))
+            .Seeded()
             .Sample(number =>
             {
                 Span<byte> bytes = stackalloc byte[Varint.Int64SizeBytesMax];

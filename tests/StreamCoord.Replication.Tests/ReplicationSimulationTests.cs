@@ -8,7 +8,7 @@ namespace StreamCoord.Replication.Tests;
 /// Runs thousands of fault schedules: crashes with and without loss of unflushed data, paused processes, partitioned and lossy networks, a
 /// slow leadership table, replaced and rolled-back disks, false failure detection and reassignments.
 /// </summary>
-[Trait("Category", "Long")]
+[RunsIn(TestTier.Gate)]
 public sealed class ReplicationSimulationTests(ITestOutputHelper output)
 {
     private static int ScheduleCount =>

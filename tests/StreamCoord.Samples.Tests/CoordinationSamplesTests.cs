@@ -5,7 +5,7 @@ namespace StreamCoord.Samples.Tests;
 /// <summary>Checks the final reports of samples that start several instances of themselves.</summary>
 public sealed class CoordinationSamplesTests(SiloFixture coord)
 {
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task APausedHolder_WritesNothingAfterTheNext()
     {
         string[] lines = await RunAsync("FencedLock");
@@ -14,7 +14,7 @@ public sealed class CoordinationSamplesTests(SiloFixture coord)
         Assert.Equal("The log has reports from 'one', then from 'two', with no stale writes.", lines[^1]);
     }
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task TheJobOfACrashedWorker_GoesToAnother() =>
         Assert.Contains("'two' has sent sales@example.com on delivery 2", await RunAsync("MailQueue"));
 
@@ -26,7 +26,7 @@ public sealed class CoordinationSamplesTests(SiloFixture coord)
         Assert.Matches("^All of them have green: Fresh apples, [0-9,]+ ms after it was set.$", lines[^1]);
     }
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task ALeaderThatIsKilled_IsReplaced_WhichSharesItsWork()
     {
         string[] lines = await RunAsync("LeaderAndWorkers");

@@ -9,7 +9,6 @@ using StreamCoord.TestSupport.Processes;
 namespace StreamCoord.Silo.Tests;
 
 /// <summary>Tests taking a backup under write load and restoring it.</summary>
-[Trait("Category", "Long")]
 public sealed class BackupTests : IDisposable
 {
     private const int Clients = 4;
@@ -23,7 +22,7 @@ public sealed class BackupTests : IDisposable
 
     public void Dispose() => _directory.Dispose();
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task ABackupUnderLoad_IsOfOnePoint_AndItsSiloContinues()
     {
         string zxid;

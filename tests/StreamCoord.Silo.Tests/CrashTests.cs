@@ -13,7 +13,6 @@ namespace StreamCoord.Silo.Tests;
 /// Repeatedly sends SIGKILL to a silo during imports. Every acknowledged record must exist once at its reported offset, and no unsent
 /// record may exist.
 /// </summary>
-[Trait("Category", "Long")]
 public sealed class CrashTests(ITestOutputHelper output)
 {
     private const int Clients = 4;
@@ -23,7 +22,7 @@ public sealed class CrashTests(ITestOutputHelper output)
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task KilledWhileProducing_LosesDoublesAndMovesNothing()
     {
         int seed = TestSeed.Next();

@@ -10,10 +10,9 @@ using StreamCoord.TestSupport.Processes;
 namespace StreamCoord.Silo.Tests;
 
 /// <summary>Tests a new user's typical curl requests and mistakes against a silo process.</summary>
-[Trait("Category", "Long")]
 public sealed class EndToEndTests : IDisposable
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Limit = RealTime.Limit(seconds: 60);
 
     private readonly TemporaryDirectory _directory = new();
     private readonly CancellationTokenSource _limit = CancellationTokenSource.CreateLinkedTokenSource(
@@ -217,7 +216,7 @@ public sealed class EndToEndTests : IDisposable
         Assert.Equal(0, await silo.StopAsync());
 
         // The partition waits up to 10 s for the stream's next record.
-        Assert.InRange(since.Elapsed, TimeSpan.Zero, TimeSpan.FromSeconds(5));
+        RealTime.AssertUnder(TimeSpan.FromSeconds(5), since.Elapsed);
     }
 
     [Fact]

@@ -6,7 +6,6 @@ namespace StreamCoord.Silo.Tests;
 
 /// <summary>Other users of the machine cannot read what a silo writes.</summary>
 [SupportedOSPlatform("linux")]
-[Trait("Category", "Long")]
 public sealed class FilePermissionTests : IDisposable
 {
     private const UnixFileMode NotTheOwner = (UnixFileMode)0b000_111_111;

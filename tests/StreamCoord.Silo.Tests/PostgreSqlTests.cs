@@ -11,7 +11,7 @@ using StreamCoord.TestSupport.Processes;
 namespace StreamCoord.Silo.Tests;
 
 /// <summary>Tests the state that a silo and its PostgreSQL database keep about each other.</summary>
-[Trait("Category", "Long")]
+[RunsIn(TestTier.Soak)]
 public sealed class PostgreSqlTests(PostgreSqlServer server) : IDisposable
 {
     /// <summary>The status codes for active and dead silos in the Orleans membership table.</summary>
@@ -20,7 +20,7 @@ public sealed class PostgreSqlTests(PostgreSqlServer server) : IDisposable
 
     private const string ScriptFolder = "db/postgresql/";
 
-    private static readonly TimeSpan JoinLimit = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan JoinLimit = RealTime.Limit(seconds: 60);
 
     private readonly TemporaryDirectory _directory = new();
 
@@ -28,7 +28,7 @@ public sealed class PostgreSqlTests(PostgreSqlServer server) : IDisposable
 
     public void Dispose() => _directory.Dispose();
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Gate)]
     public async Task Start_AfterAKill_HasEverything()
     {
         string database = await CreateDatabaseAsync();
@@ -55,7 +55,7 @@ public sealed class PostgreSqlTests(PostgreSqlServer server) : IDisposable
         );
     }
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Gate)]
     public async Task Start_OnANewDirectoryInPlaceOfALostOne_IsRefused()
     {
         string database = await CreateDatabaseAsync();

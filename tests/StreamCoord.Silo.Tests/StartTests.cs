@@ -9,7 +9,6 @@ using StreamCoord.TestSupport.Processes;
 namespace StreamCoord.Silo.Tests;
 
 /// <summary>Tests the startup, monitoring endpoints and shutdown of a silo process.</summary>
-[Trait("Category", "Long")]
 public sealed class StartTests : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();

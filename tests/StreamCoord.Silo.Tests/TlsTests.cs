@@ -14,7 +14,6 @@ using StreamCoord.TestSupport.Security;
 namespace StreamCoord.Silo.Tests;
 
 /// <summary>Tests server certificates and client authentication on TLS listeners.</summary>
-[Trait("Category", "Long")]
 public sealed class TlsTests : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();

@@ -8,7 +8,7 @@ namespace StreamCoord.Sockets.Tests;
 public sealed class PolledStreamTests : IDisposable
 {
     private static readonly NetworkThreads Threads = new("test-net", 2);
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Limit = RealTime.Limit(seconds: 60);
 
     private readonly NetworkStream _client;
     private readonly NetworkStream _server;
@@ -27,7 +27,6 @@ public sealed class PolledStreamTests : IDisposable
     public async Task ReadsAndWrites_ThatWaitAtTheSameTime_TransferEverything()
     {
         int seed = TestSeed.Next();
-        TestContext.Current.TestOutputHelper?.WriteLine($"STREAMCOORD_TEST_SEED={seed}");
         byte[] sent = new byte[16 << 20];
         new Random(seed).NextBytes(sent);
         byte[] echoed = new byte[sent.Length];

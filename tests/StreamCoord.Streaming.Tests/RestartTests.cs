@@ -5,7 +5,7 @@ using StreamCoord.TestSupport.Processes;
 namespace StreamCoord.Streaming.Tests;
 
 /// <summary>Streams continue while silos stop, crash and restart.</summary>
-[Trait("Category", "Long")]
+[RunsIn(TestTier.Soak)]
 public sealed class RestartTests(TopicsFixture topics)
 {
     private const int Keys = 12;
@@ -53,7 +53,7 @@ public sealed class RestartTests(TopicsFixture topics)
         bool HaveAll(int count) => subscribers.All(subscriber => Received.By(subscriber).Items.Distinct().Count() >= count);
     }
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Gate)]
     public async Task AnAppThatWasKilled_GetsAgainWhatMayNotBeDone_AndMissesNothing()
     {
         (string topic, string group) = (topics.NewName("implied"), topics.NewName("group"));

@@ -9,7 +9,6 @@ using StreamCoord.ZNodes;
 namespace StreamCoord.Streaming.Tests;
 
 /// <summary>Tests znode change streams: routing, start positions and silo failures.</summary>
-[Trait("Category", "Long")]
 public sealed class ZNodeStreamTests(TopicsFixture topics)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
@@ -31,7 +30,7 @@ public sealed class ZNodeStreamTests(TopicsFixture topics)
         Assert.Equal([.. first, .. second], await Received.By(subscriber).TakeAsync(first.Length + second.Length));
     }
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task WhatChangesBeforeASiloBeginsToRead_ComesToo()
     {
         (string path, string subscriber) = ($"/{topics.NewName()}", topics.NewName());
@@ -177,7 +176,7 @@ public sealed class ZNodeStreamTests(TopicsFixture topics)
         Assert.Equal([.. changes[..^1], .. changes[^3..]], await Received.By(subscriber).TakeAsync(changes.Length + 2));
     }
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task BrokersAndLeaders_AreSeenComingAndGoing()
     {
         using var directory = new TemporaryDirectory();

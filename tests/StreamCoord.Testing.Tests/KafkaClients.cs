@@ -1,5 +1,6 @@
 using Confluent.Kafka;
 using StreamCoord.Server;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Testing.Tests;
 
@@ -24,6 +25,6 @@ internal static class KafkaClients
         };
         using IConsumer<Ignore, string> consumer = new ConsumerBuilder<Ignore, string>(config).Build();
         consumer.Assign(new TopicPartitionOffset(topic, 0, 0));
-        return [.. Enumerable.Range(0, count).Select(_ => consumer.Consume(TimeSpan.FromMinutes(1)).Message.Value)];
+        return [.. Enumerable.Range(0, count).Select(_ => consumer.Consume(RealTime.Limit(seconds: 60)).Message.Value)];
     }
 }

@@ -26,7 +26,7 @@ public sealed class TestClockTests
         await later;
     }
 
-    [Fact(Timeout = 50_000)]
+    [TimedFact(seconds: 50)]
     public async Task Advance_ExpiresRecordsAndTtlZNodes_AndTheServerKeepsServing()
     {
         await using StreamCoordServer server = await new StreamCoordServerBuilder()

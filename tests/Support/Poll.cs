@@ -12,7 +12,7 @@ public static class Poll
     /// <param name="condition">Checked at once, and then less and less often, so that a long wait takes little CPU time.</param>
     /// <param name="text">Names the condition.</param>
     /// <param name="pauseMsMax">The longest pause. Pass 1 if each check advances a test's clock.</param>
-    /// <param name="limit">The longest wait, if the test has a bound of its own.</param>
+    /// <param name="limit">The longest wait, if the test has a bound of its own. See <see cref="RealTime"/>.</param>
     /// <param name="state">Describes what was found instead, for the failure's message.</param>
     public static async Task UntilAsync(
         Func<Task<bool>> condition,
@@ -25,7 +25,7 @@ public static class Poll
         var watch = Stopwatch.StartNew();
         while (!await condition())
         {
-            if (watch.Elapsed > (limit ?? DefaultLimit))
+            if (watch.Elapsed > RealTime.Limit(limit ?? DefaultLimit))
             {
                 throw new TimeoutException($"After {watch.Elapsed}, this is still false: {text}\n{state?.Invoke()}");
             }

@@ -1,20 +1,41 @@
 using System.Globalization;
+using System.Runtime.CompilerServices;
+using Xunit;
+using Xunit.Sdk;
 
 namespace StreamCoord.TestSupport;
 
-/// <summary>Provides seeds for randomized tests. Set <c>STREAMCOORD_TEST_SEED</c> to repeat a run. Callers must print the seed.</summary>
+/// <summary>
+/// The source of all randomness in tests. A run has one seed: a fixed one, unless <c>STREAMCOORD_TEST_SEED</c> names another, as the soak
+/// does. Thread-safe.
+/// </summary>
 public static class TestSeed
 {
-    /// <summary>The seed to repeat, or a new one.</summary>
-    public static int Next() =>
-        int.TryParse(
-            Environment.GetEnvironmentVariable("STREAMCOORD_TEST_SEED"),
-            NumberStyles.Integer,
-            CultureInfo.InvariantCulture,
-            out int seed
-        )
-            ? seed
-#pragma warning disable RS0030 // The source of all seeds.
-            : Random.Shared.Next();
-#pragma warning restore RS0030
+    private const string Variable = "STREAMCOORD_TEST_SEED";
+    private const int Fixed = 1;
+
+    private static readonly ConditionalWeakTable<ITest, StrongBox<int>> DrawCounts = [];
+
+    private static readonly int OfThisRun = Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } text
+        ? int.Parse(text, CultureInfo.InvariantCulture)
+        : Fixed;
+
+    /// <summary>
+    /// A seed for the current test. The first is the run's seed, which is printed to the test's output. Further ones differ, and follow
+    /// from it. Outside a test, it is always the run's seed.
+    /// </summary>
+    public static int Next()
+    {
+        if (TestContext.Current.Test is not { } test)
+        {
+            return OfThisRun;
+        }
+        int drawn = Interlocked.Increment(ref DrawCounts.GetOrCreateValue(test).Value) - 1;
+        if (drawn == 0)
+        {
+            TestContext.Current.TestOutputHelper?.WriteLine(FormattableString.Invariant($"{Variable}={OfThisRun}"));
+        }
+        // The step is large, because simulations use the seeds that directly follow theirs.
+        return unchecked(OfThisRun + (drawn * 1_000_003));
+    }
 }

@@ -1,3 +1,4 @@
+using StreamCoord.TestSupport;
 using StreamCoord.Threads;
 
 namespace StreamCoord.Abstractions.Tests.Threads;
@@ -35,7 +36,7 @@ public sealed class FollowUpsTests
         });
         FollowUps.Add(new Work(later.SetResult));
 
-        await Task.WhenAll(rest.Task, later.Task).WaitAsync(TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken);
+        await Task.WhenAll(rest.Task, later.Task).WaitAsync(RealTime.Limit(seconds: 60), TestContext.Current.CancellationToken);
     }
 
     private sealed class Work(Action action) : IThreadPoolWorkItem

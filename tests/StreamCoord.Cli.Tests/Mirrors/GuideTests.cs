@@ -47,7 +47,7 @@ public sealed class GuideTests
             $"acls {string.Join(' ', kafkaAcls.Split(' ')[3..])[2..].Replace("--deny-", "--deny --").Replace("'", "")}";
     }
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task DisasterRecovery_Works_AlsoWithARestoredMirror()
     {
         using var files = new TemporaryDirectory();

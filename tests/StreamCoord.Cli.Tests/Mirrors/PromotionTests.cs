@@ -12,7 +12,7 @@ public sealed class PromotionTests(TwoSites sites) : MirrorTest(sites)
         await StartAsync("a");
         var config = new ProducerConfig { BootstrapServers = Target.Kafka, TransactionalId = Name };
         using IProducer<Null, string> producer = new ProducerBuilder<Null, string>(config).SetLogHandler((_, _) => { }).Build();
-        producer.InitTransactions(TimeSpan.FromMinutes(1));
+        producer.InitTransactions(RealTime.Limit(seconds: 60));
         producer.BeginTransaction();
 
         var refusal = await Assert.ThrowsAsync<ProduceException<Null, string>>(() =>

@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
 using StreamCoord.Server;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Cli.Tests.Mirrors;
 
@@ -79,7 +80,7 @@ internal sealed class Site(StreamCoordServer server) : IAsyncDisposable
                     )
                 );
                 List<string> records = [];
-                while (consumer.Consume(TimeSpan.FromMinutes(1)) is { IsPartitionEOF: false } read)
+                while (consumer.Consume(RealTime.Limit(seconds: 60)) is { IsPartitionEOF: false } read)
                 {
                     records.Add($"{read.Offset.Value}:{read.Message.Value}");
                 }

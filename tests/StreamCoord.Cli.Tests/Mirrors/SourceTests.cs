@@ -2,6 +2,7 @@ using System.Text;
 using Confluent.Kafka;
 using StreamCoord.Protocol.Kafka.Messages;
 using StreamCoord.Records;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Cli.Tests.Mirrors;
 
@@ -24,7 +25,7 @@ public sealed class SourceTests(TwoSites sites) : MirrorTest(sites)
 
     public static TheoryData<int> Steps => [.. Enumerable.Range(0, 7)];
 
-    [Theory]
+    [Theory, RunsIn(TestTier.Soak)]
     [MemberData(nameof(Steps))]
     public async Task EveryVersionOfEachRequest_Works(int step)
     {
@@ -58,7 +59,7 @@ public sealed class SourceTests(TwoSites sites) : MirrorTest(sites)
                 .Select(i => producer.ProduceAsync(new Confluent.Kafka.TopicPartition(Name, i % 4), new() { Value = $"record-{i}" }, Stop))
         );
         using IAdminClient admin = new DependentAdminClientBuilder(producer.Handle).Build();
-        BrokerMetadata broker = admin.GetMetadata(TimeSpan.FromMinutes(1)).Brokers[0];
+        BrokerMetadata broker = admin.GetMetadata(RealTime.Limit(seconds: 60)).Brokers[0];
 
         Assert.Contains("--groups false", await CreateAsync($"{broker.Host}:{broker.Port}"));
         await Target.RunAsync($"mirror alter {Name} --groups false");

@@ -8,7 +8,6 @@ using StreamCoord.ZNodes;
 namespace StreamCoord.Cli.Tests.Mirrors;
 
 /// <summary>A promotion raises the tree's epoch, which interrupts other clients' writes, so these tests have their own servers.</summary>
-[Trait("Category", "Long")]
 public sealed partial class ZNodeMirrorTests
 {
     private const string Flags = "--exclude .* --znodes /apps/shop";
@@ -44,7 +43,7 @@ public sealed partial class ZNodeMirrorTests
         Assert.True(await WriteAsync(old, Create("/apps/shop/job-0000000001")) > last);
     }
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task AMirrorThatWasDownWhileTheSourceCompacted_CatchesUp()
     {
         using var directory = new TemporaryDirectory();
@@ -80,7 +79,7 @@ public sealed partial class ZNodeMirrorTests
         await AssertFollowsAsync(source, after, "dr");
     }
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task MirrorsInBothDirections_OutliveTheLeaderOfAClustersTree()
     {
         await using Site single = await StartAsync();

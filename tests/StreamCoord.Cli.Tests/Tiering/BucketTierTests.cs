@@ -63,7 +63,7 @@ public sealed class BucketTierTests
             link.Requests.Any(request => request.StartsWith("PUT", StringComparison.Ordinal) && request.Contains("/trash/"))
         );
 
-        Task<string> NextAsync() => Task.Run(() => consumer.Consume(TimeSpan.FromMinutes(2)).Message.Value);
+        Task<string> NextAsync() => Task.Run(() => consumer.Consume(RealTime.Limit(seconds: 120)).Message.Value);
 
         async Task<string> RefusalAsync(string location, Dictionary<string, string> wrong) =>
             (await Assert.ThrowsAsync<StreamCoordStartException>(() => TieredSite.StartAsync(location, data.Path, wrong))).Message;

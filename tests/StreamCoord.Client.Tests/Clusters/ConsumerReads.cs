@@ -1,4 +1,5 @@
 using StreamCoord.Partitions;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Client.Tests.Clusters;
 
@@ -6,7 +7,7 @@ namespace StreamCoord.Client.Tests.Clusters;
 internal static class ConsumerReads
 {
     /// <summary>The timeout for all waits in tests.</summary>
-    public static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
+    public static readonly TimeSpan Limit = RealTime.Limit(seconds: 60);
 
     /// <summary>Creates a consumer without a group that starts at the earliest offset.</summary>
     public static Consumer ReadAll(

@@ -5,7 +5,7 @@ using StreamCoord.TestSupport;
 namespace StreamCoord.Client.Tests.Consuming;
 
 /// <summary>Tests a consumer with manually assigned partitions: start offset, position, skipped records and prefetching.</summary>
-public sealed class ConsumerTests(OutsideFixture outside, ITestOutputHelper output)
+public sealed class ConsumerTests(OutsideFixture outside)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
@@ -39,7 +39,6 @@ public sealed class ConsumerTests(OutsideFixture outside, ITestOutputHelper outp
     public async Task SeeksPausesAndReadings_GiveEachRecordInItsPlace()
     {
         int seed = TestSeed.Next();
-        output.WriteLine($"STREAMCOORD_TEST_SEED={seed}");
         var random = new Random(seed);
         string topic = await FillAsync(3, 300);
         TopicPartition[] partitions = [.. Enumerable.Range(0, 3).Select(partition => new TopicPartition(topic, partition))];

@@ -10,7 +10,6 @@ using StreamCoord.ZNodes;
 namespace StreamCoord.Client.Tests.Coordination;
 
 /// <summary>A change topic contains a snapshot of a subtree and then every change exactly once, even if the silo is killed.</summary>
-[Trait("Category", "Long")]
 public sealed class ChangeTopicTests(OutsideFixture outside)
 {
     private const int Rounds = 3;

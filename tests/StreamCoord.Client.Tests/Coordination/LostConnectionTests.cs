@@ -10,7 +10,6 @@ namespace StreamCoord.Client.Tests.Coordination;
 /// Tests broken connections and paused or killed silos. A session either continues with all its watches or immediately reports that it is
 /// lost.
 /// </summary>
-[Trait("Category", "Long")]
 public sealed class LostConnectionTests(ITestOutputHelper output)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
@@ -25,7 +24,6 @@ public sealed class LostConnectionTests(ITestOutputHelper output)
         await using ZNodeSession reader = await silo.Client.OpenSessionAsync(cancellationToken: Stop);
         await using ZNodeWatch watch = await reader.WatchAsync("/w", isRecursive: true, Stop);
         int seed = TestSeed.Next();
-        output.WriteLine($"STREAMCOORD_TEST_SEED={seed}");
         silo.Faults.Begin(seed, oneIn: 8);
         var random = new Random(seed);
 
@@ -87,7 +85,7 @@ public sealed class LostConnectionTests(ITestOutputHelper output)
         await host.StopAsync(Stop);
     }
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task SessionThatReceivesNothingForItsTimeout_IsLost_WhileTheSiloIsPaused()
     {
         using var directory = new TemporaryDirectory();

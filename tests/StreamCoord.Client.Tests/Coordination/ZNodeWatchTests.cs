@@ -4,13 +4,12 @@ using StreamCoord.ZNodes;
 namespace StreamCoord.Client.Tests.Coordination;
 
 /// <summary>A watch delivers every event once and in order, despite broken connections and lagging silos.</summary>
-public sealed class ZNodeWatchTests(ITestOutputHelper output)
+public sealed class ZNodeWatchTests
 {
     [Fact]
     public async Task EveryEvent_IsDeliveredOnce_WhateverConnectionsSay()
     {
         int seed = TestSeed.Next();
-        output.WriteLine($"STREAMCOORD_TEST_SEED={seed}");
         for (int i = 0; i < 500; i++)
         {
             await RunAsync(new Random(unchecked(seed + i)));

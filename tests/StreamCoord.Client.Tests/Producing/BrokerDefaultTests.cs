@@ -6,7 +6,6 @@ using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Client.Tests.Producing;
 
-[Trait("Category", "Long")]
 public sealed class BrokerDefaultTests
 {
     [Theory]

@@ -7,7 +7,7 @@ namespace StreamCoord.Client.Tests.Producing;
 /// <summary>
 /// Tests the producer with slow partitions, lost responses and a full buffer. Runs inside a silo that intercepts partition calls.
 /// </summary>
-public sealed class ProducerTests(InsideSilo silo, ITestOutputHelper output) : IClassFixture<InsideSilo>, IDisposable
+public sealed class ProducerTests(InsideSilo silo) : IClassFixture<InsideSilo>, IDisposable
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
@@ -21,7 +21,6 @@ public sealed class ProducerTests(InsideSilo silo, ITestOutputHelper output) : I
     public async Task RecordsAreThereOnceAndInOrder_WhateverResponsesGetLost()
     {
         int seed = TestSeed.Next();
-        output.WriteLine($"STREAMCOORD_TEST_SEED={seed}");
         var random = new Random(seed);
         await silo.CreateTopicAsync("faulty", 3);
         silo.Gate.Faults = _ =>
@@ -258,7 +257,7 @@ public sealed class ProducerTests(InsideSilo silo, ITestOutputHelper output) : I
 
         Task<DeliveryReport> next = producer.ProduceAsync("callback", OutgoingRecord.Of("k", "b"), Stop).AsTask();
 
-        Assert.Equal(Offset.Zero, (await next.WaitAsync(TimeSpan.FromSeconds(30), Stop)).Offset);
+        Assert.Equal(Offset.Zero, (await next.WaitAsync(RealTime.Limit(seconds: 30), Stop)).Offset);
         await producer.DisposeAsync();
     }
 

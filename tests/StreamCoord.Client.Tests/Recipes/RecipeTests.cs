@@ -284,7 +284,7 @@ public sealed class RecipeTests(OutsideFixture outside)
 
         await session.MultiAsync([new DeleteOperation(path), new CreateOperation(path, null, AclEntry.Open)], Stop);
 
-        await waiting.WaitAsync(TimeSpan.FromSeconds(30), Stop);
+        await waiting.WaitAsync(RealTime.Limit(seconds: 30), Stop);
     }
 
     [Fact]

@@ -8,17 +8,17 @@ using StreamCoord.ZNodes;
 namespace StreamCoord.Client.Tests.Recipes;
 
 /// <summary>Recipes over connections that break at any call.</summary>
-[Trait("Category", "Long")]
-public sealed class RecipesUnderFaultsTests(ITestOutputHelper output)
+[RunsIn(TestTier.Soak)]
+public sealed class RecipesUnderFaultsTests
 {
     private const int Workers = 4;
     private const int Rounds = 40;
 
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan Limit = RealTime.Limit(seconds: 180);
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Gate)]
     public async Task OneHoldsALock_AndNoClientWaitsForEver()
     {
         int inside = 0;
@@ -143,7 +143,7 @@ public sealed class RecipesUnderFaultsTests(ITestOutputHelper output)
     }
 
     // Each worker has its own session. No znodes may remain under the path afterwards.
-    private async Task RunAsync(
+    private static async Task RunAsync(
         string path,
         Func<ZNodeSession, int, CancellationToken, Task> workAsync,
         Func<ZNodeSession, Task>? finishAsync = null
@@ -152,7 +152,6 @@ public sealed class RecipesUnderFaultsTests(ITestOutputHelper output)
         await using var silo = new InsideSilo();
         await silo.InitializeAsync();
         int seed = TestSeed.Next();
-        output.WriteLine($"STREAMCOORD_TEST_SEED={seed}");
         List<ZNodeSession> sessions = [];
         for (int i = 0; i < Workers; i++)
         {

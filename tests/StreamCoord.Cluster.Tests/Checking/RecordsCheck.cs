@@ -3,13 +3,14 @@ using System.Net;
 using System.Text.Json;
 using StreamCoord.Cluster.Tests.Load;
 using StreamCoord.Cluster.Tests.Running;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Cluster.Tests.Checking;
 
 /// <summary>Reads a topic as a client and compares it with the acknowledged records.</summary>
 internal static class RecordsCheck
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Limit = RealTime.Limit(seconds: 30);
 
     /// <summary>
     /// Asserts that every acknowledged record is at its offset, with no gaps, duplicates, unsent records or denied records. Returns the end

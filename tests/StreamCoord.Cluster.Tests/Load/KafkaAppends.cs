@@ -9,8 +9,8 @@ namespace StreamCoord.Cluster.Tests.Load;
 internal sealed class KafkaAppends(TestCluster cluster, AppendHistory history, int partitions, int seed)
 {
     private const int InFlightMax = 50;
-    private static readonly TimeSpan MetadataLimit = TimeSpan.FromSeconds(20);
-    private static readonly TimeSpan FlushLimit = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan MetadataLimit = RealTime.Limit(seconds: 20);
+    private static readonly TimeSpan FlushLimit = RealTime.Limit(seconds: 60);
 
     public TimeSpan Pause { get; init; } = TimeSpan.FromMilliseconds(5);
 

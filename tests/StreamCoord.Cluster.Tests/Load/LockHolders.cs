@@ -4,6 +4,7 @@ using System.Globalization;
 using System.Net;
 using System.Text.Json;
 using StreamCoord.Cluster.Tests.Running;
+using StreamCoord.TestSupport;
 using StreamCoord.TestSupport.Processes;
 using StreamCoord.Topics;
 
@@ -14,7 +15,7 @@ namespace StreamCoord.Cluster.Tests.Load;
 /// </summary>
 internal sealed class LockHolders(TestCluster cluster, string prefix, string topic, int seed)
 {
-    private static readonly TimeSpan EndLimit = TimeSpan.FromSeconds(40);
+    private static readonly TimeSpan EndLimit = RealTime.Limit(seconds: 40);
 
     private readonly ConcurrentQueue<FencedWrite> _writes = new();
     private readonly ConcurrentQueue<FencedWrite> _appends = new();

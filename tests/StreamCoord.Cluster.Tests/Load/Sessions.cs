@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Text.Json;
 using StreamCoord.Cluster.Tests.Running;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Cluster.Tests.Load;
 
@@ -13,7 +14,7 @@ internal sealed class Sessions(TestCluster cluster, string prefix, int seed)
 {
     private const int TimeoutMs = 4_000;
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(400);
-    private static readonly TimeSpan EndLimit = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan EndLimit = RealTime.Limit(seconds: 30);
 
     private readonly ConcurrentQueue<Session> _ended = new();
     private readonly Random _random = new(seed);

@@ -110,7 +110,7 @@ internal sealed class Traffic : IDisposable
             TestContext.Current.TestOutputHelper?.WriteLine(
                 $"{what}: the longest time without an acknowledgement in partition {partition} was {gap.TotalMilliseconds:0} ms."
             );
-            Assert.True(gap < limit);
+            RealTime.AssertUnder(limit, gap);
         }
     }
 

@@ -15,7 +15,7 @@ namespace StreamCoord.Cluster.Tests.Running;
 internal sealed class TestCluster : IAsyncDisposable
 {
     public const int NodeCount = 3;
-    public static readonly TimeSpan WholeLimit = TimeSpan.FromSeconds(60);
+    public static readonly TimeSpan WholeLimit = RealTime.Limit(seconds: 60);
 
     /// <summary>The topic id of <c>__znodes</c> in every cluster.</summary>
     public const string TreeTopicId = "5a6e6f64657340008000000000000001";

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Conformance.Tests.Drivers;
 
@@ -65,7 +66,7 @@ internal sealed class WatchCollector : IAsyncDisposable
                 }
                 moved = _moved.Task;
             }
-            await moved.WaitAsync(TimeSpan.FromSeconds(60));
+            await moved.WaitAsync(RealTime.Limit(seconds: 60));
         }
     }
 

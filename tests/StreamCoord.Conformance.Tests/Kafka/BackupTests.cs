@@ -10,9 +10,10 @@ using StreamCoord.TestSupport.Processes;
 namespace StreamCoord.Conformance.Tests.Kafka;
 
 /// <summary>Tests Kafka clients against a silo restored from a backup.</summary>
+[RunsIn(TestTier.Soak)]
 public sealed class BackupTests : IDisposable
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Limit = RealTime.Limit(seconds: 30);
 
     private readonly TemporaryDirectory _directory = new();
 

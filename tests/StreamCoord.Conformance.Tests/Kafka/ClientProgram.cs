@@ -1,11 +1,12 @@
 using System.Diagnostics;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Conformance.Tests.Kafka;
 
 /// <summary>Runs a client program to completion.</summary>
 internal static class ClientProgram
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan Limit = RealTime.Limit(seconds: 180);
 
     /// <summary>
     /// Runs a program with the given input lines and returns its output lines. Throws with its standard error if it fails.

@@ -12,7 +12,7 @@ public sealed class ExactlyOnceTests : IAsyncLifetime
 {
     private const string Python = "/usr/bin/python3";
     private const int Count = 600;
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan Limit = RealTime.Limit(seconds: 180);
 
     private readonly TemporaryDirectory _directory = new();
     private SiloProcess _silo = null!;
@@ -25,7 +25,7 @@ public sealed class ExactlyOnceTests : IAsyncLifetime
         _directory.Dispose();
     }
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task ConsumeTransformProduce_IsExactlyOnce_WhateverIsKilled()
     {
         int seed = TestSeed.Next();

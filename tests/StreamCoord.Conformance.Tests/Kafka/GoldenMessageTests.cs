@@ -30,7 +30,6 @@ public sealed class GoldenMessageTests
     public async Task Messages_OfAnotherImplementation_AreReadAndWrittenAlike()
     {
         int seed = TestSeed.Next();
-        TestContext.Current.TestOutputHelper?.WriteLine($"STREAMCOORD_TEST_SEED={seed}");
         string[] lines = await ClientProgram.RunAsync(
             [],
             "/usr/bin/python3",

@@ -103,7 +103,7 @@ public sealed class KafkaClientTests : IAsyncLifetime
         Assert.Equal(["later"], await JoinAsync(second, "shared", "g", 1));
     }
 
-    [Theory]
+    [Theory, RunsIn(TestTier.Soak)]
     [InlineData("kafka-python", "confluent")]
     [InlineData("kafka-python", "kafkajs")]
     public async Task MembersOfDifferentClients_ShareThePartitions(string one, string other)

@@ -46,7 +46,7 @@ public sealed class ListenerTests
             .SetLogHandler((_, _) => { })
             .Build();
         consumer.Subscribe("shared");
-        Assert.Equal("from inside", consumer.Consume(TimeSpan.FromSeconds(30)).Message.Value);
+        Assert.Equal("from inside", consumer.Consume(RealTime.Limit(seconds: 30)).Message.Value);
         consumer.Close();
 
         Assert.Equal(listeners["INTERNAL"], AddressFor(inside));
@@ -57,7 +57,7 @@ public sealed class ListenerTests
     private static string AddressFor(ClientConfig client)
     {
         using IAdminClient admin = new AdminClientBuilder(client).SetLogHandler((_, _) => { }).Build();
-        BrokerMetadata broker = Assert.Single(admin.GetMetadata(TimeSpan.FromSeconds(30)).Brokers);
+        BrokerMetadata broker = Assert.Single(admin.GetMetadata(RealTime.Limit(seconds: 30)).Brokers);
         return $"{broker.Host}:{broker.Port}";
     }
 }

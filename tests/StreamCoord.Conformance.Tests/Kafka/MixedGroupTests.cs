@@ -11,6 +11,7 @@ namespace StreamCoord.Conformance.Tests.Kafka;
 /// Upgrades a group of unmodified consumers to the new protocol one member at a time, then downgrades it. No records are lost, even if the
 /// silo is killed in between.
 /// </summary>
+[RunsIn(TestTier.Soak)]
 public sealed class MixedGroupTests : IAsyncLifetime
 {
     private const int Partitions = 4;

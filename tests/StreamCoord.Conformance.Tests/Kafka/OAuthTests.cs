@@ -77,7 +77,7 @@ public sealed class OAuthTests : IAsyncLifetime
 
             Assert.Contains(
                 "token",
-                await failed.Task.WaitAsync(TimeSpan.FromSeconds(30), TestContext.Current.CancellationToken),
+                await failed.Task.WaitAsync(RealTime.Limit(seconds: 30), TestContext.Current.CancellationToken),
                 StringComparison.Ordinal
             );
         }

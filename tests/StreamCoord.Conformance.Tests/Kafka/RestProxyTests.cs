@@ -29,7 +29,7 @@ public sealed class RestProxyTests : IAsyncLifetime
         _directory.Dispose();
     }
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task AConsumerOverHttp_SharesAGroupWithKafkaPython_AndNoRecordIsLost()
     {
         string cluster = await CreateTopicAsync("shared");

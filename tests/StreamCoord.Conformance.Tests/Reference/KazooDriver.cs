@@ -3,13 +3,14 @@ using System.Globalization;
 using System.Text.Json;
 using StreamCoord.Conformance.Tests.Drivers;
 using StreamCoord.Conformance.Tests.Operations;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Conformance.Tests.Reference;
 
 /// <summary>Accesses ZooKeeper through a real client, zookeeper_driver.py. Owns the script's process and kills it by id.</summary>
 public sealed class KazooDriver : ITreeDriver
 {
-    private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(120);
+    private static readonly TimeSpan AnswerLimit = RealTime.Limit(seconds: 120);
 
     private readonly Process _process;
     private readonly Task<string> _errors;

@@ -18,7 +18,7 @@ public sealed class ZooKeeperServer : IAsyncDisposable
     private const string UntilInputEnds =
         "exec 3<&0; java \"$@\" </dev/null & server=$!; (cat <&3; kill -9 $server) >/dev/null 2>&1 & wait $server";
     private const int AttemptsMax = 5;
-    private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(120);
+    private static readonly TimeSpan StartLimit = RealTime.Limit(seconds: 120);
 
     private readonly TemporaryDirectory _directory;
     private readonly Process _process;

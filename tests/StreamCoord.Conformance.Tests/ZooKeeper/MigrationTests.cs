@@ -12,7 +12,6 @@ using StreamCoord.TestSupport.Processes;
 namespace StreamCoord.Conformance.Tests.ZooKeeper;
 
 /// <summary>Runs the commands of docs/migrating-from-zookeeper.md on the files of a real ZooKeeper that was killed under load.</summary>
-[Trait("Category", "Long")]
 public sealed class MigrationTests(ITestOutputHelper output) : IDisposable
 {
     private const string Super = "super:secret";
@@ -30,7 +29,7 @@ public sealed class MigrationTests(ITestOutputHelper output) : IDisposable
 
     public void Dispose() => _directory.Dispose();
 
-    [Theory]
+    [Theory, RunsIn(TestTier.Soak)]
     [InlineData("")]
     [InlineData("snappy")]
     public async Task TheDocumentedSteps_MoveExactly_AndBack(string compression)

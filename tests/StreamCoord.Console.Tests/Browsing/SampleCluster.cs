@@ -6,6 +6,7 @@ using StreamCoord.Client;
 using StreamCoord.Client.Recipes;
 using StreamCoord.Server;
 using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 using StreamCoord.WebConsole.Tests.Browsing;
 
 [assembly: AssemblyFixture(typeof(SampleCluster))]
@@ -23,7 +24,7 @@ public sealed class SampleCluster : IAsyncLifetime
           {"name":"due","type":{"type":"int","logicalType":"date"}}]}
         """;
 
-    private const int PatienceMs = 45_000;
+    private static readonly int PatienceMs = (int)RealTime.Limit(seconds: 45).TotalMilliseconds;
 
     private IPlaywright _playwright = null!;
 

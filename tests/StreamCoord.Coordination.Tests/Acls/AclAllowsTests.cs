@@ -1,5 +1,6 @@
 using CsCheck;
 using StreamCoord.Coordination.Acls;
+using StreamCoord.TestSupport;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Coordination.Tests.Acls;
@@ -105,6 +106,7 @@ public sealed class AclAllowsTests
             new("super", "")
         );
         Gen.Select(entry.Array[0, 4], Gen.Int[1, 31], identity.Array[0, 3])
+            .Seeded()
             .Sample(
                 (acl, wanted, identities) =>
                 {

@@ -35,6 +35,7 @@ public sealed class OutboxOrderTests
     public void Whatever_the_interleaving_the_order_holds() =>
         GenStep
             .Array[1, 80]
+            .Seeded()
             .Sample(
                 steps =>
                 {
@@ -50,6 +51,7 @@ public sealed class OutboxOrderTests
     [Fact]
     public void A_break_or_a_failure_at_any_time_leaves_a_correct_beginning() =>
         Gen.Select(GenStep.Array[1, 60], Gen.Int[0, 60], Gen.Int[0, 60])
+            .Seeded()
             .Sample(
                 (steps, breakAt, failAt) =>
                 {
@@ -68,7 +70,6 @@ public sealed class OutboxOrderTests
     public async Task Threads_keep_the_order()
     {
         int seed = TestSeed.Next();
-        TestContext.Current.TestOutputHelper!.WriteLine($"STREAMCOORD_TEST_SEED={seed}");
         for (int round = 0; round < 10; round++)
         {
             await RunThreads(new Random(seed + round));
@@ -135,7 +136,7 @@ public sealed class OutboxOrderTests
             }
         }
         await feed;
-        await all.Task.WaitAsync(TimeSpan.FromSeconds(60), TestContext.Current.CancellationToken);
+        await all.Task.WaitAsync(RealTime.Limit(seconds: 60), TestContext.Current.CancellationToken);
 
         AssertOrder([.. sink.Calls]);
         Assert.Equal(

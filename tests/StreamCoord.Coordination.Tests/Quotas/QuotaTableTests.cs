@@ -1,5 +1,6 @@
 using CsCheck;
 using StreamCoord.Coordination.Quotas;
+using StreamCoord.TestSupport;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Coordination.Tests.Quotas;
@@ -96,6 +97,7 @@ public sealed class QuotaTableTests
         string[] paths = ["/", "/a", "/a/b", "/a/b/c", "/a/bc", "/b", "/b/a", "/b/a/d"];
         Gen<string> path = Gen.OneOf(paths);
         Gen.Select(path.Where(p => p != "/").HashSet[0, 3], Gen.Select(path, Gen.Int[-3, 3], Gen.Int[-9, 9]).Array[0, 20])
+            .Seeded()
             .Sample(
                 (quotas, changes) =>
                 {

@@ -1,6 +1,7 @@
 using System.Text;
 using CsCheck;
 using StreamCoord.Coordination.Quotas;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Coordination.Tests.Quotas;
 
@@ -52,6 +53,7 @@ public sealed class QuotaTextTests
     [Fact]
     public void Limits_survive_writing_and_reading() =>
         Gen.Select(Gen.Long[-1, long.MaxValue], Gen.Long[-1, 3], Gen.Long[-1, 3], Gen.Long[-1, 3])
+            .Seeded()
             .Sample(
                 (count, bytes, hardCount, hardBytes) =>
                 {
@@ -62,7 +64,7 @@ public sealed class QuotaTextTests
 
     [Fact]
     public void Any_bytes_can_be_read() =>
-        Gen.OneOf(Gen.Byte, Gen.OneOf("=,;0123count"u8.ToArray())).Array[0, 60].Sample(text => _ = QuotaLimits.Parse(text));
+        Gen.OneOf(Gen.Byte, Gen.OneOf("=,;0123count"u8.ToArray())).Array[0, 60].Seeded().Sample(text => _ = QuotaLimits.Parse(text));
 
     [Fact]
     public void Usage_is_written_as_ZooKeeper_writes_it() => Assert.Equal("count=3,bytes=12", new QuotaUsage(3, 12).Format());

@@ -1,5 +1,6 @@
 using CsCheck;
 using StreamCoord.Coordination.Sessions;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Coordination.Tests.Sessions;
 
@@ -24,6 +25,7 @@ public sealed class SessionIdsTests
     public void The_rest_rises_whatever_the_clock_and_the_nodes_do() =>
         Gen.Select(Gen.Int[0, 300], Gen.Long[1_700_000_000_000, 1_700_000_000_003])
             .Array[2, 50]
+            .Seeded()
             .Sample(calls =>
             {
                 var ids = new SessionIds();

@@ -1,5 +1,6 @@
 using CsCheck;
 using StreamCoord.Coordination.Sessions;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Coordination.Tests.Sessions;
 
@@ -44,6 +45,7 @@ public sealed class SessionOwnersTests
     public void Once_a_connection_has_written_none_before_it_ever_does() =>
         Gen.Int[0, 9]
             .Array[1, 60]
+            .Seeded()
             .Sample(steps =>
             {
                 var owners = new SessionOwners(new LeaderEpoch(1));

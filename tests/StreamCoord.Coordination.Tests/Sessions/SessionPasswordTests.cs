@@ -1,5 +1,6 @@
 using CsCheck;
 using StreamCoord.Coordination.Sessions;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Coordination.Tests.Sessions;
 
@@ -31,7 +32,8 @@ public sealed class SessionPasswordTests
     }
 
     [Fact]
-    public void Passwords_of_another_length_are_wrong() => Gen.Byte.Array[0, 40].Sample(password => !Passwords.IsOf(Session, password));
+    public void Passwords_of_another_length_are_wrong() =>
+        Gen.Byte.Array[0, 40].Seeded().Sample(password => !Passwords.IsOf(Session, password));
 
     [Fact]
     public void Secrets_differ() => Assert.NotEqual(SessionPassword.NewSecret(), SessionPassword.NewSecret());

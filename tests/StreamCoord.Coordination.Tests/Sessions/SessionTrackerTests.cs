@@ -1,5 +1,6 @@
 using CsCheck;
 using StreamCoord.Coordination.Sessions;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Coordination.Tests.Sessions;
 
@@ -212,6 +213,7 @@ public sealed class SessionTrackerTests
             Gen.OneOf(Gen.Int[0, 130], Gen.Int[-500, 5_000])
         );
         step.Array[1, 120]
+            .Seeded()
             .Sample(
                 steps =>
                 {

@@ -9,7 +9,7 @@ namespace StreamCoord.Coordination.Tests.Tree;
 /// Checks random, pipelined operations from several sessions against the naive model. Also rebuilds the tree from the log, the compacted
 /// log and checkpoints taken during changes.
 /// </summary>
-public sealed class SequencerModelTests(ITestOutputHelper output)
+public sealed class SequencerModelTests
 {
     private const int Steps = 1_500;
     private static readonly LeaderEpoch Term = new(7);
@@ -22,7 +22,6 @@ public sealed class SequencerModelTests(ITestOutputHelper output)
     public void RandomOperations_GiveWhatTheModelGives(int run)
     {
         int seed = unchecked(TestSeed.Next() + run);
-        output.WriteLine($"STREAMCOORD_TEST_SEED={unchecked(seed - run)}");
         var world = new World(new Random(seed));
 
         for (int step = 0; step < Steps; step++)

@@ -1,11 +1,12 @@
 using CsCheck;
 using StreamCoord.Coordination.Watches;
+using StreamCoord.TestSupport;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Coordination.Tests.Watches;
 
 /// <summary>Checks random watches and changes against a simple model of ZooKeeper's two watch tables.</summary>
-[Trait("Category", "Long")]
+[RunsIn(TestTier.Gate)]
 public sealed class WatchModelTests
 {
     private static readonly string[] Paths = ["/", "/a", "/a/b", "/a/b/c", "/a/bb", "/d"];
@@ -57,7 +58,7 @@ public sealed class WatchModelTests
     }
 
     [Fact]
-    public void Watches_fire_as_in_two_plain_tables() => GenStep.Array[1, 40].Sample(Run, iter: 3_000);
+    public void Watches_fire_as_in_two_plain_tables() => GenStep.Array[1, 40].Seeded().Sample(Run, iter: 3_000);
 
     private static void Run(Step[] steps)
     {

@@ -1,4 +1,5 @@
 using StreamCoord.Groups;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Gateway.Http.Tests.Fakes;
 
@@ -109,7 +110,7 @@ public sealed class FakeGroup(FakeCluster cluster, string id) : IConsumerGroupGr
             {
                 return;
             }
-            await changed.WaitAsync(TimeSpan.FromSeconds(30), TestContext.Current.CancellationToken);
+            await changed.WaitAsync(RealTime.Limit(seconds: 30), TestContext.Current.CancellationToken);
         }
     }
 

@@ -1,5 +1,6 @@
 using CsCheck;
 using StreamCoord.Gateway.Http.ZNodes;
+using StreamCoord.TestSupport;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Gateway.Http.Tests.ZNodes;
@@ -32,6 +33,7 @@ public sealed class AclTextTests
         Gen.Select(Gen.Int[0, 31], OneOf("world", "digest", "x509"), OneOf("anyone", "a:b", "CN=a,OU=b c,O=d", "", "fe80::1/64"))
             .Select(entry => new AclEntry((ZNodePermissions)entry.Item1, entry.Item2, entry.Item3))
             .Array[1, 5]
+            .Seeded()
             .Sample(entries => Assert.Equal(entries, AclText.ParseList(string.Join(',', entries.Select(AclText.Format)))));
 
     private static Gen<string> OneOf(params string[] words) => Gen.Int[0, words.Length - 1].Select(i => words[i]);

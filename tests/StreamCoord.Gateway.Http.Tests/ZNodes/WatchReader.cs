@@ -1,4 +1,5 @@
 using System.Text.Json;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Gateway.Http.Tests.ZNodes;
 
@@ -6,7 +7,7 @@ namespace StreamCoord.Gateway.Http.Tests.ZNodes;
 internal sealed class WatchReader : IAsyncDisposable
 {
     /// <summary>An event that does not come fails a test instead of hanging it.</summary>
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Limit = RealTime.Limit(seconds: 60);
 
     private readonly CancellationTokenSource _limit = CancellationTokenSource.CreateLinkedTokenSource(
         TestContext.Current.CancellationToken

@@ -39,7 +39,6 @@ public sealed class WatchStreamTests
     public async Task A_stream_resumes_after_any_of_its_ids_without_a_lost_or_doubled_event()
     {
         int seed = TestSeed.Next();
-        TestContext.Current.TestOutputHelper?.WriteLine($"STREAMCOORD_TEST_SEED={seed}");
         var random = new Random(seed);
         await using GatewayHost host = await GatewayHost.StartAsync(null, ("StreamHeartbeatMs", "100"));
         (WatchEventType, string)[] kinds =

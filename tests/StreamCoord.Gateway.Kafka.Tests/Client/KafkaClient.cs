@@ -4,13 +4,14 @@ using System.Net;
 using System.Net.Sockets;
 using StreamCoord.Protocol.Kafka;
 using StreamCoord.Protocol.Kafka.Messages;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Gateway.Kafka.Tests.Client;
 
 /// <summary>A connection that can send any request version or raw bytes. Not thread-safe.</summary>
 internal sealed class KafkaClient : IAsyncDisposable
 {
-    private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan AnswerLimit = RealTime.Limit(seconds: 30);
 
     private readonly TcpClient _connection;
     private readonly NetworkStream _stream;

@@ -1,5 +1,6 @@
 using CsCheck;
 using StreamCoord.Gateway.Kafka.Clients;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Gateway.Kafka.Tests.Clients;
 
@@ -10,6 +11,7 @@ public sealed class ConnectionCountsTests
     {
         Gen.Select(Gen.Int[0, 3], Gen.Bool)
             .Array[1, 200]
+            .Seeded()
             .Sample(steps =>
             {
                 var counts = new ConnectionCounts(new KafkaGatewayOptions { ConnectionsMax = 5, ConnectionsMaxPerAddress = 2 });

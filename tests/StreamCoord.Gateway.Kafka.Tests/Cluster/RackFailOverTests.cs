@@ -12,14 +12,14 @@ namespace StreamCoord.Gateway.Kafka.Tests.Cluster;
 /// A consumer that fetches from a follower survives the loss of that follower or the leader, and reads every record once and in order.
 /// </summary>
 [Collection(nameof(ThreeSilos))]
-[Trait("Category", "Long")]
+[RunsIn(TestTier.Soak)]
 public sealed class RackFailOverTests(ITestOutputHelper output) : IAsyncLifetime
 {
     private const string Topic = "survives";
     private const int Follower = 2;
     private const int More = 200;
 
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Limit = RealTime.Limit(seconds: 60);
 
     // A separate cluster, because the test kills its silos.
     private readonly ThreeSilosFixture _cluster = new();

@@ -6,19 +6,20 @@ using Confluent.Kafka;
 using Confluent.Kafka.Admin;
 using StreamCoord.Gateway.Kafka.Tests.Client;
 using StreamCoord.Protocol.Kafka.Messages;
+using StreamCoord.TestSupport;
 using KafkaPartition = Confluent.Kafka.TopicPartition;
 
 namespace StreamCoord.Gateway.Kafka.Tests.Cluster;
 
 /// <summary>Tests rack metadata and fetching from the replica in the consumer's rack (KIP-392).</summary>
 [Collection(nameof(ThreeSilos))]
-[Trait("Category", "Long")]
+[RunsIn(TestTier.Soak)]
 public sealed partial class RackTests(ThreeSilosFixture cluster, ITestOutputHelper output)
 {
     private const int Records = 200;
     private const int RecordBytes = 20_000;
 
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Limit = RealTime.Limit(seconds: 60);
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
@@ -134,7 +135,7 @@ public sealed partial class RackTests(ThreeSilosFixture cluster, ITestOutputHelp
 
         Assert.Equal((ErrorCode.None, 2), ((ErrorCode)(await waiting).ErrorCode, (await waiting).HighWatermark));
         output.WriteLine($"Heard after {since.ElapsedMilliseconds} ms");
-        Assert.True(since.Elapsed < TimeSpan.FromSeconds(10));
+        RealTime.AssertUnder(TimeSpan.FromSeconds(10), since.Elapsed);
         await using KafkaClient stranger = await cluster.ConnectAsync(1);
         Assert.Equal(ErrorCode.NotLeaderOrFollower, (ErrorCode)(await FetchAsync(stranger, 0)).ErrorCode);
         await using KafkaClient leader = await cluster.ConnectAsync(2);

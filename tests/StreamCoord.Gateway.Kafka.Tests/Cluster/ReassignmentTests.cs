@@ -12,7 +12,7 @@ namespace StreamCoord.Gateway.Kafka.Tests.Cluster;
 
 /// <summary>Tests reassignments and leader changes across three silos under client load.</summary>
 [Collection(nameof(ThreeSilos))]
-[Trait("Category", "Long")]
+[RunsIn(TestTier.Gate)]
 public sealed class ReassignmentTests(ThreeSilosFixture cluster, ITestOutputHelper output)
 {
     private const int MoreRecords = 50;
@@ -204,7 +204,7 @@ public sealed class ReassignmentTests(ThreeSilosFixture cluster, ITestOutputHelp
         ).Build();
         consumer.Assign(new TopicPartitionOffset(new KafkaPartition(topic, partition), Confluent.Kafka.Offset.Beginning));
         List<int> values = [];
-        while (values.Count <= count && consumer.Consume(TimeSpan.FromSeconds(30)) is { IsPartitionEOF: false } result)
+        while (values.Count <= count && consumer.Consume(RealTime.Limit(seconds: 30)) is { IsPartitionEOF: false } result)
         {
             values.Add(int.Parse(result.Message.Value, CultureInfo.InvariantCulture));
         }

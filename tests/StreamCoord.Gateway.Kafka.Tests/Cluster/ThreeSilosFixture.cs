@@ -17,7 +17,7 @@ public sealed class ThreeSilosFixture : IAsyncLifetime
     private const string ScriptFolder = "db/postgresql/";
     private const short MetadataVersion = 12;
 
-    private static readonly TimeSpan JoinLimit = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan JoinLimit = RealTime.Limit(seconds: 60);
 
     private readonly PostgreSqlServer _server = new();
     private readonly TemporaryDirectory _directory = new();

@@ -4,6 +4,7 @@ using Confluent.Kafka;
 using Confluent.Kafka.Admin;
 using StreamCoord.Gateway.Kafka.Tests.Client;
 using StreamCoord.Protocol.Kafka.Messages;
+using StreamCoord.TestSupport;
 using StreamCoord.TestSupport.Processes;
 using KafkaOffset = Confluent.Kafka.Offset;
 using KafkaPartition = Confluent.Kafka.TopicPartition;
@@ -12,7 +13,7 @@ namespace StreamCoord.Gateway.Kafka.Tests.Cluster;
 
 /// <summary>Three silos appear as one Kafka cluster, whichever one a client bootstraps from.</summary>
 [Collection(nameof(ThreeSilos))]
-[Trait("Category", "Long")]
+[RunsIn(TestTier.Soak)]
 public sealed class ThreeSilosTests(ThreeSilosFixture cluster, ITestOutputHelper output)
 {
     private const int Partitions = 6;
@@ -75,7 +76,7 @@ public sealed class ThreeSilosTests(ThreeSilosFixture cluster, ITestOutputHelper
         HashSet<string> values = [];
         while (values.Count < Partitions)
         {
-            ConsumeResult<Ignore, string>? result = consumer.Consume(TimeSpan.FromSeconds(30));
+            ConsumeResult<Ignore, string>? result = consumer.Consume(RealTime.Limit(seconds: 30));
             Assert.True(result is not null, string.Join('\n', news));
             values.Add(result.Message.Value);
         }

@@ -15,7 +15,6 @@ public sealed class FrameReaderTests
     public async Task Read_OfFramesThatComeInPieces_GivesThemWhole()
     {
         int seed = TestSeed.Next();
-        TestContext.Current.TestOutputHelper?.WriteLine($"STREAMCOORD_TEST_SEED={seed}");
         var random = new Random(seed);
         byte[][] frames = [.. Enumerable.Range(0, 30).Select(_ => new byte[random.Next(0, 300_000)])];
         byte[] stream = [.. frames.SelectMany(frame => (byte[])[.. BitConverter.GetBytes(frame.Length).Reverse(), .. Fill(frame, random)])];

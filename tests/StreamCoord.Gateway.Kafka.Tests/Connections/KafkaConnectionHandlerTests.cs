@@ -6,6 +6,7 @@ using StreamCoord.Gateway.Kafka.Connections;
 using StreamCoord.Gateway.Kafka.Dispatch;
 using StreamCoord.Gateway.Kafka.Tests.Clients;
 using StreamCoord.Memory;
+using StreamCoord.TestSupport;
 using StreamCoord.TestSupport.Security;
 
 namespace StreamCoord.Gateway.Kafka.Tests.Connections;
@@ -33,6 +34,6 @@ public sealed class KafkaConnectionHandlerTests
         Assert.False(served.IsCompleted);
         time.Advance(TimeSpan.FromMilliseconds(1));
 
-        await served.WaitAsync(TimeSpan.FromSeconds(30), TestContext.Current.CancellationToken);
+        await served.WaitAsync(RealTime.Limit(seconds: 30), TestContext.Current.CancellationToken);
     }
 }

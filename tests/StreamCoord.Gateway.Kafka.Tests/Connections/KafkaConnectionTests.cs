@@ -1,6 +1,7 @@
 using StreamCoord.Gateway.Kafka.Tests.Security;
 using StreamCoord.Memory;
 using StreamCoord.Protocol.Kafka.Messages;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Gateway.Kafka.Tests.Connections;
 
@@ -13,7 +14,7 @@ public sealed class KafkaConnectionTests
         var unsupported = new SyncGroupRequest { Assignments = [new() { Assignment = new byte[2 * RequestMemory.UncountedBytes] }] };
 
         await connection.SendAsync(unsupported, 3);
-        await connection.Running.WaitAsync(TimeSpan.FromSeconds(30), TestContext.Current.CancellationToken);
+        await connection.Running.WaitAsync(RealTime.Limit(seconds: 30), TestContext.Current.CancellationToken);
 
         Assert.Equal(0, connection.ReservedBytes);
     }

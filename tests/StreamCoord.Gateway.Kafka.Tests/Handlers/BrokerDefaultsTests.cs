@@ -8,7 +8,7 @@ using ConfigAnswer = StreamCoord.Protocol.Kafka.Messages.DescribeConfigsResponse
 namespace StreamCoord.Gateway.Kafka.Tests.Handlers;
 
 /// <summary>Tests topic defaults from silo options, cluster-wide configuration and per-broker configuration.</summary>
-[Trait("Category", "Long")]
+[RunsIn(TestTier.Gate)]
 public sealed class BrokerDefaultsTests : IAsyncDisposable
 {
     private const sbyte Topic = 2;

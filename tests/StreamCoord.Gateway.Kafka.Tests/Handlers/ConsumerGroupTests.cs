@@ -1,4 +1,5 @@
 using StreamCoord.Protocol.Kafka.Messages;
+using StreamCoord.TestSupport;
 using Beat = StreamCoord.Protocol.Kafka.Messages.ConsumerGroupHeartbeatRequest;
 using BeatAnswer = StreamCoord.Protocol.Kafka.Messages.ConsumerGroupHeartbeatResponse;
 
@@ -387,7 +388,7 @@ public sealed class ConsumerGroupTests(SiloFixture fixture) : TopicTests(fixture
     // The group learns about the new topic through a watch. Rejoining with the same id does not add a member.
     private async Task<BeatAnswer> UntilAssignedAsync(Beat request, short version)
     {
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var limit = new CancellationTokenSource(RealTime.Limit(seconds: 30));
         while (true)
         {
             limit.Token.ThrowIfCancellationRequested();

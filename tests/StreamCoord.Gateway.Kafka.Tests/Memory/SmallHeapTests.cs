@@ -16,7 +16,7 @@ using StreamCoord.ZNodes;
 namespace StreamCoord.Gateway.Kafka.Tests.Memory;
 
 /// <summary>Many concurrent large requests to a silo with a 256 MB heap must not affect a small client.</summary>
-[Trait("Category", "Long")]
+[RunsIn(TestTier.Soak)]
 public sealed class SmallHeapTests(ITestOutputHelper output) : IAsyncLifetime
 {
     private static readonly SiloPlace SmallHeap = new("127.0.0.1", ["env", "DOTNET_GCHeapHardLimit=0x10000000"]);

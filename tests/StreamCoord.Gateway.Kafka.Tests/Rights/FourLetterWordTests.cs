@@ -4,6 +4,7 @@ using StreamCoord.Gateway.ZooKeeper.Tests.Client;
 namespace StreamCoord.Gateway.Kafka.Tests.Rights;
 
 /// <summary>Four-letter words are unauthenticated, so with access control enabled their output does not identify other clients.</summary>
+[RunsIn(TestTier.Gate)]
 public sealed class FourLetterWordTests(SecureSiloFixture fixture)
 {
     [Theory]

@@ -7,6 +7,7 @@ using StreamCoord.ZNodes;
 namespace StreamCoord.Gateway.Kafka.Tests.Rights;
 
 /// <summary>The silo uses an application's authenticated identity and ignores any identity claimed in a call.</summary>
+[RunsIn(TestTier.Gate)]
 public sealed class OutsideCallTests(SecureSiloFixture fixture) : IAsyncDisposable
 {
     private readonly GrainOperations _apps = new(fixture);

@@ -9,6 +9,7 @@ namespace StreamCoord.Gateway.Kafka.Tests.Rights;
 /// Calls every operation of every protocol with exactly the required permissions, with none, and anonymously. An operation without a matrix
 /// row fails the test.
 /// </summary>
+[RunsIn(TestTier.Gate)]
 public sealed class RightsMatrixTests(SecureSiloFixture fixture)
 {
     private const string Authorized = "carol";

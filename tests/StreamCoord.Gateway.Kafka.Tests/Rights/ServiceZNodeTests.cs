@@ -16,7 +16,7 @@ namespace StreamCoord.Gateway.Kafka.Tests.Rights;
 /// Tests every row of <see cref="ServiceZNodes"/> on a silo process: write protection, and the handling of data that the service did not
 /// write.
 /// </summary>
-[Trait("Category", "Long")]
+[RunsIn(TestTier.Gate)]
 public sealed class ServiceZNodeTests(SecureSiloFixture fixture) : IDisposable
 {
     private const string Super = "super:secret";

@@ -5,6 +5,7 @@ using StreamCoord.Security;
 namespace StreamCoord.Gateway.Kafka.Tests.Security;
 
 /// <summary>Tests ACL changes over the wire and each API's response to unauthorized clients.</summary>
+[RunsIn(TestTier.Gate)]
 public sealed class AclTests(SecureSiloFixture fixture, SiloFixture open)
 {
     [Theory]

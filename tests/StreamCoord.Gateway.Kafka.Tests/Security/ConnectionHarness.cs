@@ -8,6 +8,7 @@ using StreamCoord.Gateway.Kafka.Handlers;
 using StreamCoord.Gateway.Kafka.Tests.Clients;
 using StreamCoord.Memory;
 using StreamCoord.Protocol.Kafka;
+using StreamCoord.TestSupport;
 using StreamCoord.TestSupport.Security;
 
 namespace StreamCoord.Gateway.Kafka.Tests.Security;
@@ -15,7 +16,7 @@ namespace StreamCoord.Gateway.Kafka.Tests.Security;
 /// <summary>One connection in this process, with a clock of its own and two pipes in place of a socket.</summary>
 internal sealed class ConnectionHarness : IAsyncDisposable
 {
-    private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan AnswerLimit = RealTime.Limit(seconds: 30);
 
     private readonly RequestMemory _memory = new(1_000_000_000, RequestMemory.DefaultPatience);
     private readonly Pipe _toSilo = new();

@@ -21,7 +21,7 @@ public sealed class ConnectionTimeTests
 
         silent.Time.Advance(TimeSpan.FromMilliseconds(1));
 
-        await silent.Running.WaitAsync(TimeSpan.FromSeconds(30), TestContext.Current.CancellationToken);
+        await silent.Running.WaitAsync(RealTime.Limit(seconds: 30), TestContext.Current.CancellationToken);
     }
 
     [Fact]
@@ -44,7 +44,7 @@ public sealed class ConnectionTimeTests
 
         half.Time.Advance(TimeSpan.FromMilliseconds(30_000));
 
-        await half.Running.WaitAsync(TimeSpan.FromSeconds(30), TestContext.Current.CancellationToken);
+        await half.Running.WaitAsync(RealTime.Limit(seconds: 30), TestContext.Current.CancellationToken);
     }
 
     [Fact]
@@ -65,7 +65,7 @@ public sealed class ConnectionTimeTests
         await Poll.AdvanceUntilAsync(() => client.Time.Advance(TimeSpan.FromMilliseconds(50)), () => answer.IsCompleted);
 
         Assert.Equal((short)ErrorCode.SaslAuthenticationFailed, (await answer).ErrorCode);
-        await client.Running.WaitAsync(TimeSpan.FromSeconds(30), TestContext.Current.CancellationToken);
+        await client.Running.WaitAsync(RealTime.Limit(seconds: 30), TestContext.Current.CancellationToken);
         Assert.True(client.Time.GetUtcNow() - client.Time.Start >= TimeSpan.FromMilliseconds(100));
     }
 
@@ -90,7 +90,7 @@ public sealed class ConnectionTimeTests
         client.Time.Advance(TimeSpan.FromSeconds(11));
         await client.SendAsync(new ListPartitionReassignmentsRequest(), 0);
 
-        await client.Running.WaitAsync(TimeSpan.FromSeconds(30), TestContext.Current.CancellationToken);
+        await client.Running.WaitAsync(RealTime.Limit(seconds: 30), TestContext.Current.CancellationToken);
     }
 
     [Fact]
@@ -112,7 +112,7 @@ public sealed class ConnectionTimeTests
         );
 
         Assert.Equal((short)ErrorCode.SaslAuthenticationFailed, answer.ErrorCode);
-        await client.Running.WaitAsync(TimeSpan.FromSeconds(30), TestContext.Current.CancellationToken);
+        await client.Running.WaitAsync(RealTime.Limit(seconds: 30), TestContext.Current.CancellationToken);
     }
 
     /// <summary>The response is sent immediately with the throttle time. Further requests stay unread until that time has passed.</summary>

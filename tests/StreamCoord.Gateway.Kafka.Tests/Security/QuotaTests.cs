@@ -6,6 +6,7 @@ using Entity = StreamCoord.Protocol.Kafka.Messages.AlterClientQuotasRequest.Enti
 namespace StreamCoord.Gateway.Kafka.Tests.Security;
 
 /// <summary>Tests quota changes (KIP-546) and throttling (KIP-13, KIP-219, KIP-599) over the wire.</summary>
+[RunsIn(TestTier.Gate)]
 public sealed class QuotaTests(SecureSiloFixture fixture)
 {
     [Theory]

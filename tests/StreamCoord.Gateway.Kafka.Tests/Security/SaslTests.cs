@@ -10,6 +10,7 @@ using StreamCoord.TestSupport.Sasl;
 namespace StreamCoord.Gateway.Kafka.Tests.Security;
 
 /// <summary>Tests SASL authentication over the wire and the handling of unauthenticated clients.</summary>
+[RunsIn(TestTier.Gate)]
 public sealed class SaslTests(SecureSiloFixture fixture, SiloFixture open)
 {
     [Theory]
@@ -144,7 +145,6 @@ public sealed class SaslTests(SecureSiloFixture fixture, SiloFixture open)
     public async Task RandomTokens_NeverAuthenticate()
     {
         int seed = TestSeed.Next();
-        TestContext.Current.TestOutputHelper?.WriteLine($"STREAMCOORD_TEST_SEED={seed}");
         var random = new Random(seed);
         string[] mechanisms = ["PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"];
         await Task.WhenAll(

@@ -8,6 +8,7 @@ using Upsertion = StreamCoord.Protocol.Kafka.Messages.AlterUserScramCredentialsR
 namespace StreamCoord.Gateway.Kafka.Tests.Security;
 
 /// <summary>Users whose credentials are stored (KIP-554).</summary>
+[RunsIn(TestTier.Gate)]
 public sealed class ScramCredentialTests(SecureSiloFixture fixture)
 {
     [Fact]

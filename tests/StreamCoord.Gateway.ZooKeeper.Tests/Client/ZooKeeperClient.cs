@@ -6,6 +6,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using StreamCoord.Protocol.ZooKeeper;
 using StreamCoord.Protocol.ZooKeeper.Messages;
+using StreamCoord.TestSupport;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Gateway.ZooKeeper.Tests.Client;
@@ -13,7 +14,7 @@ namespace StreamCoord.Gateway.ZooKeeper.Tests.Client;
 /// <summary>A connection that can send any record or raw bytes, and returns every message in arrival order. Not thread-safe.</summary>
 internal sealed class ZooKeeperClient : IAsyncDisposable
 {
-    private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan AnswerLimit = RealTime.Limit(seconds: 30);
 
     private readonly TcpClient _connection;
     private readonly Stream _stream;

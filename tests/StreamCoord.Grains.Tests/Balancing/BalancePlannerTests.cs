@@ -167,7 +167,7 @@ public sealed class BalancePlannerTests
         });
     }
 
-    [Theory]
+    [Theory, RunsIn(TestTier.Soak)]
     [InlineData(1, 1)]
     [InlineData(3, 1)]
     [InlineData(1, 8)]

@@ -1,4 +1,5 @@
 using StreamCoord.Groups;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Grains.Tests.Groups;
 
@@ -44,7 +45,7 @@ internal sealed class ConsumerClient(IGrainFactory grains, string groupId, strin
     /// <summary>Sends heartbeats for this member and the others until it owns the given number of partitions.</summary>
     public async Task UntilAsync(int partitionCount, params ConsumerClient[] others)
     {
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var limit = new CancellationTokenSource(RealTime.Limit(seconds: 60));
         do
         {
             limit.Token.ThrowIfCancellationRequested();

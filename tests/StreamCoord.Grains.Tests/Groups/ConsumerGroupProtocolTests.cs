@@ -13,8 +13,7 @@ namespace StreamCoord.Grains.Tests.Groups;
 /// Tests KIP-848 groups on a silo: acknowledged changes are durable, a group has one type at a time, and topics, configurations and offsets
 /// stay consistent.
 /// </summary>
-[Trait("Category", "Long")]
-public sealed class ConsumerGroupProtocolTests(ITestOutputHelper output) : IAsyncDisposable
+public sealed class ConsumerGroupProtocolTests : IAsyncDisposable
 {
     private TreeSilo? _silo;
 
@@ -22,7 +21,6 @@ public sealed class ConsumerGroupProtocolTests(ITestOutputHelper output) : IAsyn
     public async Task MembersKeepEpochsAndPartitions_WhereverTheSiloIsKilled()
     {
         int seed = TestSeed.Next();
-        output.WriteLine($"STREAMCOORD_TEST_SEED={seed}");
         var random = new Random(seed);
         await StartAsync();
         await CreateTopicAsync("t", 4);

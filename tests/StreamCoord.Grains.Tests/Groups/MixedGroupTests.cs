@@ -8,8 +8,7 @@ using StreamCoord.Topics;
 namespace StreamCoord.Grains.Tests.Groups;
 
 /// <summary>Tests non-empty groups that change type. Acknowledged changes survive a silo crash at any point.</summary>
-[Trait("Category", "Long")]
-public sealed class MixedGroupTests(ITestOutputHelper output) : IAsyncDisposable
+public sealed class MixedGroupTests : IAsyncDisposable
 {
     private const int Partitions = 4;
 
@@ -19,7 +18,6 @@ public sealed class MixedGroupTests(ITestOutputHelper output) : IAsyncDisposable
     public async Task GroupIsUpgraded_AndBack_WhereverTheSiloIsKilled()
     {
         int seed = TestSeed.Next();
-        output.WriteLine($"STREAMCOORD_TEST_SEED={seed}");
         var random = new Random(seed);
         await StartAsync();
         ClassicClient classic = Classic();
@@ -134,7 +132,7 @@ public sealed class MixedGroupTests(ITestOutputHelper output) : IAsyncDisposable
     /// <summary>Runs both clients until each owns half of the partitions.</summary>
     private static async Task ShareAsync(ClassicClient classic, ConsumerClient consumer)
     {
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var limit = new CancellationTokenSource(RealTime.Limit(seconds: 60));
         do
         {
             limit.Token.ThrowIfCancellationRequested();

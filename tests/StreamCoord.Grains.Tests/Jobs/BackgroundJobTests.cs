@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Tests.Replicas;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Grains.Tests.Jobs;
 
@@ -79,7 +80,7 @@ public sealed class BackgroundJobTests
     {
         using Job job = await StartAsync(new JobSchedule(intervalMs) { RunsAtStartup = runsAtStartup, DelaysShutdown = true });
 
-        await _lifecycle.StopAsync().WaitAsync(TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken);
+        await _lifecycle.StopAsync().WaitAsync(RealTime.Limit(seconds: 60), TestContext.Current.CancellationToken);
 
         Assert.Equal(0, job.Rounds.Reader.Count);
     }
@@ -88,7 +89,7 @@ public sealed class BackgroundJobTests
     private static void End(TaskCompletionSource round, string? cause) =>
         round.SetFromTask(cause is null ? Task.CompletedTask : Task.FromException(new OperationCanceledException(cause)));
 
-    private static Task<T> NextAsync<T>(Channel<T> channel) => channel.Reader.ReadAsync().AsTask().WaitAsync(TimeSpan.FromMinutes(1));
+    private static Task<T> NextAsync<T>(Channel<T> channel) => channel.Reader.ReadAsync().AsTask().WaitAsync(RealTime.Limit(seconds: 60));
 
     private async Task<Job> StartAsync(JobSchedule schedule)
     {

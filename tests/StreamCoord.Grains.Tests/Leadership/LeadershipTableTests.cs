@@ -419,7 +419,6 @@ public abstract class SqlLeadershipTableTests(IDatabaseSource source) : Leadersh
 
 public sealed class QuorumLeadershipTableTests() : LeadershipTableTests(null);
 
-[Trait("Category", "Long")]
 public sealed class SqliteLeadershipTableTests() : SqlLeadershipTableTests(new SqliteFile());
 
 public sealed class PostgreSqlLeadershipTableTests(PostgreSqlServer server) : SqlLeadershipTableTests(new PostgreSqlDatabase(server));

@@ -8,7 +8,6 @@ using StreamCoord.ZNodes;
 namespace StreamCoord.Grains.Tests.Partitions;
 
 /// <summary>A fenced topic accepts records from the lock holder, and rejects an earlier holder once a later one has written.</summary>
-[Trait("Category", "Long")]
 public sealed class FencingTests : IAsyncLifetime
 {
     private const string Topic = "fenced";

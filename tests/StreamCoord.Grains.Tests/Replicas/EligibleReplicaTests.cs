@@ -1,3 +1,5 @@
+using StreamCoord.TestSupport;
+
 namespace StreamCoord.Grains.Tests.Replicas;
 
 /// <summary>
@@ -89,7 +91,7 @@ public sealed class EligibleReplicaTests
         // Nothing advances the trio's clock, so a wait would not end.
         (LeaderEpoch epoch, _) = await last
             .Replica.LeadAsync(isNewTerm: true)
-            .WaitAsync(TimeSpan.FromSeconds(30), TestContext.Current.CancellationToken);
+            .WaitAsync(RealTime.Limit(seconds: 30), TestContext.Current.CancellationToken);
 
         Assert.True(epoch > before);
         Assert.Equal([second.Id], last.Replica.InSync.Eligible);

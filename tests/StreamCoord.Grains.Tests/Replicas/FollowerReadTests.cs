@@ -51,7 +51,6 @@ public sealed class FollowerReadTests(ITestOutputHelper output)
     public async Task Random_WhatWasReadFromAnyReplica_IsCommitted_AndStays()
     {
         int seed = TestSeed.Next();
-        output.WriteLine($"STREAMCOORD_TEST_SEED={seed}");
         var random = new Random(seed);
         await using ReplicaTrio trio = await ReplicaTrio.StartAsync();
         Dictionary<long, string> seen = [];

@@ -1,4 +1,5 @@
 using Npgsql;
+using StreamCoord.TestSupport;
 using StreamCoord.TestSupport.Databases;
 
 namespace StreamCoord.Grains.Tests.Storage;
@@ -6,7 +7,7 @@ namespace StreamCoord.Grains.Tests.Storage;
 /// <summary>Tests the server-side state of a silo's connections.</summary>
 public sealed class PostgreSqlSessionTests(PostgreSqlServer server)
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan Limit = RealTime.Limit(seconds: 20);
 
     [Fact]
     public async Task AStalledTransaction_DoesNotLockItsRowsForLong()

@@ -4,7 +4,7 @@ using StreamCoord.TestSupport;
 
 namespace StreamCoord.Grains.Tests.Topics;
 
-public sealed class ReplicaAssignmentTests(ITestOutputHelper output)
+public sealed class ReplicaAssignmentTests
 {
     private const int Rounds = 300;
 
@@ -128,10 +128,5 @@ public sealed class ReplicaAssignmentTests(ITestOutputHelper output)
             && count * factor <= ranges.Sum(range => range.High);
     }
 
-    private Random Begin()
-    {
-        int seed = TestSeed.Next();
-        output.WriteLine($"STREAMCOORD_TEST_SEED={seed}");
-        return new Random(seed);
-    }
+    private static Random Begin() => new(TestSeed.Next());
 }

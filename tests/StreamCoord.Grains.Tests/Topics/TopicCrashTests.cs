@@ -7,7 +7,6 @@ namespace StreamCoord.Grains.Tests.Topics;
 /// <summary>
 /// Interrupts a change before and after each step. The topic must then be either complete or absent, with or without a restart.
 /// </summary>
-[Trait("Category", "Long")]
 public sealed class TopicCrashTests
 {
     /// <summary>More steps than any change needs, to detect a change that never finishes.</summary>

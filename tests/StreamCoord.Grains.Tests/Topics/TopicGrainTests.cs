@@ -273,5 +273,5 @@ public abstract class TopicGrainTests(IDatabaseSource source) : IAsyncLifetime
 
 public sealed class SqliteTopicGrainTests() : TopicGrainTests(new SqliteFile());
 
-[Trait("Category", "Long")]
+[RunsIn(TestTier.Soak)]
 public sealed class PostgreSqlTopicGrainTests(PostgreSqlServer server) : TopicGrainTests(new PostgreSqlDatabase(server));

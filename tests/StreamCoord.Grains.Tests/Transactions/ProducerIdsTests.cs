@@ -12,7 +12,6 @@ using StreamCoord.ZNodes;
 namespace StreamCoord.Grains.Tests.Transactions;
 
 /// <summary>Producer ids never repeat, whatever users do to the znode in which Kafka keeps the newest block.</summary>
-[Trait("Category", "Long")]
 public sealed class ProducerIdsTests
 {
     private const string Block = "/latest_producer_id_block";

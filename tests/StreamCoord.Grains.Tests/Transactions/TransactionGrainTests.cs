@@ -13,7 +13,6 @@ using StreamCoord.ZNodes;
 namespace StreamCoord.Grains.Tests.Transactions;
 
 /// <summary>Transactions on a silo are atomic across partitions and groups, even with crashes.</summary>
-[Trait("Category", "Long")]
 public sealed class TransactionGrainTests : IAsyncDisposable
 {
     private const int CrashRuns = 12;
@@ -309,7 +308,7 @@ public sealed class TransactionGrainTests : IAsyncDisposable
     }
 
     /// <summary>A transaction's records and znodes commit atomically, whenever the silo crashes.</summary>
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task PowerFailures_LeaveTransactionsWithTheTree_WholeOrAway()
     {
         int seed = TestSeed.Next();

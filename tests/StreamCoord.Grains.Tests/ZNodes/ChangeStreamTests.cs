@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Orleans.Configuration;
 using Orleans.Providers.Streams.Common;
 using Orleans.Streams;
+using StreamCoord.TestSupport;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Grains.Tests.ZNodes;
@@ -11,7 +12,6 @@ namespace StreamCoord.Grains.Tests.ZNodes;
 /// <summary>
 /// Subscribers to the change stream receive every change in order: while active, after reactivation, and when starting from a token.
 /// </summary>
-[Trait("Category", "Long")]
 public sealed class ChangeStreamTests
 {
     [Fact]
@@ -123,7 +123,7 @@ public sealed class ChangeStreamTests
 
         public async Task<List<WatchEvent>> TakeAsync(string listener, int count)
         {
-            using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(20));
+            using var limit = new CancellationTokenSource(RealTime.Limit(seconds: 20));
             List<WatchEvent> taken = [];
             while (taken.Count < count)
             {

@@ -9,7 +9,6 @@ namespace StreamCoord.Grains.Tests.ZNodes;
 /// <summary>
 /// Znodes without an active grain are read from the log. A scan leaves none in memory, and a repeated read activates the grain.
 /// </summary>
-[Trait("Category", "Long")]
 public sealed class ColdReadTests
 {
     private const int Count = 200;

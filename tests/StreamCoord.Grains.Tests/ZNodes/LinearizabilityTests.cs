@@ -8,8 +8,7 @@ namespace StreamCoord.Grains.Tests.ZNodes;
 /// Checks linearizability for concurrent clients of a few znodes through all entry points: the silo's service, the sequencer grain and the
 /// znode grains.
 /// </summary>
-[Trait("Category", "Long")]
-public sealed class LinearizabilityTests(ITestOutputHelper output)
+public sealed class LinearizabilityTests
 {
     private const int Clients = 12;
 
@@ -118,10 +117,9 @@ public sealed class LinearizabilityTests(ITestOutputHelper output)
 
     private static byte[] Data(int number) => BitConverter.GetBytes(number);
 
-    private async Task<(History History, Zxid First)> RunAsync(int run, int operationsPerClient, bool withMultis)
+    private static async Task<(History History, Zxid First)> RunAsync(int run, int operationsPerClient, bool withMultis)
     {
         int seed = unchecked(TestSeed.Next() + run);
-        output.WriteLine($"STREAMCOORD_TEST_SEED={unchecked(seed - run)}");
         await using TreeSilo silo = await TreeSilo.StartAsync(TreeWorker.SiloOptions);
         Zxid first = silo.Tree.AppliedZxid;
         var history = new History();

@@ -11,17 +11,10 @@ public sealed class RecordLookupTests
 {
     private const int Offsets = 2_000;
 
-    private readonly Random _random;
+    private readonly Random _random = new(TestSeed.Next());
     private readonly SortedDictionary<long, byte[]> _batches = [];
     private readonly Dictionary<long, string> _values = [];
     private int _reads;
-
-    public RecordLookupTests(ITestOutputHelper output)
-    {
-        int seed = TestSeed.Next();
-        output.WriteLine($"STREAMCOORD_TEST_SEED={seed}");
-        _random = new Random(seed);
-    }
 
     [Fact]
     public async Task Find_ByManyAtOnce_GivesEachItsRecordOrNothing()

@@ -1,3 +1,4 @@
+using StreamCoord.TestSupport;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Grains.Tests.ZNodes;
@@ -5,7 +6,7 @@ namespace StreamCoord.Grains.Tests.ZNodes;
 /// <summary>Tests the session heartbeats that a silo forwards to the sequencer.</summary>
 public sealed class SessionHeartbeatsTests
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan Limit = RealTime.Limit(seconds: 20);
 
     [Fact]
     public async Task ACallThatEndsAsCancelled_EndsNoLaterOnes()

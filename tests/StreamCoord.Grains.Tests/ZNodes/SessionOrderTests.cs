@@ -8,7 +8,6 @@ namespace StreamCoord.Grains.Tests.ZNodes;
 /// Clients pipeline changes to the same few znodes. Checks the content and order of every reply and event against the log and ZooKeeper's
 /// watch trigger rules.
 /// </summary>
-[Trait("Category", "Long")]
 public sealed class SessionOrderTests(ITestOutputHelper output)
 {
     private const int Clients = 6;
@@ -106,7 +105,6 @@ public sealed class SessionOrderTests(ITestOutputHelper output)
     )
     {
         int seed = unchecked(TestSeed.Next() + run);
-        output.WriteLine($"STREAMCOORD_TEST_SEED={unchecked(seed - run)}");
         await using TreeSilo silo = await TreeSilo.StartAsync();
         await silo.MustAsync(Create(Root));
         var clients = new WatchingClient[Clients];

@@ -12,7 +12,6 @@ namespace StreamCoord.Grains.Tests.ZNodes;
 /// Ends sequencer terms during writes with a failing disk, a full disk or a rival sequencer. Acknowledged writes survive, other writes are
 /// complete or absent, and the next term continues.
 /// </summary>
-[Trait("Category", "Long")]
 public sealed class TermTests(ITestOutputHelper output)
 {
     private const int Rounds = 6;
@@ -90,7 +89,7 @@ public sealed class TermTests(ITestOutputHelper output)
         await silo.Services.GetRequiredService<TreeFeed>().WaitAppliedAsync(reply.Replies[0].Zxid);
         rival.Dispose();
 
-        ZNodeReply next = await silo.MustAsync(write).WaitAsync(TimeSpan.FromSeconds(30), TestContext.Current.CancellationToken);
+        ZNodeReply next = await silo.MustAsync(write).WaitAsync(RealTime.Limit(seconds: 30), TestContext.Current.CancellationToken);
 
         Assert.Equal(2, next.Stat!.Value.Version);
         Assert.True(await silo.Sequencer.GetTerm() > epoch);
@@ -169,7 +168,6 @@ public sealed class TermTests(ITestOutputHelper output)
     private async Task RunAsync(Func<TreeSilo, Random, History, Task> trouble)
     {
         int seed = TestSeed.Next();
-        output.WriteLine($"STREAMCOORD_TEST_SEED={seed}");
         var random = new Random(seed);
         await using TreeSilo silo = await TreeSilo.StartAsync(TreeWorker.SiloOptions);
         var workload = new TreeWorkload(silo, seed);

@@ -10,7 +10,6 @@ namespace StreamCoord.Grains.Tests.ZNodes;
 /// Crashes and restarts the silo at random points. Recovery must restore the acknowledged tree from the log, with complete, partial or
 /// corrupt checkpoints, before and after compaction.
 /// </summary>
-[Trait("Category", "Long")]
 public sealed class TreeCrashTests(ITestOutputHelper output)
 {
     [Theory]
@@ -19,7 +18,6 @@ public sealed class TreeCrashTests(ITestOutputHelper output)
     public async Task KilledUnderLoad_LosesNothingThatWasAcknowledged(int run)
     {
         int seed = unchecked(TestSeed.Next() + run);
-        output.WriteLine($"STREAMCOORD_TEST_SEED={unchecked(seed - run)}");
         var random = new Random(seed);
         await using TreeSilo silo = await TreeSilo.StartAsync(Small(historyMs: 86_400_000));
         var workload = new TreeWorkload(silo, seed);
@@ -44,7 +42,6 @@ public sealed class TreeCrashTests(ITestOutputHelper output)
     public async Task Checkpoint_ThatIsOfNoUse_CostsNothing(string damage)
     {
         int seed = TestSeed.Next();
-        output.WriteLine($"STREAMCOORD_TEST_SEED={seed}");
         var random = new Random(seed);
         await using TreeSilo silo = await TreeSilo.StartAsync(Small(historyMs: 0));
         await FillAsync(silo, random, 2_000);
@@ -64,7 +61,6 @@ public sealed class TreeCrashTests(ITestOutputHelper output)
     public async Task Compaction_ChangesNothingThatCanBeSeen(int run)
     {
         int seed = unchecked(TestSeed.Next() + run);
-        output.WriteLine($"STREAMCOORD_TEST_SEED={unchecked(seed - run)}");
         var random = new Random(seed);
         await using TreeSilo silo = await TreeSilo.StartAsync(Small(historyMs: 0));
         for (int round = 0; round < 4; round++)

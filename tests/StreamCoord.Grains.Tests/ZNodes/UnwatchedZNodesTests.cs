@@ -1,4 +1,5 @@
 using StreamCoord.Grains.Tests.ZNodes.Checking;
+using StreamCoord.TestSupport;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Grains.Tests.ZNodes;
@@ -6,7 +7,7 @@ namespace StreamCoord.Grains.Tests.ZNodes;
 /// <summary>Tests that every way of losing a watch unpins the znode's grain.</summary>
 public sealed class UnwatchedZNodesTests
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan Limit = RealTime.Limit(seconds: 20);
 
     [Fact]
     public async Task AZNode_IsUnpinned_WhenItsLastWatchFiresOrIsRemoved()

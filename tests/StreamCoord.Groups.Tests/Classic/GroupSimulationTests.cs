@@ -6,7 +6,7 @@ namespace StreamCoord.Groups.Tests.Classic;
 /// Many members randomly join, sync, leave and crash while writes are delayed or fail. Every remaining member eventually gets an
 /// assignment.
 /// </summary>
-[Trait("Category", "Long")]
+[RunsIn(TestTier.Gate)]
 public sealed class GroupSimulationTests(ITestOutputHelper output)
 {
     private const int Rounds = 60;
@@ -16,7 +16,6 @@ public sealed class GroupSimulationTests(ITestOutputHelper output)
     public void WhateverMembersDo_EachGenerationIsOne_AndRemainingMembersBecomeStable()
     {
         int seed = TestSeed.Next();
-        output.WriteLine($"STREAMCOORD_TEST_SEED={seed}");
         var random = new Random(seed);
         int assigned = 0;
         for (int round = 0; round < Rounds; round++)

@@ -5,7 +5,7 @@ using StreamCoord.TestSupport;
 namespace StreamCoord.Groups.Tests.Consumer;
 
 /// <summary>Checks assignments against each assignor's guarantees.</summary>
-public sealed class AssignorTests(ITestOutputHelper output)
+public sealed class AssignorTests
 {
     private static readonly ImageTopic[] Topics =
     [
@@ -132,10 +132,5 @@ public sealed class AssignorTests(ITestOutputHelper output)
     private static AssignmentMember Member(string id, string? instanceId, params ImageTopic[] topics) =>
         new(id, instanceId, topics, PartitionSet.Empty);
 
-    private Random NewRandom()
-    {
-        int seed = TestSeed.Next();
-        output.WriteLine($"STREAMCOORD_TEST_SEED={seed}");
-        return new Random(seed);
-    }
+    private static Random NewRandom() => new(TestSeed.Next());
 }

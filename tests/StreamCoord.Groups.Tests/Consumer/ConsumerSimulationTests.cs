@@ -7,7 +7,7 @@ namespace StreamCoord.Groups.Tests.Consumer;
 /// Members join, leave, crash, stall and change subscriptions. Topics are created, expanded and deleted, responses are lost, and the
 /// coordinator restarts. Every remaining member reaches its target assignment.
 /// </summary>
-[Trait("Category", "Long")]
+[RunsIn(TestTier.Gate)]
 public sealed class ConsumerSimulationTests(ITestOutputHelper output)
 {
     private const int Rounds = 50;
@@ -18,7 +18,6 @@ public sealed class ConsumerSimulationTests(ITestOutputHelper output)
     public void WhateverMembersDo_NoPartitionIsReadTwice_AndAllAreReadInTheEnd()
     {
         int seed = TestSeed.Next();
-        output.WriteLine($"STREAMCOORD_TEST_SEED={seed}");
         var random = new Random(seed);
         int shared = 0;
         for (int round = 0; round < Rounds; round++)

@@ -8,7 +8,7 @@ namespace StreamCoord.Groups.Tests.Conversion;
 /// responses are lost, writes are delayed, and the coordinator restarts. With either group type, no partition has two consumers, and every
 /// partition eventually has one.
 /// </summary>
-[Trait("Category", "Long")]
+[RunsIn(TestTier.Gate)]
 public sealed class MixedSimulationTests(ITestOutputHelper output)
 {
     private const int Rounds = 60;
@@ -21,7 +21,6 @@ public sealed class MixedSimulationTests(ITestOutputHelper output)
     public void WhateverMembersDo_NoPartitionIsReadTwice_AndAllAreReadInTheEnd(bool isCooperative)
     {
         int seed = TestSeed.Next();
-        output.WriteLine($"STREAMCOORD_TEST_SEED={seed}");
         var random = new Random(seed);
         (int upgrades, int downgrades, int mixed) = (0, 0, 0);
         for (int round = 0; round < Rounds; round++)

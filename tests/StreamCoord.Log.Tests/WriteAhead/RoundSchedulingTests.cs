@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using StreamCoord.Log.Storage;
+using StreamCoord.TestSupport;
 using StreamCoord.Threads;
 
 namespace StreamCoord.Log.Tests.WriteAhead;
@@ -7,7 +8,7 @@ namespace StreamCoord.Log.Tests.WriteAhead;
 /// <summary>When a round starts, and on which thread.</summary>
 public sealed class RoundSchedulingTests : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Patience = RealTime.Limit(seconds: 60);
 
     private readonly IoThreadPool _threads = new("test", 2);
     private readonly CountingClock _clock = new();

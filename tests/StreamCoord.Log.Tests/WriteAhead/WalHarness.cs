@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 using StreamCoord.Log.Storage;
 using StreamCoord.Log.WriteAhead;
+using StreamCoord.TestSupport;
 using StreamCoord.TestSupport.Disk;
 
 namespace StreamCoord.Log.Tests.WriteAhead;
@@ -80,7 +81,7 @@ internal sealed class WalHarness : IDisposable, ILogger
     public Task SettleAsync() => _threads.RunAsync(() => { });
 
     /// <summary>Delays background work until an event is set.</summary>
-    public void Stall(ManualResetEventSlim until) => _ = _threads.RunAsync(() => until.Wait(TimeSpan.FromMinutes(1)));
+    public void Stall(ManualResetEventSlim until) => _ = _threads.RunAsync(() => until.Wait(RealTime.Limit(seconds: 60)));
 
     public Task EndPeriodAsync() => AdvanceAsync(WriteAheadLog.Period);
 

@@ -307,7 +307,7 @@ public sealed class WalTests : IDisposable
             Simulated.Overwrite($"{WalHarness.Root}/{name}", [1]);
             Assert.True(segments.TryAdd(name, isBusy: false));
         }
-        Simulated.OnFlush = () => Assert.True(together.SignalAndWait(TimeSpan.FromMinutes(1)), "The other flush did not start.");
+        Simulated.OnFlush = () => Assert.True(together.SignalAndWait(RealTime.Limit(seconds: 60)), "The other flush did not start.");
 
         segments.FlushAll(log);
 
@@ -339,7 +339,7 @@ public sealed class WalTests : IDisposable
         ILogFile[] files = [.. Enumerable.Range(0, 8).Select(i => Open($"/data/{i}.log", "a"))];
         (int flushes, long readBytes) = (Simulated.FlushCount, Simulated.ReadBytes);
         // The first flush lasts until every file's byte is in a block.
-        Simulated.OnFlush = () => Assert.True(SpinWait.SpinUntil(() => Simulated.ReadBytes == readBytes + 8, TimeSpan.FromMinutes(1)));
+        Simulated.OnFlush = () => Assert.True(SpinWait.SpinUntil(() => Simulated.ReadBytes == readBytes + 8, RealTime.Limit(seconds: 60)));
         using var threads = new IoThreadPool("test-append", files.Length);
 
         await Task.WhenAll(files.Select(file => threads.RunAsync(() => Append(file, "b"))));

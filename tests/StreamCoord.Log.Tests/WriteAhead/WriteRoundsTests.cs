@@ -126,7 +126,7 @@ public sealed class WriteRoundsTests : IAsyncLifetime
         spare.Offer();
         Task<bool> deferred = WriteAsync(log, leads: true);
         new Thread(() => _ = WriteAsync(log, leads: true)).Start();
-        bool isWritten = SpinWait.SpinUntil(() => log.HighWatermark == Start + 2, TimeSpan.FromMinutes(1));
+        bool isWritten = SpinWait.SpinUntil(() => log.HighWatermark == Start + 2, RealTime.Limit(seconds: 60));
         spare.RunBorrowed();
 
         Assert.True(isWritten && await deferred);
@@ -211,7 +211,10 @@ public sealed class WriteRoundsTests : IAsyncLifetime
             ]
         );
 
-        Assert.Equal(Start + 1, (await appends[1].WaitAsync(TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken)).BaseOffset);
+        Assert.Equal(
+            Start + 1,
+            (await appends[1].WaitAsync(RealTime.Limit(seconds: 60), TestContext.Current.CancellationToken)).BaseOffset
+        );
         Assert.False(appends[0].IsCompleted);
         flush.Release();
         await appends[0];
@@ -240,7 +243,6 @@ public sealed class WriteRoundsTests : IAsyncLifetime
     {
         const int LogCount = 12;
         int seed = TestSeed.Next();
-        TestContext.Current.TestOutputHelper?.WriteLine($"STREAMCOORD_TEST_SEED={seed}");
         var random = new Random(seed);
         for (int life = 0; life < 20; life++)
         {

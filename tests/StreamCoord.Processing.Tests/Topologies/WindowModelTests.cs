@@ -1,4 +1,5 @@
 using CsCheck;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Processing.Tests.Topologies;
 
@@ -14,6 +15,7 @@ public sealed class WindowModelTests
     [Fact]
     public void TimeWindows_CountWhatIsInThem_UntilTheyAreClosed() =>
         Gen.Select(Steps, Gen.Int[1, 30], Gen.Int[1, 30], Gen.Int[0, 40], Gen.Int[0, 60])
+            .Seeded()
             .Sample(
                 (steps, advanceMs, moreMs, graceMs, retentionMs) =>
                 {
@@ -71,6 +73,7 @@ public sealed class WindowModelTests
     [Fact]
     public void Sessions_AreTheRecordsWithoutAGapBetweenThem_HoweverTheyCome() =>
         Gen.Select(Steps, Gen.Int[1, 20])
+            .Seeded()
             .Sample(
                 (steps, gapMs) =>
                 {
@@ -97,6 +100,7 @@ public sealed class WindowModelTests
     [Fact]
     public void ClosedSessions_StayAsTheyAre() =>
         Gen.Select(Steps, Gen.Int[1, 20], Gen.Int[0, 20])
+            .Seeded()
             .Sample(
                 (steps, gapMs, graceMs) =>
                 {

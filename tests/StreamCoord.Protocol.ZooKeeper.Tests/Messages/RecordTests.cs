@@ -60,7 +60,6 @@ public sealed class RecordTests
     {
         IRecordCase one = RecordCases.All[index];
         int seed = TestSeed.Next();
-        TestContext.Current.TestOutputHelper?.WriteLine($"STREAMCOORD_TEST_SEED={seed}");
         var random = new Random(seed);
         for (int i = 0; i < 2_000; i++)
         {

@@ -1,5 +1,6 @@
 using CsCheck;
 using StreamCoord.Protocol.ZooKeeper.Messages;
+using StreamCoord.TestSupport;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Protocol.ZooKeeper.Tests.Messages;
@@ -36,6 +37,7 @@ public sealed class RoundTripTests
     [Fact]
     public void ACreateRequest_IsReadAsItWasWritten() =>
         Gen.Select(Text, Buffer, Acl, Gen.Int)
+            .Seeded()
             .Sample(
                 (path, data, acl, flags) =>
                 {
@@ -49,6 +51,7 @@ public sealed class RoundTripTests
     [Fact]
     public void AListOfWatches_IsReadAsItWasWritten() =>
         Gen.Select(Gen.Long, Texts, Texts, Texts)
+            .Seeded()
             .Sample(
                 (zxid, data, exist, children) =>
                 {
@@ -64,6 +67,7 @@ public sealed class RoundTripTests
     [Fact]
     public void AFrame_HasItsLengthInFront() =>
         Gen.Select(Gen.Int, Gen.Long, Text)
+            .Seeded()
             .Sample(
                 (xid, zxid, path) =>
                 {

@@ -3,6 +3,7 @@ using static StreamCoord.Schemas.Tests.Avro.AvroText;
 
 namespace StreamCoord.Schemas.Tests.Avro;
 
+[RunsIn(TestTier.Fast)]
 public sealed class AvroCodecTests
 {
     [Theory]

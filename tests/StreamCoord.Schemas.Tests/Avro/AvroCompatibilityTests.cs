@@ -4,6 +4,7 @@ using static StreamCoord.Schemas.Tests.Avro.AvroText;
 
 namespace StreamCoord.Schemas.Tests.Avro;
 
+[RunsIn(TestTier.Fast)]
 public sealed class AvroCompatibilityTests
 {
     private const string Open = "{'type':'record','name':'R','fields':[";

@@ -4,6 +4,7 @@ using static StreamCoord.Schemas.Tests.Avro.AvroText;
 
 namespace StreamCoord.Schemas.Tests.Avro;
 
+[RunsIn(TestTier.Fast)]
 public sealed class AvroReadableTests
 {
     private const string Price = "{'type':'bytes','logicalType':'decimal','precision':10,'scale':2}";

@@ -17,7 +17,6 @@ using RecordSchema = Avro.RecordSchema;
 namespace StreamCoord.Schemas.Tests.Clients;
 
 /// <summary>Unmodified serializers share subjects that have references, and read each other's records.</summary>
-[Trait("Category", "Long")]
 public sealed class ClientTests
 {
     private const string AvroItem = """{"type":"record","name":"shop.Item","fields":[{"name":"name","type":"string"}]}""";

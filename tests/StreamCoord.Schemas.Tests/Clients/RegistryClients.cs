@@ -1,6 +1,7 @@
 using Confluent.SchemaRegistry;
 using StreamCoord.Client;
 using StreamCoord.Schemas.Tests.Serving;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Schemas.Tests.Clients;
 
@@ -21,7 +22,7 @@ internal static class RegistryClients
         Func<ConsumedRecord, ValueTask<T>> read
     )
     {
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var limit = new CancellationTokenSource(RealTime.Limit(seconds: 30));
         await using Consumer consumer = server.Server.Client.CreateConsumer(
             new ConsumerOptions { Partitions = [new TopicPartition(topic, 0)], OffsetReset = OffsetReset.Earliest }
         );

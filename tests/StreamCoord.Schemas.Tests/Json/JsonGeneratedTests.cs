@@ -6,6 +6,7 @@ using static StreamCoord.Schemas.Tests.Json.JsonSamples;
 namespace StreamCoord.Schemas.Tests.Json;
 
 /// <summary>Checks generated schemas against JsonSchema.Net.</summary>
+[RunsIn(TestTier.Fast)]
 public sealed class JsonGeneratedTests
 {
     private static readonly string[] Scalars = ["null", "true", "1", "2", "0.5", "2.5", "'a'", "'bb'"];

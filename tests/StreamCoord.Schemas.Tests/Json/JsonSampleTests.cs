@@ -2,6 +2,7 @@ using static StreamCoord.Schemas.Tests.Json.JsonSamples;
 
 namespace StreamCoord.Schemas.Tests.Json;
 
+[RunsIn(TestTier.Fast)]
 public sealed class JsonSampleTests
 {
     [Theory]

@@ -4,6 +4,7 @@ using static StreamCoord.Schemas.Tests.Json.JsonSamples;
 
 namespace StreamCoord.Schemas.Tests.Json;
 
+[RunsIn(TestTier.Fast)]
 public sealed class JsonSchemaDocumentTests
 {
     [Fact]

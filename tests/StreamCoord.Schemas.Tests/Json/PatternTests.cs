@@ -3,6 +3,7 @@ using static StreamCoord.Schemas.Tests.Json.JsonSamples;
 
 namespace StreamCoord.Schemas.Tests.Json;
 
+[RunsIn(TestTier.Fast)]
 public sealed class PatternTests
 {
     [Theory]

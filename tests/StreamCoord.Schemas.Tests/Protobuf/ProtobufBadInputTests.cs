@@ -5,6 +5,7 @@ using static StreamCoord.Schemas.Tests.Protobuf.Protos;
 
 namespace StreamCoord.Schemas.Tests.Protobuf;
 
+[RunsIn(TestTier.Fast)]
 public sealed class ProtobufBadInputTests
 {
     [Theory]

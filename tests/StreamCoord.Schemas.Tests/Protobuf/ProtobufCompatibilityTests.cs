@@ -1,8 +1,10 @@
 using CsCheck;
+using StreamCoord.TestSupport;
 using static StreamCoord.Schemas.Tests.Protobuf.Protos;
 
 namespace StreamCoord.Schemas.Tests.Protobuf;
 
+[RunsIn(TestTier.Fast)]
 public sealed class ProtobufCompatibilityTests
 {
     [Theory]
@@ -61,6 +63,7 @@ public sealed class ProtobufCompatibilityTests
                 Proto3 + (isOneof ? $"message M {{ oneof o {{ {a} a = 1; {b} b = 2; }} }}" : $"message M {{ {a} a = 1; {b} b = 2; }}")
         );
         Gen.Select(schemas, schemas)
+            .Seeded()
             .Sample(
                 (readerText, writerText) =>
                 {

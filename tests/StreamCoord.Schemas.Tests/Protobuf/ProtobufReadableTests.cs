@@ -7,6 +7,7 @@ using static StreamCoord.Schemas.Tests.Protobuf.Protos;
 
 namespace StreamCoord.Schemas.Tests.Protobuf;
 
+[RunsIn(TestTier.Fast)]
 public sealed class ProtobufReadableTests
 {
     private const string Head =

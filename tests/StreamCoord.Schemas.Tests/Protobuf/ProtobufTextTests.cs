@@ -6,6 +6,7 @@ using static StreamCoord.Schemas.Tests.Protobuf.Protos;
 
 namespace StreamCoord.Schemas.Tests.Protobuf;
 
+[RunsIn(TestTier.Fast)]
 public sealed class ProtobufTextTests
 {
     internal const string Shop = """

@@ -1,4 +1,5 @@
 using CsCheck;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Security.Tests.Acls;
 
@@ -24,6 +25,7 @@ public sealed class AuthorizerTests
     public void Decisions_AreThoseOfTheNaiveModel()
     {
         Gen.Select(Binding.List[0, 8], Gen.Bool)
+            .Seeded()
             .Sample(
                 (bindings, allowIfNone) =>
                 {
@@ -57,6 +59,7 @@ public sealed class AuthorizerTests
     {
         string[] candidates = [.. Names, "abcz", "z", "az", "abz", "bz", "baz", "abdz", "*z"];
         Gen.Select(Binding.List[0, 8], Gen.Bool)
+            .Seeded()
             .Sample(
                 (bindings, allowIfNone) =>
                 {

@@ -1,4 +1,5 @@
 using CsCheck;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Security.Tests.Quotas;
 
@@ -35,6 +36,7 @@ public sealed class RateMeterTests
     public void AnObedientClient_GetsItsLimit()
     {
         Gen.Select(Gen.Int[100, 100_000], Gen.Int[1, 100])
+            .Seeded()
             .Sample(
                 (limit, percent) =>
                 {
@@ -60,6 +62,7 @@ public sealed class RateMeterTests
     {
         Gen.Select(Gen.Int[0, 3_000], Gen.Int[0, 1_000])
             .Array[1, 60]
+            .Seeded()
             .Sample(steps =>
             {
                 var meter = new RateMeter();

@@ -1,5 +1,6 @@
 using System.Text;
 using CsCheck;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Security.Tests.Sasl;
 
@@ -58,6 +59,7 @@ public sealed class DigestMd5Tests
     public void WhateverComes_IsReadOrRefused() =>
         Gen
             .Byte.Array[0, 5_000]
+            .Seeded()
             .Sample(bytes =>
             {
                 Exception? failure = Record.Exception(() => DigestMd5Directives.Parse(bytes));

@@ -13,7 +13,7 @@ public sealed class BackupReaderTests : IDisposable
 
     public void Dispose() => _directory.Dispose();
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task AnyChangedByte_IsFound_OrChangesNoFile()
     {
         byte[] archive = await SampleArchive.BuildAsync(20);

@@ -51,7 +51,7 @@ public sealed class FigureTests(BrowsedServer server) : IClassFixture<BrowsedSer
         };
         using IConsumer<Ignore, Ignore> consumer = new ConsumerBuilder<Ignore, Ignore>(config).Build();
         consumer.Subscribe(name);
-        Assert.NotNull(consumer.Consume(TimeSpan.FromSeconds(30)));
+        Assert.NotNull(consumer.Consume(RealTime.Limit(seconds: 30)));
 
         await server.AwaitAsync<Overview>("/v1/overview", found =>
             found.Problems.Any(problem => problem.Subject == new Subject("group", name))

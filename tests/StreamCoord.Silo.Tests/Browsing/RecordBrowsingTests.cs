@@ -4,6 +4,7 @@ using Confluent.Kafka;
 using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Api.Models;
 using StreamCoord.Partitions;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Silo.Tests.Browsing;
 
@@ -115,7 +116,7 @@ public sealed class RecordBrowsingTests(BrowsedServer server) : IClassFixture<Br
         await server.CreateAsync("transacted", 1);
         var config = new ProducerConfig { BootstrapServers = server.Server.BootstrapServers, TransactionalId = "browsed" };
         using IProducer<Null, string> producer = new ProducerBuilder<Null, string>(config).Build();
-        producer.InitTransactions(TimeSpan.FromSeconds(30));
+        producer.InitTransactions(RealTime.Limit(seconds: 30));
         foreach (
             (string value, Action end) in new (string, Action)[]
             {

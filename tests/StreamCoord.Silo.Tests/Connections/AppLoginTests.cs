@@ -6,7 +6,6 @@ using StreamCoord.TestSupport.Processes;
 namespace StreamCoord.Silo.Tests.Connections;
 
 /// <summary>Tests authentication on the Orleans client port.</summary>
-[Trait("Category", "Long")]
 public sealed class AppLoginTests : IDisposable
 {
     private static readonly string[] Secured =

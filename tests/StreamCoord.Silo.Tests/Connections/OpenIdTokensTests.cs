@@ -12,7 +12,6 @@ using StreamCoord.TestSupport;
 namespace StreamCoord.Silo.Tests.Connections;
 
 /// <summary>Verifies tokens while their provider changes its keys or fails.</summary>
-[Trait("Category", "Long")]
 public sealed class OpenIdTokensTests : IAsyncLifetime
 {
     private OpenIdProvider _provider = null!;

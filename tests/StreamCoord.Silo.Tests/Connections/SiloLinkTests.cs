@@ -10,7 +10,6 @@ using StreamCoord.TestSupport.Processes;
 namespace StreamCoord.Silo.Tests.Connections;
 
 /// <summary>Tests TLS and authentication between silos, and enabling them without downtime.</summary>
-[Trait("Category", "Long")]
 public sealed class SiloLinkTests(PostgreSqlServer server) : IDisposable
 {
     private readonly SecureSilos _silos = new();
@@ -19,7 +18,7 @@ public sealed class SiloLinkTests(PostgreSqlServer server) : IDisposable
 
     public void Dispose() => _silos.Dispose();
 
-    [Theory]
+    [Theory, RunsIn(TestTier.Soak)]
     [InlineData("Ssl", "Ssl")]
     [InlineData("Plaintext", "AcceptSsl")]
     [InlineData("AcceptSsl", "PreferSsl")]

@@ -9,7 +9,7 @@ namespace StreamCoord.Silo.Tests.Events;
 
 public sealed class AuditTests(AuditedServer silo) : IClassFixture<AuditedServer>
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan Limit = RealTime.Limit(seconds: 20);
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 

@@ -1,5 +1,6 @@
 using CsCheck;
 using StreamCoord.Silo.Options;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Silo.Tests.Options;
 
@@ -18,6 +19,7 @@ public sealed class EditDistanceTests
     public void Between_AnyWords_IsADistance()
     {
         Gen.Select(Word, Word, Word)
+            .Seeded()
             .Sample(
                 (a, b, c) =>
                     EditDistance.Between(a, a) == 0

@@ -10,7 +10,7 @@ namespace StreamCoord.Silo.Tests.ZNodes;
 /// Repeatedly sends SIGKILL to a silo during znode writes. Acknowledged writes survive, others are complete or absent, and ephemeral znodes
 /// survive with their sessions.
 /// </summary>
-[Trait("Category", "Long")]
+[RunsIn(TestTier.Soak)]
 public sealed class TreeKillTests(ITestOutputHelper output) : IDisposable
 {
     private const int Kills = 6;
@@ -29,7 +29,6 @@ public sealed class TreeKillTests(ITestOutputHelper output) : IDisposable
     public async Task KilledUnderLoad_KeepsWhatWasAcknowledged_AndTearsNothing()
     {
         int seed = TestSeed.Next();
-        output.WriteLine($"STREAMCOORD_TEST_SEED={seed}");
         var random = new Random(seed);
         ZNodeUser? owner = null;
         for (int kill = 0; kill <= Kills; kill++)

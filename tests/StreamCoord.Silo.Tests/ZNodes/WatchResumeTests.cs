@@ -7,12 +7,12 @@ namespace StreamCoord.Silo.Tests.ZNodes;
 /// <summary>
 /// Despite random disconnects and silo kills, each watch stream delivers every change once and in order, whether live or from the log.
 /// </summary>
-[Trait("Category", "Long")]
+[RunsIn(TestTier.Soak)]
 public sealed class WatchResumeTests : IDisposable
 {
     private const string Watched = "/a";
     private static readonly string[] Modes = ["data", "children", "recursive"];
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(240);
+    private static readonly TimeSpan Limit = RealTime.Limit(seconds: 240);
 
     private readonly TemporaryDirectory _directory = new();
     private readonly CancellationTokenSource _limit = CancellationTokenSource.CreateLinkedTokenSource(
@@ -33,7 +33,6 @@ public sealed class WatchResumeTests : IDisposable
     public async Task AStream_ReportsEachChangeOnce_OverDisconnectsAndKills()
     {
         int seed = TestSeed.Next();
-        TestContext.Current.TestOutputHelper?.WriteLine($"STREAMCOORD_TEST_SEED={seed}");
         var random = new Random(seed);
         var told = Modes.ToDictionary(mode => mode, _ => new List<string>());
         var ids = new Dictionary<string, string?>();

@@ -6,10 +6,9 @@ using StreamCoord.TestSupport.Processes;
 namespace StreamCoord.Silo.Tests.ZNodes;
 
 /// <summary>Tests the znode HTTP API against a silo process.</summary>
-[Trait("Category", "Long")]
 public sealed class ZNodeEndToEndTests : IDisposable
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(120);
+    private static readonly TimeSpan Limit = RealTime.Limit(seconds: 120);
 
     private readonly TemporaryDirectory _directory = new();
     private readonly CancellationTokenSource _limit = CancellationTokenSource.CreateLinkedTokenSource(

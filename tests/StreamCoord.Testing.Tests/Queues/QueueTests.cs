@@ -203,7 +203,7 @@ public sealed class QueueTests(QueueServer fixture) : IClassFixture<QueueServer>
 
     private static async Task<QueueJob> NextAsync(IAsyncEnumerator<QueueJob> jobs, string value, int deliveries)
     {
-        await jobs.MoveNextAsync().AsTask().WaitAsync(TimeSpan.FromMinutes(1), Stop);
+        await jobs.MoveNextAsync().AsTask().WaitAsync(RealTime.Limit(seconds: 60), Stop);
         Assert.Equal((value, deliveries), (jobs.Current.Record.ValueText, jobs.Current.DeliveryCount));
         return jobs.Current;
     }

@@ -8,7 +8,7 @@ namespace StreamCoord.TestSupport.Databases;
 public sealed class PgBouncer : IAsyncDisposable
 {
     private const int Port = 6432;
-    private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan StartLimit = RealTime.Limit(seconds: 30);
 
     private readonly string _program = Prerequisite.Program("pgbouncer");
     private readonly TemporaryDirectory _directory = new();

@@ -16,7 +16,7 @@ internal sealed class InProcessSilo(StreamCoordServer server, IEnumerable<string
     // Clients such as librdkafka block pool threads while they wait for the silo, which needs those threads too.
     static InProcessSilo() => ThreadPool.SetMinThreads(Math.Max(8, 2 * Environment.ProcessorCount), 1);
 
-    public HttpClient Http { get; } = new() { BaseAddress = server.HttpAddress, Timeout = TimeSpan.FromSeconds(60) };
+    public HttpClient Http { get; } = new() { BaseAddress = server.HttpAddress, Timeout = RealTime.Limit(seconds: 60) };
 
     public string Kafka => server.BootstrapServers;
 

@@ -22,7 +22,7 @@ public interface ITestSilo : IAsyncDisposable
 /// <summary>What every <see cref="ITestSilo"/> can do.</summary>
 public static class TestSiloExtensions
 {
-    private static readonly TimeSpan OutputLimit = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan OutputLimit = RealTime.Limit(seconds: 30);
 
     /// <summary>Waits until the log contains a text. A log line can arrive after the response that it belongs to.</summary>
     public static Task WaitForOutputAsync(this ITestSilo silo, string text) =>

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
+using StreamCoord.TestSupport.Framework;
 
 namespace StreamCoord.TestSupport.Processes;
 
@@ -11,8 +12,8 @@ namespace StreamCoord.TestSupport.Processes;
 /// </summary>
 public sealed class SiloProcess : ITestSilo
 {
-    private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan ExitLimit = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan StartLimit = RealTime.Limit(seconds: 60);
+    private static readonly TimeSpan ExitLimit = RealTime.Limit(seconds: 60);
 
     private static readonly string[] ListenerKeys =
     [
@@ -31,6 +32,7 @@ public sealed class SiloProcess : ITestSilo
     private SiloProcess(ProcessStartInfo start)
     {
         _process = Process.Start(start) ?? throw new InvalidOperationException("The silo's process did not start.");
+        Journal.OfThisRun?.AddSiloStart();
         _reading = Task.WhenAll(ReadAsync(_process.StandardOutput), ReadAsync(_process.StandardError));
     }
 
@@ -44,7 +46,7 @@ public sealed class SiloProcess : ITestSilo
         );
 
     /// <summary>A client for the silo's HTTP listener. Set once the silo is ready.</summary>
-    public HttpClient Http { get; } = new() { Timeout = TimeSpan.FromSeconds(60) };
+    public HttpClient Http { get; } = new() { Timeout = RealTime.Limit(seconds: 60) };
 
     /// <summary>The Kafka listener, as host:port. Set once the silo is ready.</summary>
     public string Kafka { get; private set; } = "";

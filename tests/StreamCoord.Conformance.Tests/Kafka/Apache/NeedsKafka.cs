@@ -1,6 +1,7 @@
 namespace StreamCoord.Conformance.Tests.Kafka.Apache;
 
 /// <summary>The base of tests that need Apache Kafka. Checks KAFKA_HOME before a test starts anything.</summary>
+[RunsIn(TestTier.Soak)]
 public abstract class NeedsKafka
 {
     protected NeedsKafka() => KafkaDistribution.Find();

@@ -1,4 +1,5 @@
 using Confluent.Kafka;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Conformance.Tests.Kafka.Librdkafka;
 
@@ -6,7 +7,7 @@ namespace StreamCoord.Conformance.Tests.Kafka.Librdkafka;
 public sealed class ConsumerTests(SharedSilo silo)
 {
     private static readonly long Start = SharedSilo.AnHourAgoMs;
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Limit = RealTime.Limit(seconds: 60);
 
     [Fact]
     public async Task Consumer_StartsAtTheGivenOffset()

@@ -1,11 +1,12 @@
 using Confluent.Kafka;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Conformance.Tests.Kafka.Librdkafka;
 
 /// <summary>Consumer helpers for tests.</summary>
 internal static class Consumers
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Limit = RealTime.Limit(seconds: 60);
 
     /// <summary>Returns the next result, which may be a partition EOF.</summary>
     public static ConsumeResult<TKey, TValue> Next<TKey, TValue>(this IConsumer<TKey, TValue> consumer) =>

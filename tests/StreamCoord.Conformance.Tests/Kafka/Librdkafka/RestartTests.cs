@@ -9,6 +9,7 @@ namespace StreamCoord.Conformance.Tests.Kafka.Librdkafka;
 /// Repeatedly kills a silo while producers and a group use it. Acknowledged records are stored exactly once and in order, and clients
 /// recover automatically.
 /// </summary>
+[RunsIn(TestTier.Soak)]
 public sealed class RestartTests : IAsyncLifetime
 {
     private const string Topic = "loaded";
@@ -30,7 +31,6 @@ public sealed class RestartTests : IAsyncLifetime
     public async Task WhatWasAcknowledged_IsThereExactlyOnce_WheneverTheSiloIsKilled()
     {
         int seed = TestSeed.Next();
-        TestContext.Current.TestOutputHelper?.WriteLine($"STREAMCOORD_TEST_SEED={seed}");
         var random = new Random(seed);
         await CreateTopicAsync();
         await using var first = new LoadProducer(_silo.Kafka, Topic, Partitions, 0);

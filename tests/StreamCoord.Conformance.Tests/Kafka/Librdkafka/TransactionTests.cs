@@ -6,7 +6,7 @@ namespace StreamCoord.Conformance.Tests.Kafka.Librdkafka;
 /// <summary>Tests librdkafka's transactional producer.</summary>
 public sealed class TransactionTests(SharedSilo silo)
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Limit = RealTime.Limit(seconds: 60);
 
     [Fact]
     public async Task AReaderOfCommittedRecords_WaitsForTheEnd_AndSeesNothingThatWasAborted()

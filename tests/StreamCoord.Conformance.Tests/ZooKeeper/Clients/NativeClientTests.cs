@@ -2,13 +2,14 @@ using System.Buffers.Binary;
 using System.Diagnostics;
 using StreamCoord.Conformance.Tests.ZooKeeper.Paired;
 using StreamCoord.Conformance.Tests.ZooKeeper.Wire;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Conformance.Tests.ZooKeeper.Clients;
 
 /// <summary>Tests the unmodified C client against ZooKeeper and a silo.</summary>
 public sealed class NativeClientTests(ServicePair pair, NativeClient client)
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Limit = RealTime.Limit(seconds: 60);
 
     [Fact]
     public async Task OneOfEverything()

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Text.RegularExpressions;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Conformance.Tests.ZooKeeper.Clients;
 
@@ -12,7 +13,7 @@ internal sealed partial class ZooKeeperCli : IAsyncDisposable
 {
     private const string ClassPath = "/usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar:/usr/share/java/commons-cli.jar";
     private const string Watcher = "WATCHER::";
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Limit = RealTime.Limit(seconds: 60);
 
     private readonly Process _process;
     private int _marks;

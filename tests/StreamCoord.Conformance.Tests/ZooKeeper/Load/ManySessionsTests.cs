@@ -5,6 +5,7 @@ using StreamCoord.TestSupport.Processes;
 namespace StreamCoord.Conformance.Tests.ZooKeeper.Load;
 
 /// <summary>Tests many concurrent clients, including misbehaving ones.</summary>
+[RunsIn(TestTier.Soak)]
 public sealed class ManySessionsTests : IAsyncLifetime
 {
     private const int Sessions = 5_000;

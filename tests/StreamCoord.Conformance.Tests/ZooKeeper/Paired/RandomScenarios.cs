@@ -19,7 +19,6 @@ public sealed class RandomScenarios(ServicePair pair)
     public async Task WhateverIsAsked(int offset)
     {
         int seed = TestSeed.Next() + offset;
-        TestContext.Current.TestOutputHelper?.WriteLine($"STREAMCOORD_TEST_SEED={seed - offset}");
         await pair.CompareAsync(script => RunAsync(script, seed));
     }
 

@@ -1,13 +1,14 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Conformance.Tests.ZooKeeper.Wire;
 
 /// <summary>Sends a four-letter word to a service.</summary>
 internal static class FourLetterWord
 {
-    private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Deadline = RealTime.Limit(seconds: 30);
 
     /// <summary>Returns everything that the service sends before it closes the connection.</summary>
     public static async Task<string> AskAsync(string address, string word)

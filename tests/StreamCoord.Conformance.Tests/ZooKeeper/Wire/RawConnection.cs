@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Conformance.Tests.ZooKeeper.Wire;
 
@@ -8,7 +9,7 @@ namespace StreamCoord.Conformance.Tests.ZooKeeper.Wire;
 internal sealed class RawConnection : IDisposable
 {
     private const int ReplyBytesMax = 16 << 20;
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Limit = RealTime.Limit(seconds: 60);
 
     private readonly Socket _socket;
     private readonly NetworkStream _stream;

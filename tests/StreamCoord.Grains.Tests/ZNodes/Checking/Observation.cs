@@ -1,3 +1,4 @@
+using StreamCoord.TestSupport;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Grains.Tests.ZNodes.Checking;
@@ -53,7 +54,7 @@ internal sealed class History
         ZNodeReply reply;
         try
         {
-            reply = await run().WaitAsync(TimeSpan.FromSeconds(60));
+            reply = await run().WaitAsync(RealTime.Limit(seconds: 60));
         }
         catch (Exception exception) when (exception is not TimeoutException)
         {
