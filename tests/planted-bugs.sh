@@ -10,11 +10,13 @@ set -euo pipefail
 root=$(cd "$(dirname "$0")/.." && pwd)
 copy=$(mktemp -d)
 trap 'rm -rf "$copy"' EXIT
+trap 'exit 130' INT
 (cd "$root" && git ls-files -z --cached --others --exclude-standard | tar --null --ignore-failed-read -T - -cf - 2>/dev/null) |
   tar -xf - -C "$copy"
 cd "$copy"
 
 # Only the fixed seeds count. A new one might catch a bug by luck.
+unset STREAMCOORD_TEST_SEED
 export STREAMCOORD_RAFT_RUNS=0 DOTNET_TieredPGO=0
 
 # A bug may leave a variable unused, so warnings are not errors.

@@ -1,0 +1,70 @@
+# What a soak remembers between its attempts, in $results:
+#
+#   seed       the run's seed
+#   inputs     a checksum of the files and settings that it began with
+#   finished   present if no job is left
+# shellcheck shell=bash
+
+checksum_inputs() {
+    {
+        echo "${STREAMCOORD_TEST_SEED:-} ${STREAMCOORD_TEST_STORE:-} ${STREAMCOORD_UPGRADE_COMMIT:-} ${KAFKA_HOME:-}"
+        git ls-files -z --cached --others --exclude-standard -- . ":!$failed_seeds" ':!*.md' | sort -z | xargs -0 sha1sum
+    } 2>/dev/null | sha1sum
+}
+
+# begin_soak MODE starts a run or takes up the last one, and exports its seed. MODE is resume, new or continue.
+begin_soak() {
+    local inputs
+    inputs=$(checksum_inputs)
+    if [[ $1 == new || ! -s $results/inputs || ($1 == resume && -e $results/finished) ]]; then
+        rm -rf "$results" && mkdir "$results"
+        echo "${STREAMCOORD_TEST_SEED:-$((RANDOM << 15 | RANDOM))}" >"$results/seed"
+        echo "Starting the soak with seed $(<"$results/seed")."
+    elif [[ $1 == continue ]]; then
+        echo "Continuing the soak with seed $(<"$results/seed"). What passed is kept, even if the code has changed since."
+        keep_failed_seeds
+        forget_failures
+    elif [[ $inputs == "$(<"$results/inputs")" ]]; then
+        echo "Resuming the soak with seed $(<"$results/seed")."
+    else
+        give_up "files or settings have changed since this soak was interrupted. Add --new to start again, or --continue to keep its results"
+    fi
+    echo "$inputs" >"$results/inputs"
+    STREAMCOORD_TEST_SEED=$(<"$results/seed") && export STREAMCOORD_TEST_SEED
+}
+
+end_soak() {
+    keep_failed_seeds
+    touch "$results/finished"
+}
+
+# Makes the failed test cases and jobs run again, and tests that were added since. The logs of failures are kept under another name.
+forget_failures() {
+    local name journal
+    rm -f "$results/finished"
+    for name in $(list_jobs); do
+        journal=$results/$name.tsv
+        if has_crashed "$name" || grep -qs '^failed' "$journal"; then
+            rm -f "$results/$name.exit"
+            mv --backup=numbered "$results/$name.log" "$results/$name.failed.log"
+        fi
+        if [[ -e $journal ]]; then
+            awk -F'\t' 'NR == FNR { if ($1 == "failed") failed[$6]; next } !($6 in failed)' "$journal" "$journal" >"$journal.new"
+            mv "$journal.new" "$journal"
+            rm -f "$results/$name.exit"
+        fi
+    done
+}
+
+# Adds the seeds of failed tests to those that every run repeats.
+keep_failed_seeds() {
+    local name method seed store line
+    list_failures | while read -r name method seed; do
+        store=$(grep -o 'STREAMCOORD_TEST_STORE=[a-z]*' "$results/$name.repeat")
+        line="$method STREAMCOORD_TEST_SEED=$seed${store:+ $store}"
+        if [[ -n $seed && $name != *@seed-* ]] && ! grep -qxF "$line" "$failed_seeds"; then
+            echo "$line" >>"$failed_seeds"
+            echo "Added to $failed_seeds, to be committed with the fix: $line"
+        fi
+    done
+}
