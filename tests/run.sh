@@ -5,7 +5,8 @@
 #   tests/run.sh --gate           also the analyzers, the format check and the gate's tier, as .ci/run does
 #   tests/run.sh --all            the analyzers, the format check and all three tiers, each test once; tests/soak.sh does more
 #   tests/run.sh --long           the tiers that are not fast
-#   tests/run.sh NAME [OPTIONS]   all tiers of one project, such as Log; OPTIONS go to xUnit, such as -class '*RecoveryTests'
+#   tests/run.sh NAME [OPTIONS]   all tiers of one project, such as Log; OPTIONS go to xUnit, such as -class '*RecoveryTests' or
+#                                 -trait Tier=Fast
 #
 # The fast tier needs only the SDK. The other commands install missing Debian packages, if that needs no password. Otherwise a single
 # project skips the tests that need them, and the rest do not start.
@@ -18,7 +19,7 @@ source tests/lib/jobs.sh
 source tests/lib/report.sh
 
 usage() {
-    echo "Usage: tests/run.sh [--gate | --all | --long | NAME [OPTIONS]]"
+    print_help
     echo "NAME is one of: $(list_projects | sort | xargs)"
 }
 
@@ -65,11 +66,18 @@ long) build_projects true "${projects[@]}" ;;
     ;;
 esac
 
+if [[ " ${options[*]} " == *" -list "* ]]; then
+    folder=$(folder_of "${projects[0]}")
+    dotnet "$folder/bin/Release/net10.0/${folder#tests/}.dll" "${options[@]}"
+    exit
+fi
+
 echo "Testing, after $SECONDS s ..."
 for project in "${projects[@]}"; do
     queue_tests "$project" "${variables[@]}" -- "${options[@]}"
 done
-[[ $suite == project ]] || queue_failed_seeds has_project_of "${variables[@]}" -- "${options[@]}"
+# Options select tests of their own, so the failed seeds are left out.
+[[ $# -gt 1 ]] || queue_failed_seeds has_project_of "${variables[@]}" -- "${options[@]}"
 describe_columns
 run_jobs || exit 130
 report

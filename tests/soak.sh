@@ -30,12 +30,12 @@ list_areas() {
 }
 
 usage() {
-    echo "Usage: tests/soak.sh [--new | --continue] [AREA...] [SCHEDULES]"
+    print_help
     echo "AREA is all, or one of: $(list_areas | xargs)"
 }
 
 refuse() {
-    { echo "$1"; usage; } >&2
+    echo "$1 See tests/soak.sh --help." >&2
     exit 2
 }
 
@@ -55,17 +55,14 @@ is_selected() {
     return 1
 }
 
-# Builds the released silo, unless an earlier run has, and sets released_silo.
+# Builds the released silo, unless an earlier run has.
 build_release() {
-    local commit tree
-    commit=$(git rev-parse --verify --quiet "$released^{commit}") ||
-        give_up "the upgrade starts from $released, which is not a commit of this clone. If the clone is shallow, fetch its history"
-    released_silo=$PWD/TestResults/releases/$commit/StreamCoord.Silo.dll
+    local tree
     [[ -e $released_silo ]] && return
     echo "Building $released, to upgrade from it ..."
     tree=$(mktemp -d) || exit 1
     mkdir -p TestResults/releases
-    git archive "$commit" | tar -x -C "$tree" &&
+    git archive "$released_commit" | tar -x -C "$tree" &&
         (build "$tree/src/StreamCoord.Silo" -p:RunAnalyzers=false) &&
         mv -T "$tree/src/StreamCoord.Silo/bin/Release/net10.0" "$tree/silo" && mv -T "$tree/silo" "${released_silo%/*}"
     rm -rf "$tree"
@@ -73,13 +70,12 @@ build_release() {
 }
 
 queue_project() {
-    local project=$1 pattern store variables=() options=(-explicit on)
+    local project=$1 pattern store options=(-explicit on)
     for pattern in "${patterns[@]}"; do
         [[ $(project_of "$pattern") == "$project" ]] && options+=(-method "$pattern")
     done
     if [[ $project != Cluster ]]; then
-        [[ $project == Conformance && -n ${KAFKA_HOME:-} ]] && variables=("KAFKA_HOME=$KAFKA_HOME")
-        queue_tests "$project" "${variables[@]}" -- "${options[@]}"
+        queue_tests "$project" -- "${options[@]}"
         return
     fi
     # Each set of schedules is a test case of its own, so that an interruption loses only one.
@@ -101,8 +97,10 @@ for argument in "$@"; do
     if [[ $argument == -h || $argument == --help ]]; then
         usage && exit
     elif [[ $argument == --new || $argument == --continue ]]; then
+        [[ $mode == resume ]] || refuse "Give only one of --new and --continue."
         mode=${argument#--}
     elif [[ $argument =~ ^[1-9][0-9]*$ ]]; then
+        [[ -z $schedules ]] || refuse "Give only one number of schedules."
         schedules=$argument
     elif [[ $argument == all ]] || list_areas | grep -xF -e "$argument" >/dev/null; then
         areas+=("$argument")
@@ -115,7 +113,13 @@ read -ra stores <<<"${STREAMCOORD_TEST_STORE:-quorum postgresql}"
 stores=("${stores[@],,}")
 [[ ${stores[*]} =~ ^(quorum|postgresql|quorum\ postgresql)$ ]] || refuse "STREAMCOORD_TEST_STORE must be quorum or postgresql."
 [[ ${STREAMCOORD_TEST_SEED:-1} =~ ^-?[0-9]{1,10}$ ]] || refuse "STREAMCOORD_TEST_SEED must be a 32-bit integer."
+[[ -z ${KAFKA_HOME:-} || -d $KAFKA_HOME ]] || refuse "KAFKA_HOME is $KAFKA_HOME, which is not a directory."
 mapfile -t patterns < <(list_patterns)
+if is_selected "$upgrade_test"; then
+    released_commit=$(git rev-parse --verify --quiet "$released^{commit}") ||
+        refuse "The upgrade starts from $released, which is not a commit of this clone. If the clone is shallow, fetch its history."
+    released_silo=$PWD/TestResults/releases/$released_commit/StreamCoord.Silo.dll
+fi
 mapfile -t projects < <(list_projects | grep -xFf <(for pattern in "${patterns[@]}"; do project_of "$pattern"; done))
 
 use_results "TestResults/soak/$(printf '%s\n' "${areas[@]}" ${schedules:+"$schedules"} | sort -u | paste -sd+)"

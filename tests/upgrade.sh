@@ -4,7 +4,12 @@
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit 1
 
-STREAMCOORD_UPGRADE_COMMIT=${1:?usage: tests/upgrade.sh COMMIT} tests/soak.sh --new upgrade
+if [[ $# -ne 1 || $1 == -* ]]; then
+    echo "Usage: tests/upgrade.sh COMMIT" >&2
+    exit 2
+fi
+rm -f TestResults/soak/upgrade/*.log
+STREAMCOORD_UPGRADE_COMMIT=$1 tests/soak.sh --new upgrade
 code=$?
 cat TestResults/soak/upgrade/Cluster@upgrade-*.log 2>/dev/null | tee TestResults/upgrade.log | grep 'is replaced after'
 exit "$code"

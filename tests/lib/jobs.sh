@@ -4,7 +4,9 @@
 #   NAME.log, NAME.xml   xUnit's output
 #   NAME.tsv             the journal, which grows with each test (Support/Framework/Journal.cs)
 #   NAME.repeat          the start of the command that repeats the job
+#   NAME.options         the rest of that command
 #   NAME.time            elapsed, user and system seconds; a line for each attempt
+#   NAME.pid             the id of the process, while it runs
 #   NAME.exit            the exit code. A job that has one is not run again
 # shellcheck shell=bash
 
@@ -22,6 +24,18 @@ use_results() {
     mkdir -p "$(dirname "$results")"
     exec 9>"$results.lock"
     flock --nonblock 9 || give_up "another run is using $results. Wait for it, or interrupt it"
+    kill_leftovers
+}
+
+# After kill -9, the jobs of a run outlive it, and would write into the next run's journals.
+kill_leftovers() {
+    local file
+    for file in "$results"/*.pid; do
+        # The id may belong to another program by now.
+        if [[ -e $file ]] && grep -qszxF "STREAMCOORD_TEST_JOB=$PWD/${file%.pid}" "/proc/$(<"$file")/environ"; then
+            kill -KILL -- "-$(<"$file")"
+        fi
+    done
 }
 
 # queue_command NAME COMMAND... queues a program that mostly computes.
@@ -44,8 +58,11 @@ queue_tests() {
     else
         silo_jobs+=("$name") niceness=3
     fi
+    [[ $project == Conformance && -n ${KAFKA_HOME:-} ]] && variables+=("KAFKA_HOME=$KAFKA_HOME")
     folder=$(folder_of "$project")
+    touch "$results/$name.tsv"
     { ((${#variables[@]} == 0)) || printf '%q ' "${variables[@]}"; echo "tests/run.sh $project"; } >"$results/$name.repeat"
+    (($# == 1)) || printf ' %q' "${@:2}" >"$results/$name.options"
     # The delay postpones optimized recompilation, a third of a test process's CPU time, until its startup has been quiet for a second.
     command_of[$name]=$(printf '%q ' "${variables[@]}" STREAMCOORD_TEST_JOURNAL="$PWD/$results/$name.tsv" \
         DOTNET_TC_CallCountingDelayMs=0x3E8 nice -n "$niceness" dotnet "$folder/bin/Release/net10.0/${folder#tests/}.dll" \
@@ -55,13 +72,14 @@ queue_tests() {
 # queue_failed_seeds IS_SELECTED [VARIABLE=VALUE...] -- [XUNIT OPTIONS] queues the tests that ever failed, each with the seed that it
 # failed with, if the function IS_SELECTED accepts its name.
 queue_failed_seeds() {
-    local number method variables
-    while read -r number method variables; do
+    local method seed variables checksum
+    while read -r method seed variables; do
         if "$1" "$method"; then
+            checksum=$(sha1sum <<<"$method $variables")
             # shellcheck disable=SC2086 # One word for each variable.
-            queue_tests "$(project_of "$method")@seed-line-$number" $variables "${@:2}" -method "$method"
+            queue_tests "$(project_of "$method")@seed-${seed#*=}-${checksum::4}" "$seed" $variables "${@:2}" -method "$method"
         fi
-    done < <(awk '/^[^#]/ { print NR, $0 }' "$failed_seeds")
+    done < <(awk '/^[^#]/ && !seen[$0]++' "$failed_seeds")
 }
 
 # Runs the queued jobs. Returns 1 if the run was interrupted.
@@ -112,16 +130,20 @@ start_next() {
 # Runs one job in a process group of its own, and leaves none of its processes behind.
 supervise() {
     local name=$1 is_stopped=false id code TIMEFORMAT='%R %U %S'
+    local marker=STREAMCOORD_TEST_JOB=$PWD/$results/$name
     set -m
-    eval "exec env --default-signal=INT ${command_of[$name]}" </dev/null >>"$results/$name.log" 2>&1 9>&- &
+    eval "exec env --default-signal=INT ${marker@Q} ${command_of[$name]}" </dev/null >>"$results/$name.log" 2>&1 9>&- &
     id=$!
     set +m
-    trap 'is_stopped=true; kill -INT $id' TERM HUP
+    # Ctrl-C also reaches this process directly, but not the job's group.
+    trap '$is_stopped || kill -INT $id; is_stopped=true' INT TERM HUP
+    echo "$id" >"$results/$name.pid"
     { time await_job 2>/dev/null; } 2>>"$results/$name.time"
     kill -KILL -- "-$id" 2>/dev/null
+    rm "$results/$name.pid"
     if ! $is_stopped; then
         echo "$code" >"$results/$name.exit"
-        describe_job "$name"
+        describe_job "$name" | grep -vE '@seed-[^ ]+ +0 +0 +0 ' # a seed whose test is in another tier
     fi
 }
 
@@ -129,6 +151,7 @@ await_job() {
     wait "$id"
     code=$?
     if $is_stopped; then
+        trap '' INT TERM HUP
         timeout "$stop_limit" tail --pid="$id" --follow /dev/null
     fi
 }

@@ -37,6 +37,8 @@ prepare_machine() {
     export DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0 DOTNET_TieredPGO=0 DOTNET_EnableWriteXorExecute=0
     # For the same reason, a method is recompiled only after 5,000 calls, and the native heap grows in steps of 8 MB.
     export DOTNET_TC_CallCountThreshold=0x1388 MALLOC_TOP_PAD_=8000000
+    # The running program receives Ctrl-C too. Its exit code must not be taken for a failure.
+    trap 'echo "Interrupted."; exit 130' INT TERM HUP
     # One compiler process serves all builds, including the tests' own: starting it takes longer than compiling most projects.
     trap 'dotnet build-server shutdown --vbcscompiler >/dev/null 2>&1' EXIT
 }
@@ -54,9 +56,11 @@ build() {
 
 # build_projects PRECOMPILE_GENERICS PROJECT... builds only what these projects need, without analyzers.
 build_projects() {
-    local project files=()
+    local project file files=()
     for project in "${@:2}"; do
-        files+=("\"$(compgen -G "$(folder_of "$project")/*.csproj")\"")
+        file=$(compgen -G "$(folder_of "$project")/*.csproj")
+        grep -qF "${file##*/}" StreamCoord.sln || give_up "$file is not in the solution. Run 'dotnet sln add $file'"
+        files+=("\"$file\"")
     done
     (IFS=, && echo "{ \"solution\": { \"path\": \"$PWD/StreamCoord.sln\", \"projects\": [${files[*]}] } }") >"$results/projects.slnf"
     build "$results/projects.slnf" -p:RunAnalyzers=false -p:PrecompileGenerics="$1"

@@ -1,4 +1,5 @@
-# Reports on the jobs of lib/jobs.sh. A journal's fields are: outcome, seconds, tier, method, seed, case id, and why it was skipped.
+# Reports on the jobs of lib/jobs.sh. The fields of a journal's results are: outcome, seconds, tier, method, seed, case id, and why
+# the test was skipped.
 # shellcheck shell=bash
 
 give_up() {
@@ -7,15 +8,20 @@ give_up() {
     exit 1
 }
 
+# Prints the comment at the top of the running script.
+print_help() {
+    sed -n '2,/^[^#]/s/^# \?//p' "tests/${0##*/}"
+}
+
 journal_of() {
     cat "$results/$1.tsv" 2>/dev/null
 }
 
-# Prints the lines of all journals, each with its job's name as the eighth field.
+# Prints the results of all journals, each with its job's name as the eighth field.
 all_results() {
     local name
     for name in $(list_jobs); do
-        journal_of "$name" | awk -F'\t' -v job="$name" 'NF > 1 { print $0 "\t" job }'
+        journal_of "$name" | awk -F'\t' -v job="$name" 'NF == 7 { print $0 "\t" job }'
     done
 }
 
@@ -30,7 +36,7 @@ describe_columns() {
 # Prints a job's row. Its CPU time includes the processes that it started, except PostgreSQL.
 describe_job() {
     { journal_of "$1"; tr ' ,' '\t.' <"$results/$1.time" | sed 's/^/time\t/'; } |
-        awk -F'\t' -v job="$1" -v crashed="$(has_crashed "$1" && echo 1)" '
+        awk -F'\t' -v job="$1" -v crashed="$(has_problem "$1" && echo 1)" '
             { count[$1]++ }
             $1 == "time" { elapsed += $2; cpu += $3 + $4 }
             END {
@@ -39,14 +45,27 @@ describe_job() {
             }'
 }
 
-# True if a job failed although none of its tests did. A project must run at least one test, unless its job has a suffix.
-has_crashed() {
-    local journal
-    journal=$(journal_of "$1")
-    if [[ ! -e $results/$1.exit ]] || grep -q '^failed' <<<"$journal"; then
-        return 1
+# Prints what went wrong in a finished job besides its failed tests, if anything.
+problem_of() {
+    local journal=$results/$1.tsv code
+    [[ -e $results/$1.exit ]] || return 0
+    code=$(<"$results/$1.exit")
+    if [[ ! -e $journal ]]; then
+        [[ $code -eq 0 ]] || echo "ended with code $code"
+    elif ! grep -qx end "$journal"; then
+        echo "ended with code $code before all its tests had run"
+    elif grep -qx error "$journal"; then
+        echo "had an error outside its tests, such as in the cleanup of a fixture"
+    elif [[ $code -ne 0 ]] && ! grep -q '^failed' "$journal"; then
+        echo "ended with code $code"
+    elif [[ $1 != *@* ]] && ! grep -q '^started' "$journal"; then
+        # A job with a suffix may be empty: its test can be in another tier, or need the other store.
+        echo "has no test that matches the selection"
     fi
-    [[ $(<"$results/$1.exit") -ne 0 ]] || [[ $1 != *@* && -d $(folder_of "$1") && $journal != *$'\t'* ]]
+}
+
+has_problem() {
+    [[ -n $(problem_of "$1") ]]
 }
 
 list_slowest() {
@@ -70,18 +89,23 @@ count_tiers() {
 show_failures() {
     local name
     for name in $(list_jobs); do
-        if has_crashed "$name"; then
-            printf '\nFAILED: %s ended with code %s, and %s tests passed. The end of %s:\n' \
-                "$name" "$(<"$results/$name.exit")" "$(journal_of "$name" | grep -c '^passed')" "$results/$name.log"
-            tail -40 "$results/$name.log"
-        elif grep -qs '^failed' "$results/$name.tsv"; then
+        if grep -qsE '^(failed|error)' "$results/$name.tsv"; then
             printf '\nFrom %s:\n' "$results/$name.log"
-            grep -aE -A 25 '\[FAIL\]|\[ERROR\]|Cleanup Failure|^No test has ended' "$results/$name.log" | head -400
+            grep -aE -A 25 '\[FAIL\]|\[ERROR\]|FATAL ERROR|Cleanup Failure' "$results/$name.log" | head -400
+        fi
+        if has_problem "$name"; then
+            printf '\nFAILED: %s %s.\n' "$name" "$(problem_of "$name")"
+            journal_of "$name" | awk -F'\t' '
+                $1 == "started" { running[$2] = $3 }
+                NF == 7 { delete running[$6] }
+                END { for (id in running) print "Still running: " running[id] }'
+            echo "The end of $results/$name.log, without stack traces:"
+            grep -avE '^ +at ' "$results/$name.log" | tail -40
         fi
     done
 }
 
-# repeat_command JOB SEED prints the command that repeats a job with a seed, or with the run's if SEED is empty.
+# repeat_command JOB SEED prints the start of the command that repeats a job with a seed, or with the run's if SEED is empty.
 repeat_command() {
     local command seed=${2:-${STREAMCOORD_TEST_SEED:-}}
     command=$(<"$results/$1.repeat")
@@ -97,7 +121,7 @@ list_failures() {
 list_repeat_commands() {
     local name method seed
     for name in $(list_jobs); do
-        has_crashed "$name" && repeat_command "$name" ""
+        has_problem "$name" && echo "$(repeat_command "$name" "")$(cat "$results/$name.options" 2>/dev/null)"
     done
     list_failures | while read -r name method seed; do
         echo "$(repeat_command "$name" "$seed") -explicit on -method '$method'"
@@ -115,5 +139,6 @@ report() {
     printf '\nThis run took %d min %d s. The logs are in %s.\n' $((SECONDS / 60)) $((SECONDS % 60)) "$results"
     for name in $(list_jobs); do describe_job "$name"; done | awk '
         { passed += $2; failed += $3; skipped += $4 }
+        END { if (passed + failed == 0) print "FAILED: every test was skipped." }
         END { printf "%d passed, %d failed, %d skipped\n", passed, failed, skipped; exit !(passed > 0 && failed == 0) }'
 }

@@ -21,9 +21,11 @@ begin_soak() {
         echo "${STREAMCOORD_TEST_SEED:-$((RANDOM << 15 | RANDOM))}" >"$results/seed"
         echo "Starting the soak with seed $(<"$results/seed")."
     elif [[ $1 == continue ]]; then
+        [[ ${STREAMCOORD_TEST_SEED:-$(<"$results/seed")} == "$(<"$results/seed")" ]] ||
+            give_up "the last run's seed is $(<"$results/seed"). Unset STREAMCOORD_TEST_SEED to continue it, or start again with --new"
         echo "Continuing the soak with seed $(<"$results/seed"). What passed is kept, even if the code has changed since."
         keep_failed_seeds
-        forget_failures
+        forget_all_but_passed
     elif [[ $inputs == "$(<"$results/inputs")" ]]; then
         echo "Resuming the soak with seed $(<"$results/seed")."
     else
@@ -38,18 +40,21 @@ end_soak() {
     touch "$results/finished"
 }
 
-# Makes the failed test cases and jobs run again, and tests that were added since. The logs of failures are kept under another name.
-forget_failures() {
+# Keeps only the test cases that passed, so that the others run again, as do tests that were added since. A job with a problem of its own
+# starts again, because it is unknown which test caused that. The logs of failures are kept under another name.
+forget_all_but_passed() {
     local name journal
     rm -f "$results/finished"
     for name in $(list_jobs); do
         journal=$results/$name.tsv
-        if has_crashed "$name" || grep -qs '^failed' "$journal"; then
-            rm -f "$results/$name.exit"
+        if has_problem "$name" || grep -qsE '^(failed|error)' "$journal"; then
             mv --backup=numbered "$results/$name.log" "$results/$name.failed.log"
         fi
-        if [[ -e $journal ]]; then
-            awk -F'\t' 'NR == FNR { if ($1 == "failed") failed[$6]; next } !($6 in failed)' "$journal" "$journal" >"$journal.new"
+        if has_problem "$name" || grep -qsx error "$journal"; then
+            rm -f "$results/$name".{exit,time,tsv,repeat}
+        elif [[ -e $journal ]]; then
+            awk -F'\t' 'NR == FNR { if (NF == 7 && $1 != "passed") again[$6]; next } $1 != "end" && !($6 in again)' \
+                "$journal" "$journal" >"$journal.new"
             mv "$journal.new" "$journal"
             rm -f "$results/$name.exit"
         fi
@@ -63,6 +68,7 @@ keep_failed_seeds() {
         store=$(grep -o 'STREAMCOORD_TEST_STORE=[a-z]*' "$results/$name.repeat")
         line="$method STREAMCOORD_TEST_SEED=$seed${store:+ $store}"
         if [[ -n $seed && $name != *@seed-* ]] && ! grep -qxF "$line" "$failed_seeds"; then
+            [[ -z $(tail -c 1 "$failed_seeds") ]] || echo >>"$failed_seeds"
             echo "$line" >>"$failed_seeds"
             echo "Added to $failed_seeds, to be committed with the fix: $line"
         fi

@@ -25,7 +25,7 @@ public sealed class RunnerTests : IDisposable
         const string Run = "queue_tests Protocol.ZooKeeper -- -class '*.RecordTests'; run_jobs; report";
         (int code, string[] first) = await RunAsync(Run);
         string journal = _directory.Combine("results/Protocol.ZooKeeper.tsv");
-        string[] lines = await File.ReadAllLinesAsync(journal, TestContext.Current.CancellationToken);
+        string[] lines = ReadResults();
         Assert.Equal((0, $"{lines.Length} passed, 0 failed, 0 skipped"), (code, first[^1]));
         Assert.Contains($"Tests by tier: {lines.Length} fast, 0 gate, 0 soak", first);
         string lost = lines.First(line => line.Split('\t')[4] == "1").Split('\t')[5];
@@ -35,7 +35,9 @@ public sealed class RunnerTests : IDisposable
         (code, string[] second) = await RunAsync($"rm results/*.exit; {Run}");
 
         Assert.Equal((0, first[^1]), (code, second[^1]));
-        Assert.Equal(kept, (await File.ReadAllLinesAsync(journal, TestContext.Current.CancellationToken))[..kept.Length]);
+        Assert.Equal(kept, ReadResults()[..kept.Length]);
+
+        string[] ReadResults() => [.. File.ReadLines(journal).Where(line => line.StartsWith("passed", StringComparison.Ordinal))];
     }
 
     [Fact]
@@ -45,7 +47,7 @@ public sealed class RunnerTests : IDisposable
             """
             queue_tests Cluster@quorum STREAMCOORD_TEST_STORE=quorum --
             cd results && touch Cluster@quorum.log Cluster@quorum.time && echo 1 >Cluster@quorum.exit
-            printf 'passed\t1\tSoak\tA.B\t\tb\t\nfailed\t2\tSoak\tA.C\t77\tc\t\nsilo\n' >Cluster@quorum.tsv && cd ..
+            printf 'passed\t1\tSoak\tA.B\t\tb\t\nfailed\t2\tSoak\tA.C\t77\tc\t\nsilo\nend\n' >Cluster@quorum.tsv && cd ..
             end_soak; end_soak; report
             """
         );
@@ -70,18 +72,43 @@ public sealed class RunnerTests : IDisposable
         Assert.Equal((1, "0 passed, 1 failed, 0 skipped"), (code, output[^1]));
     }
 
-    [Fact]
-    public async Task AnInterruptedRun_StopsItsJob_AndResumesWithIt()
+    [Theory]
+    [InlineData(@"started\tb\tA.B\n", 0, "Still running: A.B")]
+    [InlineData(@"error\nend\n", 1, "FAILED: Log had an error outside its tests, such as in the cleanup of a fixture.")]
+    public async Task AProblemBesideTheResults_FailsTheRun_AndIsRunAgain(string journalEnd, int exitCode, string expected)
+    {
+        (int code, string[] output) = await RunAsync(
+            $"""
+            queue_tests Log -- && touch results/Log.log results/Log.time && echo {exitCode} >results/Log.exit
+            printf 'started\ta\tA.A\npassed\t1\tFast\tA.A\t\ta\t\n{journalEnd}' >results/Log.tsv
+            report
+            """
+        );
+        await RunAsync("forget_all_but_passed");
+
+        Assert.Equal((1, "1 passed, 1 failed, 0 skipped"), (code, output[^1]));
+        Assert.Contains(expected, output);
+        Assert.False(File.Exists(_directory.Combine("results/Log.tsv")));
+    }
+
+    [Theory]
+    [InlineData("-TERM $$")]
+    [InlineData("-INT -$$")] // Ctrl-C
+    [InlineData("-KILL -$$")]
+    public async Task AnInterruptedRun_LeavesNoJobBesideTheNext_AndResumes(string signal)
     {
         const string Finishing = "queue_command finishing bash -c 'echo >>finishing'";
         (int code, _) = await RunAsync(
             $"""
             begin_soak resume; {Finishing}; run_jobs
-            queue_command stopped bash -c "echo \$\$ >stopped; kill -TERM $$; exec tail -f /dev/null"; run_jobs || exit 130
+            queue_command stopped bash -c "
+                until [[ -s results/stopped.pid ]]; do :; done; echo \$\$ >stopped; kill {signal}; exec tail -f /dev/null"
+            run_jobs || exit 130
             """
         );
-        Assert.Equal(130, code);
-        Assert.False(Directory.Exists($"/proc/{File.ReadLines(_directory.Combine("stopped")).Single()}"));
+        Assert.NotEqual(0, code);
+        string program = $"/proc/{File.ReadLines(_directory.Combine("stopped")).Single()}/exe";
+        Assert.Equal(signal.StartsWith("-KILL", StringComparison.Ordinal), IsRunning());
 
         (code, string[] output) = await RunAsync($"begin_soak resume; {Finishing}; queue_command stopped touch resumed; run_jobs");
 
@@ -89,6 +116,10 @@ public sealed class RunnerTests : IDisposable
         Assert.StartsWith("Resuming the soak", output[0], StringComparison.Ordinal);
         Assert.Single(File.ReadLines(_directory.Combine("finishing")));
         Assert.True(File.Exists(_directory.Combine("resumed")));
+        await Poll.UntilAsync(() => !IsRunning());
+
+        // A process that has ended but was not reaped has no target.
+        bool IsRunning() => new FileInfo(program).LinkTarget is not null;
     }
 
     [Fact]
@@ -110,7 +141,11 @@ public sealed class RunnerTests : IDisposable
             for library in "$0"/*.sh; do source "$library"; done
             use_results results && mkdir -p results
             """;
-        var start = new ProcessStartInfo("bash", ["-c", $"{Setup}\n{script}", RepositoryFiles.PathOf("tests/lib")])
+        // A process group of its own, as in a terminal.
+        var start = new ProcessStartInfo(
+            "setsid",
+            ["env", "--default-signal=INT", "bash", "-c", $"{Setup}\n{script}", RepositoryFiles.PathOf("tests/lib")]
+        )
         {
             WorkingDirectory = _directory.Path,
             RedirectStandardOutput = true,

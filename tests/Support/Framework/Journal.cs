@@ -5,8 +5,7 @@ namespace StreamCoord.TestSupport.Framework;
 /// Thread-safe.
 /// </summary>
 /// <remarks>
-/// A line is either <c>silo</c>, for a silo start, or a <see cref="Result"/>, with tabs between its fields. <c>tests/lib/report.sh</c>
-/// reads the fields by position.
+/// Each method adds one kind of line, with tabs between its fields. <c>tests/lib/report.sh</c> reads the fields by position.
 /// </remarks>
 public sealed class Journal(string path)
 {
@@ -20,6 +19,15 @@ public sealed class Journal(string path)
         Environment.GetEnvironmentVariable("STREAMCOORD_TEST_JOURNAL") is { Length: > 0 } named ? new Journal(named) : null;
 
     public void AddSiloStart() => Append("silo\n");
+
+    /// <summary>A start without a result names the test that a crash or an exit has ended.</summary>
+    public void AddStart(string caseId, string method) => Append($"started\t{caseId}\t{method}\n");
+
+    /// <summary>Adds a failure that belongs to no test, such as that of a fixture's cleanup.</summary>
+    public void AddError() => Append("error\n");
+
+    /// <summary>Says that every test has run. The exit code cannot: a test may end the process with 0.</summary>
+    public void AddEnd() => Append("end\n");
 
     /// <summary>Adds all results of a test case in one write, so that a theory is either listed whole or run again.</summary>
     public void Add(IEnumerable<Result> results) => Append(string.Concat(results.Select(Format)));

@@ -35,6 +35,7 @@ public sealed partial class ResultRecorder : IMessageSink, IDisposable
         {
             case ITestCaseStarting starting:
                 _running[starting.TestCaseUniqueID] = new RunningCase(starting);
+                _journal.AddStart(starting.TestCaseUniqueID, _running[starting.TestCaseUniqueID].Method);
                 break;
             case ITestStarting starting:
                 _running[starting.TestCaseUniqueID].Names[starting.TestUniqueID] = starting.TestDisplayName;
@@ -47,6 +48,12 @@ public sealed partial class ResultRecorder : IMessageSink, IDisposable
             case ITestCaseFinished finished
                 when _running.TryRemove(finished.TestCaseUniqueID, out RunningCase? ended) && !_interrupted.IsCancellationRequested:
                 _journal.Add(ended.Results);
+                break;
+            case IErrorMetadata when !_interrupted.IsCancellationRequested:
+                _journal.AddError();
+                break;
+            case ITestAssemblyFinished when !_interrupted.IsCancellationRequested:
+                _journal.AddEnd();
                 break;
         }
         return _reporter.OnMessage(message);
@@ -61,7 +68,6 @@ public sealed partial class ResultRecorder : IMessageSink, IDisposable
     {
         string running = string.Join(", ", _running.Values.Select(test => test.Method).DefaultIfEmpty("a fixture"));
         Console.Error.WriteLine($"No test has ended for {SilenceMax.TotalMinutes} minutes. Still running: {running}");
-        _journal.Add(_running.Values.Select(test => test.Describe("failed", (decimal)SilenceMax.TotalSeconds, "", "")));
         Environment.Exit(HangExitCode);
     }
 
@@ -85,10 +91,8 @@ public sealed partial class ResultRecorder : IMessageSink, IDisposable
             };
             // A theory's seed is its argument. Other tests print theirs.
             string seed = SeedText().Match($"{Names.GetValueOrDefault(result.TestUniqueID)}\n{result.Output}").Groups["seed"].Value;
-            Results.Enqueue(Describe(outcome, result.ExecutionTime, seed, reason));
+            string tier = start.Traits[TieredFramework.TierTrait].Single();
+            Results.Enqueue(new(outcome, result.ExecutionTime, tier, Method, seed, start.TestCaseUniqueID, reason));
         }
-
-        public Journal.Result Describe(string outcome, decimal seconds, string seed, string reason) =>
-            new(outcome, seconds, start.Traits[TieredFramework.TierTrait].Single(), Method, seed, start.TestCaseUniqueID, reason);
     }
 }
