@@ -7,4 +7,7 @@ namespace StreamCoord.Cluster.Tests.Running;
 internal sealed record HttpAnswer(HttpStatusCode Status, string Body)
 {
     public JsonElement Json => JsonDocument.Parse(Body).RootElement;
+
+    // The generated text would include Json, which throws for any other body.
+    public override string ToString() => $"{(int)Status} {Body}";
 }

@@ -49,6 +49,7 @@ public sealed class SharedCluster(PostgreSqlServer server) : IAsyncLifetime
         catch
         {
             _cluster.PrintLogs();
+            await _cluster.PrintRowsAsync();
             await DisposeAsync();
             throw;
         }

@@ -293,6 +293,14 @@ internal sealed class TestCluster : IAsyncDisposable
         TestContext.Current.TestOutputHelper?.WriteLine($"The silos' logs are in {directory}; their ends:\n{string.Join('\n', lines)}");
     }
 
+    /// <summary>Prints the leadership table for a failed test, or why it cannot be read.</summary>
+    public async Task PrintRowsAsync()
+    {
+        IReadOnlyList<PartitionRow> rows = [];
+        Exception? failure = await Record.ExceptionAsync(async () => rows = await Store.PeekRowsAsync());
+        TestContext.Current.TestOutputHelper?.WriteLine($"The leadership table:\n{failure?.Message ?? string.Join('\n', rows)}");
+    }
+
     public async ValueTask DisposeAsync()
     {
         foreach (ClusterNode node in Nodes)
