@@ -79,7 +79,7 @@ public sealed class ServiceRootTests : IDisposable
         await RunAsync([Option + created], async (client, _) => Assert.Contains("orders", await client.Topics.ListAsync(Stop)));
     }
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task ADeletedPointer_IsRestoredAtStartup()
     {
         await RunAsync([Option + Root], (_, session) => session.DeleteAsync(ServiceRoot.PointerPath, cancellationToken: Stop));

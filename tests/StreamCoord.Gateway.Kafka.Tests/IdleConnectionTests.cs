@@ -6,7 +6,7 @@ using StreamCoord.TestSupport.Processes;
 namespace StreamCoord.Gateway.Kafka.Tests;
 
 /// <summary>Ten thousand idle connections stay open, use little memory and close at shutdown.</summary>
-[RunsIn(TestTier.Gate)]
+[RunsIn(TestTier.Soak)]
 public sealed class IdleConnectionTests
 {
     private const int Count = 10_000;

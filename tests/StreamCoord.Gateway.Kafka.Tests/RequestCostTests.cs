@@ -7,7 +7,7 @@ using StreamCoord.TestSupport.Processes;
 namespace StreamCoord.Gateway.Kafka.Tests;
 
 /// <summary>Counts what a request costs a silo process, so that a slower path fails without a timed test.</summary>
-[RunsIn(TestTier.Gate)]
+[RunsIn(TestTier.Soak)]
 public sealed class RequestCostTests
 {
     /// <summary>A produce writes its segment and index. The write-ahead log adds one cached read and one write.</summary>
@@ -44,7 +44,7 @@ public sealed class RequestCostTests
     }
 
     /// <summary>The budget for work items is for the silos' timers. A push through Orleans takes several on each side.</summary>
-    [Fact, RunsIn(TestTier.Soak)]
+    [Fact]
     public async Task AReplicatedProduce_StaysWithinItsBudget()
     {
         using var directory = new TemporaryDirectory();

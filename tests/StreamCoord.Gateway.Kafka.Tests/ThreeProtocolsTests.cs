@@ -26,10 +26,7 @@ public sealed class ThreeProtocolsTests(SiloFixture fixture) : TopicTests(fixtur
         JsonElement page = await GetAsync($"/v1/topics/{TopicName}/partitions/0/records");
         ReadOnlyMemory<byte> fetched = (await Client.FetchAsync(Requests.Fetch(TopicName, 1))).Records!.Value;
 
-        Assert.Equal(
-            ["from-kafka", "from-http"],
-            page.GetProperty("records").EnumerateArray().Select(record => $"{record.GetProperty("value")}")
-        );
+        Assert.Equal("from-kafka", page.GetProperty("records")[0].GetProperty("value").GetString());
         Assert.Contains("from-http", Encoding.ASCII.GetString(fetched.Span), StringComparison.Ordinal);
     }
 

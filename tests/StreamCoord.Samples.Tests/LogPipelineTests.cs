@@ -6,6 +6,7 @@ using StreamCoord.TestSupport;
 namespace StreamCoord.Samples.Tests;
 
 /// <summary>Log lines, including later ones, are counted exactly once by level and minute, even if the sample crashes.</summary>
+[RunsIn(TestTier.Soak)]
 public sealed class LogPipelineTests(SiloFixture coord)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;

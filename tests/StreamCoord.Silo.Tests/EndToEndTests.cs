@@ -202,7 +202,7 @@ public sealed class EndToEndTests : IDisposable
         Assert.True(page.GetProperty("records")[0].GetProperty("offset").GetInt64() >= start);
     }
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task Silo_StopsAtOnce_AfterTheReaderOfAStreamHasGone()
     {
         await using SiloProcess silo = await StartAsync(_directory.Path);

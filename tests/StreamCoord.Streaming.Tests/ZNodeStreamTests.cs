@@ -108,7 +108,7 @@ public sealed class ZNodeStreamTests(TopicsFixture topics)
         Assert.Contains("recreated or restored", Assert.IsType<EventGapException>(Assert.Single(Received.By(subscriber).Errors)).Message);
     }
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task WhenSilosOfTheAppGoAway_NothingIsMissed()
     {
         string path = $"/{topics.NewName()}";
@@ -155,7 +155,7 @@ public sealed class ZNodeStreamTests(TopicsFixture topics)
         Assert.Equal([.. before, .. meanwhile], await Received.By(subscriber).TakeAsync(before.Length + meanwhile.Length));
     }
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task AnAppThatStopsDuringADelivery_GetsThatTransactionAgain()
     {
         (string path, string subscriber) = ($"/{topics.NewName()}", topics.NewName());

@@ -96,7 +96,7 @@ public abstract class LeadershipTableTests(IDatabaseSource? source) : IAsyncLife
         );
     }
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task Create_TheMostPartitions_MakesThemAll()
     {
         await CreateAsync(StreamCoord.Topics.CreateTopicRequest.PartitionCountMax, [One.Node], One);

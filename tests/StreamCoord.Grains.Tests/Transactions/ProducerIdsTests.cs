@@ -30,7 +30,7 @@ public sealed class ProducerIdsTests
             """{"block_end":"9223372036854775807"}""",
         ];
 
-    [Theory]
+    [Theory, RunsIn(TestTier.Soak)]
     [MemberData(nameof(ForeignData))]
     public async Task AfterForeignData_IdsContinue(string data)
     {

@@ -48,7 +48,7 @@ public sealed class TermTests(ITestOutputHelper output)
     public Task TermBegunElsewhere_FencesTheOneBefore() =>
         RunAsync(async (silo, _) => Assert.Equal(ErrorCode.None, (await silo.Log.BeginTerm()).Error));
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task SecondSequencer_AndTheFirst_NeverWriteInOneTerm()
     {
         var wrote = 0;

@@ -55,7 +55,7 @@ public sealed class TreeCrashTests(ITestOutputHelper output)
         await silo.MustAsync(new SetDataOperation("/f", new byte[9]));
     }
 
-    [Theory]
+    [Theory, RunsIn(TestTier.Soak)]
     [InlineData(0)]
     [InlineData(1)]
     public async Task Compaction_ChangesNothingThatCanBeSeen(int run)

@@ -63,7 +63,7 @@ public sealed class RecordBrowsingTests(BrowsedServer server) : IClassFixture<Br
         );
     }
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task CursorOfThousandsOfPartitions_StaysShort()
     {
         await server.CreateAsync("wide", 2_100);
@@ -147,7 +147,7 @@ public sealed class RecordBrowsingTests(BrowsedServer server) : IClassFixture<Br
         producer.AbortTransaction();
     }
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task ValueOf100MB_IsPreviewedSearchedAndDownloadedInRanges()
     {
         const string Path = "/v1/topics/large/partitions/0/records/0";
