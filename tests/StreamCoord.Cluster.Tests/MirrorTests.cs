@@ -72,6 +72,9 @@ public sealed class MirrorTests(SharedCluster shared)
                 saved
             );
             Assert.Equal(history.Acknowledged.Count + (3 * Partitions), kept.Count + saved.Length);
+            string savedTopic = $"{await cluster.FindClusterPathAsync()}/topics/{Topic}.unmirrored";
+            HttpAnswer described = await cluster.SendUntilAsync(HttpMethod.Get, savedTopic, null, HttpStatusCode.OK);
+            Assert.Equal(TestCluster.NodeCount, described.Json.GetProperty("replication_factor").GetInt32());
 
             Task SendAsync(string verb) => cluster.SendUntilAsync(HttpMethod.Post, $"{Mirror}:{verb}", null, HttpStatusCode.OK);
 

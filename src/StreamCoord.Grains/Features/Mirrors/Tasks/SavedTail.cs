@@ -81,7 +81,9 @@ internal sealed class SavedTail(MirroredLog local, IGrainFactory grains)
         if (Count == 0)
         {
             ITopicGrain topic = grains.GetGrain<ITopicGrain>(Topic);
-            TopicReply reply = await topic.Create(new(partitionCount, null, Configs, ValidateOnly: false));
+            // These records were acknowledged, and this becomes their only place. The default may be a single replica.
+            short replicationFactor = (short)local.Replica.Row.Assignment.Target.Count;
+            TopicReply reply = await topic.Create(new(partitionCount, replicationFactor, Configs, ValidateOnly: false));
             reply = reply.Error == ErrorCode.TopicAlreadyExists ? await topic.Describe() : reply;
             reply =
                 reply.Topic?.Partitions.Count < partitionCount ? await topic.SetPartitionCount(partitionCount, validateOnly: false) : reply;
