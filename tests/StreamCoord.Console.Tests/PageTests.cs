@@ -121,6 +121,8 @@ public sealed class PageTests(SampleCluster sample)
         await Expect(tab.Rows("Records")).ToHaveCountAsync(4);
 
         await tab.ClickAsync("Partitions");
+        // The table shows sampled figures, and the dialog accepts no offset beyond the end that it shows.
+        await Expect(tab.Rows("Partitions").Locator("td.number").Nth(1)).ToHaveTextAsync("4");
         await tab.OpenDialogAsync("Delete records");
         await tab.TypeAsync(("Before offset", "3"), ("to confirm", "markup"));
         await tab.ClickAsync("Delete records", "Configuration", "Show defaults");

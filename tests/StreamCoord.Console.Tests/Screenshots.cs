@@ -5,8 +5,11 @@ using StreamCoord.WebConsole.Tests.Browsing;
 
 namespace StreamCoord.WebConsole.Tests;
 
-/// <summary>Takes pictures of every page into TestResults/screenshots. Run by tests/screenshots.sh.</summary>
-public sealed class Screenshots(SampleCluster sample)
+/// <summary>
+/// Takes pictures of every page into TestResults/screenshots. Run by tests/screenshots.sh. It has a sample of its own, because it adds
+/// orders, which other tests count.
+/// </summary>
+public sealed class Screenshots(SampleCluster sample) : IClassFixture<SampleCluster>
 {
     [Fact(Explicit = true), RunsIn(TestTier.Soak)]
     public async Task Take()
