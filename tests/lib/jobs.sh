@@ -15,7 +15,8 @@ readonly computing_projects=' Abstractions Architecture Coordination Groups Log 
     Records Replication Security Sockets '
 readonly stop_limit=60 # seconds in which an interrupted job can stop its servers and delete its files
 
-declare -A command_of=() kind_of=()
+declare -A command_of=() # by a job's name
+declare -A kind_of=() name_of=() # by the process id of a running job's supervisor
 silo_jobs=() cluster_jobs=() computing_jobs=()
 
 # use_results FOLDER makes a folder the place of this run's files. Descriptor 9 locks it; programs that may outlive the run close it.
@@ -91,7 +92,10 @@ run_jobs() {
     trap 'is_interrupted=true' INT TERM HUP
     until $is_interrupted; do
         for id in "${!kind_of[@]}"; do
-            kill -0 "$id" 2>/dev/null || unset "kind_of[$id]"
+            kill -0 "$id" 2>/dev/null && continue
+            unset "kind_of[$id]"
+            # A supervisor that was killed has recorded nothing.
+            $is_interrupted || [[ -e $results/${name_of[$id]}.exit ]] || echo 137 >"$results/${name_of[$id]}.exit"
         done
         local running=${#kind_of[@]} kinds="${kind_of[*]}" beside=$slots
         [[ ${#cluster_jobs[@]} -gt 0 || $kinds == *cluster* ]] && beside=2
@@ -123,7 +127,7 @@ start_next() {
     queue=("${queue[@]:1}")
     if [[ ! -e $results/$name.exit ]]; then
         supervise "$name" &
-        kind_of[$!]=$1
+        kind_of[$!]=$1 name_of[$!]=$name
     fi
 }
 
@@ -131,6 +135,7 @@ start_next() {
 supervise() {
     local name=$1 is_stopped=false id code TIMEFORMAT='%R %U %S'
     local marker=STREAMCOORD_TEST_JOB=$PWD/$results/$name
+    touch "$results/$name.time"
     set -m
     eval "exec env --default-signal=INT ${marker@Q} ${command_of[$name]}" </dev/null >>"$results/$name.log" 2>&1 9>&- &
     id=$!

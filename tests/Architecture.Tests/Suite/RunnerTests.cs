@@ -63,6 +63,7 @@ public sealed class RunnerTests : IDisposable
     [Theory]
     [InlineData("queue_command job false")]
     [InlineData("queue_command job bash -c 'kill -KILL $$'")]
+    [InlineData("queue_command job bash -c 'kill -KILL $PPID'")]
     [InlineData("queue_tests Protocol.ZooKeeper -- -class NoSuchClass")]
     [InlineData("queue_tests Protocol.ZooKeeper@seed STREAMCOORD_TEST_SEED=none -- -noSuchOption")]
     public async Task AJobThatFailsWithoutAFailedTest_FailsTheRun(string queue)
