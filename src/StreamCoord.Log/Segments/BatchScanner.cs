@@ -165,7 +165,10 @@ internal sealed class BatchScanner : IDisposable
         }
         if ((gapsAllowed ? header.BaseOffset < expected : header.BaseOffset != expected) || header.NextOffset > _rules.Limit)
         {
-            problem = $"The batch has offset {header.BaseOffset}; expected {expected}.";
+            problem =
+                header.BaseOffset == expected
+                    ? $"The batch ends at offset {header.NextOffset}, which is beyond its segment."
+                    : $"The batch has offset {header.BaseOffset}; expected {expected}.";
             return false;
         }
         ReadOnlyMemory<byte> bytes = Buffered(position, header.SizeBytes);
