@@ -1,11 +1,26 @@
+using System.Buffers;
 using Microsoft.Extensions.Logging.Abstractions;
 using StreamCoord.Log.Space;
+using StreamCoord.Partitions;
 
 namespace StreamCoord.Log.Tests;
 
 public sealed class DiskStallsTests
 {
     private readonly DiskStalls _stalls = new("/data", timeoutMs: 4_000, NullLogger.Instance);
+
+    [Fact]
+    public async Task TheBatchesOfAnAbandonedAppend_NeverReturnToTheirPool()
+    {
+        var batches = new RecordData(MemoryPool<byte>.Shared.Rent(100), sizeBytes: 100);
+        Task<AppendReply> waiting = _stalls.WaitAsync(new TaskCompletionSource<AppendReply>().Task, batches);
+
+        _stalls.AbandonWaits();
+        await Assert.ThrowsAsync<TimeoutException>(() => waiting);
+        batches.Dispose();
+
+        Assert.Equal(100, batches.Bytes.Length);
+    }
 
     [Fact]
     public void AWriteThatDoesNotReturn_IsAStall_UntilItDoes()

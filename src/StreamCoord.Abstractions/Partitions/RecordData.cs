@@ -51,4 +51,7 @@ public sealed class RecordData : IDisposable
             owner.Dispose();
         }
     }
+
+    /// <summary>Leaves the memory to the garbage collector, because a write that nobody waits for may still use it.</summary>
+    internal void KeepFromPool() => Volatile.Write(ref _owner, null);
 }

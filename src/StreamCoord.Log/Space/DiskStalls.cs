@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Logging;
+using StreamCoord.Partitions;
 
 namespace StreamCoord.Log.Space;
 
@@ -55,6 +56,21 @@ public sealed partial class DiskStalls
         catch (OperationCanceledException) when (abandoned.IsCancellationRequested)
         {
             throw new TimeoutException(Describe());
+        }
+    }
+
+    /// <summary>Like <see cref="WaitAsync{T}(Task{T})"/>, for an append. Its caller may dispose the batches however this ends.</summary>
+    public async Task<AppendReply> WaitAsync(Task<AppendReply> append, RecordData batches)
+    {
+        try
+        {
+            return await WaitAsync(append);
+        }
+        catch (TimeoutException)
+        {
+            // The stalled write would store whatever the pool's next user puts there.
+            batches.KeepFromPool();
+            throw;
         }
     }
 
