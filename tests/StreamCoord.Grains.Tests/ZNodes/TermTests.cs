@@ -144,19 +144,23 @@ public sealed class TermTests(ITestOutputHelper output)
     private static async Task<(SequencerTerm Rival, LeaderEpoch Epoch)> BeginRivalAsync(TreeSilo silo)
     {
         var feed = silo.Services.GetRequiredService<TreeFeed>();
-        var context = new TermContext(
-            silo.Log,
-            new ZNodeOptions(),
-            TimeProvider.System,
-            silo.Services.GetRequiredService<TreeMetrics>(),
-            NullLogger.Instance,
-            SessionsBefore: null
-        );
         while (true)
         {
             TermReply granted = await silo.Log.BeginTerm();
             await feed.WaitOffsetAsync(granted.EndOffset);
-            if ((await SequencerTerm.BeginAsync(context, granted.Epoch, feed)).Term is { } rival)
+            if (silo.Services.GetRequiredService<TreeLog>().FindTerm() is not { } leader || leader.Epoch != granted.Epoch)
+            {
+                continue;
+            }
+            var context = new TermContext(
+                leader,
+                new ZNodeOptions(),
+                TimeProvider.System,
+                silo.Services.GetRequiredService<TreeMetrics>(),
+                NullLogger.Instance,
+                SessionsBefore: null
+            );
+            if ((await SequencerTerm.BeginAsync(context, feed)).Term is { } rival)
             {
                 return (rival, granted.Epoch);
             }

@@ -28,6 +28,7 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain
     private TopicPartition _partition;
     private PartitionReplica? _replica;
     private TopicId? _topicId;
+    private LedGrain<ILedPartitionGrain> _led;
 
     /// <summary>The part of the grain key that names the partition.</summary>
     protected virtual string PartitionKey => this.GetPrimaryKeyString();
@@ -47,7 +48,7 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain
     public Task<AppendReply> Append(AppendRequest request) =>
         RunAsync(
             LeadAsync,
-            replica => replica.Log.Stalls.WaitAsync(parts.Appends.AppendAsync(_partition, replica, request)),
+            replica => replica.Log.Stalls.WaitAsync(parts.Appends.AppendAsync(_partition, replica, request), request.Data),
             leader => leader.Append(request),
             AppendReply.Refused
         );
@@ -342,7 +343,7 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain
         }
         try
         {
-            return await passOn(GrainFactory.GetGrain<ILedPartitionGrain>(NodeKey.Of(leader, _partition.ToString())));
+            return await passOn(_led.On(leader, _partition.ToString(), GrainFactory));
         }
         catch (Exception failure) when (failure is OrleansException or TimeoutException)
         {

@@ -10,12 +10,11 @@ namespace StreamCoord.Grains.Groups;
 [Reentrant, SiloLocalPlacement, GrainType(IConsumerGroupGrain.GrainType)]
 internal sealed class ConsumerGroupGrain(CoordinatorLocator leaders) : Grain, IConsumerGroupGrain
 {
-    private string GroupId => GroupKey.GroupOf(this.GetPrimaryKeyString());
+    private LedGrain<ILedConsumerGroupGrain> _led;
 
-    private ILedConsumerGroupGrain Led =>
-        GrainFactory.GetGrain<ILedConsumerGroupGrain>(
-            NodeKey.Of(leaders.OfCoordinator(CoordinatorTopics.ConsumerOffsets, GroupId), GroupId)
-        );
+    private string GroupId => field ??= GroupKey.GroupOf(this.GetPrimaryKeyString());
+
+    private ILedConsumerGroupGrain Led => _led.On(leaders.OfCoordinator(CoordinatorTopics.ConsumerOffsets, GroupId), GroupId, GrainFactory);
 
     public Task<JoinGroupReply> Join(JoinGroupRequest request) =>
         CallAsync(led => led.Join(request), (error, message) => JoinGroupReply.Refused(error, message, request.MemberId));

@@ -11,12 +11,12 @@ namespace StreamCoord.Grains.Transactions;
 [Reentrant, SiloLocalPlacement, GrainType(ITransactionGrain.GrainType)]
 internal sealed class TransactionGrain(CoordinatorLocator leaders) : Grain, ITransactionGrain
 {
-    private string TransactionalId => this.GetPrimaryKeyString();
+    private LedGrain<ILedTransactionGrain> _led;
+
+    private string TransactionalId => field ??= this.GetPrimaryKeyString();
 
     private ILedTransactionGrain Led =>
-        GrainFactory.GetGrain<ILedTransactionGrain>(
-            NodeKey.Of(leaders.OfCoordinator(CoordinatorTopics.TransactionState, TransactionalId), TransactionalId)
-        );
+        _led.On(leaders.OfCoordinator(CoordinatorTopics.TransactionState, TransactionalId), TransactionalId, GrainFactory);
 
     public Task<ProducerReply> InitProducer(InitProducerRequest request) =>
         CallAsync(led => led.InitProducer(request), ProducerReply.Refused);

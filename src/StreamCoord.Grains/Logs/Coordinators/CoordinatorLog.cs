@@ -16,7 +16,7 @@ namespace StreamCoord.Grains.Coordinators;
 /// <para>A failed append ends the term, because its outcome is unknown. The next term reloads the log, and its epoch fences late writes
 /// from this one. Only an append rejected for a stale producer or coordinator epoch is known not to have been written.</para>
 /// </remarks>
-internal sealed partial class CoordinatorLog(IPartitionGrain partition, LeaderEpoch epoch, TimeProvider time, ILogger logger) : IDisposable
+internal sealed partial class CoordinatorLog : IDisposable
 {
     /// <summary>
     /// The size limit of one request's batch. Fits the offsets of a few hundred thousand partitions, or the metadata of ten thousand
@@ -26,19 +26,10 @@ internal sealed partial class CoordinatorLog(IPartitionGrain partition, LeaderEp
 
     private const int GroupBytesMax = BatchBytesMax;
 
-    // A leader serves no reads until the in-sync replicas have acknowledged its new epoch, so the load retries.
-    private readonly InternalLog _log = new(partition, (_, reason, _) => Unavailable(reason))
-    {
-        Rules = new()
-        {
-            Retries = new(
-                error => error is ErrorCode.NotLeaderOrFollower or ErrorCode.OffsetNotAvailable,
-                Delay: TimeSpan.FromMilliseconds(20),
-                Limit: TimeSpan.FromSeconds(5),
-                time
-            ),
-        },
-    };
+    private readonly InternalLog _log;
+    private readonly LeaderTerm _leader;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
 
     // Guards _waiting, _builder, _gathering and _isAppending.
     private readonly Lock _lock = new();
@@ -52,27 +43,40 @@ internal sealed partial class CoordinatorLog(IPartitionGrain partition, LeaderEp
     // True while the append loop runs. There is at most one.
     private bool _isAppending;
 
+    /// <summary>Begins a term.</summary>
+    /// <param name="partition">Serves the load.</param>
+    /// <param name="leader">The leadership that this term ends with. Another silo may write as soon as that has ended.</param>
+    /// <param name="time">The clock.</param>
+    /// <param name="logger">Logs why the term ends.</param>
+    public CoordinatorLog(IPartitionGrain partition, LeaderTerm leader, TimeProvider time, ILogger logger)
+    {
+        (_leader, _time, _logger) = (leader, time, logger);
+        // A leader serves no reads until the in-sync replicas have acknowledged its new epoch, so the load retries.
+        _log = new(partition, (_, reason, _) => Unavailable(reason))
+        {
+            Rules = new()
+            {
+                Retries = new(
+                    error => error is ErrorCode.NotLeaderOrFollower or ErrorCode.OffsetNotAvailable,
+                    Delay: TimeSpan.FromMilliseconds(20),
+                    Limit: TimeSpan.FromSeconds(5),
+                    time
+                ),
+            },
+        };
+        leader.Ended.Register(Dispose);
+    }
+
     /// <summary>The partition's leader epoch for this term.</summary>
-    public LeaderEpoch Epoch => epoch;
+    public LeaderEpoch Epoch => _leader.Epoch;
 
     /// <summary>Completes when the term ends.</summary>
     public Task Ended => _ended.Task;
 
-    /// <summary>The leadership that this term ends with. Another silo may write as soon as that has ended.</summary>
-    public LeaderTerm? Leader
-    {
-        get;
-        init
-        {
-            field = value;
-            value?.Ended.Register(Dispose);
-        }
-    }
-
-    public bool HasEnded => _ended.Task.IsCompleted || Leader?.HasEnded == true;
+    public bool HasEnded => _ended.Task.IsCompleted || _leader.HasEnded;
 
     /// <summary>True if no other coordinator can have written. An answer that needs no append is current only then.</summary>
-    public bool HoldsLease => Leader?.HoldsLease != false;
+    public bool HoldsLease => _leader.HoldsLease;
 
     /// <summary>Visits everything below an offset in order, waiting for it to be committed.</summary>
     /// <exception cref="CoordinatorUnavailableException">
@@ -122,7 +126,7 @@ internal sealed partial class CoordinatorLog(IPartitionGrain partition, LeaderEp
             }
             (_builder.ProducerId, _builder.ProducerEpoch) = producer ?? (-1, -1);
             _builder.IsTransactional = producer is not null;
-            long nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
+            long nowMs = _time.GetUtcNow().ToUnixTimeMilliseconds();
             foreach (CoordinatorRecord record in records)
             {
                 _builder.Append(nowMs, record.Key, record.Value);
@@ -153,7 +157,7 @@ internal sealed partial class CoordinatorLog(IPartitionGrain partition, LeaderEp
             using RecordData batch = new TransactionMarker(end.IsCommit, end.CoordinatorEpoch).ToBatch(
                 end.ProducerId,
                 end.ProducerEpoch,
-                time.GetUtcNow().ToUnixTimeMilliseconds()
+                _time.GetUtcNow().ToUnixTimeMilliseconds()
             );
             AppendGroup group = Gather(batch.Bytes.Length, isAlone: true);
             group.Bytes.Write(batch.Bytes.Span);
@@ -243,7 +247,7 @@ internal sealed partial class CoordinatorLog(IPartitionGrain partition, LeaderEp
         using var data = new RecordData(group.Bytes, group.Bytes.WrittenBytes);
         try
         {
-            AppendReply reply = await _log.AppendAsync(data.Bytes, epoch);
+            AppendReply reply = await _leader.AppendAsync(data);
             if (group.IsAlone && reply.Error is ErrorCode.InvalidProducerEpoch or ErrorCode.TransactionCoordinatorFenced)
             {
                 return (reply.Error, null);
@@ -285,7 +289,7 @@ internal sealed partial class CoordinatorLog(IPartitionGrain partition, LeaderEp
         }
         if (reason is not null)
         {
-            LogEnded(logger, epoch, reason);
+            LogEnded(_logger, Epoch, reason);
         }
     }
 

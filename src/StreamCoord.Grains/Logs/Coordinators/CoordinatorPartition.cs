@@ -99,7 +99,7 @@ internal sealed partial class CoordinatorPartition<TTerm>(
         {
             throw new CoordinatorUnavailableException(ErrorCode.CoordinatorNotAvailable, $"The leader of {partition} is changing.");
         }
-        var records = new CoordinatorLog(log, granted.Epoch, time, logger) { Leader = leader };
+        var records = new CoordinatorLog(log, leader, time, logger);
         try
         {
             TTerm term = await load(records, granted.EndOffset);

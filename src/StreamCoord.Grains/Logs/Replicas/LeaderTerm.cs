@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using StreamCoord.Log;
+using StreamCoord.Log.Storage;
 using StreamCoord.Partitions;
 
 namespace StreamCoord.Grains.Replicas;
@@ -30,6 +31,31 @@ internal sealed class LeaderTerm(PartitionReplica replica, LeaderEpoch epoch)
 
     /// <summary>Returns the reason why appends with <c>acks=all</c> are rejected, or null.</summary>
     public (ErrorCode Error, string Message)? CheckAppend() => replica.CheckAppend(RequiredAcks.All);
+
+    /// <summary>
+    /// Appends the service's own batches with <c>acks=all</c>, without the partition's grain. The caller may resume on a disk or network
+    /// thread, so it must not block.
+    /// </summary>
+    /// <exception cref="TimeoutException">The disk has stalled. The batches may still be appended.</exception>
+    public async Task<AppendReply> AppendAsync(RecordData batches)
+    {
+        try
+        {
+            return CheckAppend() is var (error, message)
+                ? AppendReply.Refused(error, message)
+                : await Log
+                    .Stalls.WaitAsync(Log.AppendInlineAsync(new AppendRequest(batches, RequiredAcks.All, epoch)), batches)
+                    .ConfigureAwait(false);
+        }
+        catch (IOException failure)
+        {
+            return AppendReply.Refused(ErrorCode.KafkaStorageError, DiskErrors.Describe(failure));
+        }
+        catch (ObjectDisposedException)
+        {
+            return AppendReply.Refused(ErrorCode.NotLeaderOrFollower, "The replica was removed, or the silo is stopping.");
+        }
+    }
 
     /// <summary>Removes committed records from an offset on, and ends the term. See <see cref="PartitionReplica.TruncateAsync"/>.</summary>
     public Task TruncateAsync(Offset end) => replica.TruncateAsync(end, epoch);

@@ -158,8 +158,12 @@ internal sealed partial class SequencerHost(
         }
         await feed.Loaded;
         await AwaitCommittedAsync(granted);
-        var context = new TermContext(Partition, options, time, metrics, logger, _term?.Sessions) { Guard = guard };
-        (SequencerTerm? term, ErrorCode error, string? message) = await SequencerTerm.BeginAsync(context, granted.Epoch, feed);
+        if (treeLog.FindTerm() is not { } leader || leader.Epoch != granted.Epoch)
+        {
+            throw new CoordinationUnavailableException("The znode tree cannot accept writes: the leader of its log is changing. Retry.");
+        }
+        var context = new TermContext(leader, options, time, metrics, logger, _term?.Sessions) { Guard = guard };
+        (SequencerTerm? term, ErrorCode error, string? message) = await SequencerTerm.BeginAsync(context, feed);
         _waiting = error == ErrorCode.NotEnoughReplicas ? granted : null;
         _term = term ?? throw new CoordinationUnavailableException($"The znode tree cannot accept writes: {message} Retry.");
         LogBegun(logger, granted.Epoch);

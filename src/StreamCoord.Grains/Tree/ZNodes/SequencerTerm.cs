@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using StreamCoord.Clocks;
 using StreamCoord.Coordination.Sessions;
 using StreamCoord.Coordination.Tree;
+using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.ZNodes.Inspection;
 using StreamCoord.Partitions;
 using StreamCoord.ZNodes;
@@ -36,7 +37,7 @@ internal sealed partial class SequencerTerm : IDisposable
     private SequencerTerm(Sequencer sequencer, TransactionBatches batches, ZNodeTree tree, TermContext context)
     {
         (_sequencer, _batches, _time) = (sequencer, batches, context.Time);
-        _appender = new TermAppender(sequencer, batches, context.Partition, End);
+        _appender = new TermAppender(sequencer, batches, context.Leader, End);
         (_metrics, _logger) = (context.Metrics, context.Logger);
         _tracker = new SessionTracker(context.Options.TickTimeMs, _time.Read().SteadyMs);
         _owners = new SessionOwners(sequencer.Epoch);
@@ -71,12 +72,9 @@ internal sealed partial class SequencerTerm : IDisposable
     /// Starts a term on a tree that has applied the whole log. The epoch record is durable on completion. If the log rejects the record,
     /// returns a null term and the error.
     /// </summary>
-    public static async Task<(SequencerTerm? Term, ErrorCode Error, string? Message)> BeginAsync(
-        TermContext context,
-        LeaderEpoch epoch,
-        TreeFeed feed
-    )
+    public static async Task<(SequencerTerm? Term, ErrorCode Error, string? Message)> BeginAsync(TermContext context, TreeFeed feed)
     {
+        LeaderEpoch epoch = context.Leader.Epoch;
         TransactionBatches batches;
         Sequencer sequencer;
         // A newer epoch must not be applied between the check and the sequencer's creation.
@@ -91,7 +89,7 @@ internal sealed partial class SequencerTerm : IDisposable
         }
         sequencer.WriteEpochRecord(context.Time.GetUtcNow().ToUnixTimeMilliseconds(), SessionPassword.NewSecret());
         using RecordData record = batches.Take();
-        AppendReply reply = await context.Partition.Append(new AppendRequest(record, RequiredAcks.All, epoch));
+        AppendReply reply = await context.Leader.AppendAsync(record);
         if (reply.Error != ErrorCode.None)
         {
             batches.Dispose();
@@ -336,14 +334,14 @@ internal sealed partial class SequencerTerm : IDisposable
 }
 
 /// <summary>The services that a term uses.</summary>
-/// <param name="Partition">The tree's log.</param>
+/// <param name="Leader">The leadership of the tree's log.</param>
 /// <param name="Options">The tree's options.</param>
 /// <param name="Time">The clock.</param>
 /// <param name="Metrics">The metrics.</param>
 /// <param name="Logger">The logger.</param>
 /// <param name="SessionsBefore">The previous term's sessions, if it ran on this silo. They carry timeouts that are not in the log.</param>
 internal sealed record TermContext(
-    IPartitionGrain Partition,
+    LeaderTerm Leader,
     ZNodeOptions Options,
     TimeProvider Time,
     TreeMetrics Metrics,

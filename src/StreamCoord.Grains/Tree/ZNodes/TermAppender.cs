@@ -1,4 +1,5 @@
 using StreamCoord.Coordination.Tree;
+using StreamCoord.Grains.Replicas;
 using StreamCoord.Partitions;
 
 namespace StreamCoord.Grains.ZNodes;
@@ -7,9 +8,9 @@ namespace StreamCoord.Grains.ZNodes;
 /// <remarks>Called only in the turns of the sequencer's grain, so fields need no lock.</remarks>
 /// <param name="sequencer">Emits the transactions.</param>
 /// <param name="batches">The transactions that are not yet appended.</param>
-/// <param name="partition">The tree's log.</param>
+/// <param name="leader">The leadership of the tree's log.</param>
 /// <param name="failed">Receives the reason when an append fails. Must call <see cref="End"/>.</param>
-internal sealed class TermAppender(Sequencer sequencer, TransactionBatches batches, IPartitionGrain partition, Action<string> failed)
+internal sealed class TermAppender(Sequencer sequencer, TransactionBatches batches, LeaderTerm leader, Action<string> failed)
 {
     // The result of the group being appended: true if it is durable. Meaningful only while _isAppending.
     private TaskCompletionSource<bool> _appending = NewGroup();
@@ -80,7 +81,7 @@ internal sealed class TermAppender(Sequencer sequencer, TransactionBatches batch
     {
         try
         {
-            AppendReply reply = await partition.Append(new AppendRequest(data, RequiredAcks.All, sequencer.Epoch));
+            AppendReply reply = await leader.AppendAsync(data);
             return reply.Error == ErrorCode.None ? null : reply.Message;
         }
 #pragma warning disable CA1031 // After any failure the outcome is unknown, so the term must end.

@@ -60,6 +60,9 @@ internal sealed class TreeLog
     public Task WaitForRecordsAsync(Offset offset, CancellationToken cancellationToken) =>
         _log.IsDiskFailing || _log.IsDiskStalled ? Task.CompletedTask : _log.WaitForRecordsAsync(offset, cancellationToken);
 
+    /// <inheritdoc cref="PartitionReplica.FindTerm"/>
+    public LeaderTerm? FindTerm() => _replica?.FindTerm();
+
     /// <summary>Claims a leader epoch above the given one. All later epochs exceed it too.</summary>
     /// <exception cref="CoordinationUnavailableException">This replica cannot lead.</exception>
     public async Task RaiseEpochAsync(LeaderEpoch above)
