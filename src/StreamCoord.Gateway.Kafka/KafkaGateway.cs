@@ -53,6 +53,7 @@ public static class KafkaGateway
         services.AddSingleton<ConfigAlteration>();
         services.AddSingleton<IBroker, Broker>();
         services.AddSingleton<TopicIdLookup>();
+        services.AddSingleton<PartitionLookup>();
         services.AddSingleton<FetchSessions>();
         services.AddSingleton<ShareSessions>();
         services.AddSingleton<ShareTargets>();

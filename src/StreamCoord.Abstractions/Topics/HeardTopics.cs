@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+
 namespace StreamCoord.Topics;
 
 /// <summary>
@@ -6,8 +8,16 @@ namespace StreamCoord.Topics;
 /// </summary>
 public sealed class HeardTopics(ITopicNames heard, TimeProvider time)
 {
+    private const int RememberedMax = 10_000;
+
     /// <summary>How long to wait for a grain; many times its normal latency.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>How long a write waits for a grain that has answered before. A slow silo must not be felt.</summary>
+    private static readonly TimeSpan WritePatience = TimeSpan.FromMilliseconds(20);
+
+    // The configs of the topics that were written through this silo. It is emptied when it is full.
+    private readonly ConcurrentDictionary<TopicId, IReadOnlyDictionary<string, string>> _configs = new();
 
     /// <summary>Describes a topic.</summary>
     /// <param name="name">Its name.</param>
@@ -24,6 +34,39 @@ public sealed class HeardTopics(ITopicNames heard, TimeProvider time)
         catch (Exception failure) when (failure is OrleansException or TimeoutException)
         {
             return heard.Describe(name) is { } known ? TopicReply.Done(known) : await asked;
+        }
+    }
+
+    /// <summary>
+    /// Like <see cref="FindAsync"/>, but waits only briefly if an earlier call has returned the topic's configs. These may then be out of
+    /// date, which the partition's leader notices if it matters.
+    /// </summary>
+    public async Task<TopicReply> FindForWriteAsync(string name, Func<Task<TopicReply>> ask)
+    {
+        Task<TopicReply> found = FindAsync(name, AskAndRememberAsync);
+        if (heard.FindId(name) is { } topicId && _configs.TryGetValue(topicId, out IReadOnlyDictionary<string, string>? configs))
+        {
+            await ((Task)found).WaitAsync(WritePatience, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!found.IsCompleted && heard.Describe(name) is { } known && known.TopicId == topicId)
+            {
+                found.Ignore();
+                return TopicReply.Done(known with { Configs = configs });
+            }
+        }
+        return await found;
+
+        async Task<TopicReply> AskAndRememberAsync()
+        {
+            TopicReply reply = await ask();
+            if (reply.Topic is { } topic)
+            {
+                if (!_configs.ContainsKey(topic.TopicId) && _configs.Count >= RememberedMax)
+                {
+                    _configs.Clear();
+                }
+                _configs[topic.TopicId] = topic.Configs;
+            }
+            return reply;
         }
     }
 

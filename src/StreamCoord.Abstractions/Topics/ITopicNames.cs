@@ -17,4 +17,8 @@ public interface ITopicNames
 
     /// <summary>Describes a topic without its configs; null if it does not exist or not all its partitions are cached.</summary>
     TopicDescription? Describe(string name);
+
+    /// <summary>True if the partition is cached. One that has just been created may not be.</summary>
+    bool Contains(TopicPartition partition) =>
+        partition.Partition >= 0 && partition.Partition < Describe(partition.Topic)?.Partitions.Count;
 }

@@ -28,7 +28,7 @@ internal static class TopicLookup
         ITopicGrain grain = grains.GetGrain<ITopicGrain>(topic);
         return context
             .RequestServices.GetRequiredService<HeardTopics>()
-            .FindAsync(topic, context.MayCreate(topic) ? grain.DescribeOrCreate : grain.Describe);
+            .FindForWriteAsync(topic, context.MayCreate(topic) ? grain.DescribeOrCreate : grain.Describe);
     }
 
     /// <summary>Adds the configs that the topic inherits from the broker settings.</summary>

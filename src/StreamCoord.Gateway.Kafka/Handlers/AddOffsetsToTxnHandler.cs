@@ -3,13 +3,13 @@ using StreamCoord.Gateway.Kafka.Dispatch;
 using StreamCoord.Groups;
 using StreamCoord.Protocol.Kafka.Messages;
 using StreamCoord.Security;
-using StreamCoord.Topics;
 using StreamCoord.Transactions;
 
 namespace StreamCoord.Gateway.Kafka.Handlers;
 
 /// <summary>Adds a group's <c>__consumer_offsets</c> partition to a transaction.</summary>
-internal sealed class AddOffsetsToTxnHandler(IGrainFactory grains) : ApiHandler<AddOffsetsToTxnRequest, AddOffsetsToTxnResponse>
+internal sealed class AddOffsetsToTxnHandler(IGrainFactory grains, PartitionLookup partitions)
+    : ApiHandler<AddOffsetsToTxnRequest, AddOffsetsToTxnResponse>
 {
     private const short FirstVersionWithFenced = 2;
 
@@ -35,14 +35,13 @@ internal sealed class AddOffsetsToTxnHandler(IGrainFactory grains) : ApiHandler<
         {
             return illegal;
         }
-        TopicReply offsets = await TopicLookup.FindAsync(grains, CoordinatorTopics.ConsumerOffsets);
-        if (offsets.Topic is null)
+        if (await partitions.CountAsync(CoordinatorTopics.ConsumerOffsets) is not { } partitionCount)
         {
             return ErrorCode.CoordinatorNotAvailable;
         }
         var partition = new TopicPartition(
             CoordinatorTopics.ConsumerOffsets,
-            CoordinatorTopics.PartitionOf(request.GroupId, offsets.Topic.Partitions.Count)
+            CoordinatorTopics.PartitionOf(request.GroupId, partitionCount)
         );
         TransactionReply reply = await grains
             .GetGrain<ITransactionGrain>(request.TransactionalId)

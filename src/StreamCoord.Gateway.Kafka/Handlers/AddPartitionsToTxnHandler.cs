@@ -3,7 +3,6 @@ using StreamCoord.Gateway.Kafka.Dispatch;
 using StreamCoord.Protocol.Kafka.Messages;
 using StreamCoord.Security;
 using StreamCoord.Transactions;
-using Topic = StreamCoord.Protocol.Kafka.Messages.AddPartitionsToTxnRequest.AddPartitionsToTxnTopic;
 using TopicResult = StreamCoord.Protocol.Kafka.Messages.AddPartitionsToTxnResponse.AddPartitionsToTxnTopicResult;
 using Transaction = StreamCoord.Protocol.Kafka.Messages.AddPartitionsToTxnRequest.AddPartitionsToTxnTransaction;
 
@@ -13,7 +12,8 @@ namespace StreamCoord.Gateway.Kafka.Handlers;
 /// Adds partitions to transactions; the first partition starts the transaction. Versions up to 3 come from clients and carry one
 /// transaction. Later versions are inter-broker requests that carry several and can be verify-only.
 /// </summary>
-internal sealed class AddPartitionsToTxnHandler(IGrainFactory grains) : ApiHandler<AddPartitionsToTxnRequest, AddPartitionsToTxnResponse>
+internal sealed class AddPartitionsToTxnHandler(IGrainFactory grains, PartitionLookup partitions)
+    : ApiHandler<AddPartitionsToTxnRequest, AddPartitionsToTxnResponse>
 {
     private const short FirstVersionWithFenced = 2;
     private const short FirstVersionWithSeveral = 4;
@@ -58,7 +58,9 @@ internal sealed class AddPartitionsToTxnHandler(IGrainFactory grains) : ApiHandl
         [
             .. transaction.Topics.Select(topic => topic.Name).Where(name => !access.AllowsTopic(AclOperation.Write, name)),
         ];
-        Dictionary<TopicPartition, ErrorCode> unknown = transaction.VerifyOnly ? [] : await FindUnknownAsync(transaction.Topics);
+        Dictionary<TopicPartition, ErrorCode> unknown = transaction.VerifyOnly
+            ? []
+            : await partitions.FindMissingAsync(ListPartitions(transaction));
         ErrorCode error = access.AllowsTransactionalId(AclOperation.Write, transaction.TransactionalId)
             ? await EnterAllAsync(transaction, refused.Count + unknown.Count > 0)
             : ErrorCode.TransactionalIdAuthorizationFailed;
@@ -96,37 +98,19 @@ internal sealed class AddPartitionsToTxnHandler(IGrainFactory grains) : ApiHandl
         {
             return ErrorCode.OperationNotAttempted;
         }
-        TopicPartition[] partitions =
-        [
-            .. transaction.Topics.SelectMany(topic => topic.Partitions.Select(partition => new TopicPartition(topic.Name, partition))),
-        ];
         TransactionReply reply = await grains
             .GetGrain<ITransactionGrain>(transaction.TransactionalId)
             .Enter(
                 new EnterTransactionRequest(
                     transaction.ProducerId,
                     transaction.ProducerEpoch,
-                    partitions,
+                    [.. ListPartitions(transaction)],
                     transaction.VerifyOnly ? EnterMode.Verify : EnterMode.Add
                 )
             );
         return reply.Error;
     }
 
-    private async Task<Dictionary<TopicPartition, ErrorCode>> FindUnknownAsync(IReadOnlyList<Topic> topics)
-    {
-        Dictionary<TopicPartition, ErrorCode> unknown = [];
-        foreach (Topic topic in topics)
-        {
-            Topics.TopicReply found = await TopicLookup.FindAsync(grains, topic.Name);
-            foreach (int partition in topic.Partitions)
-            {
-                if (TopicLookup.CheckForCoordinator(found, partition) is { } missing)
-                {
-                    unknown[new TopicPartition(topic.Name, partition)] = missing;
-                }
-            }
-        }
-        return unknown;
-    }
+    private static IEnumerable<TopicPartition> ListPartitions(Transaction transaction) =>
+        transaction.Topics.SelectMany(topic => topic.Partitions.Select(partition => new TopicPartition(topic.Name, partition)));
 }

@@ -3,12 +3,11 @@ using StreamCoord.Gateway.Kafka.Dispatch;
 using StreamCoord.Groups;
 using StreamCoord.Protocol.Kafka.Messages;
 using StreamCoord.Security;
-using StreamCoord.Topics;
 
 namespace StreamCoord.Gateway.Kafka.Handlers;
 
 /// <summary>Commits a group's offsets. They are durable when the response reports success.</summary>
-internal sealed class OffsetCommitHandler(IGrainFactory grains, TopicIdLookup topicIds)
+internal sealed class OffsetCommitHandler(IGrainFactory grains, TopicIdLookup topicIds, PartitionLookup partitions)
     : ApiHandler<OffsetCommitRequest, OffsetCommitResponse>
 {
     private const short FirstVersionWithMemberEpochs = 9;
@@ -25,23 +24,20 @@ internal sealed class OffsetCommitHandler(IGrainFactory grains, TopicIdLookup to
             ? await topicIds.FindNamesAsync(request.Topics.Select(topic => topic.TopicId))
             : new Dictionary<Guid, string>();
         HashSet<string> refused = [.. request.Topics.Select(NameOf).Where(topic => !context.Access.AllowsTopic(AclOperation.Read, topic))];
-        Dictionary<string, TopicReply> topics = await TopicLookup.FindAllAsync(grains, request.Topics.Select(NameOf));
-        OffsetToCommit[] offsets =
+        OffsetToCommit[] wanted =
         [
-            .. request.Topics.SelectMany(topic =>
-                topic
-                    .Partitions.Where(partition =>
-                        !refused.Contains(NameOf(topic))
-                        && TopicLookup.CheckForCoordinator(topics[NameOf(topic)], partition.PartitionIndex) is null
-                    )
-                    .Select(partition => new OffsetToCommit(
-                        new TopicPartition(NameOf(topic), partition.PartitionIndex),
-                        new Offset(partition.CommittedOffset),
-                        new LeaderEpoch(partition.CommittedLeaderEpoch),
-                        partition.CommittedMetadata
-                    ))
+            .. from topic in request.Topics
+            where !refused.Contains(NameOf(topic))
+            from partition in topic.Partitions
+            select new OffsetToCommit(
+                new TopicPartition(NameOf(topic), partition.PartitionIndex),
+                new Offset(partition.CommittedOffset),
+                new LeaderEpoch(partition.CommittedLeaderEpoch),
+                partition.CommittedMetadata
             ),
         ];
+        Dictionary<TopicPartition, ErrorCode> missing = await partitions.FindMissingAsync(wanted.Select(offset => offset.Partition));
+        OffsetToCommit[] offsets = Array.FindAll(wanted, offset => !missing.ContainsKey(offset.Partition));
         OffsetsReply reply = context.Access.CheckOffsetsOf(AclOperation.Read, request.GroupId) is { } illegal
             ? OffsetsReply.Refused(illegal, "")
             : await grains
@@ -89,7 +85,7 @@ internal sealed class OffsetCommitHandler(IGrainFactory grains, TopicIdLookup to
             reply.Error == ErrorCode.GroupAuthorizationFailed ? reply.Error
             : isById && partition.Topic.Length == 0 ? ErrorCode.UnknownTopicId
             : refused.Contains(partition.Topic) ? ErrorCode.TopicAuthorizationFailed
-            : TopicLookup.CheckForCoordinator(topics[partition.Topic], partition.Partition) is { } missing ? missing
+            : missing.TryGetValue(partition, out ErrorCode unknown) ? unknown
             : reply.Error != ErrorCode.None ? reply.Error
             : outcomes[partition];
     }

@@ -13,29 +13,6 @@ internal static class TopicLookup
             : ReadAsync(() => grains.GetGrain<ITopicGrain>(name).Describe());
     }
 
-    /// <summary>Looks up each distinct name.</summary>
-    public static async Task<Dictionary<string, TopicReply>> FindAllAsync(IGrainFactory grains, IEnumerable<string> names)
-    {
-        var found = new Dictionary<string, TopicReply>();
-        foreach (string name in names.Distinct())
-        {
-            found[name] = await FindAsync(grains, name);
-        }
-        return found;
-    }
-
-    /// <summary>
-    /// Returns the error for a partition in a coordinator request, or null if it exists. A failed lookup maps to an error that clients
-    /// retry.
-    /// </summary>
-    public static ErrorCode? CheckForCoordinator(TopicReply found, int partition) =>
-        found switch
-        {
-            { Topic: { } topic } => HasPartition(topic, partition) ? null : ErrorCode.UnknownTopicOrPartition,
-            { Error: ErrorCode.UnknownTopicOrPartition or ErrorCode.InvalidTopicException } => ErrorCode.UnknownTopicOrPartition,
-            _ => ErrorCode.CoordinatorNotAvailable,
-        };
-
     /// <summary>Runs a topic query. Returns a retriable error if the grain is unreachable.</summary>
     public static Task<TopicReply> ReadAsync(Func<Task<TopicReply>> call) => CallAsync(call, ErrorCode.LeaderNotAvailable);
 

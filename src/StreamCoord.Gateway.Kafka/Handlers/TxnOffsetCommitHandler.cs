@@ -3,7 +3,6 @@ using StreamCoord.Gateway.Kafka.Dispatch;
 using StreamCoord.Groups;
 using StreamCoord.Protocol.Kafka.Messages;
 using StreamCoord.Security;
-using StreamCoord.Topics;
 
 namespace StreamCoord.Gateway.Kafka.Handlers;
 
@@ -11,7 +10,7 @@ namespace StreamCoord.Gateway.Kafka.Handlers;
 /// Commits a group's offsets in a transaction; they take effect when it commits. From version 5, the coordinator adds the group to the
 /// transaction implicitly (KIP-890).
 /// </summary>
-internal sealed class TxnOffsetCommitHandler(IGrainFactory grains, TopicIdLookup topicIds)
+internal sealed class TxnOffsetCommitHandler(IGrainFactory grains, TopicIdLookup topicIds, PartitionLookup partitions)
     : ApiHandler<TxnOffsetCommitRequest, TxnOffsetCommitResponse>
 {
     private const long DefaultRetention = -1;
@@ -30,13 +29,12 @@ internal sealed class TxnOffsetCommitHandler(IGrainFactory grains, TopicIdLookup
         [
             .. request.Topics.Select(topic => topic.Name).Where(name => !context.Access.AllowsTopic(AclOperation.Read, name)),
         ];
-        Dictionary<string, TopicReply> topics = await TopicLookup.FindAllAsync(
-            grains,
-            request.Topics.Select(topic => topic.Name).Except(refused)
-        );
+        OffsetToCommit[] wanted = [.. ListOffsets(request).Where(offset => !refused.Contains(offset.Partition.Topic))];
+        Dictionary<TopicPartition, ErrorCode> missing = await partitions.FindMissingAsync(wanted.Select(offset => offset.Partition));
+        OffsetToCommit[] offsets = Array.FindAll(wanted, offset => !missing.ContainsKey(offset.Partition));
         OffsetsReply reply = Check(request, context.Access) is { } refusal
             ? OffsetsReply.Refused(refusal, "")
-            : await CommitAsync(request, topics, enters: context.Version >= FirstVersionThatEnters);
+            : await CommitAsync(request, offsets, enters: context.Version >= FirstVersionThatEnters);
         Dictionary<TopicPartition, ErrorCode> outcomes = reply
             .Partitions.GroupBy(one => one.Partition)
             .ToDictionary(same => same.Key, same => same.Last().Error);
@@ -68,7 +66,7 @@ internal sealed class TxnOffsetCommitHandler(IGrainFactory grains, TopicIdLookup
             reply.Error is ErrorCode.GroupAuthorizationFailed or ErrorCode.TransactionalIdAuthorizationFailed ? reply.Error
             : isById && partition.Topic.Length == 0 ? ErrorCode.UnknownTopicId
             : refused.Contains(partition.Topic) ? ErrorCode.TopicAuthorizationFailed
-            : TopicLookup.CheckForCoordinator(topics[partition.Topic], partition.Partition) is { } missing ? missing
+            : missing.TryGetValue(partition, out ErrorCode unknown) ? unknown
             : error != ErrorCode.None ? error
             : outcomes[partition];
     }
@@ -88,25 +86,18 @@ internal sealed class TxnOffsetCommitHandler(IGrainFactory grains, TopicIdLookup
         : access.AllowsTransactionalId(AclOperation.Write, request.TransactionalId) ? access.CheckGroup(AclOperation.Read, request.GroupId)
         : ErrorCode.TransactionalIdAuthorizationFailed;
 
-    private async Task<OffsetsReply> CommitAsync(TxnOffsetCommitRequest request, Dictionary<string, TopicReply> topics, bool enters)
-    {
-        OffsetToCommit[] offsets =
-        [
-            .. request
-                .Topics.SelectMany(topic =>
-                    topic.Partitions.Select(partition => new OffsetToCommit(
-                        new TopicPartition(topic.Name, partition.PartitionIndex),
-                        new Offset(partition.CommittedOffset),
-                        new LeaderEpoch(partition.CommittedLeaderEpoch),
-                        partition.CommittedMetadata
-                    ))
-                )
-                .Where(offset =>
-                    topics.TryGetValue(offset.Partition.Topic, out TopicReply? found)
-                    && TopicLookup.CheckForCoordinator(found, offset.Partition.Partition) is null
-                ),
-        ];
-        return await grains
+    private static IEnumerable<OffsetToCommit> ListOffsets(TxnOffsetCommitRequest request) =>
+        request.Topics.SelectMany(topic =>
+            topic.Partitions.Select(partition => new OffsetToCommit(
+                new TopicPartition(topic.Name, partition.PartitionIndex),
+                new Offset(partition.CommittedOffset),
+                new LeaderEpoch(partition.CommittedLeaderEpoch),
+                partition.CommittedMetadata
+            ))
+        );
+
+    private Task<OffsetsReply> CommitAsync(TxnOffsetCommitRequest request, OffsetToCommit[] offsets, bool enters) =>
+        grains
             .GetGrain<IConsumerGroupGrain>(request.GroupId)
             .CommitTransactionOffsets(
                 new CommitTransactionOffsetsRequest(
@@ -117,5 +108,4 @@ internal sealed class TxnOffsetCommitHandler(IGrainFactory grains, TopicIdLookup
                     new CommitOffsetsRequest(request.GenerationId, request.MemberId, request.GroupInstanceId, DefaultRetention, offsets)
                 )
             );
-    }
 }

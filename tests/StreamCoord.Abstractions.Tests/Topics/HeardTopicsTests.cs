@@ -54,13 +54,25 @@ public sealed class HeardTopicsTests
         Assert.Same(Told, (await found).Topic);
     }
 
+    [Fact]
+    public async Task AWrite_WaitsOnlyBriefly_OnceTheConfigsAreKnown()
+    {
+        TopicDescription configured = Heard with { Configs = new Dictionary<string, string> { ["cleanup.policy"] = "compact" } };
+        await _topics.FindForWriteAsync("t", () => Task.FromResult(TopicReply.Done(configured)));
+
+        Task<TopicReply> found = _topics.FindForWriteAsync("t", () => new TaskCompletionSource<TopicReply>().Task);
+        _time.Advance(HeardTopics.Patience / 10);
+
+        Assert.Equal(configured, (await found).Topic);
+    }
+
     private static TopicDescription Topic(string name) => new(name, TopicId.NewId(), [], 1, new Dictionary<string, string>());
 
     private sealed class Names : ITopicNames
     {
         public string? FindName(TopicId topicId) => null;
 
-        public TopicId? FindId(string name) => null;
+        public TopicId? FindId(string name) => Describe(name)?.TopicId;
 
         public IReadOnlyCollection<string> List() => ["t"];
 

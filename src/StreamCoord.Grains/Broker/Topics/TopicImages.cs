@@ -98,6 +98,12 @@ internal sealed partial class TopicImages : ITopicNames, ILifecycleParticipant<I
     }
 
     /// <inheritdoc/>
+    public bool Contains(TopicPartition partition) =>
+        _current.Find(partition.Topic) is { } topic
+        && partition.Partition < topic.PartitionCount
+        && _rows.Find(topic.TopicId, partition.Partition) is not null;
+
+    /// <inheritdoc/>
     public void Participate(ISiloLifecycle lifecycle) => lifecycle.StartInBackground(nameof(TopicImages), LoadAsync, _changed.Dispose);
 
     /// <inheritdoc/>
