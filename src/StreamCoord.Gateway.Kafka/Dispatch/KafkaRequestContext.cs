@@ -1,5 +1,5 @@
 using StreamCoord.Gateway.Kafka.Clients;
-using StreamCoord.Gateway.Kafka.Connections;
+using StreamCoord.Memory;
 
 namespace StreamCoord.Gateway.Kafka.Dispatch;
 

@@ -1,12 +1,12 @@
 using System.Buffers;
 using StreamCoord.Gateway.Kafka.Clients;
-using StreamCoord.Gateway.Kafka.Connections;
 using StreamCoord.Gateway.Kafka.Dispatch;
 using StreamCoord.Gateway.Kafka.Fetching;
 using StreamCoord.Gateway.Kafka.Handlers;
 using StreamCoord.Gateway.Kafka.Leading;
 using StreamCoord.Gateway.Kafka.Tests.Client;
 using StreamCoord.Gateway.Kafka.Tests.Clients;
+using StreamCoord.Memory;
 using StreamCoord.Partitions;
 using StreamCoord.Protocol.Kafka;
 using StreamCoord.Transactions;

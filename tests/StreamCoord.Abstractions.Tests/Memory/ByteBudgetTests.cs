@@ -1,6 +1,6 @@
-using StreamCoord.Gateway.Kafka.Connections;
+using StreamCoord.Memory;
 
-namespace StreamCoord.Gateway.Kafka.Tests.Connections;
+namespace StreamCoord.Abstractions.Tests.Memory;
 
 /// <summary>
 /// The budget is enforced and granted in FIFO order. A request larger than the whole budget waits until it is the only holder.

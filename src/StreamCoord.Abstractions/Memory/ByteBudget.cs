@@ -1,6 +1,6 @@
-namespace StreamCoord.Gateway.Kafka.Connections;
+namespace StreamCoord.Memory;
 
-/// <summary>Limits the bytes that a connection holds for one purpose. Thread-safe; waiters are served in FIFO order.</summary>
+/// <summary>Limits the bytes that are held for one purpose. Thread-safe; waiters are served in FIFO order.</summary>
 /// <remarks>Reserved bytes never exceed <paramref name="bytesMax"/>, except for a single oversized reservation.</remarks>
 internal sealed class ByteBudget(long bytesMax)
 {
