@@ -14,17 +14,24 @@ internal static class BrokerCommands
         Description = "name=value; an empty value restores the default. Repeatable.",
     };
 
-    public static (Command, CommandLine.CommandAction)[] All(Argument<int> broker) =>
+    private static readonly Argument<int?> Broker = new("broker")
+    {
+        Arity = ArgumentArity.ZeroOrOne,
+        Description = "The broker's id. Without it, the defaults of all brokers.",
+    };
+
+    public static (Command, CommandLine.CommandAction)[] All() =>
         [
-            (new Command("config", "Show or change a broker's configuration.") { broker, Set, LossConfirmation.Yes }, call =>
-                ConfigureAsync(call, call.Value(broker))
+            (
+                new Command("config", "Show or change the configuration of a broker, or of all.") { Broker, Set, LossConfirmation.Yes },
+                call => ConfigureAsync(call, call.Value(Broker))
             ),
             (new Command("reassignments", "List the replicas that are being moved."), ListMovesAsync),
         ];
 
-    private static async Task<int> ConfigureAsync(Invocation call, int broker)
+    private static async Task<int> ConfigureAsync(Invocation call, int? broker)
     {
-        string path = $"/brokers/{broker}/configs";
+        string path = broker is null ? "/broker-configs" : $"/brokers/{broker}/configs";
         KeyValuePair<string, string>[] pairs = [.. Pairs.Parse(call.Value(Set), Set.Name)];
         if (pairs.Length > 0)
         {

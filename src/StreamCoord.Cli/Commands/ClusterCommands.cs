@@ -29,7 +29,7 @@ internal static class ClusterCommands
                     DrainAsync
                 ),
                 (SafeToStopCommand.Create(Broker), call => SafeToStopCommand.RunAsync(call, call.Value(Broker))),
-                .. BrokerCommands.All(Broker),
+                .. BrokerCommands.All(),
                 .. ResizeCommands.All(),
                 (ScaleCommand.Create(), ScaleCommand.RunAsync),
                 (UpdaterCommand.Create(), UpdaterCommand.RunAsync),
