@@ -126,6 +126,17 @@ internal sealed partial class BenchmarkCluster(string assembly) : IAsyncDisposab
             ? int.Parse(line.Groups[1].Value, CultureInfo.InvariantCulture)
             : null;
 
+    /// <summary>Restarts a silo other than node 1 and the tree's leader, so that it leads nothing. Returns its process id.</summary>
+    public async Task<int> MakeFollowerAsync()
+    {
+        int node = FindLeader("__znodes") == NodeCount ? NodeCount - 1 : NodeCount;
+        (await Silo(1).Http.PostAsync("/v1/balance:pause", null)).EnsureSuccessStatusCode();
+        await StopAsync(node);
+        await StartAsync(node);
+        await AwaitHealthyAsync();
+        return Silo(node).Id;
+    }
+
     /// <summary>Waits until every silo reports that another one may be stopped.</summary>
     public async Task AwaitHealthyAsync()
     {

@@ -30,7 +30,8 @@ internal sealed class ClusterComparison(int turns, TimeSpan warmUp) : IAsyncDisp
         Option<string> only = new("--only")
         {
             Description =
-                $"Beginnings of names, separated by commas: {string.Join(", ", ClusterWorkloads.All.Select(load => load.Name))}, idle.",
+                $"Beginnings of names, separated by commas: {string.Join(", ", ClusterWorkloads.All.Select(load => load.Name))}, "
+                + "idle, sick.",
         };
         Option<bool> database = new("--postgresql") { Description = "Use PostgreSQL instead of the quorum." };
         Option<int> turns = new("--turns") { DefaultValueFactory = _ => 11, Description = "How often each workload is measured." };
@@ -79,6 +80,7 @@ internal sealed class ClusterComparison(int turns, TimeSpan warmUp) : IAsyncDisp
                 return new Contender($"Cluster {_servers.Count(each => each.Cluster is not null) + 1}", cluster.ProcessIds)
                 {
                     Cluster = cluster,
+                    MakeFollowerAsync = cluster.MakeFollowerAsync,
                     Kafka = cluster.Silo(1).Kafka,
                     ZooKeeper = ZooKeeperEnsemble.LeaderFirst(
                         Enumerable.Range(1, BenchmarkCluster.NodeCount).Select(node => cluster.Silo(node).ZooKeeper)
@@ -102,6 +104,10 @@ internal sealed class ClusterComparison(int turns, TimeSpan warmUp) : IAsyncDisp
             {
                 _table.Add("Idle, % of a core", server.Name, 100 * ((CpuTimeOf(server) - since) / IdlePeriod));
             }
+        }
+        foreach (Contender server in _servers.Where(_ => isSelected("sick")))
+        {
+            await SickFollower.MeasureAsync(server, warmUp, _table);
         }
         _table.Print("Workload");
 

@@ -28,6 +28,9 @@ internal sealed record Contender(string Name, int[] ProcessIds)
     public string[] ZooKeeper { get; init; } = [];
 
     public BenchmarkCluster? Cluster { get; init; }
+
+    /// <summary>Returns the id of a server process that leads nothing. Null if there are no followers.</summary>
+    public Func<Task<int>>? MakeFollowerAsync { get; init; }
 }
 
 /// <summary>The workloads of <c>compare-cluster</c>. All writes use acks=all.</summary>

@@ -32,6 +32,7 @@ internal sealed class ZooKeeperEnsemble : IDisposable
         return new Contender(name, [.. _servers.SelectMany(server => server.Tree.Ids())])
         {
             ZooKeeper = LeaderFirst(_servers.Select(server => server.Endpoint)),
+            MakeFollowerAsync = () => Task.FromResult(_servers.First(server => Reports(server.Endpoint, "Mode: follower")).Tree.Ids()[^1]),
         };
     }
 
