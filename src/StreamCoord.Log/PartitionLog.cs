@@ -156,6 +156,9 @@ public sealed partial class PartitionLog
     /// </summary>
     public Action? Moved { get; set; }
 
+    /// <summary>How long the leader's last group of appends took to write, without its flush. Set before <see cref="Moved"/>.</summary>
+    public TimeSpan LastWriteTime { get; internal set; }
+
     /// <summary>
     /// Called when an offset, <see cref="DamagedFrom"/> or <see cref="IsDiskFailing"/> may have changed. Must not block.
     /// </summary>

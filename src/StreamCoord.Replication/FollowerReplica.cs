@@ -102,6 +102,12 @@ public sealed class FollowerReplica
     /// <summary>True if the current epoch's leader has released its lease.</summary>
     public bool IsReleased { get; private set; }
 
+    /// <summary>
+    /// True if this replica may succeed the current epoch without a <see cref="Succession"/>: that epoch's leader has handed over to it, or
+    /// an operator has elected it.
+    /// </summary>
+    public bool IsAppointed { get; private set; }
+
     // Records below this offset are committed and identical on every leader. Capped at the log end, because a failed flush may have
     // truncated the log below the high watermark.
     private Offset CommittedFloor => Offset.Min(Offset.Max(_log.StartOffset, HighWatermark), _log.EndOffset);
@@ -169,6 +175,9 @@ public sealed class FollowerReplica
     /// <summary>True if no lease that this replica may have granted prevents a takeover.</summary>
     public bool MayTakeOver(long nowMs) => _isTakingOver || nowMs >= GrantedUntilMs(_grant?.RenewedMs ?? long.MinValue);
 
+    /// <summary>Returns for how long a leader may still rely on the lease that this replica has granted.</summary>
+    public int LeaseLeftMs(long nowMs) => (int)(Math.Max(GrantedUntilMs(_grant?.RenewedMs ?? long.MinValue), nowMs) - nowMs);
+
     /// <summary>
     /// Starts a takeover if the granted lease has expired. The replica then rejects all pushes, and so grants no new lease, until it leads
     /// or <see cref="EndTakeOver"/> is called.
@@ -226,6 +235,7 @@ public sealed class FollowerReplica
     {
         Learn(tableEpoch);
         _isVerified |= isOwn && UncleanEpochs.Contains(tableEpoch);
+        IsAppointed |= isOwn && UncleanEpochs.Contains(tableEpoch) && tableEpoch == Epoch;
         if (_isTakingOver && !isOwn && (tableEpoch != _claimedFrom || !isInSync))
         {
             EndTakeOver(tableEpoch);
@@ -239,7 +249,7 @@ public sealed class FollowerReplica
         {
             EndSharedLease();
             (Epoch, _matchedTo, _newestNumber, IsReleased) = (tableEpoch, Offset.Zero, -1, false);
-            (_verifiedAt, IsContesting) = (Offset.None, false);
+            (_verifiedAt, IsContesting, IsAppointed) = (Offset.None, false, false);
             if (_committed.In(tableEpoch) != _committed)
             {
                 (_committed, HighWatermark) = (CommitMark.None, Offset.None);
@@ -254,6 +264,13 @@ public sealed class FollowerReplica
         {
             (_grantedUntilMs, _grant, IsReleased) = (long.MinValue, null, true);
         }
+    }
+
+    /// <summary>Records that an epoch's leader has resigned in favor of this replica, which had its entire log.</summary>
+    public void Appointed(LeaderEpoch epoch)
+    {
+        Released(epoch);
+        IsAppointed |= epoch == Epoch;
     }
 
     private long GrantedUntilMs(long renewedMs) => Math.Max(_grantedUntilMs, renewedMs + _options.LeaseMs + _options.ClockDriftMs);

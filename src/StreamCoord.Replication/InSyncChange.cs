@@ -11,9 +11,12 @@ public sealed record InSyncChange(LeaderEpoch Epoch, long Version, IReadOnlyList
     /// <summary>The eligible leader replicas after it (<see cref="InSyncSet.Eligible"/>).</summary>
     public IReadOnlyList<ReplicaId> Eligible { get; init; } = [];
 
+    /// <summary><see cref="InSyncSet.LaggingMax"/> after it.</summary>
+    public int LaggingMax { get; init; }
+
     /// <summary>Why replicas leave or join, in sentences. Empty if none does.</summary>
     public string Reason { get; init; } = "";
 
     /// <summary>The set after the change.</summary>
-    public InSyncSet Result => new(Members, Version + 1) { Eligible = Eligible };
+    public InSyncSet Result => new(Members, Version + 1) { Eligible = Eligible, LaggingMax = LaggingMax };
 }

@@ -6,11 +6,12 @@ namespace StreamCoord.Replication;
 /// </summary>
 /// <remarks>
 /// <para>Not thread-safe. Before construction, the epoch must be stored in the table and the log must reject batches from older epochs.
-/// Invariants: <see cref="HighWatermark"/> &lt;= the acknowledged offset of every replica that is or may be in sync; it never decreases;
-/// and every later leader has all records below it.</para>
-/// <para>While the outcome of an in-sync change is unknown, both outcomes are allowed for: replicas in either set must acknowledge, and
-/// only replicas in both count towards <c>min.insync.replicas</c>. The change is retried until the row's version changes, because an
-/// abandoned statement may still execute.</para>
+/// Invariants: all but <see cref="InSyncSet.LaggingMax"/> of the replicas that are or may be in sync have acknowledged
+/// <see cref="HighWatermark"/>, and none has other records below it; it never decreases; and every later leader has all records below it.
+/// </para>
+/// <para>While the outcome of an in-sync change is unknown, both outcomes are allowed for: a commit must satisfy both sets, and only
+/// replicas in both count towards <c>min.insync.replicas</c>. The change is retried until the row's version changes, because an abandoned
+/// statement may still execute.</para>
 /// </remarks>
 public sealed class LeaderReplica
 {
@@ -20,8 +21,17 @@ public sealed class LeaderReplica
     // (PartitionReplica._gate).
     private readonly Dictionary<NodeId, PeerProgress> _peers = [];
 
-    // The log end offset when the epoch began. The high watermark is unknown until all in-sync replicas reach it.
+    private readonly ReplyCount _replies;
+
+    // The log end offset when the epoch began. The high watermark is unknown until enough in-sync replicas reach it.
     private readonly Offset _epochStart;
+    private readonly long _startMs;
+
+    // The end of the furthest batch that any follower can have received from this log.
+    private Offset _sentTo;
+
+    // A change that would leave too few replicas with the committed records. Commits satisfy it already, so that the others catch up.
+    private InSyncChange? _intended;
 
     // The current options; Configure replaces them.
     private ReplicationOptions _options;
@@ -31,6 +41,9 @@ public sealed class LeaderReplica
 
     // Set once. A resigned leader holds no lease and proposes no new in-sync changes.
     private bool _isResigned;
+
+    // The replica that may take over from this resigned leader without comparing logs, so that commits need it.
+    private ReplicaId? _successor;
 
     // Set once consumers read from any follower in this term.
     private bool _hasReaders;
@@ -67,9 +80,14 @@ public sealed class LeaderReplica
     {
         Invariant.Holds(inSync.Contains(self));
         (Self, Epoch, _log, InSync, _options) = (self, epoch, log, inSync, options);
-        _epochStart = log.EndOffset;
-        _replicas = [.. replicas];
+        (_epochStart, _startMs, _replies) = (log.EndOffset, nowMs, new ReplyCount(self, _peers));
+        (_sentTo, _replicas) = (_epochStart, [.. replicas]);
         FindPeers(nowMs);
+        // Before the first epoch, no replica had any records.
+        foreach (ReplicaId member in epoch.Value == 0 ? inSync.Members : [])
+        {
+            _peers.GetValueOrDefault(member.Node)?.Aligned = member;
+        }
         Advance();
     }
 
@@ -89,7 +107,7 @@ public sealed class LeaderReplica
     public InSyncChange? Pending { get; private set; }
 
     /// <summary>
-    /// All records below this offset are committed; <see cref="Offset.None"/> until the in-sync replicas reach the start of this epoch.
+    /// All records below this offset are committed; <see cref="Offset.None"/> until enough replicas reach the start of this epoch.
     /// </summary>
     public Offset HighWatermark { get; private set; } = Offset.None;
 
@@ -131,6 +149,12 @@ public sealed class LeaderReplica
     /// </summary>
     public bool HasEligible => InSync.Eligible.Count > 0 || Pending is { Eligible.Count: > 0 };
 
+    // The offset that enough followers have acknowledged for a commit, whatever the leader's own disk has.
+    private Offset FollowersReached => _replies.FindAcknowledged(InSync.Members, _options.LaggingMaxOf(InSync.Members.Count));
+
+    // Everything that this or an earlier leader has committed is below this offset.
+    private Offset CommittedBound => Offset.Max(HighWatermark, _epochStart);
+
     // The replicas that are in sync before or after the pending change.
     private IEnumerable<ReplicaId> Possible => Pending is { } pending ? InSync.Members.Union(pending.Members) : InSync.Members;
 
@@ -147,14 +171,16 @@ public sealed class LeaderReplica
     }
 
     /// <summary>
-    /// Continues the followers' lag from this leader's previous term. A coordinator begins a term after each failed write, so a silent
+    /// Continues what this leader's previous term knew of the followers. A coordinator begins a term after each failed write, so a silent
     /// follower would otherwise stay in sync and block every write.
     /// </summary>
     public void InheritLag(LeaderReplica previous)
     {
+        bool isSameLog = Epoch == previous.Epoch.Next() && previous._sentTo <= _epochStart;
         foreach ((NodeId node, PeerProgress peer) in _peers)
         {
-            peer.CaughtUpMs = previous._peers.GetValueOrDefault(node, peer).CaughtUpMs;
+            PeerProgress before = previous._peers.GetValueOrDefault(node, peer);
+            (peer.CaughtUpMs, peer.Aligned) = (before.CaughtUpMs, isSameLog ? before.Aligned : null);
         }
     }
 
@@ -184,17 +210,16 @@ public sealed class LeaderReplica
     public void LogChanged() => Advance();
 
     /// <summary>
-    /// True while no other replica can be the leader: every follower that may be in sync has replied to a push sent within the lease
-    /// period. Reads need the lease; commits do not, because all those followers acknowledge them. Eligible replicas grant no lease, so if
-    /// there are any, the table must also have confirmed the epoch within the lease period.
+    /// True while no other replica can be the leader: as many followers as a commit needs have replied to a push sent within the lease
+    /// period. Reads need the lease; commits do not, because a successor fences one of those who acknowledge them. Eligible replicas grant
+    /// no lease, so if there are any, the table must also have confirmed the epoch within the lease period.
     /// </summary>
     public bool HoldsLease(long nowMs) =>
         !IsDeposed
         && !_isResigned
         && (!HasEligible || nowMs < _confirmedSentMs + _options.LeaseMs)
-        && Possible.All(member =>
-            member == Self || (ProgressOf(member)?.AnsweredSentMs is { } sentMs && nowMs < sentMs + _options.LeaseMs)
-        );
+        && _replies.CountSilent(InSync.Members, nowMs - _options.LeaseMs) <= InSync.LaggingMax
+        && (Pending is null || _replies.CountSilent(Pending.Members, nowMs - _options.LeaseMs) <= Pending.LaggingMax);
 
     /// <summary>
     /// True if shared leases replace all heartbeats, and nothing else is due. That stays so until the log or this instance is changed, one
@@ -208,6 +233,9 @@ public sealed class LeaderReplica
         && Pending is null
         && _peers.All(pair => IsIdle(pair.Value) || (isOffline?.Invoke(pair.Key) == true && CanDoWithout(pair.Key)))
         && !IsChangeDue(nowMs);
+
+    /// <summary>True if enough followers have the records below an offset, and the leader has yet to flush them.</summary>
+    public bool IsWaitingForItself(Offset offset) => _options.Counting(_log) < offset && FollowersReached >= offset;
 
     /// <summary>True if the node is not in sync, so commits do not wait for it.</summary>
     public bool IsCatchingUp(NodeId node) => !Possible.Any(member => member.Node == node);
@@ -261,6 +289,7 @@ public sealed class LeaderReplica
         // Read once, because retention does not take the owner's lock.
         (Offset start, Offset tieredEnd) = (_log.ReadableStart, _log.TieredEnd);
         Offset expected = Offset.Zero;
+        _sentTo = batches.Count > 0 ? Offset.Max(_sentTo, batches[^1].NextOffset) : _sentTo;
         if (_peers.TryGetValue(plan.Node, out PeerProgress? peer))
         {
             expected = peer.IsProbing ? Offset.Max(peer.AcknowledgedOffset, CommittedOn(plan.Node)) : expected;
@@ -319,8 +348,8 @@ public sealed class LeaderReplica
         }
         Offset from = reply.Outcome == PushOutcome.Diverged ? Offset.Min(plan.From, _log.EndOf(reply.ResumeEpoch)) : plan.From;
         peer.Answered(reply, from, nowMs);
-        peer.NoteEnd(_log.EndOffset, nowMs);
-        if (peer.EndOffset < Committed.Offset && InSync.Contains(reply.Replica))
+        peer.NoteEnd(_log.EndOffset, nowMs, mayTrail: _options.CommitsOnMajority);
+        if (ShowsLoss(peer, reply))
         {
             // Without this, commits would wait until the replica is refilled or its lag expires.
             peer.Impair(PeerProgress.LostRecords);
@@ -354,25 +383,12 @@ public sealed class LeaderReplica
         {
             return IsDeposed ? null : Pending;
         }
-        if (!IsChangeDue(nowMs))
+        _intended = IsChangeDue(nowMs) ? PlanChange(nowMs) : null;
+        if (_intended is { } change && CountLagging([.. change.Result.Candidates]) <= change.LaggingMax)
         {
-            return null;
+            (Pending, _intended) = (change, null);
         }
-        List<ReplicaId> members = [.. InSync.Members.Where(member => member == Self || Keeps(member, nowMs))];
-        members.AddRange(
-            _peers.Values.Where(peer => Joins(peer, nowMs)).Select(peer => peer.Replica!.Value).Where(replica => !members.Contains(replica))
-        );
-        return Pending = new InSyncChange(Epoch, InSync.Version, members)
-        {
-            Eligible = members.Count >= _options.InSyncMin ? [] : FindEligible(members),
-            Reason = string.Join(
-                ' ',
-                InSync
-                    .Members.Except(members)
-                    .Select(member => $"Broker {member.Node} left the in-sync replicas, because {WhyLeaves(member, nowMs)}.")
-                    .Concat(members.Except(InSync.Members).Select(member => $"Broker {member.Node} caught up and is in sync."))
-            ),
-        };
+        return Pending;
     }
 
     /// <summary>Records that a table query sent at <paramref name="sentMs"/> confirmed this epoch.</summary>
@@ -389,7 +405,7 @@ public sealed class LeaderReplica
         if (inSync.Version > InSync.Version)
         {
             bool isUnbroken = inSync.Version == InSync.Version + 1;
-            (InSync, Pending) = (inSync, null);
+            (InSync, Pending, _intended) = (inSync, null, null);
             if (!isUnbroken)
             {
                 ProbeOutOfSyncReplicas();
@@ -400,7 +416,15 @@ public sealed class LeaderReplica
     }
 
     /// <summary>Permanently gives up the lease. A successor that is notified can then claim the next epoch without waiting.</summary>
-    public void Resign() => _isResigned = true;
+    public void Resign() => (_isResigned, _intended) = (true, null);
+
+    /// <summary>Resigns in favor of the result of <see cref="FindSuccessor"/>. Nothing is committed without it from now on.</summary>
+    public void Resign(ReplicaId successor)
+    {
+        // An earlier successor may still take over, so commits then need every follower.
+        _successor = _isResigned && _successor != successor ? null : successor;
+        Resign();
+    }
 
     /// <summary>Returns an assigned, in-sync follower that has the entire log, or null.</summary>
     /// <param name="wanted">The required successor; null for any.</param>
@@ -436,7 +460,14 @@ public sealed class LeaderReplica
         && HasEverything(peer)
         && (peer.SentHighWatermark, peer.SentStartOffset, peer.SentTieredEnd) == (HighWatermark, _log.ReadableStart, _log.TieredEnd);
 
-    private Offset CommittedOn(NodeId node) => InSync.Members.Any(member => member.Node == node) ? Committed.Offset : Offset.Zero;
+    private Offset CommittedOn(NodeId node) =>
+        InSync.LaggingMax == 0 && InSync.Members.Any(member => member.Node == node) ? Committed.Offset : Offset.Zero;
+
+    // Where followers may lag, a short log proves nothing. A corrupt replica accepts pushes without acknowledging anything.
+    private bool ShowsLoss(PeerProgress peer, PushReply reply) =>
+        InSync.LaggingMax == 0
+            ? peer.EndOffset < Committed.Offset && InSync.Contains(reply.Replica)
+            : reply.Outcome == PushOutcome.Accepted && reply.AcknowledgedOffset == Offset.None;
 
     private bool CanDoWithout(NodeId node) => IsCatchingUp(node) && HighWatermark == _log.EndOffset;
 
@@ -491,16 +522,44 @@ public sealed class LeaderReplica
                 return true;
             }
         }
-        return InSync.Eligible.Count > 0 && (InSync.Members.Count >= _options.InSyncMin || !InSync.Eligible.All(HasCommitted));
+        return InSync.Eligible.Count > 0
+            ? InSync.Members.Count >= _options.InSyncMin || !InSync.Eligible.All(HasCommitted)
+            : InSync.LaggingMax != _options.LaggingMaxOf(InSync.Members.Count);
     }
+
+    private InSyncChange PlanChange(long nowMs)
+    {
+        List<ReplicaId> members = [.. InSync.Members.Where(member => member == Self || Keeps(member, nowMs))];
+        members.AddRange(
+            _peers.Values.Where(peer => Joins(peer, nowMs)).Select(peer => peer.Replica!.Value).Where(replica => !members.Contains(replica))
+        );
+        ReplicaId[] eligible = members.Count >= _options.InSyncMin ? [] : FindEligible(members);
+        return new InSyncChange(Epoch, InSync.Version, members)
+        {
+            Eligible = eligible,
+            LaggingMax = eligible.Length == 0 ? _options.LaggingMaxOf(members.Count) : CountLagging([.. members, .. eligible]),
+            Reason = string.Join(
+                ' ',
+                InSync
+                    .Members.Except(members)
+                    .Select(member => $"Broker {member.Node} left the in-sync replicas, because {WhyLeaves(member, nowMs)}.")
+                    .Concat(members.Except(InSync.Members).Select(member => $"Broker {member.Node} caught up and is in sync."))
+            ),
+        };
+    }
+
+    // The most of these replicas that can lack committed records. One that joins has them all.
+    private int CountLagging(IReadOnlyList<ReplicaId> replicas) =>
+        Math.Min(InSync.LaggingMax, _replies.CountBelow(replicas, CommittedBound));
 
     private ReplicaId[] FindEligible(List<ReplicaId> members) =>
         [.. InSync.Members.Union(InSync.Eligible).Where(replica => !members.Contains(replica) && HasCommitted(replica))];
 
     // Corruption can make a replica lose acknowledged records. One that has not replied in this term is assumed complete, like any in-sync
-    // replica.
+    // replica. One that is allowed to lag stays too, because a successor may need its log for the comparison.
     private bool HasCommitted(ReplicaId replica) =>
-        ProgressOf(replica) is not { } peer || peer.EndOffset >= (HighWatermark == Offset.None ? _epochStart : HighWatermark);
+        ProgressOf(replica) is not { } peer
+        || (InSync.LaggingMax == 0 ? peer.EndOffset >= CommittedBound : peer.Impairment != PeerProgress.LostRecords);
 
     private bool IsLearner(NodeId node) => Array.IndexOf(_replicas, node) is var place && (place < 0 || place >= _options.InSyncMax);
 
@@ -513,11 +572,21 @@ public sealed class LeaderReplica
         && _peers.TryGetValue(member.Node, out PeerProgress? peer)
         && (peer.Replica ?? member) == member
         && !peer.IsImpaired
+        && !HoldsBackMajority(member, peer, nowMs)
         && (
             peer.IsUnreachable
                 ? KeepsSilentFollower(nowMs)
                 : peer.CaughtUpMs >= nowMs - _options.LagMsMax || WaitsForAnotherToLeave(peer, nowMs)
         );
+
+    // A follower may have records of an earlier leader, so no commit passes it until it has replied. It leaves if it takes too long.
+    private bool HoldsBackMajority(ReplicaId member, PeerProgress peer, long nowMs) =>
+        InSync.LaggingMax > 0
+        && !_replies.IsAligned(member)
+        && nowMs >= Math.Max(_startMs, peer.AnsweredSentMs ?? long.MinValue) + (_options.LeaseMs / 2)
+        && FollowersReached is var reached
+        && reached >= _epochStart
+        && reached > HighWatermark;
 
     // Followers that fell silent together leave together. One that left a moment before the set fell below its minimum would not be
     // eligible, although it has every committed record. Commits wait for the other follower anyway.
@@ -541,18 +610,25 @@ public sealed class LeaderReplica
         : peer.IsUnreachable ? "it is offline"
         : peer.Impairment is { } impairment ? impairment
         : peer.CaughtUpMs < nowMs - _options.LagMsMax ? $"it has not caught up for {_options.LagMsMax} ms"
+        : HoldsBackMajority(member, peer, nowMs) ? "it has not responded to the new leader"
         : "its data directory was replaced";
 
-    // Everything committed in earlier epochs is below _epochStart.
     private bool Joins(PeerProgress peer, long nowMs) =>
         peer is { Replica: { } replica }
         && !IsLearner(replica.Node)
         && peer is { IsUnreachable: false, IsImpaired: false }
-        && peer.AcknowledgedOffset >= Offset.Max(HighWatermark, _epochStart)
+        && peer.AcknowledgedOffset >= CommittedBound
         && peer.CaughtUpMs >= nowMs - _options.LagMsMax;
 
-    private PeerProgress? ProgressOf(ReplicaId member) =>
-        _peers.TryGetValue(member.Node, out PeerProgress? peer) && peer.Replica == member ? peer : null;
+    private PeerProgress? ProgressOf(ReplicaId member) => _replies.Find(member);
+
+    // The row says how many may lag at most. The options are stricter while a change back to Kafka's rule is under way.
+    private Offset FindCommittable(IReadOnlyList<ReplicaId> members, int laggingMax)
+    {
+        int allowed = _isResigned && _successor is null ? 0 : Math.Min(laggingMax, _options.LaggingMaxOf(members.Count));
+        Offset acknowledged = _replies.FindAcknowledged(members, allowed);
+        return allowed == 0 ? acknowledged : Offset.Min(acknowledged, _replies.FindDivergence(members, _committedBefore.Offset));
+    }
 
     private void Advance()
     {
@@ -560,13 +636,14 @@ public sealed class LeaderReplica
         {
             return;
         }
-        Offset committed = _options.Counting(_log);
-        foreach (ReplicaId member in Possible)
+        Offset committed = Offset.Min(_options.Counting(_log), FindCommittable(InSync.Members, InSync.LaggingMax));
+        if ((Pending ?? _intended) is { } change)
         {
-            if (member != Self)
-            {
-                committed = Offset.Min(committed, ProgressOf(member)?.AcknowledgedOffset ?? Offset.None);
-            }
+            committed = Offset.Min(committed, FindCommittable(change.Members, change.LaggingMax));
+        }
+        if (_successor is { } successor)
+        {
+            committed = Offset.Min(committed, _replies.AcknowledgedBy(successor));
         }
         if (committed >= _epochStart)
         {

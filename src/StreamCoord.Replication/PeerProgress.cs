@@ -52,6 +52,11 @@ internal sealed class PeerProgress
     /// <summary>True while the leader searches for the offset up to which the logs match.</summary>
     public bool IsProbing { get; private set; } = true;
 
+    /// <summary>
+    /// The replica, once its log is known to be a prefix of the leader's. It can then fall behind, but cannot have other records.
+    /// </summary>
+    public ReplicaId? Aligned { get; set; }
+
     /// <summary>When the next push is due even without new records.</summary>
     public long DueMs { get; private set; }
 
@@ -151,6 +156,7 @@ internal sealed class PeerProgress
             (IsProbing, AcknowledgedOffset) = (false, Offset.Max(AcknowledgedOffset, reply.AcknowledgedOffset));
             // A reset without batches has not advanced it, and would be sent again and again.
             NextOffset = Offset.Max(NextOffset, reply.AcknowledgedOffset);
+            Aligned = reply.EndOffset <= reply.AcknowledgedOffset ? reply.Replica : Aligned;
         }
         else
         {
@@ -174,10 +180,15 @@ internal sealed class PeerProgress
     public void Impair(string reason) => Impairment = reason;
 
     /// <summary>
-    /// Updates the caught-up time if the follower has reached the leader's log end, either the current one or the one at its previous
+    /// Updates the caught-up time if the follower has reached the leader's log end, either the current one or the one at an earlier
     /// reply.
     /// </summary>
-    public void NoteEnd(Offset end, long nowMs)
+    /// <param name="end">The leader's log end offset.</param>
+    /// <param name="nowMs">The monotonic clock.</param>
+    /// <param name="mayTrail">
+    /// False if only the previous reply counts, as in Kafka. If writers do not wait for the follower, it can stay a few pushes behind.
+    /// </param>
+    public void NoteEnd(Offset end, long nowMs, bool mayTrail)
     {
         if (AcknowledgedOffset >= end)
         {
@@ -186,6 +197,10 @@ internal sealed class PeerProgress
         else if (_endAtLastReply != Offset.None && AcknowledgedOffset >= _endAtLastReply)
         {
             (CaughtUpMs, Impairment) = (Math.Max(CaughtUpMs, _lastReplyMs), null);
+        }
+        else if (_endAtLastReply != Offset.None && mayTrail)
+        {
+            return;
         }
         (_endAtLastReply, _lastReplyMs) = (end, nowMs);
     }

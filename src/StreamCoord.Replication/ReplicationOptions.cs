@@ -28,6 +28,12 @@ public sealed record ReplicationOptions
     public int InSyncMin { get; init; } = 1;
 
     /// <summary>
+    /// True if a record is committed once a majority of the in-sync replicas, and at least <see cref="InSyncMin"/>, have it. By default
+    /// all of them must, as in Kafka.
+    /// </summary>
+    public bool CommitsOnMajority { get; init; }
+
+    /// <summary>
     /// The number of replicas, from the start of the assignment, that may be in sync. The rest are learners, which receive all records but
     /// never delay commits or lead. At least 1; unlimited by default.
     /// </summary>
@@ -44,6 +50,10 @@ public sealed record ReplicationOptions
     /// serve consumers get it immediately.
     /// </summary>
     public bool IsReadEverywhere { get; init; }
+
+    /// <summary>Returns how many replicas of an in-sync set of this size a commit can do without.</summary>
+    public int LaggingMaxOf(int memberCount) =>
+        CommitsOnMajority ? Math.Max(0, memberCount - Math.Max(InSyncMin, (memberCount / 2) + 1)) : 0;
 
     /// <summary>Returns the offset up to which a log can be acknowledged.</summary>
     public Offset Counting(IReplicaLog log) => CountsFlushed ? log.FlushedOffset : log.EndOffset;

@@ -107,7 +107,7 @@ public sealed partial class OutageTests(SharedCluster shared)
                 HttpMethod.Post,
                 topics,
                 """{"topic_name":"last-resort","partitions_count":1,"replication_factor":3,"configs":"""
-                    + """[{"name":"min.insync.replicas","value":"1"}]}""",
+                    + """[{"name":"min.insync.replicas","value":"1"},{"name":"streamcoord.commit.rule","value":"in-sync"}]}""",
                 HttpStatusCode.Created
             );
             await cluster.SendUntilAsync(HttpMethod.Put, "/v1/topics/last-resort/records:import", "everywhere", HttpStatusCode.OK);

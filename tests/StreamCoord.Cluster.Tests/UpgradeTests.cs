@@ -49,9 +49,25 @@ public sealed class UpgradeTests(SharedCluster shared, PostgreSqlServer server, 
         Assert.Equal(cluster.Nodes.All(node => node.Build is null), answer.Status == HttpStatusCode.OK);
     }
 
+    // An upgraded cluster keeps Kafka's rule until its operator asks, which is refused until the last silo is upgraded.
+    private static async Task CheckCommitRuleAsync(TestCluster cluster, ClusterNode upgraded, bool isUpgrade)
+    {
+        if (isUpgrade)
+        {
+            Assert.DoesNotContain(await cluster.ReadRowsAsync(), row => row.CommitsOnMajority);
+            string path = $"{await cluster.FindClusterPathAsync()}/broker-configs/streamcoord.commit.rule";
+            HttpAnswer? answer = await TestCluster.SendAsync(upgraded, HttpMethod.Put, path, """{"value":"majority"}""");
+            Assert.Equal(
+                cluster.Nodes.All(node => node.Build is null) ? HttpStatusCode.NoContent : HttpStatusCode.BadRequest,
+                answer?.Status
+            );
+        }
+    }
+
     private async Task ReplaceAsync(TestCluster cluster)
     {
         using Traffic traffic = await Traffic.BeginAsync(cluster, "upgraded", TestSeed.Next());
+        bool isUpgrade = cluster.Nodes[0].Build is not null;
         foreach (ClusterNode node in cluster.Nodes)
         {
             long since = Stopwatch.GetTimestamp();
@@ -69,7 +85,10 @@ public sealed class UpgradeTests(SharedCluster shared, PostgreSqlServer server, 
             );
             RealTime.AssertUnder(HandOverLimit, gap);
             await CheckTieringAsync(cluster, node);
+            await CheckCommitRuleAsync(cluster, node, isUpgrade);
         }
+        await cluster.AwaitCommitRuleAsync(isMajority: true, traffic.TopicId);
+        await traffic.AwaitProgressAsync();
         await traffic.CheckAsync();
         await traffic.CheckDisksAsync();
     }

@@ -48,6 +48,9 @@ public sealed record TopicConfigDefinition(
     /// <summary>Whether the config can be set on internal topics.</summary>
     public bool IsForInternalTopics { get; init; }
 
+    /// <summary>Whether a topic takes the broker's default. Internal topics take only that of the commit rule.</summary>
+    public bool IsInheritedBy(string topic) => Name == TopicConfigs.CommitRule || !TopicName.IsInternal(topic);
+
     /// <summary>The broker configs that provide the default, highest precedence first; can be empty.</summary>
     public IReadOnlyList<BrokerSynonym> BrokerNames { get; init; } = [];
 

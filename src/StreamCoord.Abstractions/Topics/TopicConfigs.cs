@@ -48,6 +48,7 @@ public static class TopicConfigs
     public const string SegmentIndexBytes = "segment.index.bytes";
     public const string SegmentJitterMs = "segment.jitter.ms";
     public const string SegmentMs = "segment.ms";
+    public const string CommitRule = "streamcoord.commit.rule";
     public const string FencePath = "streamcoord.fence.path";
     public const string LeaderRacks = "streamcoord.leader.racks";
     public const string Mirror = "streamcoord.mirror";
@@ -124,6 +125,13 @@ public static class TopicConfigs
         Int(SegmentIndexBytes, 10_485_760, 4, int.MaxValue, "The index size that rolls a segment."),
         Long(SegmentJitterMs, 0, 0, Unlimited, "The maximum random jitter subtracted from segment.ms."),
         Long(SegmentMs, 604_800_000, 1, Unlimited, "The age that rolls a segment."),
+        Words(
+            CommitRule,
+            TopicConfigType.Word,
+            CommitRules.InSync,
+            [CommitRules.InSync, CommitRules.Majority],
+            "Whether acks=all waits for every in-sync replica, or for a majority. New clusters default to 'majority'."
+        ),
         new(FencePath, TopicConfigType.Word, "", 0, 0, [], "If set, only the holder of this lock may produce."),
         new(LeaderRacks, TopicConfigType.WordList, "", 0, 0, [], "If set, balancing moves the leaders to these racks."),
         new(Mirror, TopicConfigType.Word, "", 0, 0, [], "Set by the service while this mirror writes the topic.")
@@ -209,6 +217,7 @@ public static class TopicConfigs
             or CompressionLz4Level
             or CompressionType
             or CompressionZstdLevel
+            or CommitRule
             or MinInsyncReplicas
             or UncleanLeaderElectionEnable => [new(name)],
             DeleteRetentionMs or MaxCompactionLagMs or MinCompactionLagMs => [new($"log.cleaner.{name}")],

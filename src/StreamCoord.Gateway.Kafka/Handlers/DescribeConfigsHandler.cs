@@ -111,11 +111,12 @@ internal sealed class DescribeConfigsHandler(
     {
         string? own = topic.Configs.GetValueOrDefault(definition.Name);
         bool isInternal = TopicName.IsInternal(topic.Name);
-        SetConfig[] inherited = isInternal ? [] : [.. settings.Current.Find(definition)];
+        bool inherits = definition.IsInheritedBy(topic.Name);
+        SetConfig[] inherited = inherits ? [.. settings.Current.Find(definition)] : [];
         return new ConfigAnswer
         {
             Name = definition.Name,
-            Value = own ?? (isInternal ? null : settings.Current.ValueOf(definition)) ?? definition.Default,
+            Value = own ?? (inherits ? settings.Current.ValueOf(definition) : null) ?? definition.Default,
             ReadOnly = isInternal && (!definition.IsForInternalTopics || topic.Name == IZNodeTreeGrain.TreeName),
             ConfigType = (sbyte)definition.Type,
         }.With(

@@ -65,6 +65,10 @@ public static class TopicHosting
         silo.AddReplicas(store);
         silo.Services.AddSingleton<TopicPlaces>();
         silo.Services.AddSingleton<RemoteReplicaConfigs>();
+        silo.Services.AddSingleton(provider =>
+            ActivatorUtilities.CreateInstance<CommitRuleCheck>(provider, new Lazy<TopicPlaces>(provider.GetRequiredService<TopicPlaces>))
+        );
+        silo.Services.AddSingleton<ITopicRule>(provider => provider.GetRequiredService<CommitRuleCheck>());
         silo.Services.AddSingleton<ITopicRule, SchemaTopicRules>();
         silo.Services.AddSingleton<ITopicRule>(provider => new Tiering.TierTopicRule(new(provider.GetService<ITiers>)));
         silo.Services.AddSingleton<ITopicRule, Mirrors.MirrorTopicRule>();

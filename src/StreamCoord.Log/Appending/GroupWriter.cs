@@ -99,7 +99,9 @@ internal sealed partial class GroupWriter(LogContext context, PartitionLog owner
         LogConfig config = owner.Config;
         Offset before = log.EndOffset;
         long sizeBytes = 0;
+        long started = context.Time.GetTimestamp();
         owner.GuardDisk(before, () => sizeBytes = log.Appender.Append(group, epoch, config, owner.Transactions));
+        owner.LastWriteTime = context.Time.GetElapsedTime(started);
         long records = config.Mirror is null ? log.EndOffset - before : group.CountRecords();
         context.Metrics.Appended(sizeBytes, records, group.Count);
         owner.Activity?.Appended(records, sizeBytes);

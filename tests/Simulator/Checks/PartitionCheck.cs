@@ -57,6 +57,11 @@ internal sealed class PartitionCheck(Cluster cluster, string name, LeadershipRow
 
     public int WithdrawalCount { get; private set; }
 
+    /// <summary>How often the high watermark passed a replica that was in sync.</summary>
+    public int MajorityCommitCount { get; private set; }
+
+    public int PassCount { get; private set; }
+
     private bool Flushes => TopicId == TreePartition.TopicId || cluster.Setup.Flushes;
 
     public override string ToString() => name;
@@ -91,20 +96,35 @@ internal sealed class PartitionCheck(Cluster cluster, string name, LeadershipRow
         EligibleElectionCount +=
             next.LeaderEpoch > Row.LeaderEpoch && Row.InSync.Eligible.Any(each => each.Node == next.LeaderNode) ? 1 : 0;
         WithdrawalCount += !isLeaderInSync && Row.InSync.Members.Any(member => member.Node == next.LeaderNode) ? 1 : 0;
+        PassCount += next.LeaderNode != Row.LeaderNode && Row.LeaderEpoch > _newestTerm && Row.InSync.LaggingMax > 0 ? 1 : 0;
         Row = next;
         _proposals.RemoveAll(change => change.Version < next.InSync.Version);
     }
 
     public void Proposed(InSyncChange change) => _proposals.Add(change);
 
-    /// <summary>True if another node has every committed record and may lead, whichever of the pending changes arrives.</summary>
+    /// <summary>True if the other nodes have every committed record and can elect a leader, whichever pending change arrives.</summary>
     public bool CanDoWithout(NodeId node) =>
         _proposals
             .Select(change => change.Result)
             .Append(Row.InSync)
             .All(set =>
-                set.Members.Concat(set.Eligible).Any(other => other.Node != node && cluster.MachineOf(other.Node).Replica == other)
+                set.Candidates.Count(other => other.Node != node && cluster.MachineOf(other.Node).Replica == other) > set.LaggingMax
             );
+
+    /// <summary>True if every other candidate has all that a machine can have acknowledged, as it does under Kafka's rule.</summary>
+    public bool IsCoveredByAll(Machine machine) =>
+        (Row.InSync.LaggingMax == 0 && _proposals.All(change => change.LaggingMax == 0))
+        || (
+            ReplicaOn(machine)?.Log is { KnownSizeBytes: not null } own
+            && Row.InSync.Candidates.All(other =>
+                ReplicaOn(cluster.MachineOf(other.Node))?.Log is { KnownSizeBytes: not null } log
+                && log.FlushedOffset >= own.EndOffset
+                && log.EpochBefore(own.EndOffset) == own.EpochBefore(own.EndOffset)
+            )
+        );
+
+    public bool IsVerifiedOn(Machine machine) => !Row.InSync.MayLead(machine.Replica) || ReplicaOn(machine)?.IsVerified == true;
 
     /// <summary>True if a log that ended in this way has records that a later leader has replaced, or may still replace.</summary>
     public bool MayBeAbandoned(CommitMark end) =>
@@ -136,21 +156,27 @@ internal sealed class PartitionCheck(Cluster cluster, string name, LeadershipRow
                 CheckLeader(leader, leader.Decide(static (term, _) => term!));
             }
         }
+        int lacking = 0;
         for (int i = 0; i < cluster.Machines.Count; i++)
         {
             if (ReplicaOn(cluster.Machines[i]) is { IsRemoved: false, Log.KnownSizeBytes: not null } replica)
             {
-                CheckReplica(cluster.Machines[i], replica);
+                lacking += IsLacking(cluster.Machines[i], replica) ? 1 : 0;
             }
+        }
+        if (lacking > Row.InSync.LaggingMax)
+        {
+            Require(false, $"{lacking} replicas may lead, but lack committed records.");
         }
     }
 
     /// <summary>Reads every replica's files, and checks that they have each batch that was acknowledged or read.</summary>
     public async Task CheckFilesAsync()
     {
-        // Writes that were in flight may still be committed.
-        Offset end = CommittedEnd;
-        foreach (Machine machine in cluster.Machines.Where(machine => Row.Keeps(machine.Replica)))
+        // Writes that were in flight may have been committed since the replicas agreed, and need not be on all of them yet.
+        Machine[] machines = [.. cluster.Machines.Where(machine => Row.Keeps(machine.Replica))];
+        Offset end = machines.Min(machine => ReplicaOn(machine)!.Log.HighWatermark);
+        foreach (Machine machine in machines)
         {
             PartitionLog log = ReplicaOn(machine)!.Log;
             HashSet<Offset> found = [];
@@ -212,6 +238,7 @@ internal sealed class PartitionCheck(Cluster cluster, string name, LeadershipRow
 
     private static string Describe(LeadershipRow row) =>
         $"epoch {row.LeaderEpoch}, leader {row.LeaderNode}, in sync [{string.Join(',', row.InSync.Members)}], "
+        + (row.InSync.LaggingMax > 0 ? $"{row.InSync.LaggingMax} may lag, " : "")
         + $"eligible [{string.Join(',', row.InSync.Eligible)}], replicas [{string.Join(',', row.Replicas)}]"
         + (row.Assignment.IsMoving ? $", moving to [{string.Join(',', row.Assignment.Target)}]" : "");
 
@@ -235,6 +262,7 @@ internal sealed class PartitionCheck(Cluster cluster, string name, LeadershipRow
         }
         if (term.HighWatermark > CommittedEnd)
         {
+            MajorityCommitCount += term.InSyncPeers.Any(peer => peer.AcknowledgedOffset < term.HighWatermark) ? 1 : 0;
             _committed = new CommitMark(term.HighWatermark, leader.Log.EpochBefore(term.HighWatermark));
         }
         if (term.HighWatermark != Offset.None && leader.CheckRead() is null)
@@ -250,18 +278,24 @@ internal sealed class PartitionCheck(Cluster cluster, string name, LeadershipRow
         {
             Require(false, $"Node {term.Self} serves reads in epoch {term.Epoch} up to offset {term.HighWatermark}, which is out of date.");
         }
+        int takingOver = 0;
         for (int i = 0; i < term.InSync.Members.Count; i++)
         {
             ReplicaId member = term.InSync.Members[i];
             Machine machine = cluster.MachineOf(member.Node);
-            if (machine.Replica == member && ReplicaOn(machine)?.Decide(static (_, follower) => follower?.IsTakingOver) == true)
+            if (
+                machine.Replica == member
+                && ReplicaOn(machine)?.Decide(static (_, follower) => follower?.IsTakingOver) == true
+                && ++takingOver > term.InSync.LaggingMax
+            )
             {
                 Require(false, $"Node {term.Self} holds its lease while {machine} takes over.");
             }
         }
     }
 
-    private void CheckReplica(Machine machine, PartitionReplica replica)
+    // Checks a replica, and returns true if it may lead although it lacks committed records.
+    private bool IsLacking(Machine machine, PartitionReplica replica)
     {
         PartitionLog log = replica.Log;
         if (
@@ -274,16 +308,12 @@ internal sealed class PartitionCheck(Cluster cluster, string name, LeadershipRow
         }
         if (!Row.InSync.MayLead(machine.Replica))
         {
-            return;
+            return false;
         }
         // A damaged disk is allowed to lack records only for as long as its replica knows that it might.
-        bool isComplete = Damaged.Contains(machine.Node)
-            ? !replica.IsVerified || log.DamagedFrom is not null || HasCommitted(log, log.EndOffset)
-            : HasCommitted(log, Flushes ? log.FlushedOffset : log.EndOffset);
-        if (!isComplete)
-        {
-            Require(false, $"The replica of {machine} may lead, but lacks committed records.");
-        }
+        return Damaged.Contains(machine.Node)
+            ? replica.IsVerified && log.DamagedFrom is null && !HasCommitted(log, log.EndOffset)
+            : !HasCommitted(log, Flushes ? log.FlushedOffset : log.EndOffset);
     }
 
     private bool HasCommitted(PartitionLog log, Offset end) =>

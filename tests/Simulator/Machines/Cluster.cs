@@ -14,7 +14,7 @@ internal sealed class Cluster
     public const int PartitionCount = 2;
 
     /// <summary>Orleans' default.</summary>
-    private const int CallTimeoutMs = 30_000;
+    public const int CallTimeoutMs = 30_000;
 
     // Every silo that has run, by the generation in its address.
     private readonly List<SimulatedSilo> _silos = [];
@@ -23,6 +23,7 @@ internal sealed class Cluster
     public Cluster(World world, Setup setup)
     {
         (World, Setup, Network) = (world, setup, new Network(world));
+        CommitsOnMajority = setup.CommitsOnMajority;
         Store = new StoreIdentity("simulated", world.NewGuid(), Generation: 0);
         Machines = [.. Enumerable.Range(1, setup.NodeCount).Select(number => new Machine(this, number))];
         AllMachines = setup.HasDatabase ? [new Machine(this, Machine.DatabaseNumber), .. Machines] : Machines;
@@ -70,6 +71,13 @@ internal sealed class Cluster
     public IReadOnlyList<PartitionCheck> Topic { get; }
 
     public IReadOnlyList<PartitionCheck> Partitions { get; }
+
+    /// <summary>The commit rule of the tree and the topic. Each silo applies it some time after it has changed.</summary>
+    public bool CommitsOnMajority { get; set; }
+
+    /// <summary>The in-sync replicas that a write to the topic needs.</summary>
+    public int InSyncMin =>
+        CommitsOnMajority && Setup.ReplicationFactor > 2 ? Math.Max(Setup.InSyncMin, (Setup.ReplicationFactor / 2) + 1) : Setup.InSyncMin;
 
     /// <summary>The chance that a silo notices a dead one in a round of its probes. There are four rounds a second.</summary>
     public double NoticePercent { get; set; } = 30;

@@ -19,6 +19,9 @@ internal sealed record Setup
 
     public required int InSyncMin { get; init; }
 
+    /// <summary>The commit rule at the start. An operator may change it.</summary>
+    public required bool CommitsOnMajority { get; init; }
+
     /// <summary>False if the topic acknowledges records that are not flushed, which power cuts may then lose.</summary>
     public required bool Flushes { get; init; }
 
@@ -76,7 +79,8 @@ internal sealed record Setup
                 voterCount == 1 ? 0
                 : fragileNode == 0 ? 10_000
                 : int.MaxValue,
-            ReplicationFactor = world.Pick(2, 3, 3, 3),
+            ReplicationFactor = world.Pick(2, 3, 3, 3, nodeCount),
+            CommitsOnMajority = world.Chance(60),
             InSyncMin = world.Pick(1, 2),
             Flushes = world.Chance(85),
             HasPushLinks = world.Chance(60),
@@ -87,5 +91,6 @@ internal sealed record Setup
 
     public override string ToString() =>
         $"{NodeCount} nodes, {(HasDatabase ? "a database" : $"{VoterCount} voters")}, {ReplicationFactor} replicas, {InSyncMin} in sync, "
-        + $"flushes {Flushes}, links {HasPushLinks}, write-ahead log {HasWriteAheadLog}, fragile node {FragileNode}, feature {Feature}";
+        + $"majority {CommitsOnMajority}, flushes {Flushes}, links {HasPushLinks}, write-ahead log {HasWriteAheadLog}, "
+        + $"fragile node {FragileNode}, feature {Feature}";
 }

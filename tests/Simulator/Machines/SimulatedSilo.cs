@@ -32,7 +32,6 @@ internal sealed class SimulatedSilo
     private readonly ServiceProvider _services;
     private readonly SiloLifecycleSubject _lifecycle = new(NullLogger<SiloLifecycleSubject>.Instance);
     private readonly Membership _membership;
-    private readonly HashSet<PartitionReplica> _seenReplicas = [];
 
     public SimulatedSilo(Cluster cluster, Machine machine, SimulatedProcess process, ProcessDisk disk, QuorumMember quorum)
     {
@@ -42,7 +41,7 @@ internal sealed class SimulatedSilo
         _membership = new Membership(cluster, this);
         _services = Register(machine.Drive, disk, new QuorumClusterStore(quorum)).BuildServiceProvider();
         Replicas = Get<ReplicaRegistry>();
-        Replicas.Added += _ => process.After(cluster.World.Between(0, 1_000), ConfigureNewReplicas);
+        Replicas.Added += _ => ConfigureLater();
     }
 
     public ReplicaId Replica { get; }
@@ -72,6 +71,9 @@ internal sealed class SimulatedSilo
 
     public PartitionReplica? FindConfigured(PartitionCheck partition) =>
         Replicas.TryFind(partition.TopicId, partition.Partition) is { IsConfigured: true } replica ? replica : null;
+
+    /// <summary>A real silo reads a topic's configuration some time after it has changed or the replica was created.</summary>
+    public void ConfigureLater() => Process.After(_cluster.World.Between(0, 1_000), Configure);
 
     /// <summary>Runs a background job's rounds until the silo stops. Only an outage may fail one.</summary>
     public void Repeat(int intervalMs, Func<Task> round) =>
@@ -151,12 +153,15 @@ internal sealed class SimulatedSilo
             Tier = _cluster.Setup.Feature == Features.FeatureKind.Tier ? _cluster.Bucket.Connect(Process) : null,
         };
 
-    // A real silo reads a topic's configuration from the tree, some time after it has created the replica.
-    private void ConfigureNewReplicas()
+    private void Configure()
     {
-        foreach (PartitionReplica replica in Replicas.All.Where(replica => !replica.IsInternal && _seenReplicas.Add(replica)))
+        foreach (PartitionReplica replica in Replicas.All)
         {
-            replica.Configure(new(_cluster.Setup.TopicConfig), isCurrent: true);
+            TopicSettings settings = replica.IsInternal ? replica.Settings : new(_cluster.Setup.TopicConfig);
+            if (settings with { CommitsOnMajority = _cluster.CommitsOnMajority } is var wanted && wanted != replica.Settings)
+            {
+                replica.Configure(wanted, isCurrent: true);
+            }
         }
     }
 

@@ -1,4 +1,5 @@
 using StreamCoord.Simulator.Checks;
+using StreamCoord.TestSupport.Disk;
 
 namespace StreamCoord.Simulator.Schedules;
 
@@ -11,6 +12,9 @@ internal sealed class Endings(Schedule schedule)
     /// <summary>Enough for a call to time out, and for a follower to leave the in-sync set.</summary>
     private const int FailOverMsMax = 60_000;
 
+    /// <summary>Far below a lease, and above what a few of the slowest flushes take.</summary>
+    private const int MajorityCommitMsMax = 900;
+
     private readonly Cluster _cluster = schedule.Cluster;
     private readonly World _world = schedule.Cluster.World;
 
@@ -18,10 +22,15 @@ internal sealed class Endings(Schedule schedule)
     {
         // In these endings more than a minority is down for a while, which only a store on another machine survives.
         bool isStoreSafe = _cluster.Setup.HasDatabase && _world.Chance(60);
-        return (isStoreSafe, _cluster.Setup.ReplicationFactor, _cluster.Setup.InSyncMin) switch
+        return (isStoreSafe, _cluster.Setup.ReplicationFactor, _cluster.InSyncMin) switch
         {
+            (true, 3, _) when _cluster.CommitsOnMajority && _world.Chance(40) => LeaderIsRolledBackAsync(_world.Pick(_cluster.Topic)),
+            (true, _, _)
+                when _cluster.Partitions.All(each => each.Row.InSync.LaggingMax == 0) && !_cluster.CommitsOnMajority && _world.Chance(30) =>
+                RestoredLeaderStartsFirstAsync(_world.Pick(_cluster.Topic)),
             (true, 3, 2) => FollowersFailTogetherAsync(_world.Pick(_cluster.Topic)),
             (true, 2, _) when _cluster.Setup.Flushes => DiskIsLostDuringRecoveryAsync(_world.Pick(_cluster.Topic)),
+            (_, >= 3, _) when _cluster.CommitsOnMajority && _world.Chance(25) => FollowerIsPausedAsync(_world.Pick(_cluster.Partitions)),
             _ => OneMachineFailsAsync(_world.Pick(_cluster.Machines)),
         };
     }
@@ -45,10 +54,70 @@ internal sealed class Endings(Schedule schedule)
         }
         PartitionCheck[] writable =
         [
-            .. _cluster.Topic.Where(each => each.Row.Replicas.Count(node => node != machine.Node) >= _cluster.Setup.InSyncMin),
+            .. _cluster.Topic.Where(each => each.Row.Replicas.Count(node => node != machine.Node) >= _cluster.InSyncMin),
         ];
         await schedule.AwaitWritesAsync(writable, machine.Drive.Hangs ? HungDiskMsMax : FailOverMsMax);
         await schedule.AwaitWritesAsync([_cluster.Tree], FailOverMsMax);
+    }
+
+    private async Task FollowerIsPausedAsync(PartitionCheck partition)
+    {
+        await schedule.AwaitWritesAsync([partition], FailOverMsMax);
+        Machine follower = _world.Pick([
+            .. partition
+                .Row.InSync.Members.Where(member => member.Node != partition.Row.LeaderNode)
+                .Select(member => _cluster.MachineOf(member.Node)),
+        ]);
+        _world.Note($"ending: {follower}, a follower of {partition}, is paused for good");
+        (follower.IsAway, _cluster.NoticePercent) = (true, 0);
+        follower.Process!.Pause();
+        // Also while the follower leaves the in-sync set.
+        for (double untilMs = _world.NowMs + 12_000; _world.NowMs < untilMs; )
+        {
+            await schedule.AwaitCommitAsync(partition, MajorityCommitMsMax);
+        }
+    }
+
+    // The newest records are then on one follower alone, which is the last to respond.
+    private async Task LeaderIsRolledBackAsync(PartitionCheck partition)
+    {
+        await schedule.AwaitWritesAsync(_cluster.Partitions, FailOverMsMax);
+        Machine leader = _cluster.MachineOf(partition.Row.LeaderNode!.Value);
+        Machine[] followers = [.. partition.Row.Replicas.Select(_cluster.MachineOf).Where(machine => machine != leader)];
+        _world.Note($"ending: the leader of {partition} is rolled back while a follower lags");
+        SimulatedDisk copy = leader.Drive.Copy();
+        _cluster.NoticePercent = 0;
+        followers[0].Kill();
+        await _world.DelayAsync(700);
+        followers[1].Process!.Pause();
+        _world.After(1_500, followers[1].Process!.Resume);
+        Restore(leader, copy);
+        followers[0].Start();
+        await schedule.AwaitWritesAsync([partition], FailOverMsMax);
+    }
+
+    private async Task RestoredLeaderStartsFirstAsync(PartitionCheck partition)
+    {
+        Machine leader = _cluster.MachineOf(partition.Row.LeaderNode!.Value);
+        _world.Note($"ending: all silos fail, and the leader of {partition} starts first, from an older copy");
+        SimulatedDisk copy = leader.Drive.Copy();
+        await schedule.AwaitWritesAsync([partition], FailOverMsMax);
+        _cluster.Machines.ToList().ForEach(machine => machine.Kill());
+        // The others stay listed as alive, so the leader asks them for their logs.
+        _cluster.NoticePercent = 0;
+        Restore(leader, copy);
+        await _world.DelayAsync(8_000);
+        _cluster.NoticePercent = 30;
+        _cluster.Machines.ToList().ForEach(machine => machine.Start());
+        await schedule.AwaitWritesAsync([partition], FailOverMsMax);
+    }
+
+    private void Restore(Machine machine, SimulatedDisk copy)
+    {
+        machine.Kill();
+        machine.Drive.Replace(copy.Crash(_world.Random));
+        _cluster.Partitions.ToList().ForEach(each => each.Damaged.Add(machine.Node));
+        machine.Start();
     }
 
     // Nothing can be committed without the two, so they have every record, and need no third to take over.
@@ -69,7 +138,11 @@ internal sealed class Endings(Schedule schedule)
         _cluster.NoticePercent = 30;
         followers[0].Start();
         followers[1].Start();
-        await schedule.AwaitWritesAsync([partition], FailOverMsMax);
+        // If a majority went on without the first follower, its log can look like an older copy (ADR 0046).
+        await schedule.AwaitWritesAsync([partition], FailOverMsMax, _ =>
+            partition.ReplicaOn(followers[0])?.Log.EndOffset < partition.ReplicaOn(followers[1])?.Committed.Offset
+            && followers.Any(follower => partition.ReplicaOn(follower)?.FindAwaited().Contains(leader.Node) == true)
+        );
     }
 
     // After a power failure, the replica with the shorter log yields. It still has every committed record when the other's disk is lost.

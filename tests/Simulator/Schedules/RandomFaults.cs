@@ -14,6 +14,9 @@ internal sealed class RandomFaults(Cluster cluster)
     private readonly List<(SimulatedDisk Files, ReplicaId Replica, CommitMark[] Ends)> _copies = [];
     private bool _isOn;
 
+    /// <summary>Incomplete while one fault must stay the only one.</summary>
+    public Task Alone { get; private set; } = Task.CompletedTask;
+
     public int RollBackCount { get; private set; }
 
     public int RotCount { get; private set; }
@@ -42,21 +45,30 @@ internal sealed class RandomFaults(Cluster cluster)
             MakeReadOnly,
             Reassign,
             MoveLeader,
+            ChangeCommitRule,
+            Stutter,
             LoseDisk,
+            RollBack,
             RollBack,
             RollBack,
             Rot,
         ];
         Action[] chosen = [.. kinds.Where(_ => _world.Chance(45)).DefaultIfEmpty(Crash)];
         (_isOn, cluster.Network.FaultPercent, cluster.NoticePercent) = (true, _world.Pick(0, 0.3, 2), _world.Pick(3, 15, 60));
-        _world.Every(_world.Pick(1_000, 2_000, 4_000), () => (_isOn ? _world.Pick(chosen) : null)?.Invoke());
+        _world.Every(_world.Pick(1_000, 2_000, 4_000), () => (_isOn && Alone.IsCompleted ? _world.Pick(chosen) : null)?.Invoke());
         _world.Every(2_000, CopyDisk);
     }
 
     /// <summary>Ends every fault, and starts the machines that are not away.</summary>
     public void End()
     {
-        (_isOn, cluster.Network.FaultPercent, cluster.NoticePercent) = (false, 0, 30);
+        _isOn = false;
+        Heal();
+    }
+
+    private void Heal()
+    {
+        (cluster.Network.FaultPercent, cluster.NoticePercent) = (0, 30);
         cluster.Network.Heal();
         foreach (Machine machine in cluster.AllMachines)
         {
@@ -115,6 +127,29 @@ internal sealed class RandomFaults(Cluster cluster)
             _world.Note($"{machine} is paused");
             process.Pause();
             Later(process.Resume);
+        }
+    }
+
+    // Too short for anyone to notice, so the machine falls behind and stays in sync.
+    private void Stutter()
+    {
+        if (_world.Pick(cluster.Machines) is { Process: { } process } machine)
+        {
+            _world.Note($"{machine} is paused briefly");
+            process.Pause();
+            _world.After(_world.Between(50, 900), () => (_isOn ? (Action)process.Resume : null)?.Invoke());
+            // The leader often fails meanwhile, when its followers differ most.
+            _world.After(_world.Between(50, 600), () => (_isOn && Alone.IsCompleted && _world.Chance(50) ? (Action)Crash : null)?.Invoke());
+        }
+    }
+
+    private void ChangeCommitRule()
+    {
+        cluster.CommitsOnMajority = !cluster.CommitsOnMajority;
+        _world.Note($"the commit rule becomes {(cluster.CommitsOnMajority ? "majority" : "in-sync")}");
+        foreach (Machine machine in cluster.Machines)
+        {
+            machine.Silo?.ConfigureLater();
         }
     }
 
@@ -228,13 +263,55 @@ internal sealed class RandomFaults(Cluster cluster)
         }
     }
 
-    // Often stops the others too, so that no replica remembers more than its disk does.
     private void RollBack()
     {
-        if (FindSpare() is not { } machine)
+        if (FindSpare() is { } machine && cluster.Partitions.All(partition => partition.IsCoveredByAll(machine)))
         {
-            return;
+            RollBack(machine);
         }
+        else if (Fragile is not null)
+        {
+            var alone = new TaskCompletionSource();
+            Alone = alone.Task;
+            _world.Spawn(async () =>
+            {
+                await RollBackAloneAsync(Fragile);
+                alone.SetResult();
+            });
+        }
+    }
+
+    // Records that a majority has committed may have only one other copy, so no second machine may be away. One can lag, though.
+    private async Task RollBackAloneAsync(Machine fragile)
+    {
+        (double faultPercent, double noticePercent) = (cluster.Network.FaultPercent, cluster.NoticePercent);
+        _world.Note("other faults pause");
+        Heal();
+        await _world.DelayAsync(3_500);
+        if (cluster.Serving.Count == cluster.Machines.Count && cluster.Serving.All(silo => !silo.IsStopping))
+        {
+            cluster.NoticePercent = 0;
+            SimulatedProcess slow = _world.Pick(cluster.Machines).Process!;
+            slow.Pause();
+            _world.After(_world.Between(400, 1_500), slow.Resume);
+            await _world.DelayAsync(_world.Between(50, 400));
+            if (FindSpare() is not null)
+            {
+                RollBack(fragile);
+                cluster.Machines.ToList().ForEach(machine => machine.Start());
+            }
+            await _world.DelayAsync(1_000);
+            for (int i = 0; i < 600 && !cluster.Partitions.All(partition => partition.IsVerifiedOn(fragile)); i++)
+            {
+                await _world.DelayAsync(100);
+            }
+        }
+        (cluster.Network.FaultPercent, cluster.NoticePercent) = (faultPercent, noticePercent);
+    }
+
+    // Often stops the others too, so that no replica remembers more than its disk does.
+    private void RollBack(Machine machine)
+    {
         // Two replicas cannot always tell which of their logs ends in replaced records (ADR 0031).
         SimulatedDisk[] usable =
         [
@@ -262,7 +339,7 @@ internal sealed class RandomFaults(Cluster cluster)
             FindSpare() is { Silo: not null } machine
             && cluster.Partitions.All(each =>
                 each.ReplicaOn(machine)?.Log is { } log
-                    ? log.KnownSizeBytes is not null && log.EndOffset <= each.CommittedEnd
+                    ? log.KnownSizeBytes is not null && log.EndOffset <= each.CommittedEnd && each.IsCoveredByAll(machine)
                     : !each.Row.Keeps(machine.Replica)
             )
             && machine.Drive.Rot(_world.Pick(".log", "")) is { } path

@@ -47,6 +47,8 @@ internal sealed class Schedule
             ("moves", Cluster.Partitions.Sum(partition => partition.MoveCount)),
             ("elections of eligible replicas", Cluster.Partitions.Sum(partition => partition.EligibleElectionCount)),
             ("withdrawals", Cluster.Partitions.Sum(partition => partition.WithdrawalCount)),
+            ("commits without a follower", Cluster.Partitions.Sum(partition => partition.MajorityCommitCount)),
+            ("takeovers by a longer log", Cluster.Partitions.Sum(partition => partition.PassCount)),
             ("rollbacks", _faults.RollBackCount),
             ("changed bits", _faults.RotCount),
             .. _feature is null ? [] : new[] { _feature.Activity },
@@ -64,6 +66,7 @@ internal sealed class Schedule
         _topic.AreVarying = true;
         _faults.Start();
         await _world.DelayAsync(FaultyMs);
+        await _faults.Alone;
         _topic.AreVarying = false;
 
         await (_world.Chance(30) ? RecoverWithoutOneAsync() : Task.CompletedTask);
@@ -79,8 +82,8 @@ internal sealed class Schedule
     {
         await AwaitWritesAsync(Cluster.Partitions, RecoveryMsMax);
         await UntilAsync(RecoveryMsMax, Cluster.Partitions, IsWhole, "is not fully replicated");
-        // Nothing but scrubbing may find damage that clients have not read. A pass can just have begun.
-        await _world.DelayAsync(_faults.RotCount > 0 ? 2.5 * Setup.ScrubIntervalMs : 0);
+        // Nothing but scrubbing may find damage that clients have not read. A pass can just have begun, or wait for a lost call.
+        await _world.DelayAsync(_faults.RotCount > 0 ? (2.5 * Setup.ScrubIntervalMs) + Cluster.CallTimeoutMs : 0);
         (_topic.AreWriting, _tree.AreWriting) = (false, false);
         await UntilAsync(
             RecoveryMsMax,
@@ -109,6 +112,14 @@ internal sealed class Schedule
                 || isExcused?.Invoke(partition) == true,
             "has accepted no write"
         );
+    }
+
+    /// <summary>Waits a moment, and fails unless the leader commits what it has written by then.</summary>
+    public async Task AwaitCommitAsync(PartitionCheck partition, int limitMs)
+    {
+        await _world.DelayAsync(100);
+        Offset end = partition.ReplicaOn(Cluster.MachineOf(partition.Row.LeaderNode!.Value))!.Log.EndOffset;
+        await UntilAsync(limitMs, [partition], _ => partition.CommittedEnd >= end, $"has not committed offset {end}");
     }
 
     private async Task UntilAsync(int limitMs, IEnumerable<PartitionCheck> partitions, Func<PartitionCheck, bool> holds, string failure)
@@ -140,7 +151,7 @@ internal sealed class Schedule
 
     // True if the documented rules keep the partition offline until the machine returns.
     private bool Needs(PartitionCheck partition, Machine absent) =>
-        (partition != Cluster.Tree && partition.Row.Replicas.Count(node => node != absent.Node) < Cluster.Setup.InSyncMin)
+        (partition != Cluster.Tree && partition.Row.Replicas.Count(node => node != absent.Node) < Cluster.InSyncMin)
         || (partition == Cluster.Tree && Cluster.Setup.NodeCount < 3)
         || !partition.CanDoWithout(absent.Node)
         || Cluster.Machines.Any(machine => partition.ReplicaOn(machine)?.FindAwaited().Contains(absent.Node) == true);
@@ -150,7 +161,9 @@ internal sealed class Schedule
         && Cluster.Machines.All(machine => machine.Silo is { IsMember: true, IsStopping: false })
         && partition
             .Row.InSync.Members.ToHashSet()
-            .SetEquals(partition.Row.Replicas.Take(3).Select(node => Cluster.MachineOf(node).Replica));
+            .SetEquals(
+                partition.Row.Replicas.Take(partition == Cluster.Tree ? 3 : int.MaxValue).Select(node => Cluster.MachineOf(node).Replica)
+            );
 
     private bool HasSettled(PartitionCheck partition) =>
         Cluster.Machines.All(machine =>

@@ -75,10 +75,11 @@ internal sealed class Schedule(TestCluster cluster, SmallDisks disks, Traffic tr
 
     private Task HurtAsync(Random draw)
     {
-        int kind = draw.Next(135);
+        int kind = draw.Next(145);
         ClusterNode node = cluster.Nodes[draw.Next(TestCluster.NodeCount)];
         return kind switch
         {
+            >= 135 => ChangeCommitRuleAsync(draw),
             >= 117 => WhileWholeAsync(faults =>
                 faults.RollBackAsync(node, [traffic.TopicId, traffic.KafkaTopicId, tiered.TopicId, TestCluster.TreeTopicId], draw)
             ),
@@ -243,6 +244,19 @@ internal sealed class Schedule(TestCluster cluster, SmallDisks disks, Traffic tr
         {
             node.SetClock(TimeSpan.Zero);
             return Task.CompletedTask;
+        });
+        return Task.CompletedTask;
+    }
+
+    private Task ChangeCommitRuleAsync(Random draw)
+    {
+        int forMs = draw.Next(300, PauseMsMax);
+        Note(FormattableString.Invariant($"wait for all in-sync replicas for {forMs} ms"));
+        Later(0, async () =>
+        {
+            await cluster.SetCommitRuleAsync("in-sync");
+            await Task.Delay(forMs);
+            await cluster.SetCommitRuleAsync("majority");
         });
         return Task.CompletedTask;
     }

@@ -5,7 +5,9 @@ internal sealed record PartitionRow(string TopicId, int Partition, string Replic
 {
     public int ReplicaCount => Replicas.Split(',').Length;
 
-    public int InSyncCount => InSync.Split(',').Length;
+    public int InSyncCount => InSync.Split(',').Length - (CommitsOnMajority ? 1 : 0);
+
+    public bool CommitsOnMajority => InSync.Contains("majority-commit", StringComparison.Ordinal);
 
     public string Key => FormattableString.Invariant($"{TopicId}/{Partition}");
 }

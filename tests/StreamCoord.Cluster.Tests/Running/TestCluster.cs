@@ -223,6 +223,27 @@ internal sealed class TestCluster : IAsyncDisposable
         await (isOn ? Task.CompletedTask : AwaitAnswerAsync(Nodes[0], "/v1/balance", "\"moves_left\":0,.*\"waiting\":null"));
     }
 
+    /// <summary>Changes the commit rule of the whole cluster. The partitions follow a moment later.</summary>
+    public async Task SetCommitRuleAsync(string rule) =>
+        await SendUntilAsync(
+            HttpMethod.Put,
+            $"{await FindClusterPathAsync()}/broker-configs/streamcoord.commit.rule",
+            $$"""{"value":"{{rule}}"}""",
+            HttpStatusCode.NoContent
+        );
+
+    /// <summary>Waits until all of a topic's rows, or those of all topics, have a commit rule.</summary>
+    public Task AwaitCommitRuleAsync(bool isMajority, string? topicId = null) =>
+        Poll.UntilAsync(
+            async () =>
+                (await ReadRowsAsync()).All(row =>
+                    row.CommitsOnMajority == isMajority || row.ReplicaCount < 3 || row.TopicId != (topicId ?? row.TopicId)
+                ),
+            "the partitions have their commit rule",
+            pauseMsMax: 100,
+            WholeLimit
+        );
+
     /// <summary>The path of the cluster in v3.</summary>
     public async Task<string> FindClusterPathAsync()
     {

@@ -274,6 +274,22 @@ public abstract class LeadershipTableTests(IDatabaseSource? source) : IAsyncLife
     }
 
     [Fact]
+    public async Task HowManyReplicasMayLag_SurvivesEveryOtherChange()
+    {
+        LeadershipRow row = await MakeEligibleAsync(Two, Twelve);
+        var change = new InSyncChange(row.LeaderEpoch, row.InSync.Version, [One]) { Eligible = [Two, Twelve], LaggingMax = 1 };
+        row = (await _table.ChangeInSyncAsync(_topic, 0, change))!;
+
+        row = (await _table.AssignAsync(_topic, 0, row.InSync.Version, Assignment.Of([Two.Node, One.Node, Twelve.Node])))!;
+        await _table.ElectEligibleAsync([NewClaim(0, 0, 1) with { Eligible = row.InSync }], Twelve);
+        Assert.True(await TryClaimAsync(0, 1, 2, Twelve));
+
+        InSyncSet stored = LeadershipNews.Of((await _table.FindAsync(_topic, 0))!).ToRow().InSync;
+        Assert.Equal([Twelve], stored.Members);
+        Assert.Equal(1, stored.LaggingMax);
+    }
+
+    [Fact]
     public async Task EligibleReplica_OfAnOlderVersion_IsNotElected()
     {
         LeadershipRow before = await MakeEligibleAsync(Two);

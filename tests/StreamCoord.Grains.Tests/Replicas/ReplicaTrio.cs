@@ -51,6 +51,18 @@ internal sealed class ReplicaTrio : IAsyncDisposable
         return trio;
     }
 
+    /// <summary>Like <see cref="StartAsync"/>, and waits until the partition commits on a majority.</summary>
+    public static async Task<ReplicaTrio> StartWithMajorityAsync()
+    {
+        ReplicaTrio trio = await StartAsync(inSyncMin: 2);
+        foreach (TrioNode node in trio.Nodes)
+        {
+            node.Replica.Configure(node.Replica.Settings with { CommitsOnMajority = true }, isCurrent: true);
+        }
+        await trio.UntilAsync(() => trio.Nodes.All(node => node.Replica.Row.InSync.LaggingMax == 1), tick: true);
+        return trio;
+    }
+
     /// <summary>
     /// Replaces a node with a new process, on a copy of its disk or on another disk. It knows its former commit mark only then.
     /// </summary>

@@ -11,10 +11,12 @@ public sealed class ReplicationRulesTests
     public void EverySiloReadsTheTree_AndNoOtherTopic()
     {
         Assert.True(
-            ReplicationRules.Make(LogConfig.Default, Row(TreePartition.TopicId), ReplicaRoles.Default, isInternal: true).IsReadEverywhere
+            ReplicationRules
+                .Make(new(LogConfig.Default), Row(TreePartition.TopicId), ReplicaRoles.Default, isInternal: true)
+                .IsReadEverywhere
         );
         Assert.False(
-            ReplicationRules.Make(LogConfig.Default, Row(TopicId.NewId()), ReplicaRoles.Default, isInternal: false).IsReadEverywhere
+            ReplicationRules.Make(new(LogConfig.Default), Row(TopicId.NewId()), ReplicaRoles.Default, isInternal: false).IsReadEverywhere
         );
     }
 
@@ -32,9 +34,41 @@ public sealed class ReplicationRulesTests
             Assignment = Assignment.Of([.. Enumerable.Range(1, nodes).Select(id => new NodeId(id))]),
         };
 
-        ReplicationOptions options = ReplicationRules.Make(LogConfig.Default, row, new ReplicaRoles(factor), isInternal: true);
+        ReplicationOptions options = ReplicationRules.Make(new(LogConfig.Default), row, new ReplicaRoles(factor), isInternal: true);
 
         Assert.Equal((inSyncMin, factor), (options.InSyncMin, options.InSyncMax));
+    }
+
+    [Theory]
+    [InlineData(2, true, 0, false, 1)]
+    [InlineData(3, true, 0, true, 2)]
+    [InlineData(5, true, 0, true, 3)]
+    [InlineData(3, false, 1, false, 1)]
+    [InlineData(3, null, 1, true, 2)]
+    [InlineData(3, null, 0, false, 1)]
+    public void AMajority_NeedsThreeReplicas_AndAnUnknownRuleChangesNothing(
+        int replicas,
+        bool? rule,
+        int laggingMax,
+        bool isMajority,
+        int min
+    )
+    {
+        LeadershipRow row = Row(TopicId.NewId());
+        row = row with
+        {
+            Assignment = Assignment.Of([.. Enumerable.Range(1, replicas).Select(id => new NodeId(id))]),
+            InSync = row.InSync with { LaggingMax = laggingMax },
+        };
+
+        ReplicationOptions options = ReplicationRules.Make(
+            new(LogConfig.Default) { CommitsOnMajority = rule },
+            row,
+            ReplicaRoles.Default,
+            isInternal: false
+        );
+
+        Assert.Equal((isMajority, min), (options.CommitsOnMajority, options.InSyncMin));
     }
 
     private static LeadershipRow Row(TopicId topicId) =>

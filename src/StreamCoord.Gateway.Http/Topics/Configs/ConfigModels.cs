@@ -18,12 +18,12 @@ internal static class ConfigModels
         BrokerSettings settings
     )
     {
-        bool isInternal = TopicName.IsInternal(topic.Name);
+        bool inherits = definition.IsInheritedBy(topic.Name);
         string? own = topic.Configs.GetValueOrDefault(definition.Name);
-        IEnumerable<SetConfig> inherited = isInternal ? [] : settings.Find(definition);
+        IEnumerable<SetConfig> inherited = inherits ? settings.Find(definition) : [];
         KafkaConfig model = Describe(
             definition.Name,
-            own ?? (isInternal ? null : settings.ValueOf(definition)) ?? definition.Default,
+            own ?? (inherits ? settings.ValueOf(definition) : null) ?? definition.Default,
             own is null ? [.. inherited] : [new SetConfig(definition.Name, own, ConfigSource.Topic), .. inherited],
             definition.Default,
             definition.DefaultName

@@ -54,6 +54,7 @@ internal sealed class BaseNodes(ServiceTree tree, ClusterIdentity identity, IClu
         if (store.IsShared && await tree.ListAsync(TopicPaths.Topics) is [])
         {
             await CreateAsync(BrokerPaths.BalancedFromStart, Encoding.UTF8.GetBytes(identity.ClusterId));
+            await CreateAsync(BrokerPaths.MajorityFromStart, []);
         }
         await CreateAsync(BrokerPaths.ClusterId, ClusterIdNode.Write(identity.ClusterId));
     }

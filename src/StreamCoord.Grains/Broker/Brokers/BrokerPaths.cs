@@ -11,6 +11,9 @@ internal static class BrokerPaths
     /// <summary>Holds the id of a cluster that was created with balancing, so that all its explicit assignments are known.</summary>
     public const string BalancedFromStart = "/streamcoord/balanced-from-start";
 
+    /// <summary>Exists in a cluster that was created by a version that commits on a majority, which is then its default.</summary>
+    public const string MajorityFromStart = "/streamcoord/majority-from-start";
+
     /// <summary>The path of a running broker's ephemeral znode.</summary>
     public static string Of(NodeId node) => $"{Ids}/{node}";
 }

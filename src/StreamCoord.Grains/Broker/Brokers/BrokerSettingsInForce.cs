@@ -1,6 +1,7 @@
 using System.Globalization;
 using StreamCoord.Brokers;
 using StreamCoord.Grains.Topics;
+using StreamCoord.Topics;
 
 namespace StreamCoord.Grains.Brokers;
 
@@ -13,6 +14,9 @@ internal sealed class BrokerSettingsInForce(TopicOptions options)
     private static readonly IReadOnlyDictionary<string, string> None = new Dictionary<string, string>();
 
     private volatile BrokerSettings _current = new(None, None, options.Defaults);
+
+    // True once Set has been told how the cluster was created. Written after _current.
+    private volatile bool _isComplete;
 
     /// <summary>Raised when the effective configs change.</summary>
     public event Action? Changed;
@@ -29,10 +33,22 @@ internal sealed class BrokerSettingsInForce(TopicOptions options)
     /// <summary>Whether a topic is created on first use.</summary>
     public bool AutoCreate => Find(BrokerConfigTable.AutoCreateTopics) is { } value ? bool.Parse(value) : options.AutoCreate;
 
-    /// <summary>Applies the per-broker and cluster-wide dynamic configs.</summary>
-    public void Set(IReadOnlyDictionary<string, string> own, IReadOnlyDictionary<string, string> shared)
+    /// <summary>Whether topics commit on a majority unless they say otherwise; null until the tree has been read.</summary>
+    public bool? CommitsOnMajority => _isComplete ? Find(TopicConfigs.CommitRule) == CommitRules.Majority : null;
+
+    /// <summary>Applies the dynamic configs. For one caller at a time.</summary>
+    /// <param name="own">Those of this broker.</param>
+    /// <param name="shared">Those of the cluster.</param>
+    /// <param name="isMajorityFromStart">Whether <see cref="BrokerPaths.MajorityFromStart"/> exists; null until all are read.</param>
+    public void Set(IReadOnlyDictionary<string, string> own, IReadOnlyDictionary<string, string> shared, bool? isMajorityFromStart = null)
     {
-        _current = new BrokerSettings(own, shared, options.Defaults);
+        Dictionary<string, string> defaults = new(options.Defaults);
+        if (isMajorityFromStart == true)
+        {
+            defaults.TryAdd(TopicConfigs.CommitRule, CommitRules.Majority);
+        }
+        _current = new BrokerSettings(own, shared, defaults);
+        _isComplete = isMajorityFromStart is not null;
         Changed?.Invoke();
     }
 

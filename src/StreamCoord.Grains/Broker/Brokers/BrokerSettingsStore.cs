@@ -4,6 +4,7 @@ using Microsoft.Extensions.Options;
 using StreamCoord.Brokers;
 using StreamCoord.Events;
 using StreamCoord.Grains.Replicas;
+using StreamCoord.Grains.Startup;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Log;
 using StreamCoord.Topics;
@@ -28,6 +29,11 @@ internal sealed class BrokerSettingsStore : IBrokerSettings, ILifecycleParticipa
     private readonly string _self;
     private readonly ConfigFolder _folder;
     private readonly IEventLog? _events;
+    private readonly CommitRuleCheck _commitRule;
+    private readonly WorkQueue<string> _loading;
+
+    // Null until the configs of this broker and of the cluster have been read once. Set before a refresh, which then applies it.
+    private bool? _isMajorityFromStart;
 
     public BrokerSettingsStore(
         BrokerSettingsInForce inForce,
@@ -36,11 +42,13 @@ internal sealed class BrokerSettingsStore : IBrokerSettings, ILifecycleParticipa
         ClusterIdentity identity,
         TreeFollowing parts,
         CatchUpLimit catchUp,
+        CommitRuleCheck commitRule,
         ILogger<BrokerSettingsStore> logger,
         IEventLog? events = null
     )
     {
-        _events = events;
+        (_events, _commitRule) = (events, commitRule);
+        _loading = new WorkQueue<string>(path => LoadAsync(parts.Tree, path), parts.Time, logger);
         (_inForce, _self) = (inForce, identity.NodeId.ToString());
         OfLogs = Describe(topics, new TopicOptions(), logs.Value, new LogOptions());
         _folder = new ConfigFolder(Root, AclEntry.ReadOnly, CheckStored, parts, logger);
@@ -67,6 +75,10 @@ internal sealed class BrokerSettingsStore : IBrokerSettings, ILifecycleParticipa
                 if (BrokerConfigTable.TryChange(present, changes, out Dictionary<string, string> changed) is { } refusal)
                 {
                     return refusal;
+                }
+                if (_inForce.CommitsOnMajority != true && _commitRule.FindObstacle(present, changed) is { } obstacle)
+                {
+                    return new ConfigReply(ErrorCode.InvalidConfig, obstacle);
                 }
                 if (validateOnly || (changed.Count == 0 && version < 0) || await _folder.TryWriteAsync(name, changed, version))
                 {
@@ -95,10 +107,31 @@ internal sealed class BrokerSettingsStore : IBrokerSettings, ILifecycleParticipa
     }
 
     /// <inheritdoc/>
-    public void Participate(ISiloLifecycle lifecycle) => _folder.Participate(lifecycle, nameof(BrokerSettingsStore));
+    public void Participate(ISiloLifecycle lifecycle)
+    {
+        _folder.Participate(lifecycle, nameof(BrokerSettingsStore));
+        lifecycle.Subscribe(
+            nameof(LoadAsync),
+            StartupStage.Services,
+            _ =>
+            {
+                _loading.Add(BrokerPaths.MajorityFromStart);
+                return Task.CompletedTask;
+            },
+            _ =>
+            {
+                _loading.Dispose();
+                return Task.CompletedTask;
+            }
+        );
+    }
 
     /// <inheritdoc/>
-    public void Dispose() => _folder.Dispose();
+    public void Dispose()
+    {
+        _loading.Dispose();
+        _folder.Dispose();
+    }
 
     private static BrokerConfig[] Describe(TopicOptions topics, TopicOptions topicDefaults, LogOptions logs, LogOptions logDefaults)
     {
@@ -163,11 +196,20 @@ internal sealed class BrokerSettingsStore : IBrokerSettings, ILifecycleParticipa
             ? rate
             : null;
 
+    // A restarted silo must not change its partitions' commit rule because it has read only a part of what decides it.
+    private async Task LoadAsync(ServiceTree tree, string markerPath)
+    {
+        await _folder.RefreshAsync(_self);
+        await _folder.RefreshAsync(All);
+        _isMajorityFromStart = (await tree.RequestAsync(ZNodeCaller.Service, new ExistsOperation(markerPath))).IsOk;
+        await _folder.RefreshAsync(All);
+    }
+
     private void Adopt(string name)
     {
         if (name == All || name == _self)
         {
-            _inForce.Set(_folder.Find(_self), _folder.Find(All));
+            _inForce.Set(_folder.Find(_self), _folder.Find(All), _isMajorityFromStart);
         }
     }
 }

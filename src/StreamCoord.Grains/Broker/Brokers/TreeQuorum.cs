@@ -23,7 +23,7 @@ internal static class TreeQuorum
             return $"Waiting for node {Either(row.InSync.Members.Concat(row.InSync.Eligible).Select(replica => replica.Node))}: "
                 + $"no other node has every acknowledged change.";
         }
-        int needed = ReplicationRules.Make(LogConfig.Default, row, roles, isInternal: true).InSyncMin;
+        int needed = ReplicationRules.Make(new TopicSettings(LogConfig.Default), row, roles, isInternal: true).InSyncMin;
         NodeId[] replicas = [.. row.Replicas.Take(roles.InSyncMaxOf(row))];
         NodeId[] running = [.. replicas.Where(node => alive.Any(replica => replica.Node == node))];
         return running.Length < needed

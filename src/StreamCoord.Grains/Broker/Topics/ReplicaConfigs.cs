@@ -7,7 +7,6 @@ using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Partitions;
 using StreamCoord.Grains.Replicas;
-using StreamCoord.Log;
 using StreamCoord.Threads;
 using StreamCoord.Topics;
 using StreamCoord.ZNodes;
@@ -28,6 +27,7 @@ internal sealed partial class ReplicaConfigs : BackgroundJob
     private readonly InternalTopics _internalTopics;
     private readonly TopicStore _store;
     private readonly BrokerSettingsInForce _settings;
+    private readonly CommitRuleCheck _commitRule;
     private readonly MetadataStart _start;
     private readonly Lazy<ITopicNames?> _names;
     private readonly ILogger<ReplicaConfigs> _logger;
@@ -42,6 +42,9 @@ internal sealed partial class ReplicaConfigs : BackgroundJob
     // True if a replica may be unconfigured, so an idle round visits none. Set after the cause; cleared atomically before a scan.
     private volatile bool _isScanDue = true;
 
+    // What the last round saw. Only the rounds use it.
+    private bool _hadOlderSilos;
+
     public ReplicaConfigs(
         ReplicaRegistry replicas,
         LeadershipCache rows,
@@ -49,6 +52,7 @@ internal sealed partial class ReplicaConfigs : BackgroundJob
         InternalTopics internalTopics,
         TopicStore store,
         BrokerSettingsInForce settings,
+        CommitRuleCheck commitRule,
         TreeFollowing tree,
         Lazy<ITopicNames?> names,
         ILogger<ReplicaConfigs> logger
@@ -56,7 +60,7 @@ internal sealed partial class ReplicaConfigs : BackgroundJob
         : base(new JobSchedule(IntervalMs), tree.Time, logger)
     {
         (_replicas, _rows, _nodes, _internalTopics, _store) = (replicas, rows, nodes, internalTopics, store);
-        (_settings, _start, _names, _logger) = (settings, tree.Start, names, logger);
+        (_settings, _commitRule, _start, _names, _logger) = (settings, commitRule, tree.Start, names, logger);
         replicas.Added += OnAdded;
         tree.Watch.Changed += OnChanged;
         tree.Watch.Interrupted += OnInterrupted;
@@ -113,17 +117,22 @@ internal sealed partial class ReplicaConfigs : BackgroundJob
     }
 
     /// <summary>Returns a topic's configuration as this silo's tree has it, also without a local replica. Null if it is unknown.</summary>
-    public async Task<LogConfig?> FindAsync(TopicId topicId)
+    public async Task<TopicSettings?> FindAsync(TopicId topicId)
     {
         await TryAsync(topicId, name => ReadAsync(name, isSynced: false));
         using (_lock.Enter())
         {
-            return Find(topicId)?.Config.Log;
+            return Find(topicId)?.Config;
         }
     }
 
     protected override async Task RunRoundAsync(CancellationToken stopping)
     {
+        if (_commitRule.HasOlderSilos != _hadOlderSilos)
+        {
+            _hadOlderSilos = !_hadOlderSilos;
+            ApplyAll();
+        }
         if (!_start.Done.IsCompletedSuccessfully || !Interlocked.Exchange(ref _isScanDue, false))
         {
             return;
@@ -224,18 +233,25 @@ internal sealed partial class ReplicaConfigs : BackgroundJob
     {
         using (_lock.Enter())
         {
-            foreach (TopicId topicId in _byId.Keys)
+            foreach (TopicId topicId in _byId.Keys.Concat(_internalTopics.Ids))
             {
                 Apply(topicId);
             }
         }
     }
 
+    private TopicSettings Parse(IReadOnlyDictionary<string, string> configs)
+    {
+        var settings = TopicSettings.From(configs);
+        bool? isMajority = settings.CommitsOnMajority ?? _settings.CommitsOnMajority;
+        return settings with { CommitsOnMajority = isMajority == true ? !_commitRule.HasOlderSilos : isMajority };
+    }
+
     // This and the two below require the lock.
     private (TopicSettings Config, bool IsCurrent)? Find(TopicId topicId) =>
-        _internalTopics.Find(topicId) is { } definition ? (TopicSettings.From(definition.Configs), true)
+        _internalTopics.Find(topicId) is { } definition ? (Parse(definition.Configs), true)
         : _byId.GetValueOrDefault(topicId) is { Topic: { } topic } known
-            ? (TopicSettings.From(_settings.Current.Complete(topic.Configs)), known.IsCurrent)
+            ? (Parse(_settings.Current.Complete(topic.Configs)), known.IsCurrent)
         : null;
 
     private void Apply(TopicId topicId)

@@ -5,7 +5,6 @@ using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Placement;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Topics;
-using StreamCoord.Log;
 using StreamCoord.Replication;
 
 namespace StreamCoord.Grains.Balancing;
@@ -42,7 +41,7 @@ internal sealed class StopCheck(
                     .GroupBy(row => row.TopicId)
             )
             {
-                LogConfig config = await configs.FindAsync(topic.Key) ?? ReplicationRules.Unconfigured;
+                TopicSettings config = await configs.FindAsync(topic.Key) ?? new(ReplicationRules.Unconfigured);
                 foreach (LeadershipRow row in topic)
                 {
                     ReplicationOptions options = ReplicationRules.Make(

@@ -35,8 +35,8 @@ internal sealed class InternalLog(
     public ReadRules Rules { get; init; } = new();
 
     /// <summary>
-    /// Appends batches only if the partition is still in the leader epoch, which fences a writer that has been replaced. On success, all
-    /// in-sync replicas have them. After an exception, they may still be appended.
+    /// Appends batches only if the partition is still in the leader epoch, which fences a writer that has been replaced. On success, they
+    /// are committed. After an exception, they may still be appended.
     /// </summary>
     public async Task<AppendReply> AppendAsync(ReadOnlyMemory<byte> batches, LeaderEpoch epoch)
     {

@@ -48,6 +48,9 @@ internal sealed class InternalTopics : ILifecycleParticipant<ISiloLifecycle>
     /// <summary>All internal topics.</summary>
     public IReadOnlyList<TopicDescription> All => [.. _present.Select(topic => Describe(topic.Definition, topic.PartitionCount))];
 
+    /// <summary>Their ids.</summary>
+    public IEnumerable<TopicId> Ids => _present.Select(topic => topic.Definition.TopicId);
+
     /// <summary>Describes the internal topic with this name, or returns null.</summary>
     public TopicDescription? Describe(string name)
     {

@@ -41,7 +41,7 @@ internal sealed class Journal(IGrainFactory grains, TopicPartition partition)
             }.ToDictionary(config => config.Key, config => config.Value.ToString(CultureInfo.InvariantCulture))
         );
 
-    /// <summary>Appends one batch, and completes when all in-sync replicas have it. A failed call may still have appended it.</summary>
+    /// <summary>Appends one batch, and completes when it is committed. A failed call may still have appended it.</summary>
     public async Task AppendAsync(long timestampMs, IEnumerable<byte[]> values)
     {
         using var builder = new RecordBatchBuilder();

@@ -20,7 +20,7 @@ internal static class FollowedPush
             Producers = push.Producers,
             CutTo = verdict.CutTo,
             Batches = verdict.SkippedCount < push.Batches.Count ? Skip(bytes, verdict.SkippedCount) : ReadOnlyMemory<byte>.Empty,
-            // A replica below the high watermark is not in sync, so no commit waits for its flush.
+            // No commit waits for the flush of a replica that is below the high watermark.
             MustFlush = countsFlushed && (push.Batches.Count == 0 || push.Batches[^1].NextOffset >= push.HighWatermark),
             ResumesInline = true,
         };

@@ -55,7 +55,8 @@ internal interface IReplicaService : IGrainService
 }
 
 /// <summary>
-/// The end of a replica's log, or of its part before any corruption. Immutable. Older silos send only the first two members.
+/// The end of a replica's log. Under Kafka's commit rule, that is the end of its part before any corruption. Immutable. Older silos send
+/// fewer members.
 /// </summary>
 /// <param name="LastEpoch">The leader epoch of its last batch.</param>
 /// <param name="EndOffset">The log end offset.</param>
@@ -77,6 +78,21 @@ internal readonly record struct ReplicaEnd([property: Id(0)] LeaderEpoch LastEpo
     /// <summary>True if the replica refuses its leader, which lacks committed records.</summary>
     [Id(5)]
     public bool IsContesting { get; init; }
+
+    /// <inheritdoc cref="LogEnd.IsVerified"/>
+    [Id(6)]
+    public bool IsVerified { get; init; }
+
+    /// <inheritdoc cref="LogEnd.IsImpaired"/>
+    [Id(7)]
+    public bool IsImpaired { get; init; }
+
+    /// <summary>For how long a leader of an older epoch may still rely on the lease that the replica has granted.</summary>
+    [Id(8)]
+    public int LeaseLeftMs { get; init; }
+
+    public LogEnd Of(ReplicaId replica) =>
+        new(replica, LastEpoch, EndOffset, CommittedOffset) { IsVerified = IsVerified, IsImpaired = IsImpaired };
 }
 
 /// <summary>A push addressed to one replica. Immutable. <see cref="PooledPushCodec"/> must handle every member.</summary>

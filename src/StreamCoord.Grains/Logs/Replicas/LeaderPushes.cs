@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using StreamCoord.Log;
+using StreamCoord.Memory;
 using StreamCoord.Partitions;
 using StreamCoord.Replication;
 
@@ -54,15 +55,18 @@ internal sealed class LeaderPushes(PartitionReplica replica, ReplicaContext cont
     /// <summary>Called under the replica's lock when the high watermark may have advanced.</summary>
     public void Settled(LeaderReplica leader)
     {
-        if (_commitTimer.TryEnd(leader) is { } written)
+        if (_commitTimer.TryEnd(leader, context.Clock.Time) is { } duration)
         {
-            context.Metrics.Committed(context.Clock.Time.GetElapsedTime(written));
+            context.Metrics.Committed(duration);
         }
         if (leader.HasNewsForReaders && Interlocked.Exchange(ref _news, 1) == 0)
         {
             context.Callbacks.FollowUp(static self => self.NotifyReaders(), this);
         }
     }
+
+    /// <summary>Requires the replica's lock. See <see cref="CommitTimer.TakeIsLeaderSlow"/>.</summary>
+    public bool TakeIsLeaderSlow() => _commitTimer.TakeIsLeaderSlow();
 
     private void NotifyReaders()
     {
@@ -73,7 +77,9 @@ internal sealed class LeaderPushes(PartitionReplica replica, ReplicaContext cont
     private void OnPositionsMoved()
     {
         Interlocked.Exchange(ref _moves, 0);
-        ContinueAll(leader => _commitTimer.Begin(leader, replica.Log.EndOffset, context.Clock.Time.GetTimestamp()));
+        ContinueAll(leader =>
+            _commitTimer.Begin(leader, replica.Log.EndOffset, replica.Log.LastWriteTime, context.Clock.Time.GetTimestamp())
+        );
     }
 
     private void ContinueAll(Action<LeaderReplica> first)
@@ -144,7 +150,8 @@ internal sealed class LeaderPushes(PartitionReplica replica, ReplicaContext cont
     /// <summary>Sends a push. Returns the bytes to charge to the catch-up limit, which is 0 for an in-sync receiver.</summary>
     private async Task<int> MakeAsync(LeaderReplica term, PushPlan plan)
     {
-        ReplicaRead read = plan.HasBatches ? await TryReadAsync(plan.From) : new ReplicaRead(RecordData.Empty, []);
+        ByteBudget memory = context.PushMemory.Of(plan.Node);
+        ReplicaRead read = plan.HasBatches ? await TryReadAsync(plan, memory) : new ReplicaRead(RecordData.Empty, []);
         bool isReadable = read.Error == ErrorCode.None && (read.Batches.Count > 0 || !plan.HasBatches || plan.IsReset);
         bool skipsTier = plan.IsReset && plan.From > replica.Log.StartOffset;
         byte[]? producers = skipsTier ? await TrySnapshotAsync(plan.From) : null;
@@ -175,6 +182,7 @@ internal sealed class LeaderPushes(PartitionReplica replica, ReplicaContext cont
         }
         else
         {
+            memory.Return(read.Data.Bytes.Length);
             read.Data.Dispose();
         }
         return owedBytes;
@@ -192,15 +200,26 @@ internal sealed class LeaderPushes(PartitionReplica replica, ReplicaContext cont
         }
     }
 
-    private async Task<ReplicaRead> TryReadAsync(Offset from)
+    // The result's bytes stay reserved.
+    private async Task<ReplicaRead> TryReadAsync(PushPlan plan, ByteBudget memory)
     {
+        bool isCatchingUp = plan.From < replica.Log.HighWatermark && IsCatchingUp(plan.Node);
+        int bytesMax = isCatchingUp ? CatchUpBytesMax : PushBytesMax;
+        await memory.TakeAsync(bytesMax);
+        var read = new ReplicaRead(RecordData.Empty, []);
         try
         {
-            return await replica.Log.ReadForReplicaAsync(from, from < replica.Log.HighWatermark ? CatchUpBytesMax : PushBytesMax);
+            read = await replica.Log.ReadForReplicaAsync(plan.From, bytesMax);
         }
         catch (Exception failure) when (failure is IOException or ObjectDisposedException)
         {
-            return new ReplicaRead(RecordData.Empty, []);
+            // The push fails, and is planned again.
         }
+        finally
+        {
+            // Negative for a single batch that is larger.
+            memory.Return(bytesMax - read.Data.Bytes.Length);
+        }
+        return read;
     }
 }

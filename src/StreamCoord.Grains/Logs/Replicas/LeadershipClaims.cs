@@ -7,19 +7,29 @@ namespace StreamCoord.Grains.Replicas;
 /// <summary>Claims leader epochs for one replica in the leadership table. For one caller at a time.</summary>
 /// <param name="replica">The replica.</param>
 /// <param name="unused">The epochs that this process has claimed but not used.</param>
-/// <param name="check">Compares the replica's log with others after a restart.</param>
+/// <param name="log">The replica's log.</param>
 /// <param name="context">The silo's shared replication services.</param>
-internal sealed partial class LeadershipClaims(PartitionReplica replica, UnusedEpochs unused, LogCheck check, ReplicaContext context)
+internal sealed partial class LeadershipClaims(PartitionReplica replica, UnusedEpochs unused, IReplicaLog log, ReplicaContext context)
 {
+    private readonly LogCheck _check = new(replica, log, context);
+    private readonly SuccessionCheck _succession = new(replica, log, context);
+
     // An epoch that was won, but whose log comparison has not finished. The next attempt continues with it.
     private LeaderEpoch? _unchecked;
 
     // The row's epoch when this process first saw it.
     private readonly LeaderEpoch _firstEpoch = replica.Row.LeaderEpoch;
 
+    // Whether the replica was the leader before this process started.
+    private readonly bool _wasLeader = replica.Row.LeaderNode == context.Self.Node;
+
+    /// <summary>Returns the offline nodes that the replica must wait for before it may lead. Thread-safe.</summary>
+    public IReadOnlyList<NodeId> FindAwaited(LeadershipRow row) =>
+        row.InSync.LaggingMax > 0 ? _succession.FindAwaited(row) : _check.FindAwaited(row);
+
     /// <summary>
-    /// Claims the next epoch. If the row lists eligible replicas, also waits for the previous leader's lease to expire. After a restart,
-    /// also compares the log with those of the other replicas.
+    /// Claims the next epoch, and waits until the previous leader's lease has expired. If the log may lack committed records, also compares
+    /// it with those of the other replicas.
     /// </summary>
     /// <param name="written">The newest epoch in the replica's log.</param>
     /// <param name="isNewTerm">Whether the epoch is for a coordinator term, which cannot use epoch 0.</param>
@@ -35,35 +45,55 @@ internal sealed partial class LeadershipClaims(PartitionReplica replica, UnusedE
         {
             return claimed;
         }
-        LeadershipRow won = replica.Row is var row && row.LeaderEpoch == _unchecked ? row : await WinAsync(written, isNewTerm);
+        (LeadershipRow won, bool isHeir) =
+            replica.Row is var row && row.LeaderEpoch == _unchecked ? (row, false) : await WinAsync(written, isNewTerm);
         _unchecked = won.LeaderEpoch;
-        Withdrawal? withdrawal = await check.CompareAsync(won);
-        // A withdrawal with an unknown outcome may still take effect, so its epoch is never used.
+        Func<Task>? yield = await CompareAsync(won, isHeir);
+        // A change of the row with an unknown outcome may still take effect, so a replica that yields never uses its epoch.
         _unchecked = null;
-        if (withdrawal is null)
+        if (yield is null)
         {
             return won;
         }
-        await check.WithdrawAsync(won, withdrawal);
+        await yield();
         throw new LeadershipRefusedException(
             $"Node {context.Self} lacks records of partition {won.Partition}, so another replica will lead. Refresh metadata and retry."
         );
     }
 
-    private async Task<LeadershipRow> WinAsync(LeaderEpoch written, bool isNewTerm)
+    // Returns how to give the leadership to a replica with more records, or null if this one may lead.
+    private async Task<Func<Task>?> CompareAsync(LeadershipRow won, bool isHeir)
+    {
+        if (won.InSync.LaggingMax == 0)
+        {
+            return await _check.CompareAsync(won) is { } withdrawal ? () => _check.WithdrawAsync(won, withdrawal) : null;
+        }
+        LogEnd? better = isHeir && replica.IsVerified ? null : await _succession.FindBetterAsync(won);
+        // A follower may lag, but a leader has had every committed record.
+        if (better is not null && _wasLeader && !replica.IsVerified)
+        {
+            _check.ReportShorter(better);
+        }
+        return better is null ? null : () => _succession.PassAsync(won, better);
+    }
+
+    // IsHeir is true if the replica had all records of the epoch that it has replaced, and that epoch's lease is over.
+    private async Task<(LeadershipRow Row, bool IsHeir)> WinAsync(LeaderEpoch written, bool isNewTerm)
     {
         while (true)
         {
             LeadershipRow row = replica.Row;
             InSyncSet? eligible = CheckMayLead(row);
-            if (!replica.IsLeading && check.FindAwaited(row) is [_, ..] awaited)
+            if (!replica.IsLeading && FindAwaited(row) is [_, ..] awaited)
             {
                 throw new LeadershipRefusedException(
-                    $"Node {context.Self} has restarted, and must compare its log of partition {row.Partition} with that of node "
+                    $"Node {context.Self} must compare its log of partition {row.Partition} with that of node "
                         + $"{string.Join(" or ", awaited)} before it leads. Retry, and start that node if it is down."
                 );
             }
             bool isLeader = replica.Decide((leader, _) => leader?.Epoch == row.LeaderEpoch);
+            bool isHeir =
+                isLeader || replica.Decide((_, follower) => follower is { IsAppointed: true } && follower.Epoch == row.LeaderEpoch);
             LeaderEpoch next = replica.Decide((leader, follower) => NextEpoch(row, leader, follower, written, isNewTerm));
             LeadershipRow? found = await context.Claims.ClaimAsync(
                 new Claim(row.TopicId, row.Partition, row.LeaderEpoch, next) { Eligible = eligible }
@@ -90,7 +120,7 @@ internal sealed partial class LeadershipClaims(PartitionReplica replica, UnusedE
                 }
                 // A leader that succeeds itself already waited before its first epoch, and serves no reads in the old one.
                 await (isLeader ? Task.CompletedTask : AwaitTableLeaseAsync(found, isElected: eligible is not null));
-                return found;
+                return (found, isHeir);
             }
             LogLostClaim(context.Logger, row.Partition, row.TopicId, row.LeaderEpoch);
             EndTakeOver(found.LeaderEpoch);
@@ -173,7 +203,7 @@ internal sealed partial class LeadershipClaims(PartitionReplica replica, UnusedE
         }
         if (row.InSync.Eligible.Count > 0)
         {
-            ReplicationOptions options = ReplicationRules.Make(replica.Log.Config, row, context.Rows.Roles, replica.IsInternal);
+            ReplicationOptions options = ReplicationRules.Make(replica.Settings, row, context.Rows.Roles, replica.IsInternal);
             await Task.Delay(TimeSpan.FromMilliseconds(options.LeaseMs + options.ClockDriftMs), context.Clock.Time);
         }
     }

@@ -27,14 +27,23 @@ internal sealed partial class LeadershipMoves(ReplicaContext context, ILogger<Le
     public void Dispose() => _slots.Dispose();
 
     /// <summary>
-    /// Starts a transfer if the leader was reassigned, or its disk is failing, corrupt or full. For one caller at a time.
+    /// Starts a transfer if the leader was reassigned, or its disk is failing, corrupt, full or slow. For one caller at a time.
     /// </summary>
     public void MoveIfDue(PartitionReplica replica)
     {
         NodeId? roomy = replica.IsFull ? FindRoomy(replica) : null;
+        bool isSlow = replica.TakeIsSlow();
+        if (isSlow)
+        {
+            context.Events?.Record(
+                replica.Row,
+                $"Broker {context.Self.Node} hands over, because its disk is much slower than the others'."
+            );
+            LogSlow(logger, replica.Partition, context.Topics.Of(replica.TopicId));
+        }
         if (
             !context.Rows.Roles.IsToLead(replica.Row, context.Self.Node)
-            || replica.Impairment.IsMoveDue(hasOtherCause: roomy is not null || !replica.IsVerified)
+            || replica.Impairment.IsMoveDue(hasOtherCause: roomy is not null || isSlow || !replica.IsVerified)
         )
         {
             _ = TryMoveAsync(replica, roomy);
@@ -120,4 +129,12 @@ internal sealed partial class LeadershipMoves(ReplicaContext context, ILogger<Le
         "The leadership of partition {Partition} of topic {Topic} could not be moved; this silo remains the leader: {Reason}"
     )]
     private static partial void LogNotMoved(ILogger logger, int partition, string topic, string reason);
+
+    [LoggerMessage(
+        2892,
+        LogLevel.Warning,
+        "This silo hands over partition {Partition} of topic {Topic}, because its disk is much slower than those of the "
+            + "followers. Check the disk."
+    )]
+    private static partial void LogSlow(ILogger logger, int partition, string topic);
 }

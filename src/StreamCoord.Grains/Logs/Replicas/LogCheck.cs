@@ -45,20 +45,16 @@ internal sealed partial class LogCheck(PartitionReplica replica, IReplicaLog log
             return null;
         }
         IReadOnlySet<ReplicaId> alive = context.Nodes.Alive;
-        List<Task<LogEnd?>> pending =
-        [
-            .. alive
-                .Where(other => other != context.Self && (context.Rows.Roles.IsToLead(won, other.Node) || won.InSync.MayLead(other)))
-                .Select(other => AskAsync(other, won)),
-        ];
         List<LogEnd> ends = [];
-        Task? limit = null;
-        while (pending.Count > 0 && await Task.WhenAny(limit is null ? [.. pending] : (Task[])[.. pending, limit]) is Task<LogEnd?> done)
-        {
-            pending.Remove(done);
-            ends.AddRange(await done is { } end ? [end] : []);
-            limit ??= LacksWitness() ? null : Task.Delay(Patience, context.Clock.Time);
-        }
+        await new EndQuery(context, won, Patience).RunAsync(
+            alive.Where(other => other != context.Self && (context.Rows.Roles.IsToLead(won, other.Node) || won.InSync.MayLead(other))),
+            (other, end) =>
+            {
+                ends.Add(end.Of(other));
+                return FindNeed();
+            },
+            FindNeed()
+        );
         if (LacksWitness() && !FindFinalLogs(won).Any(final => LogComparison.Contains(log, final)))
         {
             _lacksFinalLogs = true;
@@ -69,6 +65,8 @@ internal sealed partial class LogCheck(PartitionReplica replica, IReplicaLog log
             );
         }
         return LogComparison.Decide(context.Self, log, won.LeaderEpoch, won.InSync, ends);
+
+        EndQuery.Need FindNeed() => LacksWitness() ? EndQuery.Need.More : EndQuery.Need.Helpful;
 
         bool LacksWitness() =>
             LogComparison.LacksWitness(context.Self, won.InSync, alive, other => ends.Exists(end => end.Replica == other));
@@ -86,31 +84,21 @@ internal sealed partial class LogCheck(PartitionReplica replica, IReplicaLog log
         replica.See(row);
         if (!row.InSync.Contains(context.Self))
         {
-            string topic = context.Topics.Of(won.TopicId);
-            LogLevel level = better.CommittedOffset > log.EndOffset ? LogLevel.Warning : LogLevel.Information;
-            LogWithdrawn(context.Logger, level, won.Partition, topic, log.EndOffset, better.Replica.Node, better.EndOffset);
+            ReportShorter(better);
             await context.Peers.AnnounceAsync([row]);
         }
     }
 
+    /// <summary>Logs that the replica lacks records which it should have had before its restart.</summary>
+    public void ReportShorter(LogEnd better)
+    {
+        string topic = context.Topics.Of(replica.TopicId);
+        LogLevel level = better.CommittedOffset > log.EndOffset ? LogLevel.Warning : LogLevel.Information;
+        LogWithdrawn(context.Logger, level, replica.Partition, topic, log.EndOffset, better.Replica.Node, better.EndOffset);
+    }
+
     private IEnumerable<LogEnd> FindFinalLogs(LeadershipRow row) =>
         _lacksFinalLogs ? [] : context.FinalLogs.Of(row.TopicId, row.Partition).Where(final => row.InSync.MayLead(final.Replica));
-
-    private async Task<LogEnd?> AskAsync(ReplicaId other, LeadershipRow won)
-    {
-        try
-        {
-            return await context.Peers.FindEndAsync(other.Node, won) is { } end && !(end.KnownEpoch < won.LeaderEpoch)
-                ? new LogEnd(other, end.LastEpoch, end.EndOffset, end.CommittedOffset)
-                : null;
-        }
-#pragma warning disable CA1031 // Whatever the failure, the replica has not responded.
-        catch (Exception)
-#pragma warning restore CA1031
-        {
-            return null;
-        }
-    }
 
     [LoggerMessage(
         EventId = 2881,

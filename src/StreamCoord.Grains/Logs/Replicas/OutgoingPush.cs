@@ -12,7 +12,7 @@ namespace StreamCoord.Grains.Replicas;
 internal sealed record OutgoingPush(PartitionReplica Replica, LeaderReplica Term, PushPlan Plan, Push Push, RecordData Data)
 {
     /// <summary>The size of the batches.</summary>
-    public int SizeBytes => Data.Bytes.Length;
+    public int SizeBytes { get; } = Data.Bytes.Length;
 
     /// <summary>Builds the message for the follower.</summary>
     public ReplicaPush ToMessage() => new(Replica.TopicId, Replica.Partition, Push, Data);

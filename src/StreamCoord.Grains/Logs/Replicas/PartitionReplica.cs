@@ -27,7 +27,6 @@ internal sealed partial class PartitionReplica : IDisposable
     private readonly ReplicaLogView _view;
     private readonly LeaderPushes _pushes;
     private readonly LeadershipClaims _claims;
-    private readonly LogCheck _check;
 
     // Completed once, when the high watermark is first known.
     private readonly TaskCompletionSource _committedKnown = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -96,11 +95,10 @@ internal sealed partial class PartitionReplica : IDisposable
         (_row, Log, _context, IsInternal) = (row, log, context, isInternal);
         _settings = new TopicSettings(log.Config);
         _view = new ReplicaLogView(log);
-        _check = new LogCheck(this, _view, context);
-        _claims = new LeadershipClaims(this, unused, _check, context);
+        _claims = new LeadershipClaims(this, unused, _view, context);
         _pushes = new LeaderPushes(this, context);
         Impairment = new Impairment(log, context);
-        _options = ReplicationRules.Make(Log.Config, _row, _context.Rows.Roles, IsInternal);
+        _options = ReplicationRules.Make(_settings, _row, _context.Rows.Roles, IsInternal);
         // Lease promises are not persisted: after a restart, assume a full lease unless this node was the leader or there was none.
         long grantedUntilMs =
             row.LeaderNode is null || row.LeaderNode == Self.Node
@@ -170,7 +168,8 @@ internal sealed partial class PartitionReplica : IDisposable
     public InSyncSet InSync => Volatile.Read(ref _leader)?.InSync ?? Row.InSync;
 
     /// <summary>
-    /// The in-sync replicas required for <c>acks=all</c>. As in Kafka 4, <c>min.insync.replicas</c> is capped at the replica count.
+    /// The in-sync replicas required for <c>acks=all</c>: <c>min.insync.replicas</c>, capped at the replica count as in Kafka 4, or a
+    /// majority if the commit rule needs more.
     /// </summary>
     public int InSyncMin => _options.InSyncMin;
 
@@ -194,6 +193,9 @@ internal sealed partial class PartitionReplica : IDisposable
     /// True if the disk is too full for this replica to accept records as the leader. Internal topics may use the reserve.
     /// </summary>
     public bool IsFull => Log.Space.Level >= DiskLevel.Full && !IsInternal;
+
+    /// <inheritdoc cref="FollowerReplica.IsAppointed"/>
+    public bool IsAppointed => Decide(static (_, follower) => follower?.IsAppointed == true);
 
     /// <inheritdoc cref="FollowerReplica.IsContesting"/>
     public bool IsContesting => Decide(static (_, follower) => follower?.IsContesting == true);
@@ -263,7 +265,11 @@ internal sealed partial class PartitionReplica : IDisposable
                     ? (
                         ErrorCode.NotEnoughReplicas,
                         $"Partition {Partition} has {leader.InSync.Members.Count} in-sync replica(s), "
-                            + $"but its topic's min.insync.replicas is {inSyncMin}."
+                            + (
+                                _options.CommitsOnMajority && inSyncMin > Log.Config.MinInsyncReplicas
+                                    ? $"but a write needs {inSyncMin}, which is a majority of its replicas."
+                                    : $"but its topic's min.insync.replicas is {inSyncMin}."
+                            )
                     )
                 : null;
         }
@@ -397,21 +403,28 @@ internal sealed partial class PartitionReplica : IDisposable
     {
         await RecoverAsync();
         // Read before the log, so that the log has everything that was acknowledged in older epochs.
-        LeaderEpoch? known = Decide(static (leader, follower) => leader?.Epoch ?? follower?.Epoch);
-        Offset end = Log.DamagedFrom ?? Log.EndOffset;
+        (LeaderEpoch? known, int leaseLeftMs) = Decide(
+            (leader, follower) => (leader?.Epoch ?? follower?.Epoch, follower?.LeaseLeftMs(_context.Clock.NowMs) ?? 0)
+        );
+        bool isVerified = IsVerified;
+        // Where a majority commits, the records after a corruption may be on no other running replica.
+        Offset end = Row.InSync.LaggingMax > 0 ? Log.EndOffset : Log.DamagedFrom ?? Log.EndOffset;
         return new ReplicaEnd(Log.EpochBefore(end), end)
         {
             CommittedOffset = Committed.LimitTo(end).Offset,
             KnownEpoch = known ?? LeaderEpoch.Unknown,
             IsWaiting = FindAwaited().Count > 0,
             IsContesting = IsContesting,
+            IsVerified = isVerified,
+            IsImpaired = Log.IsDiskFailing || Log.DamagedFrom is not null,
+            LeaseLeftMs = leaseLeftMs,
         };
     }
 
     /// <summary>Returns the offline nodes that keep this replica from taking over, because it needs one of them to compare logs.</summary>
     public IReadOnlyList<NodeId> FindAwaited() =>
         Row is var row && !IsLeading && TakeOver.IsDue(Self, row.LeaderNode, row.InSync, row.Replicas, _context.Nodes.Alive)
-            ? _check.FindAwaited(row)
+            ? _claims.FindAwaited(row)
             : [];
 
     /// <summary>Applies a push. Returns null on failure, and the leader retries.</summary>
@@ -446,6 +459,7 @@ internal sealed partial class PartitionReplica : IDisposable
     /// <summary>Handles the reply to an outgoing push, or its failure.</summary>
     public void PushEnded(OutgoingPush push, PushReply? reply, int window)
     {
+        _context.PushMemory.Of(push.Plan.Node).Return(push.SizeBytes);
         using (_gate.Enter())
         {
             if (_leader != push.Term)
@@ -491,7 +505,7 @@ internal sealed partial class PartitionReplica : IDisposable
     {
         using (_gate.Enter())
         {
-            _follower?.Released(epoch);
+            _follower?.Appointed(epoch);
         }
         Wake();
     }
@@ -513,7 +527,7 @@ internal sealed partial class PartitionReplica : IDisposable
                 && TakeOver.IsDue(Self, row.LeaderNode, row.InSync, row.Replicas, _context.Nodes.Alive)
                 && MayBegin()
             );
-        return isDue && _check.FindAwaited(row).Count == 0;
+        return isDue && _claims.FindAwaited(row).Count == 0;
     }
 
     /// <summary>Runs a leader's periodic work: heartbeats, commit timeouts and in-sync changes.</summary>
@@ -674,6 +688,9 @@ internal sealed partial class PartitionReplica : IDisposable
     /// <summary>Sends the pushes that are due.</summary>
     internal void ContinuePushes() => _pushes.ContinueAll();
 
+    /// <inheritdoc cref="CommitTimer.TakeIsLeaderSlow"/>
+    internal bool TakeIsSlow() => Decide((leader, _) => leader is not null && _pushes.TakeIsLeaderSlow());
+
     /// <summary>True if this leader can serve reads only while the table has recently confirmed its epoch.</summary>
     internal bool NeedsTable => Volatile.Read(ref _leader) is { HasEligible: true };
 
@@ -726,7 +743,7 @@ internal sealed partial class PartitionReplica : IDisposable
 
     private void AdoptOptions()
     {
-        _options = ReplicationRules.Make(Log.Config, _row, _context.Rows.Roles, IsInternal);
+        _options = ReplicationRules.Make(_settings, _row, _context.Rows.Roles, IsInternal);
         _leader?.Configure(_options);
         _follower?.Configure(_options);
     }
@@ -884,7 +901,7 @@ internal sealed partial class PartitionReplica : IDisposable
             {
                 Log.RefuseUncommitted(
                     ErrorCode.NotEnoughReplicasAfterAppend,
-                    $"Partition {Partition} has fewer in-sync replicas than its topic's min.insync.replicas requires."
+                    $"Partition {Partition} has fewer in-sync replicas than the {_options.InSyncMin} that a write needs."
                 );
             }
             leader.LogChanged();

@@ -54,6 +54,8 @@ internal sealed record ReplicaContext(
     /// <summary>The other nodes whose disks are full.</summary>
     public FullDisks FullDisks { get; } = new(Clock);
 
+    public PushMemory PushMemory { get; } = new();
+
     /// <summary>Schedules the replicas' periodic work.</summary>
     public ReplicaTicks Ticks { get; } = new(Peers, Nodes, Clock);
 

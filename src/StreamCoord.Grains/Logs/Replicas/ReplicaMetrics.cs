@@ -33,7 +33,7 @@ internal sealed class ReplicaMetrics : IDisposable
         _commitSeconds = Meter.CreateHistogram<double>(
             "streamcoord.replication.commit.duration",
             "s",
-            "Time from the leader's write until all in-sync replicas have the record.",
+            "Time from the leader's write until the record is committed.",
             advice: CommitBuckets
         );
         Meter.CreateObservableCounter(
@@ -108,6 +108,12 @@ internal sealed class ReplicaMetrics : IDisposable
         );
         Count("streamcoord.replication.leaders", "{partition}", "Partitions that this silo leads.", () =>
             rows.All.Count(row => IsLedBy(self, row))
+        );
+        Count(
+            "streamcoord.replication.majority_commit",
+            "{partition}",
+            "Partitions led here that commit without waiting for every in-sync replica.",
+            () => rows.All.Count(row => IsLedBy(self, row) && row.InSync.LaggingMax > 0)
         );
         Count(
             "streamcoord.replication.under_replicated",

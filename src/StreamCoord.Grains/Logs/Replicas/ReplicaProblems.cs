@@ -42,7 +42,8 @@ internal sealed partial class ReplicaProblems(
             .GroupBy(replica => string.Join(" or ", replica.FindAwaited()))
             .Where(group => group.Key.Length > 0)
             .Select(group =>
-                $"Node {replicas.Self} has restarted, and waits for node {group.Key} to compare logs before it leads {name(group)}. "
+                $"Node {replicas.Self} {(group.All(replica => replica.IsVerified) ? "" : "has restarted, and ")}"
+                + $"waits for node {group.Key} to compare logs before it leads {name(group)}. "
                 + "Start that node, with an empty data directory if its disk is lost, or run 'streamcoord cluster elect-unclean'."
                 + (group.Any(replica => replica.TopicId == TreePartition.TopicId) ? TreeFirst : "")
             );

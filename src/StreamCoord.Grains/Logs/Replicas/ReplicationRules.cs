@@ -15,15 +15,19 @@ internal static class ReplicationRules
 
     /// <summary>
     /// Caps <c>min.insync.replicas</c> at the replica count (KIP-966). During a reassignment, that is the smaller of the original and
-    /// target counts.
+    /// target counts. Fewer than three replicas keep Kafka's commit rule, because their majority would not survive a failure. While the
+    /// topic's rule is unknown, a partition keeps the one that it has.
     /// </summary>
-    public static ReplicationOptions Make(LogConfig config, LeadershipRow row, ReplicaRoles roles, bool isInternal)
+    public static ReplicationOptions Make(TopicSettings topic, LeadershipRow row, ReplicaRoles roles, bool isInternal)
     {
+        LogConfig config = topic.Log;
         int copies = Math.Min(row.Assignment.Origin.Count, row.Assignment.Target.Count);
         int inSyncMin = isInternal ? roles.InternalInSyncMin(copies) : Math.Min(config.MinInsyncReplicas, copies);
+        bool isMajority = copies >= 3 && (topic.CommitsOnMajority ?? row.InSync.LaggingMax > 0);
         return new ReplicationOptions
         {
-            InSyncMin = inSyncMin,
+            CommitsOnMajority = isMajority,
+            InSyncMin = isMajority ? Math.Max(inSyncMin, (Math.Min(copies, roles.InSyncMaxOf(row)) / 2) + 1) : inSyncMin,
             InSyncMax = roles.InSyncMaxOf(row),
             CountsFlushed = config.WaitsForFlush,
             PushesUnderWayMax = 1,

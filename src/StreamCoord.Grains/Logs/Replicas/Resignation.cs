@@ -47,7 +47,7 @@ internal sealed class Resignation(PartitionReplica replica, LeaderReplica term, 
             context.MarkUnreachable(leader);
             if (leader.FindSuccessor(wanted) is { } found)
             {
-                leader.Resign();
+                leader.Resign(found);
                 successor = found.Node;
             }
         });

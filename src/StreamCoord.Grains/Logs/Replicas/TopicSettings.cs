@@ -10,6 +10,9 @@ internal sealed record TopicSettings(LogConfig Log)
 {
     private static readonly ConditionalWeakTable<IReadOnlyDictionary<string, string>, TopicSettings> Known = [];
 
+    /// <summary>Whether <c>streamcoord.commit.rule</c> is <c>majority</c>; null until the cluster's default is known.</summary>
+    public bool? CommitsOnMajority { get; init; }
+
     /// <summary><c>streamcoord.fence.path</c>; null for none.</summary>
     public string? FencePath { get; init; }
 
@@ -37,6 +40,7 @@ internal sealed record TopicSettings(LogConfig Log)
     {
         return new TopicSettings(LogConfig.From(configs))
         {
+            CommitsOnMajority = configs.TryGetValue(TopicConfigs.CommitRule, out string? rule) ? rule == CommitRules.Majority : null,
             FencePath = PathOf(TopicConfigs.FencePath),
             ZNodesPath = PathOf(TopicConfigs.ZNodesPath),
             KeySubjectStrategy = StrategyOf(TopicConfigs.KeySchemaValidation, TopicConfigs.KeySubjectNameStrategy),

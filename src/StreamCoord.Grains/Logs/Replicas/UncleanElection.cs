@@ -98,17 +98,17 @@ internal sealed partial class UncleanElection(ReplicaContext context, ILogger<Un
 
     private async Task<LeadershipRow?> TryClaimAsync(LeadershipRow row, ReplicaId chosen)
     {
-        var claim = new Claim(row.TopicId, row.Partition, row.LeaderEpoch, UncleanEpochs.After(row.LeaderEpoch));
+        LeaderEpoch epoch = row.LeaderEpoch;
         if (!row.InSync.MayLead(chosen))
         {
-            var change = new InSyncChange(row.LeaderEpoch, row.InSync.Version, row.InSync.Members) { Eligible = [chosen] };
+            var change = new InSyncChange(epoch, row.InSync.Version, row.InSync.Members)
+            {
+                Eligible = [chosen],
+                LaggingMax = Math.Min(row.InSync.LaggingMax, row.InSync.Members.Count),
+            };
             row = await context.Changes.ChangeAsync(row, change) ?? row;
         }
-        IReadOnlyList<LeadershipRow> rows =
-            row.InSync.Contains(chosen) ? await context.Table.ClaimAsync([claim], chosen)
-            : row.InSync.MayLead(chosen) ? await context.Table.ElectEligibleAsync([claim with { Eligible = row.InSync }], chosen)
-            : [];
-        return rows is [{ } claimed] && claimed.LeaderEpoch == claim.Next ? claimed : null;
+        return row.LeaderEpoch == epoch ? await context.Table.TryClaimForAsync(chosen, row, UncleanEpochs.After(epoch)) : null;
     }
 
     private async Task<Dictionary<ReplicaId, ReplicaEnd>> FindEndsAsync(LeadershipRow row)

@@ -20,6 +20,10 @@ internal sealed record LeadershipNews(
     [Id(9)]
     public IReadOnlyList<ReplicaId>? Eligible { get; init; }
 
+    /// <inheritdoc cref="InSyncSet.LaggingMax"/>
+    [Id(10)]
+    public int LaggingMax { get; init; }
+
     /// <summary>Converts a row to a message.</summary>
     public static LeadershipNews Of(LeadershipRow row) =>
         new(
@@ -35,6 +39,7 @@ internal sealed record LeadershipNews(
         )
         {
             Eligible = row.InSync.Eligible,
+            LaggingMax = row.InSync.LaggingMax,
         };
 
     /// <summary>Converts this message to a row.</summary>
@@ -45,6 +50,6 @@ internal sealed record LeadershipNews(
             new Assignment(Replicas, Adding, Removing),
             LeaderEpoch,
             LeaderNode,
-            new InSyncSet(InSync, Version) { Eligible = Eligible ?? [] }
+            new InSyncSet(InSync, Version) { Eligible = Eligible ?? [], LaggingMax = LaggingMax }
         );
 }

@@ -19,6 +19,7 @@ internal sealed class LeadershipRowReader
 
     private readonly Dictionary<string, IReadOnlyList<NodeId>> _nodes = [];
     private readonly Dictionary<string, IReadOnlyList<ReplicaId>> _replicas = [];
+    private readonly Dictionary<string, InSyncSet> _sets = [];
 
     public async Task<IReadOnlyList<LeadershipRow>> ReadAsync(DbCommand command)
     {
@@ -39,7 +40,7 @@ internal sealed class LeadershipRowReader
             ("replicas", NodeList.Format(row.Assignment.Replicas)),
             ("epoch", row.LeaderEpoch.Value),
             ("leader", row.LeaderNode?.Value ?? NoNode),
-            ("inSync", ReplicaList.Format(row.InSync.Members)),
+            ("inSync", ReplicaList.FormatInSync(row.InSync)),
             ("version", row.InSync.Version),
             ("adding", NodeList.Format(row.Assignment.Adding)),
             ("removing", NodeList.Format(row.Assignment.Removing)),
@@ -55,21 +56,22 @@ internal sealed class LeadershipRowReader
             new Assignment(Nodes(reader, 2), Nodes(reader, 7), Nodes(reader, 8)),
             new LeaderEpoch(reader.GetInt32(3)),
             leader == NoNode ? null : new NodeId(leader),
-            new InSyncSet(Replicas(reader, 5), reader.GetInt64(6)) { Eligible = Replicas(reader, 9) }
+            Parsed(_sets, reader.GetString(5), ReplicaList.ParseInSync) with
+            {
+                Version = reader.GetInt64(6),
+                Eligible = Parsed(_replicas, reader.GetString(9), ReplicaList.Parse),
+            }
         );
     }
 
-    private IReadOnlyList<ReplicaId> Replicas(DbDataReader reader, int column) =>
-        Parsed(_replicas, reader.GetString(column), ReplicaList.Parse);
-
     private IReadOnlyList<NodeId> Nodes(DbDataReader reader, int column) => Parsed(_nodes, reader.GetString(column), NodeList.Parse);
 
-    private static IReadOnlyList<T> Parsed<T>(Dictionary<string, IReadOnlyList<T>> known, string text, Func<string, IReadOnlyList<T>> parse)
+    private static T Parsed<T>(Dictionary<string, T> known, string text, Func<string, T> parse)
     {
-        if (!known.TryGetValue(text, out IReadOnlyList<T>? list))
+        if (!known.TryGetValue(text, out T? parsed))
         {
-            known.Add(text, list = parse(text));
+            known.Add(text, parsed = parse(text));
         }
-        return list;
+        return parsed;
     }
 }

@@ -121,7 +121,7 @@ internal sealed class LeadershipTable(Database database) : ILeadershipTable
                     ("version", claim.Eligible.Version),
                     ("next", claim.Next.Value),
                     ("node", self.Node.Value),
-                    ("inSync", ReplicaList.Format(elected.Members)),
+                    ("inSync", ReplicaList.FormatInSync(elected)),
                     ("eligible", ReplicaList.Format(elected.Eligible)),
                 ];
             }
@@ -141,7 +141,7 @@ internal sealed class LeadershipTable(Database database) : ILeadershipTable
                     ("partition", each.Partition),
                     ("epoch", each.Change.Epoch.Value),
                     ("version", each.Change.Version),
-                    ("inSync", ReplicaList.Format(each.Change.Members)),
+                    ("inSync", ReplicaList.FormatInSync(each.Change.Result)),
                     ("eligible", ReplicaList.Format(each.Change.Eligible)),
                 ]
         );

@@ -9,6 +9,21 @@ namespace StreamCoord.Grains.Leadership;
 /// </summary>
 internal static class ReplicaList
 {
+    // Ends an in-sync set that commits on a majority, followed by its LaggingMax. Older builds would take over without comparing logs.
+    // They would ignore a column of its own, but cannot parse this, and so refuse to start.
+    private const string Majority = ",majority-commit=";
+
+    /// <summary>Formats an in-sync set's members and <see cref="InSyncSet.LaggingMax"/>.</summary>
+    public static string FormatInSync(InSyncSet inSync) =>
+        Format(inSync.Members)
+        + (inSync.LaggingMax == 0 ? "" : string.Create(CultureInfo.InvariantCulture, $"{Majority}{inSync.LaggingMax}"));
+
+    /// <summary>Parses the result of <see cref="FormatInSync"/>, as a set of version 0.</summary>
+    public static InSyncSet ParseInSync(string text) =>
+        text.Split(Majority) is [var members, var laggingMax]
+            ? new InSyncSet(Parse(members), 0) { LaggingMax = int.Parse(laggingMax, CultureInfo.InvariantCulture) }
+            : new InSyncSet(Parse(text), 0);
+
     public static string Format(IEnumerable<ReplicaId> replicas) => string.Join(',', replicas.Select(Format));
 
     public static string Format(ReplicaId replica) => $"{replica.Node}:{replica.Incarnation}";

@@ -55,7 +55,7 @@ internal static class LeadershipRows
                 NodeList.Format(row.Replicas),
                 NodeList.Format(row.Assignment.Adding),
                 NodeList.Format(row.Assignment.Removing),
-                ReplicaList.Format(row.InSync.Members),
+                ReplicaList.FormatInSync(row.InSync),
                 ReplicaList.Format(row.InSync.Eligible)
             ),
         };
@@ -73,7 +73,11 @@ internal static class LeadershipRows
             new Assignment(NodeList.Parse(fields[3]), NodeList.Parse(fields[4]), NodeList.Parse(fields[5])),
             new LeaderEpoch(Number<int>(fields[1])),
             fields[2] is "" ? null : new NodeId(Number<int>(fields[2])),
-            new InSyncSet(ReplicaList.Parse(fields[6]), Number<long>(fields[0])) { Eligible = ReplicaList.Parse(fields[7]) }
+            ReplicaList.ParseInSync(fields[6]) with
+            {
+                Version = Number<long>(fields[0]),
+                Eligible = ReplicaList.Parse(fields[7]),
+            }
         );
         return Parsed.GetOrAdd(stored, row);
     }

@@ -85,7 +85,7 @@ internal sealed class QuorumLeadershipTable(QuorumMember quorum) : ILeadershipTa
                 row.LeaderEpoch == each.Change.Epoch && row.InSync.Version == each.Change.Version
                     ? row with
                     {
-                        InSync = row.InSync with { Members = each.Change.Members, Eligible = each.Change.Eligible },
+                        InSync = each.Change.Result,
                     }
                     : null
             ))

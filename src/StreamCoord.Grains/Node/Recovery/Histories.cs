@@ -64,7 +64,12 @@ internal sealed class Histories
         // Skipped epochs show another history even if it was too short for a high watermark to be stored.
         Copy[] rivals = [.. copies.Where(copy => IsOther(copy) || copy.IsEpochsApart(best))];
         long givenUp = rivals.Select(copy => copy.Log.EndOffset - copy.FindSharedEnd(best)).DefaultIfEmpty().Max();
-        long inSyncEnd = copies.Where(copy => row.InSync.Contains(copy.Replica)).Select(best.FindSharedEnd).DefaultIfEmpty().Min();
+        long[] inSyncEnds =
+        [
+            .. copies.Where(copy => row.InSync.Contains(copy.Replica)).Select(best.FindSharedEnd).DefaultIfEmpty().Order(),
+        ];
+        // Where a majority commits, the next leader's comparison makes up for the shortest logs.
+        long inSyncEnd = inSyncEnds[_others.Count > 0 ? 0 : Math.Min(row.InSync.LaggingMax, inSyncEnds.Length - 1)];
         if (givenUp == 0 && inSyncEnd >= (_others.Count > 0 ? best.Log.EndOffset : best.Log.Committed))
         {
             return null;

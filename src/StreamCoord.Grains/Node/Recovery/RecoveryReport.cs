@@ -56,7 +56,7 @@ internal sealed record RecoveryReport(
                 NodeList.Format(row.Assignment.Replicas),
                 NodeList.Format(row.Assignment.Adding),
                 NodeList.Format(row.Assignment.Removing),
-                ReplicaList.Format(row.InSync.Members),
+                ReplicaList.FormatInSync(row.InSync),
                 ReplicaList.Format(row.InSync.Eligible),
                 row.InSync.Version
             );
@@ -69,7 +69,11 @@ internal sealed record RecoveryReport(
                 new Assignment(NodeList.Parse(Replicas), NodeList.Parse(Adding), NodeList.Parse(Removing)),
                 new LeaderEpoch(Epoch),
                 Leader is { } node ? new NodeId(node) : null,
-                new InSyncSet(ReplicaList.Parse(InSync), Version) { Eligible = ReplicaList.Parse(Eligible) }
+                ReplicaList.ParseInSync(InSync) with
+                {
+                    Version = Version,
+                    Eligible = ReplicaList.Parse(Eligible),
+                }
             );
     }
 

@@ -1,0 +1,18 @@
+using System.Collections.Concurrent;
+using StreamCoord.Memory;
+
+namespace StreamCoord.Grains.Replicas;
+
+/// <summary>
+/// Limits the batches that this silo has read for a node, and that the node has not answered. Writers do not wait for a slow follower, so
+/// every partition would otherwise hold full pushes for it. One per silo; thread-safe.
+/// </summary>
+internal sealed class PushMemory
+{
+    /// <summary>Enough for 1 GB/s at a round trip of 30 ms.</summary>
+    public const int BytesPerNodeMax = 32 * 1024 * 1024;
+
+    private readonly ConcurrentDictionary<NodeId, ByteBudget> _budgets = new();
+
+    public ByteBudget Of(NodeId node) => _budgets.GetOrAdd(node, static _ => new ByteBudget(BytesPerNodeMax));
+}
