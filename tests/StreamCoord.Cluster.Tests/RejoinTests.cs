@@ -41,6 +41,26 @@ public abstract partial class RejoinTests
             await traffic.CheckAsync();
         });
 
+    // Such a pause shifts a system timer, which Orleans would take for a stall that never ends.
+    [Fact]
+    public Task PausedSilo_IsDeclaredDead_AlsoBySilosThatWerePausedBriefly() => _shared.RunAsync(_kind, async cluster =>
+        {
+            var watch = new LogWatch(cluster);
+            foreach (ClusterNode node in cluster.Nodes.Skip(1))
+            {
+                node.Pause();
+                await Task.Delay(TimeSpan.FromMilliseconds(460), TestContext.Current.CancellationToken);
+                node.Resume();
+            }
+            ClusterNode paused = cluster.Nodes[0];
+
+            paused.Pause();
+            await watch.AwaitAsync($"Declared node {paused.Number} at");
+            paused.Resume();
+
+            await AwaitReturnAsync(watch, paused, "pause");
+        });
+
     [Fact]
     public Task IsolatedSilo_IsNotReady_AndReturnsWithTheNetwork() => _shared.RunAsync(_kind, async cluster =>
         {

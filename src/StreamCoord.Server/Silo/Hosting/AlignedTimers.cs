@@ -1,17 +1,31 @@
 namespace StreamCoord.Silo.Hosting;
 
 /// <summary>
-/// The system's clock, whose slow periodic timers fire together on multiples of 100 ms. Waking the thread pool costs an idle silo more
-/// than what its timers do. Only the first tick is delayed, so periods and timeouts stay as they are. Thread-safe.
+/// The system's clock, whose slow periodic timers fire together in steps of 100 ms. Waking the thread pool costs an idle silo more than
+/// what its timers do. Only the first tick is delayed, so periods and timeouts stay as they are. Thread-safe.
 /// </summary>
 internal sealed class AlignedTimers : TimeProvider
 {
     private const int StepMs = 100;
 
-    private static long NowMs => (long)System.GetElapsedTime(0).TotalMilliseconds;
+    private static readonly PunctualClock Punctual = new(System);
+
+    // When a step began. Volatile.
+    private long _origin = System.GetTimestamp();
 
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
-        new AlignedTimer(System.CreateTimer(callback, state, Align(dueTime, period, NowMs), period));
+        period > TimeSpan.Zero
+            ? new AlignedTimer(this, Punctual.CreateTimer(callback, state, Align(dueTime, period), period))
+            : System.CreateTimer(callback, state, dueTime, period);
+
+    /// <summary>Makes later timers fire together with one that starts now, and that must not be delayed.</summary>
+    public void Follow(TimeSpan period)
+    {
+        if (period.TotalMilliseconds == StepMs)
+        {
+            Volatile.Write(ref _origin, System.GetTimestamp());
+        }
+    }
 
     /// <summary>Returns the time until a timer first fires. A span of more than a day could exceed the limit of a timer.</summary>
     internal static TimeSpan Align(TimeSpan dueTime, TimeSpan period, long nowMs)
@@ -21,9 +35,12 @@ internal sealed class AlignedTimers : TimeProvider
         return isSlow ? dueTime + TimeSpan.FromMilliseconds((StepMs - ((nowMs + dueMs) % StepMs)) % StepMs) : dueTime;
     }
 
-    private sealed class AlignedTimer(ITimer timer) : ITimer
+    private TimeSpan Align(TimeSpan dueTime, TimeSpan period) =>
+        Align(dueTime, period, (long)System.GetElapsedTime(Volatile.Read(ref _origin)).TotalMilliseconds);
+
+    private sealed class AlignedTimer(AlignedTimers owner, ITimer timer) : ITimer
     {
-        public bool Change(TimeSpan dueTime, TimeSpan period) => timer.Change(Align(dueTime, period, NowMs), period);
+        public bool Change(TimeSpan dueTime, TimeSpan period) => timer.Change(owner.Align(dueTime, period), period);
 
         public void Dispose() => timer.Dispose();
 

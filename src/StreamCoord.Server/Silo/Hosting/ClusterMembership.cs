@@ -2,6 +2,7 @@ using System.Globalization;
 using Microsoft.Extensions.Options;
 using Orleans.Configuration;
 using StreamCoord.Brokers;
+using StreamCoord.Clocks;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Silo.Options;
 
@@ -27,7 +28,7 @@ internal static class ClusterMembership
     private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(10);
 
     /// <summary>Tunes failure detection, or lets a standalone silo keep its membership in memory.</summary>
-    public static void AddMembership(this ISiloBuilder silo, ClusterSettings settings, Endpoints endpoints)
+    public static void AddMembership(this ISiloBuilder silo, ClusterSettings settings, Endpoints endpoints, TimeProvider system)
     {
         // Busy grains are placed by leadership and not by load, so frequent reports would only wake idle silos.
         silo.Configure<DeploymentLoadPublisherOptions>(load => load.DeploymentLoadPublisherRefreshTime = TimeSpan.FromMinutes(1));
@@ -38,6 +39,11 @@ internal static class ClusterMembership
             silo.Services.AddKeyedSingleton<TimeProvider>(TimeProviderNames.Membership, new SlowClock());
             return;
         }
+        // Orleans counts the lateness of a timer as a stall of this silo, and ignores missed probes during stalls. With a timer that is
+        // always late, it would never declare a frozen silo dead.
+        silo.Services.AddKeyedSingleton<TimeProvider>(TimeProviderNames.Membership, (provider, _) =>
+            new PunctualClock(provider.GetRequiredService<ServiceClock>().Steady, period => (system as AlignedTimers)?.Follow(period))
+        );
         silo.Configure<ClusterMembershipOptions>(membership => Tune(membership, settings));
         silo.Configure<ConnectionOptions>(connections => connections.ConnectionsPerEndpoint = ConnectionsPerSilo);
         GuardTable(silo.Services);

@@ -119,7 +119,9 @@ internal static class SiloApplication
         }
         else
         {
-            builder.UseOrleans(silo => ConfigureSilo(silo, options, identity, resources.Store, endpoints, resources.Certificates));
+            builder.UseOrleans(silo =>
+                ConfigureSilo(silo, options, identity, resources.Store, endpoints, resources.Certificates, setup.Time)
+            );
         }
         new NodeBuilder(builder.Services, builder.Configuration)
             .AddTopicServices(resources.Store, options.Topics)
@@ -218,11 +220,12 @@ internal static class SiloApplication
         ClusterIdentity identity,
         IClusterStore store,
         Endpoints endpoints,
-        TlsCertificates? certificates
+        TlsCertificates? certificates,
+        TimeProvider system
     )
     {
         store.AddProviders(silo);
-        silo.AddMembership(options.Cluster, endpoints);
+        silo.AddMembership(options.Cluster, endpoints, system);
         silo.Configure<ClusterOptions>(cluster => (cluster.ClusterId, cluster.ServiceId) = (identity.ClusterId, ServiceId));
         silo.Configure<SiloOptions>(own => own.SiloName = identity.NodeId.ToString());
         silo.Configure<GrainDirectoryOptions>(directory => directory.CacheSize = LocatedGrainsMax);
