@@ -17,11 +17,21 @@ internal static class MemberRules
             ? [.. members.Select(member => member.Id == id ? member with { Role = next } : member)]
             : [.. members.Where(member => member.Id != id)];
 
-    /// <summary>Admits a silo, unless a live member with another file and address has its node id.</summary>
-    public static IReadOnlyList<Member> Admit(this IReadOnlyList<Member> members, Guid id, Message.Join join, Func<Guid, bool> isLive)
+    /// <summary>
+    /// Admits a silo, unless a live member with another file has its node id. At the same address, only one of the two can be running. If
+    /// that is the member, the request is a late one from an earlier process.
+    /// </summary>
+    public static IReadOnlyList<Member> Admit(
+        this IReadOnlyList<Member> members,
+        Guid id,
+        Message.Join join,
+        Func<Guid, bool> isLive,
+        Func<Guid, bool> isResponding
+    )
     {
         Member? present = members.FirstOrDefault(member => member.Node == join.Node);
-        if (present is not null && (join.Voters == 0 || (present.Id != id && present.Address != join.Address && isLive(present.Id))))
+        Func<Guid, bool> keepsItsPlace = present?.Address == join.Address ? isResponding : isLive;
+        if (present is not null && (join.Voters == 0 || (present.Id != id && keepsItsPlace(present.Id))))
         {
             return members;
         }

@@ -38,7 +38,7 @@ internal sealed class RaftLeader(Guid self, long term, RaftLog log, Action<Guid,
         switch (message)
         {
             case Join join:
-                Change(log.Members.Admit(from, join, IsLive));
+                Change(log.Members.Admit(from, join, IsLive, IsResponding));
                 break;
             case AppendReply reply when isMember:
                 Acknowledge(_followers[from], reply);
