@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using StreamCoord.Memory;
 using StreamCoord.Threads;
 
 namespace StreamCoord.Sockets;
@@ -7,7 +8,7 @@ namespace StreamCoord.Sockets;
 /// A non-blocking socket whose reads and writes resume on <see cref="NetworkThreads"/>. Supports one reader and one writer at a time,
 /// through the asynchronous methods only. Any thread may dispose it, which fails them with an <see cref="IOException"/>.
 /// </summary>
-internal sealed class PolledStream : NetworkStream
+internal sealed class PolledStream : NetworkStream, IGatheringStream
 {
     /// <summary>After this many reads without a wait, the connection queues for a thread again, so that it cannot starve others.</summary>
     private const int ReadsInTurnMax = 64;
@@ -53,6 +54,14 @@ internal sealed class PolledStream : NetworkStream
         while ((buffer = buffer[(TrySend(buffer.Span) ?? 0)..]).Length > 0)
         {
             await WaitWritableAsync(cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    public async ValueTask WriteAsync(List<ArraySegment<byte>> pieces)
+    {
+        while (!RemoveSent(pieces, TrySend(pieces) ?? 0))
+        {
+            await WaitWritableAsync(CancellationToken.None).ConfigureAwait(false);
         }
     }
 
@@ -104,6 +113,22 @@ internal sealed class PolledStream : NetworkStream
             _ => throw Failed(new SocketException((int)error)),
         };
 
+    // Returns true if nothing is left.
+    private static bool RemoveSent(List<ArraySegment<byte>> pieces, int sentBytes)
+    {
+        int whole = 0;
+        while (whole < pieces.Count && pieces[whole].Count <= sentBytes)
+        {
+            sentBytes -= pieces[whole++].Count;
+        }
+        pieces.RemoveRange(0, whole);
+        if (pieces.Count > 0)
+        {
+            pieces[0] = pieces[0][sentBytes..];
+        }
+        return pieces.Count == 0;
+    }
+
     private static IOException Failed(Exception cause) => new($"The connection is closed: {cause.Message}", cause);
 
     // This thread would otherwise wait for the same requests, while each of them wakes another thread.
@@ -138,6 +163,18 @@ internal sealed class PolledStream : NetworkStream
         try
         {
             return Check(Socket.Send(bytes, SocketFlags.None, out SocketError error), error);
+        }
+        catch (ObjectDisposedException closed)
+        {
+            throw Failed(closed);
+        }
+    }
+
+    private int? TrySend(List<ArraySegment<byte>> pieces)
+    {
+        try
+        {
+            return Check(Socket.Send(pieces, SocketFlags.None, out SocketError error), error);
         }
         catch (ObjectDisposedException closed)
         {

@@ -39,6 +39,22 @@ public sealed class PolledStreamTests : IDisposable
     }
 
     [Fact]
+    public async Task AGatheredWrite_ThatDoesNotFitTheSocket_ArrivesWhole()
+    {
+        var random = new Random(TestSeed.Next());
+        byte[] sent = new byte[16 << 20];
+        random.NextBytes(sent);
+        int[] cuts = [0, .. Enumerable.Range(0, 30).Select(_ => random.Next(sent.Length)).Order(), sent.Length, sent.Length];
+        List<ArraySegment<byte>> pieces = [.. cuts.Zip(cuts[1..], (from, to) => new ArraySegment<byte>(sent, from, to - from))];
+        byte[] received = new byte[sent.Length];
+
+        Task writing = ((PolledStream)_server).WriteAsync(pieces).AsTask();
+        await Task.WhenAll(writing, _client.ReadExactlyAsync(received, Cancelled).AsTask()).WaitAsync(Limit, Cancelled);
+
+        Assert.True(sent.AsSpan().SequenceEqual(received));
+    }
+
+    [Fact]
     public async Task EmptyRead_WaitsForData_AndResumesOnANetworkThread()
     {
         Task<string?> thread = AfterReadAsync(_server, () => Thread.CurrentThread.Name);

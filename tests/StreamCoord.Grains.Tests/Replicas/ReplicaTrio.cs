@@ -285,6 +285,9 @@ internal sealed class TrioNode : IPeers, ILogger<PartitionReplica>, IAsyncDispos
 
     public int PushCount => Volatile.Read(ref _pushCount);
 
+    /// <summary>The memory of each push that had batches.</summary>
+    public ConcurrentQueue<Memory<byte>> Pushed { get; } = new();
+
     public Task<AppendReply> AppendAsync(string value, RequiredAcks acks = RequiredAcks.All)
     {
         using var builder = new RecordBatchBuilder();
@@ -323,6 +326,10 @@ internal sealed class TrioNode : IPeers, ILogger<PartitionReplica>, IAsyncDispos
     public void Send(NodeId node, OutgoingPush push)
     {
         Interlocked.Increment(ref _pushCount);
+        if (push.SizeBytes > 0)
+        {
+            Pushed.Enqueue(push.Data.Bytes);
+        }
         _ = Task.Run(async () =>
         {
             PushReply? reply = null;

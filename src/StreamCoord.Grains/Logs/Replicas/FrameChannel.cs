@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Buffers.Binary;
 using System.IO.Pipelines;
 using Orleans.Serialization;
 using StreamCoord.Threads;
@@ -19,27 +18,24 @@ internal sealed class FrameChannel(Stream input, Stream output, Action abort, Se
     /// <summary>The same as Orleans' limit for a call.</summary>
     public const int MessageBytesMax = 100 * 1024 * 1024;
 
-    private const int HeadBytes = 2 * sizeof(int);
+    private const int HeadBytes = OutgoingFrame.HeadBytes;
 
     private static readonly StreamPipeReaderOptions Reads = new(bufferSize: 128 * 1024, minimumReadSize: 16 * 1024, leaveOpen: true);
 
     // The unsent frames, guarded by this queue's monitor. Adding a frame to an empty queue starts the send loop.
-    private readonly Queue<PipeWriter> _unsent = new();
+    private readonly Queue<OutgoingFrame> _unsent = new();
 
     public void Abort() => abort();
 
-    /// <summary>Sends a message after all earlier ones. It is copied before this returns. A failure aborts the connection.</summary>
-    /// <param name="number">Its number.</param>
-    /// <param name="message">The message.</param>
-    /// <param name="expectedBytes">At least its size, or else it needs several system calls.</param>
-    public void Send<T>(int number, T message, int expectedBytes)
+    /// <summary>
+    /// Sends a message after all earlier ones. The batches of a push must not change until the peer has responded. A failure aborts the
+    /// connection.
+    /// </summary>
+    public void Send<T>(int number, T message)
     {
-        var frame = PipeWriter.Create(output, new StreamPipeWriterOptions(minimumBufferSize: HeadBytes + expectedBytes, leaveOpen: true));
-        Span<byte> head = frame.GetSpan(HeadBytes);
-        frame.Advance(HeadBytes);
+        var frame = new OutgoingFrame(output);
         serializer.Serialize(message, frame);
-        BinaryPrimitives.WriteInt32BigEndian(head, (int)frame.UnflushedBytes - HeadBytes);
-        BinaryPrimitives.WriteInt32BigEndian(head[sizeof(int)..], number);
+        frame.End(number);
         lock (_unsent)
         {
             _unsent.Enqueue(frame);
@@ -95,14 +91,14 @@ internal sealed class FrameChannel(Stream input, Stream output, Action abort, Se
         return HeadBytes;
     }
 
-    private async Task SendAllAsync(PipeWriter? frame)
+    private async Task SendAllAsync(OutgoingFrame? frame)
     {
         while (frame is not null)
         {
             try
             {
-                // Writes the frame, and returns its buffer to the pool.
-                await frame.CompleteAsync().ConfigureAwait(false);
+                await frame.SendAsync().ConfigureAwait(false);
+                frame.Dispose();
             }
 #pragma warning disable CA1031 // The receiver reports the end of the connection.
             catch (Exception)

@@ -24,6 +24,8 @@ internal sealed class LeaderPushes(PartitionReplica replica, ReplicaContext cont
     // Where the log ended when the first replica began to catch up under an assignment. Guarded by the replica's lock.
     private (Assignment? Of, Offset End) _backlog;
 
+    private volatile SharedRead? _lastRead;
+
     // 1 while OnPositionsMoved is queued. Interlocked.
     private int _moves;
 
@@ -62,6 +64,17 @@ internal sealed class LeaderPushes(PartitionReplica replica, ReplicaContext cont
         if (leader.HasNewsForReaders && Interlocked.Exchange(ref _news, 1) == 0)
         {
             context.Callbacks.FollowUp(static self => self.NotifyReaders(), this);
+        }
+    }
+
+    /// <summary>Called once for each push that was sent.</summary>
+    public void Ended(OutgoingPush push, PushReply? reply)
+    {
+        context.PushMemory.Of(push.Plan.Node).Return(push.SizeBytes);
+        if (reply is null)
+        {
+            // A failed push is never disposed, so its batches would stay in memory.
+            _lastRead = null;
         }
     }
 
@@ -151,7 +164,7 @@ internal sealed class LeaderPushes(PartitionReplica replica, ReplicaContext cont
     private async Task<int> MakeAsync(LeaderReplica term, PushPlan plan)
     {
         ByteBudget memory = context.PushMemory.Of(plan.Node);
-        ReplicaRead read = plan.HasBatches ? await TryReadAsync(plan, memory) : new ReplicaRead(RecordData.Empty, []);
+        ReplicaRead read = plan.HasBatches ? await TryReadAsync(term, plan, memory) : new ReplicaRead(RecordData.Empty, []);
         bool isReadable = read.Error == ErrorCode.None && (read.Batches.Count > 0 || !plan.HasBatches || plan.IsReset);
         bool skipsTier = plan.IsReset && plan.From > replica.Log.StartOffset;
         byte[]? producers = skipsTier ? await TrySnapshotAsync(plan.From) : null;
@@ -201,7 +214,7 @@ internal sealed class LeaderPushes(PartitionReplica replica, ReplicaContext cont
     }
 
     // The result's bytes stay reserved.
-    private async Task<ReplicaRead> TryReadAsync(PushPlan plan, ByteBudget memory)
+    private async Task<ReplicaRead> TryReadAsync(LeaderReplica term, PushPlan plan, ByteBudget memory)
     {
         bool isCatchingUp = plan.From < replica.Log.HighWatermark && IsCatchingUp(plan.Node);
         int bytesMax = isCatchingUp ? CatchUpBytesMax : PushBytesMax;
@@ -209,7 +222,7 @@ internal sealed class LeaderPushes(PartitionReplica replica, ReplicaContext cont
         var read = new ReplicaRead(RecordData.Empty, []);
         try
         {
-            read = await replica.Log.ReadForReplicaAsync(plan.From, bytesMax);
+            read = _lastRead?.TryShare(term, plan.From, bytesMax) ?? await ReadToShareAsync(term, plan.From, bytesMax);
         }
         catch (Exception failure) when (failure is IOException or ObjectDisposedException)
         {
@@ -219,6 +232,17 @@ internal sealed class LeaderPushes(PartitionReplica replica, ReplicaContext cont
         {
             // Negative for a single batch that is larger.
             memory.Return(bytesMax - read.Data.Bytes.Length);
+        }
+        return read;
+    }
+
+    private async ValueTask<ReplicaRead> ReadToShareAsync(LeaderReplica term, Offset from, int bytesMax)
+    {
+        ReplicaRead read = await replica.Log.ReadForReplicaAsync(from, bytesMax);
+        // What a follower reads to catch up must not replace the newest batches.
+        if (read.Batches is [.., var last] && last.NextOffset >= replica.Log.HighWatermark)
+        {
+            _lastRead = SharedRead.Begin(term, from, ref read);
         }
         return read;
     }

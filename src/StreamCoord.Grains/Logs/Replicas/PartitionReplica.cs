@@ -459,7 +459,7 @@ internal sealed partial class PartitionReplica : IDisposable
     /// <summary>Handles the reply to an outgoing push, or its failure.</summary>
     public void PushEnded(OutgoingPush push, PushReply? reply, int window)
     {
-        _context.PushMemory.Of(push.Plan.Node).Return(push.SizeBytes);
+        _pushes.Ended(push, reply);
         using (_gate.Enter())
         {
             if (_leader != push.Term)

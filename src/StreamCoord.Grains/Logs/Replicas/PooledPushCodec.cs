@@ -35,7 +35,7 @@ internal sealed class PooledPushCodec(IFieldCodec<TopicId> topics, IFieldCodec<P
         topics.WriteField(ref writer, 0, typeof(TopicId), value!.TopicId);
         Int32Codec.WriteField(ref writer, 1, value.Partition);
         pushes.WriteField(ref writer, 1, typeof(Push), value.Push);
-        data.WriteField(ref writer, 1, typeof(RecordData), value.Data);
+        WriteBatches(ref writer, value.Data);
         writer.WriteEndObject();
     }
 
@@ -72,6 +72,25 @@ internal sealed class PooledPushCodec(IFieldCodec<TopicId> topics, IFieldCodec<P
         var result = new ReplicaPush(topicId, partition, push!, batches!);
         ReferenceCodec.RecordObject(reader.Session, result, reference);
         return result;
+    }
+
+    private void WriteBatches<TBufferWriter>(ref Writer<TBufferWriter> writer, RecordData batches)
+        where TBufferWriter : IBufferWriter<byte>
+    {
+        if (writer.Output is not OutgoingFrame frame)
+        {
+            data.WriteField(ref writer, 1, typeof(RecordData), batches);
+        }
+        else if (!ReferenceCodec.TryWriteReferenceField(ref writer, 1, typeof(RecordData), batches))
+        {
+            writer.WriteStartObject(1, typeof(RecordData), typeof(RecordData));
+            ReferenceCodec.MarkValueField(writer.Session);
+            writer.WriteFieldHeaderExpected(0, WireType.LengthPrefixed);
+            writer.WriteVarUInt32((uint)batches.Bytes.Length);
+            writer.Commit();
+            frame.Append(batches.Bytes);
+            writer.WriteEndObject();
+        }
     }
 
     private static RecordData ReadBatches<TInput>(ref Reader<TInput> reader, Field field)

@@ -12,10 +12,6 @@ internal sealed class PushLink(FrameChannel channel, TimeProvider time)
     /// <summary>The same as for the call through Orleans.</summary>
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
-    // Enough for a serialized push or reply, and for a batch's mark.
-    private const int MessageBytes = 256;
-    private const int MarkBytes = 48;
-
     // Their callers resume on the thread that reads the response.
     private readonly ConcurrentDictionary<int, TaskCompletionSource<PushReply?[]>> _calls = new();
     private int _lastNumber;
@@ -32,7 +28,7 @@ internal sealed class PushLink(FrameChannel channel, TimeProvider time)
         {
             try
             {
-                channel.Send(number, await Task.WhenAll(pushes.Select(follow)).ConfigureAwait(false), pushes.Length * MessageBytes);
+                channel.Send(number, await Task.WhenAll(pushes.Select(follow)).ConfigureAwait(false));
             }
 #pragma warning disable CA1031 // The leader takes the end of the connection as the failure of its calls.
             catch (Exception)
@@ -63,7 +59,7 @@ internal sealed class PushLink(FrameChannel channel, TimeProvider time)
         TaskCompletionSource<PushReply?[]> call = _calls[number] = new();
         try
         {
-            channel.Send(number, pushes, pushes.Sum(push => MessageBytes + (push.Push.Batches.Count * MarkBytes) + push.Data.Bytes.Length));
+            channel.Send(number, pushes);
             return _isClosed ? throw Closed() : await call.Task.WaitAsync(Timeout, time).ConfigureAwait(false);
         }
         catch (TimeoutException)
