@@ -22,6 +22,8 @@ public abstract class CommitRuleTests
             await cluster.SendUntilAsync(HttpMethod.Post, "/v1/topics/strict/records:import", "record", HttpStatusCode.OK);
             await cluster.AwaitCommitRuleAsync(isMajority: true, topicId);
             ClusterNode[] leaders = [await cluster.FindLeaderAsync(topicId, 0), await cluster.FindLeaderAsync(strictId, 0)];
+            await TestCluster.AwaitAnswerAsync(leaders[0], "/v1/topics/majority/partitions", "\"lagging_max\":1");
+            await TestCluster.AwaitAnswerAsync(leaders[0], "/v1/topics/strict/partitions", "\"lagging_max\":0");
             ClusterNode slow = cluster.Nodes.Except(leaders).First();
             await AppendAsync(leaders[0], "majority");
             await AppendAsync(leaders[1], "strict");

@@ -25,6 +25,10 @@ public sealed record PartitionAssignment(
     [Id(6)]
     public IReadOnlyList<NodeId> Removing { get; init; } = [];
 
+    /// <summary>How many of the <see cref="InSyncReplicas"/> a write does not wait for, because a majority commits it.</summary>
+    [Id(7)]
+    public int LaggingMax { get; init; }
+
     /// <summary>Whether a reassignment is in progress.</summary>
     public bool IsMoving => Adding.Count > 0 || Removing.Count > 0;
 }

@@ -27,7 +27,11 @@ public sealed record PartitionSummary(
     long? StartOffset,
     long? EndOffset,
     long? SizeBytes
-);
+)
+{
+    /// <summary>How many in-sync replicas a write does not wait for, because a majority commits it.</summary>
+    public int LaggingMax { get; init; }
+}
 
 /// <summary>An offset in a partition.</summary>
 public sealed record PartitionOffset(string Topic, int Partition, long Offset);

@@ -47,6 +47,9 @@ internal sealed class TopicFiguresResource(IGrainFactory grains)
                 log?.End.Value,
                 log?.SizeBytes
             )
+            {
+                LaggingMax = partition.LaggingMax,
+            }
         );
         return ListQuery
             .Of(context)

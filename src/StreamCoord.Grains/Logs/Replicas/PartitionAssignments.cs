@@ -16,6 +16,7 @@ internal static class PartitionAssignments
             Epoch = row.LeaderEpoch,
             Adding = row.Assignment.Adding,
             Removing = row.Assignment.Removing,
+            LaggingMax = row.InSync.LaggingMax,
         };
 
     // Without LINQ, because a survey calls this for every partition.
