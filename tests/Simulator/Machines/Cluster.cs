@@ -73,7 +73,7 @@ internal sealed class Cluster
     public IReadOnlyList<PartitionCheck> Partitions { get; }
 
     /// <summary>The commit rule of the tree and the topic. Each silo applies it some time after it has changed.</summary>
-    public bool CommitsOnMajority { get; set; }
+    public bool CommitsOnMajority { get; private set; }
 
     /// <summary>The in-sync replicas that a write to the topic needs.</summary>
     public int InSyncMin =>
@@ -96,6 +96,16 @@ internal sealed class Cluster
     {
         _silos.Add(silo);
         return _silos.Count;
+    }
+
+    public void ChangeCommitRule()
+    {
+        CommitsOnMajority = !CommitsOnMajority;
+        World.Note($"the commit rule becomes {(CommitsOnMajority ? "majority" : "in-sync")}");
+        foreach (Machine machine in Machines)
+        {
+            machine.Silo?.ConfigureLater();
+        }
     }
 
     public void Started(SimulatedSilo silo) => SiloStarted?.Invoke(silo);

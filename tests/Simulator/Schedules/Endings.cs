@@ -31,6 +31,9 @@ internal sealed class Endings(Schedule schedule)
             (true, 3, 2) => FollowersFailTogetherAsync(_world.Pick(_cluster.Topic)),
             (true, 2, _) when _cluster.Setup.Flushes => DiskIsLostDuringRecoveryAsync(_world.Pick(_cluster.Topic)),
             (_, >= 3, _) when _cluster.CommitsOnMajority && _world.Chance(25) => FollowerIsPausedAsync(_world.Pick(_cluster.Partitions)),
+            (_, 3, _) when _cluster.CommitsOnMajority && _cluster.Setup.HasDatabase && _world.Chance(50) => SuccessorLosesTheLeaderAsync(
+                _world.Pick(_cluster.Topic)
+            ),
             _ => OneMachineFailsAsync(_world.Pick(_cluster.Machines)),
         };
     }
@@ -78,6 +81,25 @@ internal sealed class Endings(Schedule schedule)
         }
     }
 
+    // The other follower keeps renewing the leader's lease, until it hears of the successor.
+    private async Task SuccessorLosesTheLeaderAsync(PartitionCheck partition)
+    {
+        await schedule.AwaitWritesAsync([partition], FailOverMsMax);
+        Machine leader = _cluster.MachineOf(partition.Row.LeaderNode!.Value);
+        Machine successor = partition.Row.Replicas.Select(_cluster.MachineOf).First(machine => machine != leader);
+        _world.Note($"ending: {successor} loses the leader of {partition}, which is later isolated for good");
+        _cluster.NoticePercent = 0;
+        // With a shorter log, it would pass the leadership on.
+        schedule.SetWriting(false);
+        await _world.DelayAsync(1_000);
+        _cluster.Network.Cut(leader.Number, successor.Number);
+        await _world.DelayAsync(_world.Between(1_500, 2_500));
+        _world.After(500, () => schedule.SetWriting(true));
+        (leader.IsAway, _cluster.NoticePercent) = (true, 100);
+        _cluster.Network.Isolate(leader.Number, _cluster.AllMachines);
+        await schedule.AwaitWritesAsync([partition], FailOverMsMax);
+    }
+
     // The newest records are then on one follower alone, which is the last to respond.
     private async Task LeaderIsRolledBackAsync(PartitionCheck partition)
     {
@@ -123,6 +145,11 @@ internal sealed class Endings(Schedule schedule)
     // Nothing can be committed without the two, so they have every record, and need no third to take over.
     private async Task FollowersFailTogetherAsync(PartitionCheck partition)
     {
+        if (_cluster.CommitsOnMajority && _cluster.Setup.InSyncMin == 2 && _world.Chance(80))
+        {
+            _cluster.ChangeCommitRule();
+            await _world.DelayAsync(3_000);
+        }
         Machine leader = _cluster.MachineOf(partition.Row.LeaderNode!.Value);
         Machine[] followers = [.. partition.Row.Replicas.Select(_cluster.MachineOf).Where(machine => machine != leader)];
         _world.Note($"ending: the followers of {partition} fail together, and then its leader for good");

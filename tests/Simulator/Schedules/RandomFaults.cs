@@ -45,7 +45,7 @@ internal sealed class RandomFaults(Cluster cluster)
             MakeReadOnly,
             Reassign,
             MoveLeader,
-            ChangeCommitRule,
+            cluster.ChangeCommitRule,
             Stutter,
             LoseDisk,
             RollBack,
@@ -140,16 +140,6 @@ internal sealed class RandomFaults(Cluster cluster)
             _world.After(_world.Between(50, 900), () => (_isOn ? (Action)process.Resume : null)?.Invoke());
             // The leader often fails meanwhile, when its followers differ most.
             _world.After(_world.Between(50, 600), () => (_isOn && Alone.IsCompleted && _world.Chance(50) ? (Action)Crash : null)?.Invoke());
-        }
-    }
-
-    private void ChangeCommitRule()
-    {
-        cluster.CommitsOnMajority = !cluster.CommitsOnMajority;
-        _world.Note($"the commit rule becomes {(cluster.CommitsOnMajority ? "majority" : "in-sync")}");
-        foreach (Machine machine in cluster.Machines)
-        {
-            machine.Silo?.ConfigureLater();
         }
     }
 

@@ -84,7 +84,7 @@ internal sealed class Schedule
         await UntilAsync(RecoveryMsMax, Cluster.Partitions, IsWhole, "is not fully replicated");
         // Nothing but scrubbing may find damage that clients have not read. A pass can just have begun, or wait for a lost call.
         await _world.DelayAsync(_faults.RotCount > 0 ? (2.5 * Setup.ScrubIntervalMs) + Cluster.CallTimeoutMs : 0);
-        (_topic.AreWriting, _tree.AreWriting) = (false, false);
+        SetWriting(false);
         await UntilAsync(
             RecoveryMsMax,
             Cluster.Partitions,
@@ -96,7 +96,7 @@ internal sealed class Schedule
             await partition.CheckFilesAsync();
         }
         await (_feature?.CheckAsync() ?? Task.CompletedTask);
-        (_topic.AreWriting, _tree.AreWriting) = (true, true);
+        SetWriting(true);
     }
 
     /// <summary>Fails unless each partition acknowledges a write that is sent from now on.</summary>
@@ -113,6 +113,8 @@ internal sealed class Schedule
             "has accepted no write"
         );
     }
+
+    public void SetWriting(bool areWriting) => (_topic.AreWriting, _tree.AreWriting) = (areWriting, areWriting);
 
     /// <summary>Waits a moment, and fails unless the leader commits what it has written by then.</summary>
     public async Task AwaitCommitAsync(PartitionCheck partition, int limitMs)
