@@ -13,6 +13,7 @@ namespace StreamCoord.Benchmarks.Cluster;
 internal sealed class ClusterComparison(int turns, TimeSpan warmUp) : IAsyncDisposable
 {
     private static readonly TimeSpan Duration = TimeSpan.FromSeconds(0.5);
+    private static readonly TimeSpan FirstPeriod = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan IdlePeriod = TimeSpan.FromSeconds(4);
 
     private readonly Stack<object> _owned = new();
@@ -25,13 +26,15 @@ internal sealed class ClusterComparison(int turns, TimeSpan warmUp) : IAsyncDisp
         Argument<string[]> servers = new("servers")
         {
             Arity = ArgumentArity.OneOrMore,
-            Description = "SILO for three silos, one:SILO for a standalone silo, 'bare' for the machine's limit, or 'zookeeper'.",
+            Description =
+                "SILO for three silos, one:SILO for a standalone silo, 'bare' for the machine's limit, or 'zookeeper'. "
+                + "SILO can also be a published 'streamcoord'.",
         };
         Option<string> only = new("--only")
         {
             Description =
                 $"Beginnings of names, separated by commas: {string.Join(", ", ClusterWorkloads.All.Select(load => load.Name))}, "
-                + "idle, sick.",
+                + "first, idle, sick.",
         };
         Option<bool> database = new("--postgresql") { Description = "Use PostgreSQL instead of the quorum." };
         Option<int> turns = new("--turns") { DefaultValueFactory = _ => 11, Description = "How often each workload is measured." };
@@ -77,7 +80,9 @@ internal sealed class ClusterComparison(int turns, TimeSpan warmUp) : IAsyncDisp
             default:
                 BenchmarkCluster cluster = Own(await BenchmarkCluster.StartAsync(server, usesDatabase));
                 await cluster.AwaitHealthyAsync();
-                return new Contender($"Cluster {_servers.Count(each => each.Cluster is not null) + 1}", cluster.ProcessIds)
+                string name = $"Cluster {_servers.Count(each => each.Cluster is not null) + 1}";
+                _table.Add("Start, server CPU s", name, new ProcessTree(cluster.ProcessIds).CpuTime().TotalSeconds);
+                return new Contender(name, cluster.ProcessIds)
                 {
                     Cluster = cluster,
                     MakeFollowerAsync = cluster.MakeFollowerAsync,
@@ -91,6 +96,7 @@ internal sealed class ClusterComparison(int turns, TimeSpan warmUp) : IAsyncDisp
 
     private async Task MeasureAsync(Func<string, bool> isSelected)
     {
+        _servers.FindAll(_ => isSelected("first")).ForEach(MeasureFirstSeconds);
         foreach (ClusterWorkload load in ClusterWorkloads.All.Where(load => isSelected(load.Name)))
         {
             Alternate(load);
@@ -112,6 +118,20 @@ internal sealed class ClusterComparison(int turns, TimeSpan warmUp) : IAsyncDisp
         _table.Print("Workload");
 
         static TimeSpan CpuTimeOf(Contender server) => new ProcessTree(server.ProcessIds).CpuTime();
+    }
+
+    // Without turns, because a server would compile its code while it waits.
+    private void MeasureFirstSeconds(Contender server)
+    {
+        ClusterWorkload load = ClusterWorkloads.All.Single(load => load.Name == "64k");
+        if (load.Prepare(server) is { } turn)
+        {
+            double first = turn.Run(Limit.FromNow(FirstPeriod));
+            turn.Run(Limit.FromNow(warmUp));
+            double warm = turn.Run(Limit.FromNow(FirstPeriod));
+            _table.Add($"{load.Row}, first ten seconds, MB/s", server.Name, first / FirstPeriod.TotalSeconds);
+            _table.Add($"{load.Row}, first ten seconds ÷ warm", server.Name, first / warm);
+        }
     }
 
     private void Alternate(ClusterWorkload load)

@@ -162,14 +162,13 @@ public sealed class SiloProcess : ITestSilo
     public static SiloProcess Launch(SiloPlace place, string dataDirectory, params string[] options) =>
         Launch(Assembly, place, dataDirectory, options);
 
-    /// <summary>Starts the given build at the given location without waiting for it.</summary>
+    /// <summary>Starts a silo's assembly, or a published tool, at the given location without waiting for it.</summary>
     public static SiloProcess Launch(string assembly, SiloPlace place, string dataDirectory, params string[] options)
     {
         string[] command =
         [
             .. place.Command,
-            "dotnet",
-            assembly,
+            .. Path.GetFileName(assembly) == "streamcoord" ? [assembly, "start"] : (string[])["dotnet", assembly],
             $"--StreamCoord:DataDirectory={dataDirectory}",
             .. (place.UsesDefaultListeners ? [] : ListenerKeys).Select(key => $"--StreamCoord:{key}={place.Address}:0"),
             .. options,
