@@ -6,9 +6,10 @@ WORKDIR /source
 COPY . .
 # The build context has no Git tags.
 ARG VERSION
-RUN dotnet publish src/StreamCoord.Cli --use-current-runtime --self-contained false -o /app ${VERSION:+-p:Version=$VERSION}
+# With its own runtime, the silo is precompiled together with the framework.
+RUN dotnet publish src/StreamCoord.Cli --use-current-runtime --self-contained -o /app ${VERSION:+-p:Version=$VERSION}
 
-FROM mcr.microsoft.com/dotnet/aspnet:10.0
+FROM mcr.microsoft.com/dotnet/runtime-deps:10.0
 # The user that owns the data. After changing this id, the silo cannot open an existing volume.
 ARG USER_ID=1654
 COPY --from=build /app /app
