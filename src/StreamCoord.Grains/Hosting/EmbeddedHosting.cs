@@ -27,7 +27,7 @@ internal static class EmbeddedHosting
         services.AddSingleton<IPlacementStrategyResolver>(provider => provider.GetRequiredService<NodeGrains>());
         silo.AddGrainService<NodeClaimService>();
         services.AddPlacementDirector<NodePlacement, NodePlacementDirector>();
-        services.AddPlacementDirector<ReadyPlacement, ReadyPlacementDirector>();
+        ReadyPlacementResolver.Register(services);
         silo.AddGrainService<ReplicaService>();
         services.AddPlacementDirector<SiloLocalPlacement, SiloLocalPlacementDirector>();
 

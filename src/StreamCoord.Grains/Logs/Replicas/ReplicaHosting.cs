@@ -30,7 +30,7 @@ internal static class ReplicaHosting
         });
         services.AddSingleton<IHostedService, EarlyHandOver>();
         services.AddPlacementDirector<NodePlacement, NodePlacementDirector>();
-        services.AddPlacementDirector<ReadyPlacement, ReadyPlacementDirector>();
+        ReadyPlacementResolver.Register(services);
         silo.AddGrainService<ReplicaService>();
         PooledPushCodec.Register(services);
         if (store.IsShared)

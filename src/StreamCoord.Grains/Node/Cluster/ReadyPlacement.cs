@@ -1,4 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Orleans.Metadata;
 using Orleans.Placement;
 using Orleans.Runtime.Placement;
 using StreamCoord.Brokers;
@@ -15,9 +17,29 @@ namespace StreamCoord.Grains.Cluster;
 [GenerateSerializer, Immutable, Alias("StreamCoord.ReadyPlacement")]
 internal sealed class ReadyPlacement : PlacementStrategy;
 
-/// <summary>Places a grain class by <see cref="ReadyPlacement"/>.</summary>
+/// <summary>
+/// Places a grain class by <see cref="ReadyPlacement"/>. A <see cref="PlacementAttribute"/> would name the strategy to all silos, and an
+/// older one, which does not have it, could then no longer call the grain.
+/// </summary>
 [AttributeUsage(AttributeTargets.Class, Inherited = false)]
-internal sealed class ReadyPlacementAttribute() : PlacementAttribute(new ReadyPlacement());
+internal sealed class ReadyPlacementAttribute : Attribute;
+
+/// <summary>Applies <see cref="ReadyPlacementAttribute"/> on this silo.</summary>
+internal sealed class ReadyPlacementResolver(GrainClassMap classes) : IPlacementStrategyResolver
+{
+    public static void Register(IServiceCollection services)
+    {
+        services.AddPlacementDirector<ReadyPlacement, ReadyPlacementDirector>();
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IPlacementStrategyResolver, ReadyPlacementResolver>());
+    }
+
+    /// <inheritdoc/>
+    public bool TryResolvePlacementStrategy(GrainType grainType, GrainProperties? properties, out PlacementStrategy result)
+    {
+        result = new ReadyPlacement();
+        return classes.TryGetGrainClass(grainType, out Type? type) && type.IsDefined(typeof(ReadyPlacementAttribute), inherit: false);
+    }
+}
 
 /// <summary>
 /// Chooses a registered broker, preferably this one unless its disk has stalled. A silo that knows none yet chooses the leader of the tree.

@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Orleans.Metadata;
 using Orleans.Placement;
 using Orleans.Runtime.Placement;
+using StreamCoord.Grains.Cluster;
 
 namespace StreamCoord.Grains.Embedding;
 
@@ -26,7 +27,8 @@ internal sealed class NodeGrains(EmbeddedNode node, GrainClassMap classes) : ICo
     public bool TryResolvePlacementStrategy(GrainType grainType, GrainProperties? properties, out PlacementStrategy result)
     {
         result = new PreferLocalPlacementAttribute().PlacementStrategy;
-        return FindClass(grainType)?.IsDefined(typeof(PlacementAttribute), inherit: true) == false;
+        return FindClass(grainType)?.GetCustomAttributes(inherit: true).Any(each => each is PlacementAttribute or ReadyPlacementAttribute)
+            == false;
     }
 
     /// <summary>Call it after <see cref="EmbeddedNode.Detach"/>, which prevents new activations.</summary>
