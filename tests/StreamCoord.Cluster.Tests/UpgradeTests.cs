@@ -39,6 +39,21 @@ public sealed class UpgradeTests(SharedCluster shared, PostgreSqlServer server, 
         }
     }
 
+    // Each silo chooses where a topic's grain runs, from what both builds say about it.
+    private static async Task CheckTopicsAsync(TestCluster cluster, ClusterNode upgraded)
+    {
+        string topics = $"{await cluster.FindClusterPathAsync()}/topics";
+        foreach ((ClusterNode node, int i) in cluster.Nodes.SelectMany(node => Enumerable.Range(0, 3).Select(i => (node, i))))
+        {
+            string body = $$"""{"topic_name":"mixed-{{upgraded.Number}}-{{node.Number}}-{{i}}"}""";
+            HttpAnswer? answer = await Poll.ForAsync(
+                () => TestCluster.SendAsync(node, HttpMethod.Post, topics, body),
+                each => each is { Status: not HttpStatusCode.ServiceUnavailable }
+            );
+            Assert.True(answer!.Status == HttpStatusCode.Created || answer.Body.Contains("exists", StringComparison.Ordinal), answer.Body);
+        }
+    }
+
     // Tiering must be refused until the last silo is upgraded, whichever build hosts the topic's grain.
     private static async Task CheckTieringAsync(TestCluster cluster, ClusterNode upgraded)
     {
@@ -56,10 +71,27 @@ public sealed class UpgradeTests(SharedCluster shared, PostgreSqlServer server, 
         {
             Assert.DoesNotContain(await cluster.ReadRowsAsync(), row => row.CommitsOnMajority);
             string path = $"{await cluster.FindClusterPathAsync()}/broker-configs/streamcoord.commit.rule";
+            await KeepOtherDefaultsAsync(cluster, upgraded);
             HttpAnswer? answer = await TestCluster.SendAsync(upgraded, HttpMethod.Put, path, """{"value":"majority"}""");
             Assert.Equal(
                 cluster.Nodes.All(node => node.Build is null) ? HttpStatusCode.NoContent : HttpStatusCode.BadRequest,
                 answer?.Status
+            );
+        }
+    }
+
+    // An older silo ignores all of a znode's configs if it does not know one, and would then delete by the default retention.
+    private static async Task KeepOtherDefaultsAsync(TestCluster cluster, ClusterNode upgraded)
+    {
+        string configs = $"{await cluster.FindClusterPathAsync()}/broker-configs";
+        string retention = $"{upgraded.Number}00000000000";
+        string body =
+            $$"""{"data":[{"name":"streamcoord.commit.rule","value":"in-sync"},{"name":"log.retention.ms","value":"{{retention}}"}]}""";
+        Assert.Equal(HttpStatusCode.NoContent, (await TestCluster.SendAsync(upgraded, HttpMethod.Post, $"{configs}:alter", body))?.Status);
+        foreach (ClusterNode node in cluster.Nodes)
+        {
+            await Poll.UntilAsync(async () =>
+                (await TestCluster.SendAsync(node, HttpMethod.Get, configs))?.Body.Contains(retention, StringComparison.Ordinal) == true
             );
         }
     }
@@ -84,6 +116,7 @@ public sealed class UpgradeTests(SharedCluster shared, PostgreSqlServer server, 
                     + $"the longest time without an acknowledgement was {gap.TotalMilliseconds:0} ms."
             );
             RealTime.AssertUnder(HandOverLimit, gap);
+            await CheckTopicsAsync(cluster, node);
             await CheckTieringAsync(cluster, node);
             await CheckCommitRuleAsync(cluster, node, isUpgrade);
         }

@@ -23,6 +23,12 @@ internal sealed class BrokerSettingsStore : IBrokerSettings, ILifecycleParticipa
     /// <summary>The znode name of the cluster-wide defaults.</summary>
     private const string All = "<default>";
 
+    /// <summary>
+    /// The znode name of the cluster's commit rule. An older silo ignores a whole znode if it does not know one name in it, and would then
+    /// delete records by the default retention. So a name that the last release lacks must not be stored with the others.
+    /// </summary>
+    private const string Rule = "<commit-rule>";
+
     private const int AttemptsMax = 10;
 
     private readonly BrokerSettingsInForce _inForce;
@@ -66,44 +72,22 @@ internal sealed class BrokerSettingsStore : IBrokerSettings, ILifecycleParticipa
     /// <inheritdoc/>
     public async Task<ConfigReply> AlterAsync(NodeId? broker, IReadOnlyList<ConfigChange> changes, bool validateOnly)
     {
-        string name = broker?.ToString() ?? All;
-        try
-        {
-            for (int attempt = 1; attempt <= AttemptsMax; attempt++)
-            {
-                (IReadOnlyDictionary<string, string> present, int version) = await _folder.ReadAsync(name);
-                if (BrokerConfigTable.TryChange(present, changes, out Dictionary<string, string> changed) is { } refusal)
-                {
-                    return refusal;
-                }
-                if (_inForce.CommitsOnMajority != true && _commitRule.FindObstacle(present, changed) is { } obstacle)
-                {
-                    return new ConfigReply(ErrorCode.InvalidConfig, obstacle);
-                }
-                if (validateOnly || (changed.Count == 0 && version < 0) || await _folder.TryWriteAsync(name, changed, version))
-                {
-                    if (!validateOnly)
-                    {
-                        _events?.Changed(
-                            "Configured",
-                            SubjectKinds.Broker,
-                            name,
-                            RecordedEvent.Lines(present),
-                            RecordedEvent.Lines(changed)
-                        );
-                    }
-                    return ConfigReply.Done;
-                }
-            }
-            return new ConfigReply(ErrorCode.RequestTimedOut, "The broker configuration is being changed concurrently. Try again.");
-        }
-        catch (TreeRefusedException failure)
+        ILookup<bool, ConfigChange> isRule = changes.ToLookup(change => change.Name == TopicConfigs.CommitRule);
+        if (broker is not null && isRule[true].Any(change => change.Value is not null))
         {
             return new ConfigReply(
-                ErrorCode.KafkaStorageError,
-                $"The configuration could not be stored in the znode tree: {failure.Message} Try again."
+                ErrorCode.InvalidConfig,
+                $"{TopicConfigs.CommitRule} cannot be set for one broker. Set it for the cluster, or for a topic."
             );
         }
+        if (broker is not null || !isRule.Contains(true))
+        {
+            return await AlterAsync(broker?.ToString() ?? All, changes, validateOnly);
+        }
+        // The rule is checked first, so that a refusal changes neither znode.
+        ConfigReply reply = await AlterAsync(Rule, [.. isRule[true]], validateOnly: true);
+        reply = reply.Error == ErrorCode.None && isRule.Contains(false) ? await AlterAsync(All, [.. isRule[false]], validateOnly) : reply;
+        return reply.Error == ErrorCode.None && !validateOnly ? await AlterAsync(Rule, [.. isRule[true]], validateOnly) : reply;
     }
 
     /// <inheritdoc/>
@@ -186,6 +170,47 @@ internal sealed class BrokerSettingsStore : IBrokerSettings, ILifecycleParticipa
             configs.Where(config => config.Key is not (BrokerConfigTable.LeaderThrottledRate or BrokerConfigTable.FollowerThrottledRate))
         );
 
+    private async Task<ConfigReply> AlterAsync(string name, IReadOnlyList<ConfigChange> changes, bool validateOnly)
+    {
+        try
+        {
+            for (int attempt = 1; attempt <= AttemptsMax; attempt++)
+            {
+                (IReadOnlyDictionary<string, string> present, int version) = await _folder.ReadAsync(name);
+                if (BrokerConfigTable.TryChange(present, changes, out Dictionary<string, string> changed) is { } refusal)
+                {
+                    return refusal;
+                }
+                if (_inForce.CommitsOnMajority != true && _commitRule.FindObstacle(present, changed) is { } obstacle)
+                {
+                    return new ConfigReply(ErrorCode.InvalidConfig, obstacle);
+                }
+                if (validateOnly || (changed.Count == 0 && version < 0) || await _folder.TryWriteAsync(name, changed, version))
+                {
+                    if (!validateOnly)
+                    {
+                        _events?.Changed(
+                            "Configured",
+                            SubjectKinds.Broker,
+                            name == Rule ? All : name,
+                            RecordedEvent.Lines(present),
+                            RecordedEvent.Lines(changed)
+                        );
+                    }
+                    return ConfigReply.Done;
+                }
+            }
+            return new ConfigReply(ErrorCode.RequestTimedOut, "The broker configuration is being changed concurrently. Try again.");
+        }
+        catch (TreeRefusedException failure)
+        {
+            return new ConfigReply(
+                ErrorCode.KafkaStorageError,
+                $"The configuration could not be stored in the znode tree: {failure.Message} Try again."
+            );
+        }
+    }
+
     private long? FindRate(NodeId node, string name) =>
         long.TryParse(
             _folder.Find($"{node}").GetValueOrDefault(name) ?? _folder.Find(All).GetValueOrDefault(name),
@@ -201,15 +226,17 @@ internal sealed class BrokerSettingsStore : IBrokerSettings, ILifecycleParticipa
     {
         await _folder.RefreshAsync(_self);
         await _folder.RefreshAsync(All);
+        await _folder.RefreshAsync(Rule);
         _isMajorityFromStart = (await tree.RequestAsync(ZNodeCaller.Service, new ExistsOperation(markerPath))).IsOk;
         await _folder.RefreshAsync(All);
     }
 
     private void Adopt(string name)
     {
-        if (name == All || name == _self)
+        if (name is All or Rule || name == _self)
         {
-            _inForce.Set(_folder.Find(_self), _folder.Find(All), _isMajorityFromStart);
+            Dictionary<string, string> shared = _folder.Find(Rule).UnionBy(_folder.Find(All), config => config.Key).ToDictionary();
+            _inForce.Set(_folder.Find(_self), shared, _isMajorityFromStart);
         }
     }
 }

@@ -17,8 +17,8 @@ internal sealed class CommitRuleCheck(IClusterNodes nodes, IClusterManifestProvi
     /// <summary>True while an older silo runs. Options and writes to config znodes cannot be refused, so they wait for this.</summary>
     public bool HasOlderSilos => nodes.Without(manifests, Capability).Any();
 
-    /// <summary>Returns why the configs of a broker or a topic cannot be changed in this way now, or null.</summary>
-    public string? FindObstacle(IReadOnlyDictionary<string, string>? present, IReadOnlyDictionary<string, string> wanted)
+    /// <summary>Returns why the cluster's configs cannot be changed in this way now, or null.</summary>
+    public string? FindObstacle(IReadOnlyDictionary<string, string> present, IReadOnlyDictionary<string, string> wanted)
     {
         if (!IsMajority(wanted) || IsMajority(present))
         {
@@ -34,14 +34,18 @@ internal sealed class CommitRuleCheck(IClusterNodes nodes, IClusterManifestProvi
     public ValueTask<TopicReply?> CheckAsync(TopicChange change) =>
         new(
             change is TopicChange.Configure(var topic, var wanted, _, IsByMirror: false)
+            && wanted.TryGetValue(TopicConfigs.CommitRule, out string? rule)
+            && rule != topic?.Configs.GetValueOrDefault(TopicConfigs.CommitRule)
             && HasOlderSilos
-            && FindObstacle(topic?.Configs, wanted) is { } obstacle
-                ? TopicReply.Refused(ErrorCode.InvalidConfig, obstacle)
+                ? TopicReply.Refused(
+                    ErrorCode.InvalidConfig,
+                    $"A topic can set {TopicConfigs.CommitRule} once all silos are upgraded. Finish the upgrade, and try again."
+                )
                 : null
         );
 
     public ValueTask<StoredTopic> ProtectAsync(string name, StoredTopic stored) => new(stored);
 
-    private static bool IsMajority(IReadOnlyDictionary<string, string>? configs) =>
-        configs?.GetValueOrDefault(TopicConfigs.CommitRule) == CommitRules.Majority;
+    private static bool IsMajority(IReadOnlyDictionary<string, string> configs) =>
+        configs.GetValueOrDefault(TopicConfigs.CommitRule) == CommitRules.Majority;
 }
