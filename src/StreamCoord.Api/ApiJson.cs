@@ -30,6 +30,7 @@ namespace StreamCoord.Api;
 [JsonSerializable(typeof(TakenJobs))]
 [JsonSerializable(typeof(JobAnswer))]
 [JsonSerializable(typeof(RedriveResult))]
+[JsonSerializable(typeof(Page<PartitionElection>))]
 [JsonSerializable(typeof(Page<PartitionLag>))]
 [JsonSerializable(typeof(Page<PartitionSummary>))]
 [JsonSerializable(typeof(Page<PlannedOffset>))]

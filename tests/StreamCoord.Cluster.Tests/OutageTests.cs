@@ -128,7 +128,8 @@ public sealed partial class OutageTests(SharedCluster shared)
             Assert.False(asked.Json.GetProperty("elected").GetBoolean());
             Assert.Contains($"only node {last.Number} has would be lost", asked.Body, StringComparison.Ordinal);
             Assert.Equal(1, asked.Json.GetProperty("end_offset").GetInt64());
-            await SendAsync(others[0], $"{Election}?accept_loss=true", HttpStatusCode.OK);
+            HttpAnswer all = await SendAsync(others[0], "/v1/unclean-elections?accept_loss=true", HttpStatusCode.OK);
+            Assert.Contains("last-resort", all.Body, StringComparison.Ordinal);
 
             HttpAnswer page = await SendAsync(
                 others[0],

@@ -8,11 +8,15 @@ public interface IUncleanElection
     /// <param name="partition">The partition's number.</param>
     /// <param name="acceptLoss">False for a dry run that reports what would be lost.</param>
     Task<UncleanElectionReply> ElectAsync(TopicId topicId, int partition, bool acceptLoss);
+
+    /// <summary>Does the same for every partition that needs it, including internal ones. An unknown topic is named by its id.</summary>
+    Task<IReadOnlyList<(TopicPartition Partition, UncleanElectionReply Reply)>> ElectAllAsync(bool acceptLoss) =>
+        throw new NotSupportedException();
 }
 
 /// <summary>The result of an unclean election or its dry run.</summary>
 /// <param name="Error">
-/// <see cref="ErrorCode.None"/>; <see cref="ErrorCode.ElectionNotNeeded"/> when a replica that has every committed record is running.
+/// <see cref="ErrorCode.None"/>; <see cref="ErrorCode.ElectionNotNeeded"/> when an in-sync replica is running.
 /// </param>
 /// <param name="Message">Describes the new leader, its log end offset and the data loss.</param>
 /// <param name="Leader">The replica's node; null when there is none.</param>

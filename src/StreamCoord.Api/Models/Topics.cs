@@ -45,6 +45,9 @@ public sealed record ReplicationProgress(int PartitionsLeft);
 /// <summary>The replica that an unclean election chose, or would choose.</summary>
 public sealed record UncleanElectionResult(bool Elected, int BrokerId, long EndOffset, string Message);
 
+/// <summary>A partition that needs an unclean election. It is refused if none of its replicas runs.</summary>
+public sealed record PartitionElection(string Topic, int Partition, bool IsRefused, string Message);
+
 /// <summary>The outcome of checking a partition's entire log.</summary>
 public sealed record VerificationResult(long Batches, long SizeBytes, IReadOnlyList<DamagedOffsets> Damage);
 

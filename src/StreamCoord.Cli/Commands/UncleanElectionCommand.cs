@@ -7,8 +7,15 @@ namespace StreamCoord.Cli.Commands;
 /// <summary>Elects a leader for a partition that has lost all its in-sync replicas.</summary>
 internal static class UncleanElectionCommand
 {
-    private static readonly Argument<string> Topic = new("topic") { Description = "The topic's name." };
-    private static readonly Argument<int> Partition = new("partition") { Description = "The partition's number." };
+    private const string Proceed = "Repeat the command with --accept-loss to proceed.";
+
+    private static readonly Argument<string?> Topic = new("topic") { Arity = ArgumentArity.ZeroOrOne, Description = "The topic's name." };
+    private static readonly Argument<int?> Partition = new("partition")
+    {
+        Arity = ArgumentArity.ZeroOrOne,
+        Description = "The partition's number.",
+    };
+    private static readonly Option<bool> All = new("--all") { Description = "Every partition that needs it, including internal ones." };
     private static readonly Option<bool> AcceptLoss = new("--accept-loss") { Description = "Run the election and accept the data loss." };
 
     public static Command Create() =>
@@ -20,16 +27,36 @@ internal static class UncleanElectionCommand
         {
             Topic,
             Partition,
+            All,
             AcceptLoss,
         };
 
-    public static async Task<int> RunAsync(Invocation call)
+    public static Task<int> RunAsync(Invocation call) =>
+        (call.Value(Topic), call.Value(Partition), call.Value(All)) switch
+        {
+            ({ } topic, { } partition, false) => ElectAsync(call, $"/v1/topics/{GatewayClient.Escape(topic)}/partitions/{partition}"),
+            (null, null, true) => ElectAllAsync(call),
+            _ => throw new CliException(ExitCodes.Usage, "Give either a topic and a partition, or --all."),
+        };
+
+    private static Task<T> PostAsync<T>(Invocation call, string path) =>
+        call.Gateway.SendAsync<T>(HttpMethod.Post, path + (call.Value(AcceptLoss) ? "?accept_loss=true" : ""), null, call.Stop);
+
+    private static async Task<int> ElectAsync(Invocation call, string partitionPath)
     {
-        string path =
-            $"/v1/topics/{GatewayClient.Escape(call.Value(Topic))}/partitions/{call.Value(Partition)}/unclean-election"
-            + (call.Value(AcceptLoss) ? "?accept_loss=true" : "");
-        UncleanElectionResult reply = await call.Gateway.SendAsync<UncleanElectionResult>(HttpMethod.Post, path, null, call.Stop);
-        call.Print(reply, $"{reply.Message}{(call.Value(AcceptLoss) ? "" : " Repeat the command with --accept-loss to proceed.")}");
+        UncleanElectionResult reply = await PostAsync<UncleanElectionResult>(call, $"{partitionPath}/unclean-election");
+        call.Print(reply, call.Value(AcceptLoss) ? reply.Message : $"{reply.Message} {Proceed}");
         return ExitCodes.Done;
+    }
+
+    private static async Task<int> ElectAllAsync(Invocation call)
+    {
+        IReadOnlyList<PartitionElection> all = (await PostAsync<Page<PartitionElection>>(call, "/v1/unclean-elections")).Items;
+        string[] last =
+            all is [] ? ["No partition needs an unclean election."]
+            : call.Value(AcceptLoss) ? []
+            : [Proceed];
+        call.Print(all, string.Join('\n', [.. all.Select(each => $"{each.Topic}-{each.Partition}: {each.Message}"), .. last]));
+        return all.Any(each => each.IsRefused) ? ExitCodes.Refused : ExitCodes.Done;
     }
 }

@@ -239,6 +239,15 @@ internal static class TopicRoutes
             new ApiParameter("accept_loss", "query", "true to elect; otherwise only reports what would be lost."),
             new ApiAnswer(StatusCodes.Status200OK, Json, "elected, broker_id, end_offset, message.")
         );
+        routes.MapModel(
+            "POST",
+            "/v1/unclean-elections",
+            routes.ServiceProvider.GetRequiredService<UncleanElectionResource>().PostAllAsync,
+            "Topics",
+            "Elect such a leader for every partition that needs one",
+            new ClusterNeeds(AclOperation.Alter),
+            new ApiParameter("accept_loss", "query", "true to elect; otherwise only reports what would be lost.")
+        );
         PartitionInspectionResource inspection = routes.ServiceProvider.GetRequiredService<PartitionInspectionResource>();
         routes.MapModel(
             "GET",

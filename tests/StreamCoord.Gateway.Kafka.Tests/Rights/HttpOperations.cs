@@ -97,6 +97,7 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
         GET /v1/topics/{topic}/partitions/{partition}/offset: Describe Topic
         GET /v1/topics/{topic}/partitions/{partition}/verification: Describe Topic
         POST /v1/topics/{topic}/partitions/{partition}/unclean-election: Alter Cluster
+        POST /v1/unclean-elections: Alter Cluster
         GET /v3/clusters/{cluster}/topics/-/configs: shown DescribeConfigs Topic
         GET /v3/clusters/{cluster}/consumer-groups: shown Describe Group
         GET /v3/clusters/{cluster}/consumer-groups/{group}: Describe Group

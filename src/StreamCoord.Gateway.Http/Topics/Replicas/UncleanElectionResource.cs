@@ -22,4 +22,20 @@ internal sealed class UncleanElectionResource(IGrainFactory grains, IUncleanElec
         }
         return new UncleanElectionResult(acceptLoss, reply.Leader!.Value.Value, reply.EndOffset.Value, reply.Message);
     }
+
+    public async Task<Page<PartitionElection>> PostAllAsync(HttpContext context)
+    {
+        PartitionElection[] all =
+        [
+            .. from each in await elections.ElectAllAsync(RequestParameters.Query(context, "accept_loss") == "true")
+            orderby each.Partition.Topic, each.Partition.Partition
+            select new PartitionElection(
+                each.Partition.Topic,
+                each.Partition.Partition,
+                each.Reply.Error != ErrorCode.None,
+                each.Reply.Message
+            ),
+        ];
+        return new(all, all.Length);
+    }
 }

@@ -1,7 +1,5 @@
 using Microsoft.Extensions.Logging;
 using StreamCoord.Grains.Jobs;
-using StreamCoord.Grains.Leadership;
-using StreamCoord.ZNodes;
 
 namespace StreamCoord.Grains.Replicas;
 
@@ -15,7 +13,6 @@ internal sealed partial class ReplicaProblems(
 {
     private const int IntervalMs = 10_000;
     private const int NamesMax = 5;
-    private const string TreeFirst = $" Run it for '{IZNodeTreeGrain.TreeName} 0' first, because that partition lists the topics.";
 
     // The lines of the last round. Only the rounds use it.
     private IReadOnlyList<string> _logged = [];
@@ -39,13 +36,13 @@ internal sealed partial class ReplicaProblems(
     {
         PartitionReplica[] active = [.. replicas.All.Where(replica => !replica.IsIdle && !replica.Row.HasOneCopy)];
         IEnumerable<string> waiting = active
-            .GroupBy(replica => string.Join(" or ", replica.FindAwaited()))
+            .GroupBy(replica => string.Join(" or ", replica.FindAwaited().Select(node => node.Value).Order()))
             .Where(group => group.Key.Length > 0)
             .Select(group =>
                 $"Node {replicas.Self} {(group.All(replica => replica.IsVerified) ? "" : "has restarted, and ")}"
                 + $"waits for node {group.Key} to compare logs before it leads {name(group)}. "
-                + "Start that node, with an empty data directory if its disk is lost, or run 'streamcoord cluster elect-unclean'."
-                + (group.Any(replica => replica.TopicId == TreePartition.TopicId) ? TreeFirst : "")
+                + "Start that node, with an empty data directory if its disk is lost. If it cannot return, or this message stays, "
+                + "run 'streamcoord cluster elect-unclean --all'."
             );
         IEnumerable<string> contesting = active
             .Where(replica => replica.IsContesting)

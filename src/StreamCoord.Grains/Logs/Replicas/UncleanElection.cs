@@ -14,6 +14,8 @@ namespace StreamCoord.Grains.Replicas;
 internal sealed partial class UncleanElection(ReplicaContext context, ILogger<UncleanElection> logger, IEventLog? events = null)
     : IUncleanElection
 {
+    private const int ConcurrentMax = 32;
+
     /// <inheritdoc/>
     public async Task<UncleanElectionReply> ElectAsync(TopicId topicId, int partition, bool acceptLoss)
     {
@@ -27,7 +29,7 @@ internal sealed partial class UncleanElection(ReplicaContext context, ILogger<Un
             return complete.Length > 0
                 ? Refuse(
                     ErrorCode.ElectionNotNeeded,
-                    $"Node {complete[0].Node} has every committed record and is running: it leads the partition, or will in a moment."
+                    $"Node {complete[0].Node} is in sync and running: it leads the partition, or will in a moment."
                 )
                 : Refuse(
                     ErrorCode.EligibleLeadersNotAvailable,
@@ -67,6 +69,20 @@ internal sealed partial class UncleanElection(ReplicaContext context, ILogger<Un
             chosen.Node,
             end
         );
+    }
+
+    /// <inheritdoc/>
+    public async Task<IReadOnlyList<(TopicPartition Partition, UncleanElectionReply Reply)>> ElectAllAsync(bool acceptLoss)
+    {
+        List<(TopicPartition, UncleanElectionReply Reply)> replies = [];
+        foreach (LeadershipRow[] rows in context.Rows.Topics.SelectMany(context.Rows.RowsOf).Chunk(ConcurrentMax).ToArray())
+        {
+            replies.AddRange(
+                rows.Select(row => new TopicPartition(context.Topics.Of(row.TopicId), row.Partition))
+                    .Zip(await Task.WhenAll(rows.Select(row => ElectAsync(row.TopicId, row.Partition, acceptLoss))))
+            );
+        }
+        return [.. replies.Where(each => each.Reply.Error is not (ErrorCode.ElectionNotNeeded or ErrorCode.UnknownTopicOrPartition))];
     }
 
     // Returns the replica to elect, and those whose records would be lost. Null if no election is needed or possible.
