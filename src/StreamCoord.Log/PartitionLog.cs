@@ -333,6 +333,9 @@ public sealed partial class PartitionLog
             request.Data.Bytes,
             request.Acks,
             new AppendOrigin(request.Term, request.Term is not null, ResumesInline: true, filter)
+            {
+                FollowsUnconfirmed = request.FollowsUnconfirmed,
+            }
         );
 
     /// <summary>

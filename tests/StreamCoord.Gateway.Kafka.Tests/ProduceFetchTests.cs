@@ -137,7 +137,19 @@ public sealed class ProduceFetchTests(SiloFixture fixture) : TopicTests(fixture)
         Assert.Equal(expected, (ErrorCode)(await Client.ProduceAsync(Requests.Produce(TopicName, batch.Bytes.ToArray()))).ErrorCode);
     }
 
-    private async Task<ErrorCode> ProduceAsync(int sequence)
+    [Fact]
+    public async Task AProducersSecondBatch_IsNotWrittenWithoutItsRefusedFirst()
+    {
+        string topic = Fixture.NewTopic();
+        Assert.Equal(ErrorCode.UnknownTopicOrPartition, await ProduceAsync(0, topic));
+        await Client.CreateTopicAsync(topic);
+
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, await ProduceAsync(1, topic));
+
+        Assert.Equal((ErrorCode.None, ErrorCode.None), (await ProduceAsync(0, topic), await ProduceAsync(1, topic)));
+    }
+
+    private async Task<ErrorCode> ProduceAsync(int sequence, string? topic = null)
     {
         using var builder = new RecordBatchBuilder
         {
@@ -147,7 +159,7 @@ public sealed class ProduceFetchTests(SiloFixture fixture) : TopicTests(fixture)
         };
         builder.Append(1_700_000_000_000, NullableBytes.Null, "a"u8);
         using Partitions.RecordData batch = builder.Build();
-        return (ErrorCode)(await Client.ProduceAsync(Requests.Produce(TopicName, batch.Bytes.ToArray()))).ErrorCode;
+        return (ErrorCode)(await Client.ProduceAsync(Requests.Produce(topic ?? TopicName, batch.Bytes.ToArray()))).ErrorCode;
     }
 
     private async Task<short> CommitAsync(string topic)

@@ -37,6 +37,8 @@ public sealed class SupportTableTests(SiloFixture fixture)
         - Produce, ListOffsets, OffsetForLeaderEpoch, DeleteRecords and DescribeProducers need the leader, and Fetch needs a
           replica. Other brokers return NOT_LEADER_OR_FOLLOWER, with the leader's address from Produce 10 and Fetch 16
           (KIP-951).
+        - If an idempotent producer's first batch to a partition fails, the batches behind it on that connection get
+          NOT_LEADER_OR_FOLLOWER too. librdkafka would take their success as the acknowledgement of the first.
 
         ## Groups and transactions
 

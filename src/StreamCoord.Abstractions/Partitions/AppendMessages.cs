@@ -26,6 +26,13 @@ public sealed record AppendRequest(
     /// </summary>
     [Id(4)]
     public string? ClientId { get; init; }
+
+    /// <summary>
+    /// True if the producer sent this batch behind one that is not confirmed. A partition that does not know the producer then refuses it,
+    /// because the earlier batch is missing. Otherwise it accepts any first sequence number, since it forgets idle producers.
+    /// </summary>
+    [Id(5)]
+    public bool FollowsUnconfirmed { get; init; }
 }
 
 /// <summary>The result of starting a coordinator's term.</summary>

@@ -23,10 +23,19 @@ internal sealed class SequencedAppends
     private readonly Lock _lock = new();
 
     // The latest append per partition; cleared when it reaches PartitionsMax entries. Guarded by _lock.
-    private readonly Dictionary<TopicPartition, Task<Outcome>> _newest = [];
+    private readonly Dictionary<TopicPartition, (Task<Outcome>? Outcome, SequenceMark Mark)> _newest = [];
+
+    /// <summary>Whether a batch is behind one of its producer that is in flight or must be sent again.</summary>
+    public bool FollowsUnconfirmed(TopicPartition partition, SequenceMark mark)
+    {
+        lock (_lock)
+        {
+            return _newest.TryGetValue(partition, out var newest) && mark.IsAfter(newest.Mark);
+        }
+    }
 
     /// <summary>Tracks a partition's next append and returns the reply for the producer.</summary>
-    public async Task<AppendReply> FollowAsync(TopicPartition partition, Task<AppendReply> append)
+    public async Task<AppendReply> FollowAsync(TopicPartition partition, Task<AppendReply> append, SequenceMark mark = default)
     {
         Task<Outcome> following;
         lock (_lock)
@@ -35,12 +44,13 @@ internal sealed class SequencedAppends
             {
                 _newest.Clear();
             }
-            _newest[partition] = following = FollowAsync(_newest.GetValueOrDefault(partition), append);
+            following = FollowAsync(_newest.GetValueOrDefault(partition).Outcome, append);
+            _newest[partition] = (following, mark);
         }
         Outcome outcome = await following;
         lock (_lock)
         {
-            if (outcome.RefusedCount == 0 && _newest.GetValueOrDefault(partition) == following)
+            if (outcome.RefusedCount == 0 && _newest.GetValueOrDefault(partition).Outcome == following)
             {
                 _newest.Remove(partition);
             }

@@ -80,13 +80,18 @@ internal sealed class ProduceHandler(
             foreach (ProduceRequest.PartitionProduceData partition in topic.PartitionData)
             {
                 var place = new TopicPartition(name ?? "", partition.Index);
+                var mark = SequenceMark.Of(partition.Records.GetValueOrDefault().Span);
                 appends.Add(
                     new PendingProduce(
                         topic.Name,
                         topic.TopicId,
                         place,
                         refusal is null
-                            ? context.Client.Appends.FollowAsync(place, await BeginAppendAsync(place, partition.Records, request, context))
+                            ? context.Client.Appends.FollowAsync(
+                                place,
+                                await BeginAppendAsync(place, partition.Records, mark, request, context),
+                                mark
+                            )
                             : Task.FromResult(refusal)
                     )
                 );
@@ -110,6 +115,7 @@ internal sealed class ProduceHandler(
     private async ValueTask<Task<AppendReply>> BeginAppendAsync(
         TopicPartition partition,
         ReadOnlyMemory<byte>? records,
+        SequenceMark mark,
         ProduceRequest request,
         KafkaRequestContext context
     )
@@ -128,6 +134,7 @@ internal sealed class ProduceHandler(
         var append = new AppendRequest(new RecordData(MemoryMarshal.AsMemory(records!.Value)), (RequiredAcks)request.Acks)
         {
             ClientId = context.ClientId,
+            FollowsUnconfirmed = context.Client.Appends.FollowsUnconfirmed(partition, mark),
         };
         if (locals.TryAppend(partition, append) is { } begun)
         {

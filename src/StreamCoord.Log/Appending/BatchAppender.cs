@@ -105,6 +105,14 @@ internal sealed class BatchAppender(OpenLog log)
     private ProducerVerdict CheckProducer(PendingAppend request, TransactionAdmission transactions)
     {
         AdmittedBatch first = request.Batches[0];
+        if (request.FollowsUnconfirmed && !log.Producers.Producers.ContainsKey(first.Header.ProducerId))
+        {
+            // Retriable, and never written. librdkafka would take a success as the acknowledgement of the missing batch too.
+            return ProducerVerdict.Refuse(
+                ErrorCode.NotLeaderOrFollower,
+                $"This leader lacks the previous batch of producer {first.Header.ProducerId}. Send them again in order."
+            );
+        }
         if (!request.IsFromCoordinator)
         {
             return log.Producers.Check(

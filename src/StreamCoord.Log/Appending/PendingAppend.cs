@@ -17,6 +17,9 @@ internal readonly record struct AppendOrigin(
 {
     /// <summary>True for a mirror's batches, which already have their offsets.</summary>
     public bool IsMirrored { get; init; }
+
+    /// <inheritdoc cref="AppendRequest.FollowsUnconfirmed"/>
+    public bool FollowsUnconfirmed { get; init; }
 }
 
 /// <summary>
@@ -44,6 +47,8 @@ internal sealed class PendingAppend(AdmittedBatch[] batches, int sizeBytes, Requ
     public bool IsFromCoordinator => origin.IsFromCoordinator;
 
     public bool IsMirrored => origin.IsMirrored;
+
+    public bool FollowsUnconfirmed => origin.FollowsUnconfirmed;
 
     /// <summary>When it was queued, by the log's clock.</summary>
     public long QueuedTimestamp { get; set; }

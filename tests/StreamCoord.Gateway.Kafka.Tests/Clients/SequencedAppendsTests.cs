@@ -34,6 +34,19 @@ public sealed class SequencedAppendsTests
     }
 
     [Fact]
+    public async Task OnlyALaterBatchOfTheSameProducer_FollowsAnUnconfirmedOne()
+    {
+        var first = new SequenceMark(7, 0, 0);
+        SequenceMark[] next = [first with { Sequence = 3 }, first, new(7, 1, 3), new(8, 0, 3), default];
+
+        await _appends.FollowAsync(Partition, Task.FromResult(Refused), first);
+        Assert.Equal([true, false, false, false, false], next.Select(mark => _appends.FollowsUnconfirmed(Partition, mark)));
+
+        await _appends.FollowAsync(Partition, Task.FromResult(Refused with { Error = ErrorCode.None }), first);
+        Assert.False(_appends.FollowsUnconfirmed(Partition, next[0]));
+    }
+
+    [Fact]
     public async Task UnfilledGap_IsReported()
     {
         await FollowAsync(Refused);
