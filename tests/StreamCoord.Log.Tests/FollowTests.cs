@@ -119,6 +119,22 @@ public sealed class FollowTests
     }
 
     [Fact]
+    public async Task ACutBehindADamagedBatch_LeavesNoHole()
+    {
+        await using LogHarness follower = await LogHarness.StartFollowerAsync();
+        byte[] first = Batch(0, 3, 1);
+        await FollowAsync(follower, [.. first, .. Batch(3, 6, 1), .. Batch(6, 9, 1)]);
+        // No checksum covers a batch's first offset, which becomes 19.
+        follower.Simulated.FlipBit(follower.Simulated.Find("00000.log").Single(), first.Length + 7, 4);
+
+        await Assert.ThrowsAsync<IOException>(() =>
+            follower.Log.FollowAsync(new FollowedChange { CutTo = new Offset(6), Batches = Batch(6, 8, 2) })
+        );
+
+        Assert.Equal(3, follower.Log.EndOffset.Value);
+    }
+
+    [Fact]
     public async Task BeginAt_AfterTheEnd_EmptiesTheLog()
     {
         await using LogHarness follower = await LogHarness.StartFollowerAsync();
