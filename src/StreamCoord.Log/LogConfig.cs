@@ -26,6 +26,9 @@ public sealed record LogConfig
     /// <summary><c>cleanup.policy</c> holds <c>compact</c>.</summary>
     public required bool Compacts { get; init; }
 
+    /// <summary><c>streamcoord.delete.finished.jobs</c>.</summary>
+    public bool DeletesFinished { get; init; }
+
     /// <summary><c>compression.type</c>; null for <c>producer</c>.</summary>
     public required CompressionCodec? Compression { get; init; }
 
@@ -147,6 +150,7 @@ public sealed record LogConfig
         {
             Deletes = policies.Contains("delete"),
             Compacts = policies.Contains("compact"),
+            DeletesFinished = bool.Parse(TopicConfigs.Value(configs, TopicConfigs.DeletesFinished)),
             Compression = ParseCodec(TopicConfigs.Value(configs, TopicConfigs.CompressionType)),
             CompressionLevel = LevelOf(configs),
             DeleteRetentionMs = TopicConfigs.Number(configs, TopicConfigs.DeleteRetentionMs),

@@ -145,6 +145,9 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
     /// <summary>Whether a topic holds the service's own state, which must never wait for the tier. Must not block.</summary>
     public Func<TopicId, bool>? IsInternal { get; init; }
 
+    /// <summary>Finds the readers for which a partition's retention and compaction wait. Must not fail.</summary>
+    public Func<TopicId, int, Task<RecordHolds>>? FindHolds { get; init; }
+
     /// <summary>Where tiered topics keep their older records, or null.</summary>
     public Tier? Tier { get; init; }
 
@@ -224,6 +227,7 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
             Activity = new LogActivity(topicId, _active),
             RemotePart =
                 Tier is { } tier && IsInternal?.Invoke(topicId) != true ? new(() => new RemoteLog(tier, new(topicId, partition))) : null,
+            FindHolds = FindHolds is { } find && IsInternal?.Invoke(topicId) != true ? () => find(topicId, partition) : null,
             FindName = () => FindTopicName?.Invoke(topicId) is { } topic ? $"{topic}-{partition}" : null,
         };
 

@@ -222,6 +222,9 @@ public sealed partial class PartitionLog
         set => Interlocked.Exchange(ref _compactionLimit, value.Value);
     }
 
+    /// <summary>The bytes that retention or compaction last kept because of <see cref="RecordHolds"/>.</summary>
+    public long HeldSizeBytes => Held.Total;
+
     /// <summary>The topic configuration in effect for this log.</summary>
     public LogConfig Config
     {
@@ -507,7 +510,7 @@ public sealed partial class PartitionLog
         _context.Io.Maintenance.RunAsync(() => KeepOpen(() => LogVerifier.Verify(EnsureOpen(), _context.Metrics)));
 
     /// <summary>Runs retention and compaction if they are due.</summary>
-    public Task MaintainAsync() => _context.Io.Maintenance.RunAsync(() => new LogMaintenance(_context, this).Run());
+    public Task MaintainAsync() => MaintainAsync(maintenance => maintenance.Run());
 
     /// <summary>
     /// Whether compaction may be due: since the last check, the log grew, its configuration changed, or records reached a lag limit. Does
@@ -516,7 +519,7 @@ public sealed partial class PartitionLog
     public bool MayNeedCompaction => Config.Compacts && !IsTiered && _lastLook?.Holds(EndOffset, Config, _context.Now.SteadyMs) != true;
 
     /// <summary>Runs compaction if it is due.</summary>
-    public Task CompactAsync() => _context.Io.Maintenance.RunAsync(() => new LogMaintenance(_context, this).RunCompaction());
+    public Task CompactAsync() => MaintainAsync(maintenance => maintenance.RunCompaction());
 
     /// <summary>Closes the files of a log that was not used for a while; true when it is closed.</summary>
     public Task<bool> CloseIfIdleAsync(TimeSpan idle) => _context.Io.Maintenance.RunAsync(() => CloseIfIdle(idle));
@@ -559,6 +562,11 @@ public sealed partial class PartitionLog
 
     /// <summary>Returns the topic and partition as Kafka writes them, or null if the topic's name is unknown.</summary>
     internal Func<string?>? FindName { get; init; }
+
+    /// <inheritdoc cref="LogManager.FindHolds"/>
+    internal Func<Task<RecordHolds>>? FindHolds { get; init; }
+
+    internal HeldBytes Held { get; } = new();
 
     /// <summary>Identifies the log in messages.</summary>
     internal string Label => FindName?.Invoke() is { } name ? $"{name} ({Directory})" : Directory;
@@ -760,6 +768,14 @@ public sealed partial class PartitionLog
         }
         SegmentFiles.DeleteSnapshots(_context, Directory, above: Offset.None, except: start);
         return EnsureOpen();
+    }
+
+    internal Task<RecordHolds> FindHoldsAsync() => FindHolds?.Invoke() ?? Task.FromResult(RecordHolds.None);
+
+    private async Task MaintainAsync(Action<LogMaintenance> run)
+    {
+        RecordHolds holds = await FindHoldsAsync();
+        await _context.Io.Maintenance.RunAsync(() => run(new LogMaintenance(_context, this, holds)));
     }
 
     private DeleteRecordsReply DeleteRecords(Offset before)

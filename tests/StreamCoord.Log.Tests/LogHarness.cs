@@ -47,6 +47,8 @@ internal sealed class LogHarness : IAsyncDisposable
     /// <summary>The initial commit limit after each start, or null to commit without replication.</summary>
     public Offset? CommitLimit { get; set; }
 
+    public RecordHold[] Holds { get; set; } = [];
+
     public LogIo Io => _managers[^1].Io;
 
     /// <summary>Another partition of the same silo.</summary>
@@ -115,7 +117,10 @@ internal sealed class LogHarness : IAsyncDisposable
     /// <summary>Opens the log as a new process on the same disk would.</summary>
     public async Task OpenAsync()
     {
-        var manager = new LogManager(Disk, Root, Options, Time, NullLogger<LogManager>.Instance);
+        var manager = new LogManager(Disk, Root, Options, Time, NullLogger<LogManager>.Instance)
+        {
+            FindHolds = (_, _) => Task.FromResult(new RecordHolds(Holds)),
+        };
         _managers.Add(manager);
         Log = manager.Get(Topic, 0, Config);
         Log.CommitLimit = CommitLimit ?? Log.CommitLimit;

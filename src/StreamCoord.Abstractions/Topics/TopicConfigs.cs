@@ -49,6 +49,7 @@ public static class TopicConfigs
     public const string SegmentJitterMs = "segment.jitter.ms";
     public const string SegmentMs = "segment.ms";
     public const string CommitRule = "streamcoord.commit.rule";
+    public const string DeletesFinished = "streamcoord.delete.finished.jobs";
     public const string FencePath = "streamcoord.fence.path";
     public const string LeaderRacks = "streamcoord.leader.racks";
     public const string Mirror = "streamcoord.mirror";
@@ -132,6 +133,7 @@ public static class TopicConfigs
             [CommitRules.InSync, CommitRules.Majority],
             "Whether acks=all waits for every in-sync replica, or for a majority. New clusters default to 'majority'."
         ),
+        new(DeletesFinished, TopicConfigType.Boolean, "false", 0, 0, [], "Whether records are deleted once all queues have finished them."),
         new(FencePath, TopicConfigType.Word, "", 0, 0, [], "If set, only the holder of this lock may produce."),
         new(LeaderRacks, TopicConfigType.WordList, "", 0, 0, [], "If set, balancing moves the leaders to these racks."),
         new(Mirror, TopicConfigType.Word, "", 0, 0, [], "Set by the service while this mirror writes the topic.")
@@ -240,6 +242,7 @@ public static class TopicConfigs
             or ValueSchemaValidation
             or ValueSubjectNameStrategy
             or AcceptsDeadLetters
+            or DeletesFinished
             or FencePath
             or LeaderRacks
             or Mirror

@@ -9,7 +9,7 @@ namespace StreamCoord.Log.Maintenance;
 /// <summary>
 /// One round of log maintenance: file deletion, producer expiration, retention and compaction. Runs on the maintenance thread.
 /// </summary>
-internal sealed partial class LogMaintenance(LogContext context, PartitionLog owner)
+internal sealed partial class LogMaintenance(LogContext context, PartitionLog owner, RecordHolds holds)
 {
     private readonly ClockReading _now = context.Now;
     private readonly LogConfig _config = owner.Config;
@@ -23,6 +23,10 @@ internal sealed partial class LogMaintenance(LogContext context, PartitionLog ow
     /// </summary>
     public void Run()
     {
+        if (!_config.Compacts)
+        {
+            owner.Held.NoteUncompacted(0);
+        }
         if (IsNothingDue())
         {
             return;
@@ -156,7 +160,7 @@ internal sealed partial class LogMaintenance(LogContext context, PartitionLog ow
     private (int Count, bool StaysReadable) CountDue(SegmentFacts[] segments)
     {
         bool isAllLocal = !owner.IsRemote(owner.StartOffset);
-        int expired = isAllLocal ? Retention.CountExpired(segments, owner.StartOffset, owner.HighWatermark, _config, _now) : 0;
+        int expired = isAllLocal ? CountExpired(segments) : 0;
         if (expired > 0 || (isAllLocal && !owner.IsTiered))
         {
             return (expired, false);
@@ -168,6 +172,16 @@ internal sealed partial class LogMaintenance(LogContext context, PartitionLog ow
         );
 
         int CountUploaded(Offset end) => Retention.CountUploaded(segments, owner.LocalStartOffset, end, _config, _now);
+    }
+
+    private int CountExpired(SegmentFacts[] segments)
+    {
+        Offset start = Offset.Max(owner.StartOffset, holds.FindFinished(_config));
+        int due = Retention.CountExpired(segments, start, owner.HighWatermark, _config, _now);
+        int unreadable = segments.Take(due).Count(segment => segment.NextOffset <= start);
+        (int released, long heldBytes) = holds.Release([.. segments[unreadable..due].Select(each => (each.NextOffset, each.SizeBytes))]);
+        owner.Held.NoteExpired(heldBytes);
+        return unreadable + released;
     }
 
     // Only whole segments are deleted, so one must not be much larger or older than the local retention.
@@ -228,7 +242,11 @@ internal sealed partial class LogMaintenance(LogContext context, PartitionLog ow
                 segment.EnsureFirstTimestamp();
             }
         }
+        Segment[] dirty = [.. log.Segments.SkipLast(1).Where(segment => segment.NextOffset > log.CleanedTo)];
+        (int released, long heldBytes) = holds.Release([.. dirty.Select(segment => (segment.NextOffset, (long)segment.SizeBytes))]);
+        owner.Held.NoteUncompacted(heldBytes);
         Offset limit = Offset.Min(owner.LastStableOffset, owner.CompactionLimit);
+        limit = released < dirty.Length ? Offset.Min(limit, dirty[released].BaseOffset) : limit;
         CompactionPlan? plan = CompactionPlan.Make(log.Segments, log.CleanedTo, limit, _config, _now);
         // A pass may leave something for the next one.
         return (plan, plan is null ? CompactionPlan.DueInMs(log.Segments, log.CleanedTo, limit, _config, _now) : 0);

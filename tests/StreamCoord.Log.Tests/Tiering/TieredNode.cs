@@ -67,7 +67,11 @@ internal sealed class TieredNode : IAsyncDisposable
         {
             Claim = new StoreClaim(link, link, cluster.Time, "The folder", "a test") { RefusesOlderStore = true },
         };
-        _logs = new LogManager(disk, "/data", Options, cluster.Time, NullLogger<LogManager>.Instance) { Tier = Tier };
+        _logs = new LogManager(disk, "/data", Options, cluster.Time, NullLogger<LogManager>.Instance)
+        {
+            Tier = Tier,
+            FindHolds = (_, _) => Task.FromResult(new RecordHolds(Holds)),
+        };
         Log = _logs.Get(TieredCluster.Partition.TopicId, 0, cluster.Config);
     }
 
@@ -78,6 +82,8 @@ internal sealed class TieredNode : IAsyncDisposable
     public Tier Tier { get; }
 
     public PartitionLog Log { get; }
+
+    public RecordHold[] Holds { get; set; } = [];
 
     public TierWriter Writer { get; private set; } = null!;
 

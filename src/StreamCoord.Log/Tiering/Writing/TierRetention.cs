@@ -11,17 +11,29 @@ internal sealed class TierRetention(PartitionLog log, ManifestWriter writer)
     /// <summary>The manifest must be from before the pending bytes were measured, or some would count twice.</summary>
     public async Task ApplyAsync(TierManifest manifest, long pendingBytes, CancellationToken stop)
     {
+        RecordHolds holds = await log.FindHoldsAsync();
         (LogConfig config, ClockReading now) = (log.Config, log.Context.Now);
+        long start = Offset.Max(log.StartOffset, holds.FindFinished(config)).Value;
         bool deletes = config.Deletes && config.Mirror is null;
         long excessBytes = deletes && config.RetentionBytes >= 0 ? manifest.SizeBytes + pendingBytes - config.RetentionBytes : -1;
-        long expiredTo = 0;
+        // The objects up to dueTo have expired. Those up to expiredTo are not held either, and dueBytes is the size of the rest.
+        (long dueTo, long expiredTo, long dueBytes) = (0, 0, 0);
         try
         {
             if (manifest.Entries is [var first, ..] && (_known?.First != first || IsExpired(_known.Value.Oldest)))
             {
-                // The search passes over whole pages that have expired, and ends at the first object that stays.
+                // A search passes over whole pages, and ends at the first object that stays.
                 TierEntry? oldest = await writer.Tier.ListAsync(manifest.Entries, entry => !TryPass(entry)).FirstOrDefaultAsync(stop);
-                _known = expiredTo == 0 && oldest is not null ? (first, oldest) : null;
+                _known = dueTo == 0 && oldest is not null ? (first, oldest) : null;
+                if (expiredTo < dueTo)
+                {
+                    await writer.Tier.ListAsync(manifest.Entries, entry => !TryRelease(entry)).FirstOrDefaultAsync(stop);
+                }
+            }
+            // While the log starts on the disk, its maintenance reports this.
+            if (log.IsRemote(log.StartOffset))
+            {
+                log.Held.NoteExpired(dueBytes);
             }
         }
         finally
@@ -49,15 +61,31 @@ internal sealed class TierRetention(PartitionLog log, ManifestWriter writer)
         }
 
         bool IsExpired(TierEntry entry) =>
-            entry.Next <= log.StartOffset.Value
+            entry.Next <= start
             || excessBytes >= entry.SizeBytes
             || (deletes && config.RetentionMs >= 0 && now.AgeMs(entry.NewestMs) > config.RetentionMs);
 
         bool TryPass(TierEntry entry)
         {
-            bool isExpired = IsExpired(entry);
-            (expiredTo, excessBytes) = isExpired ? (entry.Next, excessBytes - entry.SizeBytes) : (expiredTo, excessBytes);
-            return isExpired;
+            if (!IsExpired(entry))
+            {
+                return false;
+            }
+            (dueTo, dueBytes, excessBytes) = (entry.Next, dueBytes + entry.SizeBytes, excessBytes - entry.SizeBytes);
+            // What needs no sum goes at once, in case a later page cannot be read.
+            _ = dueBytes == entry.SizeBytes && TryRelease(entry);
+            return true;
+        }
+
+        bool TryRelease(TierEntry entry)
+        {
+            if (entry.Next <= expiredTo)
+            {
+                return true;
+            }
+            bool isFree = entry.Next <= start || (entry.Next <= dueTo && holds.Release(new Offset(entry.Next), dueBytes - entry.SizeBytes));
+            (expiredTo, dueBytes) = isFree ? (entry.Next, dueBytes - entry.SizeBytes) : (expiredTo, dueBytes);
+            return isFree;
         }
     }
 }

@@ -47,9 +47,14 @@ internal sealed class TierRewriter(PartitionLog log, ManifestWriter writer)
         {
             _dirty = (manifest.Version, await Tier.ListAsync(manifest.Entries, entry => entry.Next > manifest.CleanedTo).ToListAsync());
         }
+        RecordHolds holds = await log.FindHoldsAsync();
+        (int released, long heldBytes) = holds.Release([.. _dirty.Entries.Select(entry => (new Offset(entry.Next), entry.SizeBytes))]);
+        log.Held.NoteUncompacted(heldBytes);
         List<TierEntry> dirty =
         [
-            .. _dirty.Entries.TakeWhile(entry => config.MinCompactionLagMs == 0 || now.AgeMs(entry.NewestMs) >= config.MinCompactionLagMs),
+            .. _dirty
+                .Entries.Take(released)
+                .TakeWhile(entry => config.MinCompactionLagMs == 0 || now.AgeMs(entry.NewestMs) >= config.MinCompactionLagMs),
         ];
         (long dirtyBytes, long cleanBytes) = (
             dirty.Sum(entry => entry.SizeBytes),
