@@ -46,6 +46,9 @@ internal sealed class ClientSession
     /// <summary>The SASL authentication state.</summary>
     public SaslExchange Sasl { get; }
 
+    /// <summary>Whether the connection has opened a share session. Set by its read loop.</summary>
+    public bool IsShareConsumer { get; set; }
+
     /// <summary>The connection's in-flight appends.</summary>
     public SequencedAppends Appends { get; } = new();
 

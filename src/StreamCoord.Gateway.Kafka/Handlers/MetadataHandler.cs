@@ -25,13 +25,12 @@ internal sealed class MetadataHandler(
     protected override async Task<MetadataResponse> HandleAsync(MetadataRequest request, KafkaRequestContext context)
     {
         bool isAll = request.Topics is null || (context.Version == 0 && request.Topics.Count == 0);
+        // A running worker must not bring back the topic that was deleted under it.
+        bool mayCreate =
+            (context.Version < FirstVersionWithAutoCreation || request.AllowAutoTopicCreation) && !context.Client.IsShareConsumer;
         ResponseTopic[] topics = isAll
             ? await ListAsync(context)
-            : await Task.WhenAll(
-                request.Topics!.Select(topic =>
-                    FindAsync(topic, context.Version < FirstVersionWithAutoCreation || request.AllowAutoTopicCreation, context)
-                )
-            );
+            : await Task.WhenAll(request.Topics!.Select(topic => FindAsync(topic, mayCreate, context)));
         if (request.IncludeTopicAuthorizedOperations)
         {
             foreach (ResponseTopic topic in topics.Where(topic => topic.ErrorCode == 0))

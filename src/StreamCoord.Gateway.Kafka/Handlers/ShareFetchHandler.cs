@@ -19,6 +19,7 @@ internal sealed class ShareFetchHandler(
 {
     private const sbyte BatchOptimized = 0;
     private const sbyte RecordLimit = 1;
+    private const int WorkingWaitMsMin = 5;
 
     public short ApiKey => ShareFetchRequest.ApiKey;
 
@@ -111,15 +112,23 @@ internal sealed class ShareFetchHandler(
         }
         SharePartitionId[] served = [.. fetched.Where(target => target.Error == ErrorCode.None).Select(target => target.Partition)];
         int bytesMax = (int)Math.Min(request.MaxBytes, Math.Min(memory.AnswerBytesMax, context.Throttle.FetchBytesMax));
-        var take = new TakeRequest(session.MemberId, request.MaxRecords, bytesMax, request.MaxWaitMs)
+        var take = new TakeRequest(session.MemberId, request.MaxRecords, bytesMax, WaitMsOf(session, request))
         {
             RoundsUp = request.ShareAcquireMode == BatchOptimized,
             RangeRecords = request.BatchSize,
         };
         IReadOnlyList<TakenRecords> taken = await partitions.TakeAsync(session.GroupId, served, take, context.Stopping);
+        session.DeliveredAt = taken.Any(each => each.Acquired.Count > 0) ? time.GetTimestamp() : session.DeliveredAt;
         await sessions.NoteAsync(session, taken.Select(each => each.Partition));
         return taken;
     }
+
+    // Java's client sometimes fetches while it still works, and cannot acknowledge until that fetch returns. The next record of a key then
+    // waits too. So the fetch waits only a fraction of the time that the work has taken.
+    private int WaitMsOf(ShareSession session, ShareFetchRequest request) =>
+        session.DeliveredAt is { } delivered
+            ? (int)Math.Min(request.MaxWaitMs, WorkingWaitMsMin + (time.GetElapsedTime(delivered).TotalMilliseconds / 4))
+            : request.MaxWaitMs;
 
     private async Task<KafkaResponse> RefuseAsync(GroupReply refusal, ShareFetchRequest request, KafkaRequestContext context)
     {

@@ -19,6 +19,9 @@ internal sealed class ShareSession(string groupId, string memberId)
     /// <summary>Where the member may hold records, including partitions that it no longer fetches.</summary>
     public HashSet<SharePartitionId> Used { get; init; } = [];
 
+    /// <summary>When it last got records, unless it has acknowledged since. Its requests do not overlap, so this needs no lock.</summary>
+    public long? DeliveredAt { get; set; }
+
     /// <summary>Ends the session with the connection that opened it.</summary>
     public CancellationTokenRegistration Disconnection { get; set; }
 }

@@ -39,6 +39,7 @@ internal sealed class ShareSessions(ISharePartitions partitions, GroupOptions op
             }
             if (epoch == Opening)
             {
+                context.Client.IsShareConsumer = true;
                 session?.Disconnection.Unregister();
                 _sessions[(groupId!, memberId!)] = session = new ShareSession(groupId!, memberId!) { Used = session?.Used ?? [] };
                 session.Disconnection = context.Stopping.UnsafeRegister(state => CloseAsync((ShareSession)state!).Ignore(), session);

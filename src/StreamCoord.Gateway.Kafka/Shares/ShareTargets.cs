@@ -53,8 +53,10 @@ internal sealed class ShareTargets(ISharePartitions partitions, TopicIdLookup to
         List<ShareTarget> targets,
         ILookup<ShareKey, WireAcknowledgement> sent,
         bool mayRenew
-    ) =>
-        Task.WhenAll(
+    )
+    {
+        session.DeliveredAt = sent.Count > 0 && !mayRenew ? null : session.DeliveredAt;
+        return Task.WhenAll(
             targets.Select(async target =>
                 !sent.Contains(target.Key) ? GroupReply.Done
                 : target.Error != ErrorCode.None ? new GroupReply(target.Error, null)
@@ -63,6 +65,7 @@ internal sealed class ShareTargets(ISharePartitions partitions, TopicIdLookup to
                 : new GroupReply(ErrorCode.InvalidRequest, "A range needs one known type, or one per offset. Renewing needs IsRenewAck.")
             )
         );
+    }
 
     private static GroupReply AsKafka(GroupReply reply) =>
         reply.Error == ErrorCode.OffsetOutOfRange ? reply with { Error = ErrorCode.InvalidRequest } : reply;

@@ -63,6 +63,19 @@ public sealed class ShareGroupTests(SiloFixture fixture) : TopicTests(fixture)
     }
 
     [Fact]
+    public async Task AWorkersConnection_CreatesNoTopic()
+    {
+        await PrepareAsync();
+        await using KafkaClient worker = await Fixture.ConnectAsync();
+        await TakeAsync("a", 1, client: worker);
+        var request = new MetadataRequest { Topics = [new() { Name = $"{TopicName}-gone" }], AllowAutoTopicCreation = true };
+
+        MetadataResponse response = await worker.AskAsync<MetadataRequest, MetadataResponse>(request, 12);
+
+        Assert.Equal((short)ErrorCode.UnknownTopicOrPartition, response.Topics[0].ErrorCode);
+    }
+
+    [Fact]
     public async Task ASession_ChecksItsEpochs_AndReleasesRecordsWhenItEnds()
     {
         await PrepareAsync();
