@@ -273,7 +273,21 @@ groups:
           severity: warning
         annotations:
           summary: "Records of {{ $labels.topic }} were deleted before share group {{ $labels.group }} finished them."
-          description: Raise the topic's retention, or add workers.
+          description: Set the group's share.retention.wait.enable, raise its share.retention.wait.max.bytes, or add workers.
+      - alert: StreamCoordQueueDropsJobs
+        expr: increase(streamcoord_queue_dropped_total[15m]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "Share group {{ $labels.group }} drops the jobs that fail."
+          description: Give it dead letters with 'streamcoord queues create --adopt'.
+      - alert: StreamCoordQueueHoldsRetention
+        expr: streamcoord_queue_retention_used >= 0.1
+        labels:
+          severity: warning
+        annotations:
+          summary: "Retention in {{ $labels.topic }} waits for share group {{ $labels.group }}."
+          description: At its share.retention.wait.max.bytes, the oldest jobs are deleted. 'streamcoord explain group' names the cause.
 
   - name: streamcoord-mirrors
     rules:

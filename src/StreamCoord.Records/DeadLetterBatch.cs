@@ -6,13 +6,13 @@ namespace StreamCoord.Records;
 /// <summary>Copies a record into a dead letter, or back. Stateless.</summary>
 public static class DeadLetterBatch
 {
-    /// <summary>Builds a batch of one record, in which the given headers replace those of earlier dead letters and redrives.</summary>
+    /// <summary>Builds a batch of one record, in which the given headers replace those that queues have used.</summary>
     public static RecordData Of(RecordSlice? original, IEnumerable<RecordHeader> headers, long timestampMs)
     {
         List<RecordHeader> kept = [];
         foreach (RecordHeaderView header in original is { } record ? record.Headers : default)
         {
-            if (header.Name != QueueHeaders.OnlyGroup && !header.Name.StartsWith(QueueHeaders.DeadLetter, StringComparison.Ordinal))
+            if (!IsOfQueues(header.Name))
             {
                 kept.Add(header.Value.IsNull ? new(header.Name, null) : new(header.Name, header.Value.ToArray()));
             }
@@ -21,6 +21,45 @@ public static class DeadLetterBatch
         builder.Append(timestampMs, BytesOf(original?.Key), BytesOf(original?.Value), [.. kept, .. headers]);
         return builder.Build();
     }
+
+    /// <summary>
+    /// Appends such a batch durably, and takes its memory. The original may have fitted into its topic only because it was compressed, so
+    /// a batch that is too large is compressed and tried again.
+    /// </summary>
+    public static async Task<AppendReply> AppendAsync(IPartitionGrain partition, RecordData batch)
+    {
+        AppendReply reply = await partition.Append(new(batch, RequiredAcks.All)).ConfigureAwait(false);
+        if (reply.Error == ErrorCode.MessageTooLarge)
+        {
+            batch = Compress(batch);
+            reply = await partition.Append(new(batch, RequiredAcks.All)).ConfigureAwait(false);
+        }
+        // After a failure, the log may still use the bytes.
+        if (reply.Error == ErrorCode.None)
+        {
+            batch.Dispose();
+        }
+        return reply;
+    }
+
+    /// <summary>Returns the value of <see cref="QueueHeaders.Redriven"/> for a record in a topic.</summary>
+    public static string MarkOf(string topic, in RecordSlice record) =>
+        $"{topic}:{Crc32C.Compute(record.Value.GetValueOrDefault().Span):x8}";
+
+    private static RecordData Compress(RecordData batch)
+    {
+        using var records = new RecordCursor(batch.Bytes);
+        using var builder = new RecordBatchBuilder { Codec = CompressionCodec.Zstd };
+        while (records.MoveNext(out RecordSlice record))
+        {
+            builder.AppendCopy(record.TimestampMs, record);
+        }
+        return builder.Build();
+    }
+
+    private static bool IsOfQueues(string header) =>
+        header is QueueHeaders.OnlyGroup or QueueHeaders.Redriven or QueueHeaders.NotBefore
+        || header.StartsWith(QueueHeaders.DeadLetter, StringComparison.Ordinal);
 
     private static NullableBytes BytesOf(ReadOnlyMemory<byte>? bytes) => bytes is { } present ? present.Span : NullableBytes.Null;
 }

@@ -2,6 +2,7 @@ using System.Text;
 using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Client;
 using StreamCoord.Server;
+using StreamCoord.Shares;
 using StreamCoord.Topics;
 using StreamCoord.ZNodes;
 
@@ -63,6 +64,20 @@ public sealed class StreamCoordServerBuilder
             if (reply.Error != ErrorCode.None)
             {
                 throw new InvalidOperationException($"Topic '{topic}' could not be created: {reply.Message}");
+            }
+        });
+
+    /// <summary>Creates a queue with dead letters and a backoff, and its topic if that is missing. It takes group configurations.</summary>
+    public StreamCoordServerBuilder WithQueue(string group, string topic, params (string Name, string Value)[] configs) =>
+        Then(async server =>
+        {
+            var queue = new QueueDefinition(group, topic) { Configs = configs.ToDictionary() };
+            if (
+                await QueueSetup.CreateAsync(server.Services.GetRequiredService<IGrainFactory>(), queue) is
+                { Error: not ErrorCode.None } refusal
+            )
+            {
+                throw new InvalidOperationException($"Queue '{group}' could not be created: {refusal.Message}");
             }
         });
 

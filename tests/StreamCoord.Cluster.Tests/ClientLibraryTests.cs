@@ -41,6 +41,8 @@ public sealed class ClientLibraryTests(SharedCluster shared, ITestOutputHelper o
                 ConcurrentDictionary<string, bool> read = new();
                 var queue = new QueueWorkers(cluster, client, "app");
                 await queue.PrepareAsync();
+                var copiers = new TransactionalWorkers(cluster, client, "app");
+                await copiers.PrepareAsync();
                 var careless = new CarelessWorkers(host.Services.GetRequiredService<ClusterConnection>().Grains, client, "app");
                 Task[] work =
                 [
@@ -49,6 +51,7 @@ public sealed class ClientLibraryTests(SharedCluster shared, ITestOutputHelper o
                     ConsumeAsync(client, read, enough.Token),
                     .. queue.Start(enough.Token),
                     careless.RunAsync(enough.Token),
+                    copiers.RunAsync(enough.Token),
                 ];
                 foreach (ClusterNode node in cluster.Nodes)
                 {
@@ -63,7 +66,7 @@ public sealed class ClientLibraryTests(SharedCluster shared, ITestOutputHelper o
                 }
                 int all = acknowledged.Count;
                 await AwaitAsync(work, () => read.Count >= all && acknowledged.Keys.Take(all).All(read.ContainsKey));
-                await AwaitAsync(work, () => Enumerable.Range(0, all).All(i => queue.HasFinished($"{i}")));
+                await AwaitAsync(work, () => Enumerable.Range(0, all).All(i => queue.HasFinished($"{i}") && copiers.HasFinished($"{i}")));
                 await AwaitAsync(work, () => careless.HasAnsweredLate);
                 await enough.CancelAsync();
                 await Task.WhenAll(work);

@@ -62,10 +62,18 @@ public sealed class AdministrationTests(SampleCluster sample)
         await tab.SubmitAsync("Change");
         await jobs.Current.RejectAsync(null, Stop);
         await Poll.UntilAsync(async () => await client.Queue("tasks").DescribeAsync("doers", Stop) is [{ Depth: 0 }]);
+        await tab.ClickAsync("Dead");
+        await tab.ShowsAsync("A worker rejected the record.");
         await tab.OpenDialogAsync("Redrive");
+        await tab.ShowsAsync("This puts 1 dead letter back.");
         await tab.SubmitAsync("Redrive");
 
         await tab.ShowsAsync("Put 1 record back.");
+        await tab.ClickAsync("Ready");
+        await tab.Rows("Jobs").GetByRole(AriaRole.Checkbox).CheckAsync();
+        await tab.OpenDialogAsync("Cancel jobs");
+        await tab.SubmitAsync("Cancel jobs");
+        await tab.ShowsAsync("Cancelled 1 job.");
     }
 
     [Fact]

@@ -26,6 +26,7 @@ public sealed class PageTests(SampleCluster sample)
         ("group", "group?name=billing", "biller-1"),
         ("queues", "queues", "shippers"),
         ("queue", "queue?name=shippers", "Start offset"),
+        ("queue-jobs", "queue?name=shippers&tab=ready", "Deliveries"),
         ("znodes", "znodes?name=/shop", "world:anyone"),
         ("history", "znodes?name=/shop/config&tab=history", "\"shipping\": 4.9"),
         ("locks", "locks", "report-worker-1"),

@@ -4,7 +4,6 @@ using Microsoft.Extensions.Hosting;
 using SampleHosting;
 using StreamCoord.Client;
 using StreamCoord.Shares;
-using StreamCoord.Topics;
 
 const string Topic = "sample-mails";
 const string Group = "sample-mailers";
@@ -34,23 +33,12 @@ return 0;
 
 async Task PrepareAsync()
 {
-    if (await client.Topics.FindAsync(Topic) is null)
-    {
-        await client.Topics.CreateAsync(Topic, 1);
-        await client.Topics.CreateAsync(
-            $"dlq.{Topic}",
-            1,
-            configs: new Dictionary<string, string> { [TopicConfigs.AcceptsDeadLetters] = "true" }
+    await client
+        .Queue(Topic)
+        .CreateAsync(
+            Group,
+            new() { Partitions = 1, Configs = { [ShareConfigs.LockDurationMs] = "15000", [ShareConfigs.BackoffMode] = "off" } }
         );
-    }
-    await client.Groups.AlterConfigsAsync(
-        Group,
-        [
-            new(ShareConfigs.DeadLetterTopic, $"dlq.{Topic}"),
-            new(ShareConfigs.CopiesRecords, "true"),
-            new(ShareConfigs.LockDurationMs, "15000"),
-        ]
-    );
     await using Producer producer = client.CreateProducer();
     foreach (string address in new[] { "sales@example.com", "busy@example.com", "nowhere" })
     {

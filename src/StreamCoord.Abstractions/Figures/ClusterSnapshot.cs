@@ -15,6 +15,9 @@ public sealed record ClusterSnapshot(
     public ILookup<string, CommittedLag> LagsByTopic { get; } =
         Groups.Values.SelectMany(group => group.Lags).ToLookup(lag => lag.Partition.Topic);
 
+    /// <summary>The share groups, by name.</summary>
+    public IReadOnlyDictionary<string, QueueLevels> Queues { get; init; } = new Dictionary<string, QueueLevels>();
+
     /// <summary>The age of a record in whole seconds; 0 if there is none or its timestamp is in the future.</summary>
     public long AgeSeconds(long? timestampMs) => Math.Max(0, TimestampMs - (timestampMs ?? TimestampMs)) / 1_000;
 }
@@ -28,6 +31,14 @@ public sealed record TopicFigures(TopicDescription Topic, IReadOnlyList<LogFigur
 
 /// <summary>A group with its committed offsets.</summary>
 public sealed record GroupFigures(string Name, GroupState State, int Members, IReadOnlyList<CommittedLag> Lags);
+
+/// <summary>A share group as its coordinator has stored it.</summary>
+/// <param name="Starts">Its first unfinished offset in each partition.</param>
+/// <param name="Depth">Its unfinished records; null if a leader has not reported its log.</param>
+/// <param name="Completed">The records that it has completed.</param>
+/// <param name="Retries">Its failed deliveries after which a record was kept.</param>
+/// <param name="Failures">The records that it has given up on.</param>
+public sealed record QueueLevels(IReadOnlyList<CommittedLag> Starts, long? Depth, long Completed, long Retries, long Failures);
 
 /// <summary>A group's position in a partition.</summary>
 /// <param name="Group">The group.</param>

@@ -19,7 +19,7 @@ public sealed record FigureSeries(int StepMs, IReadOnlyList<FigurePoint> Points)
 
 /// <summary>One step of a series.</summary>
 /// <param name="TimestampMs">The end of the step.</param>
-/// <param name="Rates">The average over the step.</param>
-/// <param name="Level">The size in bytes, or a group's lag in records.</param>
+/// <param name="Rates">The average over the step. For a share group, the three are completions, retries and failures.</param>
+/// <param name="Level">The size in bytes, a group's lag in records, or a share group's depth.</param>
 /// <param name="LagSeconds">A group's lag in time.</param>
 public readonly record struct FigurePoint(long TimestampMs, Throughput Rates, long Level, long LagSeconds);

@@ -60,9 +60,18 @@ public sealed class GroupConfigs
         Check(configs, definition => definition)
         ?? CheckHeartbeat(configs, ShareConfigs.HeartbeatIntervalMs, ShareConfigs.SessionTimeoutMs);
 
-    /// <summary>Checks stored values. Those of share groups may be out of bounds: ignoring them all would turn dead letters off.</summary>
-    public string? CheckStored(IReadOnlyDictionary<string, string> configs) =>
-        Check(configs, definition => Shares.All.Contains(definition) ? definition with { Min = 0, Max = int.MaxValue } : definition);
+    /// <summary>
+    /// Checks stored values. Ignoring a share group's configuration would turn its dead letters off, so its values may be out of bounds,
+    /// or have a form that is no longer accepted.
+    /// </summary>
+    public string? CheckStored(IReadOnlyDictionary<string, string> configs) => Check(configs, definition => definition.Name
+            == ShareConfigs.OffsetReset
+                ? definition with
+                {
+                    Form = ("any text", _ => true),
+                }
+            : Shares.All.Contains(definition) ? definition with { Min = 0, Max = long.MaxValue }
+            : definition);
 
     private string? Check(IReadOnlyDictionary<string, string> configs, Func<TopicConfigDefinition, TopicConfigDefinition> adjust)
     {

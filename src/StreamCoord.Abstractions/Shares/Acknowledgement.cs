@@ -20,6 +20,9 @@ public enum AcknowledgeType
 
     /// <summary>The work was not begun, so this delivery does not count.</summary>
     Return = 5,
+
+    /// <summary>The work is done if <see cref="Acknowledgement.Transaction"/> commits, and has failed if it aborts.</summary>
+    AcceptInTransaction = 6,
 }
 
 /// <summary>
@@ -37,4 +40,20 @@ public sealed record Acknowledgement(
 {
     /// <summary>The longest delay: a year.</summary>
     public const long DelayMsMax = 366 * TimeSpan.MillisecondsPerDay;
+
+    /// <summary>The transaction of <see cref="AcknowledgeType.AcceptInTransaction"/>.</summary>
+    [Id(5)]
+    public JobTransaction? Transaction { get; init; }
+
+    /// <summary>Whether a finished record is refused. Kafka's clients expect success if all records up to it are finished.</summary>
+    [Id(6)]
+    public bool IsStrict { get; init; }
 }
+
+/// <summary>The open transaction of a producer, in which a job is completed.</summary>
+[GenerateSerializer, Immutable, Alias("StreamCoord.JobTransaction")]
+public sealed record JobTransaction(
+    [property: Id(0)] string TransactionalId,
+    [property: Id(1)] long ProducerId,
+    [property: Id(2)] short ProducerEpoch
+);

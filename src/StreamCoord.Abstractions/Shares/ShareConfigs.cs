@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
 using System.Xml;
 using StreamCoord.Partitions;
 using StreamCoord.Topics;
@@ -6,7 +7,7 @@ using StreamCoord.Topics;
 namespace StreamCoord.Shares;
 
 /// <summary>The group configurations of share groups. Immutable.</summary>
-public sealed class ShareConfigs(ShareOptions options)
+public sealed partial class ShareConfigs(ShareOptions options)
 {
 #pragma warning disable CS1591 // Each constant is documented in its definition below.
     public const string LockDurationMs = "share.record.lock.duration.ms";
@@ -24,6 +25,8 @@ public sealed class ShareConfigs(ShareOptions options)
     public const string CopiesRecords = "errors.deadletterqueue.copy.record.enable";
     public const string KeyOrder = "share.key.order.enable";
     public const string WaitingMax = "share.partition.max.waiting.records";
+    public const string RetentionWaits = "share.retention.wait.enable";
+    public const string RetainedBytesMax = "share.retention.wait.max.bytes";
 #pragma warning restore CS1591
 
     private const string AssignsAtOnce = "No effect: the coordinator computes each assignment at once.";
@@ -68,7 +71,9 @@ public sealed class ShareConfigs(ShareOptions options)
         ),
         Word(OffsetReset, ["latest"], "Where the group starts in a topic.") with
         {
-            Form = ("earliest, latest or a form of by_duration:PT1H", text => text is "earliest" or "latest" || AgeOf(text) is not null),
+            Form = ("earliest, latest or a duration in days or less, such as by_duration:PT1H", text =>
+                text is "earliest" or "latest" || (AgeOf(text) is not null && !MonthsOrYears.IsMatch(text))
+            ),
         },
         Word(Isolation, ["read_uncommitted", "read_committed"], "Whether records of open and aborted transactions are delivered."),
         Flag(Renewal, "true", "Whether workers can renew their locks."),
@@ -84,6 +89,16 @@ public sealed class ShareConfigs(ShareOptions options)
         Flag(CopiesRecords, "false", "Whether a dead letter has the key, value and headers of its record."),
         Flag(KeyOrder, "false", "Whether a record waits until earlier ones with its key are finished."),
         Int(WaitingMax, 2_000_000, 100, 2_000_000, "How many records of a partition can wait before no new ones are delivered."),
+        Flag(RetentionWaits, "false", "Whether retention and compaction wait for unfinished records."),
+        new(
+            RetainedBytesMax,
+            TopicConfigType.Long,
+            options.RetainedBytes.ToString(CultureInfo.InvariantCulture),
+            0,
+            options.RetainedBytesMax,
+            [],
+            "How many bytes of a partition they keep for this group. Older ones are deleted."
+        ),
         Int("share.assignment.interval.ms", 0, 0, 15_000, AssignsAtOnce) with
         {
             Acts = false,
@@ -94,12 +109,18 @@ public sealed class ShareConfigs(ShareOptions options)
         },
     ];
 
+    // They have no fixed length, so Kafka refuses them.
+    [GeneratedRegex(":P[^T]*[YM]", RegexOptions.IgnoreCase)]
+    private static partial Regex MonthsOrYears { get; }
+
     /// <summary>The duration in a value such as by_duration:PT1H; null for any other value.</summary>
     public static TimeSpan? AgeOf(string? offsetReset)
     {
         try
         {
-            return offsetReset?.Split(':') is ["by_duration", ['P', ..] duration] ? XmlConvert.ToTimeSpan(duration) : null;
+            return offsetReset?.Split(':') is ["by_duration", ['P' or 'p', ..] duration]
+                ? XmlConvert.ToTimeSpan(duration.ToUpperInvariant())
+                : null;
         }
         catch (Exception invalid) when (invalid is FormatException or OverflowException)
         {
@@ -127,6 +148,8 @@ public sealed class ShareConfigs(ShareOptions options)
             DoublesBackoff = Text(BackoffMode) == "exponential",
             DeadLetterTopic = Text(DeadLetterTopic) is { Length: > 0 } topic ? topic : null,
             CopiesRecords = Text(CopiesRecords) == "true",
+            DelaysRetention = Text(RetentionWaits) == "true",
+            RetainedBytesMax = Math.Min(long.Parse(Text(RetainedBytesMax), CultureInfo.InvariantCulture), options.RetainedBytesMax),
         };
 
         TopicConfigDefinition Find(string name) => All.First(definition => definition.Name == name);

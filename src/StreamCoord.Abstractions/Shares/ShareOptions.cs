@@ -48,6 +48,12 @@ public sealed class ShareOptions
     /// <summary><c>Shares:HeartbeatIntervalMsMax</c>: the maximum <c>share.heartbeat.interval.ms</c>.</summary>
     public int HeartbeatIntervalMsMax { get; init; } = 15_000;
 
+    /// <summary><c>Shares:RetainedBytes</c>: the default <c>share.retention.wait.max.bytes</c>.</summary>
+    public long RetainedBytes { get; init; } = 10L << 30;
+
+    /// <summary><c>Shares:RetainedBytesMax</c>: the maximum <c>share.retention.wait.max.bytes</c>.</summary>
+    public long RetainedBytesMax { get; init; } = 1L << 40;
+
     /// <summary><c>Shares:MembersMax</c>: the maximum size of a share group.</summary>
     public int MembersMax { get; init; } = 200;
 

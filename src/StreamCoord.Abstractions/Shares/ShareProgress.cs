@@ -48,8 +48,32 @@ public sealed record ShareProgress([property: Id(0)] SharePartitionId Partition,
     [Id(12)]
     public LeaderEpoch LeaderEpoch { get; init; } = LeaderEpoch.Unknown;
 
+    /// <summary>The records that a group with <c>read_committed</c> cannot read, because a transaction is open.</summary>
+    [Id(13)]
+    public long Blocked { get; init; }
+
+    /// <summary>The waiting records whose <see cref="QueueHeaders.NotBefore"/> is not a time. They wait for an operator.</summary>
+    [Id(14)]
+    public int Undated { get; init; }
+
+    /// <summary>The records that workers have completed.</summary>
+    [Id(15)]
+    public long Completed { get; init; }
+
+    /// <summary>The records that an operator has removed. Unread gaps and transaction markers count too.</summary>
+    [Id(16)]
+    public long Purged { get; init; }
+
+    /// <summary>The <see cref="Failures"/> that got no dead letter.</summary>
+    [Id(17)]
+    public long Dropped { get; init; }
+
+    /// <summary>The records that were deleted from the topic unfinished. Unread gaps and transaction markers count too.</summary>
+    [Id(18)]
+    public long Deleted { get; init; }
+
     /// <summary>The records that more workers could take now, as far as is known without reading them.</summary>
-    public long Ready => Depth - InFlight - Waiting - Withheld - Archiving;
+    public long Ready => Depth - InFlight - Waiting - Withheld - Archiving - Blocked;
 }
 
 /// <summary>How far a share group is in all partitions of the topics that it has read.</summary>

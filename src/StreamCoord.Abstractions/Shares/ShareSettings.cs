@@ -49,4 +49,10 @@ public sealed record ShareSettings
 
     /// <summary>Whether a dead letter has the key, value and headers of its record.</summary>
     public required bool CopiesRecords { get; init; }
+
+    /// <summary>Whether retention and compaction wait for unfinished records.</summary>
+    public bool DelaysRetention { get; init; }
+
+    /// <summary>How many bytes of a partition they keep for this group.</summary>
+    public long RetainedBytesMax { get; init; }
 }

@@ -50,6 +50,10 @@ public sealed record TakenRecords(
     [Id(6)]
     public bool IsFirst { get; init; }
 
+    /// <summary>True if this is the first take since the leader loaded the group's state.</summary>
+    [Id(7)]
+    public bool HasLoaded { get; init; }
+
     /// <summary>The number of locked records.</summary>
     public int Count => Acquired.Sum(range => (int)(range.Last - range.First + 1));
 

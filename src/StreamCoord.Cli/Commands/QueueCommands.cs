@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Net;
 using System.Net.Http.Json;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
@@ -9,7 +10,7 @@ namespace StreamCoord.Cli.Commands;
 /// <summary><c>streamcoord queues</c>.</summary>
 internal static class QueueCommands
 {
-    private static readonly Argument<string> Group = new("group") { Description = "The share group." };
+    public static readonly Argument<string> Group = new("group") { Description = "The share group." };
     private static readonly Argument<string> Topic = new("topic") { Description = "The topic." };
     private static readonly Argument<string> Receipt = new("receipt") { Description = "The receipt that 'take' printed." };
     private static readonly Option<int?> Count = new("--count", "-n") { Description = "The most jobs to take. Default: 1." };
@@ -18,6 +19,10 @@ internal static class QueueCommands
     private static readonly Option<string?> Reason = new("--reason") { Description = "The message of a dead letter." };
     private static readonly Option<string[]> Set = new("--set") { Description = "name=value; no value restores the default. Repeatable." };
     private static readonly Option<string> To = new("--to") { Description = "earliest, latest or a time.", Required = true };
+    private static readonly Option<string> OfTopic = new("--topic") { Description = "The topic with the jobs.", Required = true };
+    private static readonly Option<int?> Partitions = new("--partitions") { Description = "The partitions of a new topic." };
+    private static readonly Option<short?> Replicas = new("--replication-factor") { Description = "The replicas of new topics." };
+    private static readonly Option<bool> Adopt = new("--adopt") { Description = "Turn a share group that exists into this queue." };
     private static readonly string[] Titles = ["DEPTH", "READY", "IN-FLIGHT", "WAITING", "RETRIES", "FAILURES", "OLDEST-SECONDS"];
 
     public static CommandGroup All() =>
@@ -25,6 +30,18 @@ internal static class QueueCommands
             "queues",
             "Work queues (share groups).",
             [
+                (
+                    new Command("create", "Create a queue that loses no job, with its topic and its dead letters.")
+                    {
+                        Group,
+                        OfTopic,
+                        Partitions,
+                        Replicas,
+                        Set,
+                        Adopt,
+                    },
+                    CreateAsync
+                ),
                 (new Command("list", "List the share groups."), ListAsync),
                 (new Command("describe", "Show a group's depth by partition.") { Group }, DescribeAsync),
                 (new Command("config", "Show or change a group's configuration.") { Group, Set }, ConfigureAsync),
@@ -44,26 +61,72 @@ internal static class QueueCommands
                 ),
                 (new Command("reject", "Give up on a job.") { Group, Receipt, Reason }, call => AnswerAsync(call, "Rejected the job.")),
                 (new Command("renew", "Extend a job's lock.") { Group, Receipt }, call => AnswerAsync(call, "Renewed the lock.")),
-                (new Command("redrive", "Put a group's dead letters back.") { Group }, RedriveAsync),
+                (new Command("workers", "List a group's members.") { Group }, ListWorkersAsync),
+                .. JobCommands.All(),
                 (new Command("reset", "Reset a group without members.") { Group, Topic, To }, call =>
                     ChangeAsync(call, HttpMethod.Post, $"{TopicPathOf(call)}/reset?to={call.TimeOf(call.Value(To)!)}", "Reset the group.")
                 ),
-                (new Command("delete", "Delete a group without members.") { Group }, DeleteAsync),
+                (new Command("delete", "Delete a group without members.") { Group }, call =>
+                    ChangeAsync(call, HttpMethod.Delete, PathOf(call), "Deleted the group.")
+                ),
             ]
         );
 
-    private static string PathOf(Invocation call) => $"/v1/queues/{ApiClient.Escape(call.Value(Group))}";
+    public static string PathOf(Invocation call) => $"/v1/queues/{ApiClient.Escape(call.Value(Group))}";
 
     private static string TopicPathOf(Invocation call) => $"{PathOf(call)}/topics/{ApiClient.Escape(call.Value(Topic))}";
+
+    public static string Text(BytesPreview? bytes) => ModelOutput.OneLine(bytes?.Readable?.Text ?? "null");
 
     private static object?[] Cells(QueueFigures? of) =>
         [of?.Depth, of?.Ready, of?.InFlight, of?.Waiting + of?.Withheld, of?.Retries, of?.Failures, of?.OldestSeconds];
 
+    private static async Task<int> CreateAsync(Invocation call)
+    {
+        var wanted = new QueueCreation(
+            call.Value(Group),
+            call.Value(OfTopic),
+            call.Value(Partitions),
+            call.Value(Replicas),
+            Pairs.Parse(call.Value(Set), Set.Name).ToDictionary(),
+            call.Value(Adopt)
+        );
+        using var body = JsonContent.Create(wanted, ApiJson.Default.QueueCreation);
+        QueueDetail queue = await call.Gateway.SendAsync<QueueDetail>(HttpMethod.Post, "/v1/queues", body, call.Stop);
+        call.Print(queue, $"Created queue '{wanted.Name}' on topic '{wanted.Topic}'. Jobs that fail go to '{queue.DeadLetterTopic}'.");
+        return ExitCodes.Done;
+    }
+
+    private static async Task<int> ListWorkersAsync(Invocation call)
+    {
+        List<MemberSummary> workers = await call.ListAllAsync<MemberSummary>($"{PathOf(call)}/workers");
+        var columns = new Columns(["MEMBER-ID", "CLIENT-ID", "HOST", "PARTITIONS"]);
+        workers.ForEach(worker => columns.Add(worker.Id, worker.ClientId, worker.Address, worker.Partitions));
+        call.Print(workers, () => columns.WriteTo(call.Out));
+        return ExitCodes.Done;
+    }
+
+    // A mistyped name would otherwise go unnoticed. Without the right to describe the group, nothing is said.
+    private static async Task<bool> IsMissingAsync(Invocation call)
+    {
+        try
+        {
+            await call.Gateway.GetAsync($"{PathOf(call)}/workers", call.Stop);
+            return false;
+        }
+        catch (CliException refusal) when (refusal.Status is not null)
+        {
+            return refusal.Status == HttpStatusCode.NotFound && refusal.Message.Contains("no share group", StringComparison.Ordinal);
+        }
+    }
+
     private static async Task<int> ListAsync(Invocation call)
     {
         List<QueueSummary> queues = await call.ListAllAsync<QueueSummary>("/v1/queues");
-        var columns = new Columns(["GROUP", "TOPICS", "MEMBERS", .. Titles]);
-        queues.ForEach(queue => columns.Add([queue.Name, string.Join(',', queue.Topics), queue.Members, .. Cells(queue.Figures)]));
+        var columns = new Columns(["GROUP", "TOPICS", "MEMBERS", .. Titles, "DEAD"]);
+        queues.ForEach(queue =>
+            columns.Add([queue.Name, string.Join(',', queue.Topics), queue.Members, .. Cells(queue.Figures), queue.Dead])
+        );
         call.Print(queues, () => columns.WriteTo(call.Out));
         return ExitCodes.Done;
     }
@@ -80,20 +143,28 @@ internal static class QueueCommands
         return ExitCodes.Done;
     }
 
-    private static Task<int> ConfigureAsync(Invocation call)
+    private static async Task<int> ConfigureAsync(Invocation call)
     {
+        if (await IsMissingAsync(call))
+        {
+            await call.Terminal.Error.WriteLineAsync(
+                $"There is no share group '{call.Value(Group)}' yet. It will have this configuration."
+            );
+        }
         var changes = new QueueChanges(
             Pairs.Parse(call.Value(Set), Set.Name).ToDictionary(pair => pair.Key, pair => pair.Value is "" ? null : pair.Value)
         );
         return changes.Configs!.Count > 0
-            ? ChangeAsync(
+            ? await ChangeAsync(
                 call,
                 HttpMethod.Patch,
                 $"{PathOf(call)}/configs",
                 "Changed the configuration.",
                 JsonContent.Create(changes, ApiJson.Default.QueueChanges)
             )
-            : call.ShowAsync<Page<QueueSetting>>($"{PathOf(call)}/configs", all => all.Items.Select(each => $"{each.Name}={each.Value}"));
+            : await call.ShowAsync<Page<QueueSetting>>($"{PathOf(call)}/configs", all =>
+                all.Items.Select(each => $"{each.Name}={each.Value}")
+            );
     }
 
     private static async Task<int> TakeAsync(Invocation call)
@@ -103,15 +174,21 @@ internal static class QueueCommands
             ("limit", call.Value(Count)),
             ("wait_ms", Times.DurationOf(call.Value(Wait) ?? "0s"))
         );
+        bool isNew = await IsMissingAsync(call);
         TakenJobs taken = await call.Gateway.SendAsync<TakenJobs>(HttpMethod.Post, path, null, call.Stop);
+        if (isNew)
+        {
+            await call.Terminal.Error.WriteLineAsync(
+                $"There was no share group '{call.Value(Group)}', so this has started one. If the name is mistyped, "
+                    + $"run 'streamcoord queues delete {call.Value(Group)}'."
+            );
+        }
         call.Print(taken, () =>
             taken
                 .Jobs.ToList()
                 .ForEach(job => call.Out.WriteLine($"{job.Receipt}\t{job.DeliveryCount}\t{Text(job.Record.Key)}\t{Text(job.Record.Value)}"))
         );
         return ExitCodes.Done;
-
-        static string Text(BytesPreview? bytes) => ModelOutput.OneLine(bytes?.Readable?.Text ?? "null");
     }
 
     private static Task<int> AnswerAsync(Invocation call, string done)
@@ -128,20 +205,6 @@ internal static class QueueCommands
             done,
             JsonContent.Create(answer, ApiJson.Default.JobAnswer)
         );
-    }
-
-    private static async Task<int> RedriveAsync(Invocation call)
-    {
-        RedriveResult result = await call.Gateway.SendAsync<RedriveResult>(HttpMethod.Post, $"{PathOf(call)}/redrive", null, call.Stop);
-        call.Print(result, result.Describe());
-        return result.Missing == 0 ? ExitCodes.Done : ExitCodes.Refused;
-    }
-
-    private static async Task<int> DeleteAsync(Invocation call)
-    {
-        // The route would also delete a consumer group.
-        await call.Gateway.GetAsync(PathOf(call), call.Stop);
-        return await ChangeAsync(call, HttpMethod.Delete, $"/v1/groups/{ApiClient.Escape(call.Value(Group))}", "Deleted the group.");
     }
 
     private static async Task<int> ChangeAsync(Invocation call, HttpMethod method, string path, string done, HttpContent? body = null)

@@ -43,4 +43,13 @@ internal static partial class ClientLog
 
     [LoggerMessage(13, LogLevel.Warning, "The DeliveryFailed callback for {Partition} threw an exception.")]
     public static partial void DeliveryCallbackFailed(ILogger logger, TopicPartition partition, Exception failure);
+
+    [LoggerMessage(14, LogLevel.Error, "The worker of queue {Group} cannot take jobs; retrying: {Reason}")]
+    public static partial void JobsNotTaken(ILogger logger, string group, string reason);
+
+    [LoggerMessage(15, LogLevel.Warning, "The job at offset {Offset} of {Partition} failed on delivery {Delivery}.")]
+    public static partial void JobFailed(ILogger logger, TopicPartition partition, Offset offset, int delivery, Exception failure);
+
+    [LoggerMessage(16, LogLevel.Warning, "The job at offset {Offset} of {Partition} was not acknowledged, and may run again: {Reason}")]
+    public static partial void JobNotAcknowledged(ILogger logger, TopicPartition partition, Offset offset, string reason);
 }

@@ -167,6 +167,8 @@ public sealed class Producer : IAsyncDisposable
         CancellationToken cancellationToken
     ) => offsets.Count == 0 ? Task.CompletedTask : Transactions.SendOffsetsAsync(group, offsets, cancellationToken);
 
+    internal Task CompleteAsync(QueueJob job, CancellationToken cancellationToken) => Transactions.CompleteAsync(job, cancellationToken);
+
     internal async Task CommitAsync(CancellationToken cancellationToken)
     {
         if (Transactions.Stage == TransactionStage.Open)

@@ -27,6 +27,17 @@ public sealed class ProducerTransaction : IAsyncDisposable
     ) => _producer.SendOffsetsAsync(group, offsets, cancellationToken);
 
     /// <summary>
+    /// Completes a job if the transaction commits, so that its results are written exactly once. No other worker gets the job until the
+    /// transaction ends. An abort counts as a failed delivery.
+    /// </summary>
+    /// <param name="job">A job that is not acknowledged yet.</param>
+    /// <param name="cancellationToken">Cancels the wait. The transaction can then only be aborted.</param>
+    /// <exception cref="TransactionFailedException">The job's lock was lost. Abort the transaction.</exception>
+    /// <exception cref="ProducerFencedException">A newer producer with the same transactional id fenced this one.</exception>
+    public Task CompleteAsync(QueueJob job, CancellationToken cancellationToken = default) =>
+        _producer.CompleteAsync(job, cancellationToken);
+
+    /// <summary>
     /// Waits for all deliveries and commits. The decision is durable on completion. If the response is lost, call again to learn the
     /// outcome.
     /// </summary>

@@ -30,6 +30,9 @@ internal sealed class TransactionLine(GrainCalls calls, string transactionalId, 
     // Whether a batch or offset of the current transaction may have been sent.
     private bool _hasBegun;
 
+    // The completions of jobs that are not confirmed yet.
+    private int _completing;
+
     /// <summary>The transactional id.</summary>
     public string TransactionalId => transactionalId;
 
@@ -145,6 +148,44 @@ internal sealed class TransactionLine(GrainCalls calls, string transactionalId, 
         }
     }
 
+    /// <summary>Adds a job's completion to the transaction. Unless that is confirmed, the transaction cannot commit.</summary>
+    public async Task CompleteAsync(QueueJob job, CancellationToken cancellationToken)
+    {
+        ProducerIdentity identity;
+        lock (_gate)
+        {
+            RequireLocked(TransactionStage.Open);
+            (_hasBegun, identity) = (true, _identity!);
+            _completing++;
+        }
+        try
+        {
+            GroupReply reply = await job.CompleteInAsync(new(transactionalId, identity.ProducerId, identity.Epoch), cancellationToken)
+                .ConfigureAwait(false);
+            Check(reply.Error, reply.Message, identity);
+        }
+        catch (StreamCoordException failure) when (failure is not ProducerFencedException)
+        {
+            Failed(identity, new BatchFailure(failure.Code, failure.Message, MayBeWritten: true, failure));
+            throw new TransactionFailedException(failure.Code, failure.Message, failure);
+        }
+        catch (Exception failure) when (failure is not ProducerFencedException)
+        {
+            Failed(
+                identity,
+                new BatchFailure(ErrorCode.RequestTimedOut, "A job's completion was not confirmed.", MayBeWritten: true, failure)
+            );
+            throw;
+        }
+        finally
+        {
+            lock (_gate)
+            {
+                _completing--;
+            }
+        }
+    }
+
     /// <summary>Commits the transaction. All its batches must have completed. Can be called again after a lost response.</summary>
     public async Task CommitAsync(CancellationToken cancellationToken)
     {
@@ -250,6 +291,10 @@ internal sealed class TransactionLine(GrainCalls calls, string transactionalId, 
             if (isCommit && _failure is { } failure)
             {
                 throw new TransactionFailedException(failure.Code, failure.Message, failure.Cause);
+            }
+            if (isCommit && _completing > 0)
+            {
+                throw new InvalidOperationException($"Await the completion of each job before you commit transaction '{transactionalId}'.");
             }
             if (!isCommit && _stage == TransactionStage.Ending && _isCommit)
             {

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using StreamCoord.Client.Calls;
 using StreamCoord.Client.Queues;
+using StreamCoord.Groups;
 using StreamCoord.Shares;
 
 namespace StreamCoord.Client;
@@ -14,6 +15,30 @@ public sealed class JobQueue
     private readonly GrainCalls _calls;
 
     internal JobQueue(string topic, GrainCalls calls) => (_topic, _calls) = (topic, calls);
+
+    /// <summary>
+    /// Creates a share group that loses no job: it has a backoff, dead letters and <c>read_committed</c>, and retention waits for it. The
+    /// topic is created if it is missing. Returns false and changes nothing if the group exists.
+    /// </summary>
+    /// <param name="group">The name of the queue.</param>
+    /// <param name="options">The options; null for the defaults.</param>
+    /// <param name="cancellationToken">Cancels the wait. The call can be repeated.</param>
+    /// <exception cref="StreamCoordException">A setting is invalid, a permission is missing, or it is a consumer group.</exception>
+    public async Task<bool> CreateAsync(string group, QueueOptions? options = null, CancellationToken cancellationToken = default)
+    {
+        options ??= new();
+        var queue = new QueueDefinition(group, _topic)
+        {
+            Partitions = options.Partitions,
+            ReplicationFactor = options.ReplicationFactor,
+            Configs = options.Configs.AsReadOnly(),
+        };
+        GroupReply reply = await _calls
+            .AskAsync(grains => QueueSetup.CreateAsync(grains, queue), found => found.Error, cancellationToken)
+            .ConfigureAwait(false);
+        GrainCalls.Require(reply.Error == ErrorCode.DuplicateResource ? ErrorCode.None : reply.Error, reply.Message);
+        return reply.Error == ErrorCode.None;
+    }
 
     /// <summary>
     /// Takes jobs without end, also across outages, and renews their locks. Jobs that are unanswered when the loop ends are released.
@@ -30,12 +55,12 @@ public sealed class JobQueue
     {
         options ??= new JobOptions();
         StreamCoordClient.Require(options.Check(), typeof(JobOptions));
-        var worker = new QueueWorker(_topic, group, options, _calls);
+        var worker = Join(group, options);
         await using (worker.ConfigureAwait(false))
         {
             while (true)
             {
-                yield return await worker.NextAsync(cancellationToken).ConfigureAwait(false);
+                yield return await worker.NextAsync(options.Prefetch, cancellationToken).ConfigureAwait(false);
             }
         }
     }
@@ -50,4 +75,6 @@ public sealed class JobQueue
         GrainCalls.Require(reply.Error, reply.Message);
         return [.. reply.Partitions.Where(each => each.Partition.Topic == _topic)];
     }
+
+    internal QueueWorker Join(string group, JobOptions options) => new(_topic, group, options, _calls);
 }

@@ -1,4 +1,5 @@
 using StreamCoord.Client.Queues;
+using StreamCoord.Groups;
 using StreamCoord.Shares;
 
 namespace StreamCoord.Client;
@@ -45,6 +46,12 @@ public sealed class QueueJob
     /// <summary>Gives up on the job. It becomes a dead letter, if the group has a topic for them.</summary>
     public Task<bool> RejectAsync(string? reason = null, CancellationToken cancellationToken = default) =>
         _worker.AnswerAsync(this, Answer(AcknowledgeType.Reject) with { Reason = reason }, cancellationToken);
+
+    internal Task<GroupReply> CompleteInAsync(JobTransaction transaction, CancellationToken cancellationToken) =>
+        _worker.CompleteAsync(this, transaction, cancellationToken);
+
+    internal Task<bool> ReturnAsync(CancellationToken cancellationToken) =>
+        _worker.AnswerAsync(this, Answer(AcknowledgeType.Return), cancellationToken);
 
     internal Acknowledgement Answer(AcknowledgeType type) => new(Record.Offset.Value, Record.Offset.Value, type);
 }

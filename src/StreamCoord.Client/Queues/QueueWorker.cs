@@ -7,7 +7,7 @@ using StreamCoord.Shares;
 namespace StreamCoord.Client.Queues;
 
 /// <summary>
-/// One member of a share group: takes jobs and keeps their locks. Only <see cref="AnswerAsync"/> is safe for concurrent use.
+/// One member of a share group: takes jobs and keeps their locks. Only the answers are safe for concurrent use.
 /// </summary>
 internal sealed class QueueWorker(string topic, string group, JobOptions options, GrainCalls calls) : IAsyncDisposable
 {
@@ -23,7 +23,7 @@ internal sealed class QueueWorker(string topic, string group, JobOptions options
     private readonly ConcurrentDictionary<QueueJob, HeldLock> _held = new();
     private Task? _membership;
 
-    public async ValueTask<QueueJob> NextAsync(CancellationToken cancellationToken)
+    public async ValueTask<QueueJob> NextAsync(int prefetch, CancellationToken cancellationToken)
     {
         _membership ??= Background.Run(StayAsync);
         var backoff = new Backoff(20, 1_000);
@@ -31,7 +31,7 @@ internal sealed class QueueWorker(string topic, string group, JobOptions options
         cancellationToken.ThrowIfCancellationRequested();
         while (!_prefetched.TryDequeue(out job) || job.LockLost.IsCancellationRequested)
         {
-            if (job is null && !await TryTakeAsync(cancellationToken).ConfigureAwait(false))
+            if (job is null && !await TryTakeAsync(prefetch, cancellationToken).ConfigureAwait(false))
             {
                 await backoff.WaitAsync(calls.Time, cancellationToken).ConfigureAwait(false);
             }
@@ -60,6 +60,20 @@ internal sealed class QueueWorker(string topic, string group, JobOptions options
         }
     }
 
+    /// <summary>Returns why the job cannot be completed in a transaction, or success.</summary>
+    public async Task<GroupReply> CompleteAsync(QueueJob job, JobTransaction transaction, CancellationToken cancellationToken)
+    {
+        if (!_held.TryRemove(job, out HeldLock? held))
+        {
+            return new(ErrorCode.InvalidRecordState, "The job was acknowledged already, or its lock was lost.");
+        }
+        using (held)
+        {
+            Acknowledgement answer = job.Answer(AcknowledgeType.AcceptInTransaction) with { Transaction = transaction };
+            return await calls.AskAsync(_ => SendAsync(job, answer), found => found.Error, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
     public async ValueTask DisposeAsync()
     {
         await _stopping.CancelAsync().ConfigureAwait(false);
@@ -76,10 +90,10 @@ internal sealed class QueueWorker(string topic, string group, JobOptions options
         _stopping.Dispose();
     }
 
-    private async Task<bool> TryTakeAsync(CancellationToken cancellationToken)
+    private async Task<bool> TryTakeAsync(int count, CancellationToken cancellationToken)
     {
         calls.RequireServer();
-        var request = new TakeRequest(_memberId, options.Prefetch, BytesMax, WaitMs) { StartsAtEarliest = true };
+        var request = new TakeRequest(_memberId, count, BytesMax, WaitMs) { StartsAtEarliest = true };
         TakeReply? reply = await TryAsync(() => _queue.Take(topic, request), WaitMs, cancellationToken).ConfigureAwait(false);
         if (reply is null || reply.Error.IsRetriable())
         {

@@ -247,7 +247,7 @@ internal static class ClusterRoutes
             "Figures",
             "Get the cluster's rates and size over time",
             new ApiParameter("topic", "query", "Those of this topic instead."),
-            new ApiParameter("group", "query", "The lag of this group instead."),
+            new ApiParameter("group", "query", "The lag of this group instead, or the depth and rates of this queue."),
             new ApiParameter("range", "query", "hour (the default) in steps of 10 seconds, or week in steps of 5 minutes.")
         );
     }

@@ -23,6 +23,15 @@ internal sealed class SeriesResource(IClusterFigures figures)
         ["lag_seconds"] = point => point.LagSeconds,
     };
 
+    private static readonly Dictionary<string, Func<FigurePoint, double>> OfQueues = new()
+    {
+        ["depth"] = point => point.Level,
+        ["oldest_seconds"] = point => point.LagSeconds,
+        ["completed"] = point => point.Rates.RecordsIn,
+        ["retries"] = point => point.Rates.BytesIn,
+        ["failures"] = point => point.Rates.BytesOut,
+    };
+
     public async Task<Series> GetAsync(HttpContext context)
     {
         bool isWeek = RequestParameters.Choice(context, "range", "hour", "week") == "week";
@@ -30,36 +39,40 @@ internal sealed class SeriesResource(IClusterFigures figures)
         {
             case (null, null):
                 context.RequireCluster(AclOperation.Describe);
-                return await ReadAsync(null, null, isWeek);
+                return await ReadAsync(null, null, isWeek, OfLogs);
             case ({ } name, null):
                 context.RequireTopic(AclOperation.Describe, RequestParameters.RequireValid(name));
                 TopicFigures topic = await context.Create<TopicFiguresResource>().FindAsync(await figures.ReadAsync(), name);
                 return TopicName.IsInternal(name)
                     ? throw new RequestException(GatewayErrors.NotFound($"'{name}' is an internal topic and has no figures over time."))
-                    : await ReadAsync(topic.Topic.TopicId, null, isWeek);
+                    : await ReadAsync(topic.Topic.TopicId, null, isWeek, OfLogs);
             case (null, { } group):
                 context.RequireGroup(AclOperation.Describe, group);
-                (_, GroupFigures found) = await context.Create<GroupFiguresResource>().FindAsync(context, group);
-                RequireAllTopics(context, found);
-                return await ReadAsync(null, group, isWeek);
+                QueueLevels? queue = (await figures.ReadAsync()).Queues.GetValueOrDefault(group);
+                RequireAllTopics(
+                    context,
+                    group,
+                    queue?.Starts ?? (await context.Create<GroupFiguresResource>().FindAsync(context, group)).Item2.Lags
+                );
+                return await ReadAsync(null, group, isWeek, queue is null ? OfGroups : OfQueues);
             default:
                 throw new RequestException(GatewayErrors.InvalidRequest("Specify either topic or group, not both."));
         }
     }
 
     // The stored lag is one sum for all topics. The refusal must not name the hidden ones.
-    private static void RequireAllTopics(HttpContext context, GroupFigures group)
+    private static void RequireAllTopics(HttpContext context, string group, IEnumerable<CommittedLag> lags)
     {
         if (
             context.Features.Get<HttpCaller>() is { } caller
-            && !group.Lags.All(lag => context.AllowsTopic(AclOperation.Describe, lag.Partition.Topic))
+            && !lags.All(lag => context.AllowsTopic(AclOperation.Describe, lag.Partition.Topic))
         )
         {
-            throw caller.Refuse(ErrorCode.TopicAuthorizationFailed, $"some topics of the group '{group.Name}'");
+            throw caller.Refuse(ErrorCode.TopicAuthorizationFailed, $"some topics of the group '{group}'");
         }
     }
 
-    private async Task<Series> ReadAsync(TopicId? topic, string? group, bool isWeek)
+    private async Task<Series> ReadAsync(TopicId? topic, string? group, bool isWeek, Dictionary<string, Func<FigurePoint, double>> shown)
     {
         try
         {
@@ -67,7 +80,7 @@ internal sealed class SeriesResource(IClusterFigures figures)
             return new Series(
                 stepMs,
                 [.. points.Select(point => point.TimestampMs)],
-                (group is null ? OfLogs : OfGroups).ToDictionary(
+                shown.ToDictionary(
                     figure => figure.Key,
                     figure => points.Select(point => (double?)Math.Round(figure.Value(point), 3)).ToArray()
                 )

@@ -42,7 +42,7 @@ internal sealed class StreamExplanationResource(
         GroupView? group = await groups.FindAsync(name);
         if (group is null && await context.Create<QueueResource>().FindAsync(context, name) is { } queue)
         {
-            return QueueFindings.Of(queue);
+            return QueueFindings.Of(queue, queue.Queue.Figures?.Blocked > 0 ? await ListOpenAsync(context) : []);
         }
         group ??= await groups.GetAsync(name);
         Explanation explanation = await events.CompleteAsync(

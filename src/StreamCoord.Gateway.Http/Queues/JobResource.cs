@@ -1,4 +1,3 @@
-using System.Globalization;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Gateway.Http.Records;
@@ -38,7 +37,7 @@ internal sealed class JobResource(IGrainFactory grains)
             using RecordData data = taken.Data;
             foreach ((RecordSlice record, int deliveryCount) in taken.Read())
             {
-                string receipt = $"{request.MemberId}:{topic}:{taken.Partition.Partition}:{record.Offset}";
+                string receipt = $"{request.MemberId}:{new JobId(taken.Partition.Named, record.Offset.Value)}";
                 jobs.Add(new(receipt, deliveryCount, Previews.Of(taken.Partition.Named, record, int.MaxValue, decoder)));
             }
         }
@@ -48,21 +47,18 @@ internal sealed class JobResource(IGrainFactory grains)
     public async Task AnswerAsync(HttpContext context, AcknowledgeType type)
     {
         JobAnswer answer = await JsonBody.ReadAsync(context, ApiJson.Default.JobAnswer);
-        if (
-            answer.Receipt?.Split(':') is not [var memberId, var topic, var index, var position]
-            || !int.TryParse(index, CultureInfo.InvariantCulture, out int partition)
-            || !long.TryParse(position, CultureInfo.InvariantCulture, out long offset)
-        )
+        if (answer.Receipt?.Split(':', 2) is not [var memberId, var id] || JobId.TryParse(id) is not (var partition, var offset))
         {
             throw new RequestException(GatewayErrors.InvalidRequest("'receipt' must be the receipt that came with the job."));
         }
-        context.RequireTopic(AclOperation.Read, topic);
+        context.RequireTopic(AclOperation.Read, partition.Topic);
         GroupReply reply = await QueueOf(context)
-            .Acknowledge(new(topic, partition), memberId, [new(offset, offset, type, answer.DelayMs, answer.Reason)]);
-        RequestException.ThrowIfFailed(
-            reply.Error == ErrorCode.OffsetOutOfRange ? ErrorCode.InvalidRecordState : reply.Error,
-            reply.Message
-        );
+            .Acknowledge(partition, memberId, [new(offset, offset, type, answer.DelayMs, answer.Reason) { IsStrict = true }]);
+        if (reply.Error is ErrorCode.InvalidRecordState or ErrorCode.OffsetOutOfRange)
+        {
+            throw new RequestException(GatewayErrors.Of(ErrorCode.InvalidRecordState, $"Job {id} was not changed. {reply.Message}"));
+        }
+        RequestException.ThrowIfFailed(reply.Error, reply.Message);
         context.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 

@@ -10,27 +10,99 @@ using StreamCoord.Topics;
 
 namespace StreamCoord.Gateway.Http.Queues;
 
-/// <summary>Describes, configures and resets share groups.</summary>
+/// <summary>Creates, describes, configures, resets and deletes share groups.</summary>
 internal sealed class QueueResource(IGrainFactory grains, ISharePartitions shares, GroupConfigs definitions)
 {
     public async Task<Page<QueueSummary>> ListAsync(HttpContext context)
     {
         ListGroupsReply reply = await grains.GetGrain<IGroupCatalogueGrain>(0).List();
         RequestException.ThrowIfFailed(reply.Error, reply.Message);
-        Page<GroupListing> page = ListQuery
+        HashSet<string> names = [.. reply.Groups.Where(group => group.Type == GroupType.Share).Select(group => group.GroupId)];
+        Page<string> page = ListQuery
             .Of(context)
             .Apply(
-                reply.Groups.Where(group => group.Type == GroupType.Share && context.AllowsGroup(AclOperation.Describe, group.GroupId)),
-                group => group.GroupId,
-                ("name", group => group.GroupId)
+                names.Where(name => !names.Contains(ShareIds.QueueOf(name) ?? "") && context.AllowsGroup(AclOperation.Describe, name)),
+                name => name,
+                ("name", name => name)
             );
-        QueueDetail?[] found = await page.Items.SelectAsync(group => FindAsync(context, group.GroupId));
+        QueueDetail?[] found = await page.Items.SelectAsync(name => FindAsync(context, name));
         return new([.. found.OfType<QueueDetail>().Select(detail => detail.Queue)], page.Total);
     }
 
     public async Task<QueueDetail> GetAsync(HttpContext context) =>
-        await FindAsync(context, RequestParameters.Group(context))
-        ?? throw new RequestException(GatewayErrors.NotFound($"There is no share group '{RequestParameters.Group(context)}'."));
+        await FindAsync(context, RequestParameters.Group(context)) ?? throw NotFound(RequestParameters.Group(context));
+
+    public async Task<QueueDetail> CreateAsync(HttpContext context)
+    {
+        QueueCreation wanted = await JsonBody.ReadAsync(context, ApiJson.Default.QueueCreation);
+        if (wanted is not { Name.Length: > 0, Topic.Length: > 0 } || wanted.Configs?.Values.Any(value => value is null) == true)
+        {
+            throw new RequestException(GatewayErrors.InvalidRequest("The body needs 'name' and 'topic', and a value for each config."));
+        }
+        var queue = new QueueDefinition(wanted.Name, RequestParameters.RequireValid(wanted.Topic))
+        {
+            Partitions = wanted.Partitions,
+            ReplicationFactor = wanted.ReplicationFactor,
+            Configs = wanted.Configs ?? new Dictionary<string, string>(),
+            Adopts = wanted.Adopt,
+        };
+        await RequireRightsAsync(context, queue);
+        GroupReply reply = await QueueSetup.CreateAsync(grains, queue);
+        if (reply.Error == ErrorCode.DuplicateResource)
+        {
+            throw new RequestException(GatewayErrors.Of(reply.Error, reply.Message) with { Status = StatusCodes.Status409Conflict });
+        }
+        RequestException.ThrowIfFailed(reply.Error, reply.Message);
+        return await FindAsync(context, queue.Name) ?? throw NotFound(queue.Name);
+    }
+
+    public async Task DeleteAsync(HttpContext context)
+    {
+        (string name, string reader) = (RequestParameters.Group(context), ShareIds.LetterReaderOf(RequestParameters.Group(context)));
+        GroupReply reply = await grains.GetGrain<IShareGroupGrain>(name).Delete();
+        if (reply.Error == ErrorCode.GroupIdNotFound)
+        {
+            throw NotFound(name);
+        }
+        RequestException.ThrowIfFailed(reply.Error, reply.Message);
+        // If this fails, the reader is listed as a queue, and can be deleted as one.
+        await grains.GetGrain<IShareGroupGrain>(reader).Delete();
+        context.Response.StatusCode = StatusCodes.Status204NoContent;
+    }
+
+    public async Task<Page<MemberSummary>> ListWorkersAsync(HttpContext context)
+    {
+        ConsumerGroupDescription group = await grains.GetGrain<IShareGroupGrain>(RequestParameters.Group(context)).Describe();
+        if (group.Error == ErrorCode.GroupIdNotFound)
+        {
+            throw NotFound(group.GroupId);
+        }
+        RequestException.ThrowIfFailed(group.Error, group.Message);
+        return ListQuery
+            .Of(context)
+            .Apply(
+                group.Members.Select(member => new MemberSummary(
+                    member.MemberId,
+                    member.ClientId,
+                    member.ClientHost.TrimStart('/'),
+                    member.Assignment.Sum(topic => topic.Partitions.Count)
+                )),
+                member => $"{member.ClientId} {member.Address} {member.Id}",
+                ("client_id", member => member.ClientId)
+            );
+    }
+
+    /// <summary>Returns the progress of a share group that must exist.</summary>
+    public static async Task<ShareProgressReply> RequireAsync(IGrainFactory grains, string name)
+    {
+        ShareProgressReply progress = await grains.GetGrain<IShareGroupGrain>(name).DescribeProgress();
+        if (progress.Error == ErrorCode.GroupIdNotFound)
+        {
+            throw NotFound(name);
+        }
+        RequestException.ThrowIfFailed(progress.Error, progress.Message);
+        return progress;
+    }
 
     public async Task<Page<QueueSetting>> ListSettingsAsync(HttpContext context)
     {
@@ -95,7 +167,10 @@ internal sealed class QueueResource(IGrainFactory grains, ISharePartitions share
         RequestException.ThrowIfFailed(progress.Error, progress.Message);
         ShareProgress[] shown = [.. progress.Partitions.Where(each => context.AllowsTopic(AclOperation.Describe, each.Partition.Topic))];
         return new(
-            new(name, [.. shown.Select(each => each.Partition.Topic).Distinct()], (await group.Describe()).Members.Count, Sum(shown)),
+            new(name, [.. shown.Select(each => each.Partition.Topic).Distinct()], (await group.Describe()).Members.Count, Sum(shown))
+            {
+                Dead = await CountDeadAsync(context, name),
+            },
             shares.SettingsOf(name).DeadLetterTopic,
             [
                 .. shown.Select(each => new QueuePartition(
@@ -107,6 +182,37 @@ internal sealed class QueueResource(IGrainFactory grains, ISharePartitions share
                 )),
             ]
         );
+    }
+
+    private static RequestException NotFound(string name) =>
+        new(GatewayErrors.NotFound($"There is no share group '{name}'. 'streamcoord queues list' shows those that exist."));
+
+    private async Task RequireRightsAsync(HttpContext context, QueueDefinition queue)
+    {
+        context.RequireGroup(AclOperation.AlterConfigs, queue.Name);
+        context.RequireGroup(AclOperation.Read, queue.Name);
+        string letters = queue.Configs.ContainsKey(ShareConfigs.DeadLetterTopic)
+            ? queue.DeadLetterTopic
+            : shares.SettingsOf(queue.Name).DeadLetterTopic ?? queue.DeadLetterTopic;
+        foreach (string topic in new[] { queue.Topic, letters })
+        {
+            context.RequireTopic(AclOperation.Read, topic);
+            if (await shares.FindTopicAsync(topic) is null && !context.AllowsCluster(AclOperation.Create))
+            {
+                context.RequireTopic(AclOperation.Create, topic);
+            }
+        }
+    }
+
+    private async Task<long?> CountDeadAsync(HttpContext context, string name)
+    {
+        if (shares.SettingsOf(name).DeadLetterTopic is not { } topic || !context.AllowsTopic(AclOperation.Describe, topic))
+        {
+            return null;
+        }
+        ShareProgressReply reader = await grains.GetGrain<IShareGroupGrain>(ShareIds.LetterReaderOf(name)).DescribeProgress();
+        ShareProgress[] letters = [.. reader.Partitions.Where(each => each.Partition.Topic == topic)];
+        return letters.Length > 0 && letters.All(each => each.Start >= 0) ? Sum(letters)?.Depth : null;
     }
 
     private static QueueFigures? Sum(ShareProgress[] all) =>
@@ -122,5 +228,12 @@ internal sealed class QueueResource(IGrainFactory grains, ISharePartitions share
                 all.Sum(each => each.Retries),
                 all.Sum(each => each.Failures),
                 all.Select(each => each.OldestAgeMs / 1_000).DefaultIfEmpty().Max()
-            );
+            )
+            {
+                Blocked = all.Sum(each => each.Blocked),
+                Completed = all.Sum(each => each.Completed),
+                Purged = all.Sum(each => each.Purged),
+                Dropped = all.Sum(each => each.Dropped),
+                Deleted = all.Sum(each => each.Deleted),
+            };
 }

@@ -13,18 +13,39 @@ internal static class QueueRoutes
     private const string Json = "application/json";
     private const string Queue = "/v1/queues/{group}";
 
+    private static readonly GroupNeeds Describes = new(AclOperation.Describe);
     private static readonly GroupNeeds Reads = new(AclOperation.Read);
+    private static readonly GroupNeeds Deletes = new(AclOperation.Delete);
     private static readonly ApiAnswer Done = new(StatusCodes.Status204NoContent, null, "Committed.");
 
     public static void MapQueueRoutes(this IEndpointRouteBuilder routes)
     {
         routes.MapQuery("/v1/queues", context => Queues(context).ListAsync(context), Tag, "List share groups", [.. ListQuery.Parameters]);
-        routes.MapQuery(
-            Queue,
-            context => Queues(context).GetAsync(context),
+        routes.MapQuery(Queue, context => Queues(context).GetAsync(context), Tag, "Get a share group's depth by partition", Describes);
+        routes.MapModel(
+            "POST",
+            "/v1/queues",
+            context => Queues(context).CreateAsync(context),
             Tag,
-            "Get a share group's depth by partition",
-            new GroupNeeds(AclOperation.Describe)
+            "Create a queue that loses no job",
+            new CallerNeeded(),
+            new ApiBody([Json], "name and topic; optionally partitions, replication_factor, configs {name: value} and adopt.")
+        );
+        routes.Map(
+            "DELETE",
+            Queue,
+            context => Queues(context).DeleteAsync(context),
+            Tag,
+            "Delete a share group without members",
+            Deletes,
+            Done
+        );
+        routes.MapQuery(
+            Queue + "/workers",
+            context => Queues(context).ListWorkersAsync(context),
+            Tag,
+            "List a share group's members",
+            [Describes, .. ListQuery.Parameters]
         );
         routes.MapQuery(
             Queue + "/configs",
@@ -56,14 +77,6 @@ internal static class QueueRoutes
         );
         routes.MapModel(
             "POST",
-            Queue + "/redrive",
-            context => context.Create<RedriveResource>().PostAsync(context),
-            Tag,
-            "Put a share group's dead letters back",
-            Reads
-        );
-        routes.MapModel(
-            "POST",
             Queue + "/topics/{topic}/take",
             context => context.Create<JobResource>().TakeAsync(context),
             Tag,
@@ -82,6 +95,89 @@ internal static class QueueRoutes
         MapAnswer(routes, "retry", AcknowledgeType.Release, "Let a job be delivered again");
         MapAnswer(routes, "reject", AcknowledgeType.Reject, "Give up on a job");
         MapAnswer(routes, "renew", AcknowledgeType.Renew, "Extend a job's lock");
+        MapJobs(routes);
+        MapDeadLetters(routes);
+    }
+
+    private static void MapJobs(IEndpointRouteBuilder routes)
+    {
+        var selection = new ApiBody([Json], "ids, or all: true.");
+        routes.MapQuery(
+            Queue + "/jobs",
+            context => Jobs(context).ListAsync(context),
+            Tag,
+            "List unfinished jobs, without locking them",
+            [Describes, new ApiParameter("state", "query", "all (the default), ready, waiting or held."), .. JobPages.Parameters]
+        );
+        routes.MapModel(
+            "POST",
+            Queue + "/jobs/run",
+            context => Jobs(context).ChangeAsync(context, JobAction.RunNow),
+            Tag,
+            "End the delay of jobs",
+            Reads,
+            selection
+        );
+        routes.MapModel(
+            "POST",
+            Queue + "/jobs/purge",
+            context => Jobs(context).ChangeAsync(context, JobAction.Purge),
+            Tag,
+            "Remove jobs that no worker holds",
+            Deletes,
+            selection
+        );
+
+        static UnfinishedJobsResource Jobs(HttpContext context) => context.Create<UnfinishedJobsResource>();
+    }
+
+    private static void MapDeadLetters(IEndpointRouteBuilder routes)
+    {
+        var selection = new ApiBody([Json], "ids, reason, or all: true.");
+        var reason = new ApiParameter("reason", "query", "Only those with this text in their reason, ignoring case.");
+        routes.MapQuery(
+            Queue + "/dead",
+            context => Letters(context).ListAsync(context),
+            Tag,
+            "List dead letters",
+            [Describes, reason, .. JobPages.Parameters]
+        );
+        routes.MapQuery(
+            Queue + "/dead/count",
+            context => Letters(context).CountAsync(context),
+            Tag,
+            "Count dead letters",
+            Describes,
+            reason
+        );
+        routes.MapModel(
+            "POST",
+            Queue + "/dead/purge",
+            context => Letters(context).PurgeAsync(context),
+            Tag,
+            "Give up dead letters",
+            Deletes,
+            selection
+        );
+        routes.MapModel(
+            "POST",
+            Queue + "/dead/redrive",
+            async context => await Letters(context).RedriveAsync(context, await JobTally.ReadSelectionAsync(context, hasReasons: true)),
+            Tag,
+            "Put selected dead letters back",
+            Reads,
+            selection
+        );
+        routes.MapModel(
+            "POST",
+            Queue + "/redrive",
+            context => Letters(context).RedriveAsync(context, new(All: true)),
+            Tag,
+            "Put all dead letters back",
+            Reads
+        );
+
+        static DeadLettersResource Letters(HttpContext context) => context.Create<DeadLettersResource>();
     }
 
     private static QueueResource Queues(HttpContext context) => context.Create<QueueResource>();

@@ -14,6 +14,9 @@ internal enum ShareState : byte
 
     /// <summary>It waits for its dead letter to be written.</summary>
     Archiving,
+
+    /// <summary>It waits for the transaction in which it was completed.</summary>
+    Committing,
     Finished,
 }
 
@@ -26,5 +29,13 @@ internal enum ShareState : byte
 /// <param name="Index">Its place in its page.</param>
 internal readonly record struct ShareEntry(long DueMs, long Key, string? Note, ShareState State, byte Deliveries = 0, short Index = 0)
 {
+    /// <summary>The time of a record whose header is not a time. Converting between clocks changes it a little.</summary>
+    public const long NeverMs = long.MaxValue / 2;
+
+    public bool IsUndated => State is ShareState.Waiting or ShareState.Withheld && DueMs > NeverMs / 2;
+
+    /// <summary>Whether a worker, a transaction or its dead letter decides what becomes of it.</summary>
+    public bool IsTaken => State is ShareState.Held or ShareState.Committing or ShareState.Archiving;
+
     public long DeadlineMs => State is ShareState.Held or ShareState.Waiting ? DueMs : long.MaxValue;
 }

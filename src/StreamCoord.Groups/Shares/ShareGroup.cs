@@ -10,7 +10,7 @@ internal sealed record StoredHead(Guid Writer, long Version, int PartitionCount,
 
 /// <summary>
 /// A share group at its coordinator. Changes apply at once, and the host appends their records in order. Pure. Only <see cref="Topics"/>,
-/// <see cref="IsArchiving"/> and <see cref="List"/> are thread-safe.
+/// <see cref="Heads"/>, <see cref="Completions"/>, <see cref="IsArchiving"/> and <see cref="List"/> are thread-safe.
 /// </summary>
 /// <remarks>A large change takes several batches, so its records are ordered such that any prefix loses no unfinished record.</remarks>
 public sealed class ShareGroup(string groupId)
@@ -21,6 +21,12 @@ public sealed class ShareGroup(string groupId)
 
     /// <summary>The members, which are not stored.</summary>
     public ShareMembers Members { get; } = new(groupId);
+
+    /// <summary>The records that were completed in transactions. The host adds them in the order of the log.</summary>
+    public ShareCompletions Completions { get; } = new();
+
+    /// <summary>The summary of each partition in which it has progress.</summary>
+    public IEnumerable<(TopicIdPartition Partition, ShareHead Head)> Heads => _heads.Select(each => (each.Key, each.Value.Head));
 
     /// <summary>Whether the group has its own record.</summary>
     public bool Exists { get; private set; }
@@ -39,6 +45,10 @@ public sealed class ShareGroup(string groupId)
     {
         switch (record)
         {
+            case { IsCompletion: true }:
+                Invariant.Holds(record.Value is null);
+                Completions.Remove(record.Partition, record.Page);
+                break;
             case { Page: ShareRecords.GroupPage }:
                 Exists = record.Value is not null;
                 break;
@@ -89,11 +99,14 @@ public sealed class ShareGroup(string groupId)
             {
                 return null;
             }
-            stored = new(writer, 0, partitionCount, new ShareHead(end));
+            stored = new(writer, 0, partitionCount, new ShareHead(end) { Start = end });
         }
         Change(ShareRecords.Head(partition, stored with { Writer = writer, Version = 0 }));
         return new(stored.Head, PagesOf(partition).ToDictionary());
     }
+
+    /// <summary>Whether a writer has not been fenced.</summary>
+    public bool IsWriter(TopicIdPartition partition, Guid writer) => _heads.GetValueOrDefault(partition)?.Writer == writer;
 
     /// <summary>Stores a leader's changes. Returns false if it is fenced. A write that is repeated or late changes nothing.</summary>
     public bool TryWrite(TopicIdPartition partition, Guid writer, long version, ShareSnapshot changes)
@@ -112,6 +125,7 @@ public sealed class ShareGroup(string groupId)
                 }
             }
             Change(ShareRecords.Head(partition, stored with { Version = version, Head = changes.Head }));
+            DeleteCompletions(partition, changes.InTransactions ?? []);
         }
         return true;
     }
@@ -119,7 +133,7 @@ public sealed class ShareGroup(string groupId)
     /// <summary>Resets a partition to an offset, and fences its writer.</summary>
     public void Reset(TopicIdPartition partition, long start, int partitionCount)
     {
-        Change(ShareRecords.Head(partition, new(Guid.Empty, 0, partitionCount, new ShareHead(start))));
+        Change(ShareRecords.Head(partition, new(Guid.Empty, 0, partitionCount, new ShareHead(start) { Start = start })));
         DeletePages(partition);
     }
 
@@ -142,8 +156,19 @@ public sealed class ShareGroup(string groupId)
 
     private Dictionary<long, byte[]?> PagesOf(TopicIdPartition partition) => _pages.GetOrAdd(partition, static _ => []);
 
-    private void DeletePages(TopicIdPartition partition) =>
+    private void DeletePages(TopicIdPartition partition)
+    {
         PagesOf(partition).Keys.ToList().ForEach(number => Change(new(partition, number, null)));
+        DeleteCompletions(partition, Completions.List(partition).Keys);
+    }
+
+    private void DeleteCompletions(TopicIdPartition partition, IEnumerable<long> offsets)
+    {
+        foreach (long offset in offsets)
+        {
+            Change(new(partition, offset, null) { IsCompletion = true });
+        }
+    }
 
     private void Change(ShareRecord record)
     {

@@ -123,7 +123,6 @@ public sealed class ShareMembers(string groupId)
             .Select(topics.Find)
             .OfType<ImageTopic>();
 
-    // All partitions of a topic get equally many members, in turn, so that every member has one.
     private void Assign(TopicImage topics)
     {
         if (_assigned == topics)
@@ -134,14 +133,17 @@ public sealed class ShareMembers(string groupId)
             member => member,
             _ => new List<TopicIdPartition>()
         );
-        int turn = 0;
         foreach (ImageTopic topic in Subscribed(topics))
         {
-            Member[] readers = [.. _members.Values.Where(member => member.Topics.Contains(topic.Name))];
-            int sharing = (readers.Length + topic.PartitionCount - 1) / topic.PartitionCount;
-            for (int seat = 0; seat < sharing * topic.PartitionCount; seat++)
+            Member[] readers =
+            [
+                .. _members.Values.Where(member => member.Topics.Contains(topic.Name)).OrderBy(member => targets[member].Count),
+            ];
+            HashSet<int>[] shares = [.. readers.Select(member => member.PartitionsIn(topic))];
+            ShareAssignor.Balance(shares, topic.PartitionCount);
+            foreach ((Member member, HashSet<int> share) in readers.Zip(shares))
             {
-                targets[readers[turn++ % readers.Length]].Add(new(topic.TopicId, seat / sharing));
+                targets[member].AddRange(share.Select(partition => new TopicIdPartition(topic.TopicId, partition)));
             }
         }
         bool hasChanged = _assigned is null;
@@ -165,6 +167,13 @@ public sealed class ShareMembers(string groupId)
         public GroupEpoch PreviousEpoch { get; set; }
 
         public long ExpiryMs { get; set; }
+
+        public HashSet<int> PartitionsIn(ImageTopic topic) =>
+            [
+                .. Target
+                    .Where(each => each.TopicId == topic.TopicId && each.Partition < topic.PartitionCount)
+                    .Select(each => each.Partition),
+            ];
 
         public DescribedConsumer Describe() =>
             new()

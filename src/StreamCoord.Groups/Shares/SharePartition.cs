@@ -20,8 +20,11 @@ public sealed class SharePartition
 
     // For each key with an unfinished record, the offsets that are withheld behind it.
     private readonly Dictionary<long, Queue<long>?> _lines = [];
-    private long _retries;
-    private long _failures;
+    private readonly StoredPages _pages;
+
+    // The offsets whose transactions have committed since the last changes were taken.
+    private List<long>? _committed;
+    private long _logStart;
 
     /// <summary>
     /// Loads stored state, without locks. Offsets from the log's end on are forgotten, because new records will get them.
@@ -29,26 +32,29 @@ public sealed class SharePartition
     /// <exception cref="GroupFormatException">A page is malformed.</exception>
     public SharePartition(ShareSnapshot stored, long logEnd, ShareSettings settings, ClockReading now)
     {
-        (Settings, End, _retries, _failures) = (settings, Math.Min(stored.Head.End, logEnd), stored.Head.Retries, stored.Head.Failures);
+        (Settings, End, Totals, _pages) = (settings, Math.Min(stored.Head.End, logEnd), new(stored.Head), new(_records));
         List<long> beyond = [];
-        foreach ((long number, byte[]? page) in stored.Pages.OrderBy(page => page.Key))
+        foreach ((long offset, ShareEntry entry) in _pages.Load(stored.Pages, now))
         {
-            foreach (ShareEntry entry in SharePages.Read(page, now))
+            if (offset < End)
             {
-                long offset = (number * UnfinishedRecords.PageOffsets) + entry.Index;
-                if (offset < End)
-                {
-                    Track(offset, entry, now.SteadyMs);
-                }
-                else
-                {
-                    beyond.Add(offset);
-                }
+                Track(offset, entry, now.SteadyMs);
+            }
+            else
+            {
+                beyond.Add(offset);
             }
         }
         _ = _records.TakeChanged();
         beyond.ForEach(Finish);
-        Version += End < stored.Head.End ? 1 : 0;
+        foreach (long offset in stored.InTransactions ?? [])
+        {
+            if (_records[offset] is { State: not (ShareState.Finished or ShareState.Withheld or ShareState.Archiving) } entry)
+            {
+                _records[offset] = entry with { State = ShareState.Committing, Deliveries = (byte)(entry.Deliveries + 1) };
+            }
+        }
+        Version += End < stored.Head.End || Start != stored.Head.Start ? 1 : 0;
     }
 
     /// <summary>The group's current settings.</summary>
@@ -61,13 +67,16 @@ public sealed class SharePartition
     public long Start => _records.First ?? End;
 
     /// <summary>Rises with each change that must be stored. Locks need not be.</summary>
-    public long Version { get; private set; }
+    public long Version { get; internal set; }
 
     /// <summary>When <see cref="Advance"/> is next due, or <see cref="long.MaxValue"/>.</summary>
-    public long NextDeadlineMs => _records.NextDeadlineMs;
+    public long NextDeadlineMs => Math.Min(_records.NextDeadlineMs, _pages.MergeMs);
 
-    /// <summary>The number of locked records.</summary>
-    public int InFlight => _records.CountOf(ShareState.Held);
+    /// <summary>The number of locked records, including those that wait for a transaction.</summary>
+    public int InFlight => _records.CountOf(ShareState.Held) + _records.CountOf(ShareState.Committing);
+
+    /// <inheritdoc cref="ShareProgress.Deleted"/>
+    public long Deleted => Totals.Deleted;
 
     /// <summary>Whether dead letters must be written.</summary>
     public bool IsArchiving => _records.CountOf(ShareState.Archiving) > 0;
@@ -78,6 +87,10 @@ public sealed class SharePartition
     /// <summary>Whether the limit on waiting records allows reading on.</summary>
     public bool CanAdmit => _records.Count - InFlight < Settings.WaitingMax;
 
+    internal UnfinishedRecords Records => _records;
+
+    internal ShareTotals Totals { get; }
+
     /// <summary>Returns the first offset in a range that may have a record to deliver, or null.</summary>
     public long? FindNext(long from, long to)
     {
@@ -86,12 +99,13 @@ public sealed class SharePartition
     }
 
     /// <summary>Tracks the next record of the log, given the hash of its key or 0, and the earliest time of its delivery.</summary>
+    /// <remarks>With the time <see cref="long.MaxValue"/>, the record waits for an operator.</remarks>
     public void Admit(long offset, long key, long dueMs, long nowMs)
     {
         Invariant.Holds(offset >= End);
         End = offset + 1;
         Version += dueMs > nowMs ? 1 : 0;
-        Track(offset, new ShareEntry(dueMs, key, null, ShareState.Available), nowMs);
+        Track(offset, new ShareEntry(Math.Min(dueMs, ShareEntry.NeverMs), key, null, ShareState.Available), nowMs);
     }
 
     /// <summary>Finishes offsets that have no record for the group, because they were deleted, compacted or aborted.</summary>
@@ -100,8 +114,9 @@ public sealed class SharePartition
         Invariant.Holds(from <= End);
         foreach (long offset in _records.Below(Math.Min(to, End), from).ToArray())
         {
-            if (_records[offset].State is not (ShareState.Held or ShareState.Archiving))
+            if (!_records[offset].IsTaken)
             {
+                Totals.Deleted++;
                 Finish(offset);
             }
         }
@@ -115,14 +130,20 @@ public sealed class SharePartition
         Skip(0, logStart);
         // Stored, so that the next leader does not count them again.
         Version += unread > 0 ? 1 : 0;
+        (_logStart, Totals.Deleted) = (logStart, Totals.Deleted + unread);
         return unread + tracked - _records.Count;
     }
+
+    /// <summary>Has <see cref="End"/> stored if no acknowledgement will. A new leader would count the skipped offsets as records.</summary>
+    public void NoteSkipped() => Version += InFlight == 0 && End > Totals.Stored.End ? 1 : 0;
 
     /// <summary>Returns how often an available record has been delivered; null for any other offset.</summary>
     public int? FindAvailable(long offset) => _records[offset] is { State: ShareState.Available } entry ? entry.Deliveries : null;
 
     /// <summary>A record that crashes its worker must not use up the deliveries of others, so it is sent alone after several.</summary>
-    public bool IsSuspect(int deliveries) => deliveries >= Math.Max(2, (Settings.DeliveryLimit + 1) / 2);
+    /// <remarks>The last delivery is always alone, unless it is the only one.</remarks>
+    public bool IsSuspect(int deliveries) =>
+        deliveries >= (Settings.DeliveryLimit == 2 ? 1 : Math.Max(2, (Settings.DeliveryLimit + 1) / 2));
 
     /// <summary>Locks an available record.</summary>
     public void Acquire(long offset, string memberId, long nowMs)
@@ -145,11 +166,11 @@ public sealed class SharePartition
         {
             foreach (long offset in OffsetsOf(answer))
             {
-                if (!IsHeldBy(offset, memberId))
+                if (!IsHeldBy(offset, memberId) && !IsRepeated(offset, answer, memberId))
                 {
                     return new(
                         ErrorCode.InvalidRecordState,
-                        $"This worker does not hold offset {offset}: it was answered, its lock has expired, or the leader has changed."
+                        $"This worker does not hold offset {offset}: it was acknowledged, its lock has expired, or the leader has changed."
                     );
                 }
                 held.Add((offset, answer));
@@ -157,6 +178,29 @@ public sealed class SharePartition
         }
         held.ForEach(each => Apply(each.Offset, each.Answer, nowMs));
         return GroupReply.Done;
+    }
+
+    /// <summary>Applies the outcome of the transaction in which a record was completed. An abort is a failed delivery.</summary>
+    public void EndTransaction(long offset, bool isCommit, long nowMs)
+    {
+        if (isCommit)
+        {
+            (_committed ??= []).Add(offset);
+            Version++;
+        }
+        if (_records[offset].State != ShareState.Committing)
+        {
+            return;
+        }
+        if (isCommit)
+        {
+            Totals.Completed++;
+            Finish(offset);
+        }
+        else
+        {
+            Retry(offset, nowMs, reason: "The transaction that completed the record was aborted.");
+        }
     }
 
     /// <summary>Releases all that a member holds. The deliveries count.</summary>
@@ -171,6 +215,11 @@ public sealed class SharePartition
     /// <summary>Ends the locks and waits that are due.</summary>
     public void Advance(long nowMs)
     {
+        if (_pages.MergeMs <= nowMs)
+        {
+            _pages.Merge();
+            Version++;
+        }
         foreach (long offset in NextDeadlineMs > nowMs ? [] : _records.Due(nowMs).ToArray())
         {
             if (_records[offset] is { State: ShareState.Waiting } entry)
@@ -196,14 +245,28 @@ public sealed class SharePartition
     /// <summary>Finishes a record whose dead letter is durable.</summary>
     public void Archive(FailedRecord record) => Finish(record.Offset);
 
-    /// <summary>Returns what has changed since the last call.</summary>
-    public ShareSnapshot TakeChanges(ClockReading now) =>
-        new(
-            new ShareHead(End, _retries, _failures, IsArchiving),
-            _records
-                .TakeChanged()
-                .ToDictionary(page => page.Number, page => page.Entries is null ? null : SharePages.Write(page.Entries, now))
-        );
+    /// <summary>Finishes a failed record without a letter, because the group no longer has a topic for it.</summary>
+    public void Drop(FailedRecord record)
+    {
+        Totals.Dropped++;
+        Finish(record.Offset);
+    }
+
+    /// <summary>Returns what has changed since the last call, as whole pages.</summary>
+    public ShareSnapshot TakeChanges(ClockReading now) => TakeChanges(now, mayPatch: false);
+
+    /// <summary>Returns what has changed since the last call. Older silos cannot read patches.</summary>
+    public ShareSnapshot TakeChanges(ClockReading now, bool mayPatch)
+    {
+        var head = new ShareHead(End, IsArchiving: IsArchiving)
+        {
+            Start = Start,
+            Unfinished = _records.Count,
+            Undated = _records.UndatedCount,
+        };
+        (List<long>? committed, _committed) = (_committed, null);
+        return new(Totals.Store(head, now.NowMs), _pages.TakeChanges(now, mayPatch)) { InTransactions = committed };
+    }
 
     /// <summary>Counts the records.</summary>
     public ShareProgress Describe(SharePartitionId partition, long highWatermark) =>
@@ -215,11 +278,17 @@ public sealed class SharePartition
             Waiting = _records.CountOf(ShareState.Waiting),
             Withheld = _records.CountOf(ShareState.Withheld),
             Archiving = _records.CountOf(ShareState.Archiving),
-            Retries = _retries,
-            Failures = _failures,
+            Undated = _records.UndatedCount,
+            Completed = Totals.Completed,
+            Retries = Totals.Retries,
+            Failures = Totals.Failures,
+            Purged = Totals.Purged,
+            Dropped = Totals.Dropped,
+            Deleted = Totals.Deleted,
             Problem =
                 !CanAdmit ? $"No new records are read, because {ShareConfigs.WaitingMax} is reached."
                 : !CanLock ? $"The workers hold as many records as {ShareConfigs.RecordLocks} allows."
+                : _records.UndatedCount > 0 ? $"Records wait for an operator, because their {QueueHeaders.NotBefore} is not a time."
                 : null,
         };
 
@@ -231,6 +300,13 @@ public sealed class SharePartition
             if (answer.First <= last || answer.First > answer.Last || !Enum.IsDefined(answer.Type))
             {
                 return new(ErrorCode.InvalidRequest, "Acknowledgements need ascending ranges that do not overlap, and known types.");
+            }
+            if (
+                answer.Type == AcknowledgeType.AcceptInTransaction
+                && (answer.Transaction is null || answer.First != answer.Last || acknowledgements.Count > 1)
+            )
+            {
+                return new(ErrorCode.InvalidRequest, "An acknowledgement in a transaction needs the transaction, and one offset.");
             }
             if (answer.DelayMs is < 0 or > Acknowledgement.DelayMsMax)
             {
@@ -253,10 +329,17 @@ public sealed class SharePartition
     // Gaps are never tracked, so a client may name those as well.
     private IEnumerable<long> OffsetsOf(Acknowledgement answer) =>
         answer.Type == AcknowledgeType.Gap ? _records.Below(answer.Last + 1, answer.First)
+        : answer.IsStrict || answer.Type == AcknowledgeType.AcceptInTransaction ? Enumerable.Sequence(answer.First, answer.Last, 1)
         : answer.Last < Start ? []
         : Enumerable.Sequence(Math.Max(answer.First, Start), answer.Last, 1);
 
     private bool IsHeldBy(long offset, string memberId) => _records[offset] is { State: ShareState.Held } entry && entry.Note == memberId;
+
+    // The response to the first attempt may have been lost.
+    private bool IsRepeated(long offset, Acknowledgement answer, string memberId) =>
+        answer.Type == AcknowledgeType.AcceptInTransaction
+        && _records[offset] is { State: ShareState.Committing } entry
+        && entry.Note == memberId;
 
     private void Apply(long offset, Acknowledgement answer, long nowMs)
     {
@@ -272,9 +355,15 @@ public sealed class SharePartition
                 _records[offset] = _records[offset] with { DueMs = nowMs + Settings.LockDurationMs };
                 break;
             case AcknowledgeType.Return:
-                Offer(offset, _records[offset] with { DueMs = 0, Deliveries = (byte)(_records[offset].Deliveries - 1) }, nowMs);
+                PutBack(offset, _records[offset] with { DueMs = 0, Deliveries = (byte)(_records[offset].Deliveries - 1) }, nowMs);
+                break;
+            case AcknowledgeType.AcceptInTransaction:
+                _records[offset] = _records[offset] with { State = ShareState.Committing };
+                // The next leader must find the record among those that were read.
+                Version += offset < Totals.Stored.End ? 0 : 1;
                 break;
             default:
+                Totals.Completed++;
                 Finish(offset);
                 break;
         }
@@ -300,6 +389,18 @@ public sealed class SharePartition
     private void Offer(long offset, ShareEntry entry, long nowMs) =>
         _records[offset] = entry with { State = entry.DueMs > nowMs ? ShareState.Waiting : ShareState.Available, Note = null };
 
+    // Retention may have deleted the record while a worker held it.
+    private void PutBack(long offset, ShareEntry entry, long nowMs)
+    {
+        if (offset >= _logStart)
+        {
+            Offer(offset, entry, nowMs);
+            return;
+        }
+        Totals.Deleted++;
+        Finish(offset);
+    }
+
     private void Retry(long offset, long nowMs, long? delayMs = null, string? reason = null)
     {
         ShareEntry entry = _records[offset];
@@ -308,8 +409,8 @@ public sealed class SharePartition
             GiveUp(offset, reason ?? "The record reached the delivery limit.");
             return;
         }
-        (_retries, Version) = (_retries + 1, Version + 1);
-        Offer(offset, entry with { DueMs = nowMs + (delayMs ?? BackoffMs(offset, entry.Deliveries)) }, nowMs);
+        (Totals.Retries, Version) = (Totals.Retries + 1, Version + 1);
+        PutBack(offset, entry with { DueMs = nowMs + (delayMs ?? BackoffMs(offset, entry.Deliveries)) }, nowMs);
     }
 
     // Varies by up to 20%, so that records that failed together do not return together.
@@ -324,9 +425,10 @@ public sealed class SharePartition
 
     private void GiveUp(long offset, string reason)
     {
-        (_failures, Version) = (_failures + 1, Version + 1);
+        (Totals.Failures, Version) = (Totals.Failures + 1, Version + 1);
         if (Settings.DeadLetterTopic is null)
         {
+            Totals.Dropped++;
             Finish(offset);
             return;
         }
@@ -334,12 +436,12 @@ public sealed class SharePartition
         _records[offset] = _records[offset] with { State = ShareState.Archiving, Note = reason[..length] };
     }
 
-    private void Finish(long offset)
+    internal void Finish(long offset)
     {
         ShareEntry entry = _records[offset];
         _records[offset] = entry with { State = ShareState.Finished };
         Version++;
-        if (entry.Key == 0 || entry.State == ShareState.Withheld)
+        if (entry.Key == 0 || entry.State is ShareState.Withheld or ShareState.Finished)
         {
             return;
         }

@@ -8,22 +8,22 @@ namespace StreamCoord.Groups.Shares;
 /// </summary>
 internal sealed class UnfinishedRecords
 {
-    /// <summary>Part of the stored format.</summary>
-    public const int PageOffsets = 1_024;
-
+    private const int PageOffsets = SharePage.Offsets;
     private const int States = (int)ShareState.Finished;
 
-    private readonly Dictionary<long, Page> _pages = [];
+    private readonly Dictionary<long, SharePage> _pages = [];
     private readonly int[] _counts = new int[States];
     private readonly HashSet<long> _unwritten = [];
-    private readonly List<Page> _unindexed = [];
+    private readonly List<SharePage> _unindexed = [];
 
-    // Page numbers.
+    // SharePage numbers.
     private readonly SortedSet<long> _all = [];
     private readonly SortedSet<long>[] _byState = [.. Enumerable.Range(0, States).Select(_ => new SortedSet<long>())];
     private readonly SortedSet<(long DeadlineMs, long Number)> _byDeadline = [];
 
     public int Count { get; private set; }
+
+    public int UndatedCount { get; private set; }
 
     public long? First => Indexed(_all).Count == 0 ? null : (_all.Min * PageOffsets) + _pages[_all.Min].Entries[0].Index;
 
@@ -33,21 +33,22 @@ internal sealed class UnfinishedRecords
     public ShareEntry this[long offset]
     {
         get =>
-            _pages.TryGetValue(offset / PageOffsets, out Page? page) && page.Find(offset) is >= 0 and var at
+            _pages.TryGetValue(offset / PageOffsets, out SharePage? page) && page.Find(offset) is >= 0 and var at
                 ? page.Entries[at]
                 : new(0, 0, null, ShareState.Finished);
         set
         {
-            Page page = Touch(offset / PageOffsets);
+            SharePage page = Touch(offset / PageOffsets);
             value = value with { Index = (short)(offset % PageOffsets) };
             int at = page.Find(offset);
-            Tally(value.State, 1);
+            Tally(value, 1);
+            page.Changed?.Set(value.Index, true);
             if (at < 0)
             {
                 page.Entries.Insert(~at, value);
                 return;
             }
-            Tally(page.Entries[at].State, -1);
+            Tally(page.Entries[at], -1);
             page.Entries[at] = value;
         }
     }
@@ -71,23 +72,24 @@ internal sealed class UnfinishedRecords
             entry.DeadlineMs <= nowMs
         );
 
-    /// <summary>Returns the pages that have changed since the last call; null for one that is now empty.</summary>
-    public (long Number, List<ShareEntry>? Entries)[] TakeChanged()
+    /// <summary>Returns null for a page without records.</summary>
+    public SharePage? FindPage(long number) => Indexed(_pages).GetValueOrDefault(number);
+
+    /// <summary>Returns the numbers of the pages that have changed since the last call.</summary>
+    public long[] TakeChanged()
     {
-        (long, List<ShareEntry>?)[] changed =
-        [
-            .. Indexed(_unwritten).Select(number => (number, _pages.GetValueOrDefault(number)?.Entries)),
-        ];
+        long[] changed = [.. Indexed(_unwritten)];
         _unwritten.Clear();
         return changed;
     }
 
-    private void Tally(ShareState state, int change)
+    private void Tally(in ShareEntry entry, int change)
     {
-        if (state != ShareState.Finished)
+        if (entry.State != ShareState.Finished)
         {
-            _counts[(int)state] += change;
+            _counts[(int)entry.State] += change;
             Count += change;
+            UndatedCount += entry.IsUndated ? change : 0;
         }
     }
 
@@ -106,9 +108,9 @@ internal sealed class UnfinishedRecords
         }
     }
 
-    private Page Touch(long number)
+    private SharePage Touch(long number)
     {
-        Page page = CollectionsMarshal.GetValueRefOrAddDefault(_pages, number, out _) ??= new Page(number);
+        SharePage page = CollectionsMarshal.GetValueRefOrAddDefault(_pages, number, out _) ??= new SharePage(number);
         if (!page.IsTouched)
         {
             page.IsTouched = true;
@@ -119,7 +121,7 @@ internal sealed class UnfinishedRecords
 
     private T Indexed<T>(T index)
     {
-        foreach (Page page in _unindexed)
+        foreach (SharePage page in _unindexed)
         {
             _byDeadline.Remove((page.DeadlineMs, page.Number));
             int states = page.Summarize();
@@ -139,41 +141,5 @@ internal sealed class UnfinishedRecords
         }
         _unindexed.Clear();
         return index;
-    }
-
-    private sealed class Page(long number)
-    {
-        public long Number => number;
-
-        /// <summary>Sorted by index.</summary>
-        public List<ShareEntry> Entries { get; } = [];
-
-        public long DeadlineMs { get; private set; }
-
-        public bool IsTouched { get; set; }
-
-        public int Find(long offset) => CollectionsMarshal.AsSpan(Entries).BinarySearch(new Place((int)(offset % PageOffsets)));
-
-        /// <summary>Drops finished records, and returns the states of the others as bits.</summary>
-        public int Summarize()
-        {
-            Entries.RemoveAll(static entry => entry.State == ShareState.Finished);
-            if (Entries.Count < Entries.Capacity / 4)
-            {
-                Entries.TrimExcess();
-            }
-            (int states, long deadlineMs) = (0, long.MaxValue);
-            foreach (ref readonly ShareEntry entry in CollectionsMarshal.AsSpan(Entries))
-            {
-                (states, deadlineMs) = (states | (1 << (int)entry.State), Math.Min(deadlineMs, entry.DeadlineMs));
-            }
-            (DeadlineMs, IsTouched) = (deadlineMs, false);
-            return states;
-        }
-    }
-
-    private readonly struct Place(int index) : IComparable<ShareEntry>
-    {
-        public int CompareTo(ShareEntry other) => index - other.Index;
     }
 }

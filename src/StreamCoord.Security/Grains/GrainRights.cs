@@ -244,9 +244,15 @@ public static class GrainRights
 
         Type queue = typeof(IQueueGrain);
         yield return new(queue, nameof(IQueueGrain.Take), call => MayTake(call, call.Argument<string>(0)), TakeReply.Refused);
-        yield return new(queue, nameof(IQueueGrain.Acknowledge), call => MayTake(call, call.Argument<TopicPartition>(0).Topic), Refuse);
+        yield return new(queue, nameof(IQueueGrain.Acknowledge), MayAcknowledge, Refuse);
         yield return new(queue, nameof(IQueueGrain.Release), call => MayTake(call, call.Argument<string>(0)), Refuse);
 
+        static ErrorCode MayAcknowledge(OutsideCall call) =>
+            (call.Argument<IReadOnlyList<Acknowledgement?>?>(2) ?? [])
+                .Select(answer => answer?.Transaction)
+                .OfType<JobTransaction>()
+                .Select(transaction => call.Transaction(AclOperation.Write, transaction.TransactionalId))
+                .Aggregate(MayTake(call, call.Argument<TopicPartition>(0).Topic), Both);
         static ErrorCode MayTake(OutsideCall call, params IEnumerable<string> topics) =>
             Both(MayRead(call), call.Topics(AclOperation.Read, topics));
         static GroupReply Refuse(ErrorCode error, string message) => new(error, message);

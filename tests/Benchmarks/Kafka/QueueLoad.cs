@@ -24,18 +24,23 @@ internal static class QueueLoad
         using var directory = new TemporaryDirectory();
         await using SiloProcess silo = await SiloProcess.StartAsync(directory.Path);
         Guid topicId = Fill(silo.Kafka);
+        Console.WriteLine($"1 per fetch, as the first load: {await MeasureAsync("first", 1, 60_000):N0} records/s");
         foreach ((int perFetch, int total) in new[] { (500, Records - 10_000), (16, Records - 10_000), (1, 60_000) })
         {
             List<double> rates = [];
             for (int round = 0; round < Rounds; round++)
             {
-                string group = $"{perFetch}-{round}";
-                (await silo.Http.PostAsJsonAsync($"/v1/queues/{group}/topics/{Topic}/reset?to=earliest", "")).EnsureSuccessStatusCode();
-                rates.Add(Measure([.. Enumerable.Range(0, Workers).Select(_ => new Worker(silo.Kafka, group, topicId, perFetch))], total));
+                rates.Add(await MeasureAsync($"{perFetch}-{round}", perFetch, total));
             }
             Console.WriteLine(
                 $"{perFetch} per fetch: {rates.Order().ElementAt(Rounds / 2):N0} records/s ({rates.Min():N0} to {rates.Max():N0})"
             );
+        }
+
+        async Task<double> MeasureAsync(string group, int perFetch, int total)
+        {
+            (await silo.Http.PostAsJsonAsync($"/v1/queues/{group}/topics/{Topic}/reset?to=earliest", "")).EnsureSuccessStatusCode();
+            return Measure([.. Enumerable.Range(0, Workers).Select(_ => new Worker(silo.Kafka, group, topicId, perFetch))], total);
         }
     }
 

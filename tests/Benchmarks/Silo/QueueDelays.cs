@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using StreamCoord.Client;
 using StreamCoord.Server;
 
@@ -34,6 +35,23 @@ internal static class QueueDelays
             $"Reading past the million: {lateMs[0] + 100:N0} ms. Then late by {lateMs[1..].Average():N1} ms, at most {lateMs[1..].Max():N1}"
         );
         await ReportIdleAsync($"With {(await server.Client.Queue(Topic).DescribeAsync("workers"))[0].Waiting:N0} waiting");
+        await ReportPageAsync(server.HttpAddress);
+    }
+
+    // The requests of the console's page for the waiting jobs, one after the other.
+    private static async Task ReportPageAsync(Uri address)
+    {
+        using var http = new HttpClient { BaseAddress = address };
+        string[] paths = ["queues/workers", "explain/groups/workers", "series?group=workers", "queues/workers/jobs?state=waiting"];
+        for (int round = 1; round <= 2; round++)
+        {
+            var watch = Stopwatch.StartNew();
+            foreach (string path in paths)
+            {
+                await http.GetStringAsync(new Uri($"/v1/{path}", UriKind.Relative));
+            }
+            Console.WriteLine($"The queue's page, opening {round}: {watch.ElapsedMilliseconds:N0} ms");
+        }
     }
 
     private static async Task ReportIdleAsync(string state)

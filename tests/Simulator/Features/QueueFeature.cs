@@ -51,6 +51,12 @@ internal sealed class QueueFeature(Cluster cluster, TopicClients clients) : Feat
                 (next, waitedMs) = _finished.ContainsKey((partition, next)) ? (next + 1, waitedMs) : (next, waitedMs + 100);
             }
             partition.Require(next >= partition.CommittedEnd.Value, $"No worker gets the job at offset {next}.");
+            // The totals are stored with the pages, so they are exact after any failure.
+            foreach ((_, ShareHead head) in _group.Heads.Where(each => each.Partition.Partition == partition.Partition))
+            {
+                long counted = head.Completed + head.Dropped + head.Deleted + head.Unfinished;
+                partition.Require(counted == head.End, $"{head.End} jobs were read, but {counted} are accounted for.");
+            }
         }
     }
 
@@ -176,7 +182,20 @@ internal sealed class QueueFeature(Cluster cluster, TopicClients clients) : Feat
 
     private sealed class Store(QueueFeature queue, SimulatedSilo silo) : IShareStore
     {
+        public bool AreAllUpgraded => true;
+
         public ShareSettings SettingsOf(string groupId) => Settings;
+
+        public Task<GroupReply> AddCompletionAsync(
+            string groupId,
+            SharePartitionId partition,
+            Guid writer,
+            long offset,
+            JobTransaction transaction
+        ) => throw new NotSupportedException("These workers use no transactions.");
+
+        public Task<CompletionList> ListCompletionsAsync(string groupId, SharePartitionId partition, Guid writer) =>
+            throw new NotSupportedException("These workers use no transactions.");
 
         public Task<OpenedShare> OpenAsync(string groupId, SharePartitionId partition, Guid writer, long? start) =>
             queue.CallCoordinatorAsync(

@@ -181,6 +181,16 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
         POST /v1/queues/{group}/reject: Read Group
         POST /v1/queues/{group}/renew: Read Group
         POST /v1/queues/{group}/redrive: Read Group
+        POST /v1/queues: AlterConfigs Group Read Group Read Topic
+        DELETE /v1/queues/{group}: Delete Group
+        GET /v1/queues/{group}/workers: Describe Group
+        GET /v1/queues/{group}/jobs: Describe Group
+        POST /v1/queues/{group}/jobs/run: Read Group
+        POST /v1/queues/{group}/jobs/purge: Delete Group
+        GET /v1/queues/{group}/dead: Describe Group
+        GET /v1/queues/{group}/dead/count: Describe Group
+        POST /v1/queues/{group}/dead/purge: Delete Group
+        POST /v1/queues/{group}/dead/redrive: Read Group
         POST /v1/login: open
         GET /v1/login/provider: open
         POST /v1/login/provider: open
@@ -362,6 +372,8 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
             "/v1/tx" =>
                 $$$"""{"records":[{"topic":"{{{name}}}","value":{"type":"STRING","data":"a"}}],"ops":[{"op":"check","path":"/"}]}""",
             "/v1/znodes:multi" => $$"""{"ops":[{"op":"create","path":"/admin/delete_topics/{{name}}"}]}""",
+            "/v1/queues" =>
+                $$$"""{"name":"{{{name}}}","topic":"{{{name}}}","configs":{"errors.deadletterqueue.topic.name":"{{{name}}}"}}""",
             "/v1/login" => """{"user":"dave","password":"dave-secret"}""",
             _ => "{}",
         };

@@ -9,6 +9,8 @@ public sealed class SharePartitionTests
 {
     private static readonly ShareSettings Defaults = new ShareConfigs(new()).Read(new Dictionary<string, string>());
 
+    private static readonly string FirstHead = $"0000{0:X32}{5:X16}{3:X8}{1_028:X16}{0:X16}{1:X16}01";
+
     private readonly SharePartition _partition = new(new(new(0), new Dictionary<long, byte[]?>()), 0, Defaults, 0);
 
     [Fact]
@@ -69,7 +71,62 @@ public sealed class SharePartitionTests
 
         Assert.Equal($"03E80267{0:X32}{0:X8}{1:X16}", Convert.ToHexString(ShareRecords.Key("g", records[1])));
         Assert.Equal($"000003010C02780203{9:X16}{7:X16}", Convert.ToHexString(records[1].Value!));
-        Assert.Equal($"0000{0:X32}{5:X16}{3:X8}{1_028:X16}{0:X16}{1:X16}01", Convert.ToHexString(records[2].Value!));
+        Assert.Equal($"{FirstHead}{1_025:X16}0200{0:X96}", Convert.ToHexString(records[2].Value!));
+    }
+
+    [Fact]
+    public void AHeadOfTheFirstRelease_Opens()
+    {
+        var group = new ShareGroup("g");
+
+        group.Apply(new(default, -1, Convert.FromHexString(FirstHead)));
+
+        Assert.Equal(new ShareHead(1_028, 0, 1, IsArchiving: true), Assert.Single(group.Heads).Head);
+    }
+
+    [Theory]
+    [InlineData(AcknowledgeType.Release)]
+    [InlineData(AcknowledgeType.Return)]
+    public void ARecordThatIsDeletedWhileItIsHeld_IsCountedWhenItReturns(AcknowledgeType type)
+    {
+        _partition.Admit(0, 0, 0, 0);
+        _partition.Acquire(0, "m", 0);
+        _partition.SkipDeleted(1);
+
+        _partition.Acknowledge("m", [new(0, 0, type, DelayMs: 5_000)], 0);
+
+        Assert.True(_partition.Describe(default, 1) is { Depth: 0, Deleted: 1 });
+    }
+
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    [InlineData(25)]
+    public void TheLastDelivery_IsAlone(int limit)
+    {
+        _partition.Settings = Defaults with { DeliveryLimit = limit };
+
+        Assert.Equal((false, true), (_partition.IsSuspect(0), _partition.IsSuspect(limit - 1)));
+    }
+
+    [Fact]
+    public void CompletionsBehindOneKey_WriteFewBytes_AndLeaveNoPatch()
+    {
+        Enumerable.Range(0, 3_000).ToList().ForEach(offset => _partition.Admit(offset, 7, 0, 0));
+        _partition.TakeChanges(0, mayPatch: true);
+        long sizeBytes = 0;
+
+        for (int offset = 0; offset < 2_500; offset++)
+        {
+            _partition.Acquire(offset, "m", 0);
+            _partition.Acknowledge("m", [new(offset, offset, AcknowledgeType.Accept)], 0);
+            sizeBytes += _partition.TakeChanges(0, mayPatch: true).Pages.Values.Sum(page => page?.Length ?? 0);
+        }
+        _partition.Advance(_partition.NextDeadlineMs);
+
+        Assert.InRange(sizeBytes / 2_500, 1, 50);
+        Assert.Equal([2], _partition.TakeChanges(0, mayPatch: true).Pages.Where(page => page.Value is not null).Select(page => page.Key));
+        Assert.Equal(long.MaxValue, _partition.NextDeadlineMs);
     }
 
     [Fact]
@@ -86,7 +143,8 @@ public sealed class SharePartitionTests
         ];
 
         Assert.Equal(ErrorCode.GroupMaxSizeReached, joined[^1]);
-        Assert.Equal(["02", "02", "1", "1"], Assignments(10));
+        Assert.Equal("001122", string.Concat(string.Concat(Assignments(10)).Order()));
+        Assert.Equal([1, 1, 2, 2], Assignments(10).Select(partitions => partitions.Length).Order());
         Assert.Equal(["012"], Assignments(45_002));
 
         IEnumerable<string> Assignments(long nowMs) =>

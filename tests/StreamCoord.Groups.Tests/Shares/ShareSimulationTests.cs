@@ -5,7 +5,10 @@ using StreamCoord.TestSupport;
 
 namespace StreamCoord.Groups.Tests.Shares;
 
-/// <summary>Workers crash, stall and answer late or twice, while leaders and coordinators die at any record of a write.</summary>
+/// <summary>
+/// Workers crash, stall, use transactions and answer late or twice, while an operator purges, retention deletes all that the stored start
+/// allows, and leaders and coordinators die at any record of a write.
+/// </summary>
 public sealed class ShareSimulationTests
 {
     [Fact]
@@ -14,18 +17,18 @@ public sealed class ShareSimulationTests
         var seeds = new Random(TestSeed.Next());
         for (int run = 0; run < 150; run++)
         {
-            new World(new Random(seeds.Next())).Run();
+            // Wide gaps spread the records over many pages. With small ones, pages are large enough for patches.
+            new World(new Random(seeds.Next()), gap: run % 2 == 0 ? 37 : 6).Run();
         }
     }
 
-    private sealed class World(Random random)
+    private sealed class World(Random random, long gap)
     {
         private const int Count = 200;
 
-        // Gaps spread the records over many pages.
         private readonly (long Offset, int Key, long DueMs)[] _log =
         [
-            .. Enumerable.Range(0, Count).Select(i => (i * 37L, random.Next(12), random.Next(9) == 0 ? random.NextInt64(900_000) : 0)),
+            .. Enumerable.Range(0, Count).Select(i => (i * gap, random.Next(12), random.Next(9) == 0 ? random.NextInt64(900_000) : 0)),
         ];
         private readonly ShareSettings _settings = new ShareConfigs(new()).Read(new Dictionary<string, string>()) with
         {
@@ -38,7 +41,10 @@ public sealed class ShareSimulationTests
         private readonly List<(string Member, long Offset)> _received = [];
         private readonly Dictionary<long, (string Member, long UntilMs)> _locks = [];
 
-        // Completed or written as a dead letter: under this leader, and durably.
+        // The offsets of open transactions. Each is its own producer id.
+        private readonly List<long> _open = [];
+
+        // Completed, purged or written as a dead letter: under this leader, and durably.
         private readonly HashSet<long> _ended = [];
         private readonly HashSet<long> _confirmed = [];
         private readonly HashSet<long> _everEnded = [];
@@ -46,6 +52,8 @@ public sealed class ShareSimulationTests
         private SharePartition _leader = null!;
         private Guid _writer;
         private long _storedVersion;
+        private long _logStart;
+        private bool _wasTorn;
         private long _nowMs = 1;
 
         private long LogEnd => _log[^1].Offset + 1;
@@ -53,16 +61,35 @@ public sealed class ShareSimulationTests
         public void Run()
         {
             Elect();
-            Action[] steps = [Take, Take, Take, Answer, Answer, Answer, Answer, Store, Bury, () => _nowMs += random.Next(9_000)];
+            Action[] steps =
+            [
+                Take,
+                Take,
+                Take,
+                Answer,
+                Answer,
+                Answer,
+                Answer,
+                Store,
+                Bury,
+                EndTransaction,
+                () => _nowMs += random.Next(9_000),
+            ];
             for (int step = 0; _leader.Start < LogEnd; step++)
             {
                 Assert.True(step < 200_000, "The queue is stuck.");
                 _leader.Advance(_nowMs);
+                // The totals are in the last record of a write.
+                ShareProgress now = _leader.Describe(default, _leader.End);
+                long counted = now.Completed + now.Failures - now.Archiving + now.Purged + now.Depth;
+                Assert.True(_wasTorn || counted == _log.Count(record => record.Offset < _leader.End));
                 (
                     random.Next(150) switch
                     {
                         0 => KillLeader,
                         1 or 2 => KillWorker,
+                        3 or 4 => Purge,
+                        5 or 6 => ApplyRetention,
                         _ => steps[random.Next(steps.Length)],
                     }
                 )();
@@ -70,7 +97,7 @@ public sealed class ShareSimulationTests
             Store();
             Elect();
             Assert.Equal(_log.Select(record => record.Offset), _everEnded.Order());
-            Assert.Equal(0, _leader.Describe(default, LogEnd).Depth);
+            Assert.True(_leader.Describe(default, LogEnd) is { Depth: 0, Deleted: 0, Dropped: 0 });
         }
 
         private void Take()
@@ -89,6 +116,7 @@ public sealed class ShareSimulationTests
             {
                 return;
             }
+            Assert.True(offset >= _logStart && !_open.Contains(offset));
             Assert.InRange(deliveries, 0, _settings.DeliveryLimit - 1);
             Assert.True(dueMs <= _nowMs && _locks.GetValueOrDefault(offset).UntilMs <= _nowMs);
             Assert.False(_confirmed.Contains(offset) || _ended.Contains(offset));
@@ -112,6 +140,11 @@ public sealed class ShareSimulationTests
             _received.RemoveRange(at, random.Next(4) == 0 ? 0 : 1);
             var type = (AcknowledgeType)random.Next(1, 6);
             bool holds = _locks.TryGetValue(offset, out var held) && held.Member == member && held.UntilMs > _nowMs;
+            if (holds && random.Next(6) == 0)
+            {
+                BeginTransaction(member, offset);
+                return;
+            }
 
             Assert.Equal(
                 holds || offset < _leader.Start,
@@ -126,6 +159,49 @@ public sealed class ShareSimulationTests
             {
                 End(offset);
             }
+        }
+
+        private void BeginTransaction(string member, long offset)
+        {
+            Acknowledgement answer = new(offset, offset, AcknowledgeType.AcceptInTransaction) { Transaction = new("t", offset, 0) };
+            Assert.Equal(ErrorCode.None, _leader.Acknowledge(member, [answer], _nowMs).Error);
+            Store();
+            _locks.Remove(offset);
+            _open.Add(offset);
+        }
+
+        // The leader learns of the outcome at once, but may die before it stores it.
+        private void EndTransaction()
+        {
+            if (_open is not [var offset, ..])
+            {
+                return;
+            }
+            bool isCommit = random.Next(3) > 0;
+            _open.RemoveAt(0);
+            _leader.EndTransaction(offset, isCommit, _nowMs);
+            if (isCommit)
+            {
+                _durable.Add(ShareRecords.Completion(default, offset));
+                End(offset);
+                _confirmed.Add(offset);
+            }
+        }
+
+        private void Purge()
+        {
+            long offset = _log[random.Next(Count)].Offset;
+            if (_leader.Change(offset, new(JobAction.Purge, [offset]), _nowMs) is null)
+            {
+                End(offset);
+            }
+        }
+
+        private void ApplyRetention()
+        {
+            _logStart = Math.Max(_logStart, _group.Heads.Single().Head.Start);
+            Assert.DoesNotContain(_log, record => record.Offset < _logStart && !_everEnded.Contains(record.Offset));
+            Assert.Equal(0, _leader.SkipDeleted(_logStart));
         }
 
         private void Bury()
@@ -147,11 +223,13 @@ public sealed class ShareSimulationTests
         {
             if (_leader.Version > _storedVersion)
             {
-                Assert.True(_group.TryWrite(default, _writer, _storedVersion = _leader.Version, _leader.TakeChanges(_nowMs)));
+                Assert.True(_group.TryWrite(default, _writer, _storedVersion = _leader.Version, TakeChanges()));
                 _durable.AddRange(_group.TakeRecords());
             }
             _confirmed.UnionWith(_ended);
         }
+
+        private ShareSnapshot TakeChanges() => _leader.TakeChanges(_nowMs, mayPatch: random.Next(20) > 0);
 
         private void KillWorker()
         {
@@ -161,9 +239,12 @@ public sealed class ShareSimulationTests
 
         private void KillLeader()
         {
-            (Guid old, ShareSnapshot last) = (_writer, _leader.TakeChanges(_nowMs));
+            (Guid old, ShareSnapshot last) = (_writer, TakeChanges());
             _group.TryWrite(default, old, _leader.Version, last);
-            _durable.AddRange(_group.TakeRecords().Take(random.Next(4)));
+            IReadOnlyList<ShareRecord> records = _group.TakeRecords();
+            int written = random.Next(3) == 0 ? random.Next(4) : random.Next(2) * records.Count;
+            _wasTorn |= written > 0 && written < records.Count;
+            _durable.AddRange(records.Take(written));
             Elect();
             Assert.False(_group.TryWrite(default, old, long.MaxValue, last));
         }
@@ -172,11 +253,17 @@ public sealed class ShareSimulationTests
         {
             (_group, _writer, _storedVersion) = (new ShareGroup("g"), Guid.NewGuid(), 0);
             // Compaction keeps the last record of each key.
-            foreach (ShareRecord record in Enumerable.Reverse(_durable).DistinctBy(record => record.Page).Reverse())
-            {
-                _group.Apply(ShareRecords.Read(ShareRecords.Key("g", record), record.Value)!.Value.Record);
-            }
-            _leader = new SharePartition(_group.Open(default, _writer, 0, 1)!, LogEnd, _settings, _nowMs);
+            ILookup<bool, ShareRecord> kept = Enumerable
+                .Reverse(_durable)
+                .DistinctBy(record => (record.Page, record.IsCompletion))
+                .Reverse()
+                .Select(record => ShareRecords.Read(ShareRecords.Key("g", record), record.Value)!.Value.Record)
+                .ToLookup(record => record is { IsCompletion: true, Value: not null });
+            kept[false].ToList().ForEach(_group.Apply);
+            long[] committed = [.. kept[true].Select(record => record.Page)];
+            ShareSnapshot stored = _group.Open(default, _writer, 0, 1)! with { InTransactions = [.. _open, .. committed] };
+            _leader = new SharePartition(stored, LogEnd, _settings, _nowMs);
+            Array.ForEach(committed, offset => _leader.EndTransaction(offset, isCommit: true, _nowMs));
             _durable.AddRange(_group.TakeRecords());
             _locks.Clear();
             _ended.Clear();

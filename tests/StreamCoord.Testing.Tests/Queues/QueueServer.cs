@@ -3,7 +3,8 @@ using StreamCoord.Server;
 namespace StreamCoord.Testing.Tests.Queues;
 
 /// <summary>One server for tests that run one after the other, because they skip its time.</summary>
-public sealed class QueueServer : IAsyncLifetime
+[CollectionDefinition(nameof(QueueServer))]
+public sealed class QueueServer : IAsyncLifetime, ICollectionFixture<QueueServer>
 {
     public TestClock Clock { get; } = new();
 

@@ -1,10 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net;
-using System.Text.Json.Nodes;
-using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Client;
-using StreamCoord.Records;
 using StreamCoord.Shares;
 using StreamCoord.TestSupport;
 using StreamCoord.TestSupport.Kafka;
@@ -12,25 +9,8 @@ using StreamCoord.Topics;
 
 namespace StreamCoord.Testing.Tests.Queues;
 
-public sealed class QueueTests(QueueServer fixture) : IClassFixture<QueueServer>, IAsyncLifetime
+public sealed class QueueTests(QueueServer fixture) : QueueScenario(fixture)
 {
-    // Of the topic and of the group.
-    private readonly string _name = $"q{Guid.NewGuid():N}";
-    private readonly ApiClient _api = new(fixture.Server.HttpAddress, new SocketsHttpHandler());
-    private readonly StreamCoordClient _client = fixture.Server.Client;
-
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
-
-    private string Letters => $"dlq.{_name}";
-
-    public async ValueTask InitializeAsync() => await _client.Topics.CreateAsync(_name, 1, cancellationToken: Stop);
-
-    public ValueTask DisposeAsync()
-    {
-        _api.Dispose();
-        return default;
-    }
-
     [Fact]
     public async Task MoreLibrdkafkaWorkersThanPartitions_FinishEveryRecordOnce_InTheOrderOfItsKey()
     {
@@ -49,7 +29,7 @@ public sealed class QueueTests(QueueServer fixture) : IClassFixture<QueueServer>
 
         async Task WorkAsync()
         {
-            using var consumer = new ShareConsumer(fixture.Server.BootstrapServers, _name, _name);
+            using var consumer = new ShareConsumer(Fixture.Server.BootstrapServers, Name, Name);
             await consumer.RunAsync(
                 (value, deliveries) =>
                 {
@@ -72,7 +52,7 @@ public sealed class QueueTests(QueueServer fixture) : IClassFixture<QueueServer>
         await ProduceAsync(
             OutgoingRecord.Of("a", "a1"),
             OutgoingRecord.Of("a", "a2"),
-            OutgoingRecord.Of("b", "b1").NotBefore(fixture.Clock.GetUtcNow().AddHours(1)),
+            OutgoingRecord.Of("b", "b1").NotBefore(Fixture.Clock.GetUtcNow().AddHours(1)),
             OutgoingRecord.Of("c", "c1")
         );
         await using (IAsyncEnumerator<QueueJob> jobs = Consume())
@@ -85,9 +65,9 @@ public sealed class QueueTests(QueueServer fixture) : IClassFixture<QueueServer>
         }
         await UntilAsync(progress => progress is { Depth: 3, Waiting: 2, Withheld: 1 });
 
-        fixture.Clock.Advance(TimeSpan.FromHours(1));
+        Fixture.Clock.Advance(TimeSpan.FromHours(1));
         await AnswerAsync("complete", await TakeAsync("b1", 1));
-        fixture.Clock.Advance(TimeSpan.FromDays(2));
+        Fixture.Clock.Advance(TimeSpan.FromDays(2));
         await AnswerAsync("complete", await TakeAsync("a1", 2));
         await TakeAsync("a2", 1);
     }
@@ -99,9 +79,9 @@ public sealed class QueueTests(QueueServer fixture) : IClassFixture<QueueServer>
         await ProduceAsync(Job("renewed"), Job("stalled"));
         (TakenJob renewed, TakenJob stalled) = (await TakeAsync("renewed", 1), await TakeAsync("stalled", 1));
 
-        fixture.Clock.Advance(TimeSpan.FromSeconds(31));
+        Fixture.Clock.Advance(TimeSpan.FromSeconds(31));
         await AnswerAsync("renew", renewed);
-        fixture.Clock.Advance(TimeSpan.FromSeconds(31));
+        Fixture.Clock.Advance(TimeSpan.FromSeconds(31));
 
         await TakeAsync("stalled", 2);
         Assert.Equal(
@@ -115,7 +95,7 @@ public sealed class QueueTests(QueueServer fixture) : IClassFixture<QueueServer>
     public async Task AWorkerThatEnds_ReleasesItsJob_AndReturnsThoseItNeverSaw()
     {
         await ProduceAsync(Job("begun"), Job("prefetched"));
-        QueueJob begun = await _client.Queue(_name).ConsumeAsync(_name, new() { Prefetch = 2 }, Stop).FirstAsync(Stop);
+        QueueJob begun = await Client.Queue(Name).ConsumeAsync(Name, new() { Prefetch = 2 }, Stop).FirstAsync(Stop);
 
         Assert.True(begun.LockLost.IsCancellationRequested);
         await TakeAsync("begun", 2);
@@ -131,7 +111,7 @@ public sealed class QueueTests(QueueServer fixture) : IClassFixture<QueueServer>
         Assert.Equal(ErrorCode.InvalidConfig, (await Assert.ThrowsAsync<StreamCoordException>(() => ConfigureAsync(configs))).Code);
         await CreateLettersAsync();
         await ConfigureAsync(configs);
-        await _client.Topics.DeleteAsync(Letters, Stop);
+        await Client.Topics.DeleteAsync(Letters, Stop);
         await ProduceAsync(Job("poison"), Job("good"));
 
         await AnswerAsync("reject", await TakeAsync("poison", 1));
@@ -141,15 +121,15 @@ public sealed class QueueTests(QueueServer fixture) : IClassFixture<QueueServer>
         await CreateLettersAsync();
         await UntilAsync(progress => progress is { Depth: 0, Failures: 1 });
 
-        ConsumedRecord letter = (await _client.Queue(Letters).ConsumeAsync(Letters, null, Stop).FirstAsync(Stop)).Record;
+        ConsumedRecord letter = (await Client.Queue(Letters).ConsumeAsync(Letters, null, Stop).FirstAsync(Stop)).Record;
         Assert.Equal(
             (value, "why", "0"),
             (letter.ValueText, letter.HeaderText("__dlq.errors.message"), letter.HeaderText("__dlq.errors.offset"))
         );
-        Assert.Equal(new RedriveResult(1, 0), await PostAsync<RedriveResult>($"{_name}/redrive"));
-        Assert.Equal(new RedriveResult(0, 0), await PostAsync<RedriveResult>($"{_name}/redrive"));
+        Assert.Equal(new RedriveResult(1, 0), await PostAsync<RedriveResult>($"{Name}/redrive"));
+        Assert.Equal(new RedriveResult(0, 0), await PostAsync<RedriveResult>($"{Name}/redrive"));
         await TakeAsync("poison", 1);
-        Assert.Equal(2, (await PostAsync<TakenJobs>($"other-{_name}/topics/{_name}/take?limit=9")).Jobs.Count);
+        Assert.Equal(2, (await PostAsync<TakenJobs>($"other-{Name}/topics/{Name}/take?limit=9")).Jobs.Count);
     }
 
     [Fact]
@@ -158,18 +138,18 @@ public sealed class QueueTests(QueueServer fixture) : IClassFixture<QueueServer>
         await ConfigureAsync(new ConfigChange(ShareConfigs.Isolation, "read_committed"));
         await ProduceAsync(Job("deleted"));
         await AnswerAsync("retry", await TakeAsync("deleted", 1));
-        await _client.Topics.DeleteRecordsAsync(new(_name, 0), new Offset(1), Stop);
-        await using (Producer producer = _client.CreateProducer(new() { TransactionalId = _name }))
+        await Client.Topics.DeleteRecordsAsync(new(Name, 0), new Offset(1), Stop);
+        await using (Producer producer = Client.CreateProducer(new() { TransactionalId = Name }))
         {
             await using ProducerTransaction transaction = await producer.BeginTransactionAsync(Stop);
-            await producer.ProduceAsync(_name, Job("aborted"), Stop);
+            await producer.ProduceAsync(Name, Job("aborted"), Stop);
             await transaction.AbortAsync(Stop);
         }
         await ProduceAsync(Job("kept"));
         await AnswerAsync("complete", await TakeAsync("kept", 1));
 
-        await _client.Topics.DeleteAsync(_name, Stop);
-        await Poll.UntilAsync(async () => await _client.Queue(_name).DescribeAsync(_name, Stop) is []);
+        await Client.Topics.DeleteAsync(Name, Stop);
+        await Poll.UntilAsync(async () => await Client.Queue(Name).DescribeAsync(Name, Stop) is []);
         await ProduceAsync(Job("new"));
 
         await TakeAsync("new", 1);
@@ -182,76 +162,20 @@ public sealed class QueueTests(QueueServer fixture) : IClassFixture<QueueServer>
         await ProduceAsync(
             Job("old") with
             {
-                TimestampMs = fixture.Clock.GetUtcNow().AddHours(-2).ToUnixTimeMilliseconds(),
+                TimestampMs = Fixture.Clock.GetUtcNow().AddHours(-2).ToUnixTimeMilliseconds(),
             },
             Job("recent") with
             {
-                TimestampMs = fixture.Clock.GetUtcNow().ToUnixTimeMilliseconds(),
+                TimestampMs = Fixture.Clock.GetUtcNow().ToUnixTimeMilliseconds(),
             }
         );
         await AnswerAsync("complete", await TakeAsync("recent", 1));
         await ConfigureAsync(new ConfigChange(ShareConfigs.OffsetReset, "latest"));
 
-        await _client.Topics.SetPartitionCountAsync(_name, 2, Stop);
+        await Client.Topics.SetPartitionCountAsync(Name, 2, Stop);
         await ProduceAsync(Job("added") with { Partition = 1 });
 
         await using IAsyncEnumerator<QueueJob> jobs = Consume();
         await NextAsync(jobs, "added", 1);
     }
-
-    private static OutgoingRecord Job(string value) => OutgoingRecord.Of(null, value);
-
-    private static async Task<QueueJob> NextAsync(IAsyncEnumerator<QueueJob> jobs, string value, int deliveries)
-    {
-        await jobs.MoveNextAsync().AsTask().WaitAsync(RealTime.Limit(seconds: 60), Stop);
-        Assert.Equal((value, deliveries), (jobs.Current.Record.ValueText, jobs.Current.DeliveryCount));
-        return jobs.Current;
-    }
-
-    private IAsyncEnumerator<QueueJob> Consume() => _client.Queue(_name).ConsumeAsync(_name, null, Stop).GetAsyncEnumerator(Stop);
-
-    private Task ConfigureAsync(params ConfigChange[] changes) => _client.Groups.AlterConfigsAsync(_name, changes, Stop);
-
-    private Task<TopicDescription> CreateLettersAsync() =>
-        _client.Topics.CreateAsync(Letters, 1, null, new Dictionary<string, string> { [TopicConfigs.AcceptsDeadLetters] = "true" }, Stop);
-
-    private async Task ChangeLeaderAsync()
-    {
-        await fixture.Faults.LoseLeaderAsync(_name, 0);
-        await fixture.Faults.ElectLeaderAsync(_name, 0);
-    }
-
-    private async Task ProduceAsync(params OutgoingRecord[] records)
-    {
-        await using Producer producer = _client.CreateProducer(new() { Compression = CompressionCodec.Lz4 });
-        foreach (OutgoingRecord record in records)
-        {
-            await producer.SendAsync(_name, record, Stop);
-        }
-        await producer.FlushAsync(Stop);
-    }
-
-    private Task<T> PostAsync<T>(string path) => _api.SendAsync<T>(HttpMethod.Post, $"/v1/queues/{path}", null, Stop);
-
-    private async Task<TakenJob> TakeAsync(string value, int deliveries)
-    {
-        TakenJob job = Assert.Single((await PostAsync<TakenJobs>($"{_name}/topics/{_name}/take?wait_ms=20000")).Jobs);
-        Assert.Equal((value, deliveries), (job.Record.Value!.Text, job.DeliveryCount));
-        return job;
-    }
-
-    private Task<JsonNode?> AnswerAsync(string answer, TakenJob job) =>
-        _api.SendAsync(
-            HttpMethod.Post,
-            $"/v1/queues/{_name}/{answer}",
-            ApiClient.Json(new JsonObject { ["receipt"] = job.Receipt, ["reason"] = "why" }),
-            Stop
-        );
-
-    private Task<IReadOnlyList<ShareProgress>> UntilAsync(Func<ShareProgress, bool> holds) =>
-        Poll.ForAsync(
-            () => _client.Queue(_name).DescribeAsync(_name, Stop),
-            all => all is [var only] && holds(only),
-            describe: all => string.Join('\n', all)
-        );
 }

@@ -30,6 +30,7 @@ internal sealed partial class ConfigFolder : IDisposable
     // Held from a read until Changed returns, so that an older configuration cannot replace a newer one. Never disposed, because refreshes
     // in progress outlive Dispose.
     private readonly SemaphoreSlim _refreshing = new(1, 1);
+    private volatile bool _isLoaded;
 
     /// <summary>Tracks the children of a znode. The znode is created with its first child.</summary>
     /// <param name="root">The znode, a child of <see cref="TopicPaths.ConfigRoot"/>, which <see cref="MetadataWatch"/> watches.</param>
@@ -53,6 +54,19 @@ internal sealed partial class ConfigFolder : IDisposable
 
     /// <summary>Raised after the configuration of a name is refreshed, for one name at a time.</summary>
     public event Action<string>? Changed;
+
+    /// <summary>The names that have a cached configuration.</summary>
+    public IEnumerable<string> Cached => _inForce.Keys;
+
+    /// <summary>Completes when the cache has had every configuration once. The background load does not tell when it has.</summary>
+    public async Task EnsureLoadedAsync()
+    {
+        foreach (string name in _isLoaded ? [] : (await ListAsync()).Except(_inForce.Keys))
+        {
+            await RefreshAsync(name);
+        }
+        _isLoaded = true;
+    }
 
     /// <summary>Returns the cached effective configuration for a name.</summary>
     public IReadOnlyDictionary<string, string> Find(string name) => _inForce.GetValueOrDefault(name, None);

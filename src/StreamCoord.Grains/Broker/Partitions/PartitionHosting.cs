@@ -44,6 +44,8 @@ public static class PartitionHosting
         {
             WriterFailed = provider.GetService<CallbackGuard>()?.Failed,
             FindTopicName = provider.GetRequiredService<TopicLabels>().FindName,
+            FindHolds = (topicId, partition) =>
+                provider.GetService<IRecordHolders>()?.FindAsync(topicId, partition) ?? Task.FromResult(RecordHolds.None),
             Tier = provider.GetService<Tier>(),
             IsInternal = topicId => provider.GetRequiredService<InternalTopics>().Find(topicId) is not null,
         });

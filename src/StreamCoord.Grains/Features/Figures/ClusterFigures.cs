@@ -40,6 +40,10 @@ internal sealed class ClusterFigures(ClusterSurvey survey, TopicImages images, S
     public async Task<FigureSeries> ReadSeriesAsync(TopicId? topic, string? group, bool isWeek)
     {
         ClusterSnapshot now = await ReadAsync();
+        if (group is not null && now.Queues.TryGetValue(group, out QueueLevels? queue))
+        {
+            return await series.ReadAsync(Sample.OfQueue(group, queue, before: null), isWeek);
+        }
         if (group is not null)
         {
             return await series.ReadAsync(Sample.OfGroup(group, now.Groups.GetValueOrDefault(group)?.Lags ?? []), isWeek);

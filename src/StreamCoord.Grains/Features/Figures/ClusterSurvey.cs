@@ -4,6 +4,7 @@ using StreamCoord.Figures;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Groups;
+using StreamCoord.Shares;
 using StreamCoord.Topics;
 
 namespace StreamCoord.Grains.Figures;
@@ -34,7 +35,14 @@ internal sealed partial class ClusterSurvey(
 
         // During a leader change, two nodes may report the same group or log.
         GroupReport[] groups = [.. reports.Values.SelectMany(report => report.Groups).DistinctBy(group => group.Listing.GroupId)];
-        (TopicPartition Partition, Offset Offset)[] commits = [.. groups.SelectMany(group => group.Offsets).Distinct()];
+        Dictionary<string, QueueHead[]> queues = reports
+            .Values.SelectMany(report => report.Queues ?? [])
+            .DistinctBy(queue => queue.GroupId)
+            .ToDictionary(queue => queue.GroupId, NameHeads);
+        (TopicPartition Partition, Offset Offset)[] commits =
+        [
+            .. groups.SelectMany(group => group.Offsets).Union(queues.Values.SelectMany(heads => heads.Select(each => each.Start))),
+        ];
         IEnumerable<string> names = only?.Union(commits.Select(commit => commit.Partition.Topic))
             ?? images.List().Union(CoordinatorTopics.All);
         Dictionary<string, TopicDescription> described = names
@@ -64,7 +72,10 @@ internal sealed partial class ClusterSurvey(
             topics,
             groups.ToDictionary(group => group.Listing.GroupId, group => JoinGroup(group, topics, timestampsMs)),
             measured.Keys.ToDictionary(node => node, node => reports[node].Health)
-        );
+        )
+        {
+            Queues = queues.ToDictionary(queue => queue.Key, queue => JoinQueue(queue.Key, queue.Value, topics, timestampsMs)),
+        };
         return (snapshot, measured.Count(pair => pair.Value.IsComplete && reports[pair.Key].HasAllGroups) == alive.Length);
     }
 
@@ -99,21 +110,59 @@ internal sealed partial class ClusterSurvey(
         GroupReport group,
         Dictionary<string, TopicFigures> topics,
         Dictionary<LogPosition, long> timestampsMs
+    ) =>
+        new(
+            group.Listing.GroupId,
+            group.Listing.State,
+            group.Members,
+            JoinLags(group.Listing.GroupId, group.Offsets, topics, timestampsMs)
+        );
+
+    private static QueueLevels JoinQueue(
+        string groupId,
+        QueueHead[] heads,
+        Dictionary<string, TopicFigures> topics,
+        Dictionary<LogPosition, long> timestampsMs
     )
     {
-        List<CommittedLag> lags = new(group.Offsets.Length);
-        foreach ((TopicPartition partition, Offset committed) in group.Offsets)
+        List<CommittedLag> unread = JoinLags(groupId, heads.Select(each => (each.Partition, new Offset(each.Head.End))), topics, []);
+        return new(
+            JoinLags(groupId, heads.Select(each => each.Start), topics, timestampsMs),
+            unread.Any(lag => lag.Log is null) ? null : unread.Sum(lag => lag.Records) + heads.Sum(each => (long)each.Head.Unfinished),
+            heads.Sum(each => each.Head.Completed),
+            heads.Sum(each => each.Head.Retries),
+            heads.Sum(each => each.Head.Failures)
+        );
+    }
+
+    private static List<CommittedLag> JoinLags(
+        string groupId,
+        IEnumerable<(TopicPartition, Offset)> offsets,
+        Dictionary<string, TopicFigures> topics,
+        Dictionary<LogPosition, long> timestampsMs
+    )
+    {
+        List<CommittedLag> lags = [];
+        foreach ((TopicPartition partition, Offset committed) in offsets)
         {
             if (committed >= Offset.Zero && topics.TryGetValue(partition.Topic, out TopicFigures? topic))
             {
                 LogFigures? log = topic.Logs.ElementAtOrDefault(partition.Partition);
                 var next = new LogPosition(topic.Topic.TopicId, partition.Partition, Offset.Max(committed, log?.Start ?? committed));
                 long? oldestMs = timestampsMs.TryGetValue(next, out long found) ? found : null;
-                lags.Add(new CommittedLag(group.Listing.GroupId, partition, committed, log, oldestMs));
+                lags.Add(new CommittedLag(groupId, partition, committed, log, oldestMs));
             }
         }
-        return new GroupFigures(group.Listing.GroupId, group.Listing.State, group.Members, lags);
+        return lags;
     }
+
+    private QueueHead[] NameHeads(QueueReport queue) =>
+        [
+            .. from each in queue.Heads
+            let topic = images.FindName(each.TopicId)
+            where topic is not null
+            select new QueueHead(new(topic, each.Partition), each.Head),
+        ];
 
     private async Task<Dictionary<NodeId, T>> AskAsync<T>(NodeId[] asked, Func<INodeFiguresGrain, Task<T>> call)
     {
@@ -140,4 +189,9 @@ internal sealed partial class ClusterSurvey(
 
     [LoggerMessage(7200, LogLevel.Debug, "Node {Node} did not report its figures.")]
     private static partial void LogNoReport(ILogger logger, NodeId node, Exception failure);
+
+    private sealed record QueueHead(TopicPartition Partition, ShareHead Head)
+    {
+        public (TopicPartition, Offset) Start => (Partition, new Offset(Head.Start));
+    }
 }

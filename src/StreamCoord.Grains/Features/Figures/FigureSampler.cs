@@ -25,12 +25,17 @@ internal sealed partial class FigureSampler(
     ILogger<FigureSampler> logger
 ) : BackgroundJob(new JobSchedule(SampleFrame.FineStepMs), time, logger)
 {
+    private static readonly Dictionary<string, QueueLevels> NoQueues = [];
+
     // The topics that were used since the last complete sample.
     private readonly HashSet<TopicId> _used = [];
 
     // Null until there is something to write, and after a failure or a leader change.
     private (SampleStore Store, SampleLedger Ledger)? _loaded;
     private long _stepMs;
+
+    // The share groups at the last sample, for their rates.
+    private IReadOnlyDictionary<string, QueueLevels> _queues = NoQueues;
 
     protected override async Task RunRoundAsync(CancellationToken stopping)
     {
@@ -53,7 +58,7 @@ internal sealed partial class FigureSampler(
     {
         if (await replicas.FindAsync(SampleStore.TopicId, 0) is not { MayLead: true })
         {
-            _loaded = null;
+            (_loaded, _queues) = (null, NoQueues);
             return;
         }
         Dictionary<TopicId, Throughput> rates = await survey.EndStepAsync();
@@ -88,10 +93,17 @@ internal sealed partial class FigureSampler(
         }
         (ClusterSnapshot now, bool isComplete) = await survey.TakeAsync(_used.Where(IsOfClients).Select(images.FindName).OfType<string>());
         GroupFigures[] known = [.. now.Groups.Values.Where(group => group.Lags.All(lag => lag.Log is not null))];
+        Sample[] queues =
+        [
+            .. now
+                .Queues.Where(queue => queue.Value.Depth is not null)
+                .Select(queue => Sample.OfQueue(queue.Key, queue.Value, _queues.GetValueOrDefault(queue.Key))),
+        ];
+        _queues = now.Queues;
         Sample[] changes = ledger.FindChanges(
             [.. _used.Where(IsOfClients).Select(id => (Sample.KeyOf(id), SizeOf(id, now), rates.GetValueOrDefault(id)))],
-            known.Select(group => Sample.OfGroup(group.Name, group.Lags)),
-            isComplete && known.Length == now.Groups.Count
+            known.Select(group => Sample.OfGroup(group.Name, group.Lags)).Concat(queues),
+            isComplete && known.Length == now.Groups.Count && queues.Length == now.Queues.Count
         );
         if (changes.Length > 0)
         {

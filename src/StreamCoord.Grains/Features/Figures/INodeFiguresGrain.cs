@@ -1,5 +1,6 @@
 using StreamCoord.Figures;
 using StreamCoord.Groups;
+using StreamCoord.Shares;
 
 namespace StreamCoord.Grains.Figures;
 
@@ -27,6 +28,18 @@ internal sealed record NodeReport(
     [property: Id(1)] Dictionary<TopicId, Throughput> Rates,
     [property: Id(2)] List<GroupReport> Groups,
     [property: Id(3)] bool HasAllGroups
+)
+{
+    /// <summary>The share groups; null from an older silo.</summary>
+    [Id(4)]
+    public List<QueueReport>? Queues { get; init; }
+}
+
+/// <summary>A share group and the stored summaries of its partitions.</summary>
+[GenerateSerializer, Immutable, Alias("StreamCoord.QueueReport")]
+internal sealed record QueueReport(
+    [property: Id(0)] string GroupId,
+    [property: Id(1)] (TopicId TopicId, int Partition, ShareHead Head)[] Heads
 );
 
 /// <summary>A group and its committed offsets.</summary>

@@ -64,7 +64,18 @@ internal sealed class NodeFiguresGrain(
             rates.Current,
             [.. groupTerms.SelectMany(term => term?.Groups ?? []).Select(ReportOf)],
             !groupTerms.Contains(null)
-        );
+        )
+        {
+            Queues =
+            [
+                .. from term in groupTerms
+                from queue in term?.Shares ?? []
+                select new QueueReport(
+                    queue.Key,
+                    [.. queue.Value.Heads.Select(each => (each.Partition.TopicId, each.Partition.Partition, each.Head))]
+                ),
+            ],
+        };
     }
 
     private static GroupReport ReportOf(StoredGroup group)

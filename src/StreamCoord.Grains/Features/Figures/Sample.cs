@@ -28,6 +28,16 @@ internal readonly record struct Sample(long Key, long Level, long OldestMs = 0, 
     public static Sample OfGroup(string group, IReadOnlyList<CommittedLag> lags) =>
         new(Hash(group) | long.MinValue, lags.Sum(lag => lag.Records), lags.Min(lag => lag.OldestMs) ?? 0);
 
+    /// <summary>Its three rates are the completions, retries and failures since the previous figures, if there are any.</summary>
+    public static Sample OfQueue(string group, QueueLevels now, QueueLevels? before) =>
+        OfGroup(group, now.Starts) with
+        {
+            Level = now.Depth ?? 0,
+            RecordsIn = Math.Max(0, now.Completed - (before ?? now).Completed),
+            BytesIn = Math.Max(0, now.Retries - (before ?? now).Retries),
+            BytesOut = Math.Max(0, now.Failures - (before ?? now).Failures),
+        };
+
     public static Sample OfLogs(long key, long sizeBytes, Throughput rates)
     {
         return new Sample(key, sizeBytes, 0, InStep(rates.RecordsIn), InStep(rates.BytesIn), InStep(rates.BytesOut));

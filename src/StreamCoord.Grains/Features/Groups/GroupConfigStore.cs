@@ -22,6 +22,19 @@ internal sealed class GroupConfigStore(GroupConfigs definitions, TreeFollowing p
     /// <summary>The supported settings.</summary>
     public GroupConfigs Definitions => definitions;
 
+    /// <summary>Raised after a group's cached configuration is refreshed.</summary>
+    public event Action<string> Changed
+    {
+        add => _folder.Changed += value;
+        remove => _folder.Changed -= value;
+    }
+
+    /// <summary>The groups with cached overrides. Complete after <see cref="EnsureLoadedAsync"/>.</summary>
+    public IEnumerable<string> Configured => _folder.Cached.Select(Uri.UnescapeDataString);
+
+    /// <inheritdoc cref="ConfigFolder.EnsureLoadedAsync"/>
+    public Task EnsureLoadedAsync() => _folder.EnsureLoadedAsync();
+
     /// <summary>Returns a group's session timeout and heartbeat interval.</summary>
     public ConsumerGroupTimes TimesOf(string groupId)
     {

@@ -18,7 +18,9 @@ internal sealed class OffsetsLoader
     /// <summary>Reads everything below an offset.</summary>
     public async Task<ConcurrentDictionary<string, StoredGroup>> LoadAsync(CoordinatorLog log, Offset end)
     {
-        await log.LoadAsync(end, Take, (producerId, marker) => OffsetsTerm.EndTransaction(_groups.Values, producerId, marker.IsCommit));
+        await log.LoadAsync(end, Take, (producerId, marker) =>
+            OffsetsTerm.EndTransaction(_groups.Values, _shares.Values, producerId, marker.IsCommit)
+        );
         foreach ((string groupId, StoredGroup group) in _groups)
         {
             group.ListAsStored();
@@ -39,7 +41,15 @@ internal sealed class OffsetsLoader
         }
         if (ShareRecords.Read(record.Key.Span, record.Value.Span) is { } share)
         {
-            _shares.GetOrAdd(share.GroupId, static groupId => new ShareGroup(groupId)).Apply(share.Record);
+            ShareGroup queue = _shares.GetOrAdd(share.GroupId, static groupId => new ShareGroup(groupId));
+            if (share.Record is { IsCompletion: true, Value: not null })
+            {
+                queue.Completions.Add(share.Record.Partition, share.Record.Page, batch.ProducerId);
+            }
+            else
+            {
+                queue.Apply(share.Record);
+            }
             return;
         }
         if (GroupRecords.ReadKey(record.Key.Span) is not { } key)

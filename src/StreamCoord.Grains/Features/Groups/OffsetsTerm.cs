@@ -60,19 +60,23 @@ internal sealed class OffsetsTerm(CoordinatorLog log, ConcurrentDictionary<strin
         }
     }
 
-    /// <summary>Ends a producer's transaction, which commits or discards its pending offsets in all groups of this partition.</summary>
+    /// <summary>Ends a producer's transaction, which decides its offsets and completions in all groups of this partition.</summary>
     public Task<ErrorCode> AppendMarkerAsync(ProducerMarker end)
     {
         lock (_order)
         {
             Transactions.Forget(end.ProducerId);
-            return log.AppendMarkerAsync(end, _ => EndTransaction(groups.Values, end.ProducerId, end.IsCommit));
+            return log.AppendMarkerAsync(end, _ => EndTransaction(groups.Values, Shares.Values, end.ProducerId, end.IsCommit));
         }
     }
 
     /// <summary>Applies a transaction marker to groups.</summary>
-    public static void EndTransaction(IEnumerable<StoredGroup> groups, long producerId, bool isCommit)
+    public static void EndTransaction(IEnumerable<StoredGroup> groups, IEnumerable<ShareGroup> shares, long producerId, bool isCommit)
     {
+        foreach (ShareGroup share in shares)
+        {
+            share.Completions.EndTransaction(producerId, isCommit);
+        }
         foreach (StoredGroup group in groups)
         {
             lock (group.Gate)

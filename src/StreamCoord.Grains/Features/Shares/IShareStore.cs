@@ -7,6 +7,9 @@ namespace StreamCoord.Grains.Shares;
 /// <summary>What a share partition's leader needs from its group: the settings, and a place for its state. Thread-safe.</summary>
 internal interface IShareStore
 {
+    /// <inheritdoc cref="ShareRoutes.AreAllUpgraded"/>
+    bool AreAllUpgraded { get; }
+
     /// <inheritdoc cref="GroupConfigStore.SettingsOf"/>
     ShareSettings SettingsOf(string groupId);
 
@@ -15,11 +18,19 @@ internal interface IShareStore
 
     /// <inheritdoc cref="ILedShareGroupGrain.Write"/>
     Task<GroupReply> WriteAsync(string groupId, SharePartitionId partition, Guid writer, long version, ShareSnapshot changes);
+
+    /// <inheritdoc cref="ILedShareGroupGrain.AddCompletion"/>
+    Task<GroupReply> AddCompletionAsync(string groupId, SharePartitionId partition, Guid writer, long offset, JobTransaction transaction);
+
+    /// <inheritdoc cref="ILedShareGroupGrain.ListCompletions"/>
+    Task<CompletionList> ListCompletionsAsync(string groupId, SharePartitionId partition, Guid writer);
 }
 
 /// <summary>Keeps the state at the group's coordinator.</summary>
 internal sealed class CoordinatorShareStore(ShareRoutes routes, GroupConfigStore configs) : IShareStore
 {
+    public bool AreAllUpgraded => routes.AreAllUpgraded;
+
     public ShareSettings SettingsOf(string groupId) => configs.SettingsOf(groupId);
 
     public async Task<OpenedShare> OpenAsync(string groupId, SharePartitionId partition, Guid writer, long? start)
@@ -39,4 +50,20 @@ internal sealed class CoordinatorShareStore(ShareRoutes routes, GroupConfigStore
             group => group.Write(partition, writer, version, changes),
             (error, message) => new(error, message)
         );
+
+    public Task<GroupReply> AddCompletionAsync(
+        string groupId,
+        SharePartitionId partition,
+        Guid writer,
+        long offset,
+        JobTransaction transaction
+    ) =>
+        routes.ToCoordinatorAsync(
+            groupId,
+            group => group.AddCompletion(partition, writer, offset, transaction),
+            (error, message) => new(error, message)
+        );
+
+    public Task<CompletionList> ListCompletionsAsync(string groupId, SharePartitionId partition, Guid writer) =>
+        routes.ToCoordinatorAsync(groupId, group => group.ListCompletions(partition, writer), (error, _) => new(error, null));
 }

@@ -1,5 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Grains.Groups;
+using StreamCoord.Grains.Jobs;
+using StreamCoord.Grains.Partitions;
 using StreamCoord.Grains.Startup;
 using StreamCoord.Shares;
 
@@ -12,12 +14,18 @@ public static class ShareHosting
     public static ISiloBuilder AddShares(this ISiloBuilder silo)
     {
         silo.Services.AddSingleton<ShareRoutes>().AddSingleton<IShareStore, CoordinatorShareStore>();
-        silo.Services.AddSingleton<ISharePartitions, SharePartitions>();
+        silo.Services.AddSingleton<SharePartitions>()
+            .AddSingleton<ISharePartitions>(services => services.GetRequiredService<SharePartitions>())
+            .AddSingleton<IShareJobs>(services => services.GetRequiredService<SharePartitions>());
+        silo.Services.AddSingleton<QueueHolds>().AddSingleton<IRecordHolders>(services => services.GetRequiredService<QueueHolds>());
+        silo.Services.AddSingleton<IProblemSource, HeldRecords>();
+        silo.Services.AddSingleton<IGroupConfigRule, QueueConfigCheck>();
         silo.Services.AddSingleton<DeadLetterTopics>()
             .AddSingleton<IGroupConfigRule>(services => services.GetRequiredService<DeadLetterTopics>());
         silo.Services.AddSingleton<ShareServices>();
         silo.Services.AddSingleton<ShareMetrics>();
         silo.Services.AddParticipant<ShareSurvey>();
+        silo.Services.AddSingleton<IProblemSource>(services => services.GetRequiredService<ShareSurvey>());
         return silo;
     }
 }

@@ -17,7 +17,7 @@ internal sealed class SharePartitions(
     GroupConfigStore configs,
     IGrainFactory grains,
     TimeProvider time
-) : ISharePartitions
+) : ISharePartitions, IShareJobs
 {
     private const int BytesMax = 4 * 1024 * 1024;
     private const int WaitAfterErrorMs = 250;
@@ -89,18 +89,37 @@ internal sealed class SharePartitions(
     public Task ReleaseAsync(string groupId, IEnumerable<SharePartitionId> partitions, string memberId) =>
         Task.WhenAll(partitions.Select(partition => CallAsync(groupId, partition, leader => leader.Release(memberId))));
 
+    public Task<JobList> ListAsync(string groupId, SharePartitionId partition, JobQuery query) =>
+        HandleAsync(groupId, partition, leader => leader.List(query), JobList.Refused);
+
+    public Task<JobChangeReply> ChangeAsync(string groupId, SharePartitionId partition, JobChange change) =>
+        HandleAsync(groupId, partition, leader => leader.Change(change), JobChangeReply.Refused);
+
+    private Task<T> HandleAsync<T>(
+        string groupId,
+        SharePartitionId partition,
+        Func<ISharePartitionGrain, Task<T>> call,
+        Func<ErrorCode, string, T> refuse
+    ) =>
+        routes.AreAllUpgraded
+            ? routes.ToLeaderAsync(groupId, partition, call, refuse)
+            : Task.FromResult(refuse(ErrorCode.UnsupportedVersion, "Jobs can be listed and changed once all silos are upgraded."));
+
+    private Task<TakenRecords> TakeFromAsync(string groupId, SharePartitionId partition, TakeRequest request) =>
+        routes.ToLeaderAsync(
+            groupId,
+            partition,
+            leader => leader.Take(request),
+            (error, message) => TakenRecords.Refused(partition, error, message)
+        );
+
     private async Task<List<TakenRecords>> TakeOnceAsync(string groupId, IReadOnlyList<SharePartitionId> partitions, TakeRequest left)
     {
         List<TakenRecords> replies = [];
-        bool isFirst = false;
+        bool hasOpened = false;
         foreach (SharePartitionId partition in partitions.Shuffle())
         {
-            TakenRecords taken = await routes.ToLeaderAsync(
-                groupId,
-                partition,
-                leader => leader.Take(left),
-                (error, message) => TakenRecords.Refused(partition, error, message)
-            );
+            TakenRecords taken = await TakeFromAsync(groupId, partition, left);
             int count = taken.Count;
             if (count > 0 || taken.Error != ErrorCode.None)
             {
@@ -112,9 +131,15 @@ internal sealed class SharePartitions(
                 BytesMax = left.BytesMax - taken.Data.Bytes.Length,
                 HasRecords = left.HasRecords || count > 0,
             };
-            // A group's first request fixes its start in all partitions.
-            isFirst |= taken.IsFirst;
-            if (left.RecordsMax <= 0 && !isFirst)
+            // A group's first request fixes its start in all partitions. Loading takes a write, so the others load together.
+            if ((taken.IsFirst || taken.HasLoaded) && !hasOpened)
+            {
+                hasOpened = true;
+                await Task.WhenAll(
+                    partitions.Except([partition]).Select(other => TakeFromAsync(groupId, other, left with { RecordsMax = 0 }))
+                );
+            }
+            if (left.RecordsMax <= 0)
             {
                 break;
             }

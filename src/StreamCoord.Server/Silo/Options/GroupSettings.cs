@@ -127,6 +127,7 @@ internal static class GroupSettings
                 "it must be less than Shares:SessionTimeoutMs"
             );
         }
+        long retainedBytesMax = settings.Number("Shares:RetainedBytesMax", defaults.RetainedBytesMax, 0, long.MaxValue);
         return new ShareOptions
         {
             LockDurationMs = lockDurationMs.Value,
@@ -145,6 +146,13 @@ internal static class GroupSettings
             HeartbeatIntervalMsMin = heartbeatIntervalMs.Min,
             HeartbeatIntervalMsMax = heartbeatIntervalMs.Max,
             MembersMax = settings.Number("Shares:MembersMax", defaults.MembersMax, 1, 1_000),
+            RetainedBytes = settings.Number(
+                "Shares:RetainedBytes",
+                Math.Min(defaults.RetainedBytes, retainedBytesMax),
+                0,
+                retainedBytesMax
+            ),
+            RetainedBytesMax = retainedBytesMax,
             SessionsMax = settings.Number("Shares:SessionsMax", defaults.SessionsMax, 1, int.MaxValue),
             DeadLetterPrefix = settings.Text("Shares:DeadLetterPrefix", defaults.DeadLetterPrefix, "a prefix, or *")!,
             CreatesDeadLetterTopics = settings.Flag("Shares:CreatesDeadLetterTopics", false),

@@ -22,6 +22,13 @@ public sealed class JavaShareConsumerTests(SharedSilo shared, KafkaPrograms kafk
         Assert.Equal(Enumerable.Range(0, 200).Select(job => $"{job} 1").Order(), lines.Select(line => line.Split(' ', 2)[1]).Order());
     }
 
+    [Fact]
+    public async Task WorkersThatJoinAndLeave_LeaveNoJobUnfinished() =>
+        Assert.Equal(["0"], await kafka.JavaAsync("changing-workers", shared.Servers, await shared.CreateTopicAsync(24)));
+
+    [Fact]
+    public async Task TheNextJobOfAKey_DoesNotWaitForAFetch() => Assert.Equal(["0"], await RunAsync("one-key"));
+
     private async Task<string[]> RunAsync(string scenario) =>
         await kafka.JavaAsync(scenario, shared.Servers, await shared.CreateTopicAsync());
 }

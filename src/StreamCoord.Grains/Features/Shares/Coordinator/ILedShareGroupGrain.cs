@@ -16,7 +16,27 @@ internal interface ILedShareGroupGrain : IShareGroupGrain
     /// <summary>Stores changes durably. Idempotent. An error that is not retriable means that the writer is fenced.</summary>
     [Alias("Write")]
     Task<GroupReply> Write(SharePartitionId partition, Guid writer, long version, ShareSnapshot changes);
+
+    /// <summary>Durably adds a record's completion to a producer's transaction. Idempotent.</summary>
+    [Alias("AddCompletion")]
+    Task<GroupReply> AddCompletion(SharePartitionId partition, Guid writer, long offset, JobTransaction transaction);
+
+    /// <summary>Tells how those transactions stand. An error that is not retriable means that the writer is fenced.</summary>
+    [Alias("ListCompletions")]
+    Task<CompletionList> ListCompletions(SharePartitionId partition, Guid writer);
+
+    /// <summary>Returns the stored starts without asking the leaders.</summary>
+    [Alias("ListStarts")]
+    Task<StartList> ListStarts();
 }
+
+/// <summary>Completed offsets, each with whether its transaction has committed; null after an error. Aborted ones are left out.</summary>
+[GenerateSerializer, Immutable, Alias("StreamCoord.CompletionList")]
+internal sealed record CompletionList([property: Id(0)] ErrorCode Error, [property: Id(1)] Dictionary<long, bool>? Offsets);
+
+/// <summary>A group's first unfinished offsets by topic and partition; null after an error.</summary>
+[GenerateSerializer, Immutable, Alias("StreamCoord.StartList")]
+internal sealed record StartList([property: Id(0)] Dictionary<TopicId, Dictionary<int, long>>? Topics);
 
 /// <summary>The stored state of a share partition; null if it has none.</summary>
 [GenerateSerializer, Immutable, Alias("StreamCoord.OpenedShare")]

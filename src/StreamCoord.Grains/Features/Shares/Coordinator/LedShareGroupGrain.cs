@@ -4,12 +4,14 @@ using StreamCoord.Events;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Coordinators;
 using StreamCoord.Grains.Groups;
+using StreamCoord.Grains.Partitions;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Groups;
 using StreamCoord.Groups.Consumer;
 using StreamCoord.Groups.Shares;
 using StreamCoord.Groups.Storage;
 using StreamCoord.Shares;
+using StreamCoord.Transactions;
 
 namespace StreamCoord.Grains.Shares;
 
@@ -28,6 +30,8 @@ internal sealed class LedShareGroupGrain(
     TimeProvider time
 ) : Grain, ILedShareGroupGrain
 {
+    private static readonly GroupReply Fenced = new(ErrorCode.InvalidRecordState, "The partition was reset, or has another leader.");
+
     private (OffsetsTerm Term, Task<ErrorCode[]> Done)? _newestWrite;
 
     private string GroupId => field ??= NodeKey.Parse(this.GetPrimaryKeyString()).Key;
@@ -121,20 +125,79 @@ internal sealed class LedShareGroupGrain(
     public async Task<OpenedShare> Open(SharePartitionId partition, Guid writer, long? start)
     {
         int count = Math.Max(partition.Partition + 1, (await partitions.FindTopicAsync(partition.Topic))?.PartitionCount ?? 0);
-        return await RunAsync(
-            group => new OpenedShare(ErrorCode.None, null, group.Open(IdOf(partition), writer, start, count)),
+        ShareCompletions? completions = null;
+        OpenedShare opened = await RunAsync(
+            group =>
+            {
+                completions = group.Completions;
+                return new OpenedShare(ErrorCode.None, null, group.Open(IdOf(partition), writer, start, count));
+            },
             (error, message) => new(error, message),
             creates: start is not null
         );
+        // Only after the write are all completions of the previous leader applied.
+        return opened.State is { } state
+            ? opened with
+            {
+                State = state with { InTransactions = [.. completions!.List(IdOf(partition)).Keys] },
+            }
+            : opened;
     }
 
     public Task<GroupReply> Write(SharePartitionId partition, Guid writer, long version, ShareSnapshot changes) =>
         RunAsync(
-            group =>
-                group.TryWrite(IdOf(partition), writer, version, changes)
-                    ? GroupReply.Done
-                    : new(ErrorCode.InvalidRecordState, "The partition was reset, or has another leader."),
+            group => group.TryWrite(IdOf(partition), writer, version, changes) ? GroupReply.Done : Fenced,
             (error, message) => new(error, message)
+        );
+
+    public Task<GroupReply> AddCompletion(SharePartitionId partition, Guid writer, long offset, JobTransaction transaction) =>
+        GuardAsync(
+            async () =>
+            {
+                (string id, long producerId, short epoch) = transaction;
+                OffsetsTerm term = await EnterAsync(creates: false);
+                TransactionReply admitted = await TransactionInquiry.AdmitAsync(
+                    term.Transactions,
+                    GrainFactory,
+                    new TransactionalWriter(id, producerId, epoch, Enters: true),
+                    logs.Of(GroupId).Partition
+                );
+                ShareException.ThrowIfFailed(admitted.Error, admitted.Message);
+                if (!term.Shares.TryGetValue(GroupId, out ShareGroup? group) || !group.IsWriter(IdOf(partition), writer))
+                {
+                    return Fenced;
+                }
+                ErrorCode error = await term.AppendAsync(
+                    [Encode(ShareRecords.Completion(IdOf(partition), offset))],
+                    _ => group.Completions.Add(IdOf(partition), offset, producerId),
+                    producerId,
+                    epoch
+                );
+                return error == ErrorCode.None ? GroupReply.Done : new(error, $"The job could not be added to transaction '{id}'.");
+            },
+            (error, message) => new(error, message)
+        );
+
+    public Task<CompletionList> ListCompletions(SharePartitionId partition, Guid writer) =>
+        ReadAsync(
+            group =>
+                group?.IsWriter(IdOf(partition), writer) == true
+                    ? new CompletionList(ErrorCode.None, group.Completions.List(IdOf(partition)))
+                    : new(Fenced.Error, null),
+            (error, _) => new(error, null)
+        );
+
+    public Task<StartList> ListStarts() =>
+        ReadAsync(
+            group => new StartList(
+                (group?.Heads ?? [])
+                    .GroupBy(each => each.Partition.TopicId)
+                    .ToDictionary(
+                        topic => topic.Key,
+                        topic => topic.ToDictionary(each => each.Partition.Partition, each => each.Head.Start)
+                    )
+            ),
+            (_, _) => new(null)
         );
 
     private static TopicIdPartition IdOf(SharePartitionId partition) => new(partition.TopicId, partition.Partition);
@@ -191,23 +254,42 @@ internal sealed class LedShareGroupGrain(
             creates
         );
 
-    private async Task<T> RunAsync<T>(Func<ShareGroup, T> action, Func<ErrorCode, string, T> refuse, bool creates = false)
+    private Task<T> RunAsync<T>(Func<ShareGroup, T> action, Func<ErrorCode, string, T> refuse, bool creates = false) =>
+        GuardAsync(
+            async () =>
+            {
+                OffsetsTerm term = await EnterAsync(creates);
+                if (!term.Shares.TryGetValue(GroupId, out ShareGroup? group))
+                {
+                    return refuse(
+                        creates ? ErrorCode.CoordinatorNotAvailable : ErrorCode.GroupIdNotFound,
+                        $"There is no share group '{GroupId}'."
+                    );
+                }
+                group.Create();
+                T reply = action(group);
+                return (await WriteAsync(term, group)).All(error => error == ErrorCode.None)
+                    ? reply
+                    : refuse(ErrorCode.NotCoordinator, "The outcome is not known: the group could not be written. Try again.");
+            },
+            refuse
+        );
+
+    // Nothing is appended, so only the lease shows that this is still the coordinator.
+    private Task<T> ReadAsync<T>(Func<ShareGroup?, T> read, Func<ErrorCode, string, T> refuse) =>
+        GuardAsync(
+            async () =>
+                await EnterAsync(creates: false) is { HoldsLease: true } term
+                    ? read(term.Shares.GetValueOrDefault(GroupId))
+                    : refuse(ErrorCode.NotCoordinator, "This silo may no longer coordinate the group. Try again."),
+            refuse
+        );
+
+    private static async Task<T> GuardAsync<T>(Func<Task<T>> call, Func<ErrorCode, string, T> refuse)
     {
         try
         {
-            OffsetsTerm term = await EnterAsync(creates);
-            if (!term.Shares.TryGetValue(GroupId, out ShareGroup? group))
-            {
-                return refuse(
-                    creates ? ErrorCode.CoordinatorNotAvailable : ErrorCode.GroupIdNotFound,
-                    $"There is no share group '{GroupId}'."
-                );
-            }
-            group.Create();
-            T reply = action(group);
-            return (await WriteAsync(term, group)).All(error => error == ErrorCode.None)
-                ? reply
-                : refuse(ErrorCode.NotCoordinator, "The outcome is not known: the group could not be written. Try again.");
+            return await call();
         }
         catch (ShareException refusal)
         {
@@ -238,12 +320,11 @@ internal sealed class LedShareGroupGrain(
         return term;
     }
 
+    private CoordinatorRecord Encode(ShareRecord record) => new(ShareRecords.Key(GroupId, record), record.Value);
+
     private Task<ErrorCode[]> WriteAsync(OffsetsTerm term, ShareGroup group)
     {
-        CoordinatorRecord[] records =
-        [
-            .. group.TakeRecords().Select(record => new CoordinatorRecord(ShareRecords.Key(GroupId, record), record.Value)),
-        ];
+        CoordinatorRecord[] records = [.. group.TakeRecords().Select(Encode)];
         if (records.Length > 0 || _newestWrite?.Term != term)
         {
             _newestWrite = (term, Task.WhenAll(CoordinatorLog.Split(records).Select(batch => term.AppendAsync(records[batch], _ => { }))));

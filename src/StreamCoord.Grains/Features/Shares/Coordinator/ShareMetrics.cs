@@ -58,6 +58,18 @@ internal sealed class ShareMetrics : IDisposable
             "Age of the oldest unfinished record."
         );
         _meter.CreateObservableCounter(
+            "streamcoord.queue.completed",
+            () => Measure(all => all.Sum(each => each.Completed)),
+            "{record}",
+            "Records that workers have completed."
+        );
+        _meter.CreateObservableCounter(
+            "streamcoord.queue.dropped",
+            () => Measure(all => all.Sum(each => each.Dropped)),
+            "{record}",
+            "Failed records that got no dead letter."
+        );
+        _meter.CreateObservableCounter(
             "streamcoord.queue.retries",
             () => Measure(all => all.Sum(each => each.Retries)),
             "{delivery}",

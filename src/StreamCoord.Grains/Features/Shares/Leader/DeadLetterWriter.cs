@@ -14,6 +14,9 @@ namespace StreamCoord.Grains.Shares;
 /// </summary>
 internal sealed partial class DeadLetterWriter(SharePartition core, ShareTerm term, ShareServices services, Action changed)
 {
+    /// <summary>How its <see cref="Problem"/> begins.</summary>
+    public const string Failure = "Dead letters cannot be written:";
+
     private const int RoundLettersMax = 256;
     private const int RoundBytesMax = 4 * 1024 * 1024;
 
@@ -53,7 +56,7 @@ internal sealed partial class DeadLetterWriter(SharePartition core, ShareTerm te
                 {
                     LogFailed(services.Logger, term.GroupId, term.Partition.Named, failure.Message);
                 }
-                Problem = $"Dead letters cannot be written: {failure.Message}";
+                Problem = $"{Failure} {failure.Message}";
                 await Task.Delay(RetryDelay, services.Time);
             }
             changed();
@@ -73,7 +76,7 @@ internal sealed partial class DeadLetterWriter(SharePartition core, ShareTerm te
         }
         if (term.Settings.DeadLetterTopic is not { } topic)
         {
-            failed.ToList().ForEach(core.Archive);
+            failed.ToList().ForEach(core.Drop);
             return;
         }
         IPartitionGrain target = services.Grains.GetGrain<IPartitionGrain>(
@@ -101,10 +104,8 @@ internal sealed partial class DeadLetterWriter(SharePartition core, ShareTerm te
 
     private async Task AppendAsync(IPartitionGrain target, FailedRecord record, RecordData letter)
     {
-        AppendReply reply = await target.Append(new(letter, RequiredAcks.All));
-        ShareException.ThrowIfFailed(reply.Error, reply.Message);
-        // After a failure, the log may still use the bytes.
-        letter.Dispose();
+        AppendReply reply = await DeadLetterBatch.AppendAsync(target, letter);
+        ShareException.ThrowIfFailed(reply.Error, reply.Error == ErrorCode.None ? null : $"Offset {record.Offset}: {reply.Message}");
         core.Archive(record);
     }
 

@@ -7,7 +7,7 @@ using StreamCoord.Shares;
 namespace StreamCoord.Grains.Shares;
 
 /// <summary>Locks the records of one take in ascending order, and collects the bytes for its reply. Not thread-safe.</summary>
-internal sealed class Delivery(SharePartition core, string groupId, TakeRequest request, PooledBuffer bytes)
+internal sealed class Delivery(SharePartition core, RecordAdmission admission, TakeRequest request, PooledBuffer bytes)
 {
     // Bounds the rounding up, because a compressed batch can have millions of records.
     private const int RoundedRecordsMax = 50_000;
@@ -60,7 +60,7 @@ internal sealed class Delivery(SharePartition core, string groupId, TakeRequest 
             {
                 return false;
             }
-            RecordAdmission.Admit(core, groupId, record, now);
+            admission.Admit(core, record, now);
         }
         if (core.FindAvailable(offset) is not { } deliveries)
         {

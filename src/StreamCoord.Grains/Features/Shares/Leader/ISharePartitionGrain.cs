@@ -21,6 +21,14 @@ internal interface ISharePartitionGrain : IGrainWithStringKey
     [Alias("Release")]
     Task<GroupReply> Release(string memberId);
 
+    /// <inheritdoc cref="IShareJobs.ListAsync"/>
+    [Alias("List")]
+    Task<JobList> List(JobQuery query);
+
+    /// <inheritdoc cref="IShareJobs.ChangeAsync"/>
+    [Alias("Change")]
+    Task<JobChangeReply> Change(JobChange change);
+
     /// <summary>Counts the records. The coordinator asks for a reload after it has replaced the stored state.</summary>
     [Alias("Describe")]
     Task<ShareProgress> Describe(bool reloads);

@@ -21,11 +21,15 @@ internal sealed partial class LiveSharePartition(SharePartition core, ShareTerm 
     private readonly ShareReader _behind = new(term, 64 * 1024);
     private readonly DeadLetterWriter _deadLetters = new(core, term, services, changed);
     private readonly WaitingWorkers _workers = new(core, term, services.Time, services.Replicas.HandingOver);
+    private readonly CompletionWatch _completions = new(core, term, services.Time, changed);
+    private readonly RecordAdmission _admission = new(term.GroupId, term.Partition.Topic);
 
     // The last take in line for the readers.
     private Task _taking = Task.CompletedTask;
     private long _logStart = -1;
     private long _storingVersion;
+    private long _countedDeleted = core.Deleted;
+    private bool _hasTaken;
     private (long Offset, long TimestampMs) _oldest = (-1, 0);
 
     public ShareTerm Term => term;
@@ -39,6 +43,9 @@ internal sealed partial class LiveSharePartition(SharePartition core, ShareTerm 
 
     private long NowMs => services.Time.Read().SteadyMs;
 
+    /// <inheritdoc cref="CompletionWatch.Resume"/>
+    public void ResumeTransactions(ShareSnapshot stored) => _completions.Resume(stored.InTransactions ?? []);
+
     /// <summary>Catches up with the settings, retention and the clock.</summary>
     public void Advance()
     {
@@ -46,12 +53,8 @@ internal sealed partial class LiveSharePartition(SharePartition core, ShareTerm 
         if (term.Log.StartOffset.Value > _logStart)
         {
             _logStart = term.Log.StartOffset.Value;
-            long deleted = core.SkipDeleted(_logStart);
-            services.Metrics.CountDeleted(term.GroupId, term.Partition.Topic, deleted);
-            if (deleted > 0)
-            {
-                LogDeleted(services.Logger, deleted, term.Partition.Named, term.GroupId);
-            }
+            core.SkipDeleted(_logStart);
+            CountDeleted();
         }
         core.Advance(NowMs);
     }
@@ -59,6 +62,10 @@ internal sealed partial class LiveSharePartition(SharePartition core, ShareTerm 
     /// <summary>Starts the background work that the changes call for.</summary>
     public void Carry()
     {
+        if (_countedDeleted < core.Deleted)
+        {
+            CountDeleted();
+        }
         if (_storingVersion < core.Version)
         {
             _storingVersion = core.Version;
@@ -89,11 +96,35 @@ internal sealed partial class LiveSharePartition(SharePartition core, ShareTerm 
 
     public async Task<GroupReply> AcknowledgeAsync(string memberId, IReadOnlyList<Acknowledgement> acknowledgements)
     {
-        GroupReply reply = core.Acknowledge(memberId, acknowledgements, NowMs);
-        if (reply.Error == ErrorCode.None && acknowledgements.Any(answer => answer.Type != AcknowledgeType.Renew))
+        bool isInTransaction = acknowledgements is [{ Type: AcknowledgeType.AcceptInTransaction }];
+        if (isInTransaction && !services.Store.AreAllUpgraded)
         {
-            await StoreAsync();
+            return new(ErrorCode.UnsupportedVersion, "Jobs can be completed in a transaction once all silos are upgraded.");
         }
+        GroupReply reply = core.Acknowledge(memberId, acknowledgements, NowMs);
+        if (reply.Error != ErrorCode.None || acknowledgements.All(answer => answer.Type == AcknowledgeType.Renew))
+        {
+            return reply;
+        }
+        if (isInTransaction)
+        {
+            return await _completions.AddAsync(acknowledgements[0].First, acknowledgements[0].Transaction!, StoreAsync());
+        }
+        await StoreAsync();
+        return reply;
+    }
+
+    public async Task<JobList> ListAsync(JobQuery query)
+    {
+        using var handling = new JobHandling(core, term, _admission, services.Time);
+        return await handling.ListAsync(query);
+    }
+
+    public async Task<JobChangeReply> ChangeAsync(JobChange change)
+    {
+        using var handling = new JobHandling(core, term, _admission, services.Time);
+        JobChangeReply reply = await handling.ChangeAsync(change);
+        await StoreAsync();
         return reply;
     }
 
@@ -111,7 +142,11 @@ internal sealed partial class LiveSharePartition(SharePartition core, ShareTerm 
         {
             FreeReaders();
         }
-        ShareProgress progress = core.Describe(term.Partition, term.Log.HighWatermark.Value);
+        (long readable, long committed) = (term.Log.ReadableEnd(core.Settings.Isolation).Value, term.Log.HighWatermark.Value);
+        ShareProgress progress = core.Describe(term.Partition, committed) with
+        {
+            Blocked = core.Settings.Isolation == IsolationLevel.ReadCommitted ? Math.Max(0, committed - Math.Max(readable, core.End)) : 0,
+        };
         if (progress.Depth > 0 && _oldest.Offset != progress.Start)
         {
             using var reader = new ShareReader(term, 1_024);
@@ -137,6 +172,16 @@ internal sealed partial class LiveSharePartition(SharePartition core, ShareTerm 
         }
     }
 
+    private void CountDeleted()
+    {
+        (long count, _countedDeleted) = (core.Deleted - _countedDeleted, core.Deleted);
+        services.Metrics.CountDeleted(term.GroupId, term.Partition.Topic, count);
+        if (count > 0)
+        {
+            LogDeleted(services.Logger, count, term.Partition.Named, term.GroupId);
+        }
+    }
+
     private void FreeReaders()
     {
         _ahead.Dispose();
@@ -155,7 +200,7 @@ internal sealed partial class LiveSharePartition(SharePartition core, ShareTerm 
     private async Task<TakenRecords> TakeAfterAsync(Task previous, TakeRequest request)
     {
         await previous;
-        var delivery = new Delivery(core, term.GroupId, request, new PooledBuffer());
+        var delivery = new Delivery(core, _admission, request, new PooledBuffer());
         IsolationLevel isolation = core.Settings.Isolation;
         long end = term.Log.ReadableEnd(isolation).Value;
         try
@@ -177,15 +222,17 @@ internal sealed partial class LiveSharePartition(SharePartition core, ShareTerm 
         {
             FreeReaders();
         }
-        (bool isFirst, IsNew) = (IsNew, false);
-        return delivery.ToReply(term.Partition) with { IsFirst = isFirst };
+        TakenRecords taken = delivery.ToReply(term.Partition) with { IsFirst = IsNew, HasLoaded = !_hasTaken };
+        (IsNew, _hasTaken) = (false, true);
+        core.NoteSkipped();
+        return taken;
     }
 
     [LoggerMessage(
         2652,
         LogLevel.Warning,
         "Up to {Count} records of {Partition} were deleted before share group '{GroupId}' finished them. "
-            + "Raise the topic's retention, or add workers."
+            + "Let retention wait for them with share.retention.wait.enable, or add workers."
     )]
     private static partial void LogDeleted(ILogger logger, long count, TopicPartition partition, string groupId);
 }

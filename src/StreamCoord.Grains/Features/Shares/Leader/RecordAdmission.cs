@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text;
 using StreamCoord.Clocks;
 using StreamCoord.Groups.Shares;
@@ -7,43 +6,52 @@ using StreamCoord.Shares;
 
 namespace StreamCoord.Grains.Shares;
 
-/// <summary>Reads from a record what decides its delivery: its key and the <see cref="QueueHeaders"/>. Pure.</summary>
-internal static class RecordAdmission
+/// <summary>Reads from a record what decides its delivery to a group: its key and the <see cref="QueueHeaders"/>. Pure.</summary>
+internal sealed class RecordAdmission(string groupId, string topic)
 {
-    private const int TimeBytesMax = 64;
-
     private static readonly byte[] NotBefore = Encoding.UTF8.GetBytes(QueueHeaders.NotBefore);
     private static readonly byte[] OnlyGroup = Encoding.UTF8.GetBytes(QueueHeaders.OnlyGroup);
+    private static readonly byte[] Redriven = Encoding.UTF8.GetBytes(QueueHeaders.Redriven);
+    private static readonly byte[] LetterGroup = Encoding.UTF8.GetBytes(QueueHeaders.DeadLetter + "group");
 
-    public static void Admit(SharePartition core, string groupId, in RecordSlice record, ClockReading now)
+    private readonly byte[] _group = Encoding.UTF8.GetBytes(groupId);
+
+    // Several queues can share a topic for their dead letters.
+    private readonly byte[]? _lettersOf = ShareIds.QueueOf(groupId) is { } queue ? Encoding.UTF8.GetBytes(queue) : null;
+
+    public void Admit(SharePartition core, in RecordSlice record, ClockReading now)
     {
-        if (
-            record.HeaderCount > 0
-            && record.Headers.FindLast(OnlyGroup) is { IsNull: false } only
-            && !only.Span.SequenceEqual(Encoding.UTF8.GetBytes(groupId))
-        )
+        if (FindDueMs(record, now) is not { } dueMs)
         {
             core.Skip(core.End, record.Offset.Value + 1);
             return;
         }
-        long timeMs = record.HeaderCount > 0 ? ParseTime(record.Headers.FindLast(NotBefore).Span) : 0;
-        long dueMs = timeMs > now.NowMs ? now.SteadyMs + Math.Min(timeMs - now.NowMs, Acknowledgement.DelayMsMax) : 0;
         core.Admit(record.Offset.Value, core.Settings.OrdersByKey && record.Key is { } key ? Hash(key.Span) : 0, dueMs, now.SteadyMs);
     }
+
+    /// <summary>Returns the time for <see cref="SharePartition.Admit"/>, or null if the record is for another group.</summary>
+    public long? FindDueMs(in RecordSlice record, ClockReading now) =>
+        record.HeaderCount == 0 ? 0
+        : IsForAnotherGroup(record) ? null
+        : NotBeforeTime.Parse(record.Headers.FindLast(NotBefore).Span) is not { } timeMs ? long.MaxValue
+        : timeMs > now.NowMs ? now.SteadyMs + Math.Min(timeMs - now.NowMs, Acknowledgement.DelayMsMax)
+        : 0;
 
     // Stored, so it must never change. Keys that collide only wait for each other.
     private static long Hash(ReadOnlySpan<byte> key) => ((long)Murmur2.Hash(key) << 32) | Crc32C.Compute(key) | 1;
 
-    // A header that is not a time delays nothing.
-    private static long ParseTime(ReadOnlySpan<byte> text) =>
-        text.Length is 0 or > TimeBytesMax ? 0
-        : long.TryParse(text, CultureInfo.InvariantCulture, out long timeMs) ? timeMs
-        : DateTimeOffset.TryParse(
-            Encoding.UTF8.GetString(text),
-            CultureInfo.InvariantCulture,
-            DateTimeStyles.AssumeUniversal,
-            out DateTimeOffset time
-        )
-            ? time.ToUnixTimeMilliseconds()
-        : 0;
+    private bool IsForAnotherGroup(in RecordSlice record)
+    {
+        if (_lettersOf is not null && record.Headers.FindLast(LetterGroup) is { IsNull: false } failedIn)
+        {
+            return !failedIn.Span.SequenceEqual(_lettersOf);
+        }
+        NullableBytes only = record.Headers.FindLast(OnlyGroup);
+        if (only.IsNull || only.Span.SequenceEqual(_group))
+        {
+            return false;
+        }
+        NullableBytes mark = record.Headers.FindLast(Redriven);
+        return mark.IsNull || Encoding.UTF8.GetString(mark.Span) == DeadLetterBatch.MarkOf(topic, record);
+    }
 }

@@ -16,9 +16,12 @@ namespace StreamCoord.Grains.Shares;
 /// Hosts a share partition beside its log: loads it once per leader epoch, forwards calls and runs its timer. Reentrant, so that
 /// acknowledgements share a write.
 /// </summary>
-[Reentrant, NodePlacement, GrainType("share-partition")]
+[Reentrant, NodePlacement, GrainType("share-partition"), Capability(ShareRoutes.Capability)]
 internal sealed class SharePartitionGrain(ShareServices services) : Grain, ISharePartitionGrain, IDisposable
 {
+    // For an operator, a partition that was added to the topic gets its state as it does for a worker.
+    private static readonly TakeRequest NoRecords = new("", 0, 0, 0) { StartsAtEarliest = true };
+
     private string _groupId = "";
     private SharePartitionId _partition;
     private LiveSharePartition? _live;
@@ -55,6 +58,10 @@ internal sealed class SharePartitionGrain(ShareServices services) : Grain, IShar
     public Task<GroupReply> Release(string memberId) =>
         _live is null ? Task.FromResult(GroupReply.Done) : RunAsync(live => live.ReleaseAsync(memberId), Refuse);
 
+    public Task<JobList> List(JobQuery query) => RunAsync(live => live.ListAsync(query), JobList.Refused, NoRecords);
+
+    public Task<JobChangeReply> Change(JobChange change) => RunAsync(live => live.ChangeAsync(change), JobChangeReply.Refused, NoRecords);
+
     public async Task<ShareProgress> Describe(bool reloads)
     {
         if (reloads)
@@ -71,7 +78,7 @@ internal sealed class SharePartitionGrain(ShareServices services) : Grain, IShar
 
     private static GroupReply Refuse(ErrorCode error, string message) => new(error, message);
 
-    // Only a take creates missing state.
+    // Without a take, missing state is not created.
     private async Task<T> RunAsync<T>(Func<LiveSharePartition, Task<T>> action, Func<ErrorCode, string, T> refuse, TakeRequest? take = null)
     {
         try
@@ -138,6 +145,7 @@ internal sealed class SharePartitionGrain(ShareServices services) : Grain, IShar
             term.RequireLease();
             var core = new SharePartition(state, term.Log.EndOffset.Value, term.Settings, services.Time.Read());
             _live = new LiveSharePartition(core, term, services, OnChanged) { IsNew = stored is null };
+            _live.ResumeTransactions(state);
         }
     }
 

@@ -58,6 +58,17 @@ internal sealed class ShareTerm(string groupId, SharePartitionId partition, Lead
         return opened.State;
     }
 
+    public Task<GroupReply> AddCompletionAsync(long offset, JobTransaction transaction) =>
+        services.Store.AddCompletionAsync(groupId, partition, _writer, offset, transaction);
+
+    /// <summary>Returns null if the coordinator cannot tell now.</summary>
+    public async Task<IReadOnlyDictionary<long, bool>?> ListCompletionsAsync()
+    {
+        CompletionList list = await services.Store.ListCompletionsAsync(groupId, partition, _writer);
+        _hasEnded |= list.Error != ErrorCode.None && !list.Error.IsRetriable();
+        return list.Offsets;
+    }
+
     /// <summary>Returns true when all changes so far are durable, or false if the term ends first.</summary>
     public async Task<bool> StoreAsync(SharePartition core)
     {
@@ -75,7 +86,7 @@ internal sealed class ShareTerm(string groupId, SharePartitionId partition, Lead
         {
             // Lets the acknowledgements that are already queued join this write.
             await Task.Yield();
-            (long version, ShareSnapshot changes) = (core.Version, core.TakeChanges(services.Time.Read()));
+            (long version, ShareSnapshot changes) = (core.Version, core.TakeChanges(services.Time.Read(), services.Store.AreAllUpgraded));
             while (!HasEnded)
             {
                 GroupReply reply = await services.Store.WriteAsync(groupId, partition, _writer, version, changes);

@@ -28,6 +28,8 @@ public final class Main {
             case "acknowledge" -> Sharing.acknowledge(clients);
             case "delivery-limit" -> Sharing.deliveryLimit(clients);
             case "two-workers" -> Sharing.twoWorkers(clients);
+            case "changing-workers" -> Sharing.changingWorkers(clients);
+            case "one-key" -> Sharing.oneKey(clients);
             default -> throw new IllegalArgumentException("There is no scenario '" + scenario + "'.");
         }
     }

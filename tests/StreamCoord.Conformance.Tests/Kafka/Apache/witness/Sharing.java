@@ -9,7 +9,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
@@ -67,6 +71,81 @@ final class Sharing {
         }
     }
 
+    /** Four members work on 24 partitions, and are replaced one by one. Prints the lag when every job was done and all have left. */
+    static void changingWorkers(Clients clients) throws Exception {
+        int count = 24_000;
+        configure(clients, "share.auto.offset.reset", "earliest");
+        try (var producer = clients.producer("batch.size=500")) {
+            for (int job = 0; job < count; job++) {
+                producer.send(new ProducerRecord<>(clients.topic(), job % 24, null, String.valueOf(job)));
+            }
+        }
+        Set<String> done = ConcurrentHashMap.newKeySet();
+        var threads = Executors.newCachedThreadPool();
+        List<Future<?>> workers = new ArrayList<>();
+        for (int i = 0; i < 8; i++) {
+            // The first four leave when their successors join.
+            int from = i < 4 ? 0 : (i - 3) * count / 5;
+            int to = i < 4 ? (i + 1) * count / 5 : count;
+            workers.add(threads.submit(() -> {
+                until("its turn has come", () -> pause(20) && done.size() >= from);
+                try (var worker = clients.worker("max.poll.records=50")) {
+                    until("its turn is over", () -> {
+                        for (var job : worker.poll(POLL)) {
+                            pause(3);
+                            done.add(job.value());
+                        }
+                        return done.size() >= to;
+                    });
+                    commit(worker);
+                }
+                return null;
+            }));
+        }
+        threads.shutdown();
+        for (var worker : workers) {
+            worker.get();
+        }
+        try (var admin = clients.admin()) {
+            var request = Map.of(clients.topic(), new ListShareGroupOffsetsSpec());
+            var offsets = admin.listShareGroupOffsets(request).partitionsToOffsetInfo(clients.topic()).get();
+            print(offsets.values().stream().mapToLong(offset -> offset.lag().orElseThrow()).sum());
+        }
+    }
+
+    /** Works off 300 jobs with one key, in order. Prints how many took longer than half of a fetch's wait. */
+    static void oneKey(Clients clients) throws Exception {
+        configure(clients, "share.auto.offset.reset", "earliest");
+        configure(clients, "share.key.order.enable", "true");
+        try (var producer = clients.producer()) {
+            for (int job = 0; job < 300; job++) {
+                producer.send(new ProducerRecord<>(clients.topic(), 0, "key", String.valueOf(job)));
+            }
+        }
+        List<Long> times = new ArrayList<>();
+        try (var worker = clients.worker("fetch.max.wait.ms=2000")) {
+            until("all jobs arrived", () -> {
+                worker.poll(POLL).forEach(job -> times.add(System.nanoTime()));
+                return times.size() == 300;
+            });
+        }
+        print(IntStream.range(1, times.size()).filter(i -> times.get(i) - times.get(i - 1) > 1_000_000_000L).count());
+    }
+
+    // Stands for the time that work takes.
+    private static boolean pause(int milliseconds) throws InterruptedException {
+        Thread.sleep(milliseconds);
+        return true;
+    }
+
+    private static void configure(Clients clients, String name, String value) throws Exception {
+        try (var admin = clients.admin()) {
+            var change = new AlterConfigOp(new ConfigEntry(name, value), AlterConfigOp.OpType.SET);
+            var group = new ConfigResource(ConfigResource.Type.GROUP, clients.topic());
+            admin.incrementalAlterConfigs(Map.of(group, List.of(change))).all().get();
+        }
+    }
+
     private static boolean take(String name, KafkaShareConsumer<String, String> worker, Set<String> seen) {
         var jobs = worker.poll(POLL);
         for (var job : jobs) {
@@ -110,10 +189,8 @@ final class Sharing {
     }
 
     private static void enqueue(Clients clients, List<String> jobs) throws Exception {
-        try (var admin = clients.admin(); var producer = clients.producer()) {
-            var earliest = new AlterConfigOp(new ConfigEntry("share.auto.offset.reset", "earliest"), AlterConfigOp.OpType.SET);
-            var group = new ConfigResource(ConfigResource.Type.GROUP, clients.topic());
-            admin.incrementalAlterConfigs(Map.of(group, List.of(earliest))).all().get();
+        configure(clients, "share.auto.offset.reset", "earliest");
+        try (var producer = clients.producer()) {
             for (var sent : jobs.stream().map(job -> producer.send(new ProducerRecord<>(clients.topic(), 0, null, job))).toList()) {
                 sent.get();
             }

@@ -1,0 +1,181 @@
+using System.CommandLine;
+using System.Net.Http.Json;
+using StreamCoord.Api;
+using StreamCoord.Api.Models;
+using StreamCoord.Cli.Output;
+using static StreamCoord.Cli.Commands.QueueCommands;
+
+namespace StreamCoord.Cli.Commands;
+
+/// <summary>The commands of <c>streamcoord queues</c> with which an operator sees and handles jobs and dead letters.</summary>
+internal static class JobCommands
+{
+    private const int ShownDefault = 100;
+    private const int PreviewBytes = 200;
+
+    private static readonly Argument<string[]> Ids = new("id") { Description = "Ids as 'jobs' or 'dead' prints them, such as jobs:0:17." };
+    private static readonly Option<string?> State = new("--state") { Description = "ready, waiting or held. Default: all." };
+    private static readonly Option<int?> Count = new("--count", "-n") { Description = $"The most to list. Default: {ShownDefault}." };
+    private static readonly Option<string?> Reason = new("--reason") { Description = "Only dead letters with this text in their reason." };
+    private static readonly Option<bool> Every = new("--all") { Description = "All waiting jobs." };
+    private static readonly Option<bool> Dead = new("--dead") { Description = "Purge dead letters instead of jobs." };
+    private static readonly Option<bool> DryRun = new("--dry-run") { Description = "Only say how many." };
+    private static readonly Option<bool> Yes = new("--yes", "-y") { Description = "Do not ask." };
+
+    public static (Command, CommandLine.CommandAction)[] All() =>
+        [
+            (new Command("jobs", "List unfinished jobs, without locking them.") { Group, State, Count }, ListJobsAsync),
+            (new Command("run", "End the delay of waiting jobs.") { Group, Ids, Every }, RunAsync),
+            (new Command("cancel", "Remove jobs that no worker holds.") { Group, Ids }, CancelAsync),
+            (new Command("dead", "List the dead letters.") { Group, Reason, Count }, ListDeadAsync),
+            (new Command("redrive", "Put dead letters back: all, or those selected.") { Group, Ids, Reason, DryRun, Yes }, RedriveAsync),
+            (
+                new Command("purge", "Remove the jobs that no worker holds, or dead letters: all, or those selected.")
+                {
+                    Group,
+                    Ids,
+                    Dead,
+                    Reason,
+                    DryRun,
+                    Yes,
+                },
+                PurgeAsync
+            ),
+        ];
+
+    private static string[] IdsOf(Invocation call) => call.Value(Ids) ?? [];
+
+    private static JobSelection SelectionOf(Invocation call) =>
+        (IdsOf(call), call.Value(Reason)) switch
+        {
+            ([], null) => new(All: true),
+            ([], var reason) => new(Reason: reason),
+            (var ids, null) => new(ids),
+            _ => throw new CliException(ExitCodes.Usage, "Give either ids or --reason, not both."),
+        };
+
+    private static Task<int> ListJobsAsync(Invocation call) =>
+        ListAsync(call, "jobs", ("state", call.Value(State)), ["ID", "STATE", "DELIVERIES", "UNTIL", "WORKER"], job =>
+            [job.Id, job.State, job.Deliveries, job.Due is { } due ? ModelOutput.Time(due) : null, job.Worker]
+        );
+
+    private static Task<int> ListDeadAsync(Invocation call) =>
+        ListAsync(call, "dead", ("reason", call.Value(Reason)), ["ID", "FAILED", "DELIVERIES", "REASON"], job =>
+            [job.Id, ModelOutput.Time(job.Record!.Timestamp), job.Deliveries, ModelOutput.OneLine(job.Reason ?? "")]
+        );
+
+    private static async Task<int> ListAsync(
+        Invocation call,
+        string kind,
+        (string, object?) filter,
+        string[] titles,
+        Func<QueuedJob, object?[]> cells
+    )
+    {
+        (List<QueuedJob> jobs, string? cursor, int countMax) = ([], null, call.Value(Count) ?? ShownDefault);
+        do
+        {
+            string path = ApiClient.Query(
+                $"{PathOf(call)}/{kind}?decode=readable&value_bytes={PreviewBytes}",
+                filter,
+                ("limit", Math.Min(1_000, countMax - jobs.Count)),
+                ("cursor", cursor)
+            );
+            QueuedJobs page = await call.Gateway.GetAsync<QueuedJobs>(path, call.Stop);
+            jobs.AddRange(page.Jobs);
+            cursor = page.Next;
+        } while (cursor is not null && jobs.Count < countMax);
+        var columns = new Columns([.. titles, "KEY", "VALUE"]);
+        jobs.ForEach(job => columns.Add([.. cells(job), Text(job.Record?.Key), job.Record is null ? "(deleted)" : Text(job.Record.Value)]));
+        call.Print(jobs, () => columns.WriteTo(call.Out));
+        if (cursor is not null)
+        {
+            await call.Terminal.Error.WriteLineAsync($"These are the first {jobs.Count}. Raise --count to see more.");
+        }
+        return ExitCodes.Done;
+    }
+
+    private static Task<int> RunAsync(Invocation call) =>
+        (IdsOf(call) is []) == call.Value(Every)
+            ? ChangeAsync(call, "jobs/run", count => $"Ended the delay of {Counted.Of(count, "job")}.")
+            : throw new CliException(ExitCodes.Usage, "Give either the ids of the jobs or --all.");
+
+    private static Task<int> CancelAsync(Invocation call) =>
+        IdsOf(call) is []
+            ? throw new CliException(ExitCodes.Usage, "Give the ids of the jobs. 'streamcoord queues purge' removes all.")
+            : ChangeAsync(call, "jobs/purge", count => $"Cancelled {Counted.Of(count, "job")}.");
+
+    private static async Task<int> PurgeAsync(Invocation call)
+    {
+        if (!call.Value(Dead) && call.Value(Reason) is not null)
+        {
+            throw new CliException(ExitCodes.Usage, "Only dead letters have a reason. Add --dead.");
+        }
+        (string route, string noun) = call.Value(Dead) ? ("dead/purge", "dead letter") : ("jobs/purge", "job");
+        return await ConfirmAsync(call, call.Value(Dead), count => $"This removes {Counted.Of(count, noun)} for good.")
+            ? await ChangeAsync(call, route, count => $"Purged {Counted.Of(count, noun)}.")
+            : ExitCodes.Done;
+    }
+
+    private static async Task<int> RedriveAsync(Invocation call)
+    {
+        if (!await ConfirmAsync(call, isDead: true, count => $"This puts {Counted.Of(count, "dead letter")} back."))
+        {
+            return ExitCodes.Done;
+        }
+        RedriveResult result = await SendAsync<RedriveResult>(call, "dead/redrive");
+        call.Print(result, result.Describe());
+        return Report(call, result.Missing, result.Problems ?? []);
+    }
+
+    // Returns false for a dry run. Without a terminal, it does not ask, so that scripts keep working.
+    private static async Task<bool> ConfirmAsync(Invocation call, bool isDead, Func<long, string> warning)
+    {
+        if (!call.Value(DryRun) && (call.Value(Yes) || call.Terminal.ReadKey is null))
+        {
+            return true;
+        }
+        long count = SelectionOf(call).Ids?.Count ?? await CountAsync(call, isDead);
+        if (call.Value(DryRun))
+        {
+            call.Print(new JobCount(count), warning(count));
+            return false;
+        }
+        return count == 0 || await call.Terminal.ConfirmAsync(warning(count), call.Stop)
+            ? true
+            : throw new CliException(ExitCodes.Refused, "Nothing was changed.");
+    }
+
+    private static async Task<long> CountAsync(Invocation call, bool isDead) =>
+        isDead
+            ? (
+                await call.Gateway.GetAsync<JobCount>(
+                    ApiClient.Query($"{PathOf(call)}/dead/count", ("reason", call.Value(Reason))),
+                    call.Stop
+                )
+            ).Count
+            : (await call.Gateway.GetAsync<QueueDetail>(PathOf(call), call.Stop)).Queue.Figures?.CountPurgeable()
+                ?? throw new CliException(ExitCodes.Refused, "The jobs cannot be counted, because a partition is unavailable. Try again.");
+
+    private static async Task<int> ChangeAsync(Invocation call, string route, Func<long, string> done)
+    {
+        JobOutcome outcome = await SendAsync<JobOutcome>(call, route);
+        call.Print(outcome, done(outcome.Changed));
+        return Report(call, outcome.Refused, outcome.Problems);
+    }
+
+    private static async Task<T> SendAsync<T>(Invocation call, string route)
+    {
+        using var body = JsonContent.Create(SelectionOf(call), ApiJson.Default.JobSelection);
+        return await call.Gateway.SendAsync<T>(HttpMethod.Post, $"{PathOf(call)}/{route}", body, call.Stop);
+    }
+
+    private static int Report(Invocation call, long refused, IReadOnlyList<string> problems)
+    {
+        foreach (string problem in refused > problems.Count ? [.. problems, $"Not listed: {refused - problems.Count} more."] : problems)
+        {
+            call.Terminal.Error.WriteLine(ModelOutput.OneLine(problem));
+        }
+        return refused == 0 ? ExitCodes.Done : ExitCodes.Refused;
+    }
+}

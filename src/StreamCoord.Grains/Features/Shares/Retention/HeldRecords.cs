@@ -1,0 +1,56 @@
+using System.Diagnostics.Metrics;
+using StreamCoord.Grains.Jobs;
+using StreamCoord.Grains.Replicas;
+using StreamCoord.Grains.Topics;
+using StreamCoord.Shares;
+
+namespace StreamCoord.Grains.Shares;
+
+/// <summary>Reports what retention keeps for queues in the partitions that this silo leads. Thread-safe.</summary>
+internal sealed class HeldRecords : IProblemSource, IDisposable
+{
+    // A queue is reported from this share of its limit on.
+    private const int WarningPercent = 10;
+
+    private readonly Meter _meter = new("StreamCoord.Queues");
+    private readonly QueueHolds _holds;
+    private readonly ReplicaRegistry _replicas;
+    private readonly TopicImages _topics;
+
+    public HeldRecords(QueueHolds holds, ReplicaRegistry replicas, TopicImages topics)
+    {
+        (_holds, _replicas, _topics) = (holds, replicas, topics);
+        _meter.CreateObservableGauge(
+            "streamcoord.queue.retention_used",
+            () => List().Select(each => new Measurement<double>(each.Used, new("group", each.GroupId), new("topic", each.Topic))),
+            description: "The share of share.retention.wait.max.bytes that the fullest partition uses."
+        );
+    }
+
+    public IEnumerable<string> Problems =>
+        from each in List()
+        where each.Used * 100 >= WarningPercent
+        let queue = ShareIds.QueueOf(each.GroupId)
+        select $"Retention in '{each.Topic}' waits for {(queue is null ? "unfinished jobs" : "dead letters")} of queue "
+            + $"'{queue ?? each.GroupId}', and has used {(int)(each.Used * 100)}% of {ShareConfigs.RetainedBytesMax}. "
+            + "At 100%, the oldest are deleted. "
+            + (
+                queue is null
+                    ? $"Find what holds them up with 'streamcoord explain group {each.GroupId}'."
+                    : $"Run 'streamcoord queues redrive {queue}' or 'streamcoord queues purge {queue} --dead'."
+            );
+
+    public void Dispose() => _meter.Dispose();
+
+    // The bytes are those of the group that is furthest behind.
+    private IEnumerable<(string GroupId, string Topic, double Used)> List() =>
+        from replica in _replicas.All
+        where replica.Log.HeldSizeBytes > 0 && replica.IsLeading
+        let last = _holds
+            .Known.Where(queue => queue.Topics?.ContainsKey(replica.TopicId) == true)
+            .MinBy(queue => queue.Find(replica.TopicId, replica.Partition)!.Value.From.Value)
+        let topic = _topics.FindName(replica.TopicId)
+        where last is not null && topic is not null
+        group Math.Min(1, (double)replica.Log.HeldSizeBytes / last.BytesMax) by (last.GroupId, topic) into used
+        select (used.Key.GroupId, used.Key.topic, used.Max());
+}

@@ -1,0 +1,96 @@
+using Microsoft.Extensions.Logging;
+using StreamCoord.Clocks;
+using StreamCoord.Grains.Groups;
+using StreamCoord.Grains.Jobs;
+using StreamCoord.Grains.Partitions;
+using StreamCoord.Groups;
+using StreamCoord.Log;
+using StreamCoord.Shares;
+
+namespace StreamCoord.Grains.Shares;
+
+/// <summary>
+/// Tells this silo's replicas which records the queues still need (ADR 0048). Every replica deletes on its own, so every silo asks the
+/// coordinators. An old answer only keeps more. Thread-safe.
+/// </summary>
+internal sealed partial class QueueHolds : IRecordHolders
+{
+    private const int AgeMsMax = 10_000;
+
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+
+    private readonly GroupConfigStore _configs;
+    private readonly ShareRoutes _routes;
+    private readonly ShareOptions _options;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
+
+    // Guards _survey and _dueMs. One survey runs at a time.
+    private readonly Lock _lock = new();
+    private Task<QueueStarts[]> _survey = Task.FromResult<QueueStarts[]>([]);
+    private long _dueMs = long.MinValue;
+    private volatile QueueStarts[] _known = [];
+
+    public QueueHolds(GroupConfigStore configs, ShareRoutes routes, GroupOptions options, TimeProvider time, ILogger<QueueHolds> logger)
+    {
+        (_configs, _routes, _options, _time, _logger) = (configs, routes, options.Shares, time, logger);
+        configs.Changed += _ =>
+        {
+            lock (_lock)
+            {
+                _dueMs = long.MinValue;
+            }
+        };
+    }
+
+    /// <summary>The result of the last survey.</summary>
+    public IReadOnlyList<QueueStarts> Known => _known;
+
+    private long NowMs => _time.Read().SteadyMs;
+
+    public async Task<RecordHolds> FindAsync(TopicId topicId, int partition)
+    {
+        Task<QueueStarts[]> survey;
+        lock (_lock)
+        {
+            if (NowMs >= _dueMs)
+            {
+                Task previous = _survey;
+                (_dueMs, _survey) = (NowMs + AgeMsMax, Task.Run(() => SurveyAsync(previous)));
+            }
+            survey = _survey;
+        }
+        return new([.. (await survey).Select(queue => queue.Find(topicId, partition)).OfType<RecordHold>()]);
+    }
+
+    private async Task<QueueStarts[]> SurveyAsync(Task previous)
+    {
+        await previous;
+        if (await Attempts.TryAsync(() => _configs.EnsureLoadedAsync().WaitAsync(Patience, _time)) is { } failure)
+        {
+            LogUnknown(_logger, failure);
+            return [new("", _options.RetainedBytesMax, null)];
+        }
+        Dictionary<string, QueueStarts> last = _known.ToDictionary(queue => queue.GroupId);
+        return _known = await Task.WhenAll(
+            from groupId in _configs.Configured
+            let settings = _configs.SettingsOf(groupId)
+            where settings.DelaysRetention
+            select AskAsync(last.GetValueOrDefault(groupId, new(groupId, 0, null)) with { BytesMax = settings.RetainedBytesMax })
+        );
+    }
+
+    private async Task<QueueStarts> AskAsync(QueueStarts queue)
+    {
+        StartList list = new(null);
+        await Attempts.TryAsync(async () =>
+            list = await _routes
+                .ToCoordinatorAsync(queue.GroupId, group => group.ListStarts(), (_, _) => new(null))
+                .WaitAsync(Patience, _time)
+        );
+        return queue with { Topics = list.Topics ?? queue.Topics };
+    }
+
+    [LoggerMessage(2653, LogLevel.Information, "Retention waits, because the configurations of the queues cannot be read: {Reason}")]
+    private static partial void LogUnknown(ILogger logger, string reason);
+}
