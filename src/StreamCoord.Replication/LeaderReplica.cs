@@ -622,7 +622,7 @@ public sealed class LeaderReplica
 
     private PeerProgress? ProgressOf(ReplicaId member) => _replies.Find(member);
 
-    // The row says how many may lag at most. The options are stricter while a change back to Kafka's rule is under way.
+    // The row limits the lagging replicas. The options set a lower limit during a change back to Kafka's rule.
     private Offset FindCommittable(IReadOnlyList<ReplicaId> members, int laggingMax)
     {
         int allowed = _isResigned && _successor is null ? 0 : Math.Min(laggingMax, _options.LaggingMaxOf(members.Count));

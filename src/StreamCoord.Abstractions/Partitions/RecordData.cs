@@ -52,6 +52,6 @@ public sealed class RecordData : IDisposable
         }
     }
 
-    /// <summary>Leaves the memory to the garbage collector, because a write that nobody waits for may still use it.</summary>
+    /// <summary>Leaves the memory to the garbage collector, because an abandoned write may still use it.</summary>
     internal void KeepFromPool() => Volatile.Write(ref _owner, null);
 }

@@ -34,7 +34,7 @@ internal readonly record struct ShareEntry(long DueMs, long Key, string? Note, S
 
     public bool IsUndated => State is ShareState.Waiting or ShareState.Withheld && DueMs > NeverMs / 2;
 
-    /// <summary>Whether a worker, a transaction or its dead letter decides what becomes of it.</summary>
+    /// <summary>Whether it is held by a worker, or waits for a transaction or its dead letter.</summary>
     public bool IsTaken => State is ShareState.Held or ShareState.Committing or ShareState.Archiving;
 
     public long DeadlineMs => State is ShareState.Held or ShareState.Waiting ? DueMs : long.MaxValue;

@@ -2,7 +2,7 @@ using StreamCoord.Shares;
 
 namespace StreamCoord.Groups.Shares;
 
-/// <summary>What has become of a share partition's records, with the meanings of <see cref="ShareProgress"/>. Not thread-safe.</summary>
+/// <summary>A share partition's counters, as defined in <see cref="ShareProgress"/>. Not thread-safe.</summary>
 internal sealed class ShareTotals(ShareHead stored)
 {
     public long Completed { get; set; } = stored.Completed;

@@ -81,7 +81,7 @@ internal sealed class Endings(Schedule schedule)
         }
     }
 
-    // The other follower keeps renewing the leader's lease, until it hears of the successor.
+    // The other follower keeps renewing the leader's lease, until the successor is announced.
     private async Task SuccessorLosesTheLeaderAsync(PartitionCheck partition)
     {
         await schedule.AwaitWritesAsync([partition], FailOverMsMax);

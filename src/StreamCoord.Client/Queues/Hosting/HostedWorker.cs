@@ -91,7 +91,7 @@ internal sealed class HostedWorker<THandler>(string group, string topic, QueueWo
             {
                 await (create is null ? Task.CompletedTask : queue.CreateAsync(group, create, _draining.Token)).ConfigureAwait(false);
                 create = null;
-                // A take that is given up can still lock jobs. So it goes on while handlers run, and its jobs are returned.
+                // A cancelled take can still lock jobs, so it continues until the handlers finish. Its jobs are then returned.
                 QueueJob job = await worker.NextAsync(_slots.CurrentCount + 1, _leaving.Token).ConfigureAwait(false);
                 Interlocked.Increment(ref _busy);
                 Background.Run(() => HandleAsync(job)).Ignore();
