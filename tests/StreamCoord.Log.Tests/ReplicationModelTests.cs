@@ -6,7 +6,7 @@ namespace StreamCoord.Log.Tests;
 /// Replicates a log in chunks through crashes, interrupted changes, disk failures and leader changes. The logs must match after catch-up,
 /// with no acknowledged data lost. A failed run prints its seed; set STREAMCOORD_TEST_SEED to repeat it.
 /// </summary>
-[RunsIn(TestTier.Gate)]
+[RunsIn(TestTier.Soak)]
 public sealed class ReplicationModelTests
 {
     private const int Steps = 150;

@@ -6,7 +6,7 @@ namespace StreamCoord.Log.Tests;
 /// Mixes random transactions from several producers with plain records, crashes, restarts, retention and compaction. A
 /// <c>read_committed</c> view must match the model. A failed run prints its seed; set STREAMCOORD_TEST_SEED to repeat it.
 /// </summary>
-[RunsIn(TestTier.Gate)]
+[RunsIn(TestTier.Soak)]
 public sealed class TransactionModelTests
 {
     private const int Steps = 150;

@@ -8,7 +8,7 @@ namespace StreamCoord.Groups.Tests.Conversion;
 /// responses are lost, writes are delayed, and the coordinator restarts. With either group type, no partition has two consumers, and every
 /// partition eventually has one.
 /// </summary>
-[RunsIn(TestTier.Gate)]
+[RunsIn(TestTier.Soak)]
 public sealed class MixedSimulationTests(ITestOutputHelper output)
 {
     private const int Rounds = 60;

@@ -21,6 +21,7 @@ public sealed class FetchModelTests(BacklogSilo silo) : IClassFixture<BacklogSil
     [Theory]
     [InlineData("local")]
     [InlineData("tiered")]
+    [RunsIn(TestTier.Soak)]
     public Task RandomFetches_AgreeWithTheModel(string kind)
     {
         var seeds = new Random(TestSeed.Next());
