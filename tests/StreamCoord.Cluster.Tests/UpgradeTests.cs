@@ -14,8 +14,6 @@ namespace StreamCoord.Cluster.Tests;
 [Collection(nameof(OneDatabaseCluster))]
 public sealed class UpgradeTests(SharedCluster shared, PostgreSqlServer server, ITestOutputHelper output)
 {
-    private const string Tiered = """{"name":"remote.storage.enable","value":"true"}""";
-
     private static readonly TimeSpan HandOverLimit = TimeSpan.FromSeconds(10);
 
     [Fact]
@@ -54,14 +52,30 @@ public sealed class UpgradeTests(SharedCluster shared, PostgreSqlServer server, 
         }
     }
 
-    // Tiering must be refused until the last silo is upgraded, whichever build hosts the topic's grain.
-    private static async Task CheckTieringAsync(TestCluster cluster, ClusterNode upgraded)
+    // What an older silo cannot do must be refused until the last one is upgraded, whichever build hosts the topic's grain.
+    private static async Task CheckNewTopicConfigAsync(TestCluster cluster, ClusterNode upgraded, string name)
     {
         string topics = $"{await cluster.FindClusterPathAsync()}/topics";
-        string body = $$"""{"topic_name":"t{{upgraded.Number}}","validate_only":true,"configs":[{{Tiered}}]}""";
+        string body = $$"""{"topic_name":"t{{upgraded.Number}}","validate_only":true,"configs":[{"name":"{{name}}","value":"true"}]}""";
         HttpAnswer answer = await cluster.SendUntilAsync(HttpMethod.Post, topics, body, HttpStatusCode.OK, HttpStatusCode.BadRequest);
         TestContext.Current.TestOutputHelper?.WriteLine(answer.Body);
         Assert.Equal(cluster.Nodes.All(node => node.Build is null), answer.Status == HttpStatusCode.OK);
+    }
+
+    // An older silo would ignore a queue's whole configuration, and drop its failed jobs.
+    private static async Task CheckQueuesAsync(TestCluster cluster, ClusterNode upgraded)
+    {
+        string body = $$"""{"name":"queue-{{upgraded.Number}}","topic":"jobs-{{upgraded.Number}}","adopt":true}""";
+        HttpAnswer? answer = await Poll.ForAsync(
+            () => TestCluster.SendAsync(upgraded, HttpMethod.Post, "/v1/queues", body),
+            each => each is { Status: not HttpStatusCode.ServiceUnavailable }
+        );
+        Assert.True(
+            cluster.Nodes.All(node => node.Build is null)
+                ? answer!.Status == HttpStatusCode.OK
+                : answer!.Body.Contains("Finish the upgrade", StringComparison.Ordinal),
+            answer.Body
+        );
     }
 
     // An upgraded cluster keeps Kafka's rule until its operator asks, which is refused until the last silo is upgraded.
@@ -117,7 +131,9 @@ public sealed class UpgradeTests(SharedCluster shared, PostgreSqlServer server, 
             );
             RealTime.AssertUnder(HandOverLimit, gap);
             await CheckTopicsAsync(cluster, node);
-            await CheckTieringAsync(cluster, node);
+            await CheckNewTopicConfigAsync(cluster, node, "remote.storage.enable");
+            await CheckNewTopicConfigAsync(cluster, node, "streamcoord.delete.finished.jobs");
+            await CheckQueuesAsync(cluster, node);
             await CheckCommitRuleAsync(cluster, node, isUpgrade);
         }
         await cluster.AwaitCommitRuleAsync(isMajority: true, traffic.TopicId);

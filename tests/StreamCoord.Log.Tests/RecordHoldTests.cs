@@ -1,4 +1,5 @@
 using StreamCoord.Log.Tests.Tiering;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Log.Tests;
 
@@ -32,6 +33,32 @@ public sealed class RecordHoldTests
         Assert.Equal([3, 4, 5, 6, 7, 8, 9], (await harness.ReadAllAsync()).Select(each => each.Offset));
         await MaintainAsync(harness);
         Assert.Equal([8, 9], (await harness.ReadAllAsync()).Select(each => each.Offset));
+    }
+
+    [Theory]
+    [InlineData("false")]
+    [InlineData("true")]
+    public async Task NoHeldRecordGoes_WhateverExpiresIsOverwrittenOrCrashes(string deletesFinished)
+    {
+        var random = new Random(TestSeed.Next());
+        await using LogHarness harness = await StartAsync(
+            ("cleanup.policy", "compact,delete"),
+            ("min.cleanable.dirty.ratio", "0"),
+            ("retention.ms", "5000"),
+            ("delete.retention.ms", "0"),
+            ("streamcoord.delete.finished.jobs", deletesFinished)
+        );
+        (long start, long end) = (0, 10);
+        for (int step = 0; step < 100; step++, end++)
+        {
+            await harness.AppendAsync(harness.Record(random.Next(5) == 0 ? null : new string('v', random.Next(300)), $"{random.Next(3)}"));
+            start += random.Next(8) == 0 ? random.NextInt64(end - start + 1) : 0;
+            harness.Time.Advance(TimeSpan.FromMilliseconds(random.Next(1_000)));
+            await (random.Next(10) == 0 ? harness.CrashAsync(random) : MaintainAsync(harness, new RecordHold(new(start), Unlimited)));
+
+            Assert.Equal(end + 1 - start, (await harness.ReadAllAsync()).Count(each => each.Offset >= start));
+        }
+        Assert.InRange((await harness.ReadAllAsync()).Count, 1, end - 1);
     }
 
     [Fact]

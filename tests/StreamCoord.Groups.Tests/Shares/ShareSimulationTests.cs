@@ -6,8 +6,8 @@ using StreamCoord.TestSupport;
 namespace StreamCoord.Groups.Tests.Shares;
 
 /// <summary>
-/// Workers crash, stall, use transactions and answer late or twice, while an operator purges, retention deletes all that the stored start
-/// allows, and leaders and coordinators die at any record of a write.
+/// Workers crash, stall, use transactions and answer late or twice, while an operator purges, retention and compaction delete all that the
+/// stored start allows, and leaders and coordinators die at any record of a write.
 /// </summary>
 public sealed class ShareSimulationTests
 {
@@ -48,6 +48,7 @@ public sealed class ShareSimulationTests
         private readonly HashSet<long> _ended = [];
         private readonly HashSet<long> _confirmed = [];
         private readonly HashSet<long> _everEnded = [];
+        private readonly HashSet<long> _compacted = [];
         private ShareGroup _group = null!;
         private SharePartition _leader = null!;
         private Guid _writer;
@@ -89,7 +90,8 @@ public sealed class ShareSimulationTests
                         0 => KillLeader,
                         1 or 2 => KillWorker,
                         3 or 4 => Purge,
-                        5 or 6 => ApplyRetention,
+                        5 => ApplyRetention,
+                        6 or 7 => Compact,
                         _ => steps[random.Next(steps.Length)],
                     }
                 )();
@@ -116,7 +118,7 @@ public sealed class ShareSimulationTests
             {
                 return;
             }
-            Assert.True(offset >= _logStart && !_open.Contains(offset));
+            Assert.True(offset >= _logStart && !_compacted.Contains(offset) && !_open.Contains(offset));
             Assert.InRange(deliveries, 0, _settings.DeliveryLimit - 1);
             Assert.True(dueMs <= _nowMs && _locks.GetValueOrDefault(offset).UntilMs <= _nowMs);
             Assert.False(_confirmed.Contains(offset) || _ended.Contains(offset));
@@ -202,6 +204,16 @@ public sealed class ShareSimulationTests
             _logStart = Math.Max(_logStart, _group.Heads.Single().Head.Start);
             Assert.DoesNotContain(_log, record => record.Offset < _logStart && !_everEnded.Contains(record.Offset));
             Assert.Equal(0, _leader.SkipDeleted(_logStart));
+        }
+
+        private void Compact()
+        {
+            long held = _group.Heads.Single().Head.Start;
+            _compacted.UnionWith(
+                _log.Where(record => record.Offset < held && _log.Any(later => later.Key == record.Key && later.Offset > record.Offset))
+                    .Select(record => record.Offset)
+            );
+            Assert.Subset(_everEnded, _compacted);
         }
 
         private void Bury()
