@@ -13,6 +13,10 @@ public static class QueueSetup
     // A dead letter has more headers than its job, and may compress less well.
     private const int LetterBytesExtra = 64 * 1024;
 
+    // A topic that has just been created may not have a leader yet.
+    private const int AttemptsMax = 50;
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
+
     private static readonly Dictionary<string, string> Retaining = new()
     {
         [ShareConfigs.OffsetReset] = "earliest",
@@ -58,9 +62,11 @@ public static class QueueSetup
         ];
         foreach (Func<Task<GroupReply>> step in steps)
         {
-            if (await step().ConfigureAwait(false) is { Error: not ErrorCode.None } refusal)
+            if (await RepeatAsync(step).ConfigureAwait(false) is { Error: not ErrorCode.None } refusal)
             {
-                return refusal;
+                return refusal.Error.IsRetriable()
+                    ? refusal with { Message = $"Queue '{queue.Name}' is not complete. Create it again. {refusal.Message}" }
+                    : refusal;
             }
         }
         return GroupReply.Done;
@@ -74,6 +80,17 @@ public static class QueueSetup
             .Take(topic, new TakeRequest($"{Guid.NewGuid()}", RecordsMax: 0, BytesMax: 0, WaitMs: 0) { StartsAtEarliest = true })
             .ConfigureAwait(false);
         return new(reply.Error, reply.Message);
+    }
+
+    private static async Task<GroupReply> RepeatAsync(Func<Task<GroupReply>> step)
+    {
+        GroupReply reply = await step().ConfigureAwait(false);
+        for (int attempt = 1; attempt < AttemptsMax && reply.Error.IsRetriable(); attempt++)
+        {
+            await Task.Delay(RetryDelay, TimeProvider.System).ConfigureAwait(false);
+            reply = await step().ConfigureAwait(false);
+        }
+        return reply;
     }
 
     private static GroupReply CheckTopics(QueueDefinition queue) =>

@@ -15,6 +15,9 @@ internal sealed record StoredHead(Guid Writer, long Version, int PartitionCount,
 /// <remarks>A large change takes several batches, so its records are ordered such that any prefix loses no unfinished record.</remarks>
 public sealed class ShareGroup(string groupId)
 {
+    // Keeps the group's record small.
+    private const int FollowedMax = 1_000;
+
     private readonly ConcurrentDictionary<TopicIdPartition, StoredHead> _heads = new();
     private readonly ConcurrentDictionary<TopicIdPartition, Dictionary<long, byte[]?>> _pages = new();
     private List<ShareRecord> _unwritten = [];
@@ -34,6 +37,12 @@ public sealed class ShareGroup(string groupId)
     /// <summary>The topics in which it has progress.</summary>
     public IEnumerable<TopicId> Topics => _heads.Select(head => head.Key.TopicId).Distinct();
 
+    /// <summary>
+    /// The topics that a queue reads, each with the id that it had at first. A topic with such a name and another id was created again, and
+    /// the queue reads all of it.
+    /// </summary>
+    public IReadOnlyDictionary<string, TopicId> Followed { get; private set; } = new Dictionary<string, TopicId>();
+
     /// <summary>Whether a leader has dead letters to write.</summary>
     public bool IsArchiving => _heads.Any(head => head.Value.Head.IsArchiving);
 
@@ -51,6 +60,7 @@ public sealed class ShareGroup(string groupId)
                 break;
             case { Page: ShareRecords.GroupPage }:
                 Exists = record.Value is not null;
+                Followed = record.Value is null ? [] : ShareRecords.ReadFollowed(record.Value);
                 break;
             case { Page: ShareRecords.HeadPage, Value: null }:
                 _heads.TryRemove(record.Partition, out _);
@@ -80,7 +90,25 @@ public sealed class ShareGroup(string groupId)
     {
         if (!Exists)
         {
-            Change(new(default, ShareRecords.GroupPage, ShareRecords.BeginValue().ToArray()));
+            Change(ShareRecords.Group([]));
+        }
+    }
+
+    /// <summary>Adds a topic to <see cref="Followed"/>, unless its name is there.</summary>
+    public void Follow(string name, TopicId topicId)
+    {
+        if (Followed.Count < FollowedMax && !Followed.ContainsKey(name))
+        {
+            Change(ShareRecords.Group(Followed.Append(new(name, topicId))));
+        }
+    }
+
+    /// <summary>Removes a topic from <see cref="Followed"/>.</summary>
+    public void Unfollow(string name)
+    {
+        if (Followed.ContainsKey(name))
+        {
+            Change(ShareRecords.Group(Followed.Where(topic => topic.Key != name)));
         }
     }
 

@@ -64,10 +64,17 @@ public static class ShareHandling
             JobAction.Purge => [.. partition.Records.Below(partition.End, 0)],
             _ => [],
         };
-        long unread = action == JobAction.Purge ? Math.Max(0, end - partition.End) : 0;
+        long unread = action == JobAction.Purge ? partition.PurgeUnread(end) : 0;
+        return unread + offsets.Count(offset => partition.Change(offset, change, nowMs) is null);
+    }
+
+    /// <summary>Purges the offsets below one that the group has not read, and counts each as a job. Returns their number.</summary>
+    public static long PurgeUnread(this SharePartition partition, long end)
+    {
+        long unread = Math.Max(0, end - partition.End);
         partition.Skip(partition.End, partition.End + unread);
         (partition.Totals.Purged, partition.Version) = (partition.Totals.Purged + unread, partition.Version + 1);
-        return unread + offsets.Count(offset => partition.Change(offset, change, nowMs) is null);
+        return unread;
     }
 
     private static string? FindObstacle(ShareEntry entry, JobAction action, bool isRead) =>

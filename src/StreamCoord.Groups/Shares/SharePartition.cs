@@ -288,7 +288,7 @@ public sealed class SharePartition
             Problem =
                 !CanAdmit ? $"No new records are read, because {ShareConfigs.WaitingMax} is reached."
                 : !CanLock ? $"The workers hold as many records as {ShareConfigs.RecordLocks} allows."
-                : _records.UndatedCount > 0 ? $"Records wait for an operator, because their {QueueHeaders.NotBefore} is not a time."
+                : _records.UndatedCount > 0 ? $"Records wait for an operator: their {QueueHeaders.NotBefore} is not a time within 366 days."
                 : null,
         };
 

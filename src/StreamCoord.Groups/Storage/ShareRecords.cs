@@ -57,6 +57,28 @@ public static class ShareRecords
     public static ShareRecord Completion(TopicIdPartition partition, long offset) =>
         new(partition, offset, BeginValue().ToArray()) { IsCompletion = true };
 
+    // Older silos write only the version, and read nothing of the value.
+    internal static ShareRecord Group(IEnumerable<KeyValuePair<string, TopicId>> followed)
+    {
+        FlexibleBytesWriter writer = BeginValue();
+        foreach ((string name, TopicId topicId) in followed)
+        {
+            writer.String(name);
+            writer.Uuid(topicId.Value);
+        }
+        return new(default, GroupPage, writer.ToArray());
+    }
+
+    internal static Dictionary<string, TopicId> ReadFollowed(ReadOnlySpan<byte> value)
+    {
+        Dictionary<string, TopicId> followed = [];
+        for (FlexibleSpanReader reader = OpenValue(value); reader.At < value.Length; )
+        {
+            followed[reader.String()] = new TopicId(reader.Uuid());
+        }
+        return followed;
+    }
+
     internal static ShareRecord Head(TopicIdPartition partition, StoredHead stored)
     {
         FlexibleBytesWriter writer = BeginValue();

@@ -149,7 +149,7 @@ public sealed class JobHandlingTests(QueueServer fixture) : QueueScenario(fixtur
             StringComparison.Ordinal
         );
         await transaction.AbortAsync(Stop);
-        await UntilAsync(progress => progress is { Depth: 2, Blocked: 0 });
+        await UntilAsync(progress => progress is { Depth: 0, Blocked: 0 });
         Assert.Empty((await PostAsync<TakenJobs>($"{Name}/topics/{Name}/take")).Jobs);
         // This waits for the stored state.
         await PostAsync<JobOutcome>($"{Name}/jobs/purge", $$"""{"ids":["{{Name}}:0:0"]}""");
@@ -158,12 +158,79 @@ public sealed class JobHandlingTests(QueueServer fixture) : QueueScenario(fixtur
         await UntilAsync(progress => progress is { Start: 2, Depth: 0 });
     }
 
+    [Fact]
+    public async Task APurge_CountsOnlyJobs()
+    {
+        await CreateQueueAsync();
+        await ProduceAsync(Job("first"));
+        await using Producer producer = Client.CreateProducer(new() { TransactionalId = $"tx-{Name}" });
+        await using ProducerTransaction transaction = await producer.BeginTransactionAsync(Stop);
+        await producer.ProduceAsync(Name, Job("aborted"), Stop);
+        await transaction.AbortAsync(Stop);
+        await ProduceAsync(Job("far").NotBefore(Fixture.Clock.GetUtcNow().AddDays(400)));
+        await UntilAsync(progress => progress is { Depth: 4, Blocked: 0 });
+
+        Assert.Null(Assert.Single(await ListAsync("jobs?state=waiting")).Due);
+        Assert.Equal(2, (await PostAsync<JobOutcome>($"{Name}/jobs/purge", All)).Changed);
+    }
+
+    [Fact]
+    public async Task AQueue_FollowsItsTopics_WhenTheyAreCreatedAgain()
+    {
+        await CreateQueueAsync();
+        foreach (string topic in new[] { Name, Letters })
+        {
+            await Client.Topics.DeleteAsync(topic, Stop);
+            await CreateExpiringAsync(topic);
+        }
+        await ProduceAsync(Job("kept") with { TimestampMs = 1 });
+
+        await MaintainAsync();
+        await UntilAsync(progress => progress is { Depth: 1, Deleted: 0 });
+        await AnswerAsync("reject", await TakeAsync("kept", 1));
+        await UntilAsync(progress => progress.Archiving == 0);
+        Fixture.Clock.Advance(TimeSpan.FromSeconds(10));
+        await MaintainAsync(Letters);
+
+        Assert.Equal(1, (await Api.GetAsync<QueueDetail>($"/v1/queues/{Name}", Stop)).Queue.Dead);
+    }
+
+    [Fact]
+    public async Task DeadLetters_AreNotLeftBehind_AndAreKeptInANewTopic()
+    {
+        var change = new ConfigChange(ShareConfigs.DeadLetterTopic, $"{Letters}-new");
+        await CreateQueueAsync();
+        await CreateExpiringAsync(change.Value!);
+        await ProduceAsync(Job("old"), Job("new"));
+        await AnswerAsync("reject", await TakeAsync("old", 1));
+        await UntilDeadAsync(1);
+
+        Assert.Contains("Redrive or purge", (await Record.ExceptionAsync(() => ConfigureAsync(change)))!.Message, StringComparison.Ordinal);
+        await PostAsync<JobOutcome>($"{Name}/dead/purge", All);
+        await ConfigureAsync(change);
+        await AnswerAsync("reject", await TakeAsync("new", 1));
+        await UntilAsync(progress => progress.Archiving == 0);
+        Fixture.Clock.Advance(TimeSpan.FromSeconds(10));
+        await MaintainAsync(change.Value);
+
+        Assert.Equal(1, (await Api.GetAsync<QueueDetail>($"/v1/queues/{Name}", Stop)).Queue.Dead);
+    }
+
     [Theory]
     [InlineData("by_duration:pt1h", true)]
     [InlineData("by_duration:P2DT5M", true)]
     [InlineData("by_duration:P1M", false)]
     public async Task ADuration_IsReadAsKafkaReadsIt(string value, bool isValid) =>
         Assert.Equal(isValid, await Record.ExceptionAsync(() => ConfigureAsync(new ConfigChange(ShareConfigs.OffsetReset, value))) is null);
+
+    private Task<TopicDescription> CreateExpiringAsync(string topic) =>
+        Client.Topics.CreateAsync(
+            topic,
+            1,
+            null,
+            new Dictionary<string, string> { [TopicConfigs.RetentionMs] = "1", [TopicConfigs.AcceptsDeadLetters] = "true" },
+            Stop
+        );
 
     private Task UntilProblemAsync(string text) =>
         Poll.UntilAsync(async () =>

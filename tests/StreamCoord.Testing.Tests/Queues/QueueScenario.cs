@@ -83,10 +83,10 @@ public abstract class QueueScenario(QueueServer fixture) : IAsyncLifetime
 
     protected async Task CreateQueueAsync() => Assert.True(await Client.Queue(Name).CreateAsync(Name, null, Stop));
 
-    protected async Task MaintainAsync() =>
+    protected async Task MaintainAsync(string? topic = null) =>
         await Fixture
             .Server.Services.GetRequiredService<IGrainFactory>()
-            .GetGrain<IPartitionGrain>(new TopicPartition(Name, 0).ToString())
+            .GetGrain<IPartitionGrain>(new TopicPartition(topic ?? Name, 0).ToString())
             .Maintain();
 
     protected async Task<TakenJob> TakeAsync(string value, int deliveries)

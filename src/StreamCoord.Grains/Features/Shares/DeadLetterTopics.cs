@@ -21,7 +21,7 @@ internal sealed class DeadLetterTopics(GroupOptions options, GroupConfigStore co
         }
         return (await grains.GetGrain<IShareGroupGrain>(groupId).DescribeProgress()).Partitions.Any(read => read.Partition.Topic == name)
             ? $"Group '{groupId}' reads '{name}', so its dead letters need another topic."
-            : Check(name, await grains.GetGrain<ITopicGrain>(name).Describe());
+            : Check(name, await grains.GetGrain<ITopicGrain>(name).Describe()) ?? await FindLeftBehindAsync(groupId, name);
     }
 
     /// <summary>Returns the partition for the dead letters of a partition.</summary>
@@ -47,6 +47,20 @@ internal sealed class DeadLetterTopics(GroupOptions options, GroupConfigStore co
             ShareException.ThrowIfFailed(reply.Error, reply.Message);
         }
         return new(name, source % reply.Topic!.Partitions.Count);
+    }
+
+    // Only the letters in the configured topic can be listed, put back and purged.
+    private async Task<string?> FindLeftBehindAsync(string groupId, string name)
+    {
+        string reader = ShareIds.LetterReaderOf(groupId);
+        if (!configs.SettingsOf(reader).DelaysRetention || configs.SettingsOf(groupId).DeadLetterTopic is not { } old || old == name)
+        {
+            return null;
+        }
+        ShareProgressReply letters = await grains.GetGrain<IShareGroupGrain>(reader).DescribeProgress();
+        return letters.Partitions.Any(each => each.Partition.Topic == old && each.Depth > 0)
+            ? $"Queue '{groupId}' has dead letters in '{old}'. Redrive or purge them before you change the topic."
+            : null;
     }
 
     private string? Check(string name, TopicReply reply) =>

@@ -36,7 +36,12 @@ internal sealed record CompletionList([property: Id(0)] ErrorCode Error, [proper
 
 /// <summary>A group's first unfinished offsets by topic and partition; null after an error.</summary>
 [GenerateSerializer, Immutable, Alias("StreamCoord.StartList")]
-internal sealed record StartList([property: Id(0)] Dictionary<TopicId, Dictionary<int, long>>? Topics);
+internal sealed record StartList([property: Id(0)] Dictionary<TopicId, Dictionary<int, long>>? Topics)
+{
+    /// <summary>The names of the topics that it reads, even if they are created again.</summary>
+    [Id(1)]
+    public HashSet<string> Followed { get; init; } = [];
+}
 
 /// <summary>The stored state of a share partition; null if it has none.</summary>
 [GenerateSerializer, Immutable, Alias("StreamCoord.OpenedShare")]

@@ -63,7 +63,11 @@ internal sealed class LedShareGroupGrain(
     public async Task<ShareProgressReply> DescribeProgress()
     {
         TopicId[] topics = [];
-        GroupReply found = await ChangeAsync(group => topics = [.. group.Topics]);
+        GroupReply found = await ChangeAsync(group =>
+        {
+            Follow(group);
+            topics = [.. group.Topics.Union(group.Followed.Keys.Select(around.Topics.FindId).OfType<TopicId>())];
+        });
         foreach (TopicId topic in topics)
         {
             // A new or unreadable topic is missing from the image too, but it has rows.
@@ -111,6 +115,7 @@ internal sealed class LedShareGroupGrain(
             {
                 throw new ShareException(ErrorCode.UnknownTopicOrPartition, $"Group '{GroupId}' has not read a topic '{topic}'.");
             }
+            group.Unfollow(topic);
             group.Forget(id);
             return PartitionsOf([id]);
         });
@@ -130,7 +135,13 @@ internal sealed class LedShareGroupGrain(
             group =>
             {
                 completions = group.Completions;
-                return new OpenedShare(ErrorCode.None, null, group.Open(IdOf(partition), writer, start, count));
+                bool isRecreated = group.Followed.GetValueOrDefault(partition.Topic, partition.TopicId) != partition.TopicId;
+                ShareSnapshot? state = group.Open(IdOf(partition), writer, isRecreated ? 0 : start, count);
+                if (state is not null && partitions.SettingsOf(GroupId).DelaysRetention)
+                {
+                    group.Follow(partition.Topic, partition.TopicId);
+                }
+                return new OpenedShare(ErrorCode.None, null, state);
             },
             (error, message) => new(error, message),
             creates: start is not null
@@ -196,11 +207,26 @@ internal sealed class LedShareGroupGrain(
                         topic => topic.Key,
                         topic => topic.ToDictionary(each => each.Partition.Partition, each => each.Head.Start)
                     )
-            ),
+            )
+            {
+                Followed = [.. group?.Followed.Keys ?? []],
+            },
             (_, _) => new(null)
         );
 
     private static TopicIdPartition IdOf(SharePartitionId partition) => new(partition.TopicId, partition.Partition);
+
+    // For a group that has become a queue since it opened its topics.
+    private void Follow(ShareGroup group)
+    {
+        if (partitions.SettingsOf(GroupId).DelaysRetention)
+        {
+            foreach (ImageTopic topic in group.Topics.Select(around.Topics.Current.Find).OfType<ImageTopic>())
+            {
+                group.Follow(topic.Name, topic.TopicId);
+            }
+        }
+    }
 
     private SharePartitionId[] PartitionsOf(IEnumerable<TopicId> topics) =>
         [

@@ -18,18 +18,20 @@ internal static class QueueProblems
         }
         if (heads.Any(head => IsRecent(head.DeletedMs, now)))
         {
-            yield return $"Up to {Jobs(heads.Sum(head => head.Deleted))} of queue '{group}' disappeared from '{topic}' unfinished. "
+            (string? queue, long count) = (ShareIds.QueueOf(group), heads.Sum(head => head.Deleted));
+            yield return $"Up to {Count(count, queue is null ? "job" : "dead letter")} of queue '{queue ?? group}' disappeared from "
+                + $"'{topic}' unfinished. "
                 + (
                     settings.DelaysRetention
-                        ? "Unless someone deleted them, add workers, or raise the limit with "
+                        ? $"Unless someone deleted them, {(queue is null ? "add workers" : "redrive sooner")}, or raise the limit with "
                             + $"'streamcoord queues config {group} --set {ShareConfigs.RetainedBytesMax}=BYTES'."
                         : $"Let retention wait with 'streamcoord queues config {group} --set {ShareConfigs.RetentionWaits}=true'."
                 );
         }
         if (heads.Sum(head => head.Undated) is > 0 and var undated)
         {
-            yield return $"Queue '{group}' holds back {Jobs(undated)} of '{topic}' whose header {QueueHeaders.NotBefore} is not a time. "
-                + $"List them with 'streamcoord queues jobs {group} --state waiting', and then run or cancel them.";
+            yield return $"Queue '{group}' holds back {Jobs(undated)} of '{topic}' whose header {QueueHeaders.NotBefore} is not a time "
+                + $"within 366 days. List them with 'streamcoord queues jobs {group} --state waiting', and then run or cancel them.";
         }
     }
 
@@ -43,5 +45,7 @@ internal static class QueueProblems
 
     private static bool IsRecent(long timestampMs, ClockReading now) => timestampMs > 0 && now.AgeMs(timestampMs) < ListedMs;
 
-    private static string Jobs(long count) => count == 1 ? "1 job" : $"{count} jobs";
+    private static string Jobs(long count) => Count(count, "job");
+
+    private static string Count(long count, string noun) => count == 1 ? $"1 {noun}" : $"{count} {noun}s";
 }

@@ -24,7 +24,7 @@ internal sealed partial class ShareSurvey(
     ILogger<ShareSurvey> logger
 ) : BackgroundJob(new JobSchedule(10_000) { RunsAtStartup = false }, time, logger), IProblemSource
 {
-    private const int RoundsBetweenAll = 30;
+    private const int RoundsBetweenAll = 3;
 
     private volatile List<string> _problems = [];
     private int _round;

@@ -1,6 +1,7 @@
 using System.Text;
 using Microsoft.Extensions.Logging;
 using StreamCoord.Clocks;
+using StreamCoord.Groups;
 using StreamCoord.Groups.Shares;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
@@ -23,6 +24,9 @@ internal sealed partial class DeadLetterWriter(SharePartition core, ShareTerm te
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
     private bool _isRunning;
+
+    // The topic in which the reader of the letters is known to have a start.
+    private string? _started;
 
     // Where the next round begins.
     private long _from;
@@ -82,6 +86,7 @@ internal sealed partial class DeadLetterWriter(SharePartition core, ShareTerm te
         IPartitionGrain target = services.Grains.GetGrain<IPartitionGrain>(
             (await services.DeadLetters.FindAsync(topic, term.Partition.Partition)).ToString()
         );
+        await StartReaderAsync(topic);
         using var reader = new ShareReader(term, 64 * 1024);
         List<Task> appends = [];
         long sizeBytes = 0;
@@ -99,6 +104,18 @@ internal sealed partial class DeadLetterWriter(SharePartition core, ShareTerm te
         finally
         {
             await Task.WhenAll(appends);
+        }
+    }
+
+    // The queue may have been given another topic since it was created. Without a start there, its letters would not be counted.
+    private async Task StartReaderAsync(string topic)
+    {
+        string reader = ShareIds.LetterReaderOf(term.GroupId);
+        if (_started != topic && services.Store.SettingsOf(reader).DelaysRetention)
+        {
+            GroupReply reply = await QueueSetup.StartAsync(services.Grains, reader, topic);
+            ShareException.ThrowIfFailed(reply.Error, reply.Message);
+            _started = topic;
         }
     }
 

@@ -15,6 +15,9 @@ internal sealed class JobHandling(SharePartition core, ShareTerm term, RecordAdm
     private const int BytesMax = 4 * 1024 * 1024;
     private const int ScannedMax = 10_000;
 
+    // A purge must not outlast its call. Beyond what it has read in this time, it counts offsets instead of jobs.
+    private static readonly TimeSpan CountingMax = TimeSpan.FromSeconds(5);
+
     private readonly ShareReader _reader = new(term, 64 * 1024);
     private readonly IsolationLevel _isolation = core.Settings.Isolation;
     private readonly List<ListedJob> _jobs = [];
@@ -44,12 +47,13 @@ internal sealed class JobHandling(SharePartition core, ShareTerm term, RecordAdm
     public async Task<JobChangeReply> ChangeAsync(JobChange change)
     {
         Dictionary<long, string> refusals = [];
+        long end = ReadableEnd;
         if (change.Offsets is null)
         {
-            return new(ErrorCode.None, null, core.ChangeAll(change.Action, ReadableEnd, time.Read().SteadyMs), refusals);
+            long unread = change.Action == JobAction.Purge ? await PurgeUnreadAsync(end) : 0;
+            return new(ErrorCode.None, null, unread + core.ChangeAll(change.Action, end, time.Read().SteadyMs), refusals);
         }
         long[] offsets = [.. change.Offsets.Distinct().Order()];
-        long end = ReadableEnd;
         await AdmitAsync(offsets.LastOrDefault(offset => offset < end, -1));
         foreach (long offset in offsets)
         {
@@ -59,6 +63,36 @@ internal sealed class JobHandling(SharePartition core, ShareTerm term, RecordAdm
             }
         }
         return new(ErrorCode.None, null, offsets.Length - refusals.Count, refusals);
+    }
+
+    /// <summary>
+    /// Moves the group past unread offsets that are not its jobs: transaction markers, aborted records, and those of other groups. Returns
+    /// true if it has arrived at a job, and false at the end, at a part of the log that cannot be read, or after many offsets.
+    /// </summary>
+    public async ValueTask<bool> SkipToJobAsync(long end)
+    {
+        try
+        {
+            for (int scanned = 0; core.End < end && scanned < ScannedMax; scanned++)
+            {
+                long from = core.End;
+                core.Skip(from, await _reader.SeekAsync(from, _isolation));
+                if (_reader.HasRecord && _reader.Record.Offset.Value == core.End)
+                {
+                    if (admission.FindDueMs(_reader.Record, time.Read()) is not null)
+                    {
+                        return core.End < end;
+                    }
+                    core.Skip(core.End, core.End + 1);
+                }
+            }
+        }
+        catch (ShareException)
+        {
+            // The take that gets there reports it.
+            term.RequireLease();
+        }
+        return false;
     }
 
     public void Dispose() => _reader.Dispose();
@@ -89,6 +123,16 @@ internal sealed class JobHandling(SharePartition core, ShareTerm term, RecordAdm
             offset++;
         }
         return null;
+    }
+
+    private async Task<long> PurgeUnreadAsync(long end)
+    {
+        (long count, long begun) = (0, time.GetTimestamp());
+        while (time.GetElapsedTime(begun) < CountingMax && await SkipToJobAsync(end))
+        {
+            count += core.PurgeUnread(_reader.Record.Offset.Value + 1);
+        }
+        return count;
     }
 
     private async Task AdmitAsync(long last)

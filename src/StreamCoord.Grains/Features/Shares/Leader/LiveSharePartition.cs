@@ -32,6 +32,9 @@ internal sealed partial class LiveSharePartition(SharePartition core, ShareTerm 
     private bool _hasTaken;
     private (long Offset, long TimestampMs) _oldest = (-1, 0);
 
+    // An unread offset that is known to be a job.
+    private long _nextJob = -1;
+
     public ShareTerm Term => term;
 
     /// <summary>True from the creation of the state until the first take.</summary>
@@ -143,6 +146,12 @@ internal sealed partial class LiveSharePartition(SharePartition core, ShareTerm 
             FreeReaders();
         }
         (long readable, long committed) = (term.Log.ReadableEnd(core.Settings.Isolation).Value, term.Log.HighWatermark.Value);
+        if (core.End < readable && core.End != _nextJob && core.InFlight == 0)
+        {
+            using var handling = new JobHandling(core, term, _admission, services.Time);
+            _nextJob = await handling.SkipToJobAsync(readable) ? core.End : -1;
+            core.NoteSkipped();
+        }
         ShareProgress progress = core.Describe(term.Partition, committed) with
         {
             Blocked = core.Settings.Isolation == IsolationLevel.ReadCommitted ? Math.Max(0, committed - Math.Max(readable, core.End)) : 0,

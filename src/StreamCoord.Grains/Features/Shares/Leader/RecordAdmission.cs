@@ -34,7 +34,8 @@ internal sealed class RecordAdmission(string groupId, string topic)
         record.HeaderCount == 0 ? 0
         : IsForAnotherGroup(record) ? null
         : NotBeforeTime.Parse(record.Headers.FindLast(NotBefore).Span) is not { } timeMs ? long.MaxValue
-        : timeMs > now.NowMs ? now.SteadyMs + Math.Min(timeMs - now.NowMs, Acknowledgement.DelayMsMax)
+        : timeMs - now.NowMs > Acknowledgement.DelayMsMax ? long.MaxValue
+        : timeMs > now.NowMs ? now.SteadyMs + (timeMs - now.NowMs)
         : 0;
 
     // Stored, so it must never change. Keys that collide only wait for each other.

@@ -46,11 +46,11 @@ internal sealed class HeldRecords : IProblemSource, IDisposable
     private IEnumerable<(string GroupId, string Topic, double Used)> List() =>
         from replica in _replicas.All
         where replica.Log.HeldSizeBytes > 0 && replica.IsLeading
-        let last = _holds
-            .Known.Where(queue => queue.Topics?.ContainsKey(replica.TopicId) == true)
-            .MinBy(queue => queue.Find(replica.TopicId, replica.Partition)!.Value.From.Value)
         let topic = _topics.FindName(replica.TopicId)
-        where last is not null && topic is not null
+        let last = _holds
+            .Known.Where(queue => queue.Starts.Topics is not null)
+            .MinBy(queue => queue.Find(replica.TopicId, topic, replica.Partition)?.From.Value)
+        where topic is not null && last?.Find(replica.TopicId, topic, replica.Partition) is not null
         group Math.Min(1, (double)replica.Log.HeldSizeBytes / last.BytesMax) by (last.GroupId, topic) into used
         select (used.Key.GroupId, used.Key.topic, used.Max());
 }

@@ -3,6 +3,7 @@ using StreamCoord.Clocks;
 using StreamCoord.Grains.Groups;
 using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Partitions;
+using StreamCoord.Grains.Topics;
 using StreamCoord.Groups;
 using StreamCoord.Log;
 using StreamCoord.Shares;
@@ -21,6 +22,7 @@ internal sealed partial class QueueHolds : IRecordHolders
 
     private readonly GroupConfigStore _configs;
     private readonly ShareRoutes _routes;
+    private readonly TopicImages _topics;
     private readonly ShareOptions _options;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
@@ -31,9 +33,9 @@ internal sealed partial class QueueHolds : IRecordHolders
     private long _dueMs = long.MinValue;
     private volatile QueueStarts[] _known = [];
 
-    public QueueHolds(GroupConfigStore configs, ShareRoutes routes, GroupOptions options, TimeProvider time, ILogger<QueueHolds> logger)
+    public QueueHolds(GroupConfigStore configs, ShareRoutes routes, TopicImages topics, GroupOptions options, TimeProvider time, ILogger<QueueHolds> logger)
     {
-        (_configs, _routes, _options, _time, _logger) = (configs, routes, options.Shares, time, logger);
+        (_configs, _routes, _topics, _options, _time, _logger) = (configs, routes, topics, options.Shares, time, logger);
         configs.Changed += _ =>
         {
             lock (_lock)
@@ -60,23 +62,30 @@ internal sealed partial class QueueHolds : IRecordHolders
             }
             survey = _survey;
         }
-        return new([.. (await survey).Select(queue => queue.Find(topicId, partition)).OfType<RecordHold>()]);
+        (QueueStarts[] queues, string? name) = (await survey, _topics.FindName(topicId));
+        return new([.. queues.Select(queue => queue.Find(topicId, name, partition)).OfType<RecordHold>()]);
     }
 
     private async Task<QueueStarts[]> SurveyAsync(Task previous)
     {
         await previous;
-        if (await Attempts.TryAsync(() => _configs.EnsureLoadedAsync().WaitAsync(Patience, _time)) is { } failure)
+        Task loading = Task.WhenAll(_configs.EnsureLoadedAsync(), _topics.Ready);
+        if (await Attempts.TryAsync(() => loading.WaitAsync(Patience, _time)) is { } failure)
         {
             LogUnknown(_logger, failure);
-            return [new("", _options.RetainedBytesMax, null)];
+            return [new("", _options.RetainedBytesMax, new(null))];
         }
-        Dictionary<string, QueueStarts> last = _known.ToDictionary(queue => queue.GroupId);
+        Dictionary<string, StartList> last = _known.ToDictionary(queue => queue.GroupId, queue => queue.Starts);
         return _known = await Task.WhenAll(
             from groupId in _configs.Configured
             let settings = _configs.SettingsOf(groupId)
             where settings.DelaysRetention
-            select AskAsync(last.GetValueOrDefault(groupId, new(groupId, 0, null)) with { BytesMax = settings.RetainedBytesMax })
+            select AskAsync(
+                new(groupId, settings.RetainedBytesMax, last.GetValueOrDefault(groupId, new(null)))
+                {
+                    Letters = ShareIds.QueueOf(groupId) is { } queue ? _configs.SettingsOf(queue).DeadLetterTopic : null,
+                }
+            )
         );
     }
 
@@ -88,7 +97,7 @@ internal sealed partial class QueueHolds : IRecordHolders
                 .ToCoordinatorAsync(queue.GroupId, group => group.ListStarts(), (_, _) => new(null))
                 .WaitAsync(Patience, _time)
         );
-        return queue with { Topics = list.Topics ?? queue.Topics };
+        return list.Topics is null ? queue : queue with { Starts = list };
     }
 
     [LoggerMessage(2653, LogLevel.Information, "Retention waits, because the configurations of the queues cannot be read: {Reason}")]

@@ -5,12 +5,15 @@ namespace StreamCoord.Grains.Shares;
 /// <summary>Where a share group that delays retention stands. Immutable.</summary>
 /// <param name="GroupId">The group.</param>
 /// <param name="BytesMax">Its <c>share.retention.wait.max.bytes</c>.</param>
-/// <param name="Topics">Its first unfinished offsets; null while even its topics are unknown.</param>
-internal sealed record QueueStarts(string GroupId, long BytesMax, Dictionary<TopicId, Dictionary<int, long>>? Topics)
+/// <param name="Starts">Its coordinator's last answer. Without one, even its topics are unknown.</param>
+internal sealed record QueueStarts(string GroupId, long BytesMax, StartList Starts)
 {
-    /// <summary>Returns null if the group does not read the topic. A partition that was added later starts at 0.</summary>
-    public RecordHold? Find(TopicId topicId, int partition) =>
-        Topics is null ? new(Offset.Zero, BytesMax)
-        : Topics.TryGetValue(topicId, out Dictionary<int, long>? starts) ? new(new Offset(starts.GetValueOrDefault(partition)), BytesMax)
+    /// <summary>For the reader of a queue's dead letters, the topic that the queue is configured with.</summary>
+    public string? Letters { get; init; }
+
+    /// <summary>Returns null if the group does not read the topic. A partition or a topic that it has not opened yet starts at 0.</summary>
+    public RecordHold? Find(TopicId topicId, string? name, int partition) =>
+        Starts.Topics?.GetValueOrDefault(topicId) is { } starts ? new(new Offset(starts.GetValueOrDefault(partition)), BytesMax)
+        : Starts.Topics is null || (name is not null && (name == Letters || Starts.Followed.Contains(name))) ? new(Offset.Zero, BytesMax)
         : null;
 }
