@@ -53,8 +53,9 @@ public static class QueueSetup
             // The dead letter topic is checked once it exists.
             () => ConfigureAsync(grains, queue.Name, configs.Where(each => each.Key != ShareConfigs.DeadLetterTopic), validateOnly: true),
             () => CreateTopicsAsync(grains, queue),
-            () => ConfigureAsync(grains, queue.Name, configs),
+            // First, so that retention waits for every letter that the queue can write.
             () => ConfigureAsync(grains, reader, ofLetters),
+            () => ConfigureAsync(grains, queue.Name, configs),
             () => StartAsync(grains, reader, queue.DeadLetterTopic),
             () => StartAsync(grains, queue.Name, queue.Topic),
             // A silo asks again which topics retention must wait for when a configuration is written, and otherwise after 10 s.
