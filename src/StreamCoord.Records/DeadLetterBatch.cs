@@ -44,7 +44,7 @@ public static class DeadLetterBatch
 
     /// <summary>Returns the value of <see cref="QueueHeaders.Redriven"/> for a record in a topic.</summary>
     public static string MarkOf(string topic, in RecordSlice record) =>
-        $"{topic}:{Crc32C.Compute(record.Value.GetValueOrDefault().Span):x8}";
+        $"{topic}:{Crc32C.Compute(record.Key.GetValueOrDefault().Span):x8}{Crc32C.Compute(record.Value.GetValueOrDefault().Span):x8}";
 
     private static RecordData Compress(RecordData batch)
     {

@@ -6,7 +6,7 @@ using StreamCoord.Cli.Http;
 
 namespace StreamCoord.Cli.Commands;
 
-/// <summary>Says how many records a change of configuration would delete, and asks before it is made.</summary>
+/// <summary>Says what a change would delete, and asks before it is made.</summary>
 internal static class LossConfirmation
 {
     public static readonly Option<bool> Yes = new("--yes", "-y") { Description = "Do not ask before a change that deletes records." };
@@ -29,10 +29,13 @@ internal static class LossConfirmation
             // The silo has an older version, or will refuse the change itself.
             return;
         }
-        if (
-            loss.Warning is { } warning
-            && !await (call.Terminal with { ReadKey = call.Value(Yes) ? null : call.Terminal.ReadKey }).ConfirmAsync(warning, call.Stop)
-        )
+        await (loss.Warning is { } warning ? RequireAsync(call, warning) : Task.CompletedTask);
+    }
+
+    /// <inheritdoc cref="RequireAsync(Invocation, string, JsonObject)"/>
+    public static async Task RequireAsync(Invocation call, string warning)
+    {
+        if (!await (call.Terminal with { ReadKey = call.Value(Yes) ? null : call.Terminal.ReadKey }).ConfirmAsync(warning, call.Stop))
         {
             throw new CliException(ExitCodes.Refused, "Nothing was changed.");
         }

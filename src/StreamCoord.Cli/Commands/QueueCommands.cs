@@ -63,12 +63,8 @@ internal static class QueueCommands
                 (new Command("renew", "Extend a job's lock.") { Group, Receipt }, call => AnswerAsync(call, "Renewed the lock.")),
                 (new Command("workers", "List a group's members.") { Group }, ListWorkersAsync),
                 .. JobCommands.All(),
-                (new Command("reset", "Reset a group without members.") { Group, Topic, To }, call =>
-                    ChangeAsync(call, HttpMethod.Post, $"{TopicPathOf(call)}/reset?to={call.TimeOf(call.Value(To)!)}", "Reset the group.")
-                ),
-                (new Command("delete", "Delete a group without members.") { Group }, call =>
-                    ChangeAsync(call, HttpMethod.Delete, PathOf(call), "Deleted the group.")
-                ),
+                (new Command("reset", "Reset a group without members.") { Group, Topic, To, LossConfirmation.Yes }, ResetAsync),
+                (new Command("delete", "Delete a group without members.") { Group, LossConfirmation.Yes }, DeleteAsync),
             ]
         );
 
@@ -174,7 +170,8 @@ internal static class QueueCommands
             ("limit", call.Value(Count)),
             ("wait_ms", Times.DurationOf(call.Value(Wait) ?? "0s"))
         );
-        bool isNew = await IsMissingAsync(call);
+        IReadOnlyList<string>? topics = (await TryDescribeAsync(call))?.Topics;
+        bool isNew = topics is null && await IsMissingAsync(call);
         TakenJobs taken = await call.Gateway.SendAsync<TakenJobs>(HttpMethod.Post, path, null, call.Stop);
         if (isNew)
         {
@@ -182,6 +179,10 @@ internal static class QueueCommands
                 $"There was no share group '{call.Value(Group)}', so this has started one. If the name is mistyped, "
                     + $"run 'streamcoord queues delete {call.Value(Group)}'."
             );
+        }
+        if (topics is [var other, ..] && !topics.Contains(call.Value(Topic)))
+        {
+            await call.Terminal.Error.WriteLineAsync($"The group read '{other}' so far, and now also reads '{call.Value(Topic)}'.");
         }
         call.Print(taken, () =>
             taken
@@ -205,6 +206,38 @@ internal static class QueueCommands
             done,
             JsonContent.Create(answer, ApiJson.Default.JobAnswer)
         );
+    }
+
+    private static async Task<int> ResetAsync(Invocation call)
+    {
+        string to = call.TimeOf(call.Value(To)!);
+        if (to != "earliest" && await TryDescribeAsync(call) is { Figures.Depth: > 0 and var depth })
+        {
+            await LossConfirmation.RequireAsync(call, $"The group has {Counted.Of(depth, "unfinished job")}. It will skip those before the new start.");
+        }
+        return await ChangeAsync(call, HttpMethod.Post, $"{TopicPathOf(call)}/reset?to={to}", "Reset the group.");
+    }
+
+    private static async Task<int> DeleteAsync(Invocation call)
+    {
+        if (await TryDescribeAsync(call) is { Figures.Depth: var depth } queue && depth + (queue.Dead ?? 0) > 0)
+        {
+            await LossConfirmation.RequireAsync(call, $"This forgets {Counted.Of(depth, "unfinished job")} and {Counted.Of(queue.Dead ?? 0, "dead letter")}.");
+        }
+        return await ChangeAsync(call, HttpMethod.Delete, PathOf(call), "Deleted the group.");
+    }
+
+    // Only for a warning, so a caller who may not describe the group goes on without one.
+    private static async Task<QueueSummary?> TryDescribeAsync(Invocation call)
+    {
+        try
+        {
+            return (await call.Gateway.GetAsync<QueueDetail>(PathOf(call), call.Stop)).Queue;
+        }
+        catch (CliException refusal) when (refusal.ExitCode == ExitCodes.Refused)
+        {
+            return null;
+        }
     }
 
     private static async Task<int> ChangeAsync(Invocation call, HttpMethod method, string path, string done, HttpContent? body = null)

@@ -78,7 +78,7 @@ internal sealed class Redrive(IGrainFactory grains, IShareJobs jobs, TimeProvide
     {
         if (await FindOriginalAsync(job, letter) is null)
         {
-            return $"Compaction has removed its job {job}. Putting it back would overwrite the later state of its key.";
+            return $"Its job {job} is gone from the compacted topic. Putting it back would overwrite the later state of its key.";
         }
         JobChangeReply reply = await jobs.ChangeAsync(group, partition, new(JobAction.Revive, [job.Offset]));
         RequestException.ThrowIfFailed(reply.Error, reply.Message);

@@ -206,6 +206,7 @@ public sealed class JobHandlingTests(QueueServer fixture) : QueueScenario(fixtur
         await UntilDeadAsync(1);
 
         Assert.Contains("Redrive or purge", (await Record.ExceptionAsync(() => ConfigureAsync(change)))!.Message, StringComparison.Ordinal);
+        await Assert.ThrowsAsync<HttpRequestException>(() => Api.SendAsync(HttpMethod.Delete, $"/v1/queues/{Name}.redrive", null, Stop));
         await PostAsync<JobOutcome>($"{Name}/dead/purge", All);
         await ConfigureAsync(change);
         await AnswerAsync("reject", await TakeAsync("new", 1));

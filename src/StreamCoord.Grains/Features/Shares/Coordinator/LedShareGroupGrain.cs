@@ -120,12 +120,24 @@ internal sealed class LedShareGroupGrain(
             return PartitionsOf([id]);
         });
 
-    public Task<GroupReply> Delete() => AdministerAsync("Deleted", group =>
+    public async Task<GroupReply> Delete()
+    {
+        // Without it, letters that were put back or purged would be dead again.
+        if (
+            ShareIds.QueueOf(GroupId) is { } queue
+            && partitions.SettingsOf(GroupId).DelaysRetention
+            && (await GrainFactory.GetGrain<IShareGroupGrain>(queue).Describe()).Error != ErrorCode.GroupIdNotFound
+        )
+        {
+            return new(ErrorCode.NonEmptyGroup, $"Group '{GroupId}' keeps track of the dead letters of queue '{queue}'. Delete the queue.");
+        }
+        return await AdministerAsync("Deleted", group =>
         {
             SharePartitionId[] read = PartitionsOf(group.Topics);
             group.Delete();
             return read;
         });
+    }
 
     public async Task<OpenedShare> Open(SharePartitionId partition, Guid writer, long? start)
     {
