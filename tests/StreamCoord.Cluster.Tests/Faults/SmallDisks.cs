@@ -1,3 +1,4 @@
+using System.IO.Enumeration;
 using StreamCoord.Cluster.Tests.Running;
 using StreamCoord.TestSupport;
 using StreamCoord.TestSupport.Processes;
@@ -18,7 +19,7 @@ internal sealed class SmallDisks(TestCluster cluster, bool areOnDevices = false)
     {
         foreach (ClusterNode node in nodes.Where(node => !_disks.ContainsKey(node)))
         {
-            if (await LimitedDisk.TryMountAsync(MountOf(node), areOnDevices) is not { } disk)
+            if (await LimitedDisk.TryMountAsync(MountOf(node), areOnDevices, SizeOf(node)) is not { } disk)
             {
                 return [];
             }
@@ -64,6 +65,14 @@ internal sealed class SmallDisks(TestCluster cluster, bool areOnDevices = false)
     }
 
     private static bool IsMoved(ClusterNode node) => new DirectoryInfo(node.DataDirectory).LinkTarget is not null;
+
+    // The silo still runs, and may delete a file at any time.
+    private static long SizeOf(ClusterNode node) =>
+        new FileSystemEnumerable<long>(
+            node.DataDirectory,
+            (ref FileSystemEntry entry) => entry.Length,
+            new() { RecurseSubdirectories = true }
+        ).Sum();
 
     private static void Move(string from, string to)
     {

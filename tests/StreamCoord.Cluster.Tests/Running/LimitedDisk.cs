@@ -20,19 +20,21 @@ internal sealed class LimitedDisk : IAsyncDisposable
     /// <summary>Mounts a disk on the directory. Reports the problem and returns null if the process lacks permission.</summary>
     /// <param name="directory">The mount point.</param>
     /// <param name="isOnDevice">True for ext4 on a loop device, which can <see cref="HangWhileAsync"/>. Otherwise it is in memory.</param>
-    public static async Task<LimitedDisk?> TryMountAsync(string directory, bool isOnDevice = false)
+    /// <param name="usedBytes">What will be copied to it. A slow run has written more, and goes on for longer.</param>
+    public static async Task<LimitedDisk?> TryMountAsync(string directory, bool isOnDevice = false, long usedBytes = 0)
     {
+        long megabytes = SizeMegabytes + (2 * usedBytes >> 20);
         await RemoveLeftoversAsync();
         Directory.CreateDirectory(directory);
         string? problem = isOnDevice
-            ? await SystemTool.TryRunAsync("mkfs.ext4", "-q", $"{directory}.img", $"{4 * SizeMegabytes}m")
+            ? await SystemTool.TryRunAsync("mkfs.ext4", "-q", $"{directory}.img", $"{4 * megabytes}m")
                 ?? await SystemTool.TryRunAsync("mount", "-o", "loop", $"{directory}.img", directory)
             : await SystemTool.TryRunAsync(
                 "mount",
                 "-t",
                 "tmpfs",
                 "-o",
-                $"size={SizeMegabytes}m",
+                $"size={megabytes}m",
                 $"{NamePrefix}{Environment.ProcessId}",
                 directory
             );
