@@ -335,6 +335,18 @@ groups:
           summary: "The uploads of {{ $labels.instance }} do not keep up."
           description: Run "streamcoord tier status TOPIC" for the cause, and check Tier:UploadBytesPerSecond.
 
+  - name: streamcoord-problems
+    rules:
+      # One alert for each kind of problem that the console lists. Some of the rules above warn of the same, with more detail.
+      - alert: StreamCoordProblem
+        expr: max by (job, kind, severity) (streamcoord_problems_listed) > 0
+        for: 5m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "The cluster lists a problem of the kind {{ $labels.kind }}."
+          description: Run "streamcoord problems" for its cause, its effect and the command that helps.
+
   - name: streamcoord-tls
     rules:
       - alert: StreamCoordCertificateEnds

@@ -16,6 +16,8 @@ namespace StreamCoord.Api;
 [JsonSerializable(typeof(Page<MirrorDetail>))]
 [JsonSerializable(typeof(MirrorCheckResult))]
 [JsonSerializable(typeof(TopicPush))]
+[JsonSerializable(typeof(TopicUsage))]
+[JsonSerializable(typeof(SiloDiagnostics))]
 [JsonSerializable(typeof(TopicPushResult))]
 [JsonSerializable(typeof(Page<TierPartitionDetail>))]
 [JsonSerializable(typeof(TierSummary))]

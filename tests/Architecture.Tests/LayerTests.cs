@@ -22,6 +22,7 @@ public sealed partial class LayerTests
         "Features/Tiering",
         "Features/Backups",
         "Features/Figures",
+        "Features/Problems",
         "Features/Balancing",
         "Hosting",
     ];

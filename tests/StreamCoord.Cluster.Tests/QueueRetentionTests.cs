@@ -21,7 +21,12 @@ public sealed class QueueRetentionTests(PostgreSqlServer server)
         );
         string jobs = await cluster.CreateTopicAsync("jobs", 1, ("retention.ms", "1"));
         string unread = await cluster.CreateTopicAsync("unread", 1, ("retention.ms", "1"));
-        await cluster.SendUntilAsync(HttpMethod.Post, "/v1/queues", """{"name":"workers","topic":"jobs","adopt":true}""", HttpStatusCode.OK);
+        await cluster.SendUntilAsync(
+            HttpMethod.Post,
+            "/v1/queues",
+            """{"name":"workers","topic":"jobs","adopt":true}""",
+            HttpStatusCode.OK
+        );
         await ProduceAsync(cluster, "jobs");
         await AwaitMaintenanceAsync(cluster, unread);
 

@@ -76,11 +76,15 @@ public sealed class QuorumDamageTests(SharedCluster shared)
             await cluster.CreateTopicAsync("unwritable", 1);
             foreach (ClusterNode node in cluster.Nodes)
             {
-                await TestCluster.AwaitAnswerAsync(node, "/health/problems", $"^Node {leader.Number} cannot write its quorum.log[^\n]*$");
+                await TestCluster.AwaitAnswerAsync(
+                    node,
+                    "/health/problems?scope=silo",
+                    $"^Node {leader.Number} cannot write its quorum.log[^\n]*$"
+                );
             }
 
             Directory.Delete(obstacle);
-            await Task.WhenAll(cluster.Nodes.Select(node => TestCluster.AwaitAnswerAsync(node, "/health/problems", "^$")));
+            await Task.WhenAll(cluster.Nodes.Select(node => TestCluster.AwaitAnswerAsync(node, "/health/problems?scope=silo", "^$")));
             Assert.True(File.Exists(FileOf(leader)));
         });
 

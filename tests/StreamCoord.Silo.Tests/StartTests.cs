@@ -156,7 +156,7 @@ public sealed class StartTests : IDisposable
     }
 
     [Theory]
-    [InlineData("--help", "Kafka:Endpoint")]
+    [InlineData("--help-options", "Kafka:Endpoint")]
     [InlineData("--version", "StreamCoord 0.")]
     public async Task AnInformationalArgument_PrintsAndExitsWithoutStarting(string argument, string says)
     {

@@ -35,4 +35,13 @@ public static class SubjectKinds
 
     /// <summary>The whole cluster.</summary>
     public const string Cluster = "cluster";
+
+    /// <summary>A share group, as the subject of a problem.</summary>
+    public const string Queue = "queue";
+
+    /// <summary>The tiered storage, as the subject of a problem.</summary>
+    public const string Tier = "tier";
+
+    /// <summary>A transactional id, as the subject of a problem.</summary>
+    public const string Transaction = "transaction";
 }

@@ -15,8 +15,15 @@ public sealed record ClusterSnapshot(
     public ILookup<string, CommittedLag> LagsByTopic { get; } =
         Groups.Values.SelectMany(group => group.Lags).ToLookup(lag => lag.Partition.Topic);
 
+    /// <summary>The nodes that are alive, but did not respond or are too old to.</summary>
+    public IReadOnlyList<NodeId> Silent { get; init; } = [];
+
     /// <summary>The share groups, by name.</summary>
     public IReadOnlyDictionary<string, QueueLevels> Queues { get; init; } = new Dictionary<string, QueueLevels>();
+
+    /// <summary>Like <see cref="LagsByTopic"/>, for <see cref="GroupFigures.Uncommitted"/>.</summary>
+    public ILookup<string, CommittedLag> UncommittedByTopic { get; } =
+        Groups.Values.SelectMany(group => group.Uncommitted).ToLookup(lag => lag.Partition.Topic);
 
     /// <summary>The age of a record in whole seconds; 0 if there is none or its timestamp is in the future.</summary>
     public long AgeSeconds(long? timestampMs) => Math.Max(0, TimestampMs - (timestampMs ?? TimestampMs)) / 1_000;
@@ -30,7 +37,11 @@ public sealed record TopicFigures(TopicDescription Topic, IReadOnlyList<LogFigur
 }
 
 /// <summary>A group with its committed offsets.</summary>
-public sealed record GroupFigures(string Name, GroupState State, int Members, IReadOnlyList<CommittedLag> Lags);
+public sealed record GroupFigures(string Name, GroupState State, int Members, IReadOnlyList<CommittedLag> Lags)
+{
+    /// <summary>The partitions that its members are assigned, but have committed no offset in. Each is given as if it were at 0.</summary>
+    public IReadOnlyList<CommittedLag> Uncommitted { get; init; } = [];
+}
 
 /// <summary>A share group as its coordinator has stored it.</summary>
 /// <param name="Starts">Its first unfinished offset in each partition.</param>
@@ -38,7 +49,11 @@ public sealed record GroupFigures(string Name, GroupState State, int Members, IR
 /// <param name="Completed">The records that it has completed.</param>
 /// <param name="Retries">Its failed deliveries after which a record was kept.</param>
 /// <param name="Failures">The records that it has given up on.</param>
-public sealed record QueueLevels(IReadOnlyList<CommittedLag> Starts, long? Depth, long Completed, long Retries, long Failures);
+public sealed record QueueLevels(IReadOnlyList<CommittedLag> Starts, long? Depth, long Completed, long Retries, long Failures)
+{
+    /// <summary>The parts of <see cref="Depth"/>, by topic.</summary>
+    public IReadOnlyDictionary<string, long?> DepthByTopic { get; init; } = new Dictionary<string, long?>();
+}
 
 /// <summary>A group's position in a partition.</summary>
 /// <param name="Group">The group.</param>

@@ -1,3 +1,5 @@
+using StreamCoord.Problems;
+
 namespace StreamCoord.Figures;
 
 /// <summary>Records and bytes per second.</summary>
@@ -32,13 +34,17 @@ public sealed record NodeHealth(
     [property: Id(3)] IReadOnlyList<TransactionAge> Transactions
 )
 {
-    /// <summary>A sentence for each reason why the node refuses records or does not lead. Null from older silos.</summary>
+    /// <summary>The messages of <see cref="Reported"/> about silos and storage, for older silos that do not know that member.</summary>
     [Id(4)]
     public IReadOnlyList<string>? Problems { get; init; }
 
     /// <summary>The version of StreamCoord that the node runs. Null from older silos.</summary>
     [Id(5)]
     public string? Version { get; init; }
+
+    /// <summary>The problems that the node knows by itself. Null from older silos.</summary>
+    [Id(6)]
+    public IReadOnlyList<ClusterProblem>? Reported { get; init; }
 }
 
 /// <summary>How long a transaction has been open.</summary>

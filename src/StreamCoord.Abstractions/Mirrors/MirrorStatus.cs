@@ -43,7 +43,12 @@ public sealed record MirrorStatus(
     [property: Id(6)] MirroredZNodeStatus? ZNodes,
     [property: Id(7)] string[] Problems,
     [property: Id(8)] string[] Warnings
-);
+)
+{
+    /// <summary>Whether it should copy, but cannot read its source. The lag is then unknown.</summary>
+    [Id(9)]
+    public bool IsDisconnected { get; init; }
+}
 
 /// <summary>A mirrored topic. Its lag counts offsets, up to the source's last known end; null if that is unknown.</summary>
 [GenerateSerializer, Immutable, Alias("StreamCoord.MirroredTopicStatus")]

@@ -66,7 +66,10 @@ public static class QueueSetup
             if (await RepeatAsync(step).ConfigureAwait(false) is { Error: not ErrorCode.None } refusal)
             {
                 return refusal.Error.IsRetriable()
-                    ? refusal with { Message = $"Queue '{queue.Name}' is not complete. Create it again. {refusal.Message}" }
+                    ? refusal with
+                    {
+                        Message = $"Queue '{queue.Name}' is not complete. Create it again. {refusal.Message}",
+                    }
                     : refusal;
             }
         }

@@ -6,8 +6,39 @@ namespace StreamCoord.Api.Models;
 public sealed record Overview(IReadOnlyList<Problem> Problems, int Topics, int Groups, long SizeBytes, Rates Rates);
 
 /// <summary>Something that needs an operator's attention.</summary>
-/// <param name="Message">One sentence with the cause.</param>
-public sealed record Problem(Subject Subject, string Message);
+/// <param name="Message">What has happened.</param>
+public sealed record Problem(Subject Subject, string Message)
+{
+    /// <summary>
+    /// A name that stays the same, such as mirror-blocked. Null for an entry that counts the problems that are not shown.
+    /// </summary>
+    public string? Kind { get; init; }
+
+    /// <summary>Whether clients fail or data is being lost.</summary>
+    public bool IsCritical { get; init; }
+
+    /// <summary>What it means for clients or for the data.</summary>
+    public string? Effect { get; init; }
+
+    /// <summary>The command that mends it or shows more.</summary>
+    public string? Command { get; init; }
+
+    /// <summary>How long it has lasted; null if that is unknown.</summary>
+    public long? AgeSeconds { get; init; }
+
+    /// <summary>All of it on one line.</summary>
+    public string Describe() =>
+        string.Join(
+            ' ',
+            new[]
+            {
+                Message,
+                Effect,
+                Command is null ? null : $"Run '{Command}'.",
+                AgeSeconds is null ? null : $"It has lasted {Amounts.Duration(AgeSeconds.Value)}.",
+            }.OfType<string>()
+        );
+}
 
 /// <summary>A broker that is running or has replicas.</summary>
 public sealed record BrokerSummary(
@@ -44,3 +75,15 @@ public sealed record QuorumMemberSummary(int BrokerId, string Address, bool IsVo
 /// <param name="Obstacles">What would stop working, but need not: wait until it is empty.</param>
 /// <param name="Warnings">What stops working whenever this broker is down, because it has too few replicas or voters.</param>
 public sealed record StopSafety(int BrokerId, bool IsSafe, IReadOnlyList<string> Obstacles, IReadOnlyList<string> Warnings);
+
+/// <summary>What a bug report needs from one silo.</summary>
+/// <param name="Platform">The runtime and the operating system.</param>
+/// <param name="Options">The options that are set, with secrets left out.</param>
+/// <param name="Log">The latest lines of its log, oldest first.</param>
+public sealed record SiloDiagnostics(
+    int BrokerId,
+    string Version,
+    string Platform,
+    IReadOnlyDictionary<string, string> Options,
+    IReadOnlyList<string> Log
+);

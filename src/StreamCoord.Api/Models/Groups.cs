@@ -1,8 +1,32 @@
 namespace StreamCoord.Api.Models;
 
+/// <summary>How far consumers are behind their committed offsets, and what that leaves out.</summary>
+public interface ILag
+{
+    /// <summary>The records after the committed offsets.</summary>
+    long LagRecords { get; }
+
+    /// <summary>The age of the oldest of them.</summary>
+    double LagSeconds { get; }
+
+    /// <summary>The records of assigned partitions without a committed offset. The members may have read any part of them.</summary>
+    long UncommittedRecords { get; }
+
+    /// <summary>True if a partition's leader has not reported its log, so that the lag is unknown.</summary>
+    bool IsLagIncomplete { get; }
+}
+
 /// <summary>A consumer group with its current lag.</summary>
 /// <param name="LagSeconds">The age of the oldest record that the group has not committed.</param>
-public sealed record GroupSummary(string Name, string State, int Members, IReadOnlyList<string> Topics, long LagRecords, double LagSeconds);
+public sealed record GroupSummary(string Name, string State, int Members, IReadOnlyList<string> Topics, long LagRecords, double LagSeconds)
+    : ILag
+{
+    /// <inheritdoc/>
+    public long UncommittedRecords { get; init; }
+
+    /// <inheritdoc/>
+    public bool IsLagIncomplete { get; init; }
+}
 
 /// <summary>A member of a group.</summary>
 public sealed record MemberSummary(string Id, string ClientId, string Address, int Partitions);
@@ -17,7 +41,14 @@ public sealed record PartitionLag(
     long LagRecords,
     double LagSeconds,
     string? ClientId
-);
+) : ILag
+{
+    /// <inheritdoc/>
+    public long UncommittedRecords { get; init; }
+
+    /// <inheritdoc/>
+    public bool IsLagIncomplete { get; init; }
+}
 
 /// <summary>Where an offset reset would move a group in one partition.</summary>
 /// <param name="Next">The record that the group would read next; null at the end, or if the caller may not read it.</param>

@@ -32,7 +32,7 @@ public sealed record MirrorDefinition(
 );
 
 /// <summary>A mirror of another cluster.</summary>
-/// <param name="State">copying, paused, promoting or promoted.</param>
+/// <param name="State">copying, disconnected, paused, promoting or promoted.</param>
 /// <param name="Problems">What keeps it from copying, or blocks a move.</param>
 /// <param name="Warnings">What was or may be lost.</param>
 public sealed record MirrorDetail(

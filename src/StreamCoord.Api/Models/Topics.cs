@@ -16,7 +16,61 @@ public sealed record TopicSummary(
     int Groups,
     long LagRecords,
     double LagSeconds
-);
+) : ILag
+{
+    /// <inheritdoc/>
+    public long UncommittedRecords { get; init; }
+
+    /// <inheritdoc/>
+    public bool IsLagIncomplete { get; init; }
+
+    /// <summary>The partitions whose leader has not reported its log. The records and the size leave them out.</summary>
+    public int Unmeasured { get; init; }
+
+    /// <summary>The share groups that read it.</summary>
+    public int Queues { get; init; }
+
+    /// <summary>Which of compacted, tiered, mirrored, znode-changes, dead-letters and schema apply. Null if that is unknown.</summary>
+    public IReadOnlyList<string>? Traits { get; init; }
+}
+
+/// <summary>
+/// Who writes and reads a topic, where its records are, and what deletes them. It leaves out what the caller may not see.
+/// </summary>
+/// <param name="IsReadOnly">Whether producers are refused, because the service writes the topic.</param>
+/// <param name="LocalBytes">The size on the leaders' disks; null if it is unknown.</param>
+/// <param name="RemoteBytes">The size in the tier; null unless the topic is tiered.</param>
+/// <param name="Policy">Its retention and compaction, in words.</param>
+public sealed record TopicUsage(
+    string Name,
+    bool IsReadOnly,
+    IReadOnlyList<TopicUser> Writers,
+    IReadOnlyList<TopicUser> Readers,
+    IReadOnlyList<string> Subjects,
+    long? Records,
+    long? LocalBytes,
+    long? RemoteBytes,
+    string Policy
+)
+{
+    /// <summary>Says what deleting the topic destroys, and whom it affects.</summary>
+    public IEnumerable<string> DescribeDeletion() =>
+        [
+            $"This permanently deletes {(Records is null ? "all records" : Counted.Of(Records, "record"))} ({DescribeSize()}).",
+            .. Readers.Select(reader => $"It is read by {reader.Description}."),
+            .. Writers.Select(writer => $"It is written by {writer.Description}."),
+        ];
+
+    /// <summary>Says where its bytes are.</summary>
+    public string DescribeSize() =>
+        (LocalBytes is { } local ? $"{Amounts.Size(local)} on disk" : "size on disk unknown")
+        + (RemoteBytes is { } remote ? $", {Amounts.Size(remote)} in the tier" : "");
+}
+
+/// <summary>A writer or reader of a topic.</summary>
+/// <param name="Subject">Null for producers, which have no page of their own.</param>
+/// <param name="Description">What it is and how far it has come, such as: queue 'mailers', with 255 unfinished jobs.</param>
+public sealed record TopicUser(Subject? Subject, string Description);
 
 /// <summary>A partition and its replicas. The offsets and the size are null while it is offline.</summary>
 public sealed record PartitionSummary(

@@ -45,6 +45,10 @@ new MutationObserver(changes => {
   if (field !== lastFocused) {
     (lastFocused = field)?.focus();
   }
+  // On a narrow screen, each cell shows the title of its column.
+  for (const cell of app.querySelectorAll('.table > table > tbody > tr:not(.details) > td:not([data-title])')) {
+    cell.dataset.title = cell.closest('table').tHead.rows[0].cells[cell.cellIndex]?.textContent.trim() ?? '';
+  }
   document.title = `${app.querySelector('h1')?.textContent ?? ''} · StreamCoord`;
 }).observe(app, { childList: true, subtree: true, attributeFilter: ['data-rounds'] });
 

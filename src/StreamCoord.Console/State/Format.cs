@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using StreamCoord.Api;
 using StreamCoord.Api.Models;
 
 namespace StreamCoord.WebConsole.State;
@@ -14,26 +15,22 @@ internal static class Format
     private const long TimestampMax = 253_370_764_800_000;
 
     private static readonly CultureInfo Invariant = CultureInfo.InvariantCulture;
-    private static readonly string[] SizeUnits = ["B", "kB", "MB", "GB", "TB", "PB"];
     private static readonly string[] TimesOfDay = ["H:mm", "H:mm:ss.FFF"];
 
-    public static string Count(double? value) => value?.ToString(value < 10 ? "0.#" : "N0", Invariant) ?? Unknown;
+    public static string Count(double? value) => value is { } known ? Amounts.Count(known) : Unknown;
 
-    public static string Size(double? bytes)
-    {
-        int unit = (int)Math.Clamp(Math.Log10(Math.Max(bytes ?? 1, 1)) / 3, 0, SizeUnits.Length - 1);
-        return bytes is null ? Unknown : $"{Count(bytes / Math.Pow(1_000, unit))} {SizeUnits[unit]}";
-    }
+    public static string Size(double? bytes) => bytes is { } known ? Amounts.Size(known) : Unknown;
 
-    public static string Duration(double? seconds) =>
-        seconds switch
-        {
-            null => Unknown,
-            < 120 => $"{Count(seconds)} s",
-            < 7_200 => $"{Count(seconds / 60)} min",
-            < 172_800 => $"{Count(seconds / 3_600)} h",
-            _ => $"{Count(seconds / 86_400)} days",
-        };
+    public static string Duration(double? seconds) => seconds is { } known ? Amounts.Duration(known) : Unknown;
+
+    /// <summary>A lag in records. Where a member has committed nothing, it may have read any part of the partition.</summary>
+    public static string Lag(ILag lag) =>
+        lag.IsLagIncomplete ? Unknown
+        : lag.UncommittedRecords > 0 ? $"up to {Count(lag.LagRecords + lag.UncommittedRecords)}"
+        : Count(lag.LagRecords);
+
+    public static string LagTime(ILag lag) =>
+        lag.IsLagIncomplete || (lag is { UncommittedRecords: > 0, LagSeconds: 0 }) ? Unknown : Duration(lag.LagSeconds);
 
     public static string Time(long timestamp, TimeZoneInfo zone) =>
         timestamp switch

@@ -57,10 +57,11 @@ internal sealed class PageUrl(string relative, TimeZoneInfo localZone)
         subject.Kind switch
         {
             "schema" when subject.Name is "" or [.., ':'] => To("schemas"),
-            "topic" or "group" or "session" or "schema" => To(subject.Kind, ("name", subject.Name)),
+            "topic" or "group" or "session" or "schema" or "queue" => To(subject.Kind, ("name", subject.Name)),
             "znode" => To("znodes", ("name", subject.Name)),
             "user" or "acl" or "quota" => To("access", ("tab", $"{subject.Kind}s")),
             "mirror" => To("mirrors"),
+            "tier" => To("tier"),
             _ => To("brokers"),
         };
 }

@@ -234,6 +234,14 @@ internal static class ClusterRoutes
     private static void MapFigures(IEndpointRouteBuilder routes)
     {
         routes.MapQuery("/v1/overview", OverviewResource.GetAsync, "Figures", "Get the cluster's problems and totals");
+        routes.MapModel(
+            "GET",
+            "/v1/diagnostics",
+            context => Task.FromResult(context.RequestServices.GetRequiredService<ISiloDiagnostics>().Read()),
+            "Figures",
+            "Get this silo's options without secrets, and its latest log lines",
+            new ClusterNeeds(AclOperation.Alter)
+        );
         routes.MapQuery(
             "/v1/brokers",
             OverviewResource.ListBrokersAsync,

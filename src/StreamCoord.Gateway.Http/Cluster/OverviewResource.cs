@@ -1,5 +1,7 @@
+using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Api.Models;
 using StreamCoord.Figures;
+using StreamCoord.Problems;
 
 namespace StreamCoord.Gateway.Http.Cluster;
 
@@ -11,7 +13,7 @@ internal static class OverviewResource
         FigureView view = await FigureView.OfAsync(context);
         TopicFigures[] topics = [.. view.Topics.Where(topic => !view.IsInternal(topic.Topic.Name))];
         return new Overview(
-            new ClusterProblems(context, view).Find(),
+            ProblemView.For(context, context.RequestServices.GetRequiredService<IClusterProblems>().List(view.Snapshot)),
             topics.Length,
             view.Groups.Count(),
             topics.Sum(topic => topic.SizeBytes),

@@ -13,13 +13,15 @@ internal sealed class GroupFiguresResource(GroupReader groups, IClusterFigures f
         string? topic = RequestParameters.Query(context, "topic");
         FigureView view = await FigureView.OfAsync(context);
         return query.Summarize(
-            view.Groups.Where(group => topic is null || view.LagsOf(group).Any(lag => lag.Partition.Topic == topic)),
+            view.Groups.Where(group =>
+                topic is null || view.LagsOf(group).Concat(view.UncommittedOf(group)).Any(lag => lag.Partition.Topic == topic)
+            ),
             group => group.Name,
             view.Summarize,
             ("name", group => group.Name),
             ("state", group => group.State),
             ("members", group => group.Members),
-            ("lag_records", group => group.LagRecords),
+            ("lag_records", group => group.LagRecords + group.UncommittedRecords),
             ("lag_seconds", group => group.LagSeconds)
         );
     }
@@ -66,14 +68,18 @@ internal sealed class GroupFiguresResource(GroupReader groups, IClusterFigures f
                 lag?.Records ?? 0,
                 view.Snapshot.AgeSeconds(lag?.OldestMs),
                 readers[partition].FirstOrDefault()
-            );
+            )
+            {
+                UncommittedRecords = lag is null ? log?.End - log?.Start ?? 0 : 0,
+                IsLagIncomplete = log is null,
+            };
         return ListQuery
             .Of(context)
             .Apply(
                 rows,
                 row => $"{row.Topic} {row.ClientId}",
                 ("topic", row => row.Topic),
-                ("lag_records", row => row.LagRecords),
+                ("lag_records", row => row.LagRecords + row.UncommittedRecords),
                 ("lag_seconds", row => row.LagSeconds)
             );
     }

@@ -81,7 +81,8 @@ internal static class MirrorModels
             step switch
             {
                 MirrorStep.Truncating => "resyncing",
-                MirrorStep.Copying => set.IsPaused == true ? "paused" : "copying",
+                MirrorStep.Copying when set.IsPaused == true => "paused",
+                MirrorStep.Copying => mirror.IsDisconnected ? "disconnected" : "copying",
                 MirrorStep.Stopped => "stopped",
                 MirrorStep.Promoted => "promoted",
                 _ => "promoting",

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
+using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Backups;
 using StreamCoord.Partitions;
@@ -96,17 +97,22 @@ internal static class TierRoutes
         );
     }
 
-    /// <summary>Says why a topic's bytes are still local, for its explanation.</summary>
+    /// <summary>
+    /// Says why a topic's bytes are still local, for its explanation. The partitions with the same reason share a sentence.
+    /// </summary>
     public static async Task<IEnumerable<string>> ExplainAsync(HttpContext context, TopicDescription topic) =>
         (await ListAsync(context, topic))
-            .OrderByDescending(each => each.LocalBytes)
-            .Take(10)
-            .Select(each =>
-                $"Partition {each.Partition.Partition} has {each.LocalBytes} bytes on the disk and {each.RemoteBytes} in the tier. "
-                + each.Reason
+            .GroupBy(each => each.Reason)
+            .OrderByDescending(same => same.Sum(each => each.LocalBytes))
+            .Take(3)
+            .Select(same =>
+                $"{(same.ToArray() is [var only] ? $"Partition {only.Partition.Partition} has" : $"{same.Count()} partitions have")} "
+                + $"{Amounts.Size(same.Sum(each => each.LocalBytes))} on the disk and "
+                + $"{Amounts.Size(same.Sum(each => each.RemoteBytes))} in the tier. {same.Key}"
             );
 
-    private static async Task<TieredPartition[]> ListAsync(HttpContext context, TopicDescription topic) =>
+    /// <summary>Returns no partitions for a topic that is not tiered.</summary>
+    public static async Task<TieredPartition[]> ListAsync(HttpContext context, TopicDescription topic) =>
         TierConfigs.IsEnabled(topic.Configs) ? (await CallAsync(context, tiers => tiers.DescribeAsync(topic.Name))).Partitions : [];
 
     private static async Task<TierSummary> SummarizeAsync(HttpContext context)

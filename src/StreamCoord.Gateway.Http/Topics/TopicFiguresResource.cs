@@ -12,7 +12,7 @@ internal sealed class TopicFiguresResource(IGrainFactory grains)
         var query = ListQuery.Of(context);
         bool hasInternal = RequestParameters.Choice(context, "internal", "false", "true") == "true";
         FigureView view = await FigureView.OfAsync(context);
-        return query.Summarize(
+        Page<TopicSummary> page = query.Summarize(
             view.Topics.Where(topic => hasInternal || !view.IsInternal(topic.Topic.Name)),
             topic => topic.Topic.Name,
             view.Summarize,
@@ -22,15 +22,17 @@ internal sealed class TopicFiguresResource(IGrainFactory grains)
             ("size_bytes", topic => topic.SizeBytes),
             ("records_in", topic => topic.Rates.RecordsIn),
             ("groups", topic => topic.Groups),
-            ("lag_records", topic => topic.LagRecords),
+            ("lag_records", topic => topic.LagRecords + topic.UncommittedRecords),
             ("lag_seconds", topic => topic.LagSeconds)
         );
+        return page with { Items = await Task.WhenAll(page.Items.Select(context.Create<TopicUsageResource>().AddTraitsAsync)) };
     }
 
     public async Task<TopicSummary> GetAsync(HttpContext context)
     {
         FigureView view = await FigureView.OfAsync(context);
-        return view.Summarize(await FindAsync(view.Snapshot, RequestParameters.Topic(context)));
+        TopicFigures topic = await FindAsync(view.Snapshot, RequestParameters.Topic(context));
+        return await context.Create<TopicUsageResource>().AddTraitsAsync(view.Summarize(topic));
     }
 
     public async Task<Page<PartitionSummary>> ListPartitionsAsync(HttpContext context)

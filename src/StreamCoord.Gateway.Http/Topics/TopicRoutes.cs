@@ -292,6 +292,13 @@ internal static class TopicRoutes
             describe
         );
         routes.MapQuery(
+            "/v1/topics/{topic}/usage",
+            context => context.Create<TopicUsageResource>().GetAsync(context),
+            "Figures",
+            "Get who writes and reads a topic, where its bytes are, and what deletes them",
+            describe
+        );
+        routes.MapQuery(
             "/v1/topics/{topic}/partitions",
             context => context.Create<TopicFiguresResource>().ListPartitionsAsync(context),
             "Figures",

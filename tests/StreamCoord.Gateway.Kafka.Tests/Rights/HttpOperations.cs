@@ -164,6 +164,8 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
         GET /v1/series: Describe Cluster
         GET /v1/topics?filter={topic}: shown Describe Topic
         GET /v1/topics/{topic}: Describe Topic
+        GET /v1/topics/{topic}/usage: Describe Topic
+        GET /v1/diagnostics: Alter Cluster
         GET /v1/topics/{topic}/partitions: Describe Topic
         GET /v1/groups?filter={group}: shown Describe Group
         GET /v1/groups/{group}: Describe Group

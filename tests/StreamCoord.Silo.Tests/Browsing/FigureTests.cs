@@ -64,6 +64,32 @@ public sealed class FigureTests(BrowsedServer server) : IClassFixture<BrowsedSer
         );
     }
 
+    [Theory]
+    [InlineData(GroupProtocol.Classic)]
+    [InlineData(GroupProtocol.Consumer)]
+    public async Task MemberWithoutACommit_ShowsWhatItMayNotHaveRead(GroupProtocol protocol)
+    {
+        string name = $"new-{protocol}";
+        await server.ProduceAsync(name, new { value = "a" }, new { value = "b" });
+        var config = new ConsumerConfig
+        {
+            BootstrapServers = server.Server.BootstrapServers,
+            GroupId = name,
+            GroupProtocol = protocol,
+            EnableAutoCommit = false,
+        };
+        using IConsumer<Ignore, Ignore> consumer = new ConsumerBuilder<Ignore, Ignore>(config).Build();
+        consumer.Subscribe(name);
+        await Poll.UntilAsync(() => consumer.Consume(TimeSpan.Zero) is null && consumer.Assignment.Count > 0);
+
+        await server.AwaitAsync<GroupSummary>($"/v1/groups/{name}", group => group is { UncommittedRecords: 2, Topics.Count: 1 });
+        await server.AwaitAsync<TopicSummary>($"/v1/topics/{name}", topic => topic is { Groups: 1, UncommittedRecords: 2 });
+        Assert.Equal(
+            $"group '{name}', with 1 member and up to 2 unread records",
+            Assert.Single((await server.GetAsync<TopicUsage>($"/v1/topics/{name}/usage")).Readers).Description
+        );
+    }
+
     [Fact]
     public async Task User_SeesOnlyWhatAclsAllow()
     {

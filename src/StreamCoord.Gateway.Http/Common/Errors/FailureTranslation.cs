@@ -61,6 +61,23 @@ internal static class FailureTranslation
         int end = exception.Message.IndexOf(" LineNumber:", StringComparison.Ordinal);
         int path = exception.Message.IndexOf(" Path:", StringComparison.Ordinal);
         end = path >= 0 && (end < 0 || path < end) ? path : end;
-        return end < 0 ? exception.Message : exception.Message[..end];
+        return Plain(end < 0 ? exception.Message : exception.Message[..end]);
+    }
+
+    // Some of .NET's messages speak of its reader and that reader's options, which a client can do nothing about.
+    private static string Plain(string message)
+    {
+        (string Part, string Instead)[] known =
+        [
+            ("Expected depth to be zero", "it ends before an object or array is closed."),
+            ("reached end of data", "it ends too early."),
+            ("does not contain any JSON tokens", "it is empty."),
+            ("trailing comma", "a comma stands before a closing bracket."),
+            ("invalid start of a property name", "a name is not in double quotes."),
+            ("invalid start of a value", "a value is missing, or a text is not in double quotes."),
+            ("invalid JSON literal", "a text is not in double quotes."),
+            ("after a single JSON value", "more text follows the value."),
+        ];
+        return Array.Find(known, each => message.Contains(each.Part, StringComparison.Ordinal)).Instead ?? message;
     }
 }

@@ -4,6 +4,7 @@ using StreamCoord.Brokers;
 using StreamCoord.Figures;
 using StreamCoord.Schemas;
 using StreamCoord.Security;
+using StreamCoord.Shares;
 using StreamCoord.Topics;
 
 namespace StreamCoord.Gateway.Http;
@@ -21,6 +22,11 @@ internal sealed class FigureView(HttpContext context, ClusterSnapshot snapshot, 
 
     public IEnumerable<GroupFigures> Groups =>
         snapshot.Groups.Values.Where(group => context.AllowsGroup(AclOperation.Describe, group.Name));
+
+    private ILookup<string, (string Name, long? Depth)> QueuesByTopic =>
+        field ??= snapshot
+            .Queues.SelectMany(queue => queue.Value.DepthByTopic, (queue, topic) => (Topic: topic.Key, Name: queue.Key, Depth: topic.Value))
+            .ToLookup(each => each.Topic, each => (each.Name, each.Depth));
 
     public static async Task<FigureView> OfAsync(HttpContext context)
     {
@@ -49,11 +55,21 @@ internal sealed class FigureView(HttpContext context, ClusterSnapshot snapshot, 
     public IEnumerable<CommittedLag> LagsOf(GroupFigures group) =>
         group.Lags.Where(lag => context.AllowsTopic(AclOperation.Describe, lag.Partition.Topic));
 
+    public IEnumerable<CommittedLag> UncommittedOf(GroupFigures group) =>
+        group.Uncommitted.Where(lag => context.AllowsTopic(AclOperation.Describe, lag.Partition.Topic));
+
+    /// <summary>The share groups that read a topic, with their unfinished records in it.</summary>
+    public IEnumerable<(string Name, long? Depth)> QueuesOf(string topic) =>
+        QueuesByTopic[topic].Where(queue => context.AllowsGroup(AclOperation.Describe, ShareIds.QueueOf(queue.Name) ?? queue.Name));
+
     public TopicSummary Summarize(TopicFigures figures)
     {
         TopicDescription topic = figures.Topic;
         CommittedLag[] lags = [.. snapshot.LagsByTopic[topic.Name].Where(lag => context.AllowsGroup(AclOperation.Describe, lag.Group))];
-        long[] byGroup = [.. lags.GroupBy(lag => lag.Group, (_, ofGroup) => ofGroup.Sum(lag => lag.Records))];
+        CommittedLag[] uncommitted =
+        [
+            .. snapshot.UncommittedByTopic[topic.Name].Where(lag => context.AllowsGroup(AclOperation.Describe, lag.Group)),
+        ];
         return new TopicSummary(
             topic.Name,
             IsInternal(topic.Name),
@@ -64,23 +80,36 @@ internal sealed class FigureView(HttpContext context, ClusterSnapshot snapshot, 
             figures.Logs.Sum(log => log?.End - log?.Start ?? 0),
             figures.SizeBytes,
             RatesOf(figures.Rates),
-            byGroup.Length,
-            byGroup.DefaultIfEmpty().Max(),
+            lags.Concat(uncommitted).DistinctBy(lag => lag.Group).Count(),
+            LargestOf(lags),
             snapshot.AgeSeconds(lags.Min(lag => lag.OldestMs))
-        );
+        )
+        {
+            UncommittedRecords = LargestOf([.. lags, .. uncommitted]) - LargestOf(lags),
+            IsLagIncomplete = lags.Concat(uncommitted).Any(lag => lag.Log is null),
+            Unmeasured = figures.Logs.Count(log => log is null),
+            Queues = QueuesOf(topic.Name).Count(queue => ShareIds.QueueOf(queue.Name) is null),
+        };
+
+        static long LargestOf(CommittedLag[] all) =>
+            all.GroupBy(lag => lag.Group, (_, ofGroup) => ofGroup.Sum(lag => lag.Records)).DefaultIfEmpty().Max();
     }
 
     public GroupSummary Summarize(GroupFigures group)
     {
-        CommittedLag[] lags = [.. LagsOf(group)];
+        (CommittedLag[] lags, CommittedLag[] uncommitted) = ([.. LagsOf(group)], [.. UncommittedOf(group)]);
         return new GroupSummary(
             group.Name,
             group.State.ToString(),
             group.Members,
-            [.. lags.Select(lag => lag.Partition.Topic).Distinct().Order(StringComparer.Ordinal)],
+            [.. lags.Concat(uncommitted).Select(lag => lag.Partition.Topic).Distinct().Order(StringComparer.Ordinal)],
             lags.Sum(lag => lag.Records),
             snapshot.AgeSeconds(lags.Min(lag => lag.OldestMs))
-        );
+        )
+        {
+            UncommittedRecords = uncommitted.Sum(lag => lag.Records),
+            IsLagIncomplete = lags.Concat(uncommitted).Any(lag => lag.Log is null),
+        };
     }
 
     /// <summary>The brokers that run or have replicas. Disk space requires Describe on the cluster, as in Kafka.</summary>

@@ -21,6 +21,8 @@ internal sealed class NameResource(
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
+    private static readonly string[] ServiceFolders = ["/brokers/topics/", "/config/topics/", "/config/groups/", "/streamcoord/"];
+
     public async Task<Page<Subject>> ListAsync(HttpContext context)
     {
         var query = ListQuery.Of(context);
@@ -34,7 +36,8 @@ internal sealed class NameResource(
             .. Of(SubjectKinds.Group, (await ListGroupsAsync()).Where(group => context.AllowsGroup(AclOperation.Describe, group))),
             .. Of(SubjectKinds.Schema, registry?.Current.Subjects.Keys.Where(context.MayRead) ?? []),
             .. Of(SubjectKinds.Session, sessions.Select(session => session.Id.ToString())),
-            .. Of(SubjectKinds.ZNode, paths),
+            // The service's znodes repeat the names of topics and groups, so they are found only by a path.
+            .. Of(SubjectKinds.ZNode, paths.Where(path => query.Filter?.Contains('/') == true || !IsOfService(path))),
         ];
         return query.Apply(found, subject => subject.Name);
 
@@ -45,6 +48,8 @@ internal sealed class NameResource(
                 .ThenBy(name => name, StringComparer.Ordinal)
                 .Select(name => new Subject(kind, name));
     }
+
+    private static bool IsOfService(string path) => Array.Exists(ServiceFolders, folder => path.Contains(folder, StringComparison.Ordinal));
 
     private async Task<IEnumerable<string>> ListGroupsAsync()
     {

@@ -1,6 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Brokers;
-using StreamCoord.Grains.Health;
 using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Security;
@@ -25,6 +24,7 @@ public static class BrokerHosting
         silo.Services.AddParticipant<CompactionRounds>();
         silo.Services.AddParticipant<ScrubRounds>();
         silo.Services.AddSingleton<IProblemSource>(provider => provider.GetRequiredService<ScrubRounds>());
+        silo.Services.AddSingleton<IProblemSource, SiloProblems>().AddSingleton<IProblemSource, PartitionProblems>();
         silo.Services.AddParticipant<ReplicaConfigs>();
         silo.Services.AddSingleton<IBrokerSettings>(provider => provider.GetRequiredService<BrokerSettingsStore>());
         silo.Services.AddParticipant<BrokerSettingsStore>();
@@ -53,15 +53,7 @@ public static class BrokerHosting
 
     /// <summary>Returns one sentence for each reason why the silo or the cluster is not fully available.</summary>
     public static IEnumerable<string> FindProblems(this IServiceProvider services) =>
-        new[]
-        {
-            services.GetRequiredService<MetadataStart>().Awaited,
-            services.GetService<QuorumHealth>()?.BlamesDisk == true ? null : services.GetRequiredService<DatabaseOutage>().Describe(),
-        }
-            .OfType<string>()
-            .Concat(services.GetRequiredService<DiskWatch>().Warnings)
-            .Concat(services.GetService<ReplicaProblems>()?.Describe() ?? [])
-            .Concat(services.GetService<QuorumHealth>()?.Problems ?? []);
+        ActivatorUtilities.CreateInstance<SiloProblems>(services).Problems.Select(problem => problem.Message);
 
     internal static void AddMetadata(this IServiceCollection services)
     {

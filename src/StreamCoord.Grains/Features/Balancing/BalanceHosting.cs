@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Brokers;
+using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Startup;
 
 namespace StreamCoord.Grains.Balancing;
@@ -18,6 +19,7 @@ internal static class BalanceHosting
         silo.Services.AddSingleton<IStopCheck, StopCheck>();
         silo.Services.AddSingleton<IBalancer, Balancer>();
         silo.Services.AddParticipant<BalanceJob>();
+        silo.Services.AddSingleton<IProblemSource>(services => services.GetRequiredService<BalanceJob>());
         return silo;
     }
 }

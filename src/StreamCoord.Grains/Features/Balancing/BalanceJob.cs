@@ -10,6 +10,7 @@ using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Placement;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Topics;
+using StreamCoord.Problems;
 
 namespace StreamCoord.Grains.Balancing;
 
@@ -37,18 +38,23 @@ internal sealed partial class BalanceJob(
         new(tree, BalanceProgress.Path, identity.ClusterId),
         clock.Time,
         logger
-    )
+    ),
+        IProblemSource
 {
     private const int BusyIntervalMs = 500;
     private const int IdleIntervalMs = 3_000;
 
     private static readonly Origin Self = new("balancer", "unknown", "internal");
 
+    private static readonly ProblemKind Unmet = new("balance-goal-unmet", SubjectKinds.Cluster, "Replicas stay where they are.");
+
     private Meter? _meter;
 
     // Used only by the rounds. _queue is null unless this silo was the controller in its last round, and finished it.
     private (BalancePolicy Policy, Roster Roster, MoveQueue? Queue) _round;
     private MoveQueue? _queue;
+
+    public IEnumerable<ClusterProblem> Problems => Unmet.OfEach("", Progress?.Unmet ?? [], "cluster balance status");
 
     protected override Task StartAsync()
     {

@@ -1,41 +1,16 @@
 using StreamCoord.Figures;
 using StreamCoord.Grains.Topics;
-using StreamCoord.Groups.Consumer;
 
 namespace StreamCoord.Grains.Figures;
 
-/// <summary>Shares one snapshot among all requests until it expires, a topic is created or deleted, or it is invalidated.</summary>
+/// <summary>The current figures of all topics and groups, and their series. Thread-safe.</summary>
 internal sealed class ClusterFigures(ClusterSurvey survey, TopicImages images, SeriesReader series, TimeProvider time) : IClusterFigures
 {
-    // A large snapshot is kept longer, so that the share of time spent on surveys stays small.
-    private static readonly TimeSpan LifetimeMin = TimeSpan.FromMilliseconds(900);
-    private static readonly TimeSpan LifetimePerItem = TimeSpan.FromMicroseconds(150);
+    private readonly SharedSnapshot _snapshot = new(() => survey.TakeAsync(null), images, time);
 
-    // After this, a request gets the expired snapshot, so that neither a large survey nor a silent node delays a page.
-    private static readonly TimeSpan RefreshPatience = TimeSpan.FromMilliseconds(30);
+    public Task<ClusterSnapshot> ReadAsync() => _snapshot.ReadAsync();
 
-    // Guards _shared.
-    private readonly Lock _lock = new();
-    private Shared? _shared;
-
-    public async Task<ClusterSnapshot> ReadAsync()
-    {
-        (Task<ClusterSnapshot> newest, Task<ClusterSnapshot>? previous) = EnsureSurvey();
-        if (previous is null)
-        {
-            return await newest;
-        }
-        await ((Task)newest).WaitAsync(RefreshPatience, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return await (newest.IsCompleted ? newest : previous);
-    }
-
-    public void Invalidate()
-    {
-        lock (_lock)
-        {
-            _shared = null;
-        }
-    }
+    public void Invalidate() => _snapshot.Invalidate();
 
     public async Task<FigureSeries> ReadSeriesAsync(TopicId? topic, string? group, bool isWeek)
     {
@@ -58,50 +33,6 @@ internal sealed class ClusterFigures(ClusterSurvey survey, TopicImages images, S
     public void Trim()
     {
         series.Trim();
-        lock (_lock)
-        {
-            _shared = _shared is null || IsExpired(_shared) ? null : _shared;
-        }
-    }
-
-    private (Task<ClusterSnapshot> Newest, Task<ClusterSnapshot>? Previous) EnsureSurvey()
-    {
-        lock (_lock)
-        {
-            if (_shared is null || IsExpired(_shared))
-            {
-                var shared = new Shared(images.Current, time.GetTimestamp());
-                shared.Previous =
-                    _shared is { Snapshot.IsCompletedSuccessfully: true } && ReferenceEquals(_shared.Topics, shared.Topics)
-                        ? _shared.Snapshot
-                        : null;
-                shared.Snapshot = Task.Run(() => TakeAsync(shared));
-                _shared = shared;
-            }
-            return (_shared.Snapshot!, _shared.Previous);
-        }
-    }
-
-    private bool IsExpired(Shared shared) =>
-        shared.Snapshot!.IsCompleted
-        && (!ReferenceEquals(shared.Topics, images.Current) || time.GetElapsedTime(shared.BegunAt) >= shared.Lifetime);
-
-    private async Task<ClusterSnapshot> TakeAsync(Shared shared)
-    {
-        (ClusterSnapshot snapshot, _) = await survey.TakeAsync(null);
-        int items = snapshot.Topics.Values.Sum(topic => topic.Logs.Count) + snapshot.Groups.Count;
-        shared.Lifetime = time.GetElapsedTime(shared.BegunAt) + LifetimeMin + (items * LifetimePerItem);
-        return snapshot;
-    }
-
-    private sealed record Shared(TopicImage Topics, long BegunAt)
-    {
-        public Task<ClusterSnapshot>? Snapshot { get; set; }
-
-        /// <summary>The snapshot that this one replaces, if only its age is the reason.</summary>
-        public Task<ClusterSnapshot>? Previous { get; set; }
-
-        /// <summary>Set before the snapshot completes; zero if it fails.</summary>
-        public TimeSpan Lifetime { get; set; }
+        _snapshot.Trim();
     }
 }

@@ -21,6 +21,8 @@ internal sealed partial class ClusterSurvey(
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
+    public NodeId Self => nodes.Self;
+
     private NodeId[] Alive => [.. nodes.WithGrain(manifests, NodeFiguresGrain.TypeName)];
 
     /// <summary>Ends the sampling step on every node, and returns the topics that were used in it.</summary>
@@ -44,6 +46,7 @@ internal sealed partial class ClusterSurvey(
             .. groups.SelectMany(group => group.Offsets).Union(queues.Values.SelectMany(heads => heads.Select(each => each.Start))),
         ];
         IEnumerable<string> names = only?.Union(commits.Select(commit => commit.Partition.Topic))
+            .Union(groups.SelectMany(group => group.Uncommitted ?? []).Select(partition => partition.Topic))
             ?? images.List().Union(CoordinatorTopics.All);
         Dictionary<string, TopicDescription> described = names
             .Select(images.Describe)
@@ -74,6 +77,7 @@ internal sealed partial class ClusterSurvey(
             measured.Keys.ToDictionary(node => node, node => reports[node].Health)
         )
         {
+            Silent = [.. nodes.Alive.Select(each => each.Node).Except(measured.Keys)],
             Queues = queues.ToDictionary(queue => queue.Key, queue => JoinQueue(queue.Key, queue.Value, topics, timestampsMs)),
         };
         return (snapshot, measured.Count(pair => pair.Value.IsComplete && reports[pair.Key].HasAllGroups) == alive.Length);
@@ -111,12 +115,10 @@ internal sealed partial class ClusterSurvey(
         Dictionary<string, TopicFigures> topics,
         Dictionary<LogPosition, long> timestampsMs
     ) =>
-        new(
-            group.Listing.GroupId,
-            group.Listing.State,
-            group.Members,
-            JoinLags(group.Listing.GroupId, group.Offsets, topics, timestampsMs)
-        );
+        new(group.Listing.GroupId, group.Listing.State, group.Members, JoinLags(group.Listing.GroupId, group.Offsets, topics, timestampsMs))
+        {
+            Uncommitted = JoinLags(group.Listing.GroupId, (group.Uncommitted ?? []).Select(each => (each, Offset.Zero)), topics, []),
+        };
 
     private static QueueLevels JoinQueue(
         string groupId,
@@ -125,14 +127,24 @@ internal sealed partial class ClusterSurvey(
         Dictionary<LogPosition, long> timestampsMs
     )
     {
-        List<CommittedLag> unread = JoinLags(groupId, heads.Select(each => (each.Partition, new Offset(each.Head.End))), topics, []);
         return new(
             JoinLags(groupId, heads.Select(each => each.Start), topics, timestampsMs),
-            unread.Any(lag => lag.Log is null) ? null : unread.Sum(lag => lag.Records) + heads.Sum(each => (long)each.Head.Unfinished),
+            DepthOf(heads),
             heads.Sum(each => each.Head.Completed),
             heads.Sum(each => each.Head.Retries),
             heads.Sum(each => each.Head.Failures)
-        );
+        )
+        {
+            DepthByTopic = heads.GroupBy(each => each.Partition.Topic).ToDictionary(topic => topic.Key, topic => DepthOf([.. topic])),
+        };
+
+        long? DepthOf(QueueHead[] some)
+        {
+            List<CommittedLag> unread = JoinLags(groupId, some.Select(each => (each.Partition, new Offset(each.Head.End))), topics, []);
+            return unread.Exists(lag => lag.Log is null)
+                ? null
+                : unread.Sum(lag => lag.Records) + some.Sum(each => (long)each.Head.Unfinished);
+        }
     }
 
     private static List<CommittedLag> JoinLags(

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Figures;
+using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Startup;
 
 namespace StreamCoord.Grains.Figures;
@@ -17,6 +18,7 @@ internal static class FigureHosting
         silo.Services.AddSingleton<SeriesReader>();
         silo.Services.AddSingleton<ClusterFigures>();
         silo.Services.AddSingleton<IClusterFigures>(services => services.GetRequiredService<ClusterFigures>());
+        silo.Services.AddSingleton<IProblemSource, ReaderProblems>();
         silo.Services.AddParticipant<FigureSampler>();
         return silo;
     }

@@ -48,7 +48,12 @@ internal sealed record GroupReport(
     [property: Id(0)] GroupListing Listing,
     [property: Id(1)] int Members,
     [property: Id(2)] (TopicPartition Partition, Offset Offset)[] Offsets
-);
+)
+{
+    /// <summary>The assigned partitions without an offset; null from an older silo.</summary>
+    [Id(3)]
+    public TopicPartition[]? Uncommitted { get; init; }
+}
 
 /// <summary>An offset in a log.</summary>
 [GenerateSerializer, Immutable, Alias("StreamCoord.LogPosition")]

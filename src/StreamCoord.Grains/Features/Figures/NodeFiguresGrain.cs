@@ -1,14 +1,17 @@
 using System.Reflection;
 using Orleans.Concurrency;
 using StreamCoord.Clocks;
+using StreamCoord.Events;
 using StreamCoord.Figures;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Coordinators;
 using StreamCoord.Grains.Groups;
-using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Replicas;
+using StreamCoord.Grains.Topics;
 using StreamCoord.Grains.Transactions;
+using StreamCoord.Groups;
 using StreamCoord.Partitions;
+using StreamCoord.Problems;
 using StreamCoord.Transactions;
 
 namespace StreamCoord.Grains.Figures;
@@ -23,9 +26,9 @@ internal sealed class NodeFiguresGrain(
     TransactionPartitions transactions,
     DatabaseOutage outage,
     DiskWatch watch,
-    IEnumerable<IProblemSource> jobs,
-    TimeProvider time,
-    ReplicaProblems? replicas = null
+    IClusterProblems problems,
+    TopicImages topics,
+    TimeProvider time
 ) : Grain, INodeFiguresGrain
 {
     public const string TypeName = "node-figures";
@@ -51,14 +54,16 @@ internal sealed class NodeFiguresGrain(
                 .Where(pair => pair.Value.State == TransactionState.Ongoing)
                 .Select(pair => new TransactionAge(pair.Key, now.AgeMs(pair.Value.StartedMs))),
         ];
+        IReadOnlyList<ClusterProblem> own = problems.ListOwn();
         return new NodeReport(
             new NodeHealth(disk?.UsableBytes, disk?.TotalBytes, outage.Describe(), open)
             {
                 Version = Version,
+                Reported = own,
                 Problems =
                 [
-                    .. (replicas?.Describe() ?? []).Prepend(watch.Refusal).Prepend(watch.Failure).Prepend(watch.Stall).OfType<string>(),
-                    .. jobs.SelectMany(job => job.Problems),
+                    .. own.Where(each => each.Kind.SubjectKind is SubjectKinds.Broker or SubjectKinds.Tier or SubjectKinds.Cluster)
+                        .Select(each => each.Message),
                 ],
             },
             rates.Current,
@@ -78,14 +83,24 @@ internal sealed class NodeFiguresGrain(
         };
     }
 
-    private static GroupReport ReportOf(StoredGroup group)
+    private GroupReport ReportOf(StoredGroup group)
     {
         lock (group.Gate)
         {
             int members = group.Consumers.Exists ? group.Consumers.Subscriptions.Count : group.Metadata?.Members.Count ?? 0;
-            return new GroupReport(group.Listing, members, [.. group.Offsets.All.Select(pair => (pair.Key, pair.Value.Offset))]);
+            return new GroupReport(group.Listing, members, [.. group.Offsets.All.Select(pair => (pair.Key, pair.Value.Offset))])
+            {
+                Uncommitted = members == 0 ? [] : [.. AssignedIn(group).Except(group.Offsets.All.Select(pair => pair.Key))],
+            };
         }
     }
+
+    private IEnumerable<TopicPartition> AssignedIn(StoredGroup group) =>
+        group.Consumers.Exists
+            ? group.Consumers.Subscriptions.Keys.SelectMany(member => topics.Current.NamesOf(group.Consumers.ProgressOf(member).Assigned))
+        : group.Metadata is { ProtocolType: "consumer" } classic
+            ? classic.Members.SelectMany(member => ConsumerProtocol.ReadAssignment(member.Assignment.Span) ?? [])
+        : [];
 
     // Null stands for a coordinator that is unavailable.
     private static async Task<TTerm?[]> LoadAsync<TTerm>(CoordinatorPartitions<TTerm> partitions)

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Startup;
 using StreamCoord.Mirrors;
 
@@ -20,6 +21,7 @@ internal static class MirrorHosting
         silo.Services.AddSingleton<IMirrors>(services => services.GetRequiredService<MirrorAdministration>());
         silo.Services.AddSingleton<ITopicPusher, TopicPusher>();
         silo.Services.AddParticipant<MirrorKeeper>();
+        silo.Services.AddSingleton<IProblemSource>(services => services.GetRequiredService<MirrorKeeper>());
         return silo;
     }
 }

@@ -1,12 +1,15 @@
 using Microsoft.Extensions.Logging;
+using StreamCoord.Events;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Jobs;
 using StreamCoord.Mirrors;
+using StreamCoord.Problems;
 
 namespace StreamCoord.Grains.Mirrors;
 
 /// <summary>
-/// On the controller, asks every mirror for its state. That restarts a mirror whose silo was lost, and feeds the metrics and the log.
+/// On the controller, asks every mirror for its state. That restarts a mirror whose silo was lost, and feeds the metrics, the log and
+/// the list of problems.
 /// </summary>
 internal sealed partial class MirrorKeeper(
     Controller controller,
@@ -15,13 +18,28 @@ internal sealed partial class MirrorKeeper(
     MirrorMetrics metrics,
     TimeProvider time,
     ILogger<MirrorKeeper> logger
-) : BackgroundJob(new JobSchedule(2_000) { RunsAtStartup = false }, time, logger)
+) : BackgroundJob(new JobSchedule(2_000) { RunsAtStartup = false }, time, logger), IProblemSource
 {
     // Most problems end within a few rounds, such as those of a change of leader.
     private const int RoundsBeforeLogging = 5;
 
-    // For how many rounds each problem has lasted.
-    private Dictionary<(string Mirror, string Problem), int> _problems = [];
+    private static readonly ProblemKind Blocked = new(
+        "mirror-blocked",
+        SubjectKinds.Mirror,
+        "The copy falls behind, or cannot be promoted."
+    );
+
+    // For how many rounds each problem has lasted, and each mirror has had any. Replaced by the rounds.
+    private volatile Dictionary<(string Mirror, string Problem), int> _problems = [];
+    private volatile Dictionary<string, int> _troubled = [];
+
+    // By mirror, because the text of a failure can change with every attempt.
+    public IEnumerable<ClusterProblem> Problems =>
+        from problems in _problems.Keys.GroupBy(each => each.Mirror, each => each.Problem)
+        where _troubled.GetValueOrDefault(problems.Key) >= RoundsBeforeLogging
+        let others = problems.Count() - 1
+        let message = $"Mirror '{problems.Key}': {problems.First()}" + (others > 0 ? $" It has {others} more." : "")
+        select Blocked.Of(problems.Key, message, $"mirror status {problems.Key}");
 
     protected override async Task RunRoundAsync(CancellationToken stopping)
     {
@@ -36,6 +54,8 @@ internal sealed partial class MirrorKeeper(
         }
         _problems = all.SelectMany(mirror => mirror.Problems.Distinct().Select(problem => (mirror.Name, problem)))
             .ToDictionary(key => key, key => _problems.GetValueOrDefault(key) + 1);
+        _troubled = all.Where(mirror => mirror.Problems.Length > 0)
+            .ToDictionary(mirror => mirror.Name, mirror => _troubled.GetValueOrDefault(mirror.Name) + 1);
         foreach (((string mirror, string problem), _) in _problems.Where(each => each.Value == RoundsBeforeLogging))
         {
             LogProblem(logger, mirror, problem);

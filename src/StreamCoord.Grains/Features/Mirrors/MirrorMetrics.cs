@@ -15,7 +15,10 @@ internal sealed class MirrorMetrics : IDisposable
         _fetched = _meter.CreateCounter<long>("streamcoord.mirror.fetched", "By", "Bytes fetched from the source.");
         _meter.CreateObservableGauge(
             "streamcoord.mirror.lag",
-            () => Measure(mirror => LagOf(mirror, isPromoted: false) + (mirror.IsPromoted ? 0 : mirror.ZNodes?.Lag ?? 0)),
+            () =>
+                Measure(mirror =>
+                    mirror.IsDisconnected ? null : LagOf(mirror, isPromoted: false) + (mirror.IsPromoted ? 0 : mirror.ZNodes?.Lag ?? 0)
+                ),
             "{offset}",
             "Offsets that are not yet copied."
         );
@@ -42,6 +45,10 @@ internal sealed class MirrorMetrics : IDisposable
     private static long LagOf(MirrorStatus mirror, bool isPromoted) =>
         mirror.Topics.Where(topic => topic.Step >= MirrorStep.Sealing == isPromoted).Sum(topic => topic.Lag ?? 0);
 
-    private IEnumerable<Measurement<long>> Measure(Func<MirrorStatus, long> figure) =>
-        _mirrors.Select(mirror => new Measurement<long>(figure(mirror), new KeyValuePair<string, object?>("mirror", mirror.Name)));
+    // An unknown figure is left out.
+    private IEnumerable<Measurement<long>> Measure(Func<MirrorStatus, long?> figure) =>
+        from mirror in _mirrors
+        let value = figure(mirror)
+        where value is not null
+        select new Measurement<long>(value.Value, new KeyValuePair<string, object?>("mirror", mirror.Name));
 }

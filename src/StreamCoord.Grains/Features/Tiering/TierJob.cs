@@ -1,10 +1,12 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
+using StreamCoord.Events;
 using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Log.Tiering;
 using StreamCoord.Partitions;
+using StreamCoord.Problems;
 
 namespace StreamCoord.Grains.Tiering;
 
@@ -39,6 +41,13 @@ internal sealed partial class TierJob(
     private Meter? _meter;
 
     public IEnumerable<TieredPartition> Partitions => _tiered.Values.Select(each => each.Describe()).OfType<TieredPartition>();
+
+    IEnumerable<ClusterProblem> IProblemSource.Problems =>
+        new ProblemKind("tier-failing", SubjectKinds.Tier, "Records may stay on the disks, or be unreadable in the tier.").OfEach(
+            "",
+            Problems,
+            "tier status"
+        );
 
     public IEnumerable<string> Problems
     {

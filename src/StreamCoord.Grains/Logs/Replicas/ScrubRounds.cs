@@ -1,9 +1,11 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using StreamCoord.Events;
 using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Log;
 using StreamCoord.Log.Scrubbing;
+using StreamCoord.Problems;
 
 namespace StreamCoord.Grains.Replicas;
 
@@ -27,6 +29,8 @@ internal sealed class ScrubRounds(
     /// <summary>Opening a segment costs about as much as reading this.</summary>
     private const int SegmentBytesMin = 64 * 1024;
 
+    private static readonly ProblemKind Damage = new("log-damaged", SubjectKinds.Broker, "Damaged records cannot be read.", true);
+
     private readonly BytePace _pace = new(context.Clock.Time);
 
     // Null until the stored position is read. Only the rounds use it and _savedMs.
@@ -36,7 +40,9 @@ internal sealed class ScrubRounds(
     // The partitions that the last pass could not read. Replaced after each pass.
     private volatile IReadOnlyList<string> _failures = [];
 
-    public IEnumerable<string> Problems
+    public IEnumerable<ClusterProblem> Problems => Damage.OfEach(replicas.Self, Findings, "topics verify");
+
+    private IEnumerable<string> Findings
     {
         get
         {

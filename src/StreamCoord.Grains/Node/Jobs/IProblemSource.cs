@@ -1,8 +1,17 @@
+using StreamCoord.Figures;
+using StreamCoord.Problems;
+
 namespace StreamCoord.Grains.Jobs;
 
-/// <summary>A job whose problems appear in the silo's health check and in the cluster's overview.</summary>
+/// <summary>
+/// How a capability reports its problems, which the console, the tool, the health check and the metrics then list. Both members are called
+/// often and from any thread, so they only read memory.
+/// </summary>
 internal interface IProblemSource
 {
-    /// <summary>What needs an operator now, each with its remedy. Read from any thread.</summary>
-    IEnumerable<string> Problems { get; }
+    /// <summary>What this silo knows by itself. Other silos may report the same problem.</summary>
+    IEnumerable<ClusterProblem> Problems => [];
+
+    /// <summary>What only the figures of all silos show. The source gives these their age.</summary>
+    IEnumerable<ClusterProblem> FindProblems(ClusterSnapshot snapshot) => [];
 }

@@ -1,10 +1,12 @@
 using System.Diagnostics.Metrics;
 using StreamCoord.Backups;
+using StreamCoord.Events;
 using StreamCoord.Grains.Backups;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Tiering;
 using StreamCoord.Log.Tiering;
+using StreamCoord.Problems;
 using StreamCoord.Silo.Hosting;
 
 namespace StreamCoord.Silo.Backups;
@@ -27,6 +29,8 @@ internal sealed partial class ScheduledBackups(
     // An operator's command ends a conflict, and should not have to wait for the backoff of failures.
     private static readonly TimeSpan ConflictPause = TimeSpan.FromSeconds(5);
 
+    private static readonly ProblemKind Failing = new("backup-failing", SubjectKinds.Cluster, "A restore may lack recent data.");
+
     private Meter? _meter;
 
     // Whether this process has renewed the claim. From then on, an earlier copy of the cluster knows that it is one.
@@ -34,7 +38,7 @@ internal sealed partial class ScheduledBackups(
     private bool _hasShared;
     private long? _conflictAt;
 
-    public IEnumerable<string> Problems => Problem is { } problem ? [problem] : [];
+    public IEnumerable<ClusterProblem> Problems => Failing.OfEach("", [Problem], $"backups list {target.Settings.Location}");
 
     /// <summary>Describes the failure of the last attempt, the gap in its archive, or a target that was emptied; otherwise null.</summary>
     private string? Problem =>

@@ -30,11 +30,7 @@ internal sealed class DirectoryLock : IDisposable
         }
         catch (IOException failure) when (IsHeldByAnother(failure))
         {
-            string who = File.Exists(holder) ? File.ReadAllText(holder).Trim() : "another process";
-            throw new StartRefusedException(
-                $"The data directory '{directory}' is in use by {who}. "
-                    + $"Stop that process, or set StreamCoord:DataDirectory to another directory."
-            );
+            throw InUse(directory);
         }
         makeRoom?.Invoke();
         File.WriteAllText(
@@ -45,6 +41,34 @@ internal sealed class DirectoryLock : IDisposable
             )
         );
         return new DirectoryLock(file);
+    }
+
+    /// <summary>Refuses a directory that a silo runs in. Changes nothing.</summary>
+    /// <exception cref="StartRefusedException">Another process holds the lock.</exception>
+    public static void RequireFree(string directory)
+    {
+        try
+        {
+            new FileStream(Path.Combine(directory, FileName), FileMode.Open, FileAccess.Read, FileShare.None).Dispose();
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            // Taking the lock reports any other cause.
+            if (failure is IOException refusal && IsHeldByAnother(refusal))
+            {
+                throw InUse(directory);
+            }
+        }
+    }
+
+    private static StartRefusedException InUse(string directory)
+    {
+        string holder = Path.Combine(directory, HolderFileName);
+        string who = File.Exists(holder) ? File.ReadAllText(holder).Trim() : "another process";
+        return new StartRefusedException(
+            $"The data directory '{directory}' is in use by {who}. "
+                + "Stop that process, or set StreamCoord:DataDirectory to another directory."
+        );
     }
 
     // EAGAIN of Linux and of macOS, and Windows' sharing and lock violations. Anything else, such as a read-only file system, has another

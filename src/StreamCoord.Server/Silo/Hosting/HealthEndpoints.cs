@@ -1,8 +1,10 @@
+using StreamCoord.Api.Models;
 using StreamCoord.Brokers;
-using StreamCoord.Grains.Brokers;
-using StreamCoord.Grains.Jobs;
+using StreamCoord.Gateway.Http.Cluster;
 using StreamCoord.Grains.Partitions;
 using StreamCoord.Partitions;
+using StreamCoord.Problems;
+using StreamCoord.Security;
 
 namespace StreamCoord.Silo.Hosting;
 
@@ -14,8 +16,9 @@ internal static class HealthEndpoints
     /// <summary>
     /// <c>GET /health/live</c>: 200 while the process responds. <c>GET /health/ready</c>: 200 while the silo can serve, otherwise 503.
     /// <c>GET /health/in-sync</c>: like ready, but only once all local replicas have caught up; for rolling restarts. <c>GET
-    /// /health/problems</c>: one line for each thing the silo is waiting for, or empty. <c>GET /health/safe-to-stop</c>: 200 if the other
-    /// silos can do without this one, otherwise 409 with the reasons. A proxy that cannot reach the silo answers with 503 itself.
+    /// /health/problems</c>: one line for each problem of the cluster, or with <c>?scope=silo</c> for those that this silo knows by itself.
+    /// <c>GET /health/safe-to-stop</c>: 200 if the other silos can do without this one, otherwise 409 with the reasons. A proxy that cannot
+    /// reach the silo answers with 503 itself.
     /// </summary>
     public static void MapHealth(this IEndpointRouteBuilder routes)
     {
@@ -26,9 +29,7 @@ internal static class HealthEndpoints
                 ? AnswerAsync(context, StatusCodes.Status200OK, "ready")
                 : AnswerAsync(context, StatusCodes.Status503ServiceUnavailable, "not ready")
         );
-        routes.MapMethods("/health/problems", Methods, static context =>
-            AnswerAsync(context, StatusCodes.Status200OK, string.Join('\n', ListProblems(context.RequestServices)))
-        );
+        routes.MapMethods("/health/problems", Methods, AnswerProblemsAsync);
         routes.MapMethods("/health/in-sync", Methods, static context =>
             context.RequestServices.GetRequiredService<Readiness>().IsInSync(context.RequestServices.GetRequiredService<ILocalReplicas>())
                 ? AnswerAsync(context, StatusCodes.Status200OK, "in sync")
@@ -49,11 +50,19 @@ internal static class HealthEndpoints
         );
     }
 
-    private static IEnumerable<string> ListProblems(IServiceProvider services) =>
-        services
-            .GetRequiredService<Readiness>()
-            .Problems.Concat(services.FindProblems())
-            .Concat(services.GetServices<IProblemSource>().SelectMany(source => source.Problems));
+    private static async Task AnswerProblemsAsync(HttpContext context)
+    {
+        IClusterProblems problems = context.RequestServices.GetRequiredService<IClusterProblems>();
+        IReadOnlyList<ClusterProblem> all = context.Request.Query["scope"] == "silo" ? problems.ListOwn() : await problems.ListAsync();
+        IReadOnlyList<Problem> shown = context.RequestServices.GetRequiredService<AuthorizationOptions>().Enabled
+            ? ProblemView.ForAnyone(all)
+            : ProblemView.Of(all, _ => true);
+        await AnswerAsync(
+            context,
+            StatusCodes.Status200OK,
+            string.Join('\n', shown.Select(problem => problem.Describe().ReplaceLineEndings(" ")))
+        );
+    }
 
     private static Task AnswerAsync(HttpContext context, int status, string text)
     {

@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Orleans.Configuration;
 using StreamCoord.Gateway.Http;
+using StreamCoord.Gateway.Http.Cluster;
 using StreamCoord.Gateway.Http.Schemas;
 using StreamCoord.Gateway.Kafka;
 using StreamCoord.Gateway.Kafka.Clients;
@@ -17,8 +18,10 @@ using StreamCoord.Grains.Events;
 using StreamCoord.Grains.Figures;
 using StreamCoord.Grains.Groups;
 using StreamCoord.Grains.Health;
+using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Mirrors;
 using StreamCoord.Grains.Partitions;
+using StreamCoord.Grains.Problems;
 using StreamCoord.Grains.SchemaStore;
 using StreamCoord.Grains.Shares;
 using StreamCoord.Grains.Startup;
@@ -76,6 +79,9 @@ internal static class SiloApplication
         builder.Services.AddSingleton(identity);
         builder.Services.AddSingleton(options.Memory.Create());
         builder.Services.AddSingleton<Readiness>();
+        var log = new RecentLog(TimeProvider.System);
+        builder.Logging.AddProvider(log);
+        builder.Services.AddSingleton<ISiloDiagnostics>(new SiloReport(identity.NodeId, options, log));
         builder.Services.AddSingleton(Microsoft.Extensions.Options.Options.Create(options.Log));
         if (resources.Known is { } known)
         {
@@ -133,12 +139,17 @@ internal static class SiloApplication
             .AddMirrors()
             .AddTiering(resources.Tier, new(new PhysicalDisk().FindBirthTime(directory.Path), options.Cluster.IsStandalone))
             .AddFigures(new FigureOptions(options.KeepsFigures))
+            .AddProblems()
             .AddBalancing(options.Balance)
             .AddTransactions(options.Transactions);
         if (resources.Store.IsShared)
         {
             builder.Services.AddParticipant<ClusterContact>();
             builder.Services.AddSingleton<IReadinessCheck>(services => services.GetRequiredService<ClusterContact>());
+        }
+        if (resources.Certificates is not null)
+        {
+            builder.Services.AddSingleton<IProblemSource>(resources.Certificates);
         }
         if (resources.Tier is not null)
         {

@@ -68,6 +68,8 @@ internal sealed class SiloResources : IAsyncDisposable
                     logging.CreateLogger<TlsCertificates>()
                 );
             }
+            // The checks before the lock is taken give advice that would harm a running silo.
+            DirectoryLock.RequireFree(options.Node.DataDirectory);
             resources.Tier = await TierEntry.EnterAsync(options.Tier, options.Node.DataDirectory, cancellationToken);
             var wait = new StartupWait(starting, cancellationToken);
             await (options.Cluster.UsesQuorum ? resources.EnterQuorumAsync(wait) : resources.EnterDatabaseAsync(wait));

@@ -4,6 +4,9 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 using StreamCoord.Client.Security;
+using StreamCoord.Events;
+using StreamCoord.Grains.Jobs;
+using StreamCoord.Problems;
 using StreamCoord.Silo.Options;
 
 namespace StreamCoord.Silo.Hosting;
@@ -12,7 +15,7 @@ namespace StreamCoord.Silo.Hosting;
 /// The listeners' TLS certificates. Loads them at startup, when their directories change, and hourly. If new files are unusable, logs a
 /// warning and keeps the previous certificates. Owns the file watchers. Thread-safe.
 /// </summary>
-internal sealed partial class TlsCertificates : IDisposable
+internal sealed partial class TlsCertificates : IDisposable, IProblemSource
 {
     /// <summary>The debounce delay before a reload, because several files change together.</summary>
     private static readonly TimeSpan SettlingTime = TimeSpan.FromMilliseconds(250);
@@ -22,6 +25,8 @@ internal sealed partial class TlsCertificates : IDisposable
 
     /// <summary>How long before expiry a warning is logged.</summary>
     private static readonly TimeSpan NoticeTime = TimeSpan.FromDays(14);
+
+    private static readonly ProblemKind Expiring = new("certificate-expires", SubjectKinds.Cluster, "Clients refuse an expired one.");
 
     private readonly TlsSettings _settings;
     private readonly TimeProvider _time;
@@ -55,6 +60,17 @@ internal sealed partial class TlsCertificates : IDisposable
 
     /// <summary>The certificate that new connections get.</summary>
     public X509Certificate2 Current => Volatile.Read(ref _current).Server.TargetCertificate;
+
+    public IEnumerable<ClusterProblem> Problems =>
+        NotAfter - _time.GetUtcNow() is var left && left < NoticeTime
+            ?
+            [
+                Expiring.Of(
+                    "",
+                    $"The TLS certificate {Current.Subject} is valid until {NotAfter:u}. Replace its files; no restart is needed."
+                ),
+            ]
+            : [];
 
     private DateTimeOffset NotAfter => Current.NotAfter;
 

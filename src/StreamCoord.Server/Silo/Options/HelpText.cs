@@ -2,10 +2,10 @@ using System.Reflection;
 
 namespace StreamCoord.Silo.Options;
 
-/// <summary>The output of <c>--help</c> and <c>--version</c>.</summary>
+/// <summary>The output of <c>--help</c>, <c>--help-options</c> and <c>--version</c>.</summary>
 internal static class HelpText
 {
-    private static string Version =>
+    public static string Version =>
         "StreamCoord "
         + Assembly.GetExecutingAssembly().GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion.Split('+')[0];
 
@@ -14,6 +14,7 @@ internal static class HelpText
         arguments switch
         {
             [.., "--help" or "-h" or "-?"] => string.Join('\n', Help(command)),
+            [.., "--help-options"] => string.Join('\n', Options()),
             ["--version"] => Version,
             _ => null,
         };
@@ -27,7 +28,12 @@ internal static class HelpText
             yield return $"  {$"{flag.Name} <{flag.Value}>", -25} {flag.Description}";
         }
         yield return $"  {"--version", -25} Print the version.";
-        yield return "\nThe options and their defaults follow; docs/operating/configuration.md explains them.";
+        yield return $"  {"--help-options", -25} List all options and their defaults.";
+    }
+
+    private static IEnumerable<string> Options()
+    {
+        yield return "The options and their defaults follow; docs/operating/configuration.md explains them.";
         yield return "In the environment, write StreamCoord__<option> with __ for each colon.";
 
         IReadOnlyCollection<Setting> settings = SiloOptionsSet.Describe();

@@ -20,6 +20,10 @@ internal sealed class SettingsReader(IConfiguration configuration)
     /// <summary>All keys read so far, in order.</summary>
     public IReadOnlyCollection<Setting> Known => _known.Values;
 
+    /// <summary>The values of the keys read so far that are set, without secrets.</summary>
+    public Dictionary<string, string> Given =>
+        _known.Keys.Where(key => _section[key] is not null).ToDictionary(key => key, key => Secrets.Hide(key, _section[key]!));
+
     /// <summary>Reads a key under <c>StreamCoord</c>; returns the default if it is unset or empty.</summary>
     public string? Text(string key, string? byDefault = null, string accepted = "text") =>
         Raw(key, byDefault ?? "none", accepted) is { Length: > 0 } text ? text : byDefault;

@@ -71,6 +71,9 @@ internal sealed class SiloOptionsSet
 
     public required AuthorizationOptions Authorization { get; init; }
 
+    /// <inheritdoc cref="SettingsReader.Given"/>
+    public required IReadOnlyDictionary<string, string> Given { get; init; }
+
     /// <summary>Lists every option with its default.</summary>
     public static IReadOnlyCollection<Setting> Describe()
     {
@@ -124,6 +127,8 @@ internal sealed class SiloOptionsSet
             ZooKeeperGateway = ZooKeeperSettings.Read(settings, listeners.ZooKeeper),
             KafkaUsers = UserList.Read(settings, "Kafka:SaslUsers"),
             Authorization = AuthorizationSettings.Read(settings, schemas.Topic),
+            // Last, when all keys are known.
+            Given = settings.Given,
         };
         settings.RefuseUnknownKeys(new OptionNames(settings.Known.Select(setting => setting.Key)));
         settings.CheckLogLevels();

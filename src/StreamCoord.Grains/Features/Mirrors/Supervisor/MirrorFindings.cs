@@ -11,6 +11,7 @@ internal static class MirrorFindings
     public static MirrorStatus Describe(this LiveMirror mirror)
     {
         StoredMirror stored = mirror.Store.Mirror;
+        bool isDisconnected = !stored.IsPromoted && mirror is { IsCopying: true, SourceProblem: not null };
         HashSet<string> moved = [.. stored.MovedGroups];
         MirroredGroupStatus[] groups =
         [
@@ -28,15 +29,18 @@ internal static class MirrorFindings
                     topic.Name,
                     topic.Step,
                     topic.Partitions,
-                    mirror.FindLag(topic),
+                    isDisconnected && topic.Step < MirrorStep.Sealing ? null : mirror.FindLag(topic),
                     topic.PromotedAt
                 )),
             ],
             stored.IsPromoted ? [] : groups,
-            mirror.ZNodes?.Status,
+            isDisconnected && mirror.ZNodes?.Status is { } znodes ? znodes with { Lag = null } : mirror.ZNodes?.Status,
             Limit(FindProblems(mirror, groups).OfType<string>()),
             Limit(FindWarnings(mirror))
-        );
+        )
+        {
+            IsDisconnected = isDisconnected,
+        };
     }
 
     /// <summary>For a promoted topic, this is what the source has and this cluster never will.</summary>

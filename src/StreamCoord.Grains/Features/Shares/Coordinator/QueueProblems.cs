@@ -1,4 +1,6 @@
 using StreamCoord.Clocks;
+using StreamCoord.Events;
+using StreamCoord.Problems;
 using StreamCoord.Shares;
 
 namespace StreamCoord.Grains.Shares;
@@ -6,46 +8,111 @@ namespace StreamCoord.Grains.Shares;
 /// <summary>Says where a share group loses jobs or needs an operator, and what helps. Pure.</summary>
 internal static class QueueProblems
 {
+    // How long jobs can be ready without a worker, and how old a dead letter can be, before that is listed.
+    private const long PatienceMs = 5 * TimeSpan.MillisecondsPerMinute;
+
     // A loss is listed this long, unless its cause is removed.
     private const long ListedMs = TimeSpan.MillisecondsPerDay;
 
-    public static IEnumerable<string> Of(string group, string topic, ShareHead[] heads, ShareSettings settings, ClockReading now)
+    private static readonly ProblemKind Dropping = new("queue-drops-jobs", SubjectKinds.Queue, "Jobs that fail are lost.", true);
+    private static readonly ProblemKind Losing = new("queue-lost-jobs", SubjectKinds.Queue, "They were never processed.", true);
+    private static readonly ProblemKind Undated = new(
+        "queue-holds-jobs-back",
+        SubjectKinds.Queue,
+        "They wait until you run or cancel them."
+    );
+    private static readonly ProblemKind Stuck = new("dead-letters-stuck", SubjectKinds.Queue, "The jobs stay unfinished.");
+    private static readonly ProblemKind Idle = new("queue-idle", SubjectKinds.Queue, "They wait until you start a worker.");
+    private static readonly ProblemKind Dead = new("dead-letters", SubjectKinds.Queue, "They wait until you redrive or purge them.");
+
+    public static IEnumerable<ClusterProblem> Of(string group, string topic, ShareHead[] heads, ShareSettings settings, ClockReading now) =>
+        FindLosses(group, topic, heads, settings, now).Select(problem => problem with { Topic = topic });
+
+    /// <summary>
+    /// Finds what the progress in one topic shows. <paramref name="idleMs"/> is how long no worker has been active there.
+    /// </summary>
+    public static IEnumerable<ClusterProblem> Of(string group, string topic, ShareProgress[] partitions, long idleMs) =>
+        FindDelays(group, topic, partitions, idleMs).Select(problem => problem with { Topic = topic });
+
+    private static IEnumerable<ClusterProblem> FindLosses(
+        string group,
+        string topic,
+        ShareHead[] heads,
+        ShareSettings settings,
+        ClockReading now
+    )
     {
         if (settings.DeadLetterTopic is null && heads.Any(head => IsRecent(head.DroppedMs, now)))
         {
-            yield return $"Queue '{group}' has no dead letter topic, and has dropped {Jobs(heads.Sum(head => head.Dropped))} of '{topic}' "
-                + $"that failed. Keep further ones with 'streamcoord queues create {group} --topic {topic} --adopt'.";
+            yield return Dropping.Of(
+                group,
+                $"Queue '{group}' has no dead letter topic, and has dropped {Count(heads.Sum(head => head.Dropped))} of '{topic}'.",
+                $"queues create {group} --topic {topic} --adopt"
+            );
         }
         if (heads.Any(head => IsRecent(head.DeletedMs, now)))
         {
-            (string? queue, long count) = (ShareIds.QueueOf(group), heads.Sum(head => head.Deleted));
-            yield return $"Up to {Count(count, queue is null ? "job" : "dead letter")} of queue '{queue ?? group}' disappeared from "
-                + $"'{topic}' unfinished. "
-                + (
-                    settings.DelaysRetention
-                        ? $"Unless someone deleted them, {(queue is null ? "add workers" : "redrive sooner")}, or raise the limit with "
-                            + $"'streamcoord queues config {group} --set {ShareConfigs.RetainedBytesMax}=BYTES'."
-                        : $"Let retention wait with 'streamcoord queues config {group} --set {ShareConfigs.RetentionWaits}=true'."
-                );
+            string? queue = ShareIds.QueueOf(group);
+            string lost = Count(heads.Sum(head => head.Deleted), queue is null ? "job" : "dead letter");
+            yield return Losing.Of(
+                queue ?? group,
+                $"Up to {lost} of queue '{queue ?? group}' disappeared from '{topic}' unfinished. Unless someone deleted them, "
+                    + (settings.DelaysRetention ? "finish them sooner, or raise the limit." : "let retention wait."),
+                $"queues config {group} --set "
+                    + (settings.DelaysRetention ? $"{ShareConfigs.RetainedBytesMax}=BYTES" : $"{ShareConfigs.RetentionWaits}=true")
+            );
         }
         if (heads.Sum(head => head.Undated) is > 0 and var undated)
         {
-            yield return $"Queue '{group}' holds back {Jobs(undated)} of '{topic}' whose header {QueueHeaders.NotBefore} is not a time "
-                + $"within 366 days. List them with 'streamcoord queues jobs {group} --state waiting', and then run or cancel them.";
+            yield return Undated.Of(
+                group,
+                $"Queue '{group}' holds back {Count(undated)} of '{topic}' whose {QueueHeaders.NotBefore} is not a time within 366 days.",
+                $"queues jobs {group} --state waiting"
+            );
         }
     }
 
-    public static IEnumerable<string> Of(string group, IEnumerable<ShareProgress> partitions) =>
-        partitions
-            .Where(each =>
+    private static IEnumerable<ClusterProblem> FindDelays(string group, string topic, ShareProgress[] partitions, long idleMs)
+    {
+        if (
+            partitions.FirstOrDefault(each =>
                 each is { Archiving: > 0, Problem: { } problem } && problem.StartsWith(DeadLetterWriter.Failure, StringComparison.Ordinal)
-            )
-            .Take(1)
-            .Select(each => $"Queue '{group}' keeps failed jobs in {each.Partition.Named}. {each.Problem}");
+            ) is
+            { } stuck
+        )
+        {
+            yield return Stuck.Of(
+                group,
+                $"Queue '{group}' keeps failed jobs in {stuck.Partition.Named}. {stuck.Problem}",
+                $"explain group {group}"
+            );
+        }
+        (long ready, long oldestMs) = (partitions.Sum(each => each.Ready), partitions.Max(each => each.OldestAgeMs));
+        if (ShareIds.QueueOf(group) is { } queue)
+        {
+            if (oldestMs >= PatienceMs)
+            {
+                string letters = Count(partitions.Sum(each => each.Depth), "dead letter");
+                yield return Dead.Of(queue, $"Queue '{queue}' has {letters} in '{topic}'.", $"queues dead {queue}") with
+                {
+                    AgeMs = oldestMs,
+                };
+            }
+        }
+        else if (ready > 0 && idleMs >= PatienceMs)
+        {
+            yield return Idle.Of(
+                group,
+                $"No worker of queue '{group}' takes the {Count(ready)} in '{topic}'.",
+                $"explain group {group}"
+            ) with
+            {
+                AgeMs = idleMs,
+            };
+        }
+    }
 
     private static bool IsRecent(long timestampMs, ClockReading now) => timestampMs > 0 && now.AgeMs(timestampMs) < ListedMs;
 
-    private static string Jobs(long count) => Count(count, "job");
-
-    private static string Count(long count, string noun) => count == 1 ? $"1 {noun}" : $"{count} {noun}s";
+    private static string Count(long count, string noun = "job") => count == 1 ? $"1 {noun}" : $"{count} {noun}s";
 }

@@ -5,6 +5,7 @@ using StreamCoord.Grains.Groups;
 using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Groups.Shares;
+using StreamCoord.Problems;
 using StreamCoord.Shares;
 
 namespace StreamCoord.Grains.Shares;
@@ -26,15 +27,19 @@ internal sealed partial class ShareSurvey(
 {
     private const int RoundsBetweenAll = 3;
 
-    private volatile List<string> _problems = [];
+    private volatile List<ClusterProblem> _problems = [];
+
+    // Only the rounds use these. Each group's last answer, with the time since which its ready jobs have had no worker, by topic.
+    private Dictionary<string, Dictionary<string, Watched>> _watched = [];
     private int _round;
 
-    public IEnumerable<string> Problems => _problems;
+    public IEnumerable<ClusterProblem> Problems => _problems;
 
     protected override async Task RunRoundAsync(CancellationToken stopping)
     {
         Dictionary<string, IReadOnlyList<ShareProgress>> surveyed = [];
-        List<string> problems = [];
+        Dictionary<string, Dictionary<string, Watched>> watched = [];
+        List<ClusterProblem> problems = [];
         bool asksAll = ++_round % RoundsBetweenAll == 0 || metrics.AreRead;
         try
         {
@@ -51,8 +56,14 @@ internal sealed partial class ShareSurvey(
                     )
                     {
                         surveyed[id] = (await grains.GetGrain<IShareGroupGrain>(id).DescribeProgress()).Partitions;
-                        problems.AddRange(QueueProblems.Of(id, surveyed[id]));
                     }
+                    watched[id] = Watch(_watched.GetValueOrDefault(id, []), surveyed.GetValueOrDefault(id));
+                    problems.AddRange(
+                        watched[id]
+                            .SelectMany(each =>
+                                QueueProblems.Of(id, each.Key, each.Value.Partitions, each.Value.SeenMs - each.Value.IdleSinceMs)
+                            )
+                    );
                     problems.AddRange(FindProblems(id, group));
                 }
             }
@@ -60,14 +71,34 @@ internal sealed partial class ShareSurvey(
         finally
         {
             metrics.Publish(surveyed);
-            _problems = problems;
+            (_problems, _watched) = (problems, watched);
         }
     }
 
     // Coordinators report their own outages.
     protected override void LogFailure(Exception failure, TimeSpan retryDelay) => LogIncomplete(logger, failure);
 
-    private IEnumerable<string> FindProblems(string id, ShareGroup queue) =>
+    private Dictionary<string, Watched> Watch(Dictionary<string, Watched> before, IReadOnlyList<ShareProgress>? progress)
+    {
+        long nowMs = Time.Read().SteadyMs;
+        return progress
+            ?.GroupBy(each => each.Partition.Topic)
+            .ToDictionary(topic => topic.Key, topic => Next(before.GetValueOrDefault(topic.Key), [.. topic]))
+            ?? before;
+
+        Watched Next(Watched? last, ShareProgress[] partitions)
+        {
+            var next = new Watched(partitions, nowMs, nowMs);
+            return last is { IsUnattended: true } && next.IsUnattended && next.Answers == last.Answers
+                ? next with
+                {
+                    IdleSinceMs = last.IdleSinceMs,
+                }
+                : next;
+        }
+    }
+
+    private IEnumerable<ClusterProblem> FindProblems(string id, ShareGroup queue) =>
         from heads in queue.Heads.GroupBy(each => each.Partition.TopicId, each => each.Head)
         let topic = topics.FindName(heads.Key)
         where topic is not null
@@ -76,4 +107,11 @@ internal sealed partial class ShareSurvey(
 
     [LoggerMessage(2650, LogLevel.Debug, "Not all share groups could be surveyed.")]
     private static partial void LogIncomplete(ILogger logger, Exception failure);
+
+    private sealed record Watched(ShareProgress[] Partitions, long SeenMs, long IdleSinceMs)
+    {
+        public bool IsUnattended => Partitions.Any(each => each.Ready > 0) && Partitions.All(each => each.InFlight == 0);
+
+        public long Answers => Partitions.Sum(each => each.Completed + each.Retries + each.Failures);
+    }
 }

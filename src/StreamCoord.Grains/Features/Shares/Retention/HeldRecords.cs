@@ -1,7 +1,9 @@
 using System.Diagnostics.Metrics;
+using StreamCoord.Events;
 using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Topics;
+using StreamCoord.Problems;
 using StreamCoord.Shares;
 
 namespace StreamCoord.Grains.Shares;
@@ -11,6 +13,8 @@ internal sealed class HeldRecords : IProblemSource, IDisposable
 {
     // A queue is reported from this share of its limit on.
     private const int WarningPercent = 10;
+
+    private static readonly ProblemKind Holding = new("queue-holds-retention", SubjectKinds.Queue, "At 100%, the oldest are deleted.");
 
     private readonly Meter _meter = new("StreamCoord.Queues");
     private readonly QueueHolds _holds;
@@ -27,18 +31,16 @@ internal sealed class HeldRecords : IProblemSource, IDisposable
         );
     }
 
-    public IEnumerable<string> Problems =>
+    public IEnumerable<ClusterProblem> Problems =>
         from each in List()
         where each.Used * 100 >= WarningPercent
         let queue = ShareIds.QueueOf(each.GroupId)
-        select $"Retention in '{each.Topic}' waits for {(queue is null ? "unfinished jobs" : "dead letters")} of queue "
-            + $"'{queue ?? each.GroupId}', and has used {(int)(each.Used * 100)}% of {ShareConfigs.RetainedBytesMax}. "
-            + "At 100%, the oldest are deleted. "
-            + (
-                queue is null
-                    ? $"Find what holds them up with 'streamcoord explain group {each.GroupId}'."
-                    : $"Run 'streamcoord queues redrive {queue}' or 'streamcoord queues purge {queue} --dead'."
-            );
+        let message = $"Retention in '{each.Topic}' waits for {(queue is null ? "unfinished jobs" : "dead letters")} of queue "
+            + $"'{queue ?? each.GroupId}', and has used {(int)(each.Used * 100)}% of {ShareConfigs.RetainedBytesMax}."
+        select Holding.Of(queue ?? each.GroupId, message, queue is null ? $"explain group {each.GroupId}" : $"queues dead {queue}") with
+        {
+            Topic = each.Topic,
+        };
 
     public void Dispose() => _meter.Dispose();
 

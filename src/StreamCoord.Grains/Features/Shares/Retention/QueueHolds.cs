@@ -33,7 +33,14 @@ internal sealed partial class QueueHolds : IRecordHolders
     private long _dueMs = long.MinValue;
     private volatile QueueStarts[] _known = [];
 
-    public QueueHolds(GroupConfigStore configs, ShareRoutes routes, TopicImages topics, GroupOptions options, TimeProvider time, ILogger<QueueHolds> logger)
+    public QueueHolds(
+        GroupConfigStore configs,
+        ShareRoutes routes,
+        TopicImages topics,
+        GroupOptions options,
+        TimeProvider time,
+        ILogger<QueueHolds> logger
+    )
     {
         (_configs, _routes, _topics, _options, _time, _logger) = (configs, routes, topics, options.Shares, time, logger);
         configs.Changed += _ =>

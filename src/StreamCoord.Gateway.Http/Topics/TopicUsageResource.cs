@@ -1,0 +1,148 @@
+using StreamCoord.Api;
+using StreamCoord.Api.Models;
+using StreamCoord.Events;
+using StreamCoord.Figures;
+using StreamCoord.Gateway.Http.Schemas;
+using StreamCoord.Partitions;
+using StreamCoord.Schemas;
+using StreamCoord.Security;
+using StreamCoord.Shares;
+using StreamCoord.Topics;
+
+namespace StreamCoord.Gateway.Http.Topics;
+
+/// <summary>Joins what the capabilities know about a topic into one picture.</summary>
+internal sealed class TopicUsageResource(IGrainFactory grains, TimeProvider time, ISchemaRegistry? registry = null)
+{
+    // The picture is still useful while a leader is down.
+    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(500);
+
+    public async Task<TopicUsage> GetAsync(HttpContext context)
+    {
+        string name = RequestParameters.Topic(context);
+        TopicReply described = await grains.GetGrain<ITopicGrain>(name).Describe();
+        TopicDescription topic = TopicLookup.Unwrap(described);
+        FigureView view = await FigureView.OfAsync(context);
+        TopicFigures? figures = view.Snapshot.Topics.GetValueOrDefault(name) is { } known && !known.Logs.Contains(null) ? known : null;
+        TopicUser[] owners = [.. OwnersOf(topic.Configs)];
+        return new(
+            name,
+            owners.Length > 0 || TopicName.IsInternal(name),
+            [.. owners, .. WritersOf(view, name), .. await FindProducersAsync(context, topic)],
+            [.. ReadersOf(view, name)],
+            [.. SubjectsOf(name).Where(context.MayRead)],
+            figures?.Logs.Sum(log => log!.End - log.Start),
+            figures?.SizeBytes,
+            TierConfigs.IsEnabled(topic.Configs) ? (await TierRoutes.ListAsync(context, topic)).Sum(each => each.RemoteBytes) : null,
+            context.AllowsTopic(AclOperation.DescribeConfigs, name) ? PolicyOf(described.EffectiveConfigs ?? topic.Configs) : "Unknown."
+        );
+    }
+
+    public async Task<TopicSummary> AddTraitsAsync(TopicSummary summary)
+    {
+        TopicReply? reply = await TryAsync(grains.GetGrain<ITopicGrain>(summary.Name).Describe());
+        if ((reply?.EffectiveConfigs ?? reply?.Topic?.Configs) is not { } configs)
+        {
+            return summary;
+        }
+        (string Name, bool Applies)[] traits =
+        [
+            ("compacted", Has(configs, "compact")),
+            ("tiered", TierConfigs.IsEnabled(configs)),
+            ("mirrored", TopicConfigs.Value(configs, TopicConfigs.Mirror) != ""),
+            ("znode-changes", TopicConfigs.Value(configs, TopicConfigs.ZNodesPath) != ""),
+            ("dead-letters", TopicConfigs.Value(configs, TopicConfigs.AcceptsDeadLetters) == "true"),
+            ("schema", SubjectsOf(summary.Name).Any()),
+        ];
+        return summary with { Traits = [.. traits.Where(trait => trait.Applies).Select(trait => trait.Name)] };
+    }
+
+    private static bool Has(IReadOnlyDictionary<string, string> configs, string policy) =>
+        TopicConfigs.Value(configs, TopicConfigs.CleanupPolicy).Contains(policy, StringComparison.Ordinal);
+
+    private static IEnumerable<TopicUser> OwnersOf(IReadOnlyDictionary<string, string> configs)
+    {
+        if (configs.GetValueOrDefault(TopicConfigs.Mirror) is { Length: > 0 } mirror)
+        {
+            yield return new(new(SubjectKinds.Mirror, mirror), $"mirror '{mirror}'");
+        }
+        if (configs.GetValueOrDefault(TopicConfigs.ZNodesPath) is { Length: > 0 } path)
+        {
+            yield return new(new(SubjectKinds.ZNode, path), $"the changes of the znodes under {path}");
+        }
+    }
+
+    private static IEnumerable<TopicUser> WritersOf(FigureView view, string topic) =>
+        from reader in view.QueuesOf(topic)
+        let queue = ShareIds.QueueOf(reader.Name)
+        where queue is not null
+        select new TopicUser(new(SubjectKinds.Queue, queue), $"queue '{queue}', with {Count(reader.Depth, "dead letter")}");
+
+    private static IEnumerable<TopicUser> ReadersOf(FigureView view, string topic) =>
+        [
+            .. from queue in view.QueuesOf(topic)
+            where ShareIds.QueueOf(queue.Name) is null
+            orderby queue.Name
+            select new TopicUser(new(SubjectKinds.Queue, queue.Name), $"queue '{queue.Name}', with {Count(queue.Depth, "unfinished job")}"),
+            .. from reader in view.Groups
+            let uncommitted = reader.Uncommitted.Where(lag => lag.Partition.Topic == topic).ToArray()
+            let all = reader.Lags.Where(lag => lag.Partition.Topic == topic).Concat(uncommitted).ToArray()
+            where all.Length > 0
+            orderby reader.Name
+            let unread = Count(all.Any(lag => lag.Log is null) ? null : all.Sum(lag => lag.Records), "unread record")
+            select new TopicUser(
+                new(SubjectKinds.Group, reader.Name),
+                $"group '{reader.Name}', with {Counted.Of(reader.Members, "member")} and "
+                    + $"{(uncommitted.Any(lag => lag.Records > 0) ? "up to " : "")}{unread}"
+            ),
+        ];
+
+    private static string Count(long? count, string noun) => count is null ? $"an unknown number of {noun}s" : Counted.Of(count, noun);
+
+    private static string PolicyOf(IReadOnlyDictionary<string, string> configs)
+    {
+        (long ms, long bytes) = (
+            TopicConfigs.Number(configs, TopicConfigs.RetentionMs),
+            TopicConfigs.Number(configs, TopicConfigs.RetentionBytes)
+        );
+        string?[] rules =
+        [
+            Has(configs, "delete") && ms >= 0 ? $"after {Amounts.Duration(ms / 1_000.0)}" : null,
+            Has(configs, "delete") && bytes >= 0 ? $"beyond {Amounts.Size(bytes)} in a partition" : null,
+            Has(configs, "compact") ? "once their key has a newer one" : null,
+            TopicConfigs.Value(configs, TopicConfigs.DeletesFinished) == "true" ? "once all queues have finished them" : null,
+        ];
+        return rules.Any(rule => rule is not null)
+            ? $"Records are deleted {string.Join(", or ", rules.OfType<string>())}."
+            : "Records are kept forever.";
+    }
+
+    private IEnumerable<string> SubjectsOf(string topic) =>
+        new[] { $"{topic}-key", $"{topic}-value" }.Where(subject => registry?.Current.Subjects.ContainsKey(subject) == true);
+
+    // A partition remembers only idempotent producers, which are the default in Java and in the C# client.
+    private async Task<TopicUser[]> FindProducersAsync(HttpContext context, TopicDescription topic)
+    {
+        const int PartitionsMax = 16;
+        long sinceMs = time.GetUtcNow().AddHours(-1).ToUnixTimeMilliseconds();
+        ProducersReply?[] replies = await Task.WhenAll(
+            topic
+                .Partitions.Take(context.AllowsTopic(AclOperation.Read, topic.Name) ? PartitionsMax : 0)
+                .Select(each => TryAsync(TopicLookup.Leader(grains, topic.Name, each.Partition).DescribeProducers()))
+        );
+        int count = replies
+            .SelectMany(reply => reply?.Producers ?? [])
+            .Where(each => each.LastTimestampMs >= sinceMs)
+            .DistinctBy(each => each.ProducerId)
+            .Count();
+        return count == 0 ? [] : [new(null, $"at least {Counted.Of(count, "producer")} in the last hour")];
+    }
+
+    private async Task<T?> TryAsync<T>(Task<T> call)
+        where T : class
+    {
+        call.Ignore();
+        await ((Task)call).WaitAsync(Patience, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return call.IsCompletedSuccessfully ? await call : null;
+    }
+}

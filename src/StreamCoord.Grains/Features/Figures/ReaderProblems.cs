@@ -1,0 +1,45 @@
+using StreamCoord.Events;
+using StreamCoord.Figures;
+using StreamCoord.Grains.Jobs;
+using StreamCoord.Problems;
+
+namespace StreamCoord.Grains.Figures;
+
+/// <summary>Finds the consumer groups that are far behind, and the transactions that hold consumers up. Pure.</summary>
+internal sealed class ReaderProblems : IProblemSource
+{
+    private const long DelayMsMax = 5 * TimeSpan.MillisecondsPerMinute;
+
+    private static readonly ProblemKind Behind = new("group-behind", SubjectKinds.Group, "Its records are processed late.");
+    private static readonly ProblemKind Open = new(
+        "transaction-open",
+        SubjectKinds.Transaction,
+        "It blocks read_committed consumers and queues."
+    );
+
+    public IEnumerable<ClusterProblem> FindProblems(ClusterSnapshot snapshot) => [.. OfTransactions(snapshot), .. OfGroups(snapshot)];
+
+    private static IEnumerable<ClusterProblem> OfTransactions(ClusterSnapshot snapshot) =>
+        from open in snapshot.Nodes.Values.SelectMany(node => node.Transactions)
+        where open.AgeMs >= DelayMsMax
+        let message = $"Transaction '{open.TransactionalId}' has been open for {open.AgeMs / TimeSpan.MillisecondsPerMinute} minutes. "
+            + "Restart its producer, or wait for its timeout."
+        select Open.Of(open.TransactionalId, message) with
+        {
+            AgeMs = open.AgeMs,
+        };
+
+    private static IEnumerable<ClusterProblem> OfGroups(ClusterSnapshot snapshot) =>
+        from reader in snapshot.Groups.Values
+        where reader.Members > 0
+        let oldest = reader.Lags.MinBy(lag => lag.OldestMs)
+        let ageMs = snapshot.AgeSeconds(oldest?.OldestMs) * 1_000
+        where ageMs >= DelayMsMax
+        let message = $"Group '{reader.Name}' has members, but its oldest unread record is "
+            + $"{ageMs / TimeSpan.MillisecondsPerMinute} minutes old."
+        select Behind.Of(reader.Name, message, $"explain group {reader.Name}") with
+        {
+            AgeMs = ageMs,
+            Topic = oldest.Partition.Topic,
+        };
+}

@@ -1,0 +1,108 @@
+using System.Diagnostics.Metrics;
+using Microsoft.Extensions.Logging;
+using StreamCoord.Clocks;
+using StreamCoord.Events;
+using StreamCoord.Figures;
+using StreamCoord.Grains.Figures;
+using StreamCoord.Grains.Jobs;
+using StreamCoord.Grains.Topics;
+using StreamCoord.Problems;
+
+namespace StreamCoord.Grains.Problems;
+
+/// <summary>
+/// Collects the problems of every <see cref="IProblemSource"/>. Its rounds keep their ages, and ask the other silos only while someone
+/// reads the metrics. One per silo; thread-safe.
+/// </summary>
+internal sealed class ClusterProblems(
+    IEnumerable<IProblemSource> sources,
+    ClusterSurvey survey,
+    TopicImages images,
+    TimeProvider time,
+    ILogger<ClusterProblems> logger
+) : BackgroundJob(new JobSchedule(IntervalMs) { RunsAtStartup = false }, time, logger), IClusterProblems
+{
+    private const int IntervalMs = 10_000;
+    private const int RoundsAfterScrape = 30;
+
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2.5);
+    private static readonly ProblemKind Silent = new("silo-silent", SubjectKinds.Broker, "Its problems and figures are missing here.");
+    private static readonly ProblemKind Older = new("silo-older", SubjectKinds.Broker, "A silo of an older version reports this.");
+
+    // Measures only the topics that groups read, so that it opens no other log.
+    private readonly SharedSnapshot _snapshot = new(() => survey.TakeAsync([]), images, time);
+
+    // Guards _ledger.
+    private readonly Lock _lock = new();
+    private readonly ProblemLedger _ledger = new();
+    private Meter? _meter;
+    private volatile IReadOnlyList<ClusterProblem>? _surveyed;
+    private volatile int _roundsLeft;
+
+    public IReadOnlyList<ClusterProblem> ListOwn()
+    {
+        lock (_lock)
+        {
+            return _ledger.Date([.. sources.SelectMany(source => source.Problems)], Time.Read().SteadyMs);
+        }
+    }
+
+    public async Task<IReadOnlyList<ClusterProblem>> ListAsync()
+    {
+        // A silo that is starting lists what it waits for.
+        if (!images.Ready.IsCompletedSuccessfully)
+        {
+            return ListOwn();
+        }
+        Task<ClusterSnapshot> reading = _snapshot.ReadAsync();
+        await ((Task)reading).WaitAsync(Patience, Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return reading.IsCompletedSuccessfully
+            ? List(await reading)
+            : [.. ListOwn(), Silent.Of("", "Not all silos have reported in time.", "cluster status")];
+    }
+
+    public IReadOnlyList<ClusterProblem> List(ClusterSnapshot snapshot) =>
+        ProblemLedger.Join([
+            .. ListOwn(),
+            .. snapshot.Nodes.Where(node => node.Key != survey.Self).SelectMany(node => ReportOf(node.Key, node.Value)),
+            .. from node in snapshot.Silent
+            select Silent.Of(node, $"Broker {node} runs, but does not report its figures.", "cluster status"),
+            .. sources.SelectMany(source => source.FindProblems(snapshot)),
+        ]);
+
+    protected override Task StartAsync()
+    {
+        _meter = new Meter("StreamCoord.Problems");
+        _meter.CreateObservableGauge("streamcoord.problems.listed", Measure, "{problem}", "What 'streamcoord problems' lists, by kind.");
+        return base.StartAsync();
+    }
+
+    protected override Task StopAsync(CancellationToken limit)
+    {
+        _meter?.Dispose();
+        return base.StopAsync(limit);
+    }
+
+    protected override async Task RunRoundAsync(CancellationToken stopping)
+    {
+        _snapshot.Trim();
+        ListOwn();
+        _roundsLeft = Math.Max(0, _roundsLeft - 1);
+        _surveyed = _roundsLeft > 0 ? await ListAsync() : null;
+    }
+
+    private static IEnumerable<ClusterProblem> ReportOf(NodeId node, NodeHealth health) =>
+        health.Reported ?? Older.OfEach(node, [health.DatabaseOutage, .. health.Problems ?? []]);
+
+    private IEnumerable<Measurement<int>> Measure()
+    {
+        _roundsLeft = RoundsAfterScrape;
+        return from problem in _surveyed ?? ListOwn()
+            group problem by problem.Kind into kind
+            select new Measurement<int>(
+                kind.Count(),
+                new("kind", kind.Key.Name),
+                new("severity", kind.Key.IsCritical ? "critical" : "warning")
+            );
+    }
+}

@@ -1,0 +1,16 @@
+using Microsoft.Extensions.DependencyInjection;
+using StreamCoord.Grains.Startup;
+using StreamCoord.Problems;
+
+namespace StreamCoord.Grains.Problems;
+
+/// <summary>Registers <see cref="IClusterProblems"/>. Requires figures.</summary>
+internal static class ProblemHosting
+{
+    public static ISiloBuilder AddProblems(this ISiloBuilder silo)
+    {
+        silo.Services.AddParticipant<ClusterProblems>();
+        silo.Services.AddSingleton<IClusterProblems>(services => services.GetRequiredService<ClusterProblems>());
+        return silo;
+    }
+}
