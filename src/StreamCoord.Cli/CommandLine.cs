@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using StreamCoord.Cli.Arguments;
 using StreamCoord.Cli.Commands;
 using StreamCoord.Cli.Http;
 using StreamCoord.Cli.Output;
@@ -47,6 +48,9 @@ internal static class CommandLine
     /// <summary>Executes a command and returns its exit code.</summary>
     public delegate Task<int> CommandAction(Invocation invocation);
 
+    /// <summary>The root of all commands.</summary>
+    public static Command Commands => Root.Value;
+
     /// <summary>Runs a command line and returns one of <see cref="ExitCodes"/>.</summary>
     public static async Task<int> RunAsync(IReadOnlyList<string> arguments, Terminal terminal, CancellationToken stop = default)
     {
@@ -82,6 +86,25 @@ internal static class CommandLine
             }
         };
 
+    /// <summary>Creates a client for a silo with the credentials of the command line.</summary>
+    public static GatewayClient Connect(ParseResult parsed, Uri url) =>
+        // Not a default value of the option, because --help prints those.
+        new(url, parsed.GetValue(User) ?? Environment.GetEnvironmentVariable(UserVariable), parsed.GetValue(Authorities));
+
+    /// <summary>Reads the URL of a gateway, or adds an error.</summary>
+    public static Uri? ParseUrl(ArgumentResult result, string text)
+    {
+        // Accept host:port without a scheme. A single word is probably a mistake.
+        string address =
+            text.Contains(':', StringComparison.Ordinal) && !text.Contains("://", StringComparison.Ordinal) ? $"http://{text}" : text;
+        if (Uri.TryCreate(address, UriKind.Absolute, out Uri? url) && url.Scheme is "http" or "https")
+        {
+            return url;
+        }
+        result.AddError($"'{text}' is not a valid gateway URL. Example: http://127.0.0.1:8080.");
+        return null;
+    }
+
     private static async Task<int> DispatchAsync(IReadOnlyList<string> arguments, Terminal terminal, CancellationToken stop)
     {
         if (arguments is [StartCommand.Name, ..])
@@ -89,10 +112,15 @@ internal static class CommandLine
             return await StartCommand.RunAsync([.. arguments.Skip(1)], terminal);
         }
         ParseResult parsed = Root.Value.Parse(Habits.Translate([.. arguments]));
+        if (UsageErrors.Find(parsed) is { } problem)
+        {
+            await terminal.Error.WriteLineAsync(problem);
+            return ExitCodes.Usage;
+        }
         int code = await parsed.InvokeAsync(
             new TerminalConfiguration(terminal)
             {
-                Output = terminal.Out,
+                Output = parsed.Errors.Count > 0 ? terminal.Error : terminal.Out,
                 Error = terminal.Error,
                 EnableDefaultExceptionHandler = false,
             },
@@ -140,7 +168,9 @@ internal static class CommandLine
         Add(cluster, BalanceCommands.All());
         Add(root, RestoreCommands.All());
         Add(root, BenchCommands.All());
+        Add(root, DebugCommands.All());
         root.Subcommands.Add(CompletionCommand.Create());
+        Flags.ExplainNumbers(root);
         return root;
     }
 
@@ -165,9 +195,7 @@ internal static class CommandLine
         Terminal terminal = ((TerminalConfiguration)parsed.InvocationConfiguration).Terminal;
         try
         {
-            // Not a default value of the option, because --help prints those.
-            string? user = parsed.GetValue(User) ?? Environment.GetEnvironmentVariable(UserVariable);
-            using var gateway = new GatewayClient(parsed.GetValue(Url)!, user, parsed.GetValue(Authorities));
+            using GatewayClient gateway = Connect(parsed, parsed.GetValue(Url)!);
             return await action(new Invocation(parsed, gateway, terminal, parsed.GetValue(Output) == "json", stop));
         }
         catch (CliException exception)
@@ -189,19 +217,6 @@ internal static class CommandLine
     // An exception thrown while sending a request body arrives wrapped.
     private static Exception CauseOf(Exception exception) =>
         exception.InnerException is { } inner and (CliException or IOException) ? CauseOf(inner) : exception;
-
-    private static Uri? ParseUrl(ArgumentResult result, string text)
-    {
-        // Accept host:port without a scheme. A single word is probably a mistake.
-        string address =
-            text.Contains(':', StringComparison.Ordinal) && !text.Contains("://", StringComparison.Ordinal) ? $"http://{text}" : text;
-        if (Uri.TryCreate(address, UriKind.Absolute, out Uri? url) && url.Scheme is "http" or "https")
-        {
-            return url;
-        }
-        result.AddError($"'{text}' is not a valid gateway URL. Example: http://127.0.0.1:8080.");
-        return null;
-    }
 
     private sealed class TerminalConfiguration(Terminal terminal) : InvocationConfiguration
     {

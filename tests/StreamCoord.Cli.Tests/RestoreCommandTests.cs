@@ -59,7 +59,7 @@ public sealed class RestoreCommandTests : IDisposable
             (await http.GetStringAsync("/health/problems", Cancelled)).Contains(obstacle, StringComparison.Ordinal)
         );
         File.Delete(obstacle);
-        await Poll.UntilAsync(async () => await http.GetStringAsync("/health/problems", Cancelled) is "");
+        await Poll.UntilAsync(async () => await http.GetStringAsync("/health/problems?scope=silo", Cancelled) is "");
 
         byte[] archive = await File.ReadAllBytesAsync(Assert.Single(Directory.GetFiles(target)), Cancelled);
         for (int length = Array.LastIndexOf(archive, (byte)'}'); length > 0; length -= 701)

@@ -84,6 +84,7 @@ public sealed class StartCommandTests : IDisposable
 
     [Theory]
     [InlineData("--kafak 1", ExitCodes.Usage, "Did you mean --kafka?")]
+    [InlineData("--Http:Endpoint=1", ExitCodes.Usage, "Did you mean --StreamCoord:Http:Endpoint=1?")]
     [InlineData("--data --http 1", ExitCodes.Usage, "'--data' has no value")]
     [InlineData("--config missing.json", ExitCodes.Refused, "missing.json cannot be read")]
     public async Task ABadArgument_IsOneLine(string arguments, int code, string cause)
@@ -97,8 +98,8 @@ public sealed class StartCommandTests : IDisposable
     [Fact]
     public async Task Help_ListsTheOptionsBySection() =>
         Assert.Matches(
-            @"(?s)--zookeeper.*\nKafka:\n.*  Kafka:Endpoint +127.0.0.1:9092",
-            (await Tool.RunAsync(["start", "--help"])).Done().Out
+            @"(?s)--zookeeper.*--help-options.*\nKafka:\n.*  Kafka:Endpoint +127.0.0.1:9092",
+            (await Tool.RunAsync(["start", "--help"])).Done().Out + (await Tool.RunAsync(["start", "--help-options"])).Done().Out
         );
 
     // A shell starts background jobs with SIGINT ignored, and the silo would inherit that.

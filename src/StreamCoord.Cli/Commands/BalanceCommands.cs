@@ -1,6 +1,7 @@
 using System.CommandLine;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
+using StreamCoord.Cli.Arguments;
 using StreamCoord.Cli.Output;
 
 namespace StreamCoord.Cli.Commands;
@@ -9,7 +10,7 @@ namespace StreamCoord.Cli.Commands;
 internal static class BalanceCommands
 {
     private static readonly Argument<string> Mode = new Argument<string>("mode").AcceptOnlyFromAmong("off", "on-join", "continuous");
-    private static readonly Argument<long> Rate = new("bytes") { Description = "Bytes per second and silo; 0 for no limit." };
+    private static readonly Argument<long?> Rate = Flags.SizeArgument("size", "The most to copy per second and silo; 0 for no limit.");
     private static readonly Argument<int> Broker = new("broker") { Description = "The broker id." };
     private static readonly Argument<string> Switch = new Argument<string>("state").AcceptOnlyFromAmong("on", "off");
     private static readonly Argument<string> Topic = new("topic") { Description = "The topic." };
@@ -61,7 +62,7 @@ internal static class BalanceCommands
 
     private static void Print(TextWriter writer, BalanceSummary status)
     {
-        string throttle = status.BytesPerSecond == 0 ? "none" : $"{ModelOutput.Size(status.BytesPerSecond)}/s per silo";
+        string throttle = status.BytesPerSecond == 0 ? "none" : $"{Amounts.Size(status.BytesPerSecond)}/s per silo";
         writer.WriteLine($"Mode: {status.Mode}{(status.IsPaused ? ", paused" : "")}. Throttle: {throttle}.");
         writer.Write(status.Maintenance.Count == 0 ? "" : $"In maintenance: {string.Join(", ", status.Maintenance)}.{writer.NewLine}");
         writer.Write(status.Drained.Count == 0 ? "" : $"Drained: {string.Join(", ", status.Drained)}.{writer.NewLine}");
@@ -70,9 +71,9 @@ internal static class BalanceCommands
 
     private static void Print(TextWriter writer, BalanceWork work, long? secondsLeft)
     {
-        string time = secondsLeft is { } seconds ? $", about {(seconds < 120 ? $"{seconds} s" : $"{seconds / 60} min")} left" : "";
+        string time = secondsLeft is { } seconds ? $", about {Amounts.Duration(seconds)} left" : "";
         writer.WriteLine(
-            work.MovesLeft == 0 ? "No moves." : $"{Counted.Of(work.MovesLeft, "move")}, {ModelOutput.Size(work.BytesLeft)} to copy{time}."
+            work.MovesLeft == 0 ? "No moves." : $"{Counted.Of(work.MovesLeft, "move")}, {Amounts.Size(work.BytesLeft)} to copy{time}."
         );
         if (work.Moves.Count > 0)
         {
@@ -84,7 +85,7 @@ internal static class BalanceCommands
                     move.Partition,
                     string.Join(',', move.From),
                     string.Join(',', move.To),
-                    ModelOutput.Size(move.BytesLeft),
+                    Amounts.Size(move.BytesLeft),
                     move.Reason
                 );
             }

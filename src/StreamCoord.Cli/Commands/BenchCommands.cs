@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Net.Http.Headers;
 using System.Text.Json.Nodes;
 using StreamCoord.Api;
+using StreamCoord.Cli.Arguments;
 using StreamCoord.Cli.Http;
 
 namespace StreamCoord.Cli.Commands;
@@ -18,11 +19,7 @@ internal static class BenchCommands
         Description = "Number of records.",
         DefaultValueFactory = _ => 1_000_000,
     };
-    private static readonly Option<int> SizeBytes = new("--record-size")
-    {
-        Description = "Record size in bytes.",
-        DefaultValueFactory = _ => 100,
-    };
+    private static readonly Option<long?> SizeBytes = Flags.Size("--record-size", "The size of a record. Default: 100 bytes.");
 
     public static CommandGroup All() =>
         new(
@@ -36,7 +33,7 @@ internal static class BenchCommands
 
     private static async Task<int> ProduceAsync(Invocation call)
     {
-        (long records, int sizeBytes) = (call.Value(Records), call.Value(SizeBytes));
+        (long records, int sizeBytes) = (call.Value(Records), int.CreateSaturating(call.Value(SizeBytes) ?? 100));
         if (records < 1 || sizeBytes < 1)
         {
             throw CliException.Usage("--num-records and --record-size must be at least 1.");

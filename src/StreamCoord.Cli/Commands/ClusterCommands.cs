@@ -42,7 +42,7 @@ internal static class ClusterCommands
     private static async Task<int> ShowStatusAsync(Invocation call)
     {
         // Check health first: a silo that is waiting for other silos serves no other request.
-        if (await TryReadAsync(call, "/health/problems") is { Length: > 0 } problems)
+        if (await TryReadAsync(call, "/health/problems?scope=silo") is { Length: > 0 } problems)
         {
             await call.Terminal.Error.WriteLineAsync(problems);
             if (await TryReadAsync(call, "/health/ready") is null)

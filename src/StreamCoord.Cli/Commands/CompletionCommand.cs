@@ -46,7 +46,7 @@ internal static class CompletionCommand
         Argument<string> shell = new Argument<string>("shell") { Description = $"{string.Join(", ", scripts.Keys)}." }.AcceptOnlyFromAmong([
             .. scripts.Keys,
         ]);
-        var command = new Command("completion", "Print a shell completion script: source <(streamcoord completion bash)") { shell };
+        var command = new Command("completion", "Print a completion script, for 'source <(streamcoord completion bash)'.") { shell };
         command.SetAction(parsed =>
         {
             parsed.InvocationConfiguration.Output.WriteLine(scripts[parsed.GetValue(shell)!]);

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Text.Json.Nodes;
+using StreamCoord.Cli.Arguments;
 using StreamCoord.Cli.Http;
 using StreamCoord.Cli.Output;
 
@@ -33,11 +34,13 @@ internal static class ConsumeCommand
     {
         Description = "Print existing records, partition by partition, then exit.",
     };
-    private static readonly Option<long?> MaxMessages = new("--max-messages", "-n", "-c", "--num")
-    {
-        Description = "Exit after this many records.",
-    };
-    private static readonly Option<int?> TimeoutMs = new("--timeout-ms") { Description = "Exit after this long without a record." };
+    private static readonly Option<long?> MaxMessages = Flags.Limit<long>("Exit after this many records.", "--max-messages", "-c", "--num");
+    private static readonly Option<long?> TimeoutMs = Flags.Duration(
+        "--timeout",
+        "Exit after this long without a record.",
+        bareMs: 1,
+        "--timeout-ms"
+    );
     private static readonly Option<string?> Format = new("--format", "-f")
     {
         Description = $"Output format, such as '%k=%s\\n': {RecordFormat.Places}.",
@@ -82,7 +85,7 @@ internal static class ConsumeCommand
         RecordSourceOptions options = SourceOf(call);
         Action<JsonNode> print = PrinterOf(call);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(call.Stop);
-        int timeoutMs = call.Value(TimeoutMs) ?? Timeout.Infinite;
+        int timeoutMs = int.CreateSaturating(call.Value(TimeoutMs) ?? Timeout.Infinite);
         stop.CancelAfter(timeoutMs);
         try
         {

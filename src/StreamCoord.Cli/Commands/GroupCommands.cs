@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using StreamCoord.Api;
@@ -71,7 +72,7 @@ internal static class GroupCommands
     private static async Task<int> DescribeAsync(Invocation call)
     {
         string group = call.Value(Group);
-        KafkaConsumerGroup described = await call.GetClusterAsync<KafkaConsumerGroup>(PathOf(group));
+        KafkaConsumerGroup described = await FindAsync(call, group);
         if (call.Value(Members))
         {
             await DescribeMembersAsync(call, group);
@@ -108,6 +109,25 @@ internal static class GroupCommands
             columns.WriteTo(call.Out);
         });
         return ExitCodes.Done;
+    }
+
+    private static async Task<KafkaConsumerGroup> FindAsync(Invocation call, string group)
+    {
+        try
+        {
+            return await call.GetClusterAsync<KafkaConsumerGroup>(PathOf(group));
+        }
+        catch (CliException refusal) when (refusal.Status == HttpStatusCode.NotFound)
+        {
+            if (await call.Gateway.FindAsync($"/v1/queues/{GatewayClient.Escape(group)}", call.Stop) is null)
+            {
+                throw;
+            }
+            throw new CliException(
+                ExitCodes.Refused,
+                $"'{group}' is a queue, not a consumer group. Run 'streamcoord queues describe {group}'."
+            );
+        }
     }
 
     /// <summary>Lists the partitions that have a committed offset or are assigned to a member, as kafka-consumer-groups does.</summary>

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
+using StreamCoord.Cli.Arguments;
 using StreamCoord.Cli.Output;
 
 namespace StreamCoord.Cli.Commands;
@@ -11,7 +12,7 @@ internal static class InspectionCommands
 {
     private static readonly Option<string?> Filter = new("--filter") { Description = "Only entries that contain this text." };
     private static readonly Option<string?> Kind = new("--kind") { Description = "Only this kind of subject, such as topic or acl." };
-    private static readonly Option<int?> Limit = new("--limit") { Description = "The number of entries: 1 to 1000, default 50." };
+    private static readonly Option<int?> Limit = Flags.Limit<int>("The number of entries: 1 to 1000, default 50.");
     private static readonly Option<int?> Skip = new("--skip") { Description = "The number of entries to skip." };
     private static readonly Argument<string> Text = new("text") { Description = "A part of the name." };
     private static readonly Option<string?> Topic = new("--topic") { Description = "The figures of this topic." };
@@ -49,7 +50,7 @@ internal static class InspectionCommands
                 ),
                 (new Command("problems", "List what needs attention."), call =>
                     call.ShowAsync<Overview>("/v1/overview", overview =>
-                        overview.Problems.Select(problem => problem.Message).DefaultIfEmpty("All is well.")
+                        overview.Problems.Select(problem => problem.Describe()).DefaultIfEmpty("All is well.")
                     )
                 ),
                 (new Command("figures", "Print rates, sizes or lag over time, as CSV.") { Topic, Group, Range }, call =>

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Net.Http.Json;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
+using StreamCoord.Cli.Arguments;
 using StreamCoord.Cli.Output;
 using static StreamCoord.Cli.Commands.QueueCommands;
 
@@ -15,7 +16,7 @@ internal static class JobCommands
 
     private static readonly Argument<string[]> Ids = new("id") { Description = "Ids as 'jobs' or 'dead' prints them, such as jobs:0:17." };
     private static readonly Option<string?> State = new("--state") { Description = "ready, waiting or held. Default: all." };
-    private static readonly Option<int?> Count = new("--count", "-n") { Description = $"The most to list. Default: {ShownDefault}." };
+    private static readonly Option<int?> Count = Flags.Limit<int>($"The most to list. Default: {ShownDefault}.", "--count");
     private static readonly Option<string?> Reason = new("--reason") { Description = "Only dead letters with this text in their reason." };
     private static readonly Option<bool> Every = new("--all") { Description = "All waiting jobs." };
     private static readonly Option<bool> Dead = new("--dead") { Description = "Purge dead letters instead of jobs." };
@@ -90,7 +91,7 @@ internal static class JobCommands
         call.Print(jobs, () => columns.WriteTo(call.Out));
         if (cursor is not null)
         {
-            await call.Terminal.Error.WriteLineAsync($"These are the first {jobs.Count}. Raise --count to see more.");
+            await call.Terminal.Error.WriteLineAsync($"These are the first {jobs.Count}. Raise --limit to see more.");
         }
         return ExitCodes.Done;
     }

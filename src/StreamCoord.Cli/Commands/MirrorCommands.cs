@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Net.Http.Json;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
+using StreamCoord.Cli.Arguments;
 using StreamCoord.Cli.Mirrors;
 
 namespace StreamCoord.Cli.Commands;
@@ -16,7 +17,7 @@ internal static class MirrorCommands
         Arity = ArgumentArity.ZeroOrOne,
     };
     private static readonly Option<string[]> Topics = new("--topic") { Description = "Only this topic. Can be repeated." };
-    private static readonly Option<int> Timeout = new("--timeout") { Description = "Seconds to wait.", DefaultValueFactory = _ => 30 };
+    private static readonly Option<long?> Timeout = Flags.Duration("--timeout", "How long to wait. Default: 30s.", bareMs: 1_000);
 
     public static CommandGroup All() =>
         new(
@@ -27,7 +28,13 @@ internal static class MirrorCommands
                 (MirrorOptions.AddTo(new("create", "Start to copy a cluster.") { Name }), async call =>
                     await SendAsync(call, HttpMethod.Put, PathOf(call), await MirrorOptions.ReadAsync(call, needsSource: true))
                 ),
-                (new Command("status", "Show the lag, and what blocks a move.") { OptionalName }, StatusAsync),
+                (
+                    new Command("status", "Show the lag, and what blocks a move. Exits with 1 if a source is unreachable.")
+                    {
+                        OptionalName,
+                    },
+                    StatusAsync
+                ),
                 (MirrorOptions.AddTo(new("alter", "Change the topics, the limit or the credentials.") { Name }), async call =>
                     await AlterAsync(call, await MirrorOptions.ReadAsync(call, needsSource: false))
                 ),
@@ -46,7 +53,7 @@ internal static class MirrorCommands
             SendAsync(
                 call,
                 HttpMethod.Post,
-                $"{PathOf(call)}:{verb}?timeout_ms={call.Value(Timeout) * 1_000L}"
+                $"{PathOf(call)}:{verb}?timeout_ms={call.Value(Timeout) ?? 30_000}"
                     + string.Concat((call.Value(Topics) ?? []).Select(topic => $"&topic={ApiClient.Escape(topic)}")),
                 null
             )
@@ -79,7 +86,9 @@ internal static class MirrorCommands
     {
         if (call.Value(OptionalName) is { } name)
         {
-            return await SendAsync(call, HttpMethod.Get, $"/v1/mirrors/{ApiClient.Escape(name)}", null);
+            MirrorDetail one = await call.Gateway.GetAsync<MirrorDetail>($"/v1/mirrors/{ApiClient.Escape(name)}", call.Stop);
+            call.Print(one, () => MirrorText.Write(call.Out, one));
+            return ExitCodeOf([one]);
         }
         IReadOnlyList<MirrorDetail> all = (await call.Gateway.GetAsync<Page<MirrorDetail>>("/v1/mirrors", call.Stop)).Items;
         call.Print(all, () =>
@@ -91,8 +100,11 @@ internal static class MirrorCommands
                 MirrorText.Write(call.Out, mirror);
             }
         });
-        return ExitCodes.Done;
+        return ExitCodeOf(all);
     }
+
+    private static int ExitCodeOf(IEnumerable<MirrorDetail> mirrors) =>
+        mirrors.Any(mirror => mirror.State == "disconnected") ? ExitCodes.Refused : ExitCodes.Done;
 
     private static async Task<int> DeleteAsync(Invocation call)
     {

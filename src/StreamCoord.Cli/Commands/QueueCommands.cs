@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Http.Json;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
+using StreamCoord.Cli.Arguments;
 using StreamCoord.Cli.Output;
 
 namespace StreamCoord.Cli.Commands;
@@ -13,9 +14,9 @@ internal static class QueueCommands
     public static readonly Argument<string> Group = new("group") { Description = "The share group." };
     private static readonly Argument<string> Topic = new("topic") { Description = "The topic." };
     private static readonly Argument<string> Receipt = new("receipt") { Description = "The receipt that 'take' printed." };
-    private static readonly Option<int?> Count = new("--count", "-n") { Description = "The most jobs to take. Default: 1." };
-    private static readonly Option<string?> Wait = new("--wait") { Description = "How long to wait for a job, up to 20s." };
-    private static readonly Option<string?> Delay = new("--delay") { Description = "Such as 30s or 2d. Default: the group's backoff." };
+    private static readonly Option<int?> Count = Flags.Limit<int>("The most jobs to take. Default: 1.", "--count");
+    private static readonly Option<long?> Wait = Flags.Duration("--wait", "How long to wait for a job, up to 20s.");
+    private static readonly Option<long?> Delay = Flags.Duration("--delay", "How long the job waits. Default: the group's backoff.");
     private static readonly Option<string?> Reason = new("--reason") { Description = "The message of a dead letter." };
     private static readonly Option<string[]> Set = new("--set") { Description = "name=value; no value restores the default. Repeatable." };
     private static readonly Option<string> To = new("--to") { Description = "earliest, latest or a time.", Required = true };
@@ -168,7 +169,7 @@ internal static class QueueCommands
         string path = ApiClient.Query(
             $"{TopicPathOf(call)}/take?decode=readable",
             ("limit", call.Value(Count)),
-            ("wait_ms", Times.DurationOf(call.Value(Wait) ?? "0s"))
+            ("wait_ms", call.Value(Wait) ?? 0)
         );
         IReadOnlyList<string>? topics = (await TryDescribeAsync(call))?.Topics;
         bool isNew = topics is null && await IsMissingAsync(call);
@@ -194,11 +195,7 @@ internal static class QueueCommands
 
     private static Task<int> AnswerAsync(Invocation call, string done)
     {
-        var answer = new JobAnswer(
-            call.Value(Receipt),
-            call.Value(Delay) is { } delay ? Times.DurationOf(delay) : null,
-            call.Value(Reason)
-        );
+        var answer = new JobAnswer(call.Value(Receipt), call.Value(Delay), call.Value(Reason));
         return ChangeAsync(
             call,
             HttpMethod.Post,
@@ -213,7 +210,10 @@ internal static class QueueCommands
         string to = call.TimeOf(call.Value(To)!);
         if (to != "earliest" && await TryDescribeAsync(call) is { Figures.Depth: > 0 and var depth })
         {
-            await LossConfirmation.RequireAsync(call, $"The group has {Counted.Of(depth, "unfinished job")}. It will skip those before the new start.");
+            await LossConfirmation.RequireAsync(
+                call,
+                $"The group has {Counted.Of(depth, "unfinished job")}. It will skip those before the new start."
+            );
         }
         return await ChangeAsync(call, HttpMethod.Post, $"{TopicPathOf(call)}/reset?to={to}", "Reset the group.");
     }
@@ -222,7 +222,10 @@ internal static class QueueCommands
     {
         if (await TryDescribeAsync(call) is { Figures.Depth: var depth } queue && depth + (queue.Dead ?? 0) > 0)
         {
-            await LossConfirmation.RequireAsync(call, $"This forgets {Counted.Of(depth, "unfinished job")} and {Counted.Of(queue.Dead ?? 0, "dead letter")}.");
+            await LossConfirmation.RequireAsync(
+                call,
+                $"This forgets {Counted.Of(depth, "unfinished job")} and {Counted.Of(queue.Dead ?? 0, "dead letter")}."
+            );
         }
         return await ChangeAsync(call, HttpMethod.Delete, PathOf(call), "Deleted the group.");
     }

@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
+using StreamCoord.Cli.Arguments;
 using StreamCoord.Cli.Output;
 
 namespace StreamCoord.Cli.Commands;
@@ -18,7 +19,7 @@ internal static class SearchCommands
     };
     private static readonly Argument<string> Source = new("topic") { Description = "The topic to read." };
     private static readonly Argument<string> Target = new("target") { Description = "An existing topic, which can be the same one." };
-    private static readonly Option<int?> MaxMessages = new("--max-messages", "-n") { Description = "Exit after this many matches." };
+    private static readonly Option<int?> MaxMessages = Flags.Limit<int>("Exit after this many matches.", "--max-messages");
     private static readonly Option<string?> Format = new("--format")
     {
         Description = "ndjson (the default), which 'produce --json' reads, or csv.",

@@ -60,9 +60,9 @@ internal static class TierCommands
                 each.StartOffset,
                 each.LocalStartOffset,
                 each.RemoteEndOffset,
-                ModelOutput.Size(each.LocalBytes),
-                ModelOutput.Size(each.RemoteBytes),
-                ModelOutput.Size(each.PendingBytes),
+                Amounts.Size(each.LocalBytes),
+                Amounts.Size(each.RemoteBytes),
+                Amounts.Size(each.PendingBytes),
                 each.Reason
             );
         }
@@ -83,9 +83,9 @@ internal static class TierCommands
                 columns.Add(
                     each.Name,
                     each.Partitions,
-                    ModelOutput.Size(each.LocalBytes),
-                    ModelOutput.Size(each.RemoteBytes),
-                    ModelOutput.Size(each.PendingBytes)
+                    Amounts.Size(each.LocalBytes),
+                    Amounts.Size(each.RemoteBytes),
+                    Amounts.Size(each.PendingBytes)
                 )
             );
         call.Print(tier, () =>
@@ -119,8 +119,7 @@ internal static class TierCommands
             all.Add(await call.Gateway.SendAsync<TierVerification>(HttpMethod.Post, $"{PathOf(topic)}:verify", null, call.Stop));
         }
         string[] problems = [.. all.SelectMany(each => each.Problems.Select(problem => $"{each.Topic}: {problem}"))];
-        string intact =
-            $"Intact: {Counted.Of(all.Sum(each => each.Objects), "object")}, {ModelOutput.Size(all.Sum(each => each.SizeBytes))}.";
+        string intact = $"Intact: {Counted.Of(all.Sum(each => each.Objects), "object")}, {Amounts.Size(all.Sum(each => each.SizeBytes))}.";
         call.Print(all, string.Join(call.Out.NewLine, [.. problems, intact]));
         return problems.Length == 0 ? ExitCodes.Done : ExitCodes.Damaged;
     }
@@ -159,7 +158,7 @@ internal static class TierCommands
         call.Print(found, $"Deleting {Describe(found)}, once no existing backup keeps them.");
         return ExitCodes.Done;
 
-        static string Describe(UnexplainedObjects all) => $"{Counted.Of(all.Objects, "object")} with {ModelOutput.Size(all.SizeBytes)}";
+        static string Describe(UnexplainedObjects all) => $"{Counted.Of(all.Objects, "object")} with {Amounts.Size(all.SizeBytes)}";
     }
 
     private static async Task<int> ReleaseAsync(Invocation call) =>

@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Cli.Http;
+using StreamCoord.Cli.Output;
 
 namespace StreamCoord.Cli.Commands;
 
@@ -50,8 +51,11 @@ internal static class TopicCommands
             "topics",
             "Topics, their configurations and offsets.",
             [
-                (new Command("list", "List topics, excluding internal ones."), ListAsync),
-                (new Command("describe", "Describe topics, their partitions and configs.") { Topics }, DescribeAsync),
+                TopicListCommands.List(),
+                (
+                    new Command("describe", "Describe topics, their partitions and configs.") { Topics, TopicListCommands.Long },
+                    DescribeAsync
+                ),
                 (new Command("create", "Create a topic.") { Topic, Partitions, ReplicationFactor, Configs, IfNotExists }, CreateAsync),
                 (
                     new Command("alter", "Raise the number of partitions, or change configurations.")
@@ -64,7 +68,7 @@ internal static class TopicCommands
                     },
                     AlterAsync
                 ),
-                (new Command("delete", "Delete a topic and its records.") { Topic, IfExists }, DeleteAsync),
+                (new Command("delete", "Delete a topic and its records.") { Topic, IfExists, LossConfirmation.Yes }, DeleteAsync),
                 (
                     new Command("delete-records", "Delete the oldest records of a topic's partitions.") { Topic, Partition, Before },
                     DeleteRecordsAsync
@@ -88,64 +92,7 @@ internal static class TopicCommands
     public static async Task<long> FindOffsetAsync(Invocation call, string topic, int partition, string at) =>
         (await call.Gateway.GetAsync<PartitionOffset>($"{PartitionPath(topic, partition)}/offset?at={at}", call.Stop)).Offset;
 
-    private static async Task<int> ListAsync(Invocation call)
-    {
-        string[] names = await ListNamesAsync(call);
-        call.Print(names, () => Array.ForEach(names, call.Out.WriteLine));
-        return ExitCodes.Done;
-    }
-
-    private static async Task<int> DescribeAsync(Invocation call)
-    {
-        List<DescribedTopic> described = [];
-        foreach (string topic in await TopicsOfAsync(call))
-        {
-            described.Add(await DescribeAsync(call, topic));
-        }
-        call.Print(described, () => described.ForEach(topic => Print(call.Out, topic)));
-        return ExitCodes.Done;
-    }
-
-    private static async Task<DescribedTopic> DescribeAsync(Invocation call, string topic)
-    {
-        KafkaTopic described = await call.GetClusterAsync<KafkaTopic>(PathOf(topic));
-        Dictionary<string, string> configs = (await call.ListClusterAsync<KafkaConfig>($"{PathOf(topic)}/configs"))
-            .Where(config => config.Source == "DYNAMIC_TOPIC_CONFIG")
-            .ToDictionary(config => config.Name, config => config.Value);
-        List<DescribedPartition> partitions = [];
-        foreach (int partition in await ListPartitionsAsync(call, topic))
-        {
-            KafkaReplica[] replicas = await call.ListClusterAsync<KafkaReplica>($"{PathOf(topic)}/partitions/{partition}/replicas");
-            partitions.Add(
-                new DescribedPartition(
-                    partition,
-                    replicas.FirstOrDefault(replica => replica.IsLeader)?.BrokerId,
-                    [.. replicas.Select(replica => replica.BrokerId)],
-                    [.. replicas.Where(replica => replica.IsInSync).Select(replica => replica.BrokerId)]
-                )
-            );
-        }
-        return new DescribedTopic(topic, described.IsInternal, described.PartitionsCount, described.ReplicationFactor, configs, partitions);
-    }
-
-    private static void Print(TextWriter writer, DescribedTopic topic)
-    {
-        string configs = string.Join(',', topic.Configs.Select(config => $"{config.Key}={config.Value}"));
-        writer.WriteLine(
-            $"Topic: {topic.Topic}\tPartitionCount: {topic.PartitionCount}\tReplicationFactor: "
-                + $"{topic.ReplicationFactor}\tConfigs: {configs}"
-        );
-        foreach (DescribedPartition partition in topic.Partitions)
-        {
-            writer.WriteLine(
-                $"\tTopic: {topic.Topic}\tPartition: {partition.Partition}\tLeader: "
-                    + $"{partition.Leader?.ToString(CultureInfo.InvariantCulture) ?? "none"}\tReplicas: {Join(partition.Replicas)}\tIsr: "
-                    + $"{Join(partition.Isr)}"
-            );
-        }
-    }
-
-    private static string Join(int[] numbers) => string.Join(',', numbers);
+    private static async Task<int> DescribeAsync(Invocation call) => await TopicListCommands.DescribeAsync(call, await TopicsOfAsync(call));
 
     private static async Task<int> CreateAsync(Invocation call)
     {
@@ -197,7 +144,7 @@ internal static class TopicCommands
         {
             await call.SendClusterAsync(HttpMethod.Patch, path, new JsonObject { ["partitions_count"] = partitions });
         }
-        call.Print(await DescribeAsync(call, call.Value(Topic)), $"Altered topic {call.Value(Topic)}.");
+        call.Print(await TopicListCommands.DescribeAsync(call, call.Value(Topic)), $"Altered topic {call.Value(Topic)}.");
         return ExitCodes.Done;
     }
 
@@ -207,6 +154,20 @@ internal static class TopicCommands
         if (call.Value(IfExists) && !await ExistsAsync(call, topic))
         {
             return ExitCodes.Done;
+        }
+        // A script is not asked, and neither is a person about a topic that nothing uses.
+        if (
+            !call.Value(LossConfirmation.Yes)
+            && call.Terminal.ReadKey is not null
+            && await TopicListCommands.FindUsageAsync(call, topic) is { } usage
+            && usage.Readers.Count + usage.Writers.Count > 0
+            && !await call.Terminal.ConfirmAsync(
+                string.Join(call.Out.NewLine, usage.DescribeDeletion().Select(ModelOutput.OneLine)),
+                call.Stop
+            )
+        )
+        {
+            throw new CliException(ExitCodes.Refused, "Nothing was deleted.");
         }
         await call.SendClusterAsync(HttpMethod.Delete, PathOf(topic), null);
         call.Print(new JsonObject { ["deleted"] = topic }, $"Deleted topic {topic}.");
@@ -295,7 +256,8 @@ internal static class TopicCommands
     private static async Task<IReadOnlyList<string>> TopicsOfAsync(Invocation call) =>
         call.Value(Topics) is { Length: > 0 } named ? named : await ListNamesAsync(call);
 
-    private static async Task<string[]> ListNamesAsync(Invocation call) =>
+    /// <summary>The names of all topics but the internal ones.</summary>
+    public static async Task<string[]> ListNamesAsync(Invocation call) =>
         [.. (await call.ListClusterAsync<KafkaTopic>("/topics")).Select(topic => topic.TopicName).Order(StringComparer.Ordinal)];
 
     private static async Task<bool> ExistsAsync(Invocation call, string topic) =>
@@ -304,17 +266,6 @@ internal static class TopicCommands
     private static IEnumerable<KeyValuePair<string, string>> ConfigsOf(Invocation call) => Pairs.Parse(call.Value(Configs), "--config");
 
     private static string PartitionPath(string topic, int partition) => $"/v1/topics/{GatewayClient.Escape(topic)}/partitions/{partition}";
-
-    private sealed record DescribedTopic(
-        string Topic,
-        bool IsInternal,
-        int PartitionCount,
-        int ReplicationFactor,
-        Dictionary<string, string> Configs,
-        List<DescribedPartition> Partitions
-    );
-
-    private sealed record DescribedPartition(int Partition, int? Leader, int[] Replicas, int[] Isr);
 
     private sealed record Check(long Batches, long SizeBytes, IReadOnlyList<DamagedOffsets> Damage, string Topic, int Partition);
 }

@@ -4,6 +4,7 @@ using System.Net.ServerSentEvents;
 using System.Text;
 using System.Text.Json.Nodes;
 using StreamCoord.Api;
+using StreamCoord.Cli.Arguments;
 using StreamCoord.Cli.Http;
 using StreamCoord.Cli.Output;
 
@@ -36,10 +37,13 @@ internal static class ZNodeCommands
     {
         Description = "Delete the znode when its last child is deleted.",
     };
-    private static readonly Option<long?> TtlMs = new("-t", "--ttl-ms")
-    {
-        Description = "Delete the znode when it has no children and is unchanged for this long.",
-    };
+    private static readonly Option<long?> TtlMs = Flags.Duration(
+        "--ttl",
+        "Delete the znode when it has no children and is unchanged for this long.",
+        bareMs: 1,
+        "-t",
+        "--ttl-ms"
+    );
     private static readonly Option<string?> WithAcl = new("--acl")
     {
         Description = "scheme:id:permissions, separated by commas. Default: world:anyone:cdrwa.",

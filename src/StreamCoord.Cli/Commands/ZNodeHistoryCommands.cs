@@ -11,7 +11,7 @@ internal static class ZNodeHistoryCommands
 {
     private static readonly Argument<string> Path = new("path") { Description = "The path, also of a deleted znode." };
     private static readonly Argument<string> Transaction = new("zxid") { Description = "The zxid of a version in the history." };
-    private static readonly Option<DateTimeOffset?> Since = new("--since") { Description = "An ISO 8601 time. Default: 24 hours ago." };
+    private static readonly Option<string?> Since = new("--since") { Description = "An age such as 2d, or a time. Default: 24h." };
     private static readonly Option<int?> Version = new("-v", "--version") { Description = "Only if the znode has this version." };
 
     public static IEnumerable<(Command, CommandLine.CommandAction)> All() =>
@@ -22,7 +22,11 @@ internal static class ZNodeHistoryCommands
 
     private static Task<int> HistoryAsync(Invocation call) =>
         call.ShowAsync<ZNodeHistory>(
-            ApiClient.Query("/v1/tree/history", ("path", call.Value(Path)), ("since", call.Value(Since)?.ToUnixTimeMilliseconds())),
+            ApiClient.Query(
+                "/v1/tree/history",
+                ("path", call.Value(Path)),
+                ("since", call.Value(Since) is { } since ? call.TimeOf(since).Replace("earliest", "0", StringComparison.Ordinal) : null)
+            ),
             history => history.Versions.SelectMany(Lines).Concat(history.IsComplete ? [] : ["Some versions of this period are not listed."])
         );
 

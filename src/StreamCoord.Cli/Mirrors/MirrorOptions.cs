@@ -1,5 +1,6 @@
 using System.CommandLine;
 using StreamCoord.Api.Models;
+using StreamCoord.Cli.Arguments;
 
 namespace StreamCoord.Cli.Mirrors;
 
@@ -18,7 +19,7 @@ internal static class MirrorOptions
     };
     private static readonly Option<bool?> Groups = new("--groups") { Description = "Whether group offsets follow. Default true." };
     private static readonly Option<bool?> Acls = new("--acls") { Description = "Whether ACLs follow. Default true." };
-    private static readonly Option<long?> Throttle = new("--throttle") { Description = "Bytes per second and silo; 0 for no limit." };
+    private static readonly Option<long?> Throttle = Flags.Size("--throttle", "The most to copy per second and silo; 0 for no limit.");
 
     public static Command AddTo(Command command)
     {

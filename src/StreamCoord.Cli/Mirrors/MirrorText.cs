@@ -10,7 +10,7 @@ internal static class MirrorText
 {
     public static void Write(TextWriter writer, MirrorDetail mirror)
     {
-        string limit = mirror.Settings.BytesPerSecond > 0 ? $", at most {mirror.Settings.BytesPerSecond} bytes/s per silo" : "";
+        string limit = mirror.Settings.BytesPerSecond is > 0 and var rate ? $", at most {Amounts.Size(rate)}/s per silo" : "";
         writer.WriteLine($"Mirror '{mirror.Name}' of {mirror.BootstrapServers}: {mirror.State}{limit}.");
         if (mirror.Topics.Count > 0)
         {
@@ -46,9 +46,7 @@ internal static class MirrorText
 
     public static void Write(TextWriter writer, MirrorCheckResult found)
     {
-        string size = found.Bytes is { } bytes
-            ? string.Create(CultureInfo.InvariantCulture, $"{bytes / 1e6:#,0.#} MB per replica")
-            : "size unknown";
+        string size = found.Bytes is { } bytes ? $"{Amounts.Size(bytes)} per replica" : "size unknown";
         writer.WriteLine($"Cluster {found.ClusterId}");
         writer.WriteLine(
             $"To copy: {Counted.Of(found.Topics, "topic")}, {Counted.Of(found.Partitions, "partition")}, "

@@ -25,9 +25,6 @@ internal static class ModelOutput
     /// <summary>Control characters would break the line or command the terminal.</summary>
     public static string OneLine(string text) => string.Concat(text.Select(character => char.IsControl(character) ? ' ' : character));
 
-    public static string Size(long bytes) =>
-        bytes < 100_000 ? $"{bytes} B" : string.Create(CultureInfo.InvariantCulture, $"{bytes / 1e6:#,0.#} MB");
-
     public static string Time(long timestampMs) =>
         DateTimeOffset.FromUnixTimeMilliseconds(timestampMs).ToString("u", CultureInfo.InvariantCulture);
 

@@ -20,6 +20,9 @@ internal sealed record Terminal(TextWriter Out, TextWriter Error, Func<Stream> O
     /// <summary>Returns a token that is cancelled when the reader of <see cref="Out"/> exits. Null if it cannot exit.</summary>
     public Func<CancellationToken>? WatchOutput { get; init; }
 
+    /// <summary>Whether a person reads <see cref="Out"/>. A list then has more than the names that a script expects.</summary>
+    public bool ShowsTables { get; init; }
+
     /// <summary>The process's streams.</summary>
     public static Terminal OfProcess()
     {
@@ -31,6 +34,7 @@ internal sealed record Terminal(TextWriter Out, TextWriter Error, Func<Stream> O
         return new Terminal(text, Console.Error, Console.OpenStandardInput, !Console.IsErrorRedirected, TimeProvider.System)
         {
             Bytes = output,
+            ShowsTables = !Console.IsOutputRedirected,
             WatchOutput = Console.IsOutputRedirected ? RedirectedOutput.Watch : null,
             ReadKey = Console.IsInputRedirected ? null : () => Console.ReadKey(intercept: true).KeyChar,
         };

@@ -54,5 +54,5 @@ public abstract class MirrorTest(TwoSites sites) : IAsyncLifetime
     }
 
     internal Task<string> AwaitStatusAsync(string text) =>
-        Poll.ForAsync(() => Target.RunAsync($"mirror status {Name}"), status => status.Contains(text));
+        Poll.ForAsync(async () => (await Target.TryAsync($"mirror status {Name}")).Out, status => status.Contains(text));
 }

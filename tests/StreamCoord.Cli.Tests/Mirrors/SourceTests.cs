@@ -117,13 +117,13 @@ public sealed class SourceTests(TwoSites sites) : MirrorTest(sites)
             (ancient.Address, "Kafka 2.1 or later"),
             ($"kafka://{Source.Kafka}", "host:port"),
             ($"{Source.Kafka} --topic *x", "regular expression"),
-            ($"{Source.Kafka} --throttle -1", "0 or more"),
             ($"{Source.Kafka} --source-cacert {Sites.Files.Combine("silo.key")}", "PEM format"),
         ];
         foreach ((string flags, string message) in cases)
         {
             Assert.Contains(message, await Target.RefusalOfAsync($"mirror create {Name} --kafka {flags}", "wrong"));
         }
+        Assert.Contains("is not a size", (await Target.TryAsync($"mirror create {Name} --kafka {Source.Kafka} --throttle -1")).Error);
         Assert.Contains("There is no mirror", await Target.RefusalOfAsync($"mirror status {Name}"));
     }
 

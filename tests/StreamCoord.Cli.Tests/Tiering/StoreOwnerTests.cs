@@ -188,7 +188,7 @@ public sealed class StoreOwnerTests : IDisposable
         await using (Site site = await StartAsync("original", backsUp: true))
         {
             await Poll.ForAsync(() => site.RunAsync("tier status"), status => status.Contains("release-backups --missing"));
-            Assert.Matches("(?s)release-backups --missing.*no longer has the earlier backups", await ProblemsOfAsync(site));
+            Assert.Matches("(?s)(?=.*release-backups --missing).*no longer has the earlier backups", await ProblemsOfAsync(site));
             await Poll.UntilAsync(() => ListObjects("*").Any(file => file.Contains("trash")));
             Assert.Contains("is intact", (await VerifyAsync(_files.Combine("unmounted"))).Done().Out);
             Assert.Contains("Name the tier", (await Tool.RunAsync(["backups", "verify", _files.Combine("unmounted")])).Error);

@@ -44,7 +44,8 @@ internal sealed class SiloProgram(TextWriter output, TextWriter error)
         }
         catch (Exception refusal) when (refusal is StartRefusedException or DatabaseException)
         {
-            await error.WriteLineAsync(IsTool ? NameFlags(refusal.Message) : refusal.Message);
+            // An error in the arguments quotes what to type, which must stay as it is.
+            await error.WriteLineAsync(IsTool && parsed is not null ? NameFlags(refusal.Message) : refusal.Message);
             return IsTool && parsed is null ? 2 : 1;
         }
         catch (DbException lost)

@@ -35,5 +35,5 @@ internal static class CommandLine
         Flag.All.FirstOrDefault(flag => EditDistance.Between(flag.Name, name) <= 2) is { } near ? $"Did you mean {near.Name}?"
         : name.Contains(':', StringComparison.Ordinal) || OptionNames.OfSilo.FindAlike(name) is not null
             ? $"Did you mean --{OptionNames.Root}:{OptionNames.OfSilo.Nearest(name)}{rest}?"
-        : "Options have the form --StreamCoord:<option>=<value>; --help lists them.";
+        : "Options have the form --StreamCoord:<option>=<value>; --help-options lists them.";
 }
