@@ -13,6 +13,18 @@ public sealed record ProblemKind(
     [property: Id(3)] bool IsCritical = false
 )
 {
+    /// <summary>
+    /// Escapes a name for a command. Clients choose the names of groups, and an operator pastes the command into a shell.
+    /// </summary>
+    public static string Escape(string name) =>
+        string.Concat(
+            name.Select(each =>
+                char.IsControl(each) ? "\\?"
+                : char.IsAscii(each) && !char.IsAsciiLetterOrDigit(each) && each is not ('.' or '_' or '-' or ':' or '/') ? $"\\{each}"
+                : $"{each}"
+            )
+        );
+
     /// <summary>Reports a problem of this kind.</summary>
     public ClusterProblem Of(object subject, string message, string? command = null) => new(this, $"{subject}", message, command);
 

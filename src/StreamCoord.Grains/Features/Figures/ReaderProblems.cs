@@ -37,7 +37,7 @@ internal sealed class ReaderProblems : IProblemSource
         where ageMs >= DelayMsMax
         let message = $"Group '{reader.Name}' has members, but its oldest unread record is "
             + $"{ageMs / TimeSpan.MillisecondsPerMinute} minutes old."
-        select Behind.Of(reader.Name, message, $"explain group {reader.Name}") with
+        select Behind.Of(reader.Name, message, $"explain group {ProblemKind.Escape(reader.Name)}") with
         {
             AgeMs = ageMs,
             Topic = oldest.Partition.Topic,

@@ -47,7 +47,7 @@ internal static class QueueProblems
             yield return Dropping.Of(
                 group,
                 $"Queue '{group}' has no dead letter topic, and has dropped {Count(heads.Sum(head => head.Dropped))} of '{topic}'.",
-                $"queues create {group} --topic {topic} --adopt"
+                $"queues create {ProblemKind.Escape(group)} --topic {topic} --adopt"
             );
         }
         if (heads.Any(head => IsRecent(head.DeletedMs, now)))
@@ -58,7 +58,7 @@ internal static class QueueProblems
                 queue ?? group,
                 $"Up to {lost} of queue '{queue ?? group}' disappeared from '{topic}' unfinished. Unless someone deleted them, "
                     + (settings.DelaysRetention ? "finish them sooner, or raise the limit." : "let retention wait."),
-                $"queues config {group} --set "
+                $"queues config {ProblemKind.Escape(group)} --set "
                     + (settings.DelaysRetention ? $"{ShareConfigs.RetainedBytesMax}=BYTES" : $"{ShareConfigs.RetentionWaits}=true")
             );
         }
@@ -67,7 +67,7 @@ internal static class QueueProblems
             yield return Undated.Of(
                 group,
                 $"Queue '{group}' holds back {Count(undated)} of '{topic}' whose {QueueHeaders.NotBefore} is not a time within 366 days.",
-                $"queues jobs {group} --state waiting"
+                $"queues jobs {ProblemKind.Escape(group)} --state waiting"
             );
         }
     }
@@ -84,7 +84,7 @@ internal static class QueueProblems
             yield return Stuck.Of(
                 group,
                 $"Queue '{group}' keeps failed jobs in {stuck.Partition.Named}. {stuck.Problem}",
-                $"explain group {group}"
+                $"explain group {ProblemKind.Escape(group)}"
             );
         }
         (long ready, long oldestMs) = (partitions.Sum(each => each.Ready), partitions.Max(each => each.OldestAgeMs));
@@ -93,7 +93,7 @@ internal static class QueueProblems
             if (oldestMs >= PatienceMs)
             {
                 string letters = Count(partitions.Sum(each => each.Depth), "dead letter");
-                yield return Dead.Of(queue, $"Queue '{queue}' has {letters} in '{topic}'.", $"queues dead {queue}") with
+                yield return Dead.Of(queue, $"Queue '{queue}' has {letters} in '{topic}'.", $"queues dead {ProblemKind.Escape(queue)}") with
                 {
                     AgeMs = oldestMs,
                 };
@@ -104,7 +104,7 @@ internal static class QueueProblems
             yield return Idle.Of(
                 group,
                 $"No worker of queue '{group}' takes the {Count(ready)} in '{topic}'.",
-                $"explain group {group}"
+                $"explain group {ProblemKind.Escape(group)}"
             ) with
             {
                 AgeMs = idleMs,

@@ -37,7 +37,11 @@ internal sealed class HeldRecords : IProblemSource, IDisposable
         let queue = ShareIds.QueueOf(each.GroupId)
         let message = $"Retention in '{each.Topic}' waits for {(queue is null ? "unfinished jobs" : "dead letters")} of queue "
             + $"'{queue ?? each.GroupId}', and has used {(int)(each.Used * 100)}% of {ShareConfigs.RetainedBytesMax}."
-        select Holding.Of(queue ?? each.GroupId, message, queue is null ? $"explain group {each.GroupId}" : $"queues dead {queue}") with
+        select Holding.Of(
+            queue ?? each.GroupId,
+            message,
+            queue is null ? $"explain group {ProblemKind.Escape(each.GroupId)}" : $"queues dead {ProblemKind.Escape(queue)}"
+        ) with
         {
             Topic = each.Topic,
         };
