@@ -25,12 +25,12 @@ internal static class Format
 
     /// <summary>A lag in records. Where a member has committed nothing, it may have read any part of the partition.</summary>
     public static string Lag(ILag lag) =>
-        lag.IsLagIncomplete ? Unknown
+        !HasLag(lag) ? Unknown
         : lag.UncommittedRecords > 0 ? $"up to {Count(lag.LagRecords + lag.UncommittedRecords)}"
         : Count(lag.LagRecords);
 
     public static string LagTime(ILag lag) =>
-        lag.IsLagIncomplete || (lag is { UncommittedRecords: > 0, LagSeconds: 0 }) ? Unknown : Duration(lag.LagSeconds);
+        !HasLag(lag) || (lag is { UncommittedRecords: > 0, LagSeconds: 0 }) ? Unknown : Duration(lag.LagSeconds);
 
     public static string Time(long timestamp, TimeZoneInfo zone) =>
         timestamp switch
@@ -104,4 +104,6 @@ internal static class Format
         return (long)
             (time - DateTime.UnixEpoch - (time.Kind == DateTimeKind.Utc ? TimeSpan.Zero : zone.GetUtcOffset(time))).TotalMilliseconds;
     }
+
+    private static bool HasLag(ILag lag) => lag is not ({ IsLagIncomplete: true } or TopicSummary { Groups: 0 });
 }
