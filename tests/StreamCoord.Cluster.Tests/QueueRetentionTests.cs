@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net;
 using System.Text.Json;
 using StreamCoord.Cluster.Tests.Running;
@@ -35,7 +36,7 @@ public sealed class QueueRetentionTests(PostgreSqlServer server)
         cluster.StartAll();
         await cluster.AwaitWholeAsync();
         await AwaitMaintenanceAsync(cluster, unread);
-        Assert.All(cluster.Nodes, node => Assert.True(HasRecords(node, jobs), $"Node {node.Number} has deleted the job."));
+        Assert.All(cluster.Nodes, node => Assert.Equal(0, StartOf(node, jobs)));
 
         ClusterNode leader = await cluster.FindLeaderAsync(jobs, 0);
         await leader.KillAsync();
@@ -43,24 +44,27 @@ public sealed class QueueRetentionTests(PostgreSqlServer server)
         leader.Start();
         await cluster.AwaitWholeAsync();
 
-        await Poll.UntilAsync(() => cluster.Nodes.All(node => !HasRecords(node, jobs)));
+        await Poll.UntilAsync(() => cluster.Nodes.All(node => StartOf(node, jobs) > 0));
         await AwaitChartedCompletionsAsync(cluster);
     }
 
     private static Task<HttpAnswer> ProduceAsync(TestCluster cluster, string topic) =>
         cluster.SendUntilAsync(HttpMethod.Put, $"/v1/topics/{topic}/records:import", "record", HttpStatusCode.OK);
 
-    private static bool HasRecords(ClusterNode node, string topicId) =>
-        node.FindSegments(topicId, 0).Any(path => new FileInfo(path) is { Exists: true, Length: > 0 });
+    // A replica has no folder before its first record.
+    private static long StartOf(ClusterNode node, string topicId) =>
+        Directory.Exists(Path.Combine(node.DataDirectory, "logs", topicId, "0")) && node.FindSegments(topicId, 0) is [var first, ..]
+            ? long.Parse(Path.GetFileNameWithoutExtension(first), CultureInfo.InvariantCulture)
+            : 0;
 
     // The second deletion shows that the round of the first one has ended, whichever topic it began with.
     private static async Task AwaitMaintenanceAsync(TestCluster cluster, string unread)
     {
         for (int round = 0; round < 2; round++)
         {
-            string[] before = [.. cluster.Nodes.Select(node => node.FindSegments(unread, 0)[^1])];
+            long before = cluster.Nodes.Max(node => StartOf(node, unread));
             await ProduceAsync(cluster, "unread");
-            await Poll.UntilAsync(() => !before.Any(File.Exists));
+            await Poll.UntilAsync(() => cluster.Nodes.All(node => StartOf(node, unread) > before));
         }
     }
 
