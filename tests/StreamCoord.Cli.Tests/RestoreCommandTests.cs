@@ -8,6 +8,7 @@ using StreamCoord.TestSupport.Backups;
 namespace StreamCoord.Cli.Tests;
 
 /// <summary>Lists and restores the backups that a server takes on a schedule.</summary>
+[RunsIn(TestTier.Soak)]
 public sealed class RestoreCommandTests : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();
@@ -20,6 +21,7 @@ public sealed class RestoreCommandTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
+    [RunsIn(TestTier.Gate)]
     public async Task TheNewestBackupInABucket_BecomesANewCluster()
     {
         const string Target = "s3://backups/prod";
@@ -47,7 +49,7 @@ public sealed class RestoreCommandTests : IDisposable
             );
     }
 
-    [Fact, RunsIn(TestTier.Soak)]
+    [Fact]
     public async Task AFailedBackup_IsReportedAndRetried_AndRestoresOnlyWhole()
     {
         string obstacle = _directory.Combine("mount");
@@ -70,6 +72,7 @@ public sealed class RestoreCommandTests : IDisposable
     }
 
     [Fact]
+    [RunsIn(TestTier.Gate)]
     public async Task ADamagedBackup_FailsVerification_AndIsRestoredOnlyOnRequest()
     {
         string target = Directory.CreateDirectory(_directory.Combine("backups")).FullName;

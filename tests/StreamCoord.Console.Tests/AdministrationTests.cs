@@ -6,6 +6,7 @@ using StreamCoord.WebConsole.Tests.Browsing;
 
 namespace StreamCoord.WebConsole.Tests;
 
+[RunsIn(TestTier.Soak)]
 public sealed class AdministrationTests(SampleCluster sample)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;

@@ -9,7 +9,7 @@ namespace StreamCoord.Gateway.Kafka.Tests;
 /// <summary>
 /// Tests many misbehaving clients at once. Each causes one log line, uses little memory and does not affect other clients.
 /// </summary>
-[RunsIn(TestTier.Gate)]
+[RunsIn(TestTier.Soak)]
 public sealed class BadInputTests : IAsyncLifetime
 {
     private const int Count = 500;

@@ -7,7 +7,7 @@ using StreamCoord.TestSupport.Processes;
 namespace StreamCoord.Gateway.Kafka.Tests;
 
 /// <summary>Connections over the limit are closed immediately and reported in one log line.</summary>
-[RunsIn(TestTier.Gate)]
+[RunsIn(TestTier.Soak)]
 public sealed class ConnectionLimitTests
 {
     [Theory]

@@ -6,7 +6,7 @@ using StreamCoord.TestSupport.Processes;
 namespace StreamCoord.Gateway.Kafka.Tests;
 
 /// <summary>Long-waiting client requests do not delay shutdown.</summary>
-[RunsIn(TestTier.Gate)]
+[RunsIn(TestTier.Soak)]
 public sealed class StopTests
 {
     private const int FiveMinutesMs = 300_000;

@@ -6,7 +6,7 @@ namespace StreamCoord.Log.Tests;
 /// Checks random operations on a log against a list model, a third of the runs with a write-ahead log. A failed run prints its seed; set
 /// STREAMCOORD_TEST_SEED to repeat it.
 /// </summary>
-[RunsIn(TestTier.Gate)]
+[RunsIn(TestTier.Soak)]
 public sealed class PartitionLogModelTests
 {
     private const int Steps = 120;

@@ -10,6 +10,7 @@ using StreamCoord.TestSupport.Processes;
 namespace StreamCoord.Silo.Tests;
 
 /// <summary>Tests a new user's typical curl requests and mistakes against a silo process.</summary>
+[RunsIn(TestTier.Soak)]
 public sealed class EndToEndTests : IDisposable
 {
     private static readonly TimeSpan Limit = RealTime.Limit(seconds: 60);
@@ -30,6 +31,7 @@ public sealed class EndToEndTests : IDisposable
     }
 
     [Fact]
+    [RunsIn(TestTier.Gate)]
     public async Task TheReadme_ImportsPagesAndFollowsAFile_AndFindsItAfterAKill()
     {
         JsonElement before;
@@ -95,6 +97,7 @@ public sealed class EndToEndTests : IDisposable
     }
 
     [Fact]
+    [RunsIn(TestTier.Gate)]
     public async Task AStream_ContinuesOverAKill_WithNothingTwiceAndNothingLeftOut()
     {
         string? lastEventId;
@@ -202,7 +205,7 @@ public sealed class EndToEndTests : IDisposable
         Assert.True(page.GetProperty("records")[0].GetProperty("offset").GetInt64() >= start);
     }
 
-    [Fact, RunsIn(TestTier.Soak)]
+    [Fact]
     public async Task Silo_StopsAtOnce_AfterTheReaderOfAStreamHasGone()
     {
         await using SiloProcess silo = await StartAsync(_directory.Path);

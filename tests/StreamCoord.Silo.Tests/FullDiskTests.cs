@@ -8,6 +8,7 @@ using StreamCoord.TestSupport.Processes;
 namespace StreamCoord.Silo.Tests;
 
 /// <summary>Simulates a full disk by setting a file size limit on a silo process, then removes the limit.</summary>
+[RunsIn(TestTier.Soak)]
 public sealed partial class FullDiskTests
 {
     private const int FileSizeResource = 1; // RLIMIT_FSIZE

@@ -9,6 +9,7 @@ using StreamCoord.TestSupport.Processes;
 namespace StreamCoord.Silo.Tests;
 
 /// <summary>Tests the startup, monitoring endpoints and shutdown of a silo process.</summary>
+[RunsIn(TestTier.Soak)]
 public sealed class StartTests : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();
@@ -22,6 +23,7 @@ public sealed class StartTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
+    [RunsIn(TestTier.Gate)]
     public async Task Start_Serves_AndSaysWhere()
     {
         await using SiloProcess silo = await SiloProcess.StartAsync(Data);
@@ -100,6 +102,7 @@ public sealed class StartTests : IDisposable
     }
 
     [Fact]
+    [RunsIn(TestTier.Gate)]
     public async Task Start_OnADirectoryInUse_IsRefusedAndSaysByWhom()
     {
         await using SiloProcess holder = await SiloProcess.StartAsync(Data);
@@ -238,7 +241,7 @@ public sealed class StartTests : IDisposable
         Assert.Equal(["lock", "lock-holder", "thesis.txt"], Directory.GetFiles(Data).Select(Path.GetFileName).Order());
     }
 
-    [Theory, RunsIn(TestTier.Soak)]
+    [Theory]
     [InlineData("format-version", "3\n", "format version 3")]
     [InlineData("format-version", "2\n", "'wal' is missing")]
     [InlineData("format-version", "", "damaged")]

@@ -14,6 +14,7 @@ using StreamCoord.TestSupport.Security;
 namespace StreamCoord.Silo.Tests;
 
 /// <summary>Tests server certificates and client authentication on TLS listeners.</summary>
+[RunsIn(TestTier.Soak)]
 public sealed class TlsTests : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();

@@ -9,6 +9,7 @@ using StreamCoord.ZNodes;
 namespace StreamCoord.Streaming.Tests;
 
 /// <summary>Tests znode change streams: routing, start positions and silo failures.</summary>
+[RunsIn(TestTier.Soak)]
 public sealed class ZNodeStreamTests(TopicsFixture topics)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
@@ -30,7 +31,7 @@ public sealed class ZNodeStreamTests(TopicsFixture topics)
         Assert.Equal([.. first, .. second], await Received.By(subscriber).TakeAsync(first.Length + second.Length));
     }
 
-    [Fact, RunsIn(TestTier.Soak)]
+    [Fact]
     public async Task WhatChangesBeforeASiloBeginsToRead_ComesToo()
     {
         (string path, string subscriber) = ($"/{topics.NewName()}", topics.NewName());
@@ -108,7 +109,7 @@ public sealed class ZNodeStreamTests(TopicsFixture topics)
         Assert.Contains("recreated or restored", Assert.IsType<EventGapException>(Assert.Single(Received.By(subscriber).Errors)).Message);
     }
 
-    [Fact, RunsIn(TestTier.Soak)]
+    [Fact]
     public async Task WhenSilosOfTheAppGoAway_NothingIsMissed()
     {
         string path = $"/{topics.NewName()}";
@@ -155,7 +156,7 @@ public sealed class ZNodeStreamTests(TopicsFixture topics)
         Assert.Equal([.. before, .. meanwhile], await Received.By(subscriber).TakeAsync(before.Length + meanwhile.Length));
     }
 
-    [Fact, RunsIn(TestTier.Soak)]
+    [Fact]
     public async Task AnAppThatStopsDuringADelivery_GetsThatTransactionAgain()
     {
         (string path, string subscriber) = ($"/{topics.NewName()}", topics.NewName());
@@ -176,7 +177,7 @@ public sealed class ZNodeStreamTests(TopicsFixture topics)
         Assert.Equal([.. changes[..^1], .. changes[^3..]], await Received.By(subscriber).TakeAsync(changes.Length + 2));
     }
 
-    [Fact, RunsIn(TestTier.Soak)]
+    [Fact]
     public async Task BrokersAndLeaders_AreSeenComingAndGoing()
     {
         using var directory = new TemporaryDirectory();

@@ -4,6 +4,7 @@ using StreamCoord.TestSupport;
 
 namespace StreamCoord.Cli.Tests.Mirrors;
 
+[RunsIn(TestTier.Soak)]
 public sealed class PromotionTests(TwoSites sites) : MirrorTest(sites)
 {
     [Fact]
@@ -98,6 +99,7 @@ public sealed class PromotionTests(TwoSites sites) : MirrorTest(sites)
     [Theory]
     [InlineData("delete")]
     [InlineData("compact")]
+    [RunsIn(TestTier.Gate)]
     public async Task AfterAFailover_TheOldClusterSavesItsTail_AndFollows(string policy)
     {
         await using var relay = new KafkaRelay(Source.Kafka);

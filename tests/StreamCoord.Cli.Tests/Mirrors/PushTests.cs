@@ -6,6 +6,7 @@ using StreamCoord.TestSupport;
 namespace StreamCoord.Cli.Tests.Mirrors;
 
 /// <summary>Pushes go the way back: from the mirrors' target to their source, which has the listeners with TLS and a login.</summary>
+[RunsIn(TestTier.Soak)]
 public sealed class PushTests(TwoSites sites) : MirrorTest(sites)
 {
     [Fact]
@@ -155,7 +156,7 @@ public sealed class PushTests(TwoSites sites) : MirrorTest(sites)
         Assert.Equal("", await Source.ReadAsync(Name));
     }
 
-    [Fact, RunsIn(TestTier.Soak)]
+    [Fact]
     public async Task ACopyOfManySteps_EndsWithTheRecordsThatExistedAtItsBeginning()
     {
         const int Records = 40;

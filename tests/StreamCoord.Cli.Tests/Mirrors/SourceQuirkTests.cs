@@ -5,6 +5,7 @@ using StreamCoord.Protocol.Kafka.Messages;
 namespace StreamCoord.Cli.Tests.Mirrors;
 
 /// <summary>Sources that are slow, old, strict or not brokers at all.</summary>
+[RunsIn(TestTier.Soak)]
 public sealed class SourceQuirkTests(TwoSites sites) : MirrorTest(sites)
 {
     [Fact]

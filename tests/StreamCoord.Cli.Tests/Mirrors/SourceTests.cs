@@ -6,6 +6,7 @@ using StreamCoord.TestSupport;
 
 namespace StreamCoord.Cli.Tests.Mirrors;
 
+[RunsIn(TestTier.Soak)]
 public sealed class SourceTests(TwoSites sites) : MirrorTest(sites)
 {
     // The versions that the mirror may use. The first of each is at most Kafka 2.1's newest.
@@ -25,7 +26,7 @@ public sealed class SourceTests(TwoSites sites) : MirrorTest(sites)
 
     public static TheoryData<int> Steps => [.. Enumerable.Range(0, 7)];
 
-    [Theory, RunsIn(TestTier.Soak)]
+    [Theory]
     [MemberData(nameof(Steps))]
     public async Task EveryVersionOfEachRequest_Works(int step)
     {
@@ -127,7 +128,7 @@ public sealed class SourceTests(TwoSites sites) : MirrorTest(sites)
         Assert.Contains("There is no mirror", await Target.RefusalOfAsync($"mirror status {Name}"));
     }
 
-    [Theory, RunsIn(TestTier.Soak)]
+    [Theory]
     [InlineData(6, "x y z", "deleted and created again")]
     [InlineData(0, "x y z w", "another record at offset 2")]
     [InlineData(0, "x", "ends before offset 3")]

@@ -225,7 +225,7 @@ public sealed class StoreOwnerTests : IDisposable
     private static async Task<string> ProblemsOfAsync(Site site)
     {
         using var http = new HttpClient();
-        return await http.GetStringAsync(new Uri(site.Server.HttpAddress, "/health/problems"));
+        return await http.GetStringAsync(new Uri(site.Server.HttpAddress, "/health/problems?scope=silo"));
     }
 
     private Task<Site> StartAsync(string data, bool backsUp = false) =>

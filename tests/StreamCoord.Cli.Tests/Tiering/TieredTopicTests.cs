@@ -6,6 +6,7 @@ using StreamCoord.TestSupport;
 
 namespace StreamCoord.Cli.Tests.Tiering;
 
+[RunsIn(TestTier.Soak)]
 public sealed class TieredTopicTests(TieredSite tiered, OneSilo plain) : IClassFixture<TieredSite>
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
@@ -13,6 +14,7 @@ public sealed class TieredTopicTests(TieredSite tiered, OneSilo plain) : IClassF
     private Site Site => tiered.Site;
 
     [Fact]
+    [RunsIn(TestTier.Gate)]
     public async Task EveryKindOfReader_GetsRecordsThatAreOnlyInTheTier()
     {
         await Site.RunAsync("topics create read");
@@ -140,7 +142,7 @@ public sealed class TieredTopicTests(TieredSite tiered, OneSilo plain) : IClassF
         await Poll.UntilAsync(async () => await Site.ReadAsync("compacted") == "1:b1 2:a2 3:c1" && Directory.GetFiles(folder).Length == 1);
     }
 
-    [Fact, RunsIn(TestTier.Soak)]
+    [Fact]
     public async Task Librdkafka_ReadsPastManyObjectsThatCompactionHasEmptied()
     {
         await Site.RunAsync($"topics create emptied {TieredSite.NothingLocal} -c segment.bytes=100 -c min.cleanable.dirty.ratio=0");

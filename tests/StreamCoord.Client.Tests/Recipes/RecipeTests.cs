@@ -7,6 +7,7 @@ using StreamCoord.ZNodes;
 namespace StreamCoord.Client.Tests.Recipes;
 
 /// <summary>Tests the recipes against a silo process.</summary>
+[RunsIn(TestTier.Soak)]
 public sealed class RecipeTests(OutsideFixture outside)
 {
     // Each increment takes two requests, so only the lock makes it atomic. The script uses kazoo's recipes.

@@ -7,6 +7,7 @@ using StreamCoord.ZNodes;
 namespace StreamCoord.Grains.Tests.Brokers;
 
 /// <summary>Tests the Kafka metadata znodes of a running silo.</summary>
+[RunsIn(TestTier.Soak)]
 public sealed class MetadataTests : IAsyncLifetime
 {
     private TopicSilo _silo = null!;

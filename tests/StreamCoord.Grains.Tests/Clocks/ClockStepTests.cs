@@ -17,6 +17,7 @@ using StreamCoord.ZNodes;
 namespace StreamCoord.Grains.Tests.Clocks;
 
 /// <summary>Tests wall clock steps on a running silo.</summary>
+[RunsIn(TestTier.Soak)]
 public sealed class ClockStepTests : IAsyncDisposable
 {
     private const int LifeMs = 1_800_000;

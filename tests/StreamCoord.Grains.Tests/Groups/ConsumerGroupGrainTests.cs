@@ -13,6 +13,7 @@ using StreamCoord.Topics;
 namespace StreamCoord.Grains.Tests.Groups;
 
 /// <summary>Tests group formation and the durability of acknowledged changes on a silo.</summary>
+[RunsIn(TestTier.Soak)]
 public sealed class ConsumerGroupGrainTests : IAsyncDisposable
 {
     private TreeSilo? _silo;

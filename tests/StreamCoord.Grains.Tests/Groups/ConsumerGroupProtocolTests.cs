@@ -13,6 +13,7 @@ namespace StreamCoord.Grains.Tests.Groups;
 /// Tests KIP-848 groups on a silo: acknowledged changes are durable, a group has one type at a time, and topics, configurations and offsets
 /// stay consistent.
 /// </summary>
+[RunsIn(TestTier.Soak)]
 public sealed class ConsumerGroupProtocolTests : IAsyncDisposable
 {
     private TreeSilo? _silo;

@@ -7,6 +7,7 @@ namespace StreamCoord.Grains.Tests.Topics;
 /// <summary>
 /// Interrupts a change before and after each step. The topic must then be either complete or absent, with or without a restart.
 /// </summary>
+[RunsIn(TestTier.Soak)]
 public sealed class TopicCrashTests
 {
     /// <summary>More steps than any change needs, to detect a change that never finishes.</summary>
@@ -40,7 +41,7 @@ public sealed class TopicCrashTests
         Assert.True(step >= 2, $"Only {step} steps were stopped.");
     }
 
-    [Theory, RunsIn(TestTier.Soak)]
+    [Theory]
     [InlineData(false, false)]
     [InlineData(false, true)]
     [InlineData(true, false)]
@@ -86,7 +87,7 @@ public sealed class TopicCrashTests
         Assert.True(step >= 5, $"Only {step} steps were stopped.");
     }
 
-    [Theory, RunsIn(TestTier.Soak)]
+    [Theory]
     [InlineData(false, false)]
     [InlineData(false, true)]
     [InlineData(true, false)]

@@ -12,6 +12,7 @@ using StreamCoord.ZNodes;
 namespace StreamCoord.Grains.Tests.Transactions;
 
 /// <summary>Producer ids never repeat, whatever users do to the znode in which Kafka keeps the newest block.</summary>
+[RunsIn(TestTier.Soak)]
 public sealed class ProducerIdsTests
 {
     private const string Block = "/latest_producer_id_block";
@@ -30,7 +31,7 @@ public sealed class ProducerIdsTests
             """{"block_end":"9223372036854775807"}""",
         ];
 
-    [Theory, RunsIn(TestTier.Soak)]
+    [Theory]
     [MemberData(nameof(ForeignData))]
     public async Task AfterForeignData_IdsContinue(string data)
     {

@@ -13,6 +13,7 @@ using StreamCoord.ZNodes;
 namespace StreamCoord.Grains.Tests.Transactions;
 
 /// <summary>Transactions on a silo are atomic across partitions and groups, even with crashes.</summary>
+[RunsIn(TestTier.Soak)]
 public sealed class TransactionGrainTests : IAsyncDisposable
 {
     private const int CrashRuns = 12;
@@ -218,6 +219,7 @@ public sealed class TransactionGrainTests : IAsyncDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [RunsIn(TestTier.Gate)]
     public async Task PowerFailures_LeaveEveryTransactionWholeOrAway(bool raisesEpoch)
     {
         int seed = TestSeed.Next();
@@ -308,7 +310,7 @@ public sealed class TransactionGrainTests : IAsyncDisposable
     }
 
     /// <summary>A transaction's records and znodes commit atomically, whenever the silo crashes.</summary>
-    [Fact, RunsIn(TestTier.Soak)]
+    [Fact]
     public async Task PowerFailures_LeaveTransactionsWithTheTree_WholeOrAway()
     {
         int seed = TestSeed.Next();

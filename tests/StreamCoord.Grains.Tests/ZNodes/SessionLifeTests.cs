@@ -6,6 +6,7 @@ using StreamCoord.ZNodes;
 namespace StreamCoord.Grains.Tests.ZNodes;
 
 /// <summary>Tests the lifetime of sessions, containers and TTL znodes on a silo with a fake clock.</summary>
+[RunsIn(TestTier.Soak)]
 public sealed class SessionLifeTests : IAsyncDisposable
 {
     private const int TickMs = 1_000;
@@ -151,7 +152,7 @@ public sealed class SessionLifeTests : IAsyncDisposable
         Assert.Equal(0, (await Silo.MustAsync(new GetDataOperation("/s"))).Stat!.Value.Version);
     }
 
-    [Fact, RunsIn(TestTier.Soak)]
+    [Fact]
     public async Task PauseOfTheServer_IsNotHeldAgainstTheClients()
     {
         await StartAsync();

@@ -8,6 +8,7 @@ namespace StreamCoord.Grains.Tests.ZNodes;
 /// Clients pipeline changes to the same few znodes. Checks the content and order of every reply and event against the log and ZooKeeper's
 /// watch trigger rules.
 /// </summary>
+[RunsIn(TestTier.Soak)]
 public sealed class SessionOrderTests(ITestOutputHelper output)
 {
     private const int Clients = 6;

@@ -12,6 +12,7 @@ namespace StreamCoord.Grains.Tests.ZNodes;
 /// Ends sequencer terms during writes with a failing disk, a full disk or a rival sequencer. Acknowledged writes survive, other writes are
 /// complete or absent, and the next term continues.
 /// </summary>
+[RunsIn(TestTier.Soak)]
 public sealed class TermTests(ITestOutputHelper output)
 {
     private const int Rounds = 6;
@@ -48,7 +49,7 @@ public sealed class TermTests(ITestOutputHelper output)
     public Task TermBegunElsewhere_FencesTheOneBefore() =>
         RunAsync(async (silo, _) => Assert.Equal(ErrorCode.None, (await silo.Log.BeginTerm()).Error));
 
-    [Fact, RunsIn(TestTier.Soak)]
+    [Fact]
     public async Task SecondSequencer_AndTheFirst_NeverWriteInOneTerm()
     {
         var wrote = 0;

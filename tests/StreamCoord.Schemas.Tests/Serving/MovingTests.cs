@@ -5,6 +5,7 @@ using static StreamCoord.Schemas.Tests.Serving.RegistryServer;
 
 namespace StreamCoord.Schemas.Tests.Serving;
 
+[RunsIn(TestTier.Soak)]
 public sealed class MovingTests
 {
     private static readonly string[] Views =

@@ -6,9 +6,11 @@ using static StreamCoord.Schemas.Tests.Serving.RegistryServer;
 
 namespace StreamCoord.Schemas.Tests.Serving;
 
+[RunsIn(TestTier.Soak)]
 public sealed class TopicTests
 {
     [Fact]
+    [RunsIn(TestTier.Gate)]
     public async Task ConcurrentRegistrations_GetOneIdPerContent_AndSurviveARestart()
     {
         using var directory = new TemporaryDirectory();

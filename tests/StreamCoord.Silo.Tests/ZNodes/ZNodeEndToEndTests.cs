@@ -6,6 +6,7 @@ using StreamCoord.TestSupport.Processes;
 namespace StreamCoord.Silo.Tests.ZNodes;
 
 /// <summary>Tests the znode HTTP API against a silo process.</summary>
+[RunsIn(TestTier.Soak)]
 public sealed class ZNodeEndToEndTests : IDisposable
 {
     private static readonly TimeSpan Limit = RealTime.Limit(seconds: 120);
