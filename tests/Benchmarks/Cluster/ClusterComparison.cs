@@ -76,7 +76,7 @@ internal sealed class ClusterComparison(int turns, TimeSpan warmUp) : IAsyncDisp
             case ["one", string assembly]:
                 SiloProcess.Assembly = Path.GetFullPath(assembly);
                 SiloProcess silo = Own(await SiloProcess.StartAsync(Own(new TemporaryDirectory()).Path));
-                return new Contender("One silo", [silo.Id]) { Kafka = silo.Kafka, ZooKeeper = [silo.ZooKeeper] };
+                return new Contender($"Silo {_servers.Count + 1}", [silo.Id]) { Kafka = silo.Kafka, ZooKeeper = [silo.ZooKeeper] };
             default:
                 BenchmarkCluster cluster = Own(await BenchmarkCluster.StartAsync(server, usesDatabase));
                 await cluster.AwaitHealthyAsync();
