@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net;
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
@@ -47,6 +48,11 @@ public sealed class RollBackTests(SharedCluster shared)
             // A creation also changes the quorum's file.
             await cluster.CreateTopicAsync("created-after-the-snapshot", 1);
             await traffic.AwaitProgressAsync();
+            // A silo that lacks only the last second's records looks as if they had been on their way to it.
+            for (long since = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(since).TotalSeconds < 2; )
+            {
+                await traffic.AwaitProgressAsync();
+            }
             await cluster.KillAllAsync();
             int loggedBefore = restored.Output.Length;
 
