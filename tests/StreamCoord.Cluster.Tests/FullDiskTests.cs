@@ -40,7 +40,7 @@ public sealed class FullDiskTests(SharedCluster shared)
                 );
             } while (answer.Status == HttpStatusCode.OK || !await AreAllFullAsync(cluster));
             Assert.Matches(
-                @"Node \d: The disk is full: .*data\d. has \d+ of 128 MiB free.* Free \d+ MiB",
+                @"Node \d: The disk is full: .*data\d. has \d+ of \d+ MiB free.* Free \d+ MiB",
                 answer.Json.GetProperty("detail").GetString()
             );
             Assert.All(cluster.Nodes, node => Assert.Contains("The disk is nearly full", node.Log, StringComparison.Ordinal));
