@@ -230,7 +230,7 @@ internal static class QueueCommands
         return await ChangeAsync(call, HttpMethod.Delete, PathOf(call), "Deleted the group.");
     }
 
-    // Only for a warning, so a caller who may not describe the group goes on without one.
+    // The summary is used only for a warning. If the request is refused, the command continues without the warning.
     private static async Task<QueueSummary?> TryDescribeAsync(Invocation call)
     {
         try

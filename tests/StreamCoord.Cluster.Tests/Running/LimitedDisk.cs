@@ -20,7 +20,7 @@ internal sealed class LimitedDisk : IAsyncDisposable
     /// <summary>Mounts a disk on the directory. Reports the problem and returns null if the process lacks permission.</summary>
     /// <param name="directory">The mount point.</param>
     /// <param name="isOnDevice">True for ext4 on a loop device, which can <see cref="HangWhileAsync"/>. Otherwise it is in memory.</param>
-    /// <param name="usedBytes">What will be copied to it. A slow run has written more, and goes on for longer.</param>
+    /// <param name="usedBytes">The size of the data that will be copied to the disk. The disk is enlarged by twice this size.</param>
     public static async Task<LimitedDisk?> TryMountAsync(string directory, bool isOnDevice = false, long usedBytes = 0)
     {
         long megabytes = SizeMegabytes + (2 * usedBytes >> 20);
