@@ -47,6 +47,7 @@ public sealed class RollBackTests(SharedCluster shared)
             using var snapshot = DiskSnapshot.Take(restored);
             // A creation also changes the quorum's file.
             await cluster.CreateTopicAsync("created-after-the-snapshot", 1);
+            await AppendToPairAsync(cluster);
             await traffic.AwaitProgressAsync();
             // A silo that lacks only the last second's records looks as if they had been on their way to it.
             for (long since = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(since).TotalSeconds < 2; )
@@ -77,8 +78,8 @@ public sealed class RollBackTests(SharedCluster shared)
             await traffic.AwaitProgressAsync();
             await traffic.CheckAsync();
             await traffic.CheckDisksAsync();
-            // Over PostgreSQL, the other silo runs too, and may claim the tree first. The restored one then only follows there.
-            string topic = store == StoreKind.Quorum ? "__znodes" : ".*";
+            // Over PostgreSQL, the other running silo may claim every partition that it has. It has no replica of the pair.
+            string topic = store == StoreKind.Quorum ? "__znodes" : "pair";
             Assert.Matches($"of topic {topic} .* restored from an older copy", restored.Output[loggedBefore..]);
             await cluster.SendUntilAsync(HttpMethod.Delete, pair, null, HttpStatusCode.NoContent, HttpStatusCode.NotFound);
         });
@@ -105,9 +106,12 @@ public sealed class RollBackTests(SharedCluster shared)
                 ReplicasAssignments = new() { [0] = [leader.Number, follower.Number] },
             },
         ]);
-        await cluster.SendUntilAsync(HttpMethod.Put, "/v1/topics/pair/records:import", "record", HttpStatusCode.OK);
+        await AppendToPairAsync(cluster);
         return $"{await cluster.FindClusterPathAsync()}/topics/pair";
     }
+
+    private static Task<HttpAnswer> AppendToPairAsync(TestCluster cluster) =>
+        cluster.SendUntilAsync(HttpMethod.Put, "/v1/topics/pair/records:import", "record", HttpStatusCode.OK);
 
     private static Task<HttpAnswer> WriteAsync(TestCluster cluster, string name) =>
         cluster.SendUntilAsync(HttpMethod.Post, $"/v1/znodes/{name}", "", HttpStatusCode.Created, HttpStatusCode.Conflict);
