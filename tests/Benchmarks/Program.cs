@@ -144,7 +144,7 @@ static async Task<int> RunAsync(string[] args)
                 compare-kafka OPTIONS    any servers over the Kafka protocol; see its --help
                 null-kafka PORT          a server for compare-kafka that stores nothing, to show the client's limit
                 compare-zookeeper OPTIONS   the same over the ZooKeeper protocol
-                compare-cluster OPTIONS  builds, ZooKeeper and the machine's limit, with three replicas; see its --help
+                compare-cluster OPTIONS  builds, Kafka, ZooKeeper and the machine's limit, with three replicas; see its --help
                 compaction SILO          produce latency while 1 GB is compacted
                 client SILO [DIRECTORY]  produce and consume with the client library, outside and inside a silo
                 recipes SILO             locks, and watches of 10,000 sessions

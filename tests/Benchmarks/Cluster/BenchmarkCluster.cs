@@ -10,7 +10,7 @@ using Partition = StreamCoord.Protocol.Kafka.Messages.MetadataResponse.MetadataR
 namespace StreamCoord.Benchmarks.Cluster;
 
 /// <summary>Three silos on one machine and disk, with a quorum or PostgreSQL. Owns their processes. Not thread-safe.</summary>
-internal sealed partial class BenchmarkCluster(string assembly) : IAsyncDisposable
+internal sealed partial class BenchmarkCluster(string assembly) : IBrokerCluster, IAsyncDisposable
 {
     public const int NodeCount = 3;
 
@@ -93,6 +93,8 @@ internal sealed partial class BenchmarkCluster(string assembly) : IAsyncDisposab
         link.EnsureTopic(name, partitions, NodeCount);
         await AwaitInSyncAsync(name);
     }
+
+    public string EndpointOf(int node) => Silo(node).Kafka;
 
     public KafkaLink Connect(int node) => new(Silo(node).Kafka);
 

@@ -27,7 +27,7 @@ internal sealed class ClusterComparison(int turns, TimeSpan warmUp) : IAsyncDisp
         {
             Arity = ArgumentArity.OneOrMore,
             Description =
-                "SILO for three silos, one:SILO for a standalone silo, 'bare' for the machine's limit, or 'zookeeper'. "
+                "SILO for three silos, one:SILO for a standalone silo, 'bare' for the machine's limit, 'zookeeper' or 'kafka'. "
                 + "SILO can also be a published 'streamcoord'.",
         };
         Option<string> only = new("--only")
@@ -73,6 +73,8 @@ internal sealed class ClusterComparison(int turns, TimeSpan warmUp) : IAsyncDisp
                 return new Contender("Bare", [.. bare.Tree.Ids()]) { Bare = bare.Endpoint };
             case ["zookeeper"]:
                 return await Own(new ZooKeeperEnsemble()).StartAsync("ZooKeeper");
+            case ["kafka"]:
+                return await Own(new KafkaBrokers()).StartAsync("Kafka");
             case ["one", string assembly]:
                 SiloProcess.Assembly = Path.GetFullPath(assembly);
                 SiloProcess silo = Own(await SiloProcess.StartAsync(Own(new TemporaryDirectory()).Path));
@@ -80,7 +82,7 @@ internal sealed class ClusterComparison(int turns, TimeSpan warmUp) : IAsyncDisp
             default:
                 BenchmarkCluster cluster = Own(await BenchmarkCluster.StartAsync(server, usesDatabase));
                 await cluster.AwaitHealthyAsync();
-                string name = $"Cluster {_servers.Count(each => each.Cluster is not null) + 1}";
+                string name = $"Cluster {_servers.Count(each => each.Cluster is BenchmarkCluster) + 1}";
                 _table.Add("Start, server CPU s", name, new ProcessTree(cluster.ProcessIds).CpuTime().TotalSeconds);
                 return new Contender(name, cluster.ProcessIds)
                 {

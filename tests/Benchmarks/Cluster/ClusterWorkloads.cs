@@ -27,7 +27,7 @@ internal sealed record Contender(string Name, int[] ProcessIds)
     /// <summary>The ZooKeeper endpoints, that of the leader first.</summary>
     public string[] ZooKeeper { get; init; } = [];
 
-    public BenchmarkCluster? Cluster { get; init; }
+    public IBrokerCluster? Cluster { get; init; }
 
     /// <summary>Returns the id of a server process that leads nothing. Null if there are no followers.</summary>
     public Func<Task<int>>? MakeFollowerAsync { get; init; }
@@ -77,7 +77,7 @@ internal static class ClusterWorkloads
             [
                 .. from partition in Enumerable.Range(0, partitions)
                 group partition by server.Cluster?.Describe(name)[partition].LeaderId ?? (partition % BenchmarkCluster.NodeCount) into led
-                select (server.Cluster?.Silo(led.Key).Kafka ?? only, new ProduceFrame(name, ProduceFrame.Batch(batchBytes), [.. led])),
+                select (server.Cluster?.EndpointOf(led.Key) ?? only, new ProduceFrame(name, ProduceFrame.Batch(batchBytes), [.. led])),
             ];
             return new Turn(limit =>
                 Array
@@ -100,7 +100,7 @@ internal static class ClusterWorkloads
     {
         const string Topic = "librdkafka";
         EnsureTopic(server, Topic, 1);
-        string leader = server.Cluster?.FindLeader(Topic) is { } node ? server.Cluster.Silo(node).Kafka : server.Kafka!;
+        string leader = server.Cluster?.EndpointOf(server.Cluster.Describe(Topic)[0].LeaderId) ?? server.Kafka!;
         var producer = Librdkafka.Producer(leader, Topic, 1024);
         return new Turn(
             limit =>

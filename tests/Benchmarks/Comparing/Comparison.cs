@@ -1,6 +1,8 @@
 using System.CommandLine;
+using StreamCoord.Benchmarks.Cluster;
 using StreamCoord.Benchmarks.Machine;
 using StreamCoord.Benchmarks.Measuring;
+using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Benchmarks.Comparing;
 
@@ -29,7 +31,7 @@ internal static class Comparison
             Description =
                 "NAME=COMMAND, repeatable. Bash runs the command, which must stay in the foreground and serve on 127.0.0.1:{port}. "
                 + "{data} is an empty directory under TMPDIR; {port2} and {port3} are spare ports. "
-                + "For a silo, '[VARIABLE=VALUE ...] SILO [OPTION ...]' is enough.",
+                + "For a silo, '[VARIABLE=VALUE ...] SILO [OPTION ...]' is enough, and for the Apache Kafka in KAFKA_HOME, 'kafka'.",
         };
         Option<int> rounds = new("--rounds") { DefaultValueFactory = _ => 3, Description = "How often each server is started." };
         Option<int> turns = new("--turns") { DefaultValueFactory = _ => 4, Description = "How often a round measures each workload." };
@@ -45,6 +47,11 @@ internal static class Comparison
             Require(pairs.DistinctBy(pair => pair[0]).Count() == pairs.Length, "Each --server needs its own name.");
             Require(parsed.GetValue(rounds) > 0 && parsed.GetValue(seconds) > 0, "--rounds and --seconds must be positive.");
             Require(parsed.GetValue(turns) > 0, "--turns must be positive.");
+
+            foreach (string[] pair in pairs.Where(pair => pair[1] == "kafka"))
+            {
+                pair[1] = KafkaBrokers.CommandOf(node: 1, QuorumAddresses.ChoosePorts(1));
+            }
 
             var table = new ResultTable();
             for (int round = 0; round < parsed.GetValue(rounds); round++)
