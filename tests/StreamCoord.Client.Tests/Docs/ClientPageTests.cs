@@ -35,7 +35,7 @@ public sealed partial class ClientPageTests(OutsideFixture outside)
             .. Example().Matches(File.ReadAllText(RepositoryFiles.PathOf(Page))).Select(match => Folded(match.Groups[1].Value)),
         ];
         string here = Folded(File.ReadAllText(RepositoryFiles.PathOf(Here)));
-        Assert.Equal(13, examples.Length);
+        Assert.Equal(12, examples.Length);
         Assert.All(examples, example => Assert.Contains(example, here));
     }
 
@@ -291,7 +291,8 @@ public sealed partial class ClientPageTests(OutsideFixture outside)
     // Collapses white space, so that indentation and line breaks do not matter.
     private static string Folded(string code) => Blanks().Replace(code, "");
 
-    [GeneratedRegex("```csharp\n(.*?)```", RegexOptions.Singleline)]
+    // Leaves out the complete program, which PageProgramTests compiles.
+    [GeneratedRegex("```csharp\n(?!using [A-Z][A-Za-z.]*;)(.*?)```", RegexOptions.Singleline)]
     private static partial Regex Example();
 
     [GeneratedRegex(@"\s+")]

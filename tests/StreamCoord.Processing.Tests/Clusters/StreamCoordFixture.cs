@@ -20,6 +20,8 @@ public sealed class StreamCoordFixture : IAsyncLifetime
 
     public string Gateway => _silo.Gateway;
 
+    public HttpClient Http => _silo.Http;
+
     public string ClusterId { get; private set; } = "";
 
     public async ValueTask InitializeAsync()

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -26,7 +27,7 @@ public sealed partial class ProcessingPageTests(StreamCoordFixture coord)
             .. Example().Matches(File.ReadAllText(RepositoryFiles.PathOf(Page))).Select(match => Folded(match.Groups[1].Value)),
         ];
         string here = Folded(File.ReadAllText(RepositoryFiles.PathOf(Here)));
-        Assert.Equal(4, examples.Length);
+        Assert.Equal(3, examples.Length);
         Assert.All(examples, example => Assert.Contains(example, here));
     }
 
@@ -73,6 +74,8 @@ public sealed partial class ProcessingPageTests(StreamCoordFixture coord)
         Assert.Equal(["0_0", "0_1", "1_0", "1_1"], tasks.Select(task => task.Id));
         await using Consumer busy = coord.Client.ReadAll("busy-customers", partitions: 2, isolation: IsolationLevel.ReadCommitted);
         Assert.Equal(3, Serdes.Int64.Read(Assert.Single(await busy.TakeAsync(1)).Value!.Value.Span));
+        await AwaitUsageAsync("orders", "processor 'shop', with 4 tasks and 0 unread records");
+        await AwaitUsageAsync("orders-per-city", "processor 'shop'");
     }
 
     private static void Drive(Topology topology)
@@ -104,6 +107,17 @@ public sealed partial class ProcessingPageTests(StreamCoordFixture coord)
         }
     }
 
+    // The topic's page in the console names the processor as its reader or writer.
+    private Task<string[]> AwaitUsageAsync(string topic, string user) =>
+        Poll.ForAsync(
+            async () =>
+            {
+                JsonNode usage = JsonNode.Parse(await coord.Http.GetStringAsync($"/v1/topics/{topic}/usage"))!;
+                return usage["writers"]!.AsArray().Concat(usage["readers"]!.AsArray()).Select(each => $"{each!["description"]}").ToArray();
+            },
+            users => users.Contains(user)
+        );
+
     private Task CommittedAsync(string topic, long offset) =>
         Poll.UntilAsync(async () =>
             (await coord.Client.Groups.ListOffsetsAsync("shop")).Any(committed =>
@@ -114,7 +128,8 @@ public sealed partial class ProcessingPageTests(StreamCoordFixture coord)
     // Collapses white space, so that indentation and line breaks do not matter.
     private static string Folded(string code) => Blanks().Replace(code, "");
 
-    [GeneratedRegex("```csharp\n(.*?)```", RegexOptions.Singleline)]
+    // Leaves out the complete program, which PageProgramTests compiles.
+    [GeneratedRegex("```csharp\n(?!using [A-Z][A-Za-z.]*;)(.*?)```", RegexOptions.Singleline)]
     private static partial Regex Example();
 
     [GeneratedRegex(@"\s+")]

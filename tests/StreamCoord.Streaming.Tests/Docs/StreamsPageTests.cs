@@ -22,7 +22,7 @@ public sealed partial class StreamsPageTests(TopicsFixture topics)
                 .GetFiles(RepositoryFiles.PathOf("tests/StreamCoord.Streaming.Tests/Docs"), "*.cs")
                 .Select(path => Folded(File.ReadAllText(path)))
         );
-        Assert.Equal(5, examples.Length);
+        Assert.Equal(4, examples.Length);
         Assert.All(examples, example => Assert.Contains(example, here));
     }
 
@@ -63,7 +63,8 @@ public sealed partial class StreamsPageTests(TopicsFixture topics)
     // Collapses white space, so that indentation and line breaks do not matter.
     private static string Folded(string code) => Blanks().Replace(code, "");
 
-    [GeneratedRegex("```csharp\n(.*?)```", RegexOptions.Singleline)]
+    // Leaves out the complete program, which PageProgramTests compiles.
+    [GeneratedRegex("```csharp\n(?!using [A-Z][A-Za-z.]*;)(.*?)```", RegexOptions.Singleline)]
     private static partial Regex Example();
 
     [GeneratedRegex(@"\s+")]
