@@ -22,4 +22,8 @@ public sealed record FigureSeries(int StepMs, IReadOnlyList<FigurePoint> Points)
 /// <param name="Rates">The average over the step. For a share group, the three are completions, retries and failures.</param>
 /// <param name="Level">The size in bytes, a group's lag in records, or a share group's depth.</param>
 /// <param name="LagSeconds">A group's lag in time.</param>
-public readonly record struct FigurePoint(long TimestampMs, Throughput Rates, long Level, long LagSeconds);
+public readonly record struct FigurePoint(long TimestampMs, Throughput Rates, long Level, long LagSeconds)
+{
+    /// <summary>Whether the group had unread records of an unknown age. <see cref="LagSeconds"/> is then 0.</summary>
+    public bool IsAgeUnknown { get; init; }
+}

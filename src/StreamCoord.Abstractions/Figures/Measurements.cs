@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using StreamCoord.Problems;
 
 namespace StreamCoord.Figures;
@@ -45,6 +46,22 @@ public sealed record NodeHealth(
     /// <summary>The problems that the node knows by itself. Null from older silos.</summary>
     [Id(6)]
     public IReadOnlyList<ClusterProblem>? Reported { get; init; }
+
+    /// <summary>The tasks of stream processors whose transactions the node coordinates. Null from older silos.</summary>
+    [Id(7)]
+    public IReadOnlyList<ProcessorTask>? Tasks { get; init; }
+}
+
+/// <summary>A task of a stream processor. The application's id is also the name of its group.</summary>
+[GenerateSerializer, Immutable, Alias("StreamCoord.ProcessorTask")]
+public sealed partial record ProcessorTask([property: Id(0)] string Application, [property: Id(1)] long ProducerId)
+{
+    /// <summary>Returns null unless the transactional id has the form of a task's, such as shop-0_1.</summary>
+    public static ProcessorTask? Of(string transactionalId, long producerId) =>
+        TaskSuffix().Match(transactionalId) is { Success: true } suffix ? new(transactionalId[..suffix.Index], producerId) : null;
+
+    [GeneratedRegex(@"-[0-9]{1,9}_[0-9]{1,9}\z", RegexOptions.RightToLeft)]
+    private static partial Regex TaskSuffix();
 }
 
 /// <summary>How long a transaction has been open.</summary>

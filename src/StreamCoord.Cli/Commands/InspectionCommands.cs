@@ -17,6 +17,8 @@ internal static class InspectionCommands
     private static readonly Argument<string> Text = new("text") { Description = "A part of the name." };
     private static readonly Option<string?> Topic = new("--topic") { Description = "The figures of this topic." };
     private static readonly Option<string?> Group = new("--group") { Description = "The figures of this group." };
+    private static readonly Option<string?> Mirror = new("--mirror") { Description = "The figures of this mirror." };
+    private static readonly Option<bool> Tier = new("--tier") { Description = "The figures of tiered storage." };
     private static readonly Option<string?> Range = new("--range") { Description = "hour (the default) or week." };
 
     public static CommandGroup All() =>
@@ -53,12 +55,14 @@ internal static class InspectionCommands
                         overview.Problems.Select(problem => problem.Describe()).DefaultIfEmpty("All is well.")
                     )
                 ),
-                (new Command("figures", "Print rates, sizes or lag over time, as CSV.") { Topic, Group, Range }, call =>
+                (new Command("figures", "Print rates, sizes or lag over time, as CSV.") { Topic, Group, Mirror, Tier, Range }, call =>
                     call.ShowAsync<Series>(
                         ApiClient.Query(
                             "/v1/series",
                             ("topic", call.Value(Topic)),
                             ("group", call.Value(Group)),
+                            ("mirror", call.Value(Mirror)),
+                            ("tier", call.Value(Tier) ? "true" : null),
                             ("range", call.Value(Range))
                         ),
                         Lines

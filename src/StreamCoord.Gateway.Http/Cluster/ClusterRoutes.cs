@@ -256,6 +256,8 @@ internal static class ClusterRoutes
             "Get the cluster's rates and size over time",
             new ApiParameter("topic", "query", "Those of this topic instead."),
             new ApiParameter("group", "query", "The lag of this group instead, or the depth and rates of this queue."),
+            new ApiParameter("mirror", "query", "The lag and rates of this mirror instead."),
+            new ApiParameter("tier", "query", "true for the local, remote and pending bytes of all tiered topics instead."),
             new ApiParameter("range", "query", "hour (the default) in steps of 10 seconds, or week in steps of 5 minutes.")
         );
     }

@@ -1,15 +1,17 @@
 using StreamCoord.Api.Models;
 using StreamCoord.Figures;
 using StreamCoord.Gateway.Http.Groups;
+using StreamCoord.Gateway.Http.Mirrors;
 using StreamCoord.Gateway.Http.Topics;
+using StreamCoord.Mirrors;
 using StreamCoord.Security;
 
 namespace StreamCoord.Gateway.Http.Cluster;
 
-/// <summary><c>GET /v1/series</c>: the figures of the cluster, a topic or a group over time.</summary>
-internal sealed class SeriesResource(IClusterFigures figures)
+/// <summary><c>GET /v1/series</c>: the figures of the cluster, a topic, a group, a mirror or the tier over time.</summary>
+internal sealed class SeriesResource(IClusterFigures figures, IGaugeHistory gauges)
 {
-    private static readonly Dictionary<string, Func<FigurePoint, double>> OfLogs = new()
+    private static readonly Dictionary<string, Func<FigurePoint, double?>> OfLogs = new()
     {
         ["records_in"] = point => point.Rates.RecordsIn,
         ["bytes_in"] = point => point.Rates.BytesIn,
@@ -17,16 +19,16 @@ internal sealed class SeriesResource(IClusterFigures figures)
         ["size_bytes"] = point => point.Level,
     };
 
-    private static readonly Dictionary<string, Func<FigurePoint, double>> OfGroups = new()
+    private static readonly Dictionary<string, Func<FigurePoint, double?>> OfGroups = new()
     {
         ["lag_records"] = point => point.Level,
-        ["lag_seconds"] = point => point.LagSeconds,
+        ["lag_seconds"] = KnownAge,
     };
 
-    private static readonly Dictionary<string, Func<FigurePoint, double>> OfQueues = new()
+    private static readonly Dictionary<string, Func<FigurePoint, double?>> OfQueues = new()
     {
         ["depth"] = point => point.Level,
-        ["oldest_seconds"] = point => point.LagSeconds,
+        ["oldest_seconds"] = KnownAge,
         ["completed"] = point => point.Rates.RecordsIn,
         ["retries"] = point => point.Rates.BytesIn,
         ["failures"] = point => point.Rates.BytesOut,
@@ -34,19 +36,81 @@ internal sealed class SeriesResource(IClusterFigures figures)
 
     public async Task<Series> GetAsync(HttpContext context)
     {
-        bool isWeek = RequestParameters.Choice(context, "range", "hour", "week") == "week";
-        switch (RequestParameters.Query(context, "topic"), RequestParameters.Query(context, "group"))
+        try
         {
-            case (null, null):
+            return await ReadAsync(context, isWeek: RequestParameters.Choice(context, "range", "hour", "week") == "week");
+        }
+        catch (IOException failure)
+        {
+            throw new RequestException(GatewayErrors.Unavailable(failure.Message));
+        }
+    }
+
+    private static double? KnownLevel(FigurePoint point) => point.Level < 0 ? null : point.Level;
+
+    private static double? KnownAge(FigurePoint point) => point.IsAgeUnknown ? null : point.LagSeconds;
+
+    // A step can end between the reads of two gauges, so the points are matched by their time.
+    private static Series Join(params (string Name, FigureSeries Series, Func<FigurePoint, double?> Value)[] shown)
+    {
+        long[] timestamps = [.. shown[0].Series.Points.Select(point => point.TimestampMs)];
+        return new Series(
+            shown[0].Series.StepMs,
+            timestamps,
+            shown.ToDictionary(
+                figure => figure.Name,
+                figure =>
+                {
+                    Dictionary<long, double?> values = figure.Series.Points.ToDictionary(point => point.TimestampMs, figure.Value);
+                    return Array.ConvertAll(timestamps, time =>
+                        values.GetValueOrDefault(time) is { } value ? Math.Round(value, 3) : (double?)null
+                    );
+                }
+            )
+        );
+    }
+
+    private async Task<Series> ReadAsync(HttpContext context, bool isWeek)
+    {
+        switch
+            (
+                RequestParameters.Query(context, "topic"),
+                RequestParameters.Query(context, "group"),
+                RequestParameters.Query(context, "mirror"),
+                RequestParameters.Choice(context, "tier", "false", "true") == "true"
+            )
+
+        {
+            case (null, null, { } mirror, false):
+                context.RequireCluster(AclOperation.Describe);
+                await MirrorRoutes.CallAsync(context, (IMirrors mirrors) => mirrors.RunAsync(mirror, new(MirrorAction.Describe)));
+                FigureSeries copy = (await gauges.ReadAsync([GaugeNames.OfMirror(mirror)], isWeek))[0];
+                return Join(
+                    ("lag_records", copy, KnownLevel),
+                    ("records_in", copy, point => point.Rates.RecordsIn),
+                    ("bytes_in", copy, point => point.Rates.BytesIn)
+                );
+            case (null, null, null, true):
+                context.RequireCluster(AclOperation.Describe);
+                IReadOnlyList<FigureSeries> tier = await gauges.ReadAsync(
+                    [GaugeNames.TierLocal, GaugeNames.TierRemote, GaugeNames.TierPending],
+                    isWeek
+                );
+                return Join(
+                    ("local_bytes", tier[0], KnownLevel),
+                    ("remote_bytes", tier[1], KnownLevel),
+                    ("pending_bytes", tier[2], KnownLevel)
+                );
+            case (null, null, null, false):
                 context.RequireCluster(AclOperation.Describe);
                 return await ReadAsync(null, null, isWeek, OfLogs);
-            case ({ } name, null):
+            case ({ } name, null, null, false):
                 context.RequireTopic(AclOperation.Describe, RequestParameters.RequireValid(name));
                 TopicFigures topic = await context.Create<TopicFiguresResource>().FindAsync(await figures.ReadAsync(), name);
                 return TopicName.IsInternal(name)
                     ? throw new RequestException(GatewayErrors.NotFound($"'{name}' is an internal topic and has no figures over time."))
                     : await ReadAsync(topic.Topic.TopicId, null, isWeek, OfLogs);
-            case (null, { } group):
+            case (null, { } group, null, false):
                 context.RequireGroup(AclOperation.Describe, group);
                 QueueLevels? queue = (await figures.ReadAsync()).Queues.GetValueOrDefault(group);
                 RequireAllTopics(
@@ -56,7 +120,7 @@ internal sealed class SeriesResource(IClusterFigures figures)
                 );
                 return await ReadAsync(null, group, isWeek, queue is null ? OfGroups : OfQueues);
             default:
-                throw new RequestException(GatewayErrors.InvalidRequest("Specify either topic or group, not both."));
+                throw new RequestException(GatewayErrors.InvalidRequest("Specify only one of topic, group, mirror and tier."));
         }
     }
 
@@ -72,23 +136,9 @@ internal sealed class SeriesResource(IClusterFigures figures)
         }
     }
 
-    private async Task<Series> ReadAsync(TopicId? topic, string? group, bool isWeek, Dictionary<string, Func<FigurePoint, double>> shown)
+    private async Task<Series> ReadAsync(TopicId? topic, string? group, bool isWeek, Dictionary<string, Func<FigurePoint, double?>> shown)
     {
-        try
-        {
-            (int stepMs, IReadOnlyList<FigurePoint> points) = await figures.ReadSeriesAsync(topic, group, isWeek);
-            return new Series(
-                stepMs,
-                [.. points.Select(point => point.TimestampMs)],
-                shown.ToDictionary(
-                    figure => figure.Key,
-                    figure => points.Select(point => (double?)Math.Round(figure.Value(point), 3)).ToArray()
-                )
-            );
-        }
-        catch (IOException failure)
-        {
-            throw new RequestException(GatewayErrors.Unavailable(failure.Message));
-        }
+        FigureSeries series = await figures.ReadSeriesAsync(topic, group, isWeek);
+        return Join([.. shown.Select(figure => (figure.Key, series, figure.Value))]);
     }
 }

@@ -126,7 +126,8 @@ internal static class MirrorRoutes
             await CallAsync(context, (IMirrors mirrors) => mirrors.RunAsync((string)context.Request.RouteValues["mirror"]!, command))
         );
 
-    private static async Task<T> CallAsync<TService, T>(HttpContext context, Func<TService, Task<T>> call)
+    /// <summary>Calls a service of mirrors, and turns its refusals into responses.</summary>
+    public static async Task<T> CallAsync<TService, T>(HttpContext context, Func<TService, Task<T>> call)
     {
         TService service = context.RequestServices.GetService<TService>()
             ?? throw new RequestException(GatewayErrors.NotFound("This host has no mirrors. Use the HTTP listener of a silo."));

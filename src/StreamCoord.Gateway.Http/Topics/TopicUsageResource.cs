@@ -28,7 +28,8 @@ internal sealed class TopicUsageResource(IGrainFactory grains, TimeProvider time
         return new(
             name,
             owners.Length > 0 || TopicName.IsInternal(name),
-            [.. owners, .. WritersOf(view, name), .. await FindProducersAsync(context, topic)],
+            // The producers in a mirrored topic's records are those of the source.
+            [.. owners, .. WritersOf(view, name), .. owners.Length > 0 ? [] : await FindProducersAsync(context, view, topic)],
             [.. ReadersOf(view, name)],
             [.. SubjectsOf(name).Where(context.MayRead)],
             figures?.Logs.Sum(log => log!.End - log.Start),
@@ -88,14 +89,19 @@ internal sealed class TopicUsageResource(IGrainFactory grains, TimeProvider time
             let uncommitted = reader.Uncommitted.Where(lag => lag.Partition.Topic == topic).ToArray()
             let all = reader.Lags.Where(lag => lag.Partition.Topic == topic).Concat(uncommitted).ToArray()
             where all.Length > 0
+            let tasks = TasksOf(view).Count(task => task.Application == reader.Name)
+            let who = tasks > 0 && reader.Members == 0
+                ? $"processor '{reader.Name}', with {Counted.Of(tasks, "task")}"
+                : $"group '{reader.Name}', with {Counted.Of(reader.Members, "member")}"
             orderby reader.Name
             let unread = Count(all.Any(lag => lag.Log is null) ? null : all.Sum(lag => lag.Records), "unread record")
             select new TopicUser(
                 new(SubjectKinds.Group, reader.Name),
-                $"group '{reader.Name}', with {Counted.Of(reader.Members, "member")} and "
-                    + $"{(uncommitted.Any(lag => lag.Records > 0) ? "up to " : "")}{unread}"
+                $"{who} and {(uncommitted.Any(lag => lag.Records > 0) ? "up to " : "")}{unread}"
             ),
         ];
+
+    private static IEnumerable<ProcessorTask> TasksOf(FigureView view) => view.Snapshot.Nodes.Values.SelectMany(node => node.Tasks ?? []);
 
     private static string Count(long? count, string noun) => count is null ? $"an unknown number of {noun}s" : Counted.Of(count, noun);
 
@@ -121,7 +127,7 @@ internal sealed class TopicUsageResource(IGrainFactory grains, TimeProvider time
         new[] { $"{topic}-key", $"{topic}-value" }.Where(subject => registry?.Current.Subjects.ContainsKey(subject) == true);
 
     // A partition remembers only idempotent producers, which are the default in Java and in the C# client.
-    private async Task<TopicUser[]> FindProducersAsync(HttpContext context, TopicDescription topic)
+    private async Task<TopicUser[]> FindProducersAsync(HttpContext context, FigureView view, TopicDescription topic)
     {
         const int PartitionsMax = 16;
         long sinceMs = time.GetUtcNow().AddHours(-1).ToUnixTimeMilliseconds();
@@ -130,12 +136,32 @@ internal sealed class TopicUsageResource(IGrainFactory grains, TimeProvider time
                 .Partitions.Take(context.AllowsTopic(AclOperation.Read, topic.Name) ? PartitionsMax : 0)
                 .Select(each => TryAsync(TopicLookup.Leader(grains, topic.Name, each.Partition).DescribeProducers()))
         );
-        int count = replies
-            .SelectMany(reply => reply?.Producers ?? [])
-            .Where(each => each.LastTimestampMs >= sinceMs)
-            .DistinctBy(each => each.ProducerId)
-            .Count();
-        return count == 0 ? [] : [new(null, $"at least {Counted.Of(count, "producer")} in the last hour")];
+        HashSet<long> recent =
+        [
+            .. replies
+                .SelectMany(reply => reply?.Producers ?? [])
+                .Where(each => each.LastTimestampMs >= sinceMs)
+                .Select(each => each.ProducerId),
+        ];
+        HashSet<long> all = [.. replies.SelectMany(reply => reply?.Producers ?? []).Select(each => each.ProducerId)];
+
+        // A processor's output has the timestamps of its input, so it counts however old they are.
+        ProcessorTask[] tasks =
+        [
+            .. TasksOf(view)
+                .Where(task =>
+                    all.Contains(task.ProducerId)
+                    && view.Snapshot.Groups.ContainsKey(task.Application)
+                    && context.AllowsGroup(AclOperation.Describe, task.Application)
+                ),
+        ];
+        recent.ExceptWith(tasks.Select(task => task.ProducerId));
+        return
+        [
+            .. from name in tasks.Select(task => task.Application).Distinct().Order(StringComparer.Ordinal)
+            select new TopicUser(new(SubjectKinds.Group, name), $"processor '{name}'"),
+            .. recent.Count == 0 ? [] : new TopicUser[] { new(null, $"at least {Counted.Of(recent.Count, "producer")} in the last hour") },
+        ];
     }
 
     private async Task<T?> TryAsync<T>(Task<T> call)

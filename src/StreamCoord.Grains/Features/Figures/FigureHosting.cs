@@ -18,6 +18,8 @@ internal static class FigureHosting
         silo.Services.AddSingleton<SeriesReader>();
         silo.Services.AddSingleton<ClusterFigures>();
         silo.Services.AddSingleton<IClusterFigures>(services => services.GetRequiredService<ClusterFigures>());
+        silo.Services.AddSingleton<Gauges>();
+        silo.Services.AddSingleton<IGaugeHistory>(services => services.GetRequiredService<Gauges>());
         silo.Services.AddSingleton<IProblemSource, ReaderProblems>();
         silo.Services.AddParticipant<FigureSampler>();
         return silo;

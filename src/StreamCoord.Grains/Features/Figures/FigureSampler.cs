@@ -18,6 +18,7 @@ internal sealed partial class FigureSampler(
     ReplicaRegistry replicas,
     ClusterSurvey survey,
     ClusterFigures figures,
+    Gauges gauges,
     TopicImages images,
     InternalTopics internalTopics,
     FigureOptions options,
@@ -36,6 +37,9 @@ internal sealed partial class FigureSampler(
 
     // The share groups at the last sample, for their rates.
     private IReadOnlyDictionary<string, QueueLevels> _queues = NoQueues;
+
+    // The gauges at the last stored sample, without their rates.
+    private Sample[] _gauges = [];
 
     protected override async Task RunRoundAsync(CancellationToken stopping)
     {
@@ -58,7 +62,7 @@ internal sealed partial class FigureSampler(
     {
         if (await replicas.FindAsync(SampleStore.TopicId, 0) is not { MayLead: true })
         {
-            (_loaded, _queues) = (null, NoQueues);
+            (_loaded, _queues, _gauges) = (null, NoQueues, []);
             return;
         }
         Dictionary<TopicId, Throughput> rates = await survey.EndStepAsync();
@@ -67,11 +71,14 @@ internal sealed partial class FigureSampler(
             return;
         }
         _used.UnionWith(rates.Keys.Where(id => IsOfClients(id) || (id == GroupHosting.ConsumerOffsetsId && rates[id].RecordsIn > 0)));
+        Sample[] measured = [.. (await gauges.MeasureAsync()).Select(gauge => SampleOf(gauge, rates))];
+        Sample[] levels = [.. measured.Select(sample => sample.Idle)];
         try
         {
-            if (_used.Count > 0 || _loaded?.Ledger.FindCoarse(_stepMs) is not null)
+            if (_used.Count > 0 || !levels.SequenceEqual(_gauges) || _loaded?.Ledger.FindCoarse(_stepMs) is not null)
             {
-                await WriteAsync(rates);
+                await WriteAsync(rates, measured.UnionBy(_gauges.Select(gone => new Sample(gone.Key, 0)), sample => sample.Key));
+                _gauges = levels;
             }
         }
         catch (IOException failure)
@@ -83,7 +90,14 @@ internal sealed partial class FigureSampler(
 
     private bool IsOfClients(TopicId topic) => internalTopics.Find(topic) is null;
 
-    private async Task WriteAsync(Dictionary<TopicId, Throughput> rates)
+    private Sample SampleOf(Gauge gauge, Dictionary<TopicId, Throughput> rates) =>
+        Sample.OfGauge(
+            gauge.Name,
+            gauge.Level,
+            Throughput.Sum(rates.IntersectBy(gauge.Topics, topic => images.FindName(topic.Key)).Select(topic => topic.Value))
+        );
+
+    private async Task WriteAsync(Dictionary<TopicId, Throughput> rates, IEnumerable<Sample> ofGauges)
     {
         (SampleStore store, SampleLedger ledger) = _loaded ??= (new SampleStore(grains), new SampleLedger());
         await store.CatchUpAsync(ledger.Apply);
@@ -102,7 +116,7 @@ internal sealed partial class FigureSampler(
         _queues = now.Queues;
         Sample[] changes = ledger.FindChanges(
             [.. _used.Where(IsOfClients).Select(id => (Sample.KeyOf(id), SizeOf(id, now), rates.GetValueOrDefault(id)))],
-            known.Select(group => Sample.OfGroup(group.Name, group.Lags)).Concat(queues),
+            known.Select(group => Sample.OfGroup(group.Name, group.Lags)).Concat(queues).Concat(ofGauges),
             isComplete && known.Length == now.Groups.Count && queues.Length == now.Queues.Count
         );
         if (changes.Length > 0)

@@ -60,6 +60,13 @@ internal sealed class NodeFiguresGrain(
             {
                 Version = Version,
                 Reported = own,
+                Tasks =
+                [
+                    .. transactionTerms
+                        .SelectMany(term => term?.All ?? [])
+                        .Select(pair => ProcessorTask.Of(pair.Key, pair.Value.ProducerId))
+                        .OfType<ProcessorTask>(),
+                ],
                 Problems =
                 [
                     .. own.Where(each => each.Kind.SubjectKind is SubjectKinds.Broker or SubjectKinds.Tier or SubjectKinds.Cluster)

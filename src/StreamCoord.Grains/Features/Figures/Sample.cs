@@ -5,7 +5,9 @@ using StreamCoord.Figures;
 
 namespace StreamCoord.Grains.Figures;
 
-/// <summary>The figures of the cluster, a topic or a group in one step. The level and timestamp hold until its next sample.</summary>
+/// <summary>
+/// The figures of the cluster, a topic, a group or a gauge in one step. The level and timestamp hold until its next sample.
+/// </summary>
 /// <param name="Key">A hash of the subject, so that samples are short and contain no names.</param>
 /// <param name="Level">The size in bytes, or a group's lag in records.</param>
 /// <param name="OldestMs">The timestamp of a group's oldest unread record, or 0. Unlike its age, it is constant on an idle silo.</param>
@@ -37,6 +39,13 @@ internal readonly record struct Sample(long Key, long Level, long OldestMs = 0, 
             BytesIn = Math.Max(0, now.Retries - (before ?? now).Retries),
             BytesOut = Math.Max(0, now.Failures - (before ?? now).Failures),
         };
+
+    /// <summary>
+    /// Stores the level plus one, so that a gauge without a sample is unknown. Its key is like a group's: the sampler of an older silo
+    /// then clears it, instead of adding it to the cluster's size.
+    /// </summary>
+    public static Sample OfGauge(string name, long? level, Throughput rates) =>
+        OfLogs(Hash($"\0{name}") | long.MinValue, level + 1 ?? 0, rates);
 
     public static Sample OfLogs(long key, long sizeBytes, Throughput rates)
     {

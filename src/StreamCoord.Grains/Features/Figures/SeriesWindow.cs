@@ -64,7 +64,10 @@ internal sealed class SeriesWindow
     {
         double seconds = (endMs - startMs) / 1_000.0;
         var rates = new Throughput(sum.RecordsIn / seconds, sum.BytesIn / seconds, sum.BytesOut / seconds);
-        return new FigurePoint(endMs, rates, sum.Level, sum.OldestMs == 0 ? 0 : Math.Max(0, endMs - sum.OldestMs) / 1_000);
+        return new FigurePoint(endMs, rates, sum.Level, sum.OldestMs == 0 ? 0 : Math.Max(0, endMs - sum.OldestMs) / 1_000)
+        {
+            IsAgeUnknown = sum.IsOfGroup && sum is { Level: > 0, OldestMs: 0 },
+        };
     }
 
     // Coarse samples repeat the traffic of fine ones, which must count once.

@@ -22,6 +22,7 @@ internal static class MirrorHosting
         silo.Services.AddSingleton<ITopicPusher, TopicPusher>();
         silo.Services.AddParticipant<MirrorKeeper>();
         silo.Services.AddSingleton<IProblemSource>(services => services.GetRequiredService<MirrorKeeper>());
+        silo.Services.AddSingleton<IGaugeSource, MirrorGauges>();
         return silo;
     }
 }

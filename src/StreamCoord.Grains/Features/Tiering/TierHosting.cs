@@ -30,6 +30,7 @@ internal static class TierHosting
             silo.Services.AddParticipant<TierSweepJob>();
             silo.Services.AddParticipant<TierJob>();
             silo.Services.AddSingleton<IProblemSource>(services => services.GetRequiredService<TierJob>());
+            silo.Services.AddSingleton<IGaugeSource, TierGauges>();
         }
         return silo;
     }

@@ -42,6 +42,13 @@ internal sealed partial class TierJob(
 
     public IEnumerable<TieredPartition> Partitions => _tiered.Values.Select(each => each.Describe()).OfType<TieredPartition>();
 
+    /// <summary>The cluster's partitions that had objects at the last listing, and still exist.</summary>
+    public IEnumerable<TopicPartition> Uploaded =>
+        from partition in _listed
+        let topic = services.Names.FindName(partition.TopicId)
+        where topic is not null
+        select new TopicPartition(topic, partition.Partition);
+
     IEnumerable<ClusterProblem> IProblemSource.Problems =>
         new ProblemKind("tier-failing", SubjectKinds.Tier, "Records may stay on the disks, or be unreadable in the tier.").OfEach(
             "",
