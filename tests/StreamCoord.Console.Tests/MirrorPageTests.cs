@@ -1,4 +1,5 @@
 using StreamCoord.Server;
+using StreamCoord.Testing;
 using StreamCoord.WebConsole.Tests.Browsing;
 
 namespace StreamCoord.WebConsole.Tests;
@@ -21,19 +22,36 @@ public sealed class MirrorPageTests(SampleCluster sample)
         (await http.PutAsync("/v1/mirrors/shop", body, stop)).EnsureSuccessStatusCode();
         await tab.ShowsAsync("Topic 'typo' is not at the source");
         await tab.ShowsAsync("billing");
+        await tab.ShowsAsync("Lag in records");
         await tab.AuditAsync();
 
-        await RunAsync("Pause copying", "shop: paused");
-        await RunAsync("Resume copying", "shop: copying");
-        await RunAsync("Promote", "shop: promoted", ("to confirm", "shop"));
-        await RunAsync("Delete mirror", "There are no mirrors.");
+        await tab.RunAsync("Pause copying", "shop: paused");
+        await tab.RunAsync("Resume copying", "shop: copying");
+        await tab.RunAsync("Promote", "shop: promoted", ("to confirm", "shop"));
+        await tab.RunAsync("Delete mirror", "There are no mirrors.");
+    }
 
-        async Task RunAsync(string action, string result, params (string, string)[] fields)
-        {
-            await tab.OpenDialogAsync(action);
-            await tab.TypeAsync(fields);
-            await tab.SubmitAsync(action);
-            await tab.ShowsAsync(result);
-        }
+    [Fact, RunsIn(TestTier.Soak)]
+    public async Task AMirror_IsCreatedLimitedAndResynced()
+    {
+        await using StreamCoordServer copy = await new StreamCoordServerBuilder()
+            .WithRecords("invoices", ("invoice-0", "written here"))
+            .StartAsync(TestContext.Current.CancellationToken);
+        await using Tab tab = await sample.OpenAsync("mirrors", copy.HttpAddress);
+
+        await tab.RunAsync(
+            "Create mirror",
+            "mirror resync",
+            ("Name", "shop"),
+            ("Bootstrap", sample.Server.BootstrapServers),
+            ("Topics, one", "invoices")
+        );
+        await tab.RunAsync("Change limit", "Limit: 1 MB/s", ("Bytes per second", "1000000"));
+        await tab.RunAsync("Resync", "shop: copying", ("to confirm", "shop"));
+
+        await tab.GoAsync("topic?name=invoices");
+        await tab.ShowsAsync("12.50 EUR");
+        await tab.GoAsync("topic?name=invoices.unmirrored");
+        await tab.ShowsAsync("written here");
     }
 }

@@ -35,6 +35,7 @@ Blazor.start({
 
 let updatedAt = performance.now();
 let lastFocused;
+let lastCurrent = null;
 new MutationObserver(changes => {
   if (changes.some(change => change.attributeName === 'data-rounds')) {
     updatedAt = performance.now();
@@ -44,6 +45,12 @@ new MutationObserver(changes => {
   const field = app.querySelector('[data-focus]');
   if (field !== lastFocused) {
     (lastFocused = field)?.focus();
+  }
+  // On a narrow screen, the navigation scrolls sideways.
+  const current = app.querySelector(':scope > nav [aria-current]');
+  if (current && current !== lastCurrent) {
+    lastCurrent = current;
+    current.parentElement.scrollLeft = current.offsetLeft - current.parentElement.clientWidth / 3;
   }
   // On a narrow screen, each cell shows the title of its column.
   for (const cell of app.querySelectorAll('.table > table > tbody > tr:not(.details) > td:not([data-title])')) {

@@ -27,5 +27,7 @@ internal sealed class Visit(ConsoleOptions options, AuthenticationStateProvider 
     public Task<JsonNode?> SendAsync(HttpMethod method, string path, JsonNode? body = null) =>
         Api.SendAsync(method, path, body is null ? null : ApiClient.Json(body), CancellationToken.None);
 
+    public Task<T> SendAsync<T>(HttpMethod method, string path) => Api.SendAsync<T>(method, path, null, CancellationToken.None);
+
     public void Dispose() => _api?.Dispose();
 }

@@ -69,6 +69,15 @@ internal sealed class Tab : IAsyncDisposable
         await Expect(Page.Locator("dialog[open]")).ToHaveTextAsync(Array.Empty<string>());
     }
 
+    /// <summary>Fills in and submits an action's dialog, and waits until the page shows the result.</summary>
+    public async Task RunAsync(string action, string result, params (string Label, string Text)[] fields)
+    {
+        await OpenDialogAsync(action);
+        await TypeAsync(fields);
+        await SubmitAsync(action);
+        await ShowsAsync(result);
+    }
+
     /// <summary>Types into the fields whose labels contain the given texts.</summary>
     public async Task TypeAsync(params (string Label, string Text)[] fields)
     {
