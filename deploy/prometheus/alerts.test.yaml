@@ -52,3 +52,21 @@ tests:
         exp_samples:
           - labels: 'ALERTS{alertname="StreamCoordTreeBehind", alertstate="firing", instance="silo2", job="streamcoord", severity="critical"}'
             value: 1
+
+  - name: A problem that every silo lists is one alert, with the problem's severity.
+    interval: 30s
+    input_series:
+      - series: 'streamcoord_problems_listed{job="streamcoord", instance="silo1", kind="mirror-blocked", severity="warning"}'
+        values: "1x14 stale"
+      - series: 'streamcoord_problems_listed{job="streamcoord", instance="silo2", kind="mirror-blocked", severity="warning"}'
+        values: "1x14 stale"
+    alert_rule_test:
+      - { eval_time: 4m, alertname: StreamCoordProblem, exp_alerts: [] }
+      - eval_time: 6m
+        alertname: StreamCoordProblem
+        exp_alerts:
+          - exp_labels: { severity: warning, job: streamcoord, kind: mirror-blocked }
+            exp_annotations:
+              summary: The cluster lists a problem of the kind mirror-blocked.
+              description: Run "streamcoord problems" for its cause, its effect and the command that helps.
+      - { eval_time: 9m, alertname: StreamCoordProblem, exp_alerts: [] }

@@ -1,30 +1,41 @@
 using System.IO.Compression;
+using System.Text.RegularExpressions;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
+using StreamCoord.Client;
 using StreamCoord.Server;
 using StreamCoord.Testing;
 using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Security;
 
 namespace StreamCoord.Cli.Tests;
 
 /// <summary>Breaks the capabilities in turn, and finds each in the console's list, in the tool and in the health check.</summary>
-public sealed class ProblemTests : IAsyncLifetime
+public sealed class ProblemTests : IAsyncDisposable
 {
     private const string Password = "not-for-bug-reports";
 
     private readonly TestClock _clock = new();
+    private readonly ServerFaults _faults = new();
+    private readonly TemporaryDirectory _files = new();
+
+    // Each test starts it.
     private StreamCoordServer _server = null!;
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
-    public async ValueTask InitializeAsync() =>
-        _server = await new StreamCoordServerBuilder().WithClock(_clock).WithSetting("Kafka:SaslUsers", $"alice:{Password}").StartAsync();
-
-    public ValueTask DisposeAsync() => _server.DisposeAsync();
+    public async ValueTask DisposeAsync()
+    {
+        using (_files)
+        {
+            await (_server?.DisposeAsync() ?? default);
+        }
+    }
 
     [Fact]
     public async Task AQueue_IsListedWithoutWorkers_AndWithDeadLetters_AndShowsInItsTopic()
     {
+        await StartAsync();
         await RunAsync("queues create mailers --topic mails");
         await RunAsync("produce mails", "job");
 
@@ -52,31 +63,108 @@ public sealed class ProblemTests : IAsyncLifetime
     [Fact]
     public async Task AMirrorWithoutItsSource_IsListed_AndHasNoKnownLag()
     {
+        await StartAsync();
         await using (StreamCoordServer source = await new StreamCoordServerBuilder().WithTopic("orders").StartAsync(Stop))
         {
             await RunAsync($"mirror create old --kafka {source.BootstrapServers} --topic orders");
             Assert.Contains("mirror 'old'", (await RunAsync("topics describe orders -o json")).Out, StringComparison.Ordinal);
+            await Poll.ForAsync(
+                () => AdvanceAsync("figures --mirror old"),
+                chart => chart.Out.Contains(",0,0,0\n2", StringComparison.Ordinal)
+            );
         }
 
         await Poll.UntilAsync(async () => await AdvanceAsync("mirror status old") is { Code: ExitCodes.Refused });
         await UntilListedAsync("mirror-blocked");
         Assert.Matches(@"orders +disconnected +1 +unknown", (await TryAsync("mirror status")).Out);
+        await Poll.ForAsync(() => AdvanceAsync("figures --mirror old"), chart => chart.Out.EndsWith(",,0,0\n", StringComparison.Ordinal));
         await RunAsync("mirror failover old --timeout 1m");
         await RunAsync("mirror delete old");
         await UntilGoneAsync("mirror-blocked");
     }
 
+    [Fact, RunsIn(TestTier.Soak)]
+    public async Task AStuckGroup_AndAnOpenTransaction_AreListed()
+    {
+        await StartAsync(("Groups:ConsumerSessionTimeoutMs", "3600000"), ("Groups:ConsumerSessionTimeoutMsMax", "3600000"));
+        await RunAsync("produce orders", "a");
+        await using Producer producer = _server.Client.CreateProducer(new() { TransactionalId = "slow", TransactionTimeoutMs = 900_000 });
+        await using ProducerTransaction transaction = await producer.BeginTransactionAsync(Stop);
+        await producer.ProduceAsync("invoices", OutgoingRecord.Of(null, "a"), Stop);
+
+        await UntilListedAsync("transaction-open");
+        await transaction.CommitAsync(Stop);
+        await UntilGoneAsync("transaction-open");
+
+        await RunAsync("groups reset-offsets billing --topic orders --to-earliest --execute");
+        await using Consumer stuck = _server.Client.CreateConsumer(
+            new()
+            {
+                GroupId = "billing",
+                Topics = ["orders"],
+                CommitsItself = false,
+            }
+        );
+        await using IAsyncEnumerator<ConsumedRecord> records = stuck.ReadAsync(Stop).GetAsyncEnumerator(Stop);
+        Assert.True(await records.MoveNextAsync());
+        Assert.Equal("streamcoord explain group billing", (await UntilListedAsync("group-behind")).Command);
+        await stuck.CommitAsync(Stop);
+        await UntilGoneAsync("group-behind");
+    }
+
+    [Fact, RunsIn(TestTier.Soak)]
+    public async Task ATierAndABackupTarget_AreListed_WhileTheyCannotBeWritten()
+    {
+        (string stores, string away) = (_files.Combine("stores"), _files.Combine("away"));
+        await StartAsync(("Tier:Location", $"{stores}/tier"), ("Backup:Target", $"{stores}/backups"), ("Backup:Schedule", "* * * * *"));
+        await RunAsync("topics create archive -c remote.storage.enable=true -c segment.ms=1");
+        await RunAsync("produce archive", "a");
+        await Poll.ForAsync(() => AdvanceAsync("figures --tier"), chart => Regex.IsMatch(chart.Out, @",[1-9]\d+,[1-9]\d+,0\n2"));
+
+        Directory.Move(stores, away);
+        await File.WriteAllTextAsync(stores, "A file cannot hold objects.", Stop);
+        await RunAsync("produce archive", "b");
+        await UntilListedAsync("tier-failing");
+        await UntilListedAsync("backup-failing");
+
+        File.Delete(stores);
+        Directory.Move(away, stores);
+        await UntilGoneAsync("tier-failing");
+        await UntilGoneAsync("backup-failing");
+    }
+
+    [Fact, RunsIn(TestTier.Soak)]
+    public async Task AFullDisk_AndAnExpiringCertificate_AreListed()
+    {
+        using var authority = new TestAuthority();
+        (string certificate, string key) = (_files.Combine("silo.pem"), _files.Combine("silo.key"));
+        authority.Issue("CN=silo", certificate, key, DateTimeOffset.UtcNow.AddDays(1)).Dispose();
+        await StartAsync(("Tls:CertificatePath", certificate), ("Tls:KeyPath", key), ("Http:SecureEndpoint", "127.0.0.1:0"));
+
+        await UntilListedAsync("certificate-expires");
+        authority.Issue("CN=silo", certificate, key, DateTimeOffset.UtcNow.AddDays(20)).Dispose();
+        await UntilGoneAsync("certificate-expires");
+
+        await RunAsync("produce orders", "a");
+        _faults.RefuseWrites = true;
+        Task<ToolResult> refused = TryAsync("produce orders", "b");
+        await UntilListedAsync("disk-refuses-writes");
+        _faults.RefuseWrites = false;
+        await refused;
+        await UntilGoneAsync("disk-refuses-writes");
+    }
+
     [Fact]
     public async Task ABundle_HasTheOptionsAndTheLog_ButNoSecret()
     {
-        using var folder = new TemporaryDirectory();
-        string line = $"debug bundle {folder.Combine("bundle.zip")}";
+        await StartAsync(("Kafka:SaslUsers", $"alice:{Password}"));
+        string line = $"debug bundle {_files.Combine("bundle.zip")}";
 
         await RunAsync(line);
 
-        await ZipFile.ExtractToDirectoryAsync(folder.Combine("bundle.zip"), folder.Combine("files"), Stop);
+        await ZipFile.ExtractToDirectoryAsync(_files.Combine("bundle.zip"), _files.Combine("files"), Stop);
         ILookup<string?, string> files = Directory
-            .GetFiles(folder.Combine("files"), "*", SearchOption.AllDirectories)
+            .GetFiles(_files.Combine("files"), "*", SearchOption.AllDirectories)
             .ToLookup(Path.GetFileName, File.ReadAllText);
         Assert.Contains("Kafka:SaslUsers=(hidden)", Assert.Single(files["options.txt"]), StringComparison.Ordinal);
         Assert.Contains("The znode tree is loaded", Assert.Single(files["log.txt"]), StringComparison.Ordinal);
@@ -84,6 +172,13 @@ public sealed class ProblemTests : IAsyncLifetime
         Assert.DoesNotContain(Password, string.Concat(files.SelectMany(file => file)), StringComparison.Ordinal);
         Assert.Equal(ExitCodes.Refused, (await TryAsync(line)).Code);
     }
+
+    private async Task StartAsync(params (string Key, string Value)[] settings) =>
+        _server = await settings
+            .Aggregate(new StreamCoordServerBuilder().WithClock(_clock).WithFaults(_faults), (builder, each) =>
+                builder.WithSetting(each.Key, each.Value)
+            )
+            .StartAsync(Stop);
 
     private Task<ToolResult> TryAsync(string line, string input = "") =>
         Tool.RunAsync([.. line.Split(' '), "--url", $"{_server.HttpAddress}"], input);
@@ -107,7 +202,9 @@ public sealed class ProblemTests : IAsyncLifetime
     {
         Problem problem = (await Poll.ForAsync(() => FindAsync(kind), found => found is not null))!;
         using var http = new HttpClient { BaseAddress = _server.HttpAddress };
-        string advice = $"{problem.Effect} Run '{problem.Command}'. It has lasted";
+        string advice = problem.Command is null
+            ? $"{problem.Effect} It has lasted"
+            : $"{problem.Effect} Run '{problem.Command}'. It has lasted";
         Assert.Contains(advice, (await RunAsync("problems")).Out, StringComparison.Ordinal);
         Assert.Contains(advice, await http.GetStringAsync("/health/problems", Stop), StringComparison.Ordinal);
         return problem;
