@@ -68,6 +68,17 @@ readonly kubernetes=~/.cache/streamcoord/kubernetes
 if [[ " $* " == *" --soak "* && ! -x $kubernetes/bin/kube-apiserver ]] && command -v micromamba >/dev/null; then
     micromamba create -q -y -p "$kubernetes" -c conda-forge kubernetes-server kubernetes-client etcd >/dev/null || exit 1
 fi
+# Installing a KDC would start it as a service of this machine, so its packages are only unpacked.
+readonly kerberos=~/.cache/streamcoord/kerberos
+if [[ " $* " == *" --soak "* && ! -d $kerberos ]] && command -v apt-get >/dev/null; then
+    rm -rf "$kerberos.new" && mkdir -p "$kerberos.new" && (
+        cd "$kerberos.new" &&
+            apt-get download -qq krb5-kdc krb5-admin-server krb5-user libkrb5-3 libkrb5support0 libk5crypto3 libgssapi-krb5-2 libgssrpc4 \
+                libkdb5-10 libkadm5srv-mit12 libkadm5clnt-mit12 libverto1 libverto-libev1 libev4 libss2 libsasl2-modules-gssapi-mit \
+                python3-gssapi python3-decorator python3-kerberos python3-pure-sasl libfaketime &&
+            for package in *.deb; do dpkg -x "$package" . || exit 1; done
+    ) && rm "$kerberos.new"/*.deb && mv "$kerberos.new" "$kerberos" || exit 1
+fi
 readonly serializers=tests/StreamCoord.Schemas.Tests/Clients
 [[ -e $serializers/node_modules/kafkajs ]] || npm ci --silent --ignore-scripts --prefix "$serializers" || exit 1
 [[ -e $kafkajs/node_modules/kafkajs ]] || npm ci --silent --prefix "$kafkajs"

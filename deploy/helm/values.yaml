@@ -50,6 +50,10 @@ auth:
   # If empty, the chart creates one.
   existingSecret: ""
 
+kerberos:
+  # A secret with keytab, which has the keys of every pod's services. If empty, Kerberos is off.
+  existingSecret: ""
+
 external:
   # If set, each pod gets a load balancer for Kafka clients outside Kubernetes, and advertises <pod>.<domain>:9094.
   domain: ""

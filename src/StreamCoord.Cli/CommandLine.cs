@@ -12,6 +12,7 @@ internal static class CommandLine
 {
     private const string UrlVariable = "STREAMCOORD_URL";
     private const string UserVariable = "STREAMCOORD_USER";
+    private const string KerberosVariable = "STREAMCOORD_KERBEROS";
     private const string AuthoritiesVariable = "STREAMCOORD_CACERT";
 
     private static readonly Option<Uri> Url = new("--url")
@@ -25,6 +26,12 @@ internal static class CommandLine
     private static readonly Option<string?> User = new("--user")
     {
         Description = $"Credentials as user:password. Default: {UserVariable}, which keeps them out of process lists.",
+        Recursive = true,
+    };
+
+    private static readonly Option<bool> Kerberos = new("--kerberos")
+    {
+        Description = $"Log in with the ticket of kinit. Default: whether {KerberosVariable} is true.",
         Recursive = true,
     };
 
@@ -89,7 +96,12 @@ internal static class CommandLine
     /// <summary>Creates a client for a silo with the credentials of the command line.</summary>
     public static GatewayClient Connect(ParseResult parsed, Uri url) =>
         // Not a default value of the option, because --help prints those.
-        new(url, parsed.GetValue(User) ?? Environment.GetEnvironmentVariable(UserVariable), parsed.GetValue(Authorities));
+        new(url, parsed.GetValue(User) ?? Environment.GetEnvironmentVariable(UserVariable), parsed.GetValue(Authorities))
+        {
+            UsesKerberos =
+                parsed.GetValue(Kerberos)
+                || (parsed.GetValue(User) is null && Environment.GetEnvironmentVariable(KerberosVariable) is "true" or "1"),
+        };
 
     /// <summary>Reads the URL of a gateway, or adds an error.</summary>
     public static Uri? ParseUrl(ArgumentResult result, string text)
@@ -134,6 +146,7 @@ internal static class CommandLine
         var root = new RootCommand("Run StreamCoord, and manage its topics, records, groups, znodes, sessions and cluster.");
         root.Options.Add(Url);
         root.Options.Add(User);
+        root.Options.Add(Kerberos);
         root.Options.Add(Authorities);
         root.Options.Add(Output);
         root.Subcommands.Add(StartCommand.Create());

@@ -131,6 +131,19 @@ public sealed partial class HelmTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task AKeytab_IsMountedWhereTheSiloReadsIt()
+    {
+        HelmRelease release = await HelmRelease.RenderAsync(_cluster.PathOf("chart"), "kerberos.existingSecret=keys");
+
+        V1Container silo = release.Silo.Containers[0];
+        string volume = Assert.Single(release.Silo.Volumes, each => each.Secret?.SecretName == "keys").Name;
+        Assert.Equal(
+            $"{silo.VolumeMounts.Single(mount => mount.Name == volume).MountPath}/keytab",
+            silo.Env.Single(variable => variable.Name == "StreamCoord__Kerberos__KeytabPath").Value
+        );
+    }
+
+    [Fact]
     public async Task ATier_AlsoTakesTheBackups()
     {
         HelmRelease release = await HelmRelease.RenderAsync(_cluster.PathOf("chart"), "tier.bucket=s3://old/a", "backup.schedule=@hourly");

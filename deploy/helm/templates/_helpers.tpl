@@ -96,6 +96,9 @@ Orleans:Security: Ssl
 Cluster:Nodes: {{ include "streamcoord.domain" . }}
 Cluster:Endpoint: "{{ $ip }}:11110"
 {{- end }}
+{{- if (.Values.kerberos).existingSecret }}
+Kerberos:KeytabPath: /kerberos/keytab
+{{- end }}
 {{- $tier := (.Values.tier).bucket }}
 {{- with $tier }}
 Tier:Location: {{ quote . }}

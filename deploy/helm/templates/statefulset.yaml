@@ -99,6 +99,9 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /data}
             - {name: tls, mountPath: /tls, readOnly: true}
+            {{- if (.Values.kerberos).existingSecret }}
+            - {name: kerberos, mountPath: /kerberos, readOnly: true}
+            {{- end }}
             {{- if .Values.backup.existingClaim }}
             - {name: backups, mountPath: /backups}
             {{- end }}
@@ -106,6 +109,10 @@ spec:
         - name: tls
           # 288 is mode 0440.
           secret: {secretName: {{ include "streamcoord.tlsSecret" . }}, defaultMode: 288}
+        {{- with (.Values.kerberos).existingSecret }}
+        - name: kerberos
+          secret: {secretName: {{ quote . }}, defaultMode: 288}
+        {{- end }}
         {{- with .Values.backup.existingClaim }}
         - name: backups
           persistentVolumeClaim: {claimName: {{ quote . }}}

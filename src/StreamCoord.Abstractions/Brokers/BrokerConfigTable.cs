@@ -200,7 +200,7 @@ public static class BrokerConfigTable
         ),
         .. Refused("Fixed at 3 once there are three brokers.", "offsets.topic.replication.factor transaction.state.log.replication.factor"),
         .. Refused(
-            "Use options `Kafka:…` and `OAuth:…`.",
+            "Use options `Kafka:…`, `Kerberos:…` and `OAuth:…`.",
             """
             principal.builder.class sasl.client.callback.handler.class sasl.jaas.config sasl.kerberos.kinit.cmd
             sasl.kerberos.min.time.before.relogin sasl.kerberos.principal.to.local.rules sasl.kerberos.service.name

@@ -13,6 +13,9 @@ public sealed record Identity(
 {
     /// <summary>Whether people can sign in at an OpenID provider.</summary>
     public bool HasProvider { get; init; }
+
+    /// <summary>Whether people can sign in with a Kerberos ticket.</summary>
+    public bool HasKerberos { get; init; }
 }
 
 /// <summary>The OpenID provider's sign-in page. The caller adds its redirect_uri, state and code_challenge to the query.</summary>

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Headers;
+using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography;
@@ -29,9 +30,16 @@ internal sealed class GatewayClient : ApiClient
     /// <summary>Whether requests carry credentials.</summary>
     public bool HasUser => Headers.Authorization is not null;
 
+    /// <summary>Whether each request has a ticket from the user's Kerberos cache instead.</summary>
+    public bool UsesKerberos { get; init; }
+
     /// <inheritdoc/>
     protected override async Task<HttpResponseMessage> AskAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
+        if (UsesKerberos)
+        {
+            request.Headers.Authorization = Negotiate();
+        }
         try
         {
             return await base.AskAsync(request, cancellationToken);
@@ -103,6 +111,21 @@ internal sealed class GatewayClient : ApiClient
             Imported = (long?)problem?["imported"],
             Resume = TextOf(problem, "resume"),
         };
+
+    // Sent without waiting for a 401, because a list shows an anonymous caller less instead of refusing it.
+    private AuthenticationHeaderValue Negotiate()
+    {
+        string service = $"HTTP/{Address.IdnHost}";
+        using var login = new NegotiateAuthentication(
+            new NegotiateAuthenticationClientOptions { Package = "Kerberos", TargetName = service }
+        );
+        return login.GetOutgoingBlob((string?)null, out NegotiateAuthenticationStatusCode status) is { Length: > 0 } token
+            ? new("Negotiate", token)
+            : throw new CliException(
+                ExitCodes.Refused,
+                $"There is no Kerberos ticket for {service} ({status}). Run kinit, and give --url the host name of that service."
+            );
+    }
 
     // In a multi, all operations before the failed one report Ok.
     private static int? FailedOperationOf(JsonNode? error) =>

@@ -10,6 +10,7 @@ internal sealed class BrowserClient : ApiClient
 {
     public const string LoginPath = "/v1/login";
     public const string ProviderPath = "/v1/login/provider";
+    public const string KerberosPath = "/v1/login/kerberos";
 
     private readonly bool _isReadOnly;
 
@@ -62,7 +63,9 @@ internal sealed class BrowserClient : ApiClient
     }
 
     protected override Task<HttpResponseMessage> AskAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
-        _isReadOnly && request.Method != HttpMethod.Get && request.RequestUri!.OriginalString is not (LoginPath or ProviderPath)
+        _isReadOnly
+        && request.Method != HttpMethod.Get
+        && request.RequestUri!.OriginalString is not (LoginPath or ProviderPath or KerberosPath)
             ? throw new HttpRequestException("This console is read-only. Start it without --read-only.", null, HttpStatusCode.Forbidden)
             : base.AskAsync(request, cancellationToken);
 }

@@ -99,6 +99,7 @@ internal sealed class ConsoleApplication(ConsoleOptions options, IServiceProvide
                 routes.MapPost("/actions/sign-in", logins.SignInAsync);
                 routes.MapPost("/actions/sign-out", logins.SignOutAsync);
                 routes.MapGet("/actions/provider", logins.GoToProviderAsync);
+                routes.MapGet("/actions/kerberos", logins.NegotiateAsync);
                 routes.MapGet(SignInRoutes.ReturnPath, logins.ReturnFromProviderAsync);
                 routes.MapMethods("/actions/download", ["GET", "POST"], new DownloadRoute(options).DownloadAsync);
             });

@@ -47,6 +47,28 @@ internal sealed class SignInRoutes(ConsoleOptions options)
         );
     }
 
+    public async Task NegotiateAsync(HttpContext context)
+    {
+        string? back = context.Request.Query["back"];
+        if (context.Request.Headers.Authorization.Count > 0)
+        {
+            await LogInAsync(
+                context,
+                BrowserClient.KerberosPath,
+                null,
+                context.Request.IsHttps || context.Request.Query["scheme"] == "https",
+                back
+            );
+            return;
+        }
+        // A browser that has a ticket repeats the request with it. Any other shows this body.
+        (context.Response.StatusCode, context.Response.ContentType) = (StatusCodes.Status401Unauthorized, "text/html");
+        context.Response.Headers.WWWAuthenticate = "Negotiate";
+        await context.Response.WriteAsync(
+            $"<meta http-equiv=\"refresh\" content=\"0; url={WebUtility.HtmlEncode(FailurePage("kerberos", back))}\">"
+        );
+    }
+
     public async Task GoToProviderAsync(HttpContext context)
     {
         (string state, string verifier) = (
@@ -108,14 +130,20 @@ internal sealed class SignInRoutes(ConsoleOptions options)
     private static string ReturnAddress(HttpContext context, string scheme) =>
         $"{scheme}://{context.Request.Host}{ConsoleHosting.Root}{ReturnPath}";
 
-    private static void Fail(HttpContext context, string reason, string? back) =>
-        context.Response.Redirect(ApiClient.Query($"{ConsoleHosting.Root}/signin", ("failed", reason), ("back", back)));
+    private static string FailurePage(string reason, string? back) =>
+        ApiClient.Query($"{ConsoleHosting.Root}/signin", ("failed", reason), ("back", back));
 
-    private async Task LogInAsync(HttpContext context, string path, HttpContent body, bool isHttps, string? back)
+    private static void Fail(HttpContext context, string reason, string? back) => context.Response.Redirect(FailurePage(reason, back));
+
+    private async Task LogInAsync(HttpContext context, string path, HttpContent? body, bool isHttps, string? back)
     {
         back = back?.All(c => c is > ' ' and <= '~') == true ? back : "";
         using var api = new BrowserClient(options, context.User);
         using var request = new HttpRequestMessage(HttpMethod.Post, path) { Content = body };
+        if (path == BrowserClient.KerberosPath)
+        {
+            request.Headers.TryAddWithoutValidation(HeaderNames.Authorization, $"{context.Request.Headers.Authorization}");
+        }
         try
         {
             using HttpResponseMessage response = await api.OpenAsync(request, context.RequestAborted);
@@ -128,8 +156,13 @@ internal sealed class SignInRoutes(ConsoleOptions options)
         }
         catch (HttpRequestException failure)
         {
-            string reason = failure.StatusCode == HttpStatusCode.Unauthorized ? "password" : "cluster";
-            Fail(context, path == BrowserClient.ProviderPath ? "provider" : reason, back);
+            string reason = path switch
+            {
+                BrowserClient.ProviderPath => "provider",
+                BrowserClient.KerberosPath => "kerberos",
+                _ => failure.StatusCode == HttpStatusCode.Unauthorized ? "password" : "cluster",
+            };
+            Fail(context, reason, back);
         }
     }
 }

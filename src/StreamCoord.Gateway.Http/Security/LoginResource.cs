@@ -39,6 +39,24 @@ internal sealed class LoginResource(
         SignIn(context, body.User, isOfProvider: false);
     }
 
+    // The request's ticket has been checked like that of any other request.
+    public Task PostKerberosAsync(HttpContext context)
+    {
+        if (users.Kerberos is null)
+        {
+            throw new RequestException(GatewayErrors.NotFound("This silo has no keytab. Set StreamCoord:Kerberos:KeytabPath."));
+        }
+        if (
+            !HttpAuthentication.HasScheme(context.Request, HttpAuthentication.Negotiate)
+            || context.Features.Get<TokenUser>() is not { } user
+        )
+        {
+            throw new RequestException(GatewayErrors.Unauthenticated("Send a Kerberos ticket, as curl --negotiate does."));
+        }
+        SignIn(context, user.Name, isOfProvider: true);
+        return Task.CompletedTask;
+    }
+
     public async Task<ProviderPage> GetProviderAsync(HttpContext context) =>
         new(await AskProviderAsync(context, asked => asked.FindPageAsync()));
 
@@ -101,6 +119,7 @@ internal sealed class LoginResource(
             )
             {
                 HasProvider = provider is not null,
+                HasKerberos = users.Kerberos is not null,
             }
         );
 

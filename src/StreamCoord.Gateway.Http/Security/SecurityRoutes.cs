@@ -144,6 +144,16 @@ internal static class SecurityRoutes
             new ApiBody([Json], "code, verifier (RFC 7636), redirect."),
             new ApiAnswer(StatusCodes.Status204NoContent, null, "Sets a cookie that every silo accepts for one hour.")
         );
+        routes.Map(
+            "POST",
+            "/v1/login/kerberos",
+            logins.PostKerberosAsync,
+            "Users",
+            "Sign in with the request's Kerberos ticket",
+            new ChangesNothing(),
+            new CallerNeeded(),
+            new ApiAnswer(StatusCodes.Status204NoContent, null, "Sets a cookie that every silo accepts for one hour.")
+        );
         routes.MapQuery(
             "/v1/me",
             logins.GetAsync,

@@ -75,17 +75,17 @@ internal sealed class ClientSession
         }
         try
         {
-            (byte[] answer, string? user) = await Sasl.AnswerAsync(token);
+            (byte[]? answer, string? user) = await Sasl.AnswerAsync(token);
             if (user is not null)
             {
                 Principal = Principal.User(user);
                 PrincipalText = Principal.ToString();
             }
-            return new SaslOutcome(ErrorCode.None, null, answer);
+            return new SaslOutcome(ErrorCode.None, null, answer ?? []) { HasToken = answer is not null };
         }
         catch (SaslException failure)
         {
-            await _security.HoldUpAsync(Host, failure.Message, stop);
+            await _security.HoldUpAsync(Host, failure.ForLog, stop);
             return new SaslOutcome(ErrorCode.SaslAuthenticationFailed, $"Authentication failed: {failure.Message}", []);
         }
     }

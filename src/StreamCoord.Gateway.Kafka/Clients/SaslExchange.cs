@@ -23,6 +23,7 @@ internal sealed class SaslExchange(
     private readonly bool _isRequired = security.HasSasl();
     private SaslMechanism? _mechanism;
     private ScramServer? _scram;
+    private GssapiExchange? _gssapi;
     private string? _refusal;
     private string? _user;
     private long _authenticatedAt;
@@ -90,23 +91,25 @@ internal sealed class SaslExchange(
             return ErrorCode.UnsupportedSaslMechanism;
         }
         (_mechanism, _refusal) = (known, null);
-        _scram = known is SaslMechanism.Plain or SaslMechanism.OAuthBearer
-            ? null
-            : new ScramServer(user => users.Find(known, user), newNonce());
+        _scram = known is SaslMechanism.ScramSha256 or SaslMechanism.ScramSha512
+            ? new ScramServer(user => users.Find(known, user), newNonce())
+            : null;
+        _gssapi = known is SaslMechanism.Gssapi ? new GssapiExchange(users.Kerberos!, KerberosProtocol.Kafka) : null;
         ExpectsBareToken = !hasHeaders;
         return ErrorCode.None;
     }
 
-    /// <summary>Processes a token and returns the response. The user is null until authentication succeeds.</summary>
+    /// <summary>Processes a token and returns the response, if there is one. The user is null until authentication succeeds.</summary>
     /// <exception cref="SaslException">Authentication failed; <see cref="HasFailed"/> is set.</exception>
-    public async ValueTask<(byte[] Answer, string? User)> AnswerAsync(ReadOnlyMemory<byte> token)
+    public async ValueTask<(byte[]? Answer, string? User)> AnswerAsync(ReadOnlyMemory<byte> token)
     {
         try
         {
-            (byte[] answer, string? user, long lifetimeMs) = _mechanism switch
+            (byte[]? answer, string? user, long lifetimeMs) = _mechanism switch
             {
                 SaslMechanism.Plain => AnswerPlain(token.Span),
                 SaslMechanism.OAuthBearer => await AnswerBearerAsync(token),
+                SaslMechanism.Gssapi => await AnswerGssapiAsync(_gssapi!, token),
                 _ => AnswerScram(token.Span),
             };
             if (user is not null)
@@ -122,8 +125,14 @@ internal sealed class SaslExchange(
         }
     }
 
+    // As in Kafka, the session does not end with the ticket.
+    private static async ValueTask<(byte[]? Answer, string? User, long LifetimeMs)> AnswerGssapiAsync(
+        GssapiExchange exchange,
+        ReadOnlyMemory<byte> token
+    ) => (await exchange.StepAsync(token), exchange.User?.Name, 0);
+
     // For an invalid token, the server first sends an error challenge, which the client acknowledges with another message.
-    private async ValueTask<(byte[] Answer, string? User, long LifetimeMs)> AnswerBearerAsync(ReadOnlyMemory<byte> message)
+    private async ValueTask<(byte[]? Answer, string? User, long LifetimeMs)> AnswerBearerAsync(ReadOnlyMemory<byte> message)
     {
         if (_refusal is not null)
         {
@@ -142,7 +151,7 @@ internal sealed class SaslExchange(
         }
     }
 
-    private (byte[] Answer, string? User, long LifetimeMs) AnswerPlain(ReadOnlySpan<byte> token)
+    private (byte[]? Answer, string? User, long LifetimeMs) AnswerPlain(ReadOnlySpan<byte> token)
     {
         PlainMessage message = PlainMessage.Parse(token);
         if (!users.Verify(message.User, message.Password))
@@ -152,7 +161,8 @@ internal sealed class SaslExchange(
         return ([], message.User, 0);
     }
 
-    private (byte[] Answer, string? User, long LifetimeMs) AnswerScram(ReadOnlySpan<byte> token) => (_scram!.Answer(token), _scram.User, 0);
+    private (byte[]? Answer, string? User, long LifetimeMs) AnswerScram(ReadOnlySpan<byte> token) =>
+        (_scram!.Answer(token), _scram.User, 0);
 
     private void Finish(string user, long credentialMs)
     {
@@ -160,7 +170,7 @@ internal sealed class SaslExchange(
         {
             throw new SaslException("The user cannot change during reauthentication.");
         }
-        (_user, _mechanism, _scram, ExpectsBareToken) = (user, null, null, false);
+        (_user, _mechanism, _scram, _gssapi, ExpectsBareToken) = (user, null, null, null, false);
         _authenticatedAt = time.GetTimestamp();
         _lifetimeMs =
             credentialMs == 0 || options.ReauthenticateMs == 0

@@ -116,7 +116,7 @@ internal sealed partial class KafkaConnection(
         {
             Volatile.Write(ref _lastReadTimestamp, time.GetTimestamp());
             PendingAnswer answer = await AcceptAsync(frame);
-            if (client.Sasl.ExpectsBareToken || client.Sasl.IsPending)
+            if (client.Sasl.IsInProgress || client.Sasl.IsPending)
             {
                 // The result decides how the next frame is parsed, so wait for it.
                 await ((Task)answer.Response).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -147,7 +147,7 @@ internal sealed partial class KafkaConnection(
     private async Task<KafkaResponse> AnswerBareTokenAsync(Frame frame)
     {
         SaslOutcome outcome = await client.ProveAsync(frame.Bytes, _drain.Token);
-        return outcome.Error == ErrorCode.None ? KafkaResponse.Bare(outcome.Token) : KafkaResponse.None;
+        return outcome.HasToken ? KafkaResponse.Bare(outcome.Token) : KafkaResponse.None;
     }
 
     /// <summary>Waits until the throttle time has elapsed. Requests sent in the meantime are not processed.</summary>

@@ -28,8 +28,14 @@ internal sealed class RequestDispatcher : IAsyncDisposable
     /// <summary>True once a request that closes the connection was submitted. No more requests are accepted.</summary>
     public bool IsEnding { get; private set; }
 
-    /// <summary>The SASL exchange in progress, or null.</summary>
+    /// <summary>The DIGEST-MD5 exchange in progress, or null.</summary>
     public DigestMd5Exchange? Sasl { get; set; }
+
+    /// <summary>The Kerberos exchange in progress, or null.</summary>
+    public GssapiExchange? Gssapi { get; set; }
+
+    /// <summary>Set by a handler that submits its request later. The reader awaits it before the next request.</summary>
+    public Task? Unsubmitted { get; set; }
 
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => _connection.DisposeAsync();

@@ -47,6 +47,11 @@ internal sealed partial class RequestReader(
                     // The window now owns the reservation.
                     begunBytes = 0;
                     count++;
+                    if (line.Unsubmitted is { } login)
+                    {
+                        line.Unsubmitted = null;
+                        await login;
+                    }
                 }
                 if (count > 0)
                 {

@@ -11,10 +11,11 @@ using StreamCoord.ZNodes;
 namespace StreamCoord.Gateway.ZooKeeper.Handlers;
 
 /// <summary>
-/// sasl: one DIGEST-MD5 step. ACLs refer to the authenticated user as <c>sasl:user</c>. On failure, replies with an error and closes the
-/// connection.
+/// sasl: one step of DIGEST-MD5 or GSSAPI. ACLs refer to the authenticated user as <c>sasl:user</c>. On failure, replies with an error and
+/// closes the connection.
 /// </summary>
-internal sealed partial class SaslHandler(ZooKeeperGatewayOptions options, ILogger<SaslHandler> logger) : OperationHandler<SaslResponse>
+internal sealed partial class SaslHandler(ZooKeeperGatewayOptions options, ILogger<SaslHandler> logger, KerberosLogins? kerberos = null)
+    : OperationHandler<SaslResponse>
 {
     /// <summary>The SASL service name that ZooKeeper clients expect.</summary>
     private const string Service = "zookeeper";
@@ -29,6 +30,14 @@ internal sealed partial class SaslHandler(ZooKeeperGatewayOptions options, ILogg
     public override void Begin(ref JuteReader body, in RequestTicket ticket, RequestDispatcher line)
     {
         var request = SaslRequest.Read(ref body);
+        ReadOnlyMemory<byte> token = request.Token.GetValueOrDefault();
+
+        // The client does not name its mechanism.
+        if (line.Gssapi is not null || (line.Sasl is null && KerberosLogins.IsFirstToken(token.Span)))
+        {
+            line.Unsubmitted = StepGssapiAsync(token.ToArray(), ticket, line);
+            return;
+        }
         if (options.SaslUsers.Count == 0)
         {
             line.RefuseAndEnd(ticket, ZNodeError.AuthFailed);
@@ -42,7 +51,7 @@ internal sealed partial class SaslHandler(ZooKeeperGatewayOptions options, ILogg
                 Convert.ToBase64String(RandomNumberGenerator.GetBytes(NonceBytes)),
                 options.SaslUsers
             );
-            byte[] answer = line.Sasl.Step(request.Token.GetValueOrDefault().Span);
+            byte[] answer = line.Sasl.Step(token.Span);
             if (line.Sasl.AuthorizationId is { } user)
             {
                 line.Add(options.Recognise([new AuthIdentity(Scheme, user)]));
@@ -65,7 +74,36 @@ internal sealed partial class SaslHandler(ZooKeeperGatewayOptions options, ILogg
         JuteFrame.Write(output, header, new SaslResponse(null));
 
     /// <inheritdoc/>
-    protected override SaslResponse Answer(ZNodeReply reply, object? note) => new((byte[])note!);
+    protected override SaslResponse Answer(ZNodeReply reply, object? note) => note is byte[] token ? new(token) : new(null);
+
+    // The last token must be null. After an empty one, Java's client reports success and then sends nothing.
+    private async Task StepGssapiAsync(byte[] token, RequestTicket ticket, RequestDispatcher line)
+    {
+        try
+        {
+            line.Gssapi ??= new GssapiExchange(
+                kerberos ?? throw new SaslException("The client uses Kerberos, but the silo has no keytab. Set Kerberos:KeytabPath."),
+                KerberosProtocol.ZooKeeper
+            );
+            byte[]? answer = await line.Gssapi.StepAsync(token);
+            if (line.Gssapi.User is { } user)
+            {
+                line.Add(
+                    options.Recognise([
+                        new AuthIdentity(Scheme, user.ZNodeId!),
+                        ZNodePrincipals.IdentityOf(user.Name ?? Principal.Anonymous.Name),
+                    ])
+                );
+                line.Gssapi = null;
+            }
+            line.Pass(ticket, answer);
+        }
+        catch (SaslException failure)
+        {
+            LogFailed(logger, line.Caller.Session, failure.ForLog);
+            line.RefuseAndEnd(ticket, ZNodeError.AuthFailed);
+        }
+    }
 
     [LoggerMessage(6115, LogLevel.Warning, "The client of session {Session} failed SASL authentication and was disconnected: {Reason}")]
     private static partial void LogFailed(ILogger logger, SessionId session, string reason);

@@ -26,7 +26,7 @@ internal sealed class BrokerLogin
         if ((source.Mechanism ?? source.User ?? source.Password) is not null)
         {
             _mechanism = SaslMechanisms.Find(source.Mechanism?.ToUpperInvariant() ?? "");
-            if (_mechanism is null or SaslMechanism.OAuthBearer || source.User is null || source.Password is null)
+            if (_mechanism is null or SaslMechanism.OAuthBearer or SaslMechanism.Gssapi || source.User is null || source.Password is null)
             {
                 throw Invalid("A login needs a user, a password, and the mechanism PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512.");
             }

@@ -14,4 +14,7 @@ public enum SaslMechanism
 
     /// <summary>An access token of an OpenID provider (RFC 7628).</summary>
     OAuthBearer = 3,
+
+    /// <summary>A Kerberos ticket (RFC 4752).</summary>
+    Gssapi = 4,
 }

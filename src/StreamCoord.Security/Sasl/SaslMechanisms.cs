@@ -10,6 +10,7 @@ public static class SaslMechanisms
             SaslMechanism.Plain => "PLAIN",
             SaslMechanism.ScramSha256 => "SCRAM-SHA-256",
             SaslMechanism.OAuthBearer => "OAUTHBEARER",
+            SaslMechanism.Gssapi => "GSSAPI",
             _ => "SCRAM-SHA-512",
         };
 

@@ -17,6 +17,9 @@ public sealed class UserDirectory(IReadOnlyDictionary<string, string> configured
     /// <summary>Verifies access tokens, whose users need no password; null if tokens are not accepted.</summary>
     public ITokenVerifier? Tokens { get; init; }
 
+    /// <summary>Accepts Kerberos tickets; null without a keytab.</summary>
+    public KerberosLogins? Kerberos { get; init; }
+
     /// <summary>The key of <see cref="Sign"/> that all silos share. If null, signatures are valid only on this silo.</summary>
     public byte[]? SigningSecret { get; init; }
 
@@ -84,7 +87,7 @@ public sealed class UserDirectory(IReadOnlyDictionary<string, string> configured
         return HMACSHA256.HashData(key, Encoding.UTF8.GetBytes(message));
     }
 
-    /// <summary>Signs a message about a user of the OpenID provider. No password gives its key, because the label is not UTF-8.</summary>
+    /// <summary>Signs a message about a user without a password. No password gives its key, because the label is not UTF-8.</summary>
     public byte[] SignForProvider(string message) =>
         HMACSHA256.HashData(HMACSHA256.HashData(SigningSecret ?? secret, (byte[])[byte.MaxValue]), Encoding.UTF8.GetBytes(message));
 

@@ -18,13 +18,16 @@ public static class ZNodePrincipals
     /// <param name="mapping">Maps certificate subjects to user names.</param>
     public static IReadOnlyList<string> Of(ZNodeCaller caller, PrincipalMapping mapping)
     {
+        // A Kerberos client has two names. A second principal would let it pass an ACL that denies the first.
+        bool isNamed = caller.Identities.Any(identity => identity.Scheme == Scheme);
         string[] users =
         [
             .. caller
                 .Identities.Select(identity =>
                     identity.Scheme switch
                     {
-                        Scheme or "sasl" => identity.Id,
+                        Scheme => identity.Id,
+                        "sasl" when !isNamed => identity.Id,
                         "x509" => mapping.Map(identity.Id),
                         _ => null,
                     }

@@ -194,6 +194,7 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
         POST /v1/queues/{group}/dead/purge: Delete Group
         POST /v1/queues/{group}/dead/redrive: Read Group
         POST /v1/login: open
+        POST /v1/login/kerberos: open
         GET /v1/login/provider: open
         POST /v1/login/provider: open
         GET /v1/schemas: open

@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using System.Net;
 using System.Net.Http.Headers;
 using System.Text;
@@ -10,8 +11,8 @@ using StreamCoord.Security;
 namespace StreamCoord.Gateway.Http;
 
 /// <summary>
-/// Authenticates requests for topics and server state, by Basic authentication against the Kafka users (RFC 7617) or by access token, and
-/// enforces ACLs. Znodes and sessions have separate ACLs and users. Thread-safe.
+/// Authenticates requests for topics and server state, by Basic authentication against the Kafka users (RFC 7617), by access token or by
+/// Kerberos (RFC 4559), and enforces ACLs. Znodes and sessions have separate ACLs and users. Thread-safe.
 /// </summary>
 internal sealed partial class HttpAuthentication(
     UserDirectory users,
@@ -24,6 +25,9 @@ internal sealed partial class HttpAuthentication(
     IEventLog? events = null
 )
 {
+    /// <summary>The scheme of a Kerberos login.</summary>
+    public const string Negotiate = "Negotiate";
+
     private const string WrongPassword = "The user or the password is wrong.";
 
     private static readonly UTF8Encoding StrictUtf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
@@ -40,7 +44,7 @@ internal sealed partial class HttpAuthentication(
         catch (RequestException refusal)
             when (refusal.Error.Status == StatusCodes.Status401Unauthorized && context.Request.Headers.Authorization.Count > 0)
         {
-            await DelayFailureAsync(context, refusal.Error.Detail);
+            await DelayFailureAsync(context, context.Features.Get<SaslException>()?.ForLog ?? refusal.Error.Detail);
             throw;
         }
     }
@@ -69,23 +73,53 @@ internal sealed partial class HttpAuthentication(
         return Task.Delay(TimeSpan.FromMilliseconds(options.FailedAuthenticationDelayMs), time, context.RequestAborted);
     }
 
+    /// <summary>Whether a request has an Authorization header with this scheme.</summary>
+    public static bool HasScheme(HttpRequest request, string scheme) => ParameterOf(request, scheme) is not null;
+
+    private static string? ParameterOf(HttpRequest request, string scheme) =>
+        AuthenticationHeaderValue.TryParse(request.Headers.Authorization, out AuthenticationHeaderValue? value)
+        && value.Scheme.Equals(scheme, StringComparison.OrdinalIgnoreCase)
+            ? value.Parameter ?? ""
+            : null;
+
+    // As for Kafka clients, a stream does not end with the ticket.
+    private static async Task<TokenUser> NegotiateAsync(HttpResponse response, KerberosLogins kerberos, string base64)
+    {
+        (KerberosUser user, IKerberosContext accepted) = await kerberos.AcceptAsync(
+            KerberosProtocol.Http,
+            Base64.IsValid(base64) ? Convert.FromBase64String(base64) : []
+        );
+        using (accepted)
+        {
+            if (!accepted.Reply.IsEmpty)
+            {
+                response.Headers.WWWAuthenticate = $"{Negotiate} {Convert.ToBase64String(accepted.Reply.Span)}";
+            }
+        }
+        return new TokenUser(user.Name!, DateTimeOffset.MaxValue);
+    }
+
     private async ValueTask VerifyTokenAsync(HttpContext context)
     {
-        if (
-            !options.Enabled
-            || users.Tokens is not { } tokens
-            || !AuthenticationHeaderValue.TryParse(context.Request.Headers.Authorization, out AuthenticationHeaderValue? value)
-            || !value.Scheme.Equals("Bearer", StringComparison.OrdinalIgnoreCase)
-        )
+        // The parts of a live request have its user. Checking its ticket again would be a replay.
+        if (!options.Enabled || context.Request.Headers.Authorization.Count == 0 || context.Features.Get<TokenUser>() is not null)
         {
             return;
         }
         try
         {
-            context.Features.Set(await tokens.VerifyAsync(value.Parameter ?? ""));
+            if (users.Tokens is { } tokens && ParameterOf(context.Request, "Bearer") is { } token)
+            {
+                context.Features.Set(await tokens.VerifyAsync(token));
+            }
+            else if (users.Kerberos is { } kerberos && ParameterOf(context.Request, Negotiate) is { } ticket)
+            {
+                context.Features.Set(await NegotiateAsync(context.Response, kerberos, ticket));
+            }
         }
         catch (SaslException failure)
         {
+            context.Features.Set(failure);
             throw new RequestException(
                 failure.IsRetriable ? GatewayErrors.Unavailable(failure.Message) : GatewayErrors.Unauthenticated(failure.Message)
             );
@@ -161,7 +195,7 @@ internal sealed partial class HttpAuthentication(
     // The console needs these to show its sign-in page. Each part of /v1/live is admitted like a request of its own.
     private static bool NeedsLogin(PathString path) =>
         path.StartsWithSegments("/v1", StringComparison.OrdinalIgnoreCase)
-        && path.Value is not ("/v1/login" or "/v1/login/provider" or "/v1/me" or "/v1/live");
+        && path.Value is not ("/v1/login" or "/v1/login/provider" or "/v1/login/kerberos" or "/v1/me" or "/v1/live");
 
     private static bool HasNeeds(EndpointMetadataCollection? metadata) =>
         metadata is not null

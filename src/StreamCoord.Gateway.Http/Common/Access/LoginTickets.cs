@@ -11,7 +11,7 @@ namespace StreamCoord.Gateway.Http;
 /// </summary>
 internal sealed class LoginTickets(UserDirectory users, TimeProvider time, ISignInProvider? provider = null)
 {
-    /// <summary>The provider cannot revoke a ticket, so its users sign in more often.</summary>
+    /// <summary>Neither the provider nor the KDC can revoke a ticket, so their users sign in more often.</summary>
     public static TimeSpan LifetimeOf(bool isOfProvider) => TimeSpan.FromHours(isOfProvider ? 1 : 12);
 
     public string Issue(string user, bool isOfProvider) =>
@@ -30,7 +30,9 @@ internal sealed class LoginTickets(UserDirectory users, TimeProvider time, ISign
             return null;
         }
         string user = Encoding.UTF8.GetString(Base64Url.DecodeFromChars(name));
-        return IsSigned(isOfProvider: false) || (provider is not null && IsSigned(isOfProvider: true)) ? user : null;
+        return IsSigned(isOfProvider: false) || ((provider is not null || users.Kerberos is not null) && IsSigned(isOfProvider: true))
+            ? user
+            : null;
 
         bool IsSigned(bool isOfProvider) =>
             CryptographicOperations.FixedTimeEquals(

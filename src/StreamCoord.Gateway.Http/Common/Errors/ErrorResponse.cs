@@ -20,7 +20,12 @@ internal static class ErrorResponse
         if (error.Status == StatusCodes.Status401Unauthorized)
         {
             context.Response.Headers.WWWAuthenticate = "Basic realm=\"StreamCoord\", charset=\"UTF-8\"";
-            if (context.RequestServices.GetService<UserDirectory>()?.Tokens is not null)
+            UserDirectory? users = context.RequestServices.GetService<UserDirectory>();
+            if (users?.Kerberos is not null)
+            {
+                context.Response.Headers.Append(HeaderNames.WWWAuthenticate, HttpAuthentication.Negotiate);
+            }
+            if (users?.Tokens is not null)
             {
                 context.Response.Headers.Append(HeaderNames.WWWAuthenticate, "Bearer realm=\"StreamCoord\"");
             }

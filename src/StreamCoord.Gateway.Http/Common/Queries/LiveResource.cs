@@ -117,6 +117,7 @@ internal sealed class LiveResource(
                 Headers = new HeaderDictionary(outer.Request.Headers.ToDictionary(StringComparer.OrdinalIgnoreCase)),
             }
         );
+        context.Features.Set(outer.Features.Get<TokenUser>());
         context.Connection.RemoteIpAddress = outer.Connection.RemoteIpAddress;
         context.Request.RouteValues = part.Values;
         context.SetEndpoint(part.Endpoint);

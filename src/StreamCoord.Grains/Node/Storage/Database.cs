@@ -23,9 +23,9 @@ public sealed class Database : IAsyncDisposable
         "-c idle_in_transaction_session_timeout=3000 -c tcp_keepalives_idle=5 -c tcp_keepalives_interval=2 -c tcp_keepalives_count=3 -c "
         + "tcp_user_timeout=11000";
 
-    private readonly DatabaseThread? _thread;
+    private readonly BlockingThread? _thread;
 
-    private Database(DbDataSource source, string orleansInvariant, DatabaseThread? thread)
+    private Database(DbDataSource source, string orleansInvariant, BlockingThread? thread)
     {
         Source = source;
         OrleansInvariant = orleansInvariant;
@@ -50,7 +50,7 @@ public sealed class Database : IAsyncDisposable
     public static async Task<Database> OpenEmbeddedAsync(string path)
     {
         var source = new SqliteSource(path);
-        var database = new Database(source, "System.Data.SQLite", new DatabaseThread("sqlite"));
+        var database = new Database(source, "System.Data.SQLite", new BlockingThread("sqlite"));
         return await OpenedAsync(database, $"the database file '{path}'", async connection =>
         {
             source.UseWriteAheadLog();

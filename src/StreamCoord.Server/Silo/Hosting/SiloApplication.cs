@@ -34,6 +34,7 @@ using StreamCoord.Security;
 using StreamCoord.Silo.Backups;
 using StreamCoord.Silo.Connections;
 using StreamCoord.Silo.Data;
+using StreamCoord.Silo.Kerberos;
 using StreamCoord.Silo.Options;
 using StreamCoord.WebConsole.Hosting;
 
@@ -98,6 +99,10 @@ internal static class SiloApplication
         {
             builder.Services.AddSingleton<ISignInProvider, OpenIdSignIn>();
         }
+        if (options.Kerberos.KeytabPath is { } keytab)
+        {
+            AddKerberos(builder.Services, options.Kerberos, new GssFiles(keytab, Path.Combine(directory.Path, GssFiles.ReplayCacheName)));
+        }
         builder.Services.AddSingleton(provider => new UserDirectory(
             options.KafkaUsers,
             provider.GetRequiredService<ISecurityStore>(),
@@ -106,6 +111,7 @@ internal static class SiloApplication
         {
             SigningSecret = resources.SigningSecret,
             Tokens = provider.GetService<ITokenVerifier>(),
+            Kerberos = provider.GetService<KerberosLogins>(),
         });
         options.HttpGateway.AdvertisedEndpoint = options.Listeners.HttpAdvertised;
         builder.Services.AddHttpGateway(options.HttpGateway).AddSingleton<RegistryServices>();
@@ -184,9 +190,22 @@ internal static class SiloApplication
         builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(listener.EndPoint, listen => listen.Protocols = HttpProtocols.Http1));
     }
 
+    private static void AddKerberos(IServiceCollection services, KerberosOptions options, GssFiles files)
+    {
+        if (GssAcceptor.FindObstacle(files) is { } obstacle)
+        {
+            throw SettingsReader.Refuse(KerberosSettings.KeytabKey, files.Keytab, obstacle);
+        }
+        services.AddSingleton(files).AddSingleton<GssAcceptor>();
+        services.AddSingleton<IProblemSource>(provider => provider.GetRequiredService<GssAcceptor>());
+        services.AddSingleton(provider => new KerberosLogins(provider.GetRequiredService<GssAcceptor>(), options));
+    }
+
     private static void Listen(KestrelServerOptions kestrel, Endpoints endpoints, SiloOptionsSet options, TlsCertificates? certificates)
     {
         kestrel.AddServerHeader = false;
+        // A ticket from Active Directory lists its user's groups, and is sent in Base64.
+        kestrel.Limits.MaxRequestHeadersTotalSize += options.Kerberos.KeytabPath is null ? 0 : KerberosLogins.TokenBytesMax / 3 * 4;
         kestrel.Listen(endpoints.Http, listen => Encrypt(listen, options.Tls.HasHttps, ClientCertificates.None));
         if (endpoints.HttpSecure is { } httpSecure)
         {

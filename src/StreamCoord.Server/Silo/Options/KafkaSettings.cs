@@ -7,7 +7,7 @@ namespace StreamCoord.Silo.Options;
 /// <summary>Reads <see cref="KafkaGatewayOptions"/>, where the options are documented.</summary>
 internal static class KafkaSettings
 {
-    public static KafkaGatewayOptions Read(SettingsReader settings, OAuthSettings oauth)
+    public static KafkaGatewayOptions Read(SettingsReader settings, OAuthSettings oauth, KerberosOptions kerberos)
     {
         var defaults = new KafkaGatewayOptions();
         return new KafkaGatewayOptions
@@ -26,7 +26,11 @@ internal static class KafkaSettings
             Security = settings.Choice("Kafka:Security", defaults.Security),
             SaslMechanisms = ReadMechanisms(
                 settings,
-                oauth.Issuer is null ? defaults.SaslMechanisms : [.. defaults.SaslMechanisms, SaslMechanism.OAuthBearer]
+                [
+                    .. defaults.SaslMechanisms,
+                    .. oauth.Issuer is null ? [] : new[] { SaslMechanism.OAuthBearer },
+                    .. kerberos.KeytabPath is null ? [] : new[] { SaslMechanism.Gssapi },
+                ]
             ),
             SaslMessageBytesMax = settings.Number("Kafka:SaslMessageBytesMax", defaults.SaslMessageBytesMax, 512, 1_048_576),
             AuthenticateMs = settings.Number("Kafka:AuthenticateMs", defaults.AuthenticateMs, 100, int.MaxValue),
@@ -49,9 +53,12 @@ internal static class KafkaSettings
         string all = string.Join(',', byDefault.Select(mechanism => mechanism.Name()));
         string text = settings.Text(Key, all, $"any of {all}")!;
         SaslMechanism?[] mechanisms = [.. text.Split(',').Select(name => SaslMechanisms.Find(name.Trim()))];
-        string hint = text.Contains(SaslMechanism.OAuthBearer.Name(), StringComparison.Ordinal)
-            ? $"; OAUTHBEARER needs StreamCoord:{OAuthSettings.IssuerKey}"
-            : "";
+        string hint = mechanisms.Except(byDefault.Cast<SaslMechanism?>()).FirstOrDefault() switch
+        {
+            SaslMechanism.OAuthBearer => $"; OAUTHBEARER needs StreamCoord:{OAuthSettings.IssuerKey}",
+            SaslMechanism.Gssapi => $"; GSSAPI needs StreamCoord:{KerberosSettings.KeytabKey}",
+            _ => "",
+        };
         return mechanisms.Any(mechanism => mechanism is not { } known || !byDefault.Contains(known))
             ? throw SettingsReader.Refuse(Key, text, $"expected any of {all}, separated by commas{hint}")
             : [.. mechanisms.Select(one => one!.Value).Distinct()];

@@ -66,6 +66,8 @@ internal sealed class SiloOptionsSet
 
     public required OAuthSettings OAuth { get; init; }
 
+    public required KerberosOptions Kerberos { get; init; }
+
     /// <summary><c>Kafka:SaslUsers</c>: static users and their passwords. They can use every password mechanism and HTTP Basic.</summary>
     public required IReadOnlyDictionary<string, string> KafkaUsers { get; init; }
 
@@ -98,6 +100,7 @@ internal sealed class SiloOptionsSet
         ListenerOptions listeners = ListenerOptions.Read(settings, tls);
         ClusterSettings cluster = ClusterSettings.Read(settings);
         OAuthSettings oauth = OAuthSettings.Read(settings);
+        KerberosOptions kerberos = KerberosSettings.Read(settings);
         SchemaOptions schemas = SchemaSettings.Read(settings);
         var options = new SiloOptionsSet
         {
@@ -123,7 +126,8 @@ internal sealed class SiloOptionsSet
             Backup = BackupSettings.Read(settings),
             Tls = tls,
             OAuth = oauth,
-            KafkaGateway = KafkaSettings.Read(settings, oauth),
+            Kerberos = kerberos,
+            KafkaGateway = KafkaSettings.Read(settings, oauth, kerberos),
             ZooKeeperGateway = ZooKeeperSettings.Read(settings, listeners.ZooKeeper),
             KafkaUsers = UserList.Read(settings, "Kafka:SaslUsers"),
             Authorization = AuthorizationSettings.Read(settings, schemas.Topic),

@@ -21,7 +21,8 @@ internal sealed partial class ZooKeeperCli : IAsyncDisposable
     /// <summary>Starts the CLI.</summary>
     /// <param name="address">The service's address.</param>
     /// <param name="loginPath">The client's JAAS file, or null.</param>
-    public ZooKeeperCli(string address, string? loginPath = null)
+    /// <param name="javaOptions">Further options of the JVM.</param>
+    public ZooKeeperCli(string address, string? loginPath = null, params string[] javaOptions)
     {
         string[] login = loginPath is null ? [] : [$"-Djava.security.auth.login.config={loginPath}"];
         // Merge standard error into standard output to keep errors in order.
@@ -35,6 +36,7 @@ internal sealed partial class ZooKeeperCli : IAsyncDisposable
             "-XX:TieredStopAtLevel=1",
             "-Dorg.slf4j.simpleLogger.defaultLogLevel=off",
             .. login,
+            .. javaOptions,
             "-cp",
             ClassPath,
             "org.apache.zookeeper.ZooKeeperMain",

@@ -3,15 +3,16 @@ using System.Collections.Concurrent;
 namespace StreamCoord.Grains.Storage;
 
 /// <summary>
-/// A dedicated thread for a blocking database driver (SQLite), so that no pool or Orleans thread blocks. Thread-safe; work runs
+/// A dedicated thread for a library that blocks, such as SQLite, so that no pool or Orleans thread does. Thread-safe; work runs
 /// sequentially in call order. <see cref="Dispose"/> waits for queued work.
 /// </summary>
-internal sealed class DatabaseThread : IDisposable
+internal sealed class BlockingThread : IDisposable
 {
     private readonly BlockingCollection<Action> _queue = [];
     private readonly Thread _thread;
+    private bool _isDisposed;
 
-    public DatabaseThread(string name)
+    public BlockingThread(string name)
     {
         _thread = new Thread(RunQueue) { Name = name, IsBackground = true };
         _thread.Start();
@@ -20,7 +21,7 @@ internal sealed class DatabaseThread : IDisposable
     /// <summary>
     /// Runs <paramref name="work"/> on the thread until its first incomplete await. SQLite calls always complete synchronously.
     /// </summary>
-    /// <exception cref="ObjectDisposedException">The database is closed.</exception>
+    /// <exception cref="ObjectDisposedException">The thread has ended.</exception>
     public Task<T> RunAsync<T>(Func<Task<T>> work)
     {
         var done = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -30,14 +31,14 @@ internal sealed class DatabaseThread : IDisposable
         }
         catch (InvalidOperationException)
         {
-            throw new ObjectDisposedException(nameof(Database), "The database is closed.");
+            throw new ObjectDisposedException(_thread.Name, $"The thread '{_thread.Name}' has ended, because the silo is stopping.");
         }
         return done.Task;
     }
 
     public void Dispose()
     {
-        if (!_queue.IsAddingCompleted)
+        if (!Interlocked.Exchange(ref _isDisposed, true))
         {
             _queue.CompleteAdding();
             _thread.Join();

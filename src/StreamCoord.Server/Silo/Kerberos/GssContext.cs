@@ -1,0 +1,158 @@
+using System.Runtime.InteropServices;
+using System.Text;
+using StreamCoord.Security;
+
+namespace StreamCoord.Silo.Kerberos;
+
+/// <summary>The files that the library needs to check a ticket.</summary>
+internal sealed record GssFiles(string Keytab, string ReplayCache)
+{
+    public const string ReplayCacheName = "kerberos-replays";
+}
+
+/// <summary>A ticket that the system's GSSAPI has accepted. Owns the native context.</summary>
+internal sealed unsafe class GssContext : SafeHandle, IKerberosContext
+{
+    private GssContext(nint context)
+        : base(0, ownsHandle: true) => SetHandle(context);
+
+    public override bool IsInvalid => handle == 0;
+
+    public string Client { get; private set; } = "";
+
+    public string Service { get; private set; } = "";
+
+    public ReadOnlyMemory<byte> Reply { get; private set; }
+
+    // 1.2.840.113554.1.2.2 and 1.3.6.1.5.5.2. Naming them keeps out NTLM, and IAKERB, which would relay a client's messages to a KDC.
+    private static ReadOnlySpan<byte> KerberosOid => [0x2a, 0x86, 0x48, 0x86, 0xf7, 0x12, 0x01, 0x02, 0x02];
+
+    private static ReadOnlySpan<byte> SpnegoOid => [0x2b, 0x06, 0x01, 0x05, 0x05, 0x02];
+
+    /// <summary>Reads the keytab. Blocks.</summary>
+    /// <exception cref="IOException">It is missing, unreadable or empty.</exception>
+    public static void Check(GssFiles files)
+    {
+        nint credential = Acquire(files, isNegotiated: false);
+        _ = Gss.ReleaseCredential(out _, ref credential);
+    }
+
+    /// <summary>Checks a client's first token with the keys that the keytab has now. Blocks.</summary>
+    /// <exception cref="IOException">The keytab is missing, unreadable or empty.</exception>
+    /// <exception cref="SaslException">The ticket is refused.</exception>
+    public static GssContext Accept(GssFiles files, ReadOnlySpan<byte> token, bool isNegotiated)
+    {
+        nint credential = Acquire(files, isNegotiated);
+        (nint native, uint major, uint minor, uint flags, Gss.Buffer reply) = (0, 0, 0, 0, default);
+        fixed (byte* bytes = token)
+        {
+            major = Gss.Accept(
+                out minor,
+                ref native,
+                credential,
+                new(bytes, token.Length),
+                null,
+                null,
+                null,
+                out reply,
+                out flags,
+                null,
+                null
+            );
+        }
+        // Kerberos needs one step. A client that wants more has proposed another mechanism.
+        string? refusal =
+            major != Gss.Complete ? Gss.Explain(major, minor)
+            : (flags & Gss.AnonymousFlag) != 0 ? "The ticket is anonymous."
+            : null;
+        _ = Gss.ReleaseCredential(out _, ref credential);
+        var context = new GssContext(native) { Reply = Gss.Take(reply) };
+        try
+        {
+            if (refusal is not null)
+            {
+                throw Refuse(refusal);
+            }
+            Require(Gss.Inquire(out minor, context, out nint client, out nint service, null, null, null, null, null), minor);
+            (context.Client, context.Service) = (Gss.TakeName(client), Gss.TakeName(service));
+            return context;
+        }
+        catch (SaslException)
+        {
+            context.Dispose();
+            throw;
+        }
+    }
+
+    public byte[] Wrap(ReadOnlySpan<byte> message)
+    {
+        fixed (byte* bytes = message)
+        {
+            Require(Gss.Wrap(out uint minor, this, encrypts: 0, quality: 0, new(bytes, message.Length), null, out Gss.Buffer token), minor);
+            return Gss.Take(token);
+        }
+    }
+
+    public byte[] Unwrap(ReadOnlySpan<byte> token)
+    {
+        fixed (byte* bytes = token)
+        {
+            uint major = Gss.Unwrap(out uint minor, this, new(bytes, token.Length), out Gss.Buffer output, null, null);
+            // A token that is out of sequence fails, but still has an output to free.
+            byte[] message = Gss.Take(output);
+            Require(major, minor);
+            return message;
+        }
+    }
+
+    protected override bool ReleaseHandle() => Gss.DeleteContext(out _, ref handle, null) == Gss.Complete;
+
+    private static SaslException Refuse(string cause) => new("The Kerberos ticket was refused. The silo's log says why.") { Cause = cause };
+
+    private static void Require(uint major, uint minor)
+    {
+        if (major != Gss.Complete)
+        {
+            throw Refuse(Gss.Explain(major, minor));
+        }
+    }
+
+    // Without a name, the credential has every key of the keytab.
+    private static nint Acquire(GssFiles files, bool isNegotiated)
+    {
+        fixed (
+            byte* kerberos = KerberosOid,
+                spnego = SpnegoOid,
+                keytabKey = "keytab\0"u8,
+                keytab = Encoding.UTF8.GetBytes($"FILE:{files.Keytab}\0"),
+                cacheKey = "rcache\0"u8,
+                cache = Encoding.UTF8.GetBytes($"file2:{files.ReplayCache}\0")
+        )
+        {
+            Gss.Oid* mechanisms = stackalloc Gss.Oid[] { new(kerberos, KerberosOid.Length), new(spnego, SpnegoOid.Length) };
+            byte** pairs = stackalloc byte*[] { keytabKey, keytab, cacheKey, cache };
+            uint major = Gss.AcquireCredential(
+                out uint minor,
+                0,
+                uint.MaxValue,
+                new(mechanisms, isNegotiated ? 2 : 1),
+                Gss.AcceptOnly,
+                new(pairs, 2),
+                out nint credential,
+                null,
+                null
+            );
+            if (major == Gss.Complete && isNegotiated)
+            {
+                major = Gss.SetNegotiable(out minor, credential, new(mechanisms, 1));
+            }
+            if (major == Gss.Complete)
+            {
+                return credential;
+            }
+            string cause = Gss.Explain(major, minor);
+            _ = Gss.ReleaseCredential(out _, ref credential);
+            throw new IOException(cause);
+        }
+    }
+}

@@ -1,0 +1,44 @@
+using StreamCoord.Security;
+
+namespace StreamCoord.Silo.Options;
+
+/// <summary>Reads <see cref="KerberosOptions"/>, where the options are documented.</summary>
+internal static class KerberosSettings
+{
+    public const string KeytabKey = "Kerberos:KeytabPath";
+
+    public static KerberosOptions Read(SettingsReader settings)
+    {
+        var defaults = new KerberosOptions();
+        return new KerberosOptions
+        {
+            KeytabPath = settings.Text(KeytabKey, accepted: "a file path") is { } path ? Path.GetFullPath(path) : null,
+            KafkaService = settings.Text("Kerberos:KafkaService", defaults.KafkaService, "a service name")!,
+            ZooKeeperService = settings.Text("Kerberos:ZooKeeperService", defaults.ZooKeeperService, "a service name")!,
+            DefaultRealm = settings.Text("Kerberos:DefaultRealm", accepted: "a realm"),
+            NameRules = ReadRules(settings, "Kerberos:NameRules", "DEFAULT")!,
+            ZooKeeperNameRules = ReadRules(settings, "Kerberos:ZooKeeperNameRules", null),
+            RemovesHost = settings.Flag("Kerberos:RemoveHost", defaults.RemovesHost),
+            RemovesRealm = settings.Flag("Kerberos:RemoveRealm", defaults.RemovesRealm),
+        };
+    }
+
+    private static KerberosNameRules? ReadRules(SettingsReader settings, string key, string? byDefault)
+    {
+        string? rules = settings.Text(key, byDefault, "DEFAULT or rules, separated by commas or spaces");
+        try
+        {
+            // Every start reads the default, so it must not cost the parser's compilation.
+            return rules switch
+            {
+                null => null,
+                "DEFAULT" => KerberosNameRules.Default,
+                _ => KerberosNameRules.Parse(rules),
+            };
+        }
+        catch (FormatException failure)
+        {
+            throw SettingsReader.Refuse(key, rules!, $"it cannot be read: {failure.Message}");
+        }
+    }
+}
