@@ -42,6 +42,7 @@ namespace StreamCoord.Api;
 [JsonSerializable(typeof(Page<PartitionSummary>))]
 [JsonSerializable(typeof(Page<PlannedOffset>))]
 [JsonSerializable(typeof(Page<Quota>))]
+[JsonSerializable(typeof(Page<RoleSummary>))]
 [JsonSerializable(typeof(Page<SessionSummary>))]
 [JsonSerializable(typeof(Page<Subject>))]
 [JsonSerializable(typeof(Page<SubjectSummary>))]

@@ -171,6 +171,7 @@ internal static class CommandLine
         Add(root, InspectionCommands.All());
         Add(root, ExplainCommands.All());
         Add(root, UserCommands.All());
+        Add(root, RoleCommands.All());
         Add(root, AclCommands.All());
         Add(root, QueueCommands.All());
         Add(root, MirrorCommands.All());

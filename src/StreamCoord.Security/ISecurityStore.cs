@@ -28,6 +28,11 @@ public interface ISecurityStore
     /// </returns>
     Task<StoreOutcome> AlterUserAsync(string user, IReadOnlyDictionary<SaslMechanism, ScramCredential?> changes);
 
+    /// <summary>Gives a user a role, or takes it away. The user needs no credentials here.</summary>
+    /// <returns><see cref="ErrorCode.ResourceNotFound"/> if the user does not have the role that it is to lose.</returns>
+    Task<StoreOutcome> AlterRoleAsync(string user, string role, bool isAssigned) =>
+        Task.FromResult(StoreOutcome.Refused(ErrorCode.InvalidRequest, "This store keeps no roles."));
+
     /// <summary>Sets an entity's quotas. A null value removes the quota.</summary>
     Task<StoreOutcome> AlterQuotasAsync(QuotaEntity entity, IReadOnlyDictionary<QuotaKind, double?> changes);
 }

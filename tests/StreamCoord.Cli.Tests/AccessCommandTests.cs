@@ -13,6 +13,23 @@ public sealed class AccessCommandTests(OneSilo silo)
     }
 
     [Fact]
+    public async Task Roles_AreAssignedExplainedAndRevoked()
+    {
+        (await silo.RunAsync(["acls", "add", "--principal", "Role:night/shift", "--operation", "read", "--topic", "of-role"])).Done();
+        (await silo.RunAsync(["roles", "assign", "night/shift", "User:nora"])).Done();
+
+        Assert.Matches("night/shift +1 +nora", (await silo.RunAsync(["roles", "list"])).Done().Out);
+        Assert.Contains(
+            "Roles: night/shift, writer.",
+            (await silo.RunAsync(["explain", "access", "nora", "read", "topic", "of-role", "--roles", "writer"])).Done().Out,
+            StringComparison.Ordinal
+        );
+        (await silo.RunAsync(["roles", "revoke", "night/shift", "nora"])).Done();
+        Assert.Equal(ExitCodes.Refused, (await silo.RunAsync(["roles", "revoke", "night/shift", "nora"])).Code);
+        Assert.Equal(ExitCodes.Refused, (await silo.RunAsync(["roles", "assign", "a,b", "nora"])).Code);
+    }
+
+    [Fact]
     public async Task Rules_AreAddedListedAndRemoved()
     {
         string[] rule = ["--principal", "tool", "--operation", "read", "--operation", "describe-configs", "--topic", "acl-", "--prefixed"];

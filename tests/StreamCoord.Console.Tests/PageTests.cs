@@ -38,6 +38,7 @@ public sealed class PageTests(SampleCluster sample)
         ("tier", "tier", "This silo has no tier."),
         ("changes", "changes", "/shop/config"),
         ("access", "access", "Authorization is off"),
+        ("roles", "access?tab=roles", "operator"),
     ];
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;

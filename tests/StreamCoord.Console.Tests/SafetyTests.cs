@@ -81,7 +81,7 @@ public sealed class SafetyTests(SampleCluster sample)
         const string Link = "Sign in with your identity provider";
         await using OpenIdProvider provider = await OpenIdProvider.StartAsync();
         await using StreamCoordServer server = await Secured
-            .WithSetting("Authorization:SuperUsers", "User:olivia")
+            .WithSetting("OAuth:RolesClaim", "realm_access.roles")
             .WithSetting("OAuth:Issuer", provider.Issuer)
             .WithSetting("OAuth:Audience", "kafka")
             .WithSetting("OAuth:ClientId", "console")
@@ -98,7 +98,7 @@ public sealed class SafetyTests(SampleCluster sample)
         provider.SignIn = (provider.Issue("olivia", audience: "another app"), null);
         await tab.ClickAsync(Link);
         await tab.ShowsAsync("Signing in at the provider failed.");
-        provider.SignIn = (provider.Issue("olivia"), null);
+        provider.SignIn = (provider.Issue("olivia", roles: ["reader", "a.b"]), null);
         await tab.ClickAsync(Link);
 
         await tab.ShowsAsync("Sign out olivia");

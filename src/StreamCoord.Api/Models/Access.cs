@@ -16,7 +16,14 @@ public sealed record Identity(
 
     /// <summary>Whether people can sign in with a Kerberos ticket.</summary>
     public bool HasKerberos { get; init; }
+
+    /// <summary>The caller's assigned roles, and those of its token.</summary>
+    public IReadOnlyList<string>? Roles { get; init; }
 }
+
+/// <summary>A role, with the users who are assigned it and the number of ACLs that name it.</summary>
+/// <param name="Allows">What a ready role allows without ACLs; otherwise null.</param>
+public sealed record RoleSummary(string Name, IReadOnlyList<string> Users, int Acls, string? Allows);
 
 /// <summary>The OpenID provider's sign-in page. The caller adds its redirect_uri, state and code_challenge to the query.</summary>
 public sealed record ProviderPage(string Address);

@@ -13,7 +13,7 @@ internal static class AclCommands
 {
     private const string ClusterName = "kafka-cluster";
 
-    private static readonly Option<string?> Principal = new("--principal") { Description = "A user name; * for all." };
+    private static readonly Option<string?> Principal = new("--principal") { Description = "A user name, * for all users, or Role:NAME." };
     private static readonly Option<string[]> Operations = new("--operation")
     {
         Description =
@@ -162,7 +162,7 @@ internal static class AclCommands
         return resources;
     }
 
-    private static string NameOf(string user) => user.StartsWith("User:", StringComparison.Ordinal) ? user : $"User:{user}";
+    private static string NameOf(string user) => user.Split(':', 2) is ["User" or "Role", _] ? user : $"User:{user}";
 
     private static void Print(Invocation call, IReadOnlyList<KafkaAcl> rules)
     {

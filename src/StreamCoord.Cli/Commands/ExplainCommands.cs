@@ -18,6 +18,7 @@ internal static class ExplainCommands
         Arity = ArgumentArity.ZeroOrOne,
     };
     private static readonly Option<string?> Host = new("--host") { Description = "The client's address." };
+    private static readonly Option<string?> Roles = new("--roles") { Description = "The roles in its token, separated by commas." };
 
     public static CommandGroup All() =>
         new(
@@ -27,7 +28,10 @@ internal static class ExplainCommands
                 (new Command("group", "Explain a group's lag and rebalances.") { Name }, call => ExplainAsync(call, "groups")),
                 (new Command("topic", "Explain unavailable replicas and local bytes.") { Name }, call => ExplainAsync(call, "topics")),
                 (new Command("session", "Explain why a session ended.") { Name }, call => ExplainAsync(call, "sessions")),
-                (new Command("access", "Show the ACL that decides a request.") { User, Operation, Type, Resource, Host }, AccessAsync),
+                (
+                    new Command("access", "Show the ACL or role that decides a request.") { User, Operation, Type, Resource, Host, Roles },
+                    AccessAsync
+                ),
             ]
         );
 
@@ -42,7 +46,8 @@ internal static class ExplainCommands
                 ("operation", call.Value(Operation)),
                 ("resource_type", call.Value(Type)),
                 ("resource_name", call.Value(Resource)),
-                ("host", call.Value(Host))
+                ("host", call.Value(Host)),
+                ("roles", call.Value(Roles))
             ),
             Lines
         );

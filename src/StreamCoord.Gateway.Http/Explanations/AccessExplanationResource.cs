@@ -20,10 +20,18 @@ internal sealed class AccessExplanationResource(ISecurityStore store, Authorizat
             Word(context, "operation", AclOperation.Read),
             type,
             type == AclResourceType.Cluster ? AclPattern.ClusterName : Required(context, "resource_name")
-        );
+        )
+        {
+            ClaimedRoles = RequestParameters.Query(context, "roles")?.Split(',').Select(name => Role.Prefix + name).ToHashSet(),
+        };
         AclSet acls = store.Current.Acls;
-        AclBinding[] own = [.. request.FindAcls(acls).Where(acl => acl.Rule.IsAbout(request.Principal.ToString(), acl.Rule.Host))];
+        Requester requester = acls.RequesterOf($"{request.Principal}", request.Host, request.ClaimedRoles);
+        AclBinding[] own = [.. request.FindAcls(acls).Where(acl => acl.Rule.IsAbout(requester with { Host = acl.Rule.Host }))];
         List<string> evidence = [.. own.Take(AclsMax).Select(acl => $"ACL: {AccessRequest.Describe(acl)}.")];
+        if (requester.Roles.Any())
+        {
+            evidence.Add($"Roles: {string.Join(", ", requester.Roles.Select(role => role[Role.Prefix.Length..]))}.");
+        }
         if (request.Host == AclRule.AnyHost && own.Any(acl => acl.Rule.Host != AclRule.AnyHost))
         {
             evidence.Add("Some ACLs apply to one address only. Specify the client's address to include them.");

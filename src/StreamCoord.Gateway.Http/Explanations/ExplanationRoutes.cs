@@ -83,7 +83,8 @@ internal static class ExplanationRoutes
             new ApiParameter("operation", "query", "Default: READ."),
             new ApiParameter("resource_type", "query", "Default: TOPIC."),
             new ApiParameter("resource_name", "query", "Not needed for the cluster."),
-            new ApiParameter("host", "query", "The client's address. Default: only ACLs for all hosts apply.")
+            new ApiParameter("host", "query", "The client's address. Default: only ACLs for all hosts apply."),
+            new ApiParameter("roles", "query", "The roles in the user's token, separated by commas.")
         );
     }
 }

@@ -19,7 +19,7 @@ internal static class RegistryRights
             .Store.Current.Acls.OfType(AclResourceType.Subject)
             .Where(acl => acl.Key.Name == AclPattern.GlobalSubject)
             .SelectMany(acl => acl.Value)
-            .Any(rule => rule.Covers(caller.Principal.ToString(), caller.Host, AclOperation.Read));
+            .Any(rule => rule.Covers(caller.Requester, AclOperation.Read));
 
     /// <summary>Returns the subject, or refuses the request.</summary>
     public static string RequireSubject(this HttpContext context, AclOperation operation, string subject, string? shownAs = null)

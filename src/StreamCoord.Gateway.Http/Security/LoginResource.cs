@@ -16,6 +16,9 @@ internal sealed class LoginResource(
     ISignInProvider? provider = null
 )
 {
+    // Browsers drop a cookie whose name and value exceed 4,096 bytes.
+    private const int CookieBytesMax = 4_000;
+
     private static readonly AclOperation[] Operations =
     [
         AclOperation.Read,
@@ -67,7 +70,7 @@ internal sealed class LoginResource(
             throw new RequestException(GatewayErrors.InvalidRequest("Specify code, verifier and redirect."));
         }
         TokenUser user = await AskProviderAsync(context, asked => asked.RedeemAsync(code, verifier, redirect));
-        SignIn(context, user.Name, isOfProvider: true);
+        SignIn(context, user.Name, isOfProvider: true, user.Roles);
     }
 
     private async Task<T> AskProviderAsync<T>(HttpContext context, Func<ISignInProvider, Task<T>> ask)
@@ -87,11 +90,18 @@ internal sealed class LoginResource(
         }
     }
 
-    private void SignIn(HttpContext context, string user, bool isOfProvider)
+    private void SignIn(HttpContext context, string user, bool isOfProvider, IReadOnlySet<string>? roles = null)
     {
+        string ticket = tickets.Issue(user, roles, isOfProvider);
+        if (roles is not null && ticket.Length > CookieBytesMax)
+        {
+            throw new RequestException(
+                GatewayErrors.InvalidRequest($"The {roles.Count} roles of '{user}' do not fit into a cookie. Let the provider send fewer.")
+            );
+        }
         context.Response.Cookies.Append(
             ApiClient.LoginCookie,
-            tickets.Issue(user, isOfProvider),
+            ticket,
             new CookieOptions
             {
                 HttpOnly = true,
@@ -119,6 +129,7 @@ internal sealed class LoginResource(
             )
             {
                 HasProvider = provider is not null,
+                Roles = [.. context.Features.Get<HttpCaller>()?.Requester.Roles.Select(role => role[Role.Prefix.Length..]) ?? []],
                 HasKerberos = users.Kerberos is not null,
             }
         );

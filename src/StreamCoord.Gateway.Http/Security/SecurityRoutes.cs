@@ -4,7 +4,7 @@ using StreamCoord.Security;
 
 namespace StreamCoord.Gateway.Http.Security;
 
-/// <summary>The routes of ACLs, users, signing in and quotas.</summary>
+/// <summary>The routes of ACLs, users, roles, signing in and quotas.</summary>
 internal static class SecurityRoutes
 {
     private const string Json = "application/json";
@@ -16,12 +16,14 @@ internal static class SecurityRoutes
         services.AddSingleton<QuotaResource>();
         services.AddSingleton<AclResource>();
         services.AddSingleton<UserResource>();
+        services.AddSingleton<RoleResource>();
     }
 
     public static void MapSecurityRoutes(this IEndpointRouteBuilder routes)
     {
         MapAcls(routes);
         MapUsers(routes);
+        MapRoles(routes);
         MapLogin(routes);
         MapQuotas(routes);
     }
@@ -34,7 +36,7 @@ internal static class SecurityRoutes
             new("resource_type", "query", "TOPIC, GROUP, CLUSTER, TRANSACTIONAL_ID, DELEGATION_TOKEN, USER or ANY. Required for DELETE."),
             new("resource_name", "query", "Default: any."),
             new("pattern_type", "query", "LITERAL, PREFIXED, MATCH (all patterns matching the name) or ANY. Required for DELETE."),
-            new("principal", "query", "User:name. Default: any."),
+            new("principal", "query", "User:name or Role:name. Default: any."),
             new("host", "query", "Client address. Default: any."),
             new(
                 "operation",
@@ -109,6 +111,22 @@ internal static class SecurityRoutes
             done
         );
         routes.Map("DELETE", "/v1/users/{user}", users.DeleteAsync, "Users", "Delete a user", new ClusterNeeds(AclOperation.Alter), done);
+    }
+
+    private static void MapRoles(IEndpointRouteBuilder routes)
+    {
+        const string Assignment = "/v1/roles/{role}/users/{user}";
+        RoleResource roles = routes.ServiceProvider.GetRequiredService<RoleResource>();
+        object[] change = [new ClusterNeeds(AclOperation.Alter), new ApiAnswer(StatusCodes.Status204NoContent, null, "Committed.")];
+        routes.MapQuery(
+            "/v1/roles",
+            _ => roles.ListAsync(),
+            "Users",
+            "List roles with their users",
+            new ClusterNeeds(AclOperation.Describe)
+        );
+        routes.Map("PUT", Assignment, context => roles.AlterAsync(context, isAssigned: true), "Users", "Assign a role", change);
+        routes.Map("DELETE", Assignment, context => roles.AlterAsync(context, isAssigned: false), "Users", "Revoke a role", change);
     }
 
     private static void MapLogin(IEndpointRouteBuilder routes)

@@ -25,7 +25,10 @@ internal sealed class ZNodeRequests(ICoordination coordination, ZNodeOptions opt
     public async Task<ZNodeCaller> CallerAsync(HttpContext context)
     {
         ZNodeCaller caller = new ZNodeCaller(SessionId.None, IdentitiesOf(context)).Through(HttpOrigins.ListenerOf(context));
-        if ((context.Caller()?.Name ?? context.Features.Get<TokenUser>()?.Name ?? authentication.FindSignedIn(context.Request)) is { } user)
+        if (
+            (context.Caller()?.Name ?? context.Features.Get<TokenUser>()?.Name ?? authentication.FindSignedIn(context.Request)?.Name) is
+            { } user
+        )
         {
             caller = caller with { Origin = caller.Origin! with { User = user } };
         }
@@ -102,8 +105,8 @@ internal sealed class ZNodeRequests(ICoordination coordination, ZNodeOptions opt
         && authentication.FindUser(context) is { } user
             ? caller with
             {
-                Identities = [.. caller.Identities, ZNodePrincipals.IdentityOf(user)],
-                Origin = HttpOrigins.Of(context) with { User = user },
+                Identities = [.. caller.Identities, .. ZNodePrincipals.IdentitiesOf(user)],
+                Origin = HttpOrigins.Of(context) with { User = user.Name },
             }
             : caller;
 

@@ -14,15 +14,20 @@ internal sealed class LimitedAccess(ClientSession client, ISecurityStore store, 
     public bool Allows(AclOperation operation, AclResourceType type, string name)
     {
         AclSet acls = store.Current.Acls;
-        bool isAllowed = Authorizer.Allows(acls, options, client.PrincipalText, client.Host, operation, type, name);
+        bool isAllowed = Authorizer.Allows(acls, options, RequesterIn(acls), operation, type, name);
         if (!isAllowed)
         {
-            new AccessRequest(client.Principal, client.Host, operation, type, name).RecordDenial(events, acls, options);
+            new AccessRequest(client.Principal, client.Host, operation, type, name)
+            {
+                ClaimedRoles = client.Sasl.ClaimedRoles,
+            }.RecordDenial(events, acls, options);
         }
         return isAllowed;
     }
 
     /// <inheritdoc/>
     public bool AllowsSomewhere(AclOperation operation, AclResourceType type) =>
-        Authorizer.AllowsSomewhere(store.Current.Acls, options, client.PrincipalText, client.Host, operation, type);
+        Authorizer.AllowsSomewhere(store.Current.Acls, options, RequesterIn(store.Current.Acls), operation, type);
+
+    private Requester RequesterIn(AclSet acls) => acls.RequesterOf(client.PrincipalText, client.Host, client.Sasl.ClaimedRoles);
 }

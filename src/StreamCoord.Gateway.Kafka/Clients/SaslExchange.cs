@@ -26,6 +26,9 @@ internal sealed class SaslExchange(
     private GssapiExchange? _gssapi;
     private string? _refusal;
     private string? _user;
+
+    // The roles of the login in progress, which apply only once it has succeeded.
+    private IReadOnlySet<string>? _offeredRoles;
     private long _authenticatedAt;
 
     // The session lifetime in milliseconds; 0 for unlimited.
@@ -44,6 +47,9 @@ internal sealed class SaslExchange(
 
     /// <summary>Whether the handshake is complete and the token exchange is in progress.</summary>
     public bool IsInProgress => _mechanism is not null;
+
+    /// <summary>The roles in the token of the last successful login; null for none.</summary>
+    public IReadOnlySet<string>? ClaimedRoles { get; private set; }
 
     /// <summary>The session lifetime in milliseconds; 0 for unlimited.</summary>
     public long LifetimeMs => _user is null || IsInProgress ? 0 : _lifetimeMs;
@@ -90,7 +96,7 @@ internal sealed class SaslExchange(
             HasFailed = true;
             return ErrorCode.UnsupportedSaslMechanism;
         }
-        (_mechanism, _refusal) = (known, null);
+        (_mechanism, _refusal, _offeredRoles) = (known, null, null);
         _scram = known is SaslMechanism.ScramSha256 or SaslMechanism.ScramSha512
             ? new ScramServer(user => users.Find(known, user), newNonce())
             : null;
@@ -142,6 +148,7 @@ internal sealed class SaslExchange(
         {
             TokenUser user = await users.Tokens!.VerifyAsync(BearerMessage.ReadToken(message.Span));
             BearerMessage.CheckAuthorizationId(message.Span, user.Name);
+            _offeredRoles = user.Roles;
             return ([], user.Name, Math.Max(1, (long)(user.ExpiresAt - time.GetUtcNow()).TotalMilliseconds));
         }
         catch (SaslException failure)
@@ -171,7 +178,7 @@ internal sealed class SaslExchange(
             throw new SaslException("The user cannot change during reauthentication.");
         }
         (_user, _mechanism, _scram, _gssapi, ExpectsBareToken) = (user, null, null, null, false);
-        _authenticatedAt = time.GetTimestamp();
+        (ClaimedRoles, _authenticatedAt) = (_offeredRoles, time.GetTimestamp());
         _lifetimeMs =
             credentialMs == 0 || options.ReauthenticateMs == 0
                 ? Math.Max(credentialMs, options.ReauthenticateMs)

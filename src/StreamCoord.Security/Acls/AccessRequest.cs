@@ -5,6 +5,9 @@ namespace StreamCoord.Security;
 /// <summary>An operation that a client wants to perform, for explaining the decision of the <see cref="Authorizer"/>.</summary>
 public sealed record AccessRequest(Principal Principal, string Host, AclOperation Operation, AclResourceType Type, string Name)
 {
+    /// <summary>The roles in the client's token, as principals; null for none.</summary>
+    public IReadOnlySet<string>? ClaimedRoles { get; init; }
+
     /// <summary>Formats a resource pattern.</summary>
     public static string Describe(AclPattern pattern) =>
         $"{pattern.ResourceType} {(pattern.PatternType == AclPatternType.Prefixed ? "prefix " : "")}{pattern.Name}";
@@ -23,17 +26,20 @@ public sealed record AccessRequest(Principal Principal, string Host, AclOperatio
     public string Explain(AclSet acls, AuthorizationOptions options)
     {
         string principal = Principal.ToString();
-        bool isAllowed = !options.Enabled || Authorizer.Allows(acls, options, principal, Host, Operation, Type, Name);
+        Requester requester = acls.RequesterOf(principal, Host, ClaimedRoles);
+        bool isAllowed = !options.Enabled || Authorizer.Allows(acls, options, requester, Operation, Type, Name);
         AclBinding? deciding = FindAcls(acls)
             .FirstOrDefault(acl =>
                 isAllowed
-                    ? acl.Rule.Permission == AclEffect.Allow && Authorizer.Grants(acl.Rule, principal, Host, Operation)
-                    : acl.Rule.Permission == AclEffect.Deny && acl.Rule.Covers(principal, Host, Operation)
+                    ? acl.Rule.Permission == AclEffect.Allow && Authorizer.Grants(acl.Rule, requester, Operation)
+                    : acl.Rule.Permission == AclEffect.Deny && acl.Rule.Covers(requester, Operation)
             );
         string reason =
             !options.Enabled ? "authorization is off"
             : options.SuperUsers.Contains(principal) ? "it is a super user"
             : deciding is not null ? $"of the ACL '{Describe(deciding)}'"
+            : isAllowed && Role.FindReady(requester, options, Operation, Type, Name) is { } role
+                ? $"it has the ready role '{role[Role.Prefix.Length..]}'"
             : Type == AclResourceType.Subject && !FindAcls(acls).Any()
                 ? $"the subject has no ACLs, so access to the topic {options.SchemaTopic} decides"
             : isAllowed ? $"the resource has no ACLs and {nameof(options.AllowIfNoAcl)} is on"
@@ -45,7 +51,7 @@ public sealed record AccessRequest(Principal Principal, string Host, AclOperatio
     public void RecordDenial(IEventLog? events, AclSet acls, AuthorizationOptions options)
     {
         // The key is a hash, because the throttle would otherwise retain names of any length.
-        if (events?.Admits(SubjectKinds.User, GetHashCode()) == true)
+        if (events?.Admits(SubjectKinds.User, HashCode.Combine(Principal, Host, Operation, Type, Name)) == true)
         {
             events.Decided(SubjectKinds.User, Principal.Name, $"Denied a request from {Host}: {Explain(acls, options)}");
         }

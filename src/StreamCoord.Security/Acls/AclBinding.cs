@@ -15,7 +15,7 @@ public sealed record AclBinding(AclPattern Pattern, AclRule Rule)
             : Pattern.Name.Length == 0 ? "The resource name must not be empty."
             : Pattern.ResourceType == AclResourceType.Cluster && Pattern.Name != AclPattern.ClusterName
                 ? $"The cluster resource must be named {AclPattern.ClusterName}."
-            : Principal.TryParse(Rule.Principal) is null ? $"'{Rule.Principal}' is not of the form User:name."
+            : Principal.TryParse(Rule.Principal) is null ? $"'{Rule.Principal}' is not of the form User:name or Role:name."
             : Rule.Host.Length == 0 ? "The host must not be empty. Use * for all hosts."
             : Rule.Operation is <= AclOperation.Any or > AclOperation.DescribeTokens ? "Invalid ACL operation."
             : Rule.Permission is AclEffect.Allow or AclEffect.Deny ? null

@@ -1,7 +1,7 @@
 namespace StreamCoord.Security;
 
 /// <summary>Allows or denies an operation to a principal. Immutable.</summary>
-/// <param name="Principal">The principal, such as <c>User:alice</c>; <c>User:*</c> matches all users.</param>
+/// <param name="Principal">The principal, such as <c>User:alice</c> or <c>Role:support</c>; <c>User:*</c> matches all users.</param>
 /// <param name="Host">The client address; <see cref="AnyHost"/> matches all.</param>
 /// <param name="Operation">The operation; <see cref="AclOperation.All"/> matches all.</param>
 /// <param name="Permission">Whether the operation is allowed or denied.</param>
@@ -12,11 +12,18 @@ public sealed record AclRule(string Principal, string Host, AclOperation Operati
 
     private static readonly string Everybody = Security.Principal.Everybody.ToString();
 
-    /// <summary>Whether the rule matches the principal, host and operation. Implied operations do not match.</summary>
-    public bool Covers(string principal, string host, AclOperation operation) =>
-        (Operation == operation || Operation == AclOperation.All) && IsAbout(principal, host);
+    /// <summary>Whether the rule matches the principal, host and operation. Implied operations and roles do not match.</summary>
+    public bool Covers(string principal, string host, AclOperation operation) => Covers(new Requester(principal, host), operation);
 
-    /// <summary>Whether the rule matches the principal and host.</summary>
-    public bool IsAbout(string principal, string host) =>
-        (Principal == principal || Principal == Everybody) && (Host == AnyHost || Host == host);
+    /// <summary>Whether the rule matches the requester and the operation. Implied operations do not match.</summary>
+    public bool Covers(in Requester requester, AclOperation operation) =>
+        (Operation == operation || Operation == AclOperation.All) && IsAbout(requester);
+
+    /// <summary>Whether the rule matches the principal and host. Roles do not match.</summary>
+    public bool IsAbout(string principal, string host) => IsAbout(new Requester(principal, host));
+
+    /// <summary>Whether the rule names the requester or one of its roles, and matches its host.</summary>
+    public bool IsAbout(in Requester requester) =>
+        (Principal == requester.Principal || Principal == Everybody || requester.Has(Principal))
+        && (Host == AnyHost || Host == requester.Host);
 }

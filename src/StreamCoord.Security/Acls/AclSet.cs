@@ -1,6 +1,6 @@
 namespace StreamCoord.Security;
 
-/// <summary>A snapshot of all ACLs, indexed by resource name. Immutable.</summary>
+/// <summary>A snapshot of all ACLs, indexed by resource name, and of the users' roles. Immutable.</summary>
 public sealed class AclSet
 {
     private readonly Dictionary<AclPattern, IReadOnlyList<AclRule>> _rules;
@@ -19,8 +19,15 @@ public sealed class AclSet
     /// <summary>The empty set.</summary>
     public static AclSet Empty { get; } = new([]);
 
+    /// <summary>The assigned roles by user, both as principals.</summary>
+    public IReadOnlyDictionary<string, IReadOnlySet<string>> Roles { get; init; } = new Dictionary<string, IReadOnlySet<string>>();
+
     /// <summary>Every rule.</summary>
     public IEnumerable<AclBinding> All => _rules.SelectMany(one => one.Value.Select(rule => new AclBinding(one.Key, rule)));
+
+    /// <summary>Adds a user's assigned roles to those of its token.</summary>
+    public Requester RequesterOf(string principal, string host, IReadOnlySet<string>? claimed = null) =>
+        new(principal, host, Roles.GetValueOrDefault(principal), claimed);
 
     /// <summary>The patterns of a type with their rules.</summary>
     public IEnumerable<KeyValuePair<AclPattern, IReadOnlyList<AclRule>>> OfType(AclResourceType type) =>

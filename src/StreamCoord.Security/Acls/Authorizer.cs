@@ -22,9 +22,19 @@ public static class Authorizer
         AclOperation operation,
         AclResourceType type,
         string name
+    ) => Allows(acls, options, acls.RequesterOf(principal, host), operation, type, name);
+
+    /// <summary>Whether a user may perform an operation on a resource. A rule that denies it to one of the user's roles wins too.</summary>
+    public static bool Allows(
+        AclSet acls,
+        AuthorizationOptions options,
+        in Requester requester,
+        AclOperation operation,
+        AclResourceType type,
+        string name
     )
     {
-        if (options.SuperUsers.Contains(principal))
+        if (options.SuperUsers.Contains(requester.Principal))
         {
             return true;
         }
@@ -36,20 +46,21 @@ public static class Authorizer
             for (int i = 0; i < rules.Count; i++)
             {
                 AclRule rule = rules[i];
-                if (rule.Permission == AclEffect.Deny && rule.Covers(principal, host, operation))
+                if (rule.Permission == AclEffect.Deny && rule.Covers(requester, operation))
                 {
                     return false;
                 }
-                isAllowed |= rule.Permission == AclEffect.Allow && Grants(rule, principal, host, operation);
+                isAllowed |= rule.Permission == AclEffect.Allow && Grants(rule, requester, operation);
             }
         }
+        isAllowed = isAllowed || Role.FindReady(requester, options, operation, type, name) is not null;
         if (!isAny && type == AclResourceType.Subject)
         {
             // The registry must not open a topic that ACLs protect. Changes also need Read, because their responses contain schemas.
-            return Allows(acls, options, principal, host, AclOperation.Read, AclResourceType.Topic, options.SchemaTopic)
+            return AllowsOnSchemaTopic(acls, options, requester, AclOperation.Read, hasReadyRole: isAllowed)
                 && (
                     operation is AclOperation.Read or AclOperation.Describe or AclOperation.DescribeConfigs
-                    || Allows(acls, options, principal, host, AclOperation.Write, AclResourceType.Topic, options.SchemaTopic)
+                    || AllowsOnSchemaTopic(acls, options, requester, AclOperation.Write, hasReadyRole: isAllowed)
                 );
         }
         return isAllowed || (!isAny && options.AllowIfNoAcl);
@@ -66,9 +77,18 @@ public static class Authorizer
         string host,
         AclOperation operation,
         AclResourceType type
+    ) => AllowsSomewhere(acls, options, acls.RequesterOf(principal, host), operation, type);
+
+    /// <summary>The same for a user whose token may have roles.</summary>
+    public static bool AllowsSomewhere(
+        AclSet acls,
+        AuthorizationOptions options,
+        Requester requester,
+        AclOperation operation,
+        AclResourceType type
     )
     {
-        if (options.SuperUsers.Contains(principal))
+        if (options.SuperUsers.Contains(requester.Principal))
         {
             return true;
         }
@@ -78,6 +98,7 @@ public static class Authorizer
             return false;
         }
         return options.AllowIfNoAcl
+            || Role.FindReady(requester, options, operation, type, "") is not null
             || PatternsThat(AclEffect.Allow).Any(allowed => IsEverything(allowed) || !denied.Any(deny => IsVoidedBy(allowed, deny)));
 
         IEnumerable<AclPattern> PatternsThat(AclEffect permission) =>
@@ -85,11 +106,7 @@ public static class Authorizer
                 .Where(one =>
                     one.Value.Any(rule =>
                         rule.Permission == permission
-                        && (
-                            permission == AclEffect.Deny
-                                ? rule.Covers(principal, host, operation)
-                                : Grants(rule, principal, host, operation)
-                        )
+                        && (permission == AclEffect.Deny ? rule.Covers(requester, operation) : Grants(rule, requester, operation))
                     )
                 )
                 .Select(one => one.Key);
@@ -100,6 +117,19 @@ public static class Authorizer
     /// <param name="type">The resource type, which determines the applicable operations.</param>
     public static int Operations(Func<AclOperation, bool> isAllowed, AclResourceType type) =>
         OperationsOf(type).Where(isAllowed).Aggregate(0, (bits, operation) => bits | (1 << (int)operation));
+
+    private static bool AllowsOnSchemaTopic(
+        AclSet acls,
+        AuthorizationOptions options,
+        Requester requester,
+        AclOperation operation,
+        bool hasReadyRole
+    ) =>
+        hasReadyRole
+            ? !acls.For(AclResourceType.Topic, options.SchemaTopic)
+                .SelectMany(rules => rules)
+                .Any(rule => rule.Permission == AclEffect.Deny && rule.Covers(requester, operation))
+            : Allows(acls, options, requester, operation, AclResourceType.Topic, options.SchemaTopic);
 
     private static AclOperation[] OperationsOf(AclResourceType type) =>
         type switch
@@ -138,9 +168,9 @@ public static class Authorizer
             _ => [AclOperation.Describe],
         };
 
-    internal static bool Grants(AclRule rule, string principal, string host, AclOperation operation) =>
+    internal static bool Grants(AclRule rule, in Requester requester, AclOperation operation) =>
         (rule.Operation == operation || rule.Operation == AclOperation.All || Implies(rule.Operation, operation))
-        && rule.IsAbout(principal, host);
+        && rule.IsAbout(requester);
 
     private static bool Implies(AclOperation allowed, AclOperation wanted) =>
         wanted switch

@@ -11,4 +11,8 @@ public interface ITokenVerifier
 /// <summary>A user authenticated by a token. Immutable.</summary>
 /// <param name="Name">The user's name.</param>
 /// <param name="ExpiresAt">When the token stops being accepted: its expiry plus the allowed clock skew.</param>
-public sealed record TokenUser(string Name, DateTimeOffset ExpiresAt);
+public sealed record TokenUser(string Name, DateTimeOffset ExpiresAt)
+{
+    /// <summary>The roles in the token, as principals such as <c>Role:reader</c>; null for none.</summary>
+    public IReadOnlySet<string>? Roles { get; init; }
+}

@@ -10,6 +10,16 @@ public static class ZNodePrincipals
     /// </summary>
     public const string Scheme = "kafka";
 
+    private const string RoleScheme = "kafka-role";
+
+    /// <summary>The identities of a user and of the roles in its token.</summary>
+    public static IEnumerable<AuthIdentity> IdentitiesOf(TokenUser user) =>
+        [IdentityOf(user.Name), .. user.Roles?.Select(role => new AuthIdentity(RoleScheme, role)) ?? []];
+
+    /// <summary>The roles in the caller's token.</summary>
+    public static IReadOnlySet<string> RolesOf(ZNodeCaller caller) =>
+        caller.Identities.Where(identity => identity.Scheme == RoleScheme).Select(identity => identity.Id).ToHashSet();
+
     /// <summary>The identity of a user.</summary>
     public static AuthIdentity IdentityOf(string user) => new(Scheme, user);
 

@@ -25,6 +25,7 @@ public sealed class OAuthTests : IAsyncLifetime
             "--StreamCoord:Kafka:Security=SaslPlaintext",
             $"--StreamCoord:OAuth:Issuer={_provider.Issuer}",
             "--StreamCoord:OAuth:Audience=kafka",
+            "--StreamCoord:OAuth:RolesClaim=realm_access.roles",
             "--StreamCoord:OAuth:ClockSkewMs=50000",
             "--StreamCoord:Authorization:Enabled=true",
             "--StreamCoord:Authorization:SuperUsers=User:admin",
@@ -51,6 +52,27 @@ public sealed class OAuthTests : IAsyncLifetime
         );
 
         Assert.Equal(KafkaError.TopicAuthorizationFailed, refusal.Results[0].Error.Code);
+    }
+
+    [Fact]
+    public async Task ARole_FromATokenOrAnAssignment_HoldsForKafkaHttpAndServiceZNodes()
+    {
+        string claimed = _provider.Issue("olga", roles: ["operator"]);
+        string plain = _provider.Issue("olga");
+        using IAdminClient withRole = Connect(claimed);
+        using IAdminClient without = Connect(plain);
+
+        await withRole.CreateTopicsAsync([new TopicSpecification { Name = "by-claim", NumPartitions = 1 }]);
+        await Assert.ThrowsAsync<DeleteTopicsException>(() => without.DeleteTopicsAsync(["by-claim"]));
+        Assert.Equal(HttpStatusCode.Created, await AskAsync(HttpMethod.Post, "/v1/znodes/zookeeper/quota/a", claimed));
+        Assert.Equal(HttpStatusCode.Forbidden, await AskAsync(HttpMethod.Post, "/v1/znodes/zookeeper/quota/b", plain));
+        Assert.Equal(HttpStatusCode.Forbidden, await AskAsync(HttpMethod.Put, "/v1/roles/operator/users/olga", plain));
+
+        Assert.Equal(HttpStatusCode.NoContent, await AskAsync(HttpMethod.Put, "/v1/roles/operator/users/olga", claimed));
+        await without.DeleteTopicsAsync(["by-claim"]);
+        Assert.Equal(HttpStatusCode.Created, await AskAsync(HttpMethod.Post, "/v1/znodes/zookeeper/quota/b", plain));
+        Assert.Equal(HttpStatusCode.NoContent, await AskAsync(HttpMethod.Delete, "/v1/roles/operator/users/olga", plain));
+        Assert.Equal(HttpStatusCode.Forbidden, await AskAsync(HttpMethod.Get, "/v1/roles", plain));
     }
 
     [Fact]
@@ -108,6 +130,13 @@ public sealed class OAuthTests : IAsyncLifetime
         request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", token);
         using HttpResponseMessage response = await _silo.Http.SendAsync(request, TestContext.Current.CancellationToken);
         return await response.Content.ReadAsStringAsync(TestContext.Current.CancellationToken);
+    }
+
+    private async Task<HttpStatusCode> AskAsync(HttpMethod method, string path, string token)
+    {
+        using var request = new HttpRequestMessage(method, path) { Headers = { Authorization = new("Bearer", token) } };
+        using HttpResponseMessage response = await _silo.Http.SendAsync(request, TestContext.Current.CancellationToken);
+        return response.StatusCode;
     }
 
     private IAdminClient Connect(string token, Action<string>? failed = null)

@@ -54,7 +54,8 @@ internal sealed class OpenIdProvider : IAsyncDisposable
     /// <param name="audience">The token's audience.</param>
     /// <param name="lifetime">How long it is valid; a negative time for one that has expired.</param>
     /// <param name="signer">The signing key, or null for the provider's key.</param>
-    public string Issue(string user, string audience = "kafka", TimeSpan? lifetime = null, RSA? signer = null)
+    /// <param name="roles">Its claim realm_access.roles.</param>
+    public string Issue(string user, string audience = "kafka", TimeSpan? lifetime = null, RSA? signer = null, string[]? roles = null)
     {
         long expires = TimeProvider.System.GetUtcNow().Add(lifetime ?? TimeSpan.FromMinutes(5)).ToUnixTimeSeconds();
         string header = Encode(
@@ -71,6 +72,7 @@ internal sealed class OpenIdProvider : IAsyncDisposable
                 ["iss"] = Issuer,
                 ["aud"] = audience,
                 ["sub"] = user,
+                ["realm_access"] = new { roles },
                 ["iat"] = expires - 3_600,
                 ["exp"] = expires,
             }

@@ -110,6 +110,9 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
         GET /v3/clusters/{cluster}/consumer-groups/{group}/lags/{topic}/partitions/{partition}: Describe Group
         POST /v1/groups/{group}/offsets: Read Group
         DELETE /v1/groups/{group}: Delete Group
+        GET /v1/roles: Describe Cluster
+        PUT /v1/roles/{role}/users/{user}: Alter Cluster
+        DELETE /v1/roles/{role}/users/{user}: Alter Cluster
         GET /v1/users: Describe Cluster
         PUT /v1/users/{user}: Alter Cluster
         DELETE /v1/users/{user}: Alter Cluster
@@ -355,6 +358,7 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
             .Replace("{command}", "ruok", StringComparison.Ordinal)
             .Replace("{consumer}", "c", StringComparison.Ordinal)
             .Replace("{user}", "nobody", StringComparison.Ordinal)
+            .Replace("{role}", "idler", StringComparison.Ordinal)
             .Replace("{instance}", "i", StringComparison.Ordinal)
             .Replace(
                 "{path}",

@@ -139,8 +139,10 @@ internal sealed partial class HttpAuthentication(
             RequestException.Throw(GatewayErrors.Unavailable("ACLs are not loaded yet. Try again."));
         }
         SecuritySnapshot current = store.Current;
-        var caller = new HttpCaller(Identify(context.Request), AddressOf(context), store, options)
+        TokenUser? user = Identify(context.Request);
+        var caller = new HttpCaller(user is null ? Principal.Anonymous : Principal.User(user.Name), AddressOf(context), store, options)
         {
+            ClaimedRoles = user?.Roles,
             AdmittedBy = current,
             Events = events,
         };
@@ -170,19 +172,19 @@ internal sealed partial class HttpAuthentication(
     /// Returns the Kafka user that a znode request authenticates as, or null if access control is off or there is no such login. The znode
     /// digest scheme uses the same header, so credentials that match no Kafka user are not an error.
     /// </summary>
-    public string? FindUser(HttpContext context) =>
+    public TokenUser? FindUser(HttpContext context) =>
         options.Enabled && store.Loaded.IsCompletedSuccessfully
-            ? context.Features.Get<TokenUser>()?.Name
+            ? context.Features.Get<TokenUser>()
                 ?? FindSignedIn(context.Request)
                 ?? (
                     TryReadBasic(context.Request.Headers.Authorization) is ({ } user, { } password) && users.Verify(user, password)
-                        ? user
+                        ? new TokenUser(user, DateTimeOffset.MaxValue)
                         : null
                 )
             : null;
 
     /// <summary>Returns the user of a valid login cookie, or null. An Authorization header takes precedence over the cookie.</summary>
-    public string? FindSignedIn(HttpRequest request) =>
+    public TokenUser? FindSignedIn(HttpRequest request) =>
         options.Enabled && request.Headers.Authorization.Count == 0 ? tickets.FindUser(request.Cookies[ApiClient.LoginCookie]) : null;
 
     // Some of these endpoints declare no permission: they filter lists by permission, or name their resources in the body.
@@ -212,16 +214,16 @@ internal sealed partial class HttpAuthentication(
         return address is null ? "unknown" : (address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address).ToString();
     }
 
-    private Principal Identify(HttpRequest request)
+    private TokenUser? Identify(HttpRequest request)
     {
         if (request.Headers.Authorization.Count == 0)
         {
-            return FindSignedIn(request) is { } signedIn ? Principal.User(signedIn) : Principal.Anonymous;
+            return FindSignedIn(request);
         }
         if (request.HttpContext.Features.Get<TokenUser>() is { } known)
         {
             return known.ExpiresAt > time.GetUtcNow()
-                ? Principal.User(known.Name)
+                ? known
                 : throw new RequestException(GatewayErrors.Unauthenticated("The token has expired."));
         }
         if (TryReadBasic(request.Headers.Authorization) is not ({ } user, { } password))
@@ -231,7 +233,7 @@ internal sealed partial class HttpAuthentication(
             );
         }
         return users.Verify(user, password)
-            ? Principal.User(user)
+            ? new TokenUser(user, DateTimeOffset.MaxValue)
             : throw new RequestException(GatewayErrors.Unauthenticated(WrongPassword));
     }
 

@@ -9,12 +9,18 @@ internal sealed record HttpCaller(Principal Principal, string Host, ISecuritySto
     /// <summary>The security snapshot that the caller was authorized against.</summary>
     public required SecuritySnapshot AdmittedBy { get; init; }
 
+    /// <summary>The roles in the caller's token; null for none.</summary>
+    public IReadOnlySet<string>? ClaimedRoles { get; init; }
+
+    /// <summary>The caller with the roles that it has now.</summary>
+    public Requester Requester => Store.Current.Acls.RequesterOf(Principal.ToString(), Host, ClaimedRoles);
+
     /// <summary>Where denials are recorded.</summary>
     public IEventLog? Events { get; init; }
 
     /// <summary>Whether the caller may perform an operation on a resource.</summary>
     public bool Allows(AclOperation operation, AclResourceType type, string name) =>
-        Authorizer.Allows(Store.Current.Acls, Options, Principal.ToString(), Host, operation, type, name);
+        Authorizer.Allows(Store.Current.Acls, Options, Requester, operation, type, name);
 
     /// <summary>Creates the error for a denied request: 401 for an anonymous caller, otherwise 403.</summary>
     public RequestException Refuse(ErrorCode code, string what) =>

@@ -65,7 +65,7 @@ internal static class HttpCallers
     {
         if (context.Features.Get<HttpCaller>() is { } caller && !caller.Allows(operation, type, name))
         {
-            new AccessRequest(caller.Principal, caller.Host, operation, type, name).RecordDenial(
+            new AccessRequest(caller.Principal, caller.Host, operation, type, name) { ClaimedRoles = caller.ClaimedRoles }.RecordDenial(
                 caller.Events,
                 caller.Store.Current.Acls,
                 caller.Options

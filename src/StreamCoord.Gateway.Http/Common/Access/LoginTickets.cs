@@ -7,21 +7,27 @@ using StreamCoord.Security;
 namespace StreamCoord.Gateway.Http;
 
 /// <summary>
-/// Issues and checks the value of the login cookie: user, expiry and signature. Every silo accepts it, and a new password revokes it.
+/// Issues and checks the value of the login cookie: user, expiry, the roles of a token if it has any, and signature.
+/// Every silo accepts it, and a new password revokes it.
 /// </summary>
 internal sealed class LoginTickets(UserDirectory users, TimeProvider time, ISignInProvider? provider = null)
 {
     /// <summary>Neither the provider nor the KDC can revoke a ticket, so their users sign in more often.</summary>
     public static TimeSpan LifetimeOf(bool isOfProvider) => TimeSpan.FromHours(isOfProvider ? 1 : 12);
 
-    public string Issue(string user, bool isOfProvider) =>
-        Write(user, (time.GetUtcNow() + LifetimeOf(isOfProvider)).ToUnixTimeSeconds(), isOfProvider);
+    public string Issue(string user, IReadOnlySet<string>? roles, bool isOfProvider)
+    {
+        long expires = (time.GetUtcNow() + LifetimeOf(isOfProvider)).ToUnixTimeSeconds();
+        string claims = string.Create(CultureInfo.InvariantCulture, $"{Encode(user)}.{expires}");
+        claims += string.Concat(roles?.Select(role => $".{Encode(role[Role.Prefix.Length..])}") ?? []);
+        return $"{claims}.{Sign(user, claims, isOfProvider)}";
+    }
 
     /// <summary>Returns null for a ticket that is malformed, forged, revoked or expired.</summary>
-    public string? FindUser(string? ticket)
+    public TokenUser? FindUser(string? ticket)
     {
         if (
-            ticket?.Split('.') is not [var name, var expiry, _]
+            ticket?.Split('.') is not [var name, var expiry, .. var roles, var signature]
             || !Base64Url.IsValid(name)
             || !long.TryParse(expiry, CultureInfo.InvariantCulture, out long expires)
             || expires <= time.GetUtcNow().ToUnixTimeSeconds()
@@ -29,21 +35,29 @@ internal sealed class LoginTickets(UserDirectory users, TimeProvider time, ISign
         {
             return null;
         }
-        string user = Encoding.UTF8.GetString(Base64Url.DecodeFromChars(name));
-        return IsSigned(isOfProvider: false) || ((provider is not null || users.Kerberos is not null) && IsSigned(isOfProvider: true))
-            ? user
+        string user = Decode(name);
+
+        // Whoever knows a password must not be able to add roles, so only the provider's key can vouch for them.
+        return
+            (roles is [] && IsSigned(isOfProvider: false))
+            || ((provider is not null || users.Kerberos is not null) && IsSigned(isOfProvider: true))
+            ? new TokenUser(user, DateTimeOffset.FromUnixTimeSeconds(expires))
+            {
+                Roles = roles is [] ? null : roles.Select(role => Role.Prefix + Decode(role)).ToHashSet(),
+            }
             : null;
 
         bool IsSigned(bool isOfProvider) =>
             CryptographicOperations.FixedTimeEquals(
-                Encoding.UTF8.GetBytes(ticket),
-                Encoding.UTF8.GetBytes(Write(user, expires, isOfProvider))
+                Encoding.UTF8.GetBytes(signature),
+                Encoding.UTF8.GetBytes(Sign(user, ticket[..ticket.LastIndexOf('.')], isOfProvider))
             );
     }
 
-    private string Write(string user, long expires, bool isOfProvider)
-    {
-        string claims = string.Create(CultureInfo.InvariantCulture, $"{Base64Url.EncodeToString(Encoding.UTF8.GetBytes(user))}.{expires}");
-        return $"{claims}.{Base64Url.EncodeToString(isOfProvider ? users.SignForProvider(claims) : users.Sign(user, claims))}";
-    }
+    private static string Encode(string text) => Base64Url.EncodeToString(Encoding.UTF8.GetBytes(text));
+
+    private static string Decode(string text) => Encoding.UTF8.GetString(Base64Url.DecodeFromChars(text));
+
+    private string Sign(string user, string claims, bool isOfProvider) =>
+        Base64Url.EncodeToString(isOfProvider ? users.SignForProvider(claims) : users.Sign(user, claims));
 }

@@ -3,9 +3,15 @@ using StreamCoord.Security;
 
 namespace StreamCoord.Grains.Security;
 
-/// <summary>Parses the credentials and quotas in an <see cref="EntityConfigNode"/>. Pure.</summary>
+/// <summary>Parses the credentials, roles and quotas in an <see cref="EntityConfigNode"/>. Pure.</summary>
 internal static class EntityConfigs
 {
+    /// <summary>The key of a user's roles, whose names are separated by commas.</summary>
+    public const string RolesKey = "streamcoord.roles";
+
+    public static string[] RoleNames(IReadOnlyDictionary<string, string> config) =>
+        config.GetValueOrDefault(RolesKey, "").Split(',', StringSplitOptions.RemoveEmptyEntries);
+
     public static UserCredentials? Credentials(IReadOnlyDictionary<string, string> config)
     {
         var credentials = new UserCredentials(Read(SaslMechanism.ScramSha256), Read(SaslMechanism.ScramSha512));

@@ -3,7 +3,7 @@ using StreamCoord.Security;
 
 namespace StreamCoord.Grains.Security;
 
-/// <summary>Describes the changes of ACLs, users and quotas for the audit. Of a credential, it records only the mechanism.</summary>
+/// <summary>Describes the changes of ACLs, users, roles and quotas for the audit. Of a credential, it records only the mechanism.</summary>
 internal static class SecurityAudit
 {
     private static readonly string[] Mechanisms = [SaslMechanism.ScramSha256.Name(), SaslMechanism.ScramSha512.Name()];
@@ -34,6 +34,11 @@ internal static class SecurityAudit
             events.Changed(action, SubjectKinds.User, entity.User!, had, has);
         }
 
+        if (RolesOf(before) != RolesOf(after))
+        {
+            events.Changed("Changed the roles of", SubjectKinds.User, entity.User!, RolesOf(before), RolesOf(after));
+        }
+
         if (LimitsOf(before) != LimitsOf(after))
         {
             string name = string.Join(", ", entity.Parts.Select(part => $"{part.Key}={part.Value ?? "<default>"}"));
@@ -42,6 +47,8 @@ internal static class SecurityAudit
     }
 
     private static string MechanismsOf(Dictionary<string, string> config) => string.Join('\n', Mechanisms.Where(config.ContainsKey));
+
+    private static string RolesOf(Dictionary<string, string> config) => string.Join('\n', EntityConfigs.RoleNames(config));
 
     private static string LimitsOf(Dictionary<string, string> config) =>
         RecordedEvent.Lines(EntityConfigs.Limits(config).Select(limit => KeyValuePair.Create(limit.Key.Name(), limit.Value)));

@@ -13,6 +13,7 @@ internal sealed class SecurityState
     private readonly Dictionary<string, Zxid> _read = [];
     private readonly Dictionary<AclPattern, IReadOnlyList<AclRule>> _acls = [];
     private readonly Dictionary<string, UserCredentials> _users = [];
+    private readonly Dictionary<string, IReadOnlySet<string>> _roles = [];
     private readonly Dictionary<QuotaEntity, IReadOnlyDictionary<QuotaKind, double>> _quotas = [];
     private readonly HashSet<OwnedRoot> _foreignAcls = [];
     private SecuritySnapshot _current = SecuritySnapshot.Empty;
@@ -64,7 +65,7 @@ internal sealed class SecurityState
             Volatile.Write(
                 ref _current,
                 new SecuritySnapshot(
-                    new AclSet(_foreignAcls.Count == 0 ? _acls : SecurityPaths.DenyAll),
+                    new AclSet(_foreignAcls.Count == 0 ? _acls : SecurityPaths.DenyAll) { Roles = _roles.ToDictionary() },
                     new Dictionary<string, UserCredentials>(_users),
                     new QuotaTable(_quotas.ToDictionary())
                 )
@@ -87,6 +88,8 @@ internal sealed class SecurityState
             if (entity is { User: { Length: > 0 } user, ClientId: null })
             {
                 Set(_users, user, EntityConfigs.Credentials(config));
+                HashSet<string> roles = [.. EntityConfigs.RoleNames(config).Select(name => Role.Prefix + name)];
+                Set(_roles, $"{Principal.User(user)}", roles.Count == 0 ? null : roles);
             }
         }
     }

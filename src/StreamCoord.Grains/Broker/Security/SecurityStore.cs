@@ -91,6 +91,30 @@ internal sealed class SecurityStore(ServiceTree tree, OwnedRoots roots, Security
     }
 
     /// <inheritdoc/>
+    public async Task<StoreOutcome> AlterRoleAsync(string user, string role, bool isAssigned)
+    {
+        if (
+            (user is "" or "*" ? "A role is assigned to one user. For all users, create ACLs for User:*." : Role.Check(role)) is { } problem
+        )
+        {
+            return StoreOutcome.Refused(ErrorCode.InvalidRequest, problem);
+        }
+        return await GuardAsync(() => ChangeConfigAsync(new QuotaEntity(user, null), config =>
+            {
+                SortedSet<string> roles = new(EntityConfigs.RoleNames(config), StringComparer.Ordinal);
+                bool isChanged = isAssigned ? roles.Add(role) : roles.Remove(role);
+                Set(config, EntityConfigs.RolesKey, roles.Count == 0 ? null : string.Join(',', roles));
+                return roles.Count > Role.CountMax
+                        ? StoreOutcome.Refused(
+                            ErrorCode.InvalidRequest,
+                            $"User '{user}' already has {Role.CountMax} roles. Revoke one first."
+                        )
+                    : isAssigned || isChanged ? StoreOutcome.Done
+                    : StoreOutcome.Refused(ErrorCode.ResourceNotFound, $"User '{user}' is not assigned the role '{role}'.");
+            }));
+    }
+
+    /// <inheritdoc/>
     public Task<StoreOutcome> AlterQuotasAsync(QuotaEntity entity, IReadOnlyDictionary<QuotaKind, double?> changes)
     {
         return GuardAsync(() => ChangeConfigAsync(entity, config =>

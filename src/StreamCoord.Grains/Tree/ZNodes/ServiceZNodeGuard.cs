@@ -41,7 +41,7 @@ internal sealed partial class ServiceZNodeGuard(
         }
         IReadOnlyList<string> principals = ZNodePrincipals.Of(caller, options.PrincipalMapping);
         string address = AddressOf(caller);
-        if (right != ZNodeRight.ServiceOnly && IsAllowed(principals, address, right, node.ResourceOf(right, tablePath)))
+        if (right != ZNodeRight.ServiceOnly && IsAllowed(caller, principals, right, node.ResourceOf(right, tablePath)))
         {
             return null;
         }
@@ -57,16 +57,12 @@ internal sealed partial class ServiceZNodeGuard(
         );
     }
 
-    private bool IsAllowed(IReadOnlyList<string> principals, string address, ZNodeRight right, string resource)
+    private bool IsAllowed(ZNodeCaller caller, IReadOnlyList<string> principals, ZNodeRight right, string resource)
     {
-        for (int i = 0; i < principals.Count; i++)
-        {
-            if (Authorizer.Allows(store.Value.Current.Acls, options, principals[i], address, right.Operation, right.ResourceType, resource))
-            {
-                return true;
-            }
-        }
-        return false;
+        AclSet acls = store.Value.Current.Acls;
+        return principals
+            .Select(principal => acls.RequesterOf(principal, AddressOf(caller), ZNodePrincipals.RolesOf(caller)))
+            .Any(requester => Authorizer.Allows(acls, options, requester, right.Operation, right.ResourceType, resource));
     }
 
     private static bool IsSuper(ZNodeCaller caller) => caller.Identities.Any(identity => identity.Scheme == "super");

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.IdentityModel.JsonWebTokens;
 using Microsoft.IdentityModel.Tokens;
@@ -37,6 +38,9 @@ internal sealed class OpenIdTokens(OAuthSettings settings, ILogger<OpenIdTokens>
         var expiry = new DateTimeOffset(result.SecurityToken.ValidTo, TimeSpan.Zero);
         return result.Claims.TryGetValue(settings.UserClaim, out object? user) && user is string { Length: > 0 } name
             ? new TokenUser(name, expiry < DateTimeOffset.MaxValue - _skew ? expiry + _skew : expiry)
+            {
+                Roles = RolesOf((JsonWebToken)result.SecurityToken),
+            }
             : throw new SaslException(
                 $"The token has no claim '{settings.UserClaim}' for the user name. Check StreamCoord:OAuth:UserClaim."
             );
@@ -44,6 +48,11 @@ internal sealed class OpenIdTokens(OAuthSettings settings, ILogger<OpenIdTokens>
 
     /// <inheritdoc/>
     public void Dispose() => _keys.Dispose();
+
+    private IReadOnlySet<string>? RolesOf(JsonWebToken token) =>
+        settings.RolesClaim is { } claim
+            ? RoleClaim.Read(JsonElement.Parse(Base64UrlEncoder.DecodeBytes(token.EncodedPayload)), claim)
+            : null;
 
     private static string Explain(Exception failure) =>
         failure switch

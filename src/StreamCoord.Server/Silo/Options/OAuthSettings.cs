@@ -36,6 +36,10 @@ internal sealed class OAuthSettings
     /// <value>sub.</value>
     public required string UserClaim { get; init; }
 
+    /// <summary><c>OAuth:RolesClaim</c>: the claim with the user's roles, such as <c>groups</c> or <c>realm_access.roles</c>.</summary>
+    /// <value>None: tokens give no roles.</value>
+    public string? RolesClaim { get; init; }
+
     /// <summary><c>OAuth:ClockSkewMs</c>: allowed clock skew (Kafka's <c>sasl.oauthbearer.clock.skew.seconds</c>).</summary>
     /// <value>30,000.</value>
     public required int ClockSkewMs { get; init; }
@@ -71,6 +75,7 @@ internal sealed class OAuthSettings
                 StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries
             ),
             UserClaim = settings.Text("OAuth:UserClaim", "sub", "a claim name")!,
+            RolesClaim = settings.Text("OAuth:RolesClaim", accepted: "a claim name"),
             ClockSkewMs = settings.Number("OAuth:ClockSkewMs", 30_000, 0, 3_600_000),
             ClientId = settings.Text(ClientIdKey, accepted: "a client id"),
             ClientSecret = settings.Text("OAuth:ClientSecret", accepted: "a secret"),

@@ -1,0 +1,61 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using StreamCoord.Api;
+using StreamCoord.Api.Models;
+using StreamCoord.Cli.Output;
+
+namespace StreamCoord.Cli.Commands;
+
+/// <summary>Commands that list and assign roles.</summary>
+internal static class RoleCommands
+{
+    private static readonly Argument<string> Role = new("role") { Description = "reader, writer, operator, or a name of your own." };
+    private static readonly Argument<string> User = new("user") { Description = "The user's name, however it logs in." };
+
+    public static CommandGroup All() =>
+        new(
+            "roles",
+            "Sets of permissions. An ACL names one as Role:NAME.",
+            [
+                (new Command("list", "List the roles, and the users who are assigned them."), ListAsync),
+                (new Command("assign", "Give a user a role.") { Role, User }, call => AlterAsync(call, HttpMethod.Put, "has")),
+                (new Command("revoke", "Take a role from a user.") { Role, User }, call =>
+                    AlterAsync(call, HttpMethod.Delete, "is no longer assigned")
+                ),
+            ]
+        );
+
+    private static async Task<int> ListAsync(Invocation call)
+    {
+        IReadOnlyList<RoleSummary> roles = (await call.Gateway.GetAsync<Page<RoleSummary>>("/v1/roles", call.Stop)).Items;
+        call.Print(roles, () =>
+        {
+            var columns = new Columns("ROLE", "ACLS", "USERS", "ALLOWS");
+            foreach (RoleSummary role in roles)
+            {
+                columns.Add(role.Name, role.Acls, string.Join(',', role.Users.DefaultIfEmpty("-")), role.Allows ?? "-");
+            }
+            columns.WriteTo(call.Out);
+        });
+        return ExitCodes.Done;
+    }
+
+    private static async Task<int> AlterAsync(Invocation call, HttpMethod method, string result)
+    {
+        (string role, string user) = (Without("Role:", call.Value(Role)), Without("User:", call.Value(User)));
+        await call.Gateway.SendAsync(method, $"/v1/roles/{ApiClient.Escape(role)}/users/{ApiClient.Escape(user)}", null, call.Stop);
+        call.Print(
+            new JsonObject
+            {
+                ["role"] = role,
+                ["user"] = user,
+                ["assigned"] = method == HttpMethod.Put,
+            },
+            $"User {user} {result} the role {role}."
+        );
+        return ExitCodes.Done;
+
+        static string Without(string prefix, string name) =>
+            name.StartsWith(prefix, StringComparison.Ordinal) ? name[prefix.Length..] : name;
+    }
+}
