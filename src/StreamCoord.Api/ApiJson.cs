@@ -38,6 +38,8 @@ namespace StreamCoord.Api;
 [JsonSerializable(typeof(JobSelection))]
 [JsonSerializable(typeof(JobCount))]
 [JsonSerializable(typeof(JobOutcome))]
+[JsonSerializable(typeof(LoggerChanges))]
+[JsonSerializable(typeof(Page<LoggerSummary>))]
 [JsonSerializable(typeof(Page<PartitionLag>))]
 [JsonSerializable(typeof(Page<PartitionSummary>))]
 [JsonSerializable(typeof(Page<PlannedOffset>))]

@@ -51,6 +51,7 @@ public static class KafkaGateway
         services.TryAddSingleton(_ => new RequestMemory(RequestMemory.DefaultBytesMax, RequestMemory.DefaultPatience));
         services.AddSingleton<BrokerConfigs>();
         services.AddSingleton<ConfigAlteration>();
+        services.AddSingleton<BrokerLoggers>();
         services.AddSingleton<IBroker, Broker>();
         services.AddSingleton<TopicIdLookup>();
         services.AddSingleton<PartitionLookup>();

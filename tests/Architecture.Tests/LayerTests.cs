@@ -23,6 +23,7 @@ public sealed partial class LayerTests
         "Features/Backups",
         "Features/Figures",
         "Features/Problems",
+        "Features/Logging",
         "Features/Balancing",
         "Hosting",
     ];

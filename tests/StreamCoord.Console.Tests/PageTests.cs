@@ -33,6 +33,7 @@ public sealed class PageTests(SampleCluster sample)
         ("sessions", "locks?tab=sessions", "/locks/nightly-report"),
         ("brokers", "brokers", "controller"),
         ("broker", "broker?name=1&all=true", "log.retention.ms"),
+        ("loggers", "broker?name=1&tab=loggers&filter=Mirror", "MirrorKeeper"),
         ("balance", "balance", "nothing to balance"),
         ("mirrors", "mirrors", "Mirrors"),
         ("tier", "tier", "This silo has no tier."),

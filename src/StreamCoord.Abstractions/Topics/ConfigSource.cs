@@ -18,6 +18,9 @@ public enum ConfigSource : sbyte
     /// <summary>The built-in default.</summary>
     Default = 5,
 
+    /// <summary>A log level.</summary>
+    BrokerLogger = 6,
+
     /// <summary>A dynamic group config.</summary>
     Group = 8,
 }

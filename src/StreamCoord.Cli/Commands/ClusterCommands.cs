@@ -28,6 +28,7 @@ internal static class ClusterCommands
                     new Command("drain", "Reassign all replicas of a broker before removing it. Repeat to see progress.") { Broker },
                     DrainAsync
                 ),
+                (LogLevelCommand.Create(), LogLevelCommand.RunAsync),
                 (SafeToStopCommand.Create(Broker), call => SafeToStopCommand.RunAsync(call, call.Value(Broker))),
                 .. BrokerCommands.All(),
                 .. ResizeCommands.All(),

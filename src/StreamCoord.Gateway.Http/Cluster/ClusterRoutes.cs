@@ -83,6 +83,23 @@ internal static class ClusterRoutes
             "Check whether the others can do without a broker now",
             new ClusterNeeds(AclOperation.Describe)
         );
+        routes.MapQuery(
+            "/v1/brokers/{broker}/loggers",
+            context => context.Create<LoggerResource>().ListAsync(context),
+            "Brokers",
+            "List a broker's log levels",
+            [new ClusterNeeds(AclOperation.DescribeConfigs), .. ListQuery.Parameters]
+        );
+        routes.Map(
+            "PATCH",
+            "/v1/brokers/{broker}/loggers",
+            context => context.Create<LoggerResource>().PatchAsync(context),
+            "Brokers",
+            "Change log levels until the broker restarts",
+            new ClusterNeeds(AclOperation.AlterConfigs),
+            new ApiBody(["application/json"], "levels {logger: level, or null for the configured one}."),
+            new ApiAnswer(StatusCodes.Status204NoContent, null, "In effect.")
+        );
     }
 
     private static void MapConfigs(IEndpointRouteBuilder routes)

@@ -8,7 +8,7 @@ using StreamCoord.Topics;
 namespace StreamCoord.Gateway.Kafka.Configs;
 
 /// <summary>Changes the configurations of topics, groups and brokers for clients. Safe for concurrent use.</summary>
-internal sealed class ConfigAlteration(IGrainFactory grains, IBrokerSettings brokers)
+internal sealed class ConfigAlteration(IGrainFactory grains, IBrokerSettings brokers, BrokerLoggers loggers)
 {
     /// <summary>The error for a resource that appears twice in a request.</summary>
     public static TopicReply Ambiguous { get; } =
@@ -46,13 +46,15 @@ internal sealed class ConfigAlteration(IGrainFactory grains, IBrokerSettings bro
             ConfigResourceType.Broker => int.TryParse(resourceName, NumberStyles.None, CultureInfo.InvariantCulture, out int id)
                 ? AlterBrokerAsync(new NodeId(id), changes, validateOnly)
                 : Refuse($"'{resourceName}' is not a valid broker id."),
+            ConfigResourceType.BrokerLogger => AlterLoggersAsync(resourceName, changes, validateOnly),
             ConfigResourceType.ClientMetrics when changes.All(change => change.Value is null) => Task.FromResult(
                 new TopicReply(ErrorCode.None, null, null)
             ),
             ConfigResourceType.ClientMetrics => Refuse("Client metrics subscriptions are not supported."),
             _ => Refuse(
                 $"Cannot alter resource type {resourceType}: only topics ({(sbyte)ConfigResourceType.Topic}), "
-                    + $"brokers ({(sbyte)ConfigResourceType.Broker}) and groups ({(sbyte)ConfigResourceType.Group}) are supported."
+                    + $"brokers ({(sbyte)ConfigResourceType.Broker}), their loggers ({(sbyte)ConfigResourceType.BrokerLogger}) "
+                    + $"and groups ({(sbyte)ConfigResourceType.Group}) are supported."
             ),
         };
     }
@@ -60,6 +62,12 @@ internal sealed class ConfigAlteration(IGrainFactory grains, IBrokerSettings bro
     private async Task<TopicReply> AlterBrokerAsync(NodeId? broker, IReadOnlyList<ConfigChange> changes, bool validateOnly)
     {
         ConfigReply reply = await brokers.AlterAsync(broker, changes, validateOnly);
+        return new TopicReply(reply.Error, reply.Message, null);
+    }
+
+    private async Task<TopicReply> AlterLoggersAsync(string broker, IReadOnlyList<ConfigChange> changes, bool validateOnly)
+    {
+        ConfigReply reply = await loggers.AlterAsync(broker, changes, validateOnly);
         return new TopicReply(reply.Error, reply.Message, null);
     }
 

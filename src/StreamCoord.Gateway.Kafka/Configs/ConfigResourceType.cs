@@ -9,7 +9,7 @@ internal enum ConfigResourceType : sbyte
     /// <summary>A broker, by id.</summary>
     Broker = 4,
 
-    /// <summary>A broker's log levels. Not supported.</summary>
+    /// <summary>A broker's log levels, by its id.</summary>
     BrokerLogger = 8,
 
     /// <summary>A client metrics subscription. Not supported.</summary>

@@ -43,6 +43,10 @@ internal sealed class AlterConfigsHandler(ConfigAlteration configs, GroupConfigs
 
     private Task<TopicReply> AlterAsync(WantedResource wanted, bool validateOnly)
     {
+        if ((ConfigResourceType)wanted.ResourceType == ConfigResourceType.BrokerLogger)
+        {
+            return Task.FromResult(TopicReply.Refused(ErrorCode.InvalidRequest, "Change log levels with IncrementalAlterConfigs."));
+        }
         if (wanted.Configs.FirstOrDefault(config => config.Value is null) is { } empty)
         {
             return Task.FromResult(

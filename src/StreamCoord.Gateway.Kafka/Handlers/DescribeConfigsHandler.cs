@@ -19,7 +19,8 @@ internal sealed class DescribeConfigsHandler(
     KafkaListener listener,
     BrokerConfigs broker,
     IBrokerSettings settings,
-    GroupConfigs groupConfigs
+    GroupConfigs groupConfigs,
+    BrokerLoggers loggers
 ) : ApiHandler<DescribeConfigsRequest, DescribeConfigsResponse>
 {
     /// <inheritdoc/>
@@ -75,6 +76,11 @@ internal sealed class DescribeConfigsHandler(
                         $"This is broker {listener.NodeId}. Send the request to broker '{wanted.ResourceName}'."
                     )
                 );
+            case ConfigResourceType.BrokerLogger:
+                (ConfigReply outcome, IReadOnlyList<LoggerLevel> levels) = await loggers.DescribeAsync(wanted.ResourceName);
+                return outcome.Error == ErrorCode.None
+                    ? Answer(wanted, levels.Select(Describe))
+                    : Refuse(wanted, outcome.Error, outcome.Message!);
             case ConfigResourceType.ClientMetrics:
                 return Answer(wanted, []);
             default:
@@ -82,7 +88,8 @@ internal sealed class DescribeConfigsHandler(
                     wanted,
                     ErrorCode.InvalidRequest,
                     $"Cannot describe resource type {wanted.ResourceType}: only topics ({(sbyte)ConfigResourceType.Topic}), "
-                        + $"brokers ({(sbyte)ConfigResourceType.Broker}) and groups ({(sbyte)ConfigResourceType.Group}) are supported."
+                        + $"brokers ({(sbyte)ConfigResourceType.Broker}), their loggers ({(sbyte)ConfigResourceType.BrokerLogger}) "
+                        + $"and groups ({(sbyte)ConfigResourceType.Group}) are supported."
                 );
         }
     }
@@ -127,6 +134,14 @@ internal sealed class DescribeConfigsHandler(
             definition.DefaultName
         );
     }
+
+    private static ConfigAnswer Describe(LoggerLevel logger) =>
+        new()
+        {
+            Name = logger.Name,
+            Value = logger.Level,
+            ConfigSource = (sbyte)ConfigSource.BrokerLogger,
+        };
 
     private static ConfigAnswer DescribeOfGroup(TopicConfigDefinition definition, string? own, DescribeConfigsRequest request) =>
         new ConfigAnswer

@@ -42,9 +42,9 @@ internal sealed class ListConfigResourcesHandler(IGrainFactory grains, IBrokers 
                     .Select(topic => Describe(ConfigResourceType.Topic, topic))
             );
         }
-        if (types.Contains(ConfigResourceType.Broker))
+        foreach (ConfigResourceType type in types.Intersect([ConfigResourceType.Broker, ConfigResourceType.BrokerLogger]))
         {
-            resources.AddRange(brokers.Alive.Select(broker => Describe(ConfigResourceType.Broker, broker.NodeId.ToString())));
+            resources.AddRange(brokers.Alive.Select(broker => Describe(type, broker.NodeId.ToString())));
         }
         if (types.Contains(ConfigResourceType.Group))
         {

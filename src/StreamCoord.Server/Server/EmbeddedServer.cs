@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Options;
 using StreamCoord.Grains.Embedding;
+using StreamCoord.Grains.Logging;
 using StreamCoord.Silo;
 using StreamCoord.Silo.Hosting;
 using StreamCoord.Silo.Options;
@@ -89,7 +90,7 @@ internal sealed partial class EmbeddedServer(
                 .SetMinimumLevel(LogLevel.Warning)
                 .AddFilter(nameof(StreamCoord), LogLevel.Trace)
                 .AddFilter("Microsoft.Extensions.Hosting", LogLevel.None);
-            FaultLogging.Register(builder.Services);
+            FaultLogging.Register(builder.Services, new LevelOverrides());
             builder.Services.AddSingleton<IHostLifetime, InProcessLifetime>();
             builder.Services.AddSingleton(guard);
             own.Value.ConfigureServices?.Invoke(builder.Services);

@@ -1,6 +1,7 @@
 using System.Net;
 using StreamCoord.Client;
 using StreamCoord.Grains.Embedding;
+using StreamCoord.Grains.Logging;
 using StreamCoord.Silo;
 using StreamCoord.Silo.Hosting;
 using StreamCoord.Silo.Options;
@@ -100,14 +101,15 @@ public sealed class StreamCoordServer : IAsyncDisposable
     {
         log.Add($"Starting in {DataDirectory}.");
         IConfiguration configuration = Configure(options);
-        ILoggerFactory logging = LoggerFactory.Create(builder => builder.AddProvider(log).AddSiloFilters(configuration));
+        var levels = new LevelOverrides();
+        ILoggerFactory logging = LoggerFactory.Create(builder => builder.AddProvider(log).AddSiloFilters(configuration, levels));
         OnDispose(logging.Dispose);
         SiloResources resources = await SiloResources.OpenAsync(SiloOptionsSet.Read(configuration), logging, cancellationToken);
         _cleanup.Push(resources.DisposeAsync);
 
         var setup = new SiloSetup(options.TimeProvider, builder =>
         {
-            builder.Logging.AddProvider(log).AddSiloFilters(configuration, () => _host?.IsStopping == true);
+            builder.Logging.AddProvider(log).AddSiloFilters(configuration, levels, () => _host?.IsStopping == true);
             builder.Services.AddSingleton<IHostLifetime, InProcessLifetime>();
             builder.Services.AddSingleton<IFatalErrorHandler, InProcessLifetime>();
             builder.Services.AddSingleton(services => new CallbackGuard(failure =>

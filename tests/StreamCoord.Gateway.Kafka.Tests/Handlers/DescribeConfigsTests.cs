@@ -94,7 +94,7 @@ public sealed class DescribeConfigsTests(SiloFixture fixture) : TopicTests(fixtu
     [InlineData(Topic, "a/b", ErrorCode.InvalidTopicException)]
     [InlineData(Broker, "2", ErrorCode.InvalidRequest)]
     [InlineData(Broker, "one", ErrorCode.InvalidRequest)]
-    [InlineData(BrokerLogger, "1", ErrorCode.InvalidRequest)]
+    [InlineData(BrokerLogger, "2", ErrorCode.InvalidRequest)]
     [InlineData(99, "1", ErrorCode.InvalidRequest)]
     public async Task OfWhatHasNone_AreRefused(sbyte type, string name, ErrorCode expected)
     {

@@ -38,6 +38,8 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
         GET /v3/clusters/{cluster}/brokers/{broker}: Describe Cluster
         GET /v3/clusters/{cluster}/brokers/{broker}/partition-replicas: Describe Cluster
         POST /v1/brokers/{broker}/drain: Alter Cluster
+        GET /v1/brokers/{broker}/loggers: DescribeConfigs Cluster
+        PATCH /v1/brokers/{broker}/loggers: AlterConfigs Cluster
         GET /v1/brokers/{broker}/safe-to-stop: Describe Cluster
         GET /v1/mirrors: Describe Cluster
         POST /v1/mirrors:check: Alter Cluster

@@ -10,7 +10,7 @@ public sealed class FaultLoggingTests : ILoggerFactory, ILogger
     private readonly List<(LogLevel Level, string Text, Exception? Exception)> _entries = [];
     private readonly FaultLogging _logging;
 
-    public FaultLoggingTests() => _logging = new FaultLogging(this, _time);
+    public FaultLoggingTests() => _logging = new FaultLogging(this, new(), _time);
 
     [Fact]
     public void Fault_IsDebugFromOrleans_AndHasNoStackTraceFromTheSilo()

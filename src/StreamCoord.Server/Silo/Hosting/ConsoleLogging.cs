@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging.Console;
+using StreamCoord.Grains.Logging;
 
 namespace StreamCoord.Silo.Hosting;
 
@@ -11,13 +12,19 @@ internal static class ConsoleLogging
     /// </summary>
     /// <param name="logging">The logging builder.</param>
     /// <param name="configuration">The silo's configuration.</param>
+    /// <param name="levels">The levels that are changed at run time.</param>
     /// <param name="isStopping">
     /// Whether the silo is shutting down. Suppresses expected noise: in-flight calls fail, which Orleans logs as errors with stack traces,
     /// and the sequencer's term ends. Null for a logger that is not used during shutdown.
     /// </param>
-    public static void AddSiloConsole(this ILoggingBuilder logging, IConfiguration configuration, Func<bool>? isStopping = null)
+    public static void AddSiloConsole(
+        this ILoggingBuilder logging,
+        IConfiguration configuration,
+        LevelOverrides levels,
+        Func<bool>? isStopping = null
+    )
     {
-        logging.AddSiloFilters(configuration, isStopping);
+        logging.AddSiloFilters(configuration, levels, isStopping);
         logging.AddSimpleConsole(options =>
         {
             options.SingleLine = true;
@@ -28,9 +35,14 @@ internal static class ConsoleLogging
     }
 
     /// <summary>Sets the default log levels, then those of the configuration.</summary>
-    public static void AddSiloFilters(this ILoggingBuilder logging, IConfiguration configuration, Func<bool>? isStopping = null)
+    public static void AddSiloFilters(
+        this ILoggingBuilder logging,
+        IConfiguration configuration,
+        LevelOverrides levels,
+        Func<bool>? isStopping = null
+    )
     {
-        FaultLogging.Register(logging.Services);
+        FaultLogging.Register(logging.Services, levels);
         logging.AddFilter(null, LogLevel.Warning);
         logging.AddFilter("StreamCoord", LogLevel.Information);
         // Suppress two startup warnings. Silo warns that server GC is off, which is intentional. Watchdog sometimes reports a stall since

@@ -1,6 +1,8 @@
 using System.Data.Common;
 using System.Net.Sockets;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.Extensions.Options;
+using StreamCoord.Grains.Logging;
 
 namespace StreamCoord.Silo.Hosting;
 
@@ -9,7 +11,7 @@ namespace StreamCoord.Silo.Hosting;
 /// probes and connections. Orleans' reports of those become Debug entries, as do repeated reports of retries. Other entries lose only the
 /// fault's stack trace. Thread-safe.
 /// </summary>
-internal sealed class FaultLogging(ILoggerFactory loggers, TimeProvider time) : ILoggerFactory
+internal sealed class FaultLogging(ILoggerFactory loggers, LevelOverrides levels, TimeProvider time) : ILoggerFactory
 {
     private static readonly TimeSpan RepeatInterval = TimeSpan.FromSeconds(30);
 
@@ -30,13 +32,24 @@ internal sealed class FaultLogging(ILoggerFactory loggers, TimeProvider time) : 
     // When each kind of entry was last logged. Guarded by its own lock.
     private readonly Dictionary<(string Category, int EventId), long> _loggedAt = [];
 
-    /// <summary>Wraps the container's logger factory.</summary>
-    public static void Register(IServiceCollection services) =>
+    /// <summary>Wraps the container's logger factory, and lets it follow the levels that are changed at run time.</summary>
+    public static void Register(IServiceCollection services, LevelOverrides levels) =>
         services
+            .AddSingleton(levels)
+            .AddSingleton<IPostConfigureOptions<LoggerFilterOptions>>(levels)
+            .AddSingleton<IOptionsChangeTokenSource<LoggerFilterOptions>>(levels)
             .AddSingleton<LoggerFactory>()
-            .AddSingleton<ILoggerFactory>(provider => new FaultLogging(provider.GetRequiredService<LoggerFactory>(), TimeProvider.System));
+            .AddSingleton<ILoggerFactory>(provider => new FaultLogging(
+                provider.GetRequiredService<LoggerFactory>(),
+                levels,
+                TimeProvider.System
+            ));
 
-    public ILogger CreateLogger(string categoryName) => new Logger(this, categoryName, loggers.CreateLogger(categoryName));
+    public ILogger CreateLogger(string categoryName)
+    {
+        levels.Add(categoryName);
+        return new Logger(this, categoryName, loggers.CreateLogger(categoryName));
+    }
 
     public void AddProvider(ILoggerProvider provider) => loggers.AddProvider(provider);
 

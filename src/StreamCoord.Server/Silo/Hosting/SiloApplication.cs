@@ -19,6 +19,7 @@ using StreamCoord.Grains.Figures;
 using StreamCoord.Grains.Groups;
 using StreamCoord.Grains.Health;
 using StreamCoord.Grains.Jobs;
+using StreamCoord.Grains.Logging;
 using StreamCoord.Grains.Mirrors;
 using StreamCoord.Grains.Partitions;
 using StreamCoord.Grains.Problems;
@@ -146,6 +147,7 @@ internal static class SiloApplication
             .AddTiering(resources.Tier, new(new PhysicalDisk().FindBirthTime(directory.Path), options.Cluster.IsStandalone))
             .AddFigures(new FigureOptions(options.KeepsFigures))
             .AddProblems()
+            .AddLogLevels()
             .AddBalancing(options.Balance)
             .AddTransactions(options.Transactions);
         if (resources.Store.IsShared)

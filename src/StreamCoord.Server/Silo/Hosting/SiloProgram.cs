@@ -1,6 +1,7 @@
 using System.Data.Common;
 using System.Net;
 using System.Runtime.InteropServices;
+using StreamCoord.Grains.Logging;
 using StreamCoord.Grains.QuorumStore;
 using StreamCoord.Grains.Storage;
 using StreamCoord.Quorum;
@@ -70,12 +71,13 @@ internal sealed class SiloProgram(TextWriter output, TextWriter error)
             : PosixSignalRegistration.Create(FileSizeLimitSignal, context => context.Cancel = true);
         await ClusterDefaults.ApplyAsync(configuration);
         SiloOptionsSet options = ReadOptions(configuration);
-        using ILoggerFactory logging = LoggerFactory.Create(builder => builder.AddSiloConsole(configuration));
+        var levels = new LevelOverrides();
+        using ILoggerFactory logging = LoggerFactory.Create(builder => builder.AddSiloConsole(configuration, levels));
         var exit = new ProcessExit(logging, error);
         using var stopLimit = new StopLimit(exit);
         try
         {
-            await RunSiloAsync(options, configuration, logging, exit, stopLimit);
+            await RunSiloAsync(options, configuration, logging, levels, exit, stopLimit);
         }
         catch (Exception failure) when (!stopLimit.HasServed && ProcessRestart.IsSupported && MayHeal(failure))
         {
@@ -101,6 +103,7 @@ internal sealed class SiloProgram(TextWriter output, TextWriter error)
         SiloOptionsSet options,
         IConfiguration configuration,
         ILoggerFactory logging,
+        LevelOverrides levels,
         ProcessExit exit,
         StopLimit stopLimit
     )
@@ -111,7 +114,7 @@ internal sealed class SiloProgram(TextWriter output, TextWriter error)
         SiloHost? running = null;
         var setup = new SiloSetup(new AlignedTimers(), builder =>
         {
-            builder.Logging.AddSiloConsole(configuration, () => running?.IsStopping == true);
+            builder.Logging.AddSiloConsole(configuration, levels, () => running?.IsStopping == true);
             builder.Services.Configure<ConsoleLifetimeOptions>(lifetime => lifetime.SuppressStatusMessages = true);
             builder.Services.AddSingleton<IFatalErrorHandler>(services => new FatalErrors(exit, services));
             builder.Services.AddTelemetry(configuration, resources.Identity);

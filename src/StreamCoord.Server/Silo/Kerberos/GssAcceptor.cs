@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using StreamCoord.Events;
 using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Storage;

@@ -41,6 +41,19 @@ public sealed class KafkaToolTests(SharedSilo shared, KafkaPrograms kafka) : Nee
     }
 
     [Fact]
+    public async Task Configs_ChangesALogLevel()
+    {
+        const string Loggers = "kafka-configs --entity-type broker-loggers --entity-name 1";
+        const string Logger = "StreamCoord.Grains.Mirrors";
+
+        await RunAsync($"{Loggers} --alter --add-config {Logger}=DEBUG");
+        Assert.Contains($"{Logger}.MirrorKeeper=DEBUG", FirstWords(1, await RunAsync($"{Loggers} --describe")));
+
+        await RunAsync($"{Loggers} --alter --delete-config {Logger}");
+        Assert.Contains($"{Logger}.MirrorKeeper=INFO", FirstWords(1, await RunAsync($"{Loggers} --describe")));
+    }
+
+    [Fact]
     public async Task ConsoleConsumer_PrintsWhatConsoleProducerRead()
     {
         string topic = await shared.CreateTopicAsync();

@@ -1,0 +1,43 @@
+using Microsoft.Extensions.DependencyInjection;
+using StreamCoord.Brokers;
+using StreamCoord.Events;
+using StreamCoord.Grains.Cluster;
+using StreamCoord.Topics;
+
+namespace StreamCoord.Grains.Logging;
+
+/// <inheritdoc cref="ILogLevels"/>
+internal sealed class LogLevels(IGrainFactory grains, IClusterNodes nodes, IClusterManifestProvider manifests, IEventLog events)
+    : ILogLevels
+{
+    public async Task<IReadOnlyList<LoggerLevel>> DescribeAsync(NodeId broker) => await GrainOf(broker).Describe();
+
+    public async Task<ConfigReply> AlterAsync(NodeId broker, IReadOnlyList<ConfigChange> changes, bool validateOnly)
+    {
+        if (await GrainOf(broker).Alter([.. changes], validateOnly) is { } problem)
+        {
+            return new ConfigReply(ErrorCode.InvalidConfig, problem);
+        }
+        if (!validateOnly && changes.Count > 0)
+        {
+            string after = string.Join('\n', changes.Select(change => $"{change.Name}={change.Value ?? "(as configured)"}"));
+            events.Changed("Changed the log levels of", SubjectKinds.Broker, $"{broker}", after: after);
+        }
+        return ConfigReply.Done;
+    }
+
+    private INodeLoggingGrain GrainOf(NodeId broker) =>
+        nodes.WithGrain(manifests, NodeLoggingGrain.TypeName).Contains(broker)
+            ? grains.GetGrain<INodeLoggingGrain>(NodeKey.Of(broker, ""))
+            : throw new IOException($"Broker {broker} is not running, or runs a version that cannot change its log levels.");
+}
+
+/// <summary>Registers <see cref="ILogLevels"/>. Requires events, and <see cref="LevelOverrides"/> from the host's logging.</summary>
+internal static class LoggingHosting
+{
+    public static ISiloBuilder AddLogLevels(this ISiloBuilder silo)
+    {
+        silo.Services.AddSingleton<ILogLevels, LogLevels>();
+        return silo;
+    }
+}
