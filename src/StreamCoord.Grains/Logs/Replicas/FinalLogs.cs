@@ -22,7 +22,7 @@ internal sealed partial class FinalLogs(IFinalLogTable? table)
     public IEnumerable<LogEnd> Of(TopicId topicId, int partition) => _loaded[(topicId, partition)];
 
     /// <summary>Reads all silos' logs, and deletes this one's from the store. Call it before any log grows.</summary>
-    public async Task LoadAsync(NodeId self)
+    public async Task LoadAsync(ReplicaId self)
     {
         if (table is null)
         {
@@ -35,10 +35,7 @@ internal sealed partial class FinalLogs(IFinalLogTable? table)
             from end in topic.Partitions
             select (Key: (topic.TopicId, end.Partition), End: new LogEnd(silo.Replica, end.Epoch, end.Offset, Offset.Zero))
         ).ToLookup(each => each.Key, each => each.End);
-        foreach ((ReplicaId own, _) in silos.Where(silo => silo.Replica.Node == self))
-        {
-            await table.WriteAsync(own, null);
-        }
+        await table.ClaimAsync(self);
     }
 
     /// <summary>Stores the ends of the logs that have fewer than two running witnesses besides this silo. Call it at shutdown.</summary>

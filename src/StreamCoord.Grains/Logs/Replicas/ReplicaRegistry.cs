@@ -257,7 +257,7 @@ internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifec
     private async Task LoadAsync()
     {
         await (IsAlone ? Task.CompletedTask : _watermarks.LoadAsync());
-        await _context.FinalLogs.LoadAsync(Self);
+        await _context.FinalLogs.LoadAsync(_context.Self);
         IReadOnlyList<LeadershipRow> rows = await _context.Table.ReadAllAsync();
         Dictionary<(TopicId, int), LeadershipRow> claimed = (await _unused.ClaimAsync(rows)).ToDictionary(row =>
             (row.TopicId, row.Partition)
