@@ -123,6 +123,16 @@ public sealed class SharePartition
         End = Math.Max(End, to);
     }
 
+    /// <summary>Like Skip, after a read. If the log's start has moved during the read, the records below it count as deleted.</summary>
+    public void SkipAfterRead(long from, long to, long logStart)
+    {
+        if (logStart > _logStart)
+        {
+            SkipDeleted(logStart);
+        }
+        Skip(from, to);
+    }
+
     /// <summary>Skips the offsets below the log's start. Returns how many of them were unfinished, including unread ones.</summary>
     public long SkipDeleted(long logStart)
     {

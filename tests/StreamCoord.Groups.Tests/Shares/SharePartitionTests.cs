@@ -43,6 +43,15 @@ public sealed class SharePartitionTests
     }
 
     [Fact]
+    public void Retention_DuringARead_IsCountedOnce_ButAGapIsNot()
+    {
+        _partition.SkipAfterRead(0, 12, logStart: 10);
+        _partition.SkipDeleted(10);
+
+        Assert.Equal((10, 12), (_partition.Deleted, _partition.End));
+    }
+
+    [Fact]
     public void Retention_BehindAHeldRecord_KeepsTheOrderOfItsKey()
     {
         Enumerable.Range(0, 3).ToList().ForEach(offset => _partition.Admit(offset, 7, 0, 0));

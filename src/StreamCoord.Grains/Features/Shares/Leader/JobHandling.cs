@@ -76,7 +76,7 @@ internal sealed class JobHandling(SharePartition core, ShareTerm term, RecordAdm
             for (int scanned = 0; core.End < end && scanned < ScannedMax; scanned++)
             {
                 long from = core.End;
-                core.Skip(from, await _reader.SeekAsync(from, _isolation));
+                core.SkipAfterRead(from, await _reader.SeekAsync(from, _isolation), term.Log.StartOffset.Value);
                 if (_reader.HasRecord && _reader.Record.Offset.Value == core.End)
                 {
                     if (admission.FindDueMs(_reader.Record, time.Read()) is not null)
@@ -140,7 +140,7 @@ internal sealed class JobHandling(SharePartition core, ShareTerm term, RecordAdm
         while (core.End <= last && core.CanAdmit)
         {
             long from = core.End;
-            core.Skip(from, await _reader.SeekAsync(from, _isolation));
+            core.SkipAfterRead(from, await _reader.SeekAsync(from, _isolation), term.Log.StartOffset.Value);
             if (_reader.HasRecord && _reader.Record.Offset.Value >= core.End)
             {
                 admission.Admit(core, _reader.Record, time.Read());

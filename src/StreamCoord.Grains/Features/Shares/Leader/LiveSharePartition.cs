@@ -217,7 +217,7 @@ internal sealed partial class LiveSharePartition(SharePartition core, ShareTerm 
             while (!delivery.IsFull && core.FindNext(delivery.Position, end) is { } offset)
             {
                 ShareReader reader = offset < core.End ? _behind : _ahead;
-                core.Skip(offset, await reader.SeekAsync(offset, isolation));
+                core.SkipAfterRead(offset, await reader.SeekAsync(offset, isolation), term.Log.StartOffset.Value);
                 delivery.TakeBatch(reader, services.Time.Read());
                 // A long run of waiting records is stored in small writes.
                 Carry();
