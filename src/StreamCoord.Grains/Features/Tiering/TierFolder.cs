@@ -56,8 +56,11 @@ internal sealed class TierFolder(TierTree tree, TierPins pins, TierSetup setup, 
     }
 
     /// <summary>Continues in a new folder, as a restored cluster does, and returns its name. The leaders then copy their objects.</summary>
+    /// <exception cref="TierException">The store lacks the present folder.</exception>
     public async Task<string> BranchOffAsync()
     {
+        // An empty mount point looks like a tier that has lost this cluster's claim. Objects there would be hidden when the mount returns.
+        await RequireMarkerAsync(await FindAsync());
         await OfferAsync(await tree.FindAsync(TierTree.Root));
         await tree.SyncAsync();
         return await FindAsync();
