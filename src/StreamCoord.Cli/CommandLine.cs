@@ -111,7 +111,8 @@ internal static class CommandLine
             text.Contains(':', StringComparison.Ordinal) && !text.Contains("://", StringComparison.Ordinal) ? $"http://{text}" : text;
         if (Uri.TryCreate(address, UriKind.Absolute, out Uri? url) && url.Scheme is "http" or "https")
         {
-            return url;
+            // A password in the URL is never sent, and must not appear in messages.
+            return url.UserInfo == "" ? url : new UriBuilder(url) { UserName = "", Password = "" }.Uri;
         }
         result.AddError($"'{text}' is not a valid gateway URL. Example: http://127.0.0.1:8080.");
         return null;

@@ -60,5 +60,28 @@ public sealed class HabitTests(OneSilo silo)
         Assert.Equal(code, (await silo.RunAsync(["topics", "describe", line[1]])).Code);
     }
 
+    [Theory]
+    [InlineData("topics delete")]
+    [InlineData("topics delete-records --before latest")]
+    [InlineData("mirror failover")]
+    public async Task APerson_IsAskedBeforeRecordsAreLost(string command)
+    {
+        (await silo.RunAsync(["produce", "precious"], "a")).Done();
+        using var errors = new StringWriter();
+        var terminal = new Terminal(TextWriter.Null, errors, () => Stream.Null, IsInteractive: true, TimeProvider.System)
+        {
+            ReadKey = () => 'n',
+        };
+
+        int code = await CommandLine.RunAsync(
+            [.. command.Split(' '), "precious", "--url", $"{silo.Silo.Http.BaseAddress}"],
+            terminal,
+            TestContext.Current.CancellationToken
+        );
+
+        Assert.Equal(ExitCodes.Refused, code);
+        Assert.Matches(@"(?s)Continue\? .*Nothing was", errors.ToString());
+    }
+
     private async Task<string> RunAsync(string line, string input = "") => (await silo.RunAsync(line.Split(' '), input)).Done().Out;
 }

@@ -6,19 +6,19 @@ namespace StreamCoord.Cli.Arguments;
 /// <summary>Reads durations and sizes as every option takes them. Pure.</summary>
 internal static partial class Units
 {
-    [GeneratedRegex("^((?<count>[0-9]{1,9})(?<unit>ms|[smhd])){1,5}$")]
+    [GeneratedRegex(@"^((?<count>[0-9]{1,9}(\.[0-9]{1,3})?)(?<unit>ms|[smhd])){1,5}$")]
     private static partial Regex Duration { get; }
 
     [GeneratedRegex(@"^(?<count>[0-9]{1,19}(\.[0-9]{1,6})?) ?((?<prefix>[kmgt])(?<binary>i)?)?b?$", RegexOptions.IgnoreCase)]
     private static partial Regex Size { get; }
 
-    /// <summary>Returns the milliseconds of a duration such as 1h30m; null for any other text.</summary>
+    /// <summary>Returns the milliseconds of a duration such as 1h30m or 1.5s; null for any other text.</summary>
     public static long? TryParseDurationMs(string text) =>
         Duration.Match(text) is { Success: true } match
             ? match
                 .Groups["count"]
                 .Captures.Zip(match.Groups["unit"].Captures, (count, unit) =>
-                    long.Parse(count.Value, CultureInfo.InvariantCulture) * MillisecondsPer(unit.Value)
+                    (long)(decimal.Parse(count.Value, CultureInfo.InvariantCulture) * MillisecondsPer(unit.Value))
                 )
                 .Sum()
             : null;

@@ -80,6 +80,14 @@ internal static class ClusterCommands
             : null;
         var status = new Status(brokers.FirstOrDefault()?.ClusterId, loads, partitions.Count, offline, underReplicated, quorum?.Summary);
         call.Print(status, () => Print(call.Out, status));
+        if (
+            await TryReadAsync(call, "/v1/me?topic=*") is { } me
+            && JsonSerializer.Deserialize(me, ApiJson.Default.Identity) is { IsAuthorizationEnabled: true } caller
+            && !caller.Operations.Contains("DESCRIBE")
+        )
+        {
+            await call.Terminal.Error.WriteLineAsync("The partitions are only those of the topics that you may describe.");
+        }
         return offline.Length + underReplicated.Length == 0 && quorum?.HasVoterDown != true ? ExitCodes.Done : ExitCodes.Refused;
     }
 

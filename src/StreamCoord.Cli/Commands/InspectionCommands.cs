@@ -55,18 +55,9 @@ internal static class InspectionCommands
                         overview.Problems.Select(problem => problem.Describe()).DefaultIfEmpty("All is well.")
                     )
                 ),
-                (new Command("figures", "Print rates, sizes or lag over time, as CSV.") { Topic, Group, Mirror, Tier, Range }, call =>
-                    call.ShowAsync<Series>(
-                        ApiClient.Query(
-                            "/v1/series",
-                            ("topic", call.Value(Topic)),
-                            ("group", call.Value(Group)),
-                            ("mirror", call.Value(Mirror)),
-                            ("tier", call.Value(Tier) ? "true" : null),
-                            ("range", call.Value(Range))
-                        ),
-                        Lines
-                    )
+                (
+                    new Command("figures", "Print rates, sizes or lag over time, as CSV.") { Topic, Group, Mirror, Tier, Range },
+                    FiguresAsync
                 ),
             ]
         );
@@ -82,6 +73,28 @@ internal static class InspectionCommands
                 )
             ),
         ];
+
+    private static async Task<int> FiguresAsync(Invocation call)
+    {
+        (string Name, object? Value)[] subjects =
+        [
+            ("topic", call.Value(Topic)),
+            ("group", call.Value(Group)),
+            ("mirror", call.Value(Mirror)),
+            ("tier", call.Value(Tier) ? "true" : null),
+        ];
+        if (subjects.Count(subject => subject.Value is not null) > 1)
+        {
+            throw CliException.Usage("Specify only one of --topic, --group, --mirror and --tier.");
+        }
+        return await call.ShowAsync<Series>(ApiClient.Query("/v1/series", [.. subjects, ("range", call.Value(Range))]), series =>
+            // An older silo ignores these parameters, and responds with the cluster's figures.
+            (
+                call.Value(Mirror) is not null || call.Value(Tier)
+            ) && series.Values.ContainsKey("size_bytes")
+                ? throw new CliException(ExitCodes.Refused, "This silo has no figures of mirrors or the tier. Upgrade it.")
+                : Lines(series));
+    }
 
     private static IEnumerable<string> Lines(Series series) =>
         series

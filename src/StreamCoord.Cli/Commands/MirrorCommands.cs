@@ -42,21 +42,44 @@ internal static class MirrorCommands
                 (new Command("resume", "End a pause.") { Name }, call => AlterAsync(call, new(Paused: false))),
                 Move("sync", "Wait until the records and offsets that the source has now are here."),
                 Move("promote", "Wait for the source's end, and make the copy writable."),
-                Move("failover", "Make the copy writable without the source. What was not copied is missing."),
+                (
+                    new Command("failover", "Make the copy writable without the source. What was not copied is missing.")
+                    {
+                        Name,
+                        Topics,
+                        Timeout,
+                        LossConfirmation.Yes,
+                    },
+                    FailOverAsync
+                ),
                 Move("resync", "Save and truncate what the source lacks, and follow it."),
                 (new Command("delete", "Delete a promoted mirror. Its data stays.") { Name }, DeleteAsync),
             ]
         );
 
     private static (Command, CommandLine.CommandAction) Move(string verb, string description) =>
-        (new Command(verb, description) { Name, Topics, Timeout }, call =>
-            SendAsync(
+        (new Command(verb, description) { Name, Topics, Timeout }, call => MoveAsync(call, verb));
+
+    private static async Task<int> FailOverAsync(Invocation call)
+    {
+        if (call.Terminal.ReadKey is not null)
+        {
+            string what = call.Value(Topics) is [_, ..] topics ? string.Join(", ", topics) : "all its topics";
+            await LossConfirmation.RequireAsync(
                 call,
-                HttpMethod.Post,
-                $"{PathOf(call)}:{verb}?timeout_ms={call.Value(Timeout) ?? 30_000}"
-                    + string.Concat((call.Value(Topics) ?? []).Select(topic => $"&topic={ApiClient.Escape(topic)}")),
-                null
-            )
+                $"Mirror '{call.Value(Name)}' will stop copying {what} for good. What is not copied yet will be missing."
+            );
+        }
+        return await MoveAsync(call, "failover");
+    }
+
+    private static Task<int> MoveAsync(Invocation call, string verb) =>
+        SendAsync(
+            call,
+            HttpMethod.Post,
+            $"{PathOf(call)}:{verb}?timeout_ms={call.Value(Timeout) ?? 30_000}"
+                + string.Concat((call.Value(Topics) ?? []).Select(topic => $"&topic={ApiClient.Escape(topic)}")),
+            null
         );
 
     private static string PathOf(Invocation call) => $"/v1/mirrors/{ApiClient.Escape(call.Value(Name))}";

@@ -70,7 +70,13 @@ internal static class TopicCommands
                 ),
                 (new Command("delete", "Delete a topic and its records.") { Topic, IfExists, LossConfirmation.Yes }, DeleteAsync),
                 (
-                    new Command("delete-records", "Delete the oldest records of a topic's partitions.") { Topic, Partition, Before },
+                    new Command("delete-records", "Delete the oldest records of a topic's partitions.")
+                    {
+                        Topic,
+                        Partition,
+                        Before,
+                        LossConfirmation.Yes,
+                    },
                     DeleteRecordsAsync
                 ),
                 (new Command("offsets", "Show the offsets of a topic's partitions at a time.") { Topic, Time }, ShowOffsetsAsync),
@@ -155,16 +161,11 @@ internal static class TopicCommands
         {
             return ExitCodes.Done;
         }
-        // A script is not asked, and neither is a person about a topic that nothing uses.
         if (
             !call.Value(LossConfirmation.Yes)
             && call.Terminal.ReadKey is not null
-            && await TopicListCommands.FindUsageAsync(call, topic) is { } usage
-            && usage.Readers.Count + usage.Writers.Count > 0
-            && !await call.Terminal.ConfirmAsync(
-                string.Join(call.Out.NewLine, usage.DescribeDeletion().Select(ModelOutput.OneLine)),
-                call.Stop
-            )
+            && await FindDeletionWarningAsync(call, topic) is { } warning
+            && !await call.Terminal.ConfirmAsync(warning, call.Stop)
         )
         {
             throw new CliException(ExitCodes.Refused, "Nothing was deleted.");
@@ -174,6 +175,15 @@ internal static class TopicCommands
         return ExitCodes.Done;
     }
 
+    // Null for a topic that is missing, or that is empty and unused. Not every client is known, so records are reason enough to ask.
+    private static async Task<string?> FindDeletionWarningAsync(Invocation call, string topic) =>
+        await TopicListCommands.FindUsageAsync(call, topic) switch
+        {
+            null => await ExistsAsync(call, topic) ? "This permanently deletes all records. The topic's usage is unknown." : null,
+            { Records: 0, Readers: [], Writers: [] } => null,
+            var usage => string.Join(call.Out.NewLine, usage.DescribeDeletion().Select(ModelOutput.OneLine)),
+        };
+
     private static async Task<int> DeleteRecordsAsync(Invocation call)
     {
         string topic = call.Value(Topic);
@@ -182,6 +192,20 @@ internal static class TopicCommands
         if (isOffset && call.Value(Partition) is null)
         {
             throw CliException.Usage("--before needs --partition for an offset, because offsets are per partition.");
+        }
+        IReadOnlyList<TopicUser> readers = (await TopicListCommands.FindUsageAsync(call, topic))?.Readers ?? [];
+        if (readers.Count > 0 || call.Terminal.ReadKey is not null)
+        {
+            await LossConfirmation.RequireAsync(
+                call,
+                string.Join(
+                    call.Out.NewLine,
+                    [
+                        $"This permanently deletes the records before {before}, read or not.",
+                        .. readers.Select(reader => ModelOutput.OneLine($"The topic is read by {reader.Description}.")),
+                    ]
+                )
+            );
         }
         List<PartitionStart> starts = [];
         foreach (int partition in call.Value(Partition) is { } one ? [one] : await ListPartitionsAsync(call, topic))
