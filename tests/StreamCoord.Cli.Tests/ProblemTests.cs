@@ -96,7 +96,6 @@ public sealed class ProblemTests : IAsyncDisposable
         await transaction.CommitAsync(Stop);
         await UntilGoneAsync("transaction-open");
 
-        await RunAsync("groups reset-offsets billing --topic orders --to-earliest --execute");
         await using Consumer stuck = _server.Client.CreateConsumer(
             new()
             {
@@ -107,8 +106,17 @@ public sealed class ProblemTests : IAsyncDisposable
         );
         await using IAsyncEnumerator<ConsumedRecord> records = stuck.ReadAsync(Stop).GetAsyncEnumerator(Stop);
         Assert.True(await records.MoveNextAsync());
-        Assert.Equal("streamcoord explain group billing", (await UntilListedAsync("group-behind")).Command);
+        await UntilListedAsync("group-uncommitted");
         await stuck.CommitAsync(Stop);
+        await UntilGoneAsync("group-uncommitted");
+
+        await RunAsync("produce orders", "b");
+        Assert.Equal("streamcoord explain group billing", (await UntilListedAsync("group-behind")).Command);
+        Assert.Contains(
+            "read by group 'billing'",
+            (await RunAsync("topics delete-records orders --before latest")).Error,
+            StringComparison.Ordinal
+        );
         await UntilGoneAsync("group-behind");
     }
 
@@ -120,6 +128,12 @@ public sealed class ProblemTests : IAsyncDisposable
         await RunAsync("topics create archive -c remote.storage.enable=true -c segment.ms=1");
         await RunAsync("produce archive", "a");
         await Poll.ForAsync(() => AdvanceAsync("figures --tier"), chart => Regex.IsMatch(chart.Out, @",[1-9]\d+,[1-9]\d+,0\n2"));
+
+        Directory.Move($"{stores}/tier", away);
+        Directory.CreateDirectory($"{stores}/tier");
+        Assert.Equal(ExitCodes.Refused, (await TryAsync("storage branch-off")).Code);
+        Directory.Delete($"{stores}/tier");
+        Directory.Move(away, $"{stores}/tier");
 
         Directory.Move(stores, away);
         await File.WriteAllTextAsync(stores, "A file cannot hold objects.", Stop);

@@ -26,4 +26,7 @@ public readonly record struct FigurePoint(long TimestampMs, Throughput Rates, lo
 {
     /// <summary>Whether the group had unread records of an unknown age. <see cref="LagSeconds"/> is then 0.</summary>
     public bool IsAgeUnknown { get; init; }
+
+    /// <summary>Whether a leader has not reported its log. <see cref="Level"/> then lacks that partition.</summary>
+    public bool IsPartial { get; init; }
 }

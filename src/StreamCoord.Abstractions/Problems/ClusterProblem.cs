@@ -13,6 +13,10 @@ public sealed record ProblemKind(
     [property: Id(3)] bool IsCritical = false
 )
 {
+    /// <summary>Whether its messages can name topics or stores, so that only those who may describe the cluster can read them.</summary>
+    [Id(4)]
+    public bool HasNames { get; init; }
+
     /// <summary>
     /// Escapes a name for a command. Clients choose the names of groups, and an operator pastes the command into a shell.
     /// </summary>

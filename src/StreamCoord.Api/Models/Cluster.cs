@@ -3,7 +3,11 @@ namespace StreamCoord.Api.Models;
 /// <summary>The state of the cluster at a glance.</summary>
 /// <param name="Problems">What needs attention, the most serious first.</param>
 /// <param name="SizeBytes">The size of one replica of every partition.</param>
-public sealed record Overview(IReadOnlyList<Problem> Problems, int Topics, int Groups, long SizeBytes, Rates Rates);
+public sealed record Overview(IReadOnlyList<Problem> Problems, int Topics, int Groups, long SizeBytes, Rates Rates)
+{
+    /// <summary>The partitions whose leader has not reported, and which the size therefore lacks.</summary>
+    public int Unmeasured { get; init; }
+}
 
 /// <summary>Something that needs an operator's attention.</summary>
 /// <param name="Message">What has happened.</param>

@@ -18,7 +18,10 @@ internal static class OverviewResource
             view.Groups.Count(),
             topics.Sum(topic => topic.SizeBytes),
             FigureView.RatesOf(Throughput.Sum(topics.Select(topic => topic.Rates)))
-        );
+        )
+        {
+            Unmeasured = topics.Sum(topic => topic.Logs.Count(log => log is null)),
+        };
     }
 
     public static async Task<Page<BrokerSummary>> ListBrokersAsync(HttpContext context) =>

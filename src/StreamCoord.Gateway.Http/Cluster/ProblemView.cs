@@ -15,16 +15,34 @@ internal static class ProblemView
 
     /// <summary>For a caller who has not logged in although ACLs apply. It sees the problems of silos and storage.</summary>
     public static IReadOnlyList<Problem> ForAnyone(IReadOnlyList<ClusterProblem> all) =>
-        Of(all, problem => problem.Kind.SubjectKind is SubjectKinds.Broker or SubjectKinds.Cluster or SubjectKinds.Tier);
+        Of(
+            [
+                .. all.Select(problem =>
+                    problem.Kind.HasNames
+                        ? problem with
+                        {
+                            Message = $"The cluster lists the problem {problem.Kind.Name}.",
+                            Command = "problems",
+                        }
+                        : problem
+                ),
+            ],
+            problem => problem.Kind.SubjectKind is SubjectKinds.Broker or SubjectKinds.Cluster or SubjectKinds.Tier,
+            "Further problems, which 'streamcoord problems' shows after a login"
+        );
 
-    public static IReadOnlyList<Problem> Of(IReadOnlyList<ClusterProblem> all, Func<ClusterProblem, bool> isVisible)
+    public static IReadOnlyList<Problem> Of(
+        IReadOnlyList<ClusterProblem> all,
+        Func<ClusterProblem, bool> isVisible,
+        string hidden = "Problems that your permissions hide"
+    )
     {
         ClusterProblem[] visible = [.. all.Where(isVisible)];
         return
         [
             .. visible.Take(ProblemsMax).Select(ModelOf),
             .. Rest(visible.Length - ProblemsMax, "Problems not listed"),
-            .. Rest(all.Count - visible.Length, "Problems that your permissions hide"),
+            .. Rest(all.Count - visible.Length, hidden),
         ];
 
         static Problem[] Rest(int count, string title) =>

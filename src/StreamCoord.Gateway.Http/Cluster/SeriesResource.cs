@@ -16,18 +16,18 @@ internal sealed class SeriesResource(IClusterFigures figures, IGaugeHistory gaug
         ["records_in"] = point => point.Rates.RecordsIn,
         ["bytes_in"] = point => point.Rates.BytesIn,
         ["bytes_out"] = point => point.Rates.BytesOut,
-        ["size_bytes"] = point => point.Level,
+        ["size_bytes"] = KnownLevel,
     };
 
     private static readonly Dictionary<string, Func<FigurePoint, double?>> OfGroups = new()
     {
-        ["lag_records"] = point => point.Level,
+        ["lag_records"] = KnownLevel,
         ["lag_seconds"] = KnownAge,
     };
 
     private static readonly Dictionary<string, Func<FigurePoint, double?>> OfQueues = new()
     {
-        ["depth"] = point => point.Level,
+        ["depth"] = KnownLevel,
         ["oldest_seconds"] = KnownAge,
         ["completed"] = point => point.Rates.RecordsIn,
         ["retries"] = point => point.Rates.BytesIn,
@@ -46,9 +46,9 @@ internal sealed class SeriesResource(IClusterFigures figures, IGaugeHistory gaug
         }
     }
 
-    private static double? KnownLevel(FigurePoint point) => point.Level < 0 ? null : point.Level;
+    private static double? KnownLevel(FigurePoint point) => point.Level < 0 || point.IsPartial ? null : point.Level;
 
-    private static double? KnownAge(FigurePoint point) => point.IsAgeUnknown ? null : point.LagSeconds;
+    private static double? KnownAge(FigurePoint point) => point.IsAgeUnknown || point.IsPartial ? null : point.LagSeconds;
 
     // A step can end between the reads of two gauges, so the points are matched by their time.
     private static Series Join(params (string Name, FigureSeries Series, Func<FigurePoint, double?> Value)[] shown)

@@ -24,13 +24,13 @@ internal sealed class TopicUsageResource(IGrainFactory grains, TimeProvider time
         TopicDescription topic = TopicLookup.Unwrap(described);
         FigureView view = await FigureView.OfAsync(context);
         TopicFigures? figures = view.Snapshot.Topics.GetValueOrDefault(name) is { } known && !known.Logs.Contains(null) ? known : null;
-        TopicUser[] owners = [.. OwnersOf(topic.Configs)];
+        TopicUser[] owners = [.. OwnersOf(context, topic)];
         return new(
             name,
             owners.Length > 0 || TopicName.IsInternal(name),
             // The producers in a mirrored topic's records are those of the source.
             [.. owners, .. WritersOf(view, name), .. owners.Length > 0 ? [] : await FindProducersAsync(context, view, topic)],
-            [.. ReadersOf(view, name)],
+            [.. ReadersOf(view, name), .. HiddenReadersOf(context, view.Snapshot, name)],
             [.. SubjectsOf(name).Where(context.MayRead)],
             figures?.Logs.Sum(log => log!.End - log.Start),
             figures?.SizeBytes,
@@ -61,15 +61,19 @@ internal sealed class TopicUsageResource(IGrainFactory grains, TimeProvider time
     private static bool Has(IReadOnlyDictionary<string, string> configs, string policy) =>
         TopicConfigs.Value(configs, TopicConfigs.CleanupPolicy).Contains(policy, StringComparison.Ordinal);
 
-    private static IEnumerable<TopicUser> OwnersOf(IReadOnlyDictionary<string, string> configs)
+    private static IEnumerable<TopicUser> OwnersOf(HttpContext context, TopicDescription topic)
     {
+        IReadOnlyDictionary<string, string> configs = topic.Configs;
+        bool maySee = context.AllowsCluster(AclOperation.Describe) || context.AllowsTopic(AclOperation.DescribeConfigs, topic.Name);
         if (configs.GetValueOrDefault(TopicConfigs.Mirror) is { Length: > 0 } mirror)
         {
-            yield return new(new(SubjectKinds.Mirror, mirror), $"mirror '{mirror}'");
+            yield return maySee ? new(new(SubjectKinds.Mirror, mirror), $"mirror '{mirror}'") : new(null, "a mirror");
         }
         if (configs.GetValueOrDefault(TopicConfigs.ZNodesPath) is { Length: > 0 } path)
         {
-            yield return new(new(SubjectKinds.ZNode, path), $"the changes of the znodes under {path}");
+            yield return maySee
+                ? new(new(SubjectKinds.ZNode, path), $"the changes of the znodes under {path}")
+                : new(null, "changes of znodes");
         }
     }
 
@@ -100,6 +104,17 @@ internal sealed class TopicUsageResource(IGrainFactory grains, TimeProvider time
                 $"{who} and {(uncommitted.Any(lag => lag.Records > 0) ? "up to " : "")}{unread}"
             ),
         ];
+
+    private static TopicUser[] HiddenReadersOf(HttpContext context, ClusterSnapshot snapshot, string topic)
+    {
+        int count = snapshot
+            .LagsByTopic[topic]
+            .Concat(snapshot.UncommittedByTopic[topic])
+            .Select(lag => lag.Group)
+            .Union(snapshot.Queues.Where(queue => queue.Value.DepthByTopic.ContainsKey(topic)).Select(queue => queue.Key))
+            .Count(group => !context.AllowsGroup(AclOperation.Describe, group));
+        return count == 0 ? [] : [new(null, $"{Counted.Of(count, "group")} that your permissions hide")];
+    }
 
     private static IEnumerable<ProcessorTask> TasksOf(FigureView view) => view.Snapshot.Nodes.Values.SelectMany(node => node.Tasks ?? []);
 
@@ -156,11 +171,16 @@ internal sealed class TopicUsageResource(IGrainFactory grains, TimeProvider time
                 ),
         ];
         recent.ExceptWith(tasks.Select(task => task.ProducerId));
+        string? others =
+            recent.Count > 0 ? $"at least {Counted.Of(recent.Count, "producer")} in the last hour"
+            : tasks.Length == 0 && view.Snapshot.Topics.GetValueOrDefault(topic.Name)?.Rates.RecordsIn > 0
+                ? "at least 1 producer in the last seconds"
+            : null;
         return
         [
             .. from name in tasks.Select(task => task.Application).Distinct().Order(StringComparer.Ordinal)
             select new TopicUser(new(SubjectKinds.Group, name), $"processor '{name}'"),
-            .. recent.Count == 0 ? [] : new TopicUser[] { new(null, $"at least {Counted.Of(recent.Count, "producer")} in the last hour") },
+            .. others is null ? [] : new TopicUser[] { new(null, others) },
         ];
     }
 

@@ -1,6 +1,8 @@
 namespace StreamCoord.Security;
 
-/// <summary>Whom a request is authorized for: a user at an address, with its roles. Get one from <see cref="AclSet.RequesterOf"/>.</summary>
+/// <summary>
+/// Whom a request is authorized for: a user at an address, with its roles. Get one from <see cref="AclSet.RequesterOf"/>.
+/// </summary>
 /// <param name="Principal">The user, such as <c>User:alice</c>.</param>
 /// <param name="Host">The client address.</param>
 /// <param name="Assigned">The roles that the cluster stores for the user, such as <c>Role:reader</c>; null for none.</param>

@@ -29,7 +29,9 @@ public static class Role
             ? null
             : $"A role's name has 1 to {NameLengthMax} characters, without commas or control characters, and is not '*'.";
 
-    /// <summary>Returns the requester's ready role that allows an operation, or null. The caller must check the ACLs that deny it.</summary>
+    /// <summary>
+    /// Returns the requester's ready role that allows an operation, or null. The caller must check the ACLs that deny it.
+    /// </summary>
     public static string? FindReady(
         in Requester requester,
         AuthorizationOptions options,

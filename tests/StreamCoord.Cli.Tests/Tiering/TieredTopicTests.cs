@@ -81,7 +81,9 @@ public sealed class TieredTopicTests(TieredSite tiered, OneSilo plain) : IClassF
 
         await File.WriteAllBytesAsync(Directory.GetFiles(folder).Single(), [1], Stop);
         Assert.Contains("discard-damaged", (await Site.TryAsync("tier verify mended")).Out);
+        Assert.Contains("no disk has its records", await Site.RunAsync("tier status mended"));
         Assert.Contains("given up", await Site.RunAsync("tier discard-damaged mended"));
+        Assert.DoesNotContain("no disk has its records", await Site.RunAsync("tier status mended"));
         await Site.WriteAsync("mended", "c");
         Assert.Equal("2:c", await Site.ReadAsync("mended"));
     }

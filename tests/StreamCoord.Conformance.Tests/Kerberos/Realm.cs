@@ -62,7 +62,8 @@ internal sealed class Realm : IDisposable
         await RunAsync("admin", "kdb5_util", "create", "-s", "-P", "master");
         // Java's clients ask for the host's name, and the others for its address.
         await AddAsync(Keytab, "kafka/127.0.0.1", "kafka/localhost", "zookeeper/127.0.0.1", "zookeeper/localhost", "HTTP/127.0.0.1");
-        _kdc = Process.Start(new ProcessStartInfo("env", [.. EnvironmentOf("admin", clock), "krb5kdc", "-n"]) { RedirectStandardError = true });
+        string[] command = [.. EnvironmentOf("admin", clock), "krb5kdc", "-n"];
+        _kdc = Process.Start(new ProcessStartInfo("env", command) { RedirectStandardError = true });
         await Poll.UntilAsync(Listens);
     }
 

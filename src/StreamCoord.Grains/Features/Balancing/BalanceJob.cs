@@ -46,7 +46,10 @@ internal sealed partial class BalanceJob(
 
     private static readonly Origin Self = new("balancer", "unknown", "internal");
 
-    private static readonly ProblemKind Unmet = new("balance-goal-unmet", SubjectKinds.Cluster, "Replicas stay where they are.");
+    private static readonly ProblemKind Unmet = new("balance-goal-unmet", SubjectKinds.Cluster, "Replicas stay where they are.")
+    {
+        HasNames = true,
+    };
 
     private Meter? _meter;
 

@@ -15,18 +15,9 @@ internal sealed class ClusterFigures(ClusterSurvey survey, TopicImages images, S
     public async Task<FigureSeries> ReadSeriesAsync(TopicId? topic, string? group, bool isWeek)
     {
         ClusterSnapshot now = await ReadAsync();
-        if (group is not null && now.Queues.TryGetValue(group, out QueueLevels? queue))
-        {
-            return await series.ReadAsync(Sample.OfQueue(group, queue, before: null), isWeek);
-        }
-        if (group is not null)
-        {
-            return await series.ReadAsync(Sample.OfGroup(group, now.Groups.GetValueOrDefault(group)?.Lags ?? []), isWeek);
-        }
-        long sizeBytes = now
-            .Topics.Values.Where(each => topic is null ? !TopicName.IsInternal(each.Topic.Name) : each.Topic.TopicId == topic)
-            .Sum(each => each.SizeBytes);
-        return await series.ReadAsync(new Sample(topic is { } id ? Sample.KeyOf(id) : Sample.ClusterKey, sizeBytes), isWeek);
+        (Sample present, bool isPartial) = group is null ? OfLogs(now, topic) : OfGroup(now, group);
+        FigureSeries all = await series.ReadAsync(present, isWeek);
+        return isPartial ? all with { Points = [.. all.Points.SkipLast(1), all.Points[^1] with { IsPartial = true }] } : all;
     }
 
     /// <summary>Releases what no request has used lately.</summary>
@@ -34,5 +25,25 @@ internal sealed class ClusterFigures(ClusterSurvey survey, TopicImages images, S
     {
         series.Trim();
         _snapshot.Trim();
+    }
+
+    private static (Sample, bool IsPartial) OfLogs(ClusterSnapshot now, TopicId? topic)
+    {
+        TopicFigures[] topics =
+        [
+            .. now.Topics.Values.Where(each => topic is null ? !TopicName.IsInternal(each.Topic.Name) : each.Topic.TopicId == topic),
+        ];
+        return (
+            new Sample(topic is { } id ? Sample.KeyOf(id) : Sample.ClusterKey, topics.Sum(each => each.SizeBytes)),
+            topics.Any(each => each.Logs.Contains(null))
+        );
+    }
+
+    private static (Sample, bool IsPartial) OfGroup(ClusterSnapshot now, string group)
+    {
+        IReadOnlyList<CommittedLag> lags = now.Groups.GetValueOrDefault(group)?.Lags ?? [];
+        return now.Queues.TryGetValue(group, out QueueLevels? queue)
+            ? (Sample.OfQueue(group, queue, before: null), queue.Depth is null)
+            : (Sample.OfGroup(group, lags), lags.Any(lag => lag.Log is null));
     }
 }

@@ -43,7 +43,9 @@ internal sealed partial class ClusterSurvey(
             .ToDictionary(queue => queue.GroupId, NameHeads);
         (TopicPartition Partition, Offset Offset)[] commits =
         [
-            .. groups.SelectMany(group => group.Offsets).Union(queues.Values.SelectMany(heads => heads.Select(each => each.Start))),
+            .. groups
+                .SelectMany(group => group.UncommittedMs > 0 ? group.Offsets.Concat(StartsOf(group)) : group.Offsets)
+                .Union(queues.Values.SelectMany(heads => heads.Select(each => each.Start))),
         ];
         IEnumerable<string> names = only?.Union(commits.Select(commit => commit.Partition.Topic))
             .Union(groups.SelectMany(group => group.Uncommitted ?? []).Select(partition => partition.Topic))
@@ -117,8 +119,12 @@ internal sealed partial class ClusterSurvey(
     ) =>
         new(group.Listing.GroupId, group.Listing.State, group.Members, JoinLags(group.Listing.GroupId, group.Offsets, topics, timestampsMs))
         {
-            Uncommitted = JoinLags(group.Listing.GroupId, (group.Uncommitted ?? []).Select(each => (each, Offset.Zero)), topics, []),
+            Uncommitted = JoinLags(group.Listing.GroupId, StartsOf(group), topics, group.UncommittedMs > 0 ? timestampsMs : []),
+            UncommittedMs = group.UncommittedMs,
         };
+
+    private static IEnumerable<(TopicPartition Partition, Offset Offset)> StartsOf(GroupReport group) =>
+        (group.Uncommitted ?? []).Select(each => (each, Offset.Zero));
 
     private static QueueLevels JoinQueue(
         string groupId,

@@ -22,6 +22,7 @@ internal static class FigureHosting
         silo.Services.AddSingleton<IGaugeHistory>(services => services.GetRequiredService<Gauges>());
         silo.Services.AddSingleton<IProblemSource, ReaderProblems>();
         silo.Services.AddParticipant<FigureSampler>();
+        silo.Services.AddParticipant<UncommittedGroups>();
         return silo;
     }
 }

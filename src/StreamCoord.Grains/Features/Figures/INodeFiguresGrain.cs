@@ -53,6 +53,10 @@ internal sealed record GroupReport(
     /// <summary>The assigned partitions without an offset; null from an older silo.</summary>
     [Id(3)]
     public TopicPartition[]? Uncommitted { get; init; }
+
+    /// <inheritdoc cref="GroupFigures.UncommittedMs"/>
+    [Id(4)]
+    public long UncommittedMs { get; init; }
 }
 
 /// <summary>An offset in a log.</summary>

@@ -27,6 +27,7 @@ internal sealed class NodeFiguresGrain(
     DatabaseOutage outage,
     DiskWatch watch,
     IClusterProblems problems,
+    UncommittedGroups uncommitted,
     TopicImages topics,
     TimeProvider time
 ) : Grain, INodeFiguresGrain
@@ -94,9 +95,10 @@ internal sealed class NodeFiguresGrain(
     {
         lock (group.Gate)
         {
-            int members = group.Consumers.Exists ? group.Consumers.Subscriptions.Count : group.Metadata?.Members.Count ?? 0;
+            int members = group.MemberCount;
             return new GroupReport(group.Listing, members, [.. group.Offsets.All.Select(pair => (pair.Key, pair.Value.Offset))])
             {
+                UncommittedMs = uncommitted.MeasureMs(group.GroupId),
                 Uncommitted = members == 0 ? [] : [.. AssignedIn(group).Except(group.Offsets.All.Select(pair => pair.Key))],
             };
         }

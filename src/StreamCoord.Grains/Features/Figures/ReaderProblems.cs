@@ -11,13 +11,19 @@ internal sealed class ReaderProblems : IProblemSource
     private const long DelayMsMax = 5 * TimeSpan.MillisecondsPerMinute;
 
     private static readonly ProblemKind Behind = new("group-behind", SubjectKinds.Group, "Its records are processed late.");
+    private static readonly ProblemKind Unstarted = new(
+        "group-uncommitted",
+        SubjectKinds.Group,
+        "It is stuck, or it would not continue where it is after a restart."
+    );
     private static readonly ProblemKind Open = new(
         "transaction-open",
         SubjectKinds.Transaction,
         "It blocks read_committed consumers and queues."
     );
 
-    public IEnumerable<ClusterProblem> FindProblems(ClusterSnapshot snapshot) => [.. OfTransactions(snapshot), .. OfGroups(snapshot)];
+    public IEnumerable<ClusterProblem> FindProblems(ClusterSnapshot snapshot) =>
+        [.. OfTransactions(snapshot), .. OfGroups(snapshot), .. OfUncommitted(snapshot)];
 
     private static IEnumerable<ClusterProblem> OfTransactions(ClusterSnapshot snapshot) =>
         from open in snapshot.Nodes.Values.SelectMany(node => node.Transactions)
@@ -27,6 +33,19 @@ internal sealed class ReaderProblems : IProblemSource
         select Open.Of(open.TransactionalId, message) with
         {
             AgeMs = open.AgeMs,
+        };
+
+    // The cluster cannot tell a consumer that is stuck on its first record from one that has started at the end.
+    private static IEnumerable<ClusterProblem> OfUncommitted(ClusterSnapshot snapshot) =>
+        from reader in snapshot.Groups.Values
+        where reader is { Lags: [], UncommittedMs: >= DelayMsMax }
+        let oldest = reader.Uncommitted.MinBy(lag => lag.OldestMs)
+        let ageMs = Math.Min(reader.UncommittedMs, snapshot.AgeSeconds(oldest?.OldestMs) * 1_000)
+        where ageMs >= DelayMsMax
+        let message = $"Group '{reader.Name}' has members and records to read, but has never committed an offset."
+        select Unstarted.Of(reader.Name, message, $"explain group {ProblemKind.Escape(reader.Name)}") with
+        {
+            AgeMs = ageMs,
         };
 
     private static IEnumerable<ClusterProblem> OfGroups(ClusterSnapshot snapshot) =>

@@ -33,6 +33,9 @@ internal sealed class StoredGroup(string groupId)
     /// <summary>The KIP-848 state: the members, and whether the group is of that type.</summary>
     public ConsumerGroupState Consumers => _consumers;
 
+    /// <summary>The members of either type. Read it under <see cref="Gate"/>.</summary>
+    public int MemberCount => Consumers.Exists ? Consumers.Subscriptions.Count : Metadata?.Members.Count ?? 0;
+
     /// <summary>True when the group is of the consumer type.</summary>
     public bool IsOfConsumers
     {

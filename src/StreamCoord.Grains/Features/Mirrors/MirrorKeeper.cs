@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using StreamCoord.Clocks;
 using StreamCoord.Events;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Jobs;
@@ -33,8 +34,14 @@ internal sealed partial class MirrorKeeper(
     private volatile Dictionary<(string Mirror, string Problem), int> _problems = [];
     private volatile Dictionary<string, int> _troubled = [];
 
+    // Only the rounds use it. Null unless this silo is the controller.
+    private MirrorLosses? _losses;
+    private volatile ClusterProblem[] _lost = [];
+
+    public IEnumerable<ClusterProblem> Problems => Blockages.Concat(_lost);
+
     // By mirror, because the text of a failure can change with every attempt.
-    public IEnumerable<ClusterProblem> Problems =>
+    private IEnumerable<ClusterProblem> Blockages =>
         from problems in _problems.Keys.GroupBy(each => each.Mirror, each => each.Problem)
         where _troubled.GetValueOrDefault(problems.Key) >= RoundsBeforeLogging
         let others = problems.Count() - 1
@@ -44,14 +51,16 @@ internal sealed partial class MirrorKeeper(
     protected override async Task RunRoundAsync(CancellationToken stopping)
     {
         IReadOnlyList<MirrorStatus> all = [];
+        _losses = controller.Term is null ? null : _losses ?? new();
         try
         {
-            all = controller.Term is null ? [] : await mirrors.DescribeAsync(await tree.ListAsync(MirrorStore.Root));
+            all = _losses is null ? [] : await mirrors.DescribeAsync(await tree.ListAsync(MirrorStore.Root));
         }
         finally
         {
             metrics.Publish(all);
         }
+        _lost = _losses?.Find(all, Time.Read().SteadyMs) ?? [];
         _problems = all.SelectMany(mirror => mirror.Problems.Distinct().Select(problem => (mirror.Name, problem)))
             .ToDictionary(key => key, key => _problems.GetValueOrDefault(key) + 1);
         _troubled = all.Where(mirror => mirror.Problems.Length > 0)

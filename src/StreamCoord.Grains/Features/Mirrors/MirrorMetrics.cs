@@ -42,8 +42,12 @@ internal sealed class MirrorMetrics : IDisposable
 
     public void Dispose() => _meter.Dispose();
 
-    private static long LagOf(MirrorStatus mirror, bool isPromoted) =>
-        mirror.Topics.Where(topic => topic.Step >= MirrorStep.Sealing == isPromoted).Sum(topic => topic.Lag ?? 0);
+    // A lag of the known topics is still a lower bound, unless it is 0.
+    private static long? LagOf(MirrorStatus mirror, bool isPromoted)
+    {
+        long?[] lags = [.. mirror.Topics.Where(topic => topic.Step >= MirrorStep.Sealing == isPromoted).Select(topic => topic.Lag)];
+        return lags.Sum() == 0 && lags.Contains(null) ? null : lags.Sum();
+    }
 
     // An unknown figure is left out.
     private IEnumerable<Measurement<long>> Measure(Func<MirrorStatus, long?> figure) =>

@@ -66,7 +66,7 @@ internal sealed class ClusterProblems(
             .. ListOwn(),
             .. snapshot.Nodes.Where(node => node.Key != survey.Self).SelectMany(node => ReportOf(node.Key, node.Value)),
             .. from node in snapshot.Silent
-            select Silent.Of(node, $"Broker {node} runs, but does not report its figures.", "cluster status"),
+            select Silent.Of(node, $"Broker {node} does not report its figures. It may be down or overloaded.", "cluster status"),
             .. sources.SelectMany(source => source.FindProblems(snapshot)),
         ]);
 

@@ -50,11 +50,10 @@ internal sealed partial class TierJob(
         select new TopicPartition(topic, partition.Partition);
 
     IEnumerable<ClusterProblem> IProblemSource.Problems =>
-        new ProblemKind("tier-failing", SubjectKinds.Tier, "Records may stay on the disks, or be unreadable in the tier.").OfEach(
-            "",
-            Problems,
-            "tier status"
-        );
+        new ProblemKind("tier-failing", SubjectKinds.Tier, "Records may stay on the disks, or be unreadable in the tier.")
+        {
+            HasNames = true,
+        }.OfEach("", Problems, "tier status");
 
     public IEnumerable<string> Problems
     {

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Log;
 using StreamCoord.Log.Tiering;
@@ -16,12 +17,19 @@ internal sealed class TieredReplica(PartitionReplica replica, TierServices servi
     private const int TrimTicks = 10;
     private const int TrimsAfterUpload = 6;
 
+    // An operator may put a damaged object back.
+    private static readonly TimeSpan RecheckInterval = TimeSpan.FromMinutes(1);
+
     private readonly TierStep _upkeep = new(services.Time);
     private readonly TierStep _upload = new(services.Time);
     private readonly TierStep _rewrite = new(services.Time);
     private readonly TierStep _check = new(services.Time);
     private readonly TierStep _trim = new(services.Time);
+    private readonly TierStep _recheck = new(services.Time);
     private volatile TierWriter? _writer;
+
+    // The offsets that a check could not repair, with the time of the last attempt.
+    private readonly ConcurrentDictionary<long, long> _damaged = new();
 
     // What the last trim knew, and the ticks since that changed.
     private (Offset TieredEnd, Offset LocalStart, long Ms, long Bytes) _trimmed;
@@ -31,12 +39,17 @@ internal sealed class TieredReplica(PartitionReplica replica, TierServices servi
     private LeaderTerm? _clearedIn;
 
     public string? Problem =>
-        replica.IsLeading ? _upkeep.Problem ?? (Writer is null ? null : _upload.Problem ?? _check.Problem ?? _rewrite.Problem) : null;
+        replica.IsLeading
+            ? _upkeep.Problem ?? (Writer is null ? null : _upload.Problem ?? _check.Problem ?? _rewrite.Problem ?? Damage)
+            : null;
 
     // A cluster that has branched off needs writers for its new folder.
     public TierWriter? Writer => _writer is { HasEnded: false } writer && writer.Owner == services.Folder.Known ? writer : null;
 
     private PartitionLog Log => replica.Log;
+
+    private string? Damage =>
+        _damaged.IsEmpty ? null : "An object is damaged, and no disk has its records. 'streamcoord tier verify' names it.";
 
     public void Tick(CancellationToken stop)
     {
@@ -44,12 +57,27 @@ internal sealed class TieredReplica(PartitionReplica replica, TierServices servi
         {
             _upkeep.Start(() => KeepAsync(stop));
         }
+        if (!_damaged.IsEmpty)
+        {
+            _recheck.Start(() => RecheckAsync(stop));
+        }
         Trim();
     }
 
     /// <summary>See <see cref="TierWriter.RepairAsync"/>. Returns null unless this replica leads a tiered topic.</summary>
-    public async Task<RepairOutcome?> RepairAsync(long offset, bool acceptsLoss, CancellationToken stop) =>
-        Writer is { } writer ? await writer.RepairAsync(offset, acceptsLoss, stop) : null;
+    public async Task<RepairOutcome?> RepairAsync(long offset, bool acceptsLoss, CancellationToken stop)
+    {
+        RepairOutcome? outcome = Writer is { } writer ? await writer.RepairAsync(offset, acceptsLoss, stop) : null;
+        if (outcome == RepairOutcome.Damaged)
+        {
+            _damaged[offset] = services.Time.GetTimestamp();
+        }
+        else
+        {
+            _damaged.TryRemove(offset, out _);
+        }
+        return outcome;
+    }
 
     /// <summary>Returns null unless this replica leads a tiered topic.</summary>
     public TieredPartition? Describe()
@@ -81,6 +109,14 @@ internal sealed class TieredReplica(PartitionReplica replica, TierServices servi
         finally
         {
             limit.Release();
+        }
+    }
+
+    private async Task RecheckAsync(CancellationToken stop)
+    {
+        foreach ((long offset, _) in _damaged.Where(each => services.Time.GetElapsedTime(each.Value) >= RecheckInterval))
+        {
+            await RepairAsync(offset, acceptsLoss: false, stop);
         }
     }
 

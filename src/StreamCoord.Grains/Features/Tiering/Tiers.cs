@@ -22,7 +22,8 @@ internal sealed class Tiers(
     Tier? tier = null,
     TierCatalog? catalog = null,
     TierFolder? folder = null,
-    DeletedTopics? deleted = null
+    DeletedTopics? deleted = null,
+    TierJob? job = null
 ) : ITiers
 {
     private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(3);
@@ -66,10 +67,15 @@ internal sealed class Tiers(
                         + "Keep its objects.",
                 ]
                 : [];
+        int leaderless = job!
+            .Uploaded.Where(each => topic is null || each.Topic == topic)
+            .Except(partitions.Select(each => each.Partition))
+            .Count();
+        string[] missing = leaderless == 0 ? [] : [$"The sizes lack {leaderless} partition(s), whose leaders have not reported them."];
         return new TierStatus(
             setup!.Location,
             [.. partitions],
-            [.. all.SelectMany(each => each.Problems), .. restoring],
+            [.. all.SelectMany(each => each.Problems), .. restoring, .. missing],
             topic is null ? (await pins.ListAsync()).Count : 0
         )
         {

@@ -17,7 +17,8 @@ internal static class Attempts
         catch (Exception failure)
 #pragma warning restore CA1031
         {
-            return failure.Message;
+            // Orleans puts a whole exception into the message of a rejected call.
+            return failure.Message.Split($"{Environment.NewLine}   at ", 2)[0];
         }
     }
 

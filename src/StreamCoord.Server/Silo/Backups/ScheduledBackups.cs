@@ -29,7 +29,10 @@ internal sealed partial class ScheduledBackups(
     // An operator's command ends a conflict, and should not have to wait for the backoff of failures.
     private static readonly TimeSpan ConflictPause = TimeSpan.FromSeconds(5);
 
-    private static readonly ProblemKind Failing = new("backup-failing", SubjectKinds.Cluster, "A restore may lack recent data.");
+    private static readonly ProblemKind Failing = new("backup-failing", SubjectKinds.Cluster, "A restore may lack recent data.")
+    {
+        HasNames = true,
+    };
 
     private Meter? _meter;
 

@@ -58,13 +58,14 @@ internal static class MirrorFindings
     /// <summary>Returns a problem of a topic that waiting will not solve, or null.</summary>
     public static string? FindObstacle(this LiveMirror mirror, MirroredTopic topic) =>
         topic.Step == MirrorStep.Stopped
-            ? $"Topic '{topic.Name}' is stopped. {topic.Problem} Run 'streamcoord mirror resync' to save the difference and follow again, "
-                + "or 'streamcoord mirror failover' to keep this copy."
+            ? $"Topic '{topic.Name}' is stopped. {topic.Problem} Run '{CommandFor("resync", mirror, topic)}' to save the difference "
+                + $"and follow again, or '{CommandFor("failover", mirror, topic)}' to keep this copy."
         : topic.Step > MirrorStep.Copying || mirror.Metadata?.Topics.ContainsKey(topic.Name) != false ? null
         : mirror.HiddenTopics.Contains(topic.Name)
             ? $"The source's ACLs hide topic '{topic.Name}' from the mirror's user. Allow it Read and DescribeConfigs there. "
                 + SourceFence.Lockout
-        : $"Topic '{topic.Name}' is no longer at the source. Run 'streamcoord mirror failover' to keep this copy, or delete it here.";
+        : $"Topic '{topic.Name}' is no longer at the source. Run '{CommandFor("failover", mirror, topic)}' to keep this copy, "
+            + "or delete it here.";
 
     /// <summary>Returns one problem for all partitions of a topic, or null.</summary>
     public static string? FindProblem(this LiveMirror mirror, MirroredTopic topic) =>
@@ -76,6 +77,10 @@ internal static class MirrorFindings
 
     public static string Quote(IReadOnlyCollection<string> names) =>
         string.Join(", ", names.Take(5).Select(name => $"'{name}'")) + (names.Count > 5 ? $" and {names.Count - 5} more" : "");
+
+    // Without the topic, the command would apply to the healthy ones too.
+    private static string CommandFor(string verb, LiveMirror mirror, MirroredTopic topic) =>
+        $"streamcoord mirror {verb} {mirror.Store.Name} --topic {topic.Name}";
 
     private static string? FindProblem(LiveMirror mirror, MirroredTopic topic, TopicPartition partition)
     {

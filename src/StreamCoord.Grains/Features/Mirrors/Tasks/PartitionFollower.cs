@@ -187,7 +187,7 @@ internal sealed class PartitionFollower(MirroredLog target, RemotePartition sour
         {
             if (_next > Offset.Zero)
             {
-                warn($"The source deleted offsets {_next} to {fetch.From + -1} before they were copied.");
+                warn($"{MirrorLosses.Overtaken} {_next} to {fetch.From + -1} before they were copied.");
             }
             await target.SkipToAsync(start, now.NowMs);
             _next = start;

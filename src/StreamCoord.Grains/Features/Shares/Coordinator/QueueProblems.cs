@@ -8,8 +8,8 @@ namespace StreamCoord.Grains.Shares;
 /// <summary>Says where a share group loses jobs or needs an operator, and what helps. Pure.</summary>
 internal static class QueueProblems
 {
-    // How long jobs can be ready without a worker, and how old a dead letter can be, before that is listed.
-    private const long PatienceMs = 5 * TimeSpan.MillisecondsPerMinute;
+    /// <summary>How long jobs can be ready without a worker, and how old a dead letter can be, before that is listed.</summary>
+    public const long PatienceMs = 5 * TimeSpan.MillisecondsPerMinute;
 
     // A loss is listed this long, unless its cause is removed.
     private const long ListedMs = TimeSpan.MillisecondsPerDay;

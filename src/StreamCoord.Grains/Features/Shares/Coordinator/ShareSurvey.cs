@@ -26,6 +26,7 @@ internal sealed partial class ShareSurvey(
 ) : BackgroundJob(new JobSchedule(10_000) { RunsAtStartup = false }, time, logger), IProblemSource
 {
     private const int RoundsBetweenAll = 3;
+    private const int ReturnMs = 25_000;
 
     private volatile List<ClusterProblem> _problems = [];
 
@@ -88,7 +89,14 @@ internal sealed partial class ShareSurvey(
 
         Watched Next(Watched? last, ShareProgress[] partitions)
         {
-            var next = new Watched(partitions, nowMs, nowMs);
+            if (last is not null && partitions.Any(each => each.Error != ErrorCode.None))
+            {
+                // A leader is changing, which says nothing about the workers.
+                return last with { Partitions = partitions };
+            }
+            // A new coordinator does not know the past. If the jobs are old, the workers get only the time that they need to return.
+            long pastMs = last is null ? Math.Min(partitions.Max(each => each.OldestAgeMs), QueueProblems.PatienceMs - ReturnMs) : 0;
+            var next = new Watched(partitions, nowMs, nowMs - pastMs);
             return last is { IsUnattended: true } && next.IsUnattended && next.Answers == last.Answers
                 ? next with
                 {
