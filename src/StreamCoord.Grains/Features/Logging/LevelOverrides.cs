@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Microsoft.Extensions.Primitives;
@@ -20,7 +21,7 @@ internal sealed class LevelOverrides : IPostConfigureOptions<LoggerFilterOptions
     // Lets one change at a time replace the two fields below.
     private readonly Lock _changing = new();
     private volatile Dictionary<string, LogLevel> _levels = [];
-    private volatile CancellationTokenSource _changed = new();
+    private volatile ConfigurationReloadToken _changed = new();
 
     string IOptionsChangeTokenSource<LoggerFilterOptions>.Name => Options.DefaultName;
 
@@ -76,14 +77,13 @@ internal sealed class LevelOverrides : IPostConfigureOptions<LoggerFilterOptions
                     levels.Add(change.Name, Parse(word)!.Value);
                 }
             }
-            // It is not disposed, because a new logger factory may be about to read its token. It has no timer.
-            CancellationTokenSource previous = _changed;
+            ConfigurationReloadToken previous = _changed;
             (_levels, _changed) = (levels, new());
-            previous.Cancel();
+            previous.OnReload();
         }
     }
 
-    public IChangeToken GetChangeToken() => new CancellationChangeToken(_changed.Token);
+    public IChangeToken GetChangeToken() => _changed;
 
     // A namespace's level replaces the configured rules inside it. Shorter names come first, so that a change inside it stays.
     public void PostConfigure(string? name, LoggerFilterOptions options)
