@@ -72,18 +72,35 @@ internal static class ClusterWorkloads
                 return null;
             }
             EnsureTopic(server, name, partitions);
-            // A single silo gets as many connections as a cluster.
-            (string Endpoint, ProduceFrame Frame)[] producers =
-            [
-                .. from partition in Enumerable.Range(0, partitions)
-                group partition by server.Cluster?.Describe(name)[partition].LeaderId ?? (partition % BenchmarkCluster.NodeCount) into led
-                select (server.Cluster?.EndpointOf(led.Key) ?? only, new ProduceFrame(name, ProduceFrame.Batch(batchBytes), [.. led])),
-            ];
+            (string Endpoint, ProduceFrame Frame)[] producers = FindLeaders();
             return new Turn(limit =>
+            {
+                try
+                {
+                    return Run(limit);
+                }
+                catch (AggregateException failure) when (server.Cluster is not null && failure.InnerException is InvalidOperationException)
+                {
+                    // The balancer can move a leader during a long run. A real client would follow it.
+                    Console.Error.WriteLine($"{server.Name}: {failure.InnerException.Message} Looking for the leaders again.");
+                    producers = FindLeaders();
+                    return Run(limit);
+                }
+            });
+
+            // A single silo gets as many connections as a cluster.
+            (string Endpoint, ProduceFrame Frame)[] FindLeaders() =>
+                [
+                    .. from partition in Enumerable.Range(0, partitions)
+                    group partition by server.Cluster?.Describe(name)[partition].LeaderId
+                        ?? (partition % BenchmarkCluster.NodeCount) into led
+                    select (server.Cluster?.EndpointOf(led.Key) ?? only, new ProduceFrame(name, ProduceFrame.Batch(batchBytes), [.. led])),
+                ];
+
+            double Run(Limit limit) =>
                 Array
                     .ConvertAll(producers, producer => StartProducer(producer.Endpoint, producer.Frame, limit))
-                    .Sum(thread => thread.Result)
-            );
+                    .Sum(thread => thread.Result);
 
             Task<double> StartProducer(string endpoint, ProduceFrame frame, Limit limit) =>
                 Task.Factory.StartNew(
