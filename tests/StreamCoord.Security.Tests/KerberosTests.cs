@@ -16,6 +16,7 @@ public sealed class KerberosTests
     [InlineData("RULE:[1:$1](a) RULE:[1:$1]/U", "alice@CORP", "ALICE")]
     [InlineData("RULE:[1:$1](a{1,2}.*)s/a(.)/$1_/g", "abac@CORP", "b_c_")]
     [InlineData("RULE:[1:$1]s/a/x/", "abac@CORP", "xbac")]
+    [InlineData("DEFAULT,RULE:[1:$1@$0]s/@PARTNER$//L", "Alice@PARTNER", "alice")]
     [InlineData("RULE:[2:$2-$1]", "hbase/node1@CORP", "node1-hbase")]
     [InlineData("RULE:[1:$1@$0],DEFAULT", "alice@CORP", null)]
     [InlineData("RULE:[1:$1]s/.*//,DEFAULT", "alice@CORP", null)]
