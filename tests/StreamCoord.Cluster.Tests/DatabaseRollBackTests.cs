@@ -7,6 +7,9 @@ namespace StreamCoord.Cluster.Tests;
 [Store(StoreKind.PostgreSql)]
 public sealed class DatabaseRollBackTests(SharedCluster shared)
 {
-    [Fact]
-    public Task ARestoredLeader_ThatStartsFirst_LosesNothingAndIsRefilled() => RollBackTests.RunAsync(shared, StoreKind.PostgreSql);
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public Task ARestoredLeader_ThatStartsFirst_LosesNothingAndIsRefilled(bool isMajority) =>
+        RollBackTests.RunAsync(shared, StoreKind.PostgreSql, isMajority);
 }

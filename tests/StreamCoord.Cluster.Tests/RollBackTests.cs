@@ -15,7 +15,7 @@ public sealed class RollBackTests(SharedCluster shared)
 {
     [Fact]
     public Task ARestoredLeader_ThatStartsFirst_LosesNothingAndIsRefilled() =>
-        RunAsync(shared, TestCluster.SelectedStore ?? StoreKind.Quorum);
+        RunAsync(shared, TestCluster.SelectedStore ?? StoreKind.Quorum, isMajority: true);
 
     /// <summary>Only the last two to stop have every record, and each of them could be the one whose disk was restored.</summary>
     [Theory]
@@ -38,15 +38,20 @@ public sealed class RollBackTests(SharedCluster shared)
             await cluster.AwaitWholeAsync();
         });
 
-    internal static Task RunAsync(SharedCluster shared, StoreKind store) => shared.RunAsync(store, async cluster =>
+    internal static Task RunAsync(SharedCluster shared, StoreKind store, bool isMajority) => shared.RunAsync(store, async cluster =>
         {
-            using Traffic traffic = await Traffic.BeginAsync(cluster, "restored", TestSeed.Next());
+            using Traffic traffic = await Traffic.BeginAsync(cluster, isMajority ? "restored" : "restored-in-sync", TestSeed.Next());
+            if (!isMajority)
+            {
+                await cluster.SetCommitRuleAsync("in-sync");
+                await cluster.AwaitCommitRuleAsync(isMajority: false);
+            }
             ClusterNode restored = await cluster.FindLeaderAsync(TestCluster.TreeTopicId, 0);
             ClusterNode[] others = [.. cluster.Nodes.Where(node => node != restored)];
             string pair = await CreateTopicWithTwoReplicasAsync(cluster, restored, others[1]);
             using var snapshot = DiskSnapshot.Take(restored);
             // A creation also changes the quorum's file.
-            await cluster.CreateTopicAsync("created-after-the-snapshot", 1);
+            await cluster.CreateTopicAsync($"created-after-the-snapshot-{isMajority}", 1);
             await AppendToPairAsync(cluster);
             await traffic.AwaitProgressAsync();
             // A silo that lacks only the last second's records looks as if they had been on their way to it.
@@ -63,6 +68,12 @@ public sealed class RollBackTests(SharedCluster shared)
             if (store == StoreKind.Quorum)
             {
                 await AwaitLogAsync(others[0], $"Waiting for node {others[1].Number}, which may have the only copy");
+            }
+            else if (isMajority)
+            {
+                // The two serve alone only those partitions whose stored high watermark does not give the older copy away.
+                string waiting = $"Node {restored.Number} has restarted, and waits for node {others[1].Number}";
+                await TestCluster.AwaitAnswerAsync(restored, "/health/problems?scope=silo", waiting);
             }
             else
             {
@@ -82,6 +93,7 @@ public sealed class RollBackTests(SharedCluster shared)
             string topic = store == StoreKind.Quorum ? "__znodes" : "pair";
             Assert.Matches($"of topic {topic} .* restored from an older copy", restored.Output[loggedBefore..]);
             await cluster.SendUntilAsync(HttpMethod.Delete, pair, null, HttpStatusCode.NoContent, HttpStatusCode.NotFound);
+            await (isMajority ? Task.CompletedTask : cluster.SetCommitRuleAsync("majority"));
         });
 
     internal static Task AwaitLogAsync(ClusterNode node, string text) =>
