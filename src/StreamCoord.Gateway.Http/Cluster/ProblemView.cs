@@ -14,11 +14,11 @@ internal static class ProblemView
         Of(all, problem => MaySee(context, problem));
 
     /// <summary>For a caller who has not logged in although ACLs apply. It sees the problems of silos and storage.</summary>
-    public static IReadOnlyList<Problem> ForAnyone(IReadOnlyList<ClusterProblem> all) =>
+    public static IReadOnlyList<Problem> ForAnyone(IReadOnlyList<ClusterProblem> all, bool hidesNames) =>
         Of(
             [
                 .. all.Select(problem =>
-                    problem.Kind.HasNames
+                    hidesNames && problem.Kind.HasNames
                         ? problem with
                         {
                             Message = $"The cluster lists the problem {problem.Kind.Name}.",

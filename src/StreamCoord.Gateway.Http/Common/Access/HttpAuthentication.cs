@@ -168,6 +168,16 @@ internal sealed partial class HttpAuthentication(
     /// <summary>Whether ACLs are enforced.</summary>
     public bool IsEnabled => options.Enabled;
 
+    /// <summary>Whether a request without a login could describe the cluster from the caller's address.</summary>
+    public bool MayAnyoneDescribeCluster(HttpContext context) =>
+        !gateway.Value.RequiresLogin
+        && store.Loaded.IsCompletedSuccessfully
+        && new HttpCaller(Principal.Anonymous, AddressOf(context), store, options) { AdmittedBy = store.Current }.Allows(
+            AclOperation.Describe,
+            AclResourceType.Cluster,
+            AclPattern.ClusterName
+        );
+
     /// <summary>
     /// Returns the Kafka user that a znode request authenticates as, or null if access control is off or there is no such login. The znode
     /// digest scheme uses the same header, so credentials that match no Kafka user are not an error.

@@ -1,10 +1,10 @@
 using StreamCoord.Api.Models;
 using StreamCoord.Brokers;
+using StreamCoord.Gateway.Http;
 using StreamCoord.Gateway.Http.Cluster;
 using StreamCoord.Grains.Partitions;
 using StreamCoord.Partitions;
 using StreamCoord.Problems;
-using StreamCoord.Security;
 
 namespace StreamCoord.Silo.Hosting;
 
@@ -54,8 +54,9 @@ internal static class HealthEndpoints
     {
         IClusterProblems problems = context.RequestServices.GetRequiredService<IClusterProblems>();
         IReadOnlyList<ClusterProblem> all = context.Request.Query["scope"] == "silo" ? problems.ListOwn() : await problems.ListAsync();
-        IReadOnlyList<Problem> shown = context.RequestServices.GetRequiredService<AuthorizationOptions>().Enabled
-            ? ProblemView.ForAnyone(all)
+        HttpAuthentication authentication = context.RequestServices.GetRequiredService<HttpAuthentication>();
+        IReadOnlyList<Problem> shown = authentication.IsEnabled
+            ? ProblemView.ForAnyone(all, hidesNames: !authentication.MayAnyoneDescribeCluster(context))
             : ProblemView.Of(all, _ => true);
         await AnswerAsync(
             context,
