@@ -69,7 +69,15 @@ public sealed class ProblemTests : IAsyncDisposable
             await RunAsync($"mirror create old --kafka {source.BootstrapServers} --topic orders");
             Assert.Contains("mirror 'old'", (await RunAsync("topics describe orders -o json")).Out, StringComparison.Ordinal);
             await Poll.ForAsync(
-                () => AdvanceAsync("figures --mirror old"),
+                async () =>
+                {
+                    // The source's clock does not jump. Steps in quick succession would time out every fetch that waits there.
+                    await Poll.ForAsync(
+                        () => TryAsync("figures --mirror old"),
+                        now => now.Out.EndsWith(",0,0,0\n", StringComparison.Ordinal)
+                    );
+                    return await AdvanceAsync("figures --mirror old");
+                },
                 chart => chart.Out.Contains(",0,0,0\n2", StringComparison.Ordinal)
             );
         }
@@ -219,8 +227,9 @@ public sealed class ProblemTests : IAsyncDisposable
         string advice = problem.Command is null
             ? $"{problem.Effect} It has lasted"
             : $"{problem.Effect} Run '{problem.Command}'. It has lasted";
-        Assert.Contains(advice, (await RunAsync("problems")).Out, StringComparison.Ordinal);
-        Assert.Contains(advice, await http.GetStringAsync("/health/problems", Stop), StringComparison.Ordinal);
+        // A failing disk is not listed between a flush that succeeds and the next write.
+        await Poll.ForAsync(() => RunAsync("problems"), list => list.Out.Contains(advice, StringComparison.Ordinal));
+        await Poll.ForAsync(() => http.GetStringAsync("/health/problems", Stop), list => list.Contains(advice, StringComparison.Ordinal));
         return problem;
     }
 
