@@ -12,6 +12,7 @@ public sealed class AlterConfigsTests(SiloFixture fixture) : TopicTests(fixture)
 {
     private const sbyte Topic = 2;
     private const sbyte Broker = 4;
+    private const sbyte BrokerLogger = 8;
     private const sbyte SetOperation = 0;
     private const sbyte DeleteOperation = 1;
     private const sbyte AppendOperation = 2;
@@ -96,13 +97,22 @@ public sealed class AlterConfigsTests(SiloFixture fixture) : TopicTests(fixture)
     [InlineData(Topic, "", ErrorCode.InvalidTopicException)]
     [InlineData(Topic, "__znodes", ErrorCode.InvalidTopicException)]
     [InlineData(Broker, "one", ErrorCode.InvalidRequest)]
-    [InlineData(8, "1", ErrorCode.InvalidRequest)]
     public async Task OfWhatCannotBeChanged_IsRefused(sbyte type, string name, ErrorCode expected)
     {
         Answer replaced = await ReplaceAsync(type, name, 2, false, (TopicConfigs.RetentionMs, "1"));
         IncrementalAnswer altered = await AlterAsync(type, name, 1, (TopicConfigs.RetentionMs, SetOperation, "1"));
 
         Assert.Equal((expected, expected), ((ErrorCode)replaced.ErrorCode, (ErrorCode)altered.ErrorCode));
+        Assert.NotNull(altered.ErrorMessage);
+    }
+
+    [Fact]
+    public async Task OfLoggers_IsOnlyIncremental_AndRefusesWhatIsNoLogger()
+    {
+        Answer replaced = await ReplaceAsync(BrokerLogger, "1", 2, false, (TopicConfigs.RetentionMs, "1"));
+        IncrementalAnswer altered = await AlterAsync(BrokerLogger, "1", 1, (TopicConfigs.RetentionMs, SetOperation, "1"));
+
+        Assert.Equal((ErrorCode.InvalidRequest, ErrorCode.InvalidConfig), ((ErrorCode)replaced.ErrorCode, (ErrorCode)altered.ErrorCode));
         Assert.NotNull(altered.ErrorMessage);
     }
 
