@@ -71,9 +71,8 @@ public sealed class RollBackTests(SharedCluster shared)
             }
             else if (isMajority)
             {
-                // The two serve alone only those partitions whose stored high watermark does not give the older copy away.
-                string waiting = $"Node {restored.Number} has restarted, and waits for node {others[1].Number}";
-                await TestCluster.AwaitAnswerAsync(restored, "/health/problems?scope=silo", waiting);
+                // A stored high watermark may give the older copy of the tree away. The two then cannot start without the third.
+                await AwaitLogAsync(restored, $"Node {restored.Number} has restarted, and waits for node {others[1].Number} to compare");
             }
             else
             {
