@@ -89,7 +89,9 @@ public sealed class RollBackTests(SharedCluster shared)
             await traffic.CheckAsync();
             await traffic.CheckDisksAsync();
             // Over PostgreSQL, the other running silo may claim every partition that it has. It has no replica of the pair.
-            string topic = store == StoreKind.Quorum ? "__znodes" : "pair";
+            // The log has the topic's id if the tree was not yet available.
+            IEnumerable<string> ids = (await cluster.ReadRowsAsync()).Where(row => row.ReplicaCount == 2).Select(row => row.TopicId);
+            string topic = store == StoreKind.Quorum ? "__znodes" : $"(pair|{string.Join('|', ids)})";
             Assert.Matches($"of topic {topic} .* restored from an older copy", restored.Output[loggedBefore..]);
             await cluster.SendUntilAsync(HttpMethod.Delete, pair, null, HttpStatusCode.NoContent, HttpStatusCode.NotFound);
             await (isMajority ? Task.CompletedTask : cluster.SetCommitRuleAsync("majority"));
