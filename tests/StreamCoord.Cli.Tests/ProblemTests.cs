@@ -110,6 +110,7 @@ public sealed class ProblemTests : IAsyncDisposable
                 GroupId = "billing",
                 Topics = ["orders"],
                 CommitsItself = false,
+                OffsetReset = OffsetReset.Earliest,
             }
         );
         await using IAsyncEnumerator<ConsumedRecord> records = stuck.ReadAsync(Stop).GetAsyncEnumerator(Stop);
