@@ -183,7 +183,7 @@ public sealed class BalanceTests : IAsyncDisposable
         await _cluster.StartAsync(1, 2, 3);
         Assert.Equal("off", (await AwaitIdleAsync()).Mode);
         Assert.Equal(ExitCodes.Refused, (await _cluster.RunAsync(1, "cluster balance maintenance 9 on")).Code);
-        Assert.Equal(ExitCodes.Refused, (await _cluster.RunAsync(1, "cluster balance throttle -1")).Code);
+        Assert.Equal(ExitCodes.Usage, (await _cluster.RunAsync(1, "cluster balance throttle -1")).Code);
 
         // With the topic's grain elsewhere, it is the move that makes the leader open its unused replica.
         await PlaceTopicGrainAsync("orders", node: 3);

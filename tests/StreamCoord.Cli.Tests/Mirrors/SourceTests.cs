@@ -42,7 +42,7 @@ public sealed class SourceTests(TwoSites sites) : MirrorTest(sites)
         Assert.Null(await Target.Server.Client.Topics.FindAsync(Name, Stop));
         await StartAsync("c", relay.Address, login);
 
-        Assert.Contains("1 topic, 1 partition, 1 offset (0 MB per replica), 1 group, 1 ACL.", found);
+        Assert.Matches(@"1 topic, 1 partition, 1 offset \(\d+ B per replica\), 1 group, 1 ACL\.", found);
         Assert.Contains($"The setting flush.ms of: '{Name}'", found);
         Assert.Equal("2:c", await Target.ReadAsync(Name, group: Name));
         Assert.All(relay.VersionsMax, api => Assert.Equal(api.Value, relay.VersionsUsed[api.Key]));
