@@ -135,6 +135,25 @@ public sealed class FollowTests
     }
 
     [Fact]
+    public async Task ALogThatIsShorterWhenItOpensAgain_GetsNoHole()
+    {
+        await using LogHarness follower = await LogHarness.StartFollowerAsync();
+        byte[] first = Batch(0, 3, 1);
+        await FollowAsync(follower, [.. first, .. Batch(3, 6, 1)]);
+        follower.Simulated.FlushFailures = int.MaxValue;
+        await Assert.ThrowsAnyAsync<IOException>(() => FollowAsync(follower, Batch(6, 8, 1)));
+        follower.Simulated.FlushFailures = 0;
+        // No checksum covers a batch's first offset, which becomes 19.
+        follower.Simulated.FlipBit(follower.Simulated.Find("00000.log").Single(), first.Length + 7, 4);
+
+        await Assert.ThrowsAsync<IOException>(() => FollowAsync(follower, Batch(6, 8, 1)));
+
+        Assert.Equal(3, follower.Log.EndOffset.Value);
+        await FollowAsync(follower, [.. Batch(3, 6, 1), .. Batch(6, 8, 1)]);
+        Assert.Equal(8, follower.Log.EndOffset.Value);
+    }
+
+    [Fact]
     public async Task BeginAt_AfterTheEnd_EmptiesTheLog()
     {
         await using LogHarness follower = await LogHarness.StartFollowerAsync();

@@ -23,7 +23,7 @@ internal sealed class LogFollower(LogContext context, PartitionLog owner, LogFlu
         FollowedBatches batches = FollowedBatches.Read(change.Batches);
         using (owner.Writer.Enter())
         {
-            OpenLog log = owner.EnsureOpen();
+            OpenLog log = Open();
             Check(log, change, batches);
             owner.Term.End(ErrorCode.NotLeaderOrFollower, "This replica is now a follower. Refresh metadata and retry.");
             owner.Transactions.Clear();
@@ -78,6 +78,16 @@ internal sealed class LogFollower(LogContext context, PartitionLog owner, LogFlu
         LeaderEpoch epochBefore = end == start ? LeaderEpoch.Unknown : log.Epochs.EpochOf(end + -1);
         bool isEmptied = start > log.EndOffset || (change.CutTo != Offset.None && change.CutTo < start);
         batches.CheckFollow(start, end, epochBefore, hasSegment: log.Segments.Length > 0 && !isEmptied);
+    }
+
+    // A log that is opened again loses a damaged end. The change follows the old end, so the loss would pass as a gap of compaction.
+    private OpenLog Open()
+    {
+        Offset end = owner.EndOffset;
+        OpenLog log = owner.EnsureOpen();
+        return log.EndOffset < end
+            ? throw new IOException($"The log ends at offset {log.EndOffset} instead of {end}, because the next batch is damaged.")
+            : log;
     }
 
     private OpenLog CutBeginning(OpenLog log, FollowedChange change)
