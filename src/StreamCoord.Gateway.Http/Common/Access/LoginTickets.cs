@@ -37,7 +37,7 @@ internal sealed class LoginTickets(UserDirectory users, TimeProvider time, ISign
         }
         string user = Decode(name);
 
-        // Whoever knows a password must not be able to add roles, so only the provider's key can vouch for them.
+        // A user can derive the key of a password login. Roles are therefore accepted only if the provider's key signed them.
         return
             (roles is [] && IsSigned(isOfProvider: false))
             || ((provider is not null || users.Kerberos is not null) && IsSigned(isOfProvider: true))
