@@ -134,8 +134,10 @@ public sealed class FollowTests
         Assert.Equal(3, follower.Log.EndOffset.Value);
     }
 
-    [Fact]
-    public async Task ALogThatIsShorterWhenItOpensAgain_GetsNoHole()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task ALogThatIsShorterWhenItOpensAgain_GetsNoHole(bool isOpenedByAReader)
     {
         await using LogHarness follower = await LogHarness.StartFollowerAsync();
         byte[] first = Batch(0, 3, 1);
@@ -145,8 +147,14 @@ public sealed class FollowTests
         follower.Simulated.FlushFailures = 0;
         // No checksum covers a batch's first offset, which becomes 19.
         follower.Simulated.FlipBit(follower.Simulated.Find("00000.log").Single(), first.Length + 7, 4);
+        var change = new FollowedChange { PlannedFor = follower.Log.EndOffset, Batches = Batch(6, 8, 1) };
+        if (isOpenedByAReader)
+        {
+            (await follower.Log.ReadForReplicaAsync(Offset.Zero, 1_000)).Data.Dispose();
+            Assert.Equal(3, follower.Log.EndOffset.Value);
+        }
 
-        await Assert.ThrowsAsync<IOException>(() => FollowAsync(follower, Batch(6, 8, 1)));
+        await Assert.ThrowsAsync<IOException>(() => follower.Log.FollowAsync(change));
 
         Assert.Equal(3, follower.Log.EndOffset.Value);
         await FollowAsync(follower, [.. Batch(3, 6, 1), .. Batch(6, 8, 1)]);

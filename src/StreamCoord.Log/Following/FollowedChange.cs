@@ -5,6 +5,9 @@ namespace StreamCoord.Log;
 /// </summary>
 public sealed record FollowedChange
 {
+    /// <summary>The log end offset when the change was decided. If the log is shorter by now, the change fails.</summary>
+    public Offset PlannedFor { get; init; } = Offset.None;
+
     /// <summary>
     /// Step 1: raise the log start offset to this value, discarding the entire log if it ends earlier. Ignored if it is below the current
     /// start or <see cref="Offset.None"/>.

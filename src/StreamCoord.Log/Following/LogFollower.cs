@@ -23,7 +23,7 @@ internal sealed class LogFollower(LogContext context, PartitionLog owner, LogFlu
         FollowedBatches batches = FollowedBatches.Read(change.Batches);
         using (owner.Writer.Enter())
         {
-            OpenLog log = Open();
+            OpenLog log = owner.EnsureOpen();
             Check(log, change, batches);
             owner.Term.End(ErrorCode.NotLeaderOrFollower, "This replica is now a follower. Refresh metadata and retry.");
             owner.Transactions.Clear();
@@ -72,22 +72,17 @@ internal sealed class LogFollower(LogContext context, PartitionLog owner, LogFlu
 
     private static void Check(OpenLog log, FollowedChange change, FollowedBatches batches)
     {
+        // A log that is opened again loses a damaged end. Appending behind the old end would pass the loss off as a gap of compaction.
+        if (log.EndOffset < change.PlannedFor)
+        {
+            throw new IOException($"The log ends at offset {log.EndOffset}, and the pushed batches need it to reach {change.PlannedFor}.");
+        }
         Offset start = Offset.Max(log.StartOffset, change.BeginAt);
         Offset end = Offset.Max(log.EndOffset, start);
         end = change.CutTo == Offset.None ? end : Offset.Min(end, Offset.Max(change.CutTo, start));
         LeaderEpoch epochBefore = end == start ? LeaderEpoch.Unknown : log.Epochs.EpochOf(end + -1);
         bool isEmptied = start > log.EndOffset || (change.CutTo != Offset.None && change.CutTo < start);
         batches.CheckFollow(start, end, epochBefore, hasSegment: log.Segments.Length > 0 && !isEmptied);
-    }
-
-    // A log that is opened again loses a damaged end. The change follows the old end, so the loss would pass as a gap of compaction.
-    private OpenLog Open()
-    {
-        Offset end = owner.EndOffset;
-        OpenLog log = owner.EnsureOpen();
-        return log.EndOffset < end
-            ? throw new IOException($"The log ends at offset {log.EndOffset} instead of {end}, because the next batch is damaged.")
-            : log;
     }
 
     private OpenLog CutBeginning(OpenLog log, FollowedChange change)

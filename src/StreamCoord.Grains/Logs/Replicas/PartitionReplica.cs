@@ -814,6 +814,8 @@ internal sealed partial class PartitionReplica : IDisposable
 
     private async Task<PushReply?> CarryOutAsync(Push push, RecordData data)
     {
+        // Read before the verdict, so that it shows every later loss of records.
+        Offset end = Log.EndOffset;
         PushVerdict verdict;
         using (_gate.Enter())
         {
@@ -859,7 +861,7 @@ internal sealed partial class PartitionReplica : IDisposable
         {
             await Impairment.SaveGivenUpAsync(Row, push, verdict.CutTo);
             Impairment.LogTruncations(Row, push, verdict);
-            await Log.FollowAsync(FollowedPush.ChangeOf(push, verdict, data.Bytes, _options.CountsFlushed));
+            await Log.FollowAsync(FollowedPush.ChangeOf(push, verdict, data.Bytes, _options.CountsFlushed) with { PlannedFor = end });
         }
         PushReply reply;
         Offset deletedTo;
