@@ -14,7 +14,7 @@ FROM mcr.microsoft.com/dotnet/runtime-deps:10.0
 ARG USER_ID=1654
 COPY --from=build /app /app
 COPY deploy/container/health.sh /app/
-# The silo loads this library only if it has a Kerberos keytab.
+# The silo loads this library only if it, or a mirror, has a Kerberos keytab.
 RUN apt-get update && apt-get install -y --no-install-recommends libgssapi-krb5-2 && rm -rf /var/lib/apt/lists/*
 RUN ln -s /app/streamcoord /usr/local/bin/ && mkdir /data && chown $USER_ID /data
 USER $USER_ID

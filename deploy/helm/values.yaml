@@ -53,6 +53,8 @@ auth:
 kerberos:
   # A secret with keytab, which has the keys of every pod's services. If empty, Kerberos is off.
   existingSecret: ""
+  # A config map with krb5.conf, which names the KDC. Only mirrors that log in with Kerberos need it.
+  existingConfigMap: ""
 
 external:
   # If set, each pod gets a load balancer for Kafka clients outside Kubernetes, and advertises <pod>.<domain>:9094.

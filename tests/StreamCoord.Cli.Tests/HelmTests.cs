@@ -131,6 +131,16 @@ public sealed partial class HelmTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task AKerberosConfiguration_IsMountedWhereTheLibraryReadsIt()
+    {
+        HelmRelease release = await HelmRelease.RenderAsync(_cluster.PathOf("chart"), "kerberos.existingConfigMap=realm");
+
+        string volume = Assert.Single(release.Silo.Volumes, each => each.ConfigMap?.Name == "realm").Name;
+        V1VolumeMount mount = release.Silo.Containers[0].VolumeMounts.Single(each => each.Name == volume);
+        Assert.Equal(("/etc/krb5.conf", "krb5.conf"), (mount.MountPath, mount.SubPath));
+    }
+
+    [Fact]
     public async Task AKeytab_IsMountedWhereTheSiloReadsIt()
     {
         HelmRelease release = await HelmRelease.RenderAsync(_cluster.PathOf("chart"), "kerberos.existingSecret=keys");

@@ -1,3 +1,4 @@
+using Microsoft.Playwright;
 using StreamCoord.Server;
 using StreamCoord.Testing;
 using StreamCoord.WebConsole.Tests.Browsing;
@@ -29,6 +30,39 @@ public sealed class MirrorPageTests(SampleCluster sample)
         await tab.RunAsync("Resume copying", "shop: copying");
         await tab.RunAsync("Promote", "shop: promoted", ("to confirm", "shop"));
         await tab.RunAsync("Delete mirror", "There are no mirrors.");
+    }
+
+    [Fact, RunsIn(TestTier.Soak)]
+    public async Task TheSettingsOfKerberosAndOAuth_ReachTheSilo()
+    {
+        await using StreamCoordServer copy = await StreamCoordServer.StartAsync(cancellationToken: TestContext.Current.CancellationToken);
+        await using Tab tab = await sample.OpenAsync("mirrors", copy.HttpAddress);
+        await tab.OpenDialogAsync("Create mirror");
+        await tab.TypeAsync(("Name", "shop"), ("Bootstrap", sample.Server.BootstrapServers));
+        ILocator login = tab.Page.GetByRole(AriaRole.Combobox, new() { Name = "Login" });
+        ILocator submit = tab.Page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Button, new() { Name = "Create mirror" });
+
+        await login.SelectOptionAsync("GSSAPI");
+        // A keytab with one byte as the key of a@R.
+        byte[] keytab = [5, 2, 0, 0, 0, 22, 0, 1, 0, 1, (byte)'R', 0, 1, (byte)'a', .. new byte[11], 0, 1, 7];
+        await tab.Field("Keytab")
+            .SetInputFilesAsync(
+                new FilePayload
+                {
+                    Name = "a.keytab",
+                    MimeType = "application/octet-stream",
+                    Buffer = keytab,
+                }
+            );
+        await tab.TypeAsync(("Principal", "b"));
+        await submit.ClickAsync();
+        await tab.ShowsAsync("Name one of these: a@R.");
+
+        await login.SelectOptionAsync("OAUTHBEARER");
+        await tab.TypeAsync(("Token endpoint", $"{copy.HttpAddress}"), ("Client id", "copier"), ("Client secret", "secret"));
+        await tab.AuditAsync();
+        await submit.ClickAsync();
+        await tab.ShowsAsync("must be a URL that begins with https://");
     }
 
     [Fact, RunsIn(TestTier.Soak)]

@@ -73,6 +73,16 @@ public sealed class KerberosTests
         Assert.Null(exchange.User);
     }
 
+    [Fact]
+    public void AClient_ChoosesNoSecurityLayer_IfItIsOffered()
+    {
+        using var key = new AcceptedTicket("kafka/silo1@CORP");
+
+        Assert.Equal([1, 0, 0, 0], GssapiClient.Choose(key, [7, 1, 0, 0]));
+        Assert.Throws<SaslException>(() => GssapiClient.Choose(key, [4, 1, 0, 0]));
+        Assert.Throws<SaslException>(() => GssapiClient.Choose(key, []));
+    }
+
     [Theory]
     [InlineData("HTTP/silo1@CORP")]
     [InlineData("kafka/silo1@OTHER")]

@@ -102,6 +102,9 @@ spec:
             {{- if (.Values.kerberos).existingSecret }}
             - {name: kerberos, mountPath: /kerberos, readOnly: true}
             {{- end }}
+            {{- if (.Values.kerberos).existingConfigMap }}
+            - {name: krb5, mountPath: /etc/krb5.conf, subPath: krb5.conf, readOnly: true}
+            {{- end }}
             {{- if .Values.backup.existingClaim }}
             - {name: backups, mountPath: /backups}
             {{- end }}
@@ -112,6 +115,10 @@ spec:
         {{- with (.Values.kerberos).existingSecret }}
         - name: kerberos
           secret: {secretName: {{ quote . }}, defaultMode: 288}
+        {{- end }}
+        {{- with (.Values.kerberos).existingConfigMap }}
+        - name: krb5
+          configMap: {name: {{ quote . }}}
         {{- end }}
         {{- with .Values.backup.existingClaim }}
         - name: backups

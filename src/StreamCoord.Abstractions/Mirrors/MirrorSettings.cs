@@ -16,6 +16,14 @@ public sealed record MirrorSource(
     [property: Id(7)] string? Password = null
 )
 {
+    /// <summary>The credentials for the mechanism GSSAPI.</summary>
+    [Id(8)]
+    public MirrorKerberos? Kerberos { get; init; }
+
+    /// <summary>The credentials for the mechanism OAUTHBEARER.</summary>
+    [Id(9)]
+    public MirrorOAuth? OAuth { get; init; }
+
     /// <inheritdoc/>
     public override string ToString() => Servers;
 }

@@ -1,7 +1,7 @@
 namespace StreamCoord.Api.Models;
 
 /// <summary>How to reach a source. The certificates and the key are PEM text, and imply TLS. It is never returned.</summary>
-/// <param name="SaslMechanism">PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512.</param>
+/// <param name="SaslMechanism">PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512 for a user, GSSAPI or OAUTHBEARER.</param>
 public sealed record MirrorConnection(
     string? BootstrapServers,
     bool? Tls = null,
@@ -13,6 +13,33 @@ public sealed record MirrorConnection(
     string? Password = null
 )
 {
+    /// <summary>The content of a keytab, in Base64.</summary>
+    public string? SaslKerberosKeytab { get; init; }
+
+    /// <summary>By default, the keytab's only principal.</summary>
+    public string? SaslKerberosPrincipal { get; init; }
+
+    /// <summary>By default, kafka.</summary>
+    public string? SaslKerberosServiceName { get; init; }
+
+    /// <summary>The HTTPS URL that grants tokens for client credentials.</summary>
+    public string? SaslOauthbearerTokenEndpointUrl { get; init; }
+
+    /// <summary>The client's name there.</summary>
+    public string? SaslOauthbearerClientId { get; init; }
+
+    /// <summary>Its secret.</summary>
+    public string? SaslOauthbearerClientSecret { get; init; }
+
+    /// <summary>Scopes, separated by spaces.</summary>
+    public string? SaslOauthbearerScope { get; init; }
+
+    /// <summary>SASL extensions, as name=value, separated by commas.</summary>
+    public string? SaslOauthbearerExtensions { get; init; }
+
+    /// <summary>The authorities of the token endpoint, as PEM text. By default, those of the silos' system.</summary>
+    public string? SaslOauthbearerCaCertificate { get; init; }
+
     /// <inheritdoc/>
     public override string ToString() => BootstrapServers ?? "";
 }

@@ -23,6 +23,8 @@ internal static class ZNodeCompareCommand
             From,
             To,
             ZooKeeperAccess.Auth,
+            ZooKeeperAccess.Kerberos,
+            ZooKeeperAccess.Service,
             ZooKeeperAccess.Authorities,
             ZooKeeperAccess.Certificate,
         };

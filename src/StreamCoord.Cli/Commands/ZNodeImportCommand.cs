@@ -58,6 +58,8 @@ internal static class ZNodeImportCommand
             From,
             To,
             ZooKeeperAccess.Auth,
+            ZooKeeperAccess.Kerberos,
+            ZooKeeperAccess.Service,
             ZooKeeperAccess.Authorities,
             ZooKeeperAccess.Certificate,
             DryRun,
@@ -124,7 +126,7 @@ internal static class ZNodeImportCommand
         {
             return call.Value(From) is null && call.Value(To) is null && !ZooKeeperAccess.IsGiven(call)
                 ? path ?? throw CliException.Usage("Specify the destination path, --from-data-dir or --from-zookeeper.")
-                : throw CliException.Usage("--path, --to, --auth and certificates do not apply to an export file.");
+                : throw CliException.Usage("--path, --to, logins and certificates do not apply to an export file.");
         }
         if (path is not null)
         {

@@ -67,7 +67,7 @@ internal sealed class TreeComparison(ZooKeeperConnection source, ZooKeeperConnec
         string difference = (original, copied) switch
         {
             ({ IsUnreadable: true }, _) or (_, { IsUnreadable: true }) =>
-                "cannot be read; use --auth for a user with read and admin permission",
+                "cannot be read; use --auth or --zookeeper-kerberos for a user with read and admin permission",
             _ when isShared => "",
             ({ IsLasting: true }, { IsLasting: true }) => CompareLasting(original, copied),
             ({ IsLasting: true }, _) => "only in the source",

@@ -20,7 +20,14 @@ internal static class ZooKeeperAccess
     public static Option<string?> Certificate { get; } =
         new("--zookeeper-cert") { Description = "For tls:// addresses: a PEM file with a client certificate and its key." };
 
-    public static bool IsGiven(Invocation call) => (call.Value(Auth) ?? call.Value(Authorities) ?? call.Value(Certificate)) is not null;
+    public static Option<bool> Kerberos { get; } =
+        new("--zookeeper-kerberos") { Description = "Log in to ZooKeeper with the ticket of kinit." };
+
+    public static Option<string?> Service { get; } =
+        new("--zookeeper-service-name") { Description = "The service of that login, which it implies. Default: zookeeper." };
+
+    public static bool IsGiven(Invocation call) =>
+        (call.Value(Auth) ?? call.Value(Authorities) ?? call.Value(Certificate) ?? ServiceOf(call)) is not null;
 
     /// <summary>Rejects certificates that no connection would use, because the user expects encryption.</summary>
     public static void CheckTls(Invocation call, params IEnumerable<string> addresses)
@@ -32,17 +39,31 @@ internal static class ZooKeeperAccess
     }
 
     /// <summary>Connects to one of [tls://]host:port[,host:port].</summary>
-    public static Task<ZooKeeperConnection> OpenAsync(Invocation call, string servers) =>
-        ZooKeeperConnection.OpenAsync(
+    public static async Task<ZooKeeperConnection> OpenAsync(Invocation call, string servers)
+    {
+        ZooKeeperConnection connection = await ZooKeeperConnection.OpenAsync(
             [.. (IsTls(servers) ? servers[TlsPrefix.Length..] : servers).Split(',').Select(Parse)],
             call.Value(Auth),
             IsTls(servers) ? host => TlsOf(call, host) : null,
             call.Terminal.Time,
             call.Stop
         );
+        try
+        {
+            await (ServiceOf(call) is { } service ? ZooKeeperKerberos.LogInAsync(connection, service, call.Stop) : Task.CompletedTask);
+            return connection;
+        }
+        catch
+        {
+            await connection.DisposeAsync();
+            throw;
+        }
+    }
 
     public static CliException Translate(ZooKeeperClientException failure, string effect) =>
         new(failure.IsUnreachable ? ExitCodes.Unreachable : ExitCodes.Refused, $"{failure.Message} {effect}");
+
+    private static string? ServiceOf(Invocation call) => call.Value(Service) ?? (call.Value(Kerberos) ? "zookeeper" : null);
 
     private static bool IsTls(string servers) => servers.StartsWith(TlsPrefix, StringComparison.Ordinal);
 

@@ -113,7 +113,7 @@ internal sealed class ZooKeeperTreeReader(ZooKeeperConnection connection, string
                 case ZNodeError.NoAuth:
                     throw Refused(
                         $"NoAuth: the access control list of {PathOf(path)} denies read access. "
-                            + $"Use --auth user:password for a user with read permission."
+                            + $"Use --auth user:password or --zookeeper-kerberos for a user with read permission."
                     );
                 default:
                     throw Refused($"{answer.Error}: ZooKeeper rejected the read of {PathOf(path)}.");
@@ -132,7 +132,7 @@ internal sealed class ZooKeeperTreeReader(ZooKeeperConnection connection, string
         acl.Any(AclText.IsMasked)
             ? throw Refused(
                 $"NoAuth: the access control list of {PathOf(path)} is shown without password hashes. "
-                    + $"Use --auth user:password for a user with admin permission."
+                    + $"Use --auth user:password or --zookeeper-kerberos for a user with admin permission."
             )
             : acl;
 

@@ -18,6 +18,10 @@ internal static class MirrorModels
                 source.User,
                 source.Password
             )
+            {
+                Kerberos = KerberosOf(source),
+                OAuth = OAuthOf(source),
+            }
             : null;
 
     public static MirrorSettings SettingsOf(MirrorDefinition body) =>
@@ -87,5 +91,24 @@ internal static class MirrorModels
                 MirrorStep.Promoted => "promoted",
                 _ => "promoting",
             };
+    }
+
+    // Incomplete settings are passed on, so that they are refused instead of ignored.
+    private static MirrorKerberos? KerberosOf(MirrorConnection source) =>
+        (source.SaslKerberosKeytab ?? source.SaslKerberosPrincipal ?? source.SaslKerberosServiceName) is null
+            ? null
+            : new(source.SaslKerberosKeytab ?? "", source.SaslKerberosPrincipal, source.SaslKerberosServiceName);
+
+    private static MirrorOAuth? OAuthOf(MirrorConnection source)
+    {
+        var settings = new MirrorOAuth(
+            source.SaslOauthbearerTokenEndpointUrl ?? "",
+            source.SaslOauthbearerClientId ?? "",
+            source.SaslOauthbearerClientSecret ?? "",
+            source.SaslOauthbearerScope,
+            source.SaslOauthbearerExtensions,
+            source.SaslOauthbearerCaCertificate
+        );
+        return settings == new MirrorOAuth("", "", "") ? null : settings;
     }
 }

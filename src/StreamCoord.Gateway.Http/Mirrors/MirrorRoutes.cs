@@ -20,7 +20,8 @@ internal static class MirrorRoutes
         var alter = new ClusterNeeds(AclOperation.Alter);
         var body = new ApiBody(
             ["application/json"],
-            "source (bootstrap_servers, tls, ca_certificate, certificate, key, sasl_mechanism, user, password), "
+            "source (bootstrap_servers, tls, ca_certificate, certificate, key, sasl_mechanism, user, password, "
+                + "and the sasl_kerberos_* or sasl_oauthbearer_* settings), "
                 + "topics, excluded_topics, znodes, groups, acls, bytes_per_second and paused."
         );
         routes.MapQuery("/v1/mirrors", ListAsync, Tag, "List the mirrors", describe);

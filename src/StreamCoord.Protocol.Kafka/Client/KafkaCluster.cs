@@ -31,10 +31,14 @@ public sealed class KafkaCluster : IDisposable
 
     /// <summary>Checks the settings, without connecting.</summary>
     public KafkaCluster(MirrorSource access, ClusterRole role, TimeProvider time)
+        : this(access, role, time, initiators: null) { }
+
+    /// <summary>Checks the settings, without connecting. A login with Kerberos needs <paramref name="initiators"/>.</summary>
+    public KafkaCluster(MirrorSource access, ClusterRole role, TimeProvider time, KerberosInitiatorFactory? initiators)
     {
         (_role, Time) = (role, time);
         _servers = [.. access.Servers.Split(',', StringSplitOptions.TrimEntries).Select(Parse)];
-        _login = new BrokerLogin(access, role, time);
+        _login = new BrokerLogin(access, role, time, initiators);
     }
 
     internal TimeProvider Time { get; }
@@ -43,6 +47,7 @@ public sealed class KafkaCluster : IDisposable
     public void Dispose()
     {
         _isDisposed = true;
+        _login.Release();
         foreach (var idle in _idle.Values)
         {
             while (idle.TryPop(out var open))

@@ -35,6 +35,9 @@ public sealed class ZooKeeperConnection : IAsyncDisposable
 
     private ZooKeeperConnection(ZooKeeperAddress server, TimeProvider time) => (_server, _time) = (server, time);
 
+    /// <summary>The server that has granted the session.</summary>
+    public ZooKeeperAddress Server => _server;
+
     /// <summary>Connects to the first server that accepts a session.</summary>
     /// <param name="servers">The servers to try.</param>
     /// <param name="user">Digest credentials as user:password, or null.</param>

@@ -11,7 +11,7 @@ public interface IKerberosAcceptor
 }
 
 /// <summary>An accepted ticket and its session key. Not thread-safe.</summary>
-public interface IKerberosContext : IDisposable
+public interface IKerberosContext : IKerberosKey
 {
     /// <summary>The client's principal.</summary>
     string Client { get; }
@@ -21,12 +21,4 @@ public interface IKerberosContext : IDisposable
 
     /// <summary>The token that proves the silo's identity. Empty if the client has not asked for it.</summary>
     ReadOnlyMemory<byte> Reply { get; }
-
-    /// <summary>Signs a message without encrypting it.</summary>
-    /// <exception cref="SaslException">The ticket has expired.</exception>
-    byte[] Wrap(ReadOnlySpan<byte> message);
-
-    /// <summary>Returns the message that the client has signed.</summary>
-    /// <exception cref="SaslException">The signature is wrong.</exception>
-    byte[] Unwrap(ReadOnlySpan<byte> token);
 }

@@ -113,7 +113,8 @@ public sealed class SourceTests(TwoSites sites) : MirrorTest(sites)
         [
             ($"{secured} --source-user copier", "refused the login"),
             (secured, "needs TLS or a login"),
-            ($"{secured} --source-user copier --sasl-mechanism GSSAPI", "PLAIN, SCRAM"),
+            ($"{secured} --source-user copier --sasl-mechanism AWS_MSK_IAM", "PLAIN, SCRAM"),
+            ($"{secured} --source-user copier --sasl-mechanism GSSAPI", "needs a keytab"),
             (Target.Kafka, "this cluster's id"),
             (ancient.Address, "Kafka 2.1 or later"),
             ($"kafka://{Source.Kafka}", "host:port"),

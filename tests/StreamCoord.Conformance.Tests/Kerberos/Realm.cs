@@ -106,19 +106,23 @@ internal sealed class Realm : IDisposable
         return path;
     }
 
+    public void StopKdc()
+    {
+        _kdc?.Kill();
+        _kdc?.WaitForExit();
+    }
+
     public void Dispose()
     {
         using (_files)
         using (_kdc)
         {
-            _kdc?.Kill();
-            _kdc?.WaitForExit();
+            StopKdc();
         }
     }
 
-    private bool Listens() => IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Any(each => $"{each}" == _address);
-
-    private string[] EnvironmentOf(string principal, string? clock = null) =>
+    /// <summary>The variables with which a program acts as a principal.</summary>
+    public string[] EnvironmentOf(string principal, string? clock = null) =>
         [
             $"PATH={_programs}/bin:{_programs}/sbin:{Environment.GetEnvironmentVariable("PATH")}",
             $"LD_LIBRARY_PATH={Libraries}",
@@ -129,4 +133,6 @@ internal sealed class Realm : IDisposable
             $"KRB5CCNAME=FILE:{KeytabOf(principal)}.tickets",
             .. clock is null ? [] : new[] { $"LD_PRELOAD={Libraries}/faketime/libfaketime.so.1", $"FAKETIME={clock}" },
         ];
+
+    private bool Listens() => IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Any(each => $"{each}" == _address);
 }

@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Startup;
 using StreamCoord.Mirrors;
+using StreamCoord.Security;
 
 namespace StreamCoord.Grains.Mirrors;
 
@@ -10,8 +11,9 @@ namespace StreamCoord.Grains.Mirrors;
 /// </summary>
 internal static class MirrorHosting
 {
-    public static ISiloBuilder AddMirrors(this ISiloBuilder silo)
+    public static ISiloBuilder AddMirrors(this ISiloBuilder silo, KerberosInitiatorFactory initiators)
     {
+        silo.Services.AddSingleton(initiators).AddSingleton<RemoteClusters>();
         silo.Services.AddSingleton<SourceSecrets>();
         silo.Services.AddSingleton<MirrorMetrics>();
         silo.Services.AddSingleton<IZNodeMirrors, ZNodeMirrors>();

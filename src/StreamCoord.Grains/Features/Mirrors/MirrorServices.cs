@@ -17,6 +17,7 @@ namespace StreamCoord.Grains.Mirrors;
 internal sealed record MirrorServices(
     ServiceTree Tree,
     SourceSecrets Secrets,
+    RemoteClusters Remotes,
     IClusterStore Cluster,
     IGrainFactory Grains,
     IClusterNodes Nodes,

@@ -143,7 +143,7 @@ internal static class SiloApplication
             .AddSchemas(options.Schemas)
             .AddGroups(options.Groups)
             .AddShares()
-            .AddMirrors()
+            .AddMirrors((keys, principal) => new GssInitiator(keys, principal))
             .AddTiering(resources.Tier, new(new PhysicalDisk().FindBirthTime(directory.Path), options.Cluster.IsStandalone))
             .AddFigures(new FigureOptions(options.KeepsFigures))
             .AddProblems()

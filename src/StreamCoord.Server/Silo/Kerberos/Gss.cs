@@ -7,13 +7,19 @@ namespace StreamCoord.Silo.Kerberos;
 internal static unsafe partial class Gss
 {
     public const string Library = "libgssapi_krb5.so.2";
+    public const string Missing = $"Kerberos needs Linux with MIT's {Library}. Install the package libgssapi-krb5-2 or krb5-libs";
     public const uint Complete = 0;
+    public const int InitiateOnly = 1;
     public const int AcceptOnly = 2;
+    public const uint IntegrityFlag = 32;
     public const uint AnonymousFlag = 64;
 
     private const int MajorStatus = 1;
     private const int MechanismStatus = 2;
     private const int MessageLengthMax = 400;
+
+    /// <summary>1.2.840.113554.1.2.2. Naming it keeps out NTLM, and IAKERB, which would relay a client's messages to a KDC.</summary>
+    public static ReadOnlySpan<byte> KerberosOid => [0x2a, 0x86, 0x48, 0x86, 0xf7, 0x12, 0x01, 0x02, 0x02];
 
     /// <summary>Explains a failure. Call it on the thread that has failed, where the library keeps the details.</summary>
     public static string Explain(uint major, uint minor)
@@ -75,6 +81,29 @@ internal static unsafe partial class Gss
         void* delegated
     );
 
+    [LibraryImport(Library, EntryPoint = "gss_init_sec_context")]
+    public static partial uint Initiate(
+        out uint minor,
+        nint credential,
+        ref nint context,
+        nint service,
+        in Oid mechanism,
+        uint flags,
+        uint seconds,
+        void* bindings,
+        void* reply,
+        void* actualMechanism,
+        out Buffer token,
+        void* actualFlags,
+        void* actualSeconds
+    );
+
+    [LibraryImport(Library, EntryPoint = "gss_import_name")]
+    public static partial uint ImportName(out uint minor, in Buffer text, in Oid kind, out nint name);
+
+    [LibraryImport(Library, EntryPoint = "gss_release_name")]
+    public static partial uint ReleaseName(out uint minor, ref nint name);
+
     [LibraryImport(Library, EntryPoint = "gss_inquire_context")]
     public static partial uint Inquire(
         out uint minor,
@@ -117,9 +146,6 @@ internal static unsafe partial class Gss
 
     [LibraryImport(Library, EntryPoint = "gss_display_name")]
     private static partial uint DisplayName(out uint minor, nint name, out Buffer text, void* kind);
-
-    [LibraryImport(Library, EntryPoint = "gss_release_name")]
-    private static partial uint ReleaseName(out uint minor, ref nint name);
 
     [LibraryImport(Library, EntryPoint = "gss_release_buffer")]
     private static partial uint ReleaseBuffer(out uint minor, ref Buffer buffer);

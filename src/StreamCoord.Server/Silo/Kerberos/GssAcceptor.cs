@@ -38,7 +38,7 @@ internal sealed partial class GssAcceptor(GssFiles files, ClusterIdentity identi
         }
         catch (DllNotFoundException)
         {
-            return $"Kerberos needs Linux with MIT's {Gss.Library}. Install the package libgssapi-krb5-2 or krb5-libs";
+            return Gss.Missing;
         }
         catch (IOException failure)
         {

@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using System.Text;
 using StreamCoord.Security;
 
@@ -11,12 +10,10 @@ internal sealed record GssFiles(string Keytab, string ReplayCache)
 }
 
 /// <summary>A ticket that the system's GSSAPI has accepted. Owns the native context.</summary>
-internal sealed unsafe class GssContext : SafeHandle, IKerberosContext
+internal sealed unsafe class GssContext : GssKey, IKerberosContext
 {
     private GssContext(nint context)
-        : base(0, ownsHandle: true) => SetHandle(context);
-
-    public override bool IsInvalid => handle == 0;
+        : base(context) { }
 
     public string Client { get; private set; } = "";
 
@@ -24,9 +21,7 @@ internal sealed unsafe class GssContext : SafeHandle, IKerberosContext
 
     public ReadOnlyMemory<byte> Reply { get; private set; }
 
-    // 1.2.840.113554.1.2.2 and 1.3.6.1.5.5.2. Naming them keeps out NTLM, and IAKERB, which would relay a client's messages to a KDC.
-    private static ReadOnlySpan<byte> KerberosOid => [0x2a, 0x86, 0x48, 0x86, 0xf7, 0x12, 0x01, 0x02, 0x02];
-
+    // 1.3.6.1.5.5.2.
     private static ReadOnlySpan<byte> SpnegoOid => [0x2b, 0x06, 0x01, 0x05, 0x05, 0x02];
 
     /// <summary>Reads the keytab. Blocks.</summary>
@@ -84,44 +79,11 @@ internal sealed unsafe class GssContext : SafeHandle, IKerberosContext
         }
     }
 
-    public byte[] Wrap(ReadOnlySpan<byte> message)
-    {
-        fixed (byte* bytes = message)
-        {
-            Require(Gss.Wrap(out uint minor, this, encrypts: 0, quality: 0, new(bytes, message.Length), null, out Gss.Buffer token), minor);
-            return Gss.Take(token);
-        }
-    }
-
-    public byte[] Unwrap(ReadOnlySpan<byte> token)
-    {
-        fixed (byte* bytes = token)
-        {
-            uint major = Gss.Unwrap(out uint minor, this, new(bytes, token.Length), out Gss.Buffer output, null, null);
-            // A token that is out of sequence fails, but still has an output to free.
-            byte[] message = Gss.Take(output);
-            Require(major, minor);
-            return message;
-        }
-    }
-
-    protected override bool ReleaseHandle() => Gss.DeleteContext(out _, ref handle, null) == Gss.Complete;
-
-    private static SaslException Refuse(string cause) => new("The Kerberos ticket was refused. The silo's log says why.") { Cause = cause };
-
-    private static void Require(uint major, uint minor)
-    {
-        if (major != Gss.Complete)
-        {
-            throw Refuse(Gss.Explain(major, minor));
-        }
-    }
-
     // Without a name, the credential has every key of the keytab.
     private static nint Acquire(GssFiles files, bool isNegotiated)
     {
         fixed (
-            byte* kerberos = KerberosOid,
+            byte* kerberos = Gss.KerberosOid,
                 spnego = SpnegoOid,
                 keytabKey = "keytab\0"u8,
                 keytab = Encoding.UTF8.GetBytes($"FILE:{files.Keytab}\0"),
@@ -129,7 +91,7 @@ internal sealed unsafe class GssContext : SafeHandle, IKerberosContext
                 cache = Encoding.UTF8.GetBytes($"file2:{files.ReplayCache}\0")
         )
         {
-            Gss.Oid* mechanisms = stackalloc Gss.Oid[] { new(kerberos, KerberosOid.Length), new(spnego, SpnegoOid.Length) };
+            Gss.Oid* mechanisms = stackalloc Gss.Oid[] { new(kerberos, Gss.KerberosOid.Length), new(spnego, SpnegoOid.Length) };
             byte** pairs = stackalloc byte*[] { keytabKey, keytab, cacheKey, cache };
             uint major = Gss.AcquireCredential(
                 out uint minor,

@@ -9,7 +9,7 @@ namespace StreamCoord.Grains.Mirrors;
 
 /// <inheritdoc cref="ITopicPusher"/>
 /// <remarks>Keeps no state between steps, so any silo can serve each of them.</remarks>
-internal sealed class TopicPusher(IGrainFactory grains, IEventLog events, TimeProvider time) : ITopicPusher
+internal sealed class TopicPusher(IGrainFactory grains, RemoteClusters remotes, IEventLog events, TimeProvider time) : ITopicPusher
 {
     private const int ConcurrentMax = 8;
 
@@ -20,7 +20,7 @@ internal sealed class TopicPusher(IGrainFactory grains, IEventLog events, TimePr
         PartitionPush[] partitions = await PlanAsync(request);
         try
         {
-            using var target = new KafkaCluster(request.Target, ClusterRole.Target, time);
+            using KafkaCluster target = remotes.Open(request.Target, ClusterRole.Target);
             RemoteTopic topic = await FindTargetAsync(target, request.TargetTopic, partitions.Length, cancellationToken);
             RemoteProducer producer = await RemoteProducer.OpenAsync(target, topic, cancellationToken);
             if (request.To is [])

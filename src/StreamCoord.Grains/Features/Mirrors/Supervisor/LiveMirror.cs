@@ -32,7 +32,7 @@ internal sealed class LiveMirror : IAsyncDisposable
     public LiveMirror(MirrorStore store, MirrorSource? source, IZNodeMirror? znodes, MirrorServices services)
     {
         (Store, _source, ZNodes, _services, Stopping) = (store, source, znodes, services, _stopping.Token);
-        _cluster = source is null ? null : new KafkaCluster(source, services.Time);
+        _cluster = source is null ? null : services.Remotes.Open(source, ClusterRole.Source);
         Selection = services.SelectionOf(store.Mirror.Settings);
         Tasks = new MirrorTasks(store, services);
         (Topics, Groups, _steps) = (
@@ -112,6 +112,10 @@ internal sealed class LiveMirror : IAsyncDisposable
                 topic => $"Topic '{topic.Name}'",
                 topic => _steps.AdvanceAsync(topic, warnings[topic.Name])
             );
+            if (IsCopying && _services.Remotes.FindObstacle(_source) is { } obstacle)
+            {
+                RoundProblems.Add(obstacle);
+            }
             if (!Store.Mirror.IsPromoted)
             {
                 ZNodes?.Follow(copies ? _cluster : null);

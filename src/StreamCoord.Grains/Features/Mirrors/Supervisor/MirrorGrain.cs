@@ -128,7 +128,7 @@ internal sealed class MirrorGrain(MirrorServices services, MirrorCheck check, Me
             );
         }
         await check.RequireRoomAsync();
-        using var cluster = new KafkaCluster(source, services.Time);
+        using KafkaCluster cluster = services.Remotes.Open(source, ClusterRole.Source);
         (RemoteMetadata metadata, _) = await check.ConnectAsync(cluster, settings, stop);
         await MirrorStore.CreateAsync(
             services.Tree,
@@ -151,7 +151,7 @@ internal sealed class MirrorGrain(MirrorServices services, MirrorCheck check, Me
         (string Servers, byte[] Secret)? sealedSource = null;
         if (command.Source is { } source)
         {
-            using var cluster = new KafkaCluster(source, services.Time);
+            using KafkaCluster cluster = services.Remotes.Open(source, ClusterRole.Source);
             MirrorCheck.RequireSameCluster(live.Store.Mirror, await cluster.ReadMetadataAsync([], stop));
             sealedSource = (source.Servers, await services.Secrets.SealAsync(source));
         }

@@ -8,7 +8,7 @@ namespace StreamCoord.Grains.Mirrors;
 
 /// <inheritdoc cref="IMirrorTaskGrain"/>
 /// <remarks>Its steps and fetchers run on its scheduler between calls, so they share state without locks.</remarks>
-[NodePlacement, GrainType(TypeName)]
+[NodePlacement, GrainType(TypeName), Capability(RemoteClusters.Capability)]
 internal sealed partial class MirrorTaskGrain(MirrorServices services) : Grain, IMirrorTaskGrain, IDisposable
 {
     public const string TypeName = "mirror-task";
@@ -46,7 +46,7 @@ internal sealed partial class MirrorTaskGrain(MirrorServices services) : Grain, 
         {
             Assign([], 0);
             _cluster?.Dispose();
-            (_source, _cluster) = (orders.Source, orders.Source is null ? null : new KafkaCluster(orders.Source, services.Time));
+            (_source, _cluster) = (orders.Source, orders.Source is null ? null : services.Remotes.Open(orders.Source, ClusterRole.Source));
         }
         HashSet<PartitionReplica> ended = [.. _tasks.Keys];
         foreach (MirrorTopicOrder order in orders.Topics)
