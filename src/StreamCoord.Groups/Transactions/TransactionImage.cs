@@ -42,8 +42,8 @@ public sealed record TransactionImage(
     public short LastProducerEpoch { get; init; } = NoEpoch;
 
     /// <summary>
-    /// True if the last transaction used KIP-890, where every commit or abort bumps the epoch. False if the coordinator ended it and fenced
-    /// the producer.
+    /// True if the last transaction used KIP-890, where every commit or abort bumps the epoch. False if a request of the older flow
+    /// ended it, or if the coordinator did and fenced the producer.
     /// </summary>
     public bool RaisesEpoch { get; init; }
 

@@ -173,7 +173,9 @@ public static class TransactionRules
         bool? vote = null
     )
     {
-        if (current is not null && request.RaisesEpoch && IsSentAgain(current, request))
+        // A commit can be repeated in the other flow. Flink does so when it recovers, with a producer that has negotiated none.
+        bool repeatsCommit = request.IsCommit && current?.State is TransactionState.PrepareCommit or TransactionState.CompleteCommit;
+        if (current is not null && (request.RaisesEpoch || repeatsCommit) && IsSentAgain(current, request))
         {
             return Repeat(current, request.IsCommit);
         }
@@ -194,9 +196,9 @@ public static class TransactionRules
             }
             return request.RaisesEpoch
                 ? DecideAndRaise(current, request.IsCommit, freshProducerId, nowMs)
-                : TransactionStep.Write(Decide(current, request.IsCommit, nowMs));
+                : TransactionStep.Write(Decide(current, request.IsCommit, nowMs) with { RaisesEpoch = false });
         }
-        if (!request.RaisesEpoch)
+        if (!request.RaisesEpoch || (repeatsCommit && !current.RaisesEpoch))
         {
             return Repeat(current, request.IsCommit);
         }

@@ -155,6 +155,37 @@ public sealed class TransactionRulesTests
     }
 
     [Fact]
+    public void Commit_OfTheOlderFlow_RepeatsOnlyACommitOfTheNewer()
+    {
+        Init();
+        Enter(0, A, EnterMode.AddByLeader);
+        EndAndRaise(0, isCommit: true);
+        Assert.Equal(ErrorCode.ConcurrentTransactions, End(0, isCommit: true));
+        Complete();
+        Assert.Equal((ErrorCode.None, ErrorCode.ProducerFenced), (End(0, isCommit: true), End(0, isCommit: false)));
+
+        Enter(1, A, EnterMode.AddByLeader);
+        EndAndRaise(1, isCommit: false);
+        Complete();
+        Assert.Equal(ErrorCode.ProducerFenced, End(1, isCommit: true));
+    }
+
+    [Fact]
+    public void Commit_OfAnAbortedTransaction_IsRefused_AlsoAfterTheNextWasCommittedInTheOlderFlow()
+    {
+        Init();
+        Enter(0, A, EnterMode.AddByLeader);
+        EndAndRaise(0, isCommit: false);
+        Complete();
+        Enter(1, A, EnterMode.AddByLeader);
+        End(1, isCommit: true);
+        Complete();
+
+        Assert.Equal((ErrorCode.ProducerFenced, ErrorCode.ProducerFenced), (End(0, isCommit: true), EndAndRaise(0, isCommit: true).Error));
+        Assert.Equal((ErrorCode.None, FreshId, (short)1), EndAndRaise(1, isCommit: true));
+    }
+
+    [Fact]
     public void Abort_OfTheNewerFlow_OfNothing_RaisesTheEpochAllTheSame()
     {
         Init();

@@ -61,6 +61,16 @@ public sealed class JavaProducerTests(SharedSilo shared, KafkaPrograms kafka) : 
     }
 
     [Fact]
+    public async Task ANewProducer_CommitsWithASavedIdAndEpoch_AsFlinkDoes()
+    {
+        string topic = await shared.CreateTopicAsync();
+
+        await kafka.JavaAsync("resuming", shared.Servers, topic);
+
+        Assert.Equal(["0 repeated", "2 resumed"], await ReadAsync(topic, "read_committed"));
+    }
+
+    [Fact]
     public async Task OffsetsInATransaction_CountOnlyIfItCommits()
     {
         string topic = await shared.CreateTopicAsync();

@@ -19,6 +19,7 @@ public final class Main {
         switch (scenario) {
             case "compressions" -> Producing.compressions(clients);
             case "transactions" -> Producing.transactions(clients);
+            case "resuming" -> Resuming.commitElsewhere(clients);
             case "fencing" -> Producing.fencing(clients);
             case "offsets-in-transactions" -> Producing.offsetsInTransactions(clients);
             case "send" -> Producing.send(clients, argument);
