@@ -9,6 +9,7 @@ using StreamCoord.Benchmarks.Growth;
 using StreamCoord.Benchmarks.Kafka;
 using StreamCoord.Benchmarks.Log;
 using StreamCoord.Benchmarks.Processing;
+using StreamCoord.Benchmarks.Security;
 using StreamCoord.Benchmarks.Silo;
 using StreamCoord.Benchmarks.Streams;
 using StreamCoord.Benchmarks.Tiering;
@@ -79,6 +80,12 @@ static async Task<int> RunAsync(string[] args)
         case "schema-validation":
             await ValidationLoad.RunAsync();
             return 0;
+        case "kerberos" when args.Length > 1:
+            await KerberosLoad.RunAsync(args[1]);
+            return 0;
+        case "roles" when args.Length > 1:
+            await RoleLoad.RunAsync(args[1]);
+            return 0;
         case "test-servers":
             await TestServerLoad.RunAsync();
             return 0;
@@ -140,6 +147,8 @@ static async Task<int> RunAsync(string[] args)
                 schemas SILO             registrations, lookups, memory and startup of the schema registry
                 balance-plan             the balancer's plans for 100,000 partitions
                 schema-validation        produce with and without schema validation
+                kerberos SILO            a client's latency during 500 logins a second; needs tests/install.sh --soak
+                roles SILO               produce with and without 100 roles
                 test-servers             startup and memory of in-process servers
                 compare-kafka OPTIONS    any servers over the Kafka protocol; see its --help
                 null-kafka PORT          a server for compare-kafka that stores nothing, to show the client's limit

@@ -22,6 +22,17 @@ internal static class KafkaRequests
         }
     }
 
+    public static void ChooseMechanism(this KafkaLink link, string mechanism) =>
+        Check("SaslHandshake", link.Ask<SaslHandshakeRequest, SaslHandshakeResponse>(new() { Mechanism = mechanism }, 1).ErrorCode);
+
+    /// <summary>Sends a SASL token. The response is valid until the link's next request.</summary>
+    public static ReadOnlyMemory<byte> Authenticate(this KafkaLink link, byte[] token)
+    {
+        SaslAuthenticateResponse response = link.Ask<SaslAuthenticateRequest, SaslAuthenticateResponse>(new() { AuthBytes = token }, 1);
+        Check("SaslAuthenticate", response.ErrorCode);
+        return response.AuthBytes;
+    }
+
     /// <summary>Creates a topic with the server's default configuration, unless it exists.</summary>
     public static void EnsureTopic(this KafkaLink link, string name, int partitions = 1, short replicas = 1)
     {

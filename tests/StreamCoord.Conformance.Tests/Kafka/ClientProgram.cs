@@ -36,8 +36,11 @@ internal static class ClientProgram
                 process.Kill();
             }
         }
-        Assert.True(process.ExitCode == 0, $"{program} {string.Join(' ', arguments)} ended with code {process.ExitCode}: {await errors}");
-        return (await output).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        return process.ExitCode == 0
+            ? (await output).Split('\n', StringSplitOptions.RemoveEmptyEntries)
+            : throw new InvalidOperationException(
+                $"{program} {string.Join(' ', arguments)} ended with code {process.ExitCode}: {await errors}"
+            );
     }
 
     /// <summary>Runs kafkajs_client.js. See that file for the arguments.</summary>
