@@ -11,6 +11,8 @@ namespace StreamCoord.Api;
 [JsonSerializable(typeof(Page<Change>))]
 [JsonSerializable(typeof(Page<Decision>))]
 [JsonSerializable(typeof(Page<GroupSummary>))]
+[JsonSerializable(typeof(Page<TaskSummary>))]
+[JsonSerializable(typeof(TopologySummary))]
 [JsonSerializable(typeof(Page<LockSummary>))]
 [JsonSerializable(typeof(Page<MemberSummary>))]
 [JsonSerializable(typeof(Page<MirrorDetail>))]

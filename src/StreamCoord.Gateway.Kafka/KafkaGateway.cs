@@ -83,6 +83,8 @@ public static class KafkaGateway
         services.AddSingleton<IApiHandler, LeaveGroupHandler>();
         services.AddSingleton<IApiHandler, ConsumerGroupHeartbeatHandler>();
         services.AddSingleton<IApiHandler, ConsumerGroupDescribeHandler>();
+        services.AddSingleton<IApiHandler, StreamsGroupHeartbeatHandler>();
+        services.AddSingleton<IApiHandler, StreamsGroupDescribeHandler>();
         services.AddSingleton<IApiHandler, ShareGroupHeartbeatHandler>();
         services.AddSingleton<IApiHandler, ShareGroupDescribeHandler>();
         services.AddSingleton<IApiHandler, ShareFetchHandler>();

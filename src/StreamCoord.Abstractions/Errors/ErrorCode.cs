@@ -299,6 +299,9 @@ public enum ErrorCode : short
     /// <summary>The client has reached another cluster or broker than it meant, and must bootstrap again (KIP-1242).</summary>
     RebootstrapRequired = 129,
 
+    /// <summary>The topology of a Kafka Streams application is invalid.</summary>
+    StreamsInvalidTopology = 130,
+
     /// <summary>The broker has too many share sessions.</summary>
     ShareSessionLimitReached = 133,
 }

@@ -44,6 +44,12 @@ public sealed record GroupFigures(string Name, GroupState State, int Members, IR
 
     /// <summary>How long it has had members without any offset, as far as its coordinator knows; otherwise 0.</summary>
     public long UncommittedMs { get; init; }
+
+    /// <summary>Its rebalance protocol.</summary>
+    public GroupType Type { get; init; }
+
+    /// <summary>How long it has been <see cref="GroupState.NotReady"/>, as far as its coordinator knows; otherwise 0.</summary>
+    public long NotReadyMs { get; init; }
 }
 
 /// <summary>A share group as its coordinator has stored it.</summary>

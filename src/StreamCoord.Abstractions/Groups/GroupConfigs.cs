@@ -22,11 +22,7 @@ public sealed class GroupConfigs
         Shares = new ShareConfigs(options.Shares);
         All =
         [
-            Int("consumer.assignment.interval.ms", 0, 0, 15_000, AssignsAtOnce) with
-            {
-                Acts = false,
-            },
-            new("consumer.assignor.offload.enable", TopicConfigType.Boolean, "false", 0, 0, [], AssignsAtOnce) { Acts = false },
+            .. DefineWithoutEffect("consumer."),
             Int(
                 ConsumerHeartbeatIntervalMs,
                 options.ConsumerHeartbeatIntervalMs,
@@ -42,6 +38,7 @@ public sealed class GroupConfigs
                 "The session timeout of consumer group members."
             ),
             .. Shares.All.OrderBy(definition => definition.Name, StringComparer.Ordinal),
+            .. StreamsGroupConfigs.Define(options.Streams),
         ];
     }
 
@@ -85,7 +82,8 @@ public sealed class GroupConfigs
                 return problem;
             }
         }
-        return CheckHeartbeat(configs, ConsumerHeartbeatIntervalMs, ConsumerSessionTimeoutMs);
+        return CheckHeartbeat(configs, ConsumerHeartbeatIntervalMs, ConsumerSessionTimeoutMs)
+            ?? CheckHeartbeat(configs, StreamsGroupConfigs.HeartbeatIntervalMs, StreamsGroupConfigs.SessionTimeoutMs);
     }
 
     private string? CheckHeartbeat(IReadOnlyDictionary<string, string> configs, string interval, string timeout) =>
@@ -93,6 +91,16 @@ public sealed class GroupConfigs
 
     private TopicConfigDefinition? Find(string name) => All.FirstOrDefault(definition => definition.Name == name);
 
-    private static TopicConfigDefinition Int(string name, int value, int min, int max, string documentation) =>
+    /// <summary>The configurations by which Kafka delays the assignments of a kind of group.</summary>
+    internal static TopicConfigDefinition[] DefineWithoutEffect(string prefix) =>
+        [
+            Int($"{prefix}assignment.interval.ms", 0, 0, 15_000, AssignsAtOnce) with
+            {
+                Acts = false,
+            },
+            new($"{prefix}assignor.offload.enable", TopicConfigType.Boolean, "false", 0, 0, [], AssignsAtOnce) { Acts = false },
+        ];
+
+    internal static TopicConfigDefinition Int(string name, int value, int min, int max, string documentation) =>
         new(name, TopicConfigType.Int, value.ToString(CultureInfo.InvariantCulture), min, max, [], documentation);
 }

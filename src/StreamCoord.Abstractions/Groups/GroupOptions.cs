@@ -11,6 +11,9 @@ public sealed class GroupOptions
     /// <summary>The options of share groups.</summary>
     public ShareOptions Shares { get; init; } = new();
 
+    /// <summary>The options of streams groups.</summary>
+    public StreamsGroupOptions Streams { get; init; } = new();
+
     /// <summary>
     /// <c>Groups:OffsetsPartitions</c>: the partition count of <c>__consumer_offsets</c> in a new cluster. 1 to 1000. Once the topic
     /// exists, the count in the leadership table applies, because it determines each group's partition. Default 50, as Kafka's

@@ -18,9 +18,12 @@ public enum GroupState
     /// <summary>The group was deleted or never existed.</summary>
     Dead = 4,
 
-    /// <summary>KIP-848 only: the group has changed and needs a new target assignment.</summary>
+    /// <summary>Consumer and streams groups: the group has changed and needs a new target assignment.</summary>
     Assigning = 5,
 
-    /// <summary>KIP-848 only: members are converging on the target assignment.</summary>
+    /// <summary>Consumer and streams groups: members are converging on the target assignment.</summary>
     Reconciling = 6,
+
+    /// <summary>Streams groups: a topic of the topology is missing or has the wrong partition count, so there are no tasks.</summary>
+    NotReady = 7,
 }

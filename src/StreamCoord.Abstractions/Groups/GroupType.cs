@@ -11,4 +11,7 @@ public enum GroupType
 
     /// <summary>Members share partitions, and lock single records (KIP-932).</summary>
     Share = 2,
+
+    /// <summary>The coordinator assigns the tasks of a Kafka Streams application (KIP-1071).</summary>
+    Streams = 3,
 }

@@ -21,6 +21,9 @@ public interface ILag
 public sealed record GroupSummary(string Name, string State, int Members, IReadOnlyList<string> Topics, long LagRecords, double LagSeconds)
     : ILag
 {
+    /// <summary>Its rebalance protocol: Classic, Consumer or Streams.</summary>
+    public string? Type { get; init; }
+
     /// <inheritdoc/>
     public long UncommittedRecords { get; init; }
 

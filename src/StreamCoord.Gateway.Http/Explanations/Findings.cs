@@ -52,6 +52,7 @@ internal static class Findings
         string summary = facts switch
         {
             { Offline: [var offline, ..] } => offline,
+            { Group.State: "NOT_READY" } => "The group has no tasks, because its topics do not fit its topology.",
             _ when lag > 0 => $"The group is {Counted.Of(lag, "record")} behind{CauseOfLag(facts, worst!, lag)}.",
             { IsRebalancing: true } => "The group is rebalancing.",
             { Lags: [] } => "The group has committed no offsets, so its lag is unknown.",

@@ -59,7 +59,7 @@ internal sealed class GroupFiguresResource(GroupReader groups, IClusterFigures f
             where context.AllowsTopic(AclOperation.Describe, partition.Topic)
             orderby partition.Partition
             let lag = lags.GetValueOrDefault(partition)
-            let log = view.Snapshot.Topics.GetValueOrDefault(partition.Topic)?.Logs.ElementAtOrDefault(partition.Partition)
+            let log = view.FindLog(partition)
             select new PartitionLag(
                 partition.Topic,
                 partition.Partition,

@@ -88,14 +88,39 @@ internal sealed class GroupReader(IGrainFactory grains, PartitionReads reads)
             RequestException.ThrowIfFailed(consumers.Error, consumers.Message);
         }
         GroupDescription classic = await group.Describe();
-        if (classic.Error is not (ErrorCode.None or ErrorCode.GroupIdNotFound))
+        if (classic.Error != ErrorCode.GroupIdNotFound)
         {
             RequestException.ThrowIfFailed(classic.Error, classic.Message);
+            return classic.ProtocolType is Consumers or "" && classic.State != GroupState.Dead ? ViewOf(classic) : null;
         }
-        return classic.Error == ErrorCode.None && classic.ProtocolType is Consumers or "" && classic.State != GroupState.Dead
-            ? ViewOf(classic)
-            : null;
+        StreamsGroupDescription streams = await grains.GetGrain<IStreamsGroupGrain>(groupId).Describe();
+        if (streams.Error == ErrorCode.GroupIdNotFound)
+        {
+            return null;
+        }
+        RequestException.ThrowIfFailed(streams.Error, streams.Message);
+        return ViewOf(groupId, streams);
     }
+
+    private static GroupView ViewOf(string groupId, StreamsGroupDescription group) =>
+        new(
+            groupId,
+            InCapitals(group.State),
+            "STREAMS",
+            IsSimple: false,
+            "sticky",
+            [
+                .. group.Members.Select(each => new GroupMemberView(
+                    each.MemberId,
+                    null,
+                    each.Member.ClientId,
+                    [.. each.Tasks.SelectMany(task => group.Tasks.GetValueOrDefault(task, []))]
+                )
+                {
+                    Host = each.Member.ClientHost,
+                }),
+            ]
+        );
 
     private static GroupView ViewOf(GroupDescription group) =>
         new(

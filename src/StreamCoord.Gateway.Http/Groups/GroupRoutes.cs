@@ -146,6 +146,20 @@ internal static class GroupRoutes
             [describe, .. ListQuery.Parameters]
         );
         routes.MapQuery(
+            "/v1/groups/{group}/topology",
+            context => context.Create<TopologyResource>().GetAsync(context),
+            "Figures",
+            "Get a streams group's topology",
+            describe
+        );
+        routes.MapQuery(
+            "/v1/groups/{group}/tasks",
+            context => context.Create<TopologyResource>().ListTasksAsync(context),
+            "Figures",
+            "List a streams group's tasks with their owners and lag",
+            [describe, .. ListQuery.Parameters]
+        );
+        routes.MapQuery(
             "/v1/groups/{group}/reset-plan",
             context => context.Create<ResetPlanResource>().GetAsync(context),
             "Figures",

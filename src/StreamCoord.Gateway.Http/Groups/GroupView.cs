@@ -1,9 +1,9 @@
 namespace StreamCoord.Gateway.Http.Groups;
 
-/// <summary>A group of either protocol, as the Confluent REST Proxy presents it. Immutable.</summary>
+/// <summary>A group of any protocol, as the Confluent REST Proxy presents it. Immutable.</summary>
 /// <param name="GroupId">The group.</param>
 /// <param name="State">The state, in upper case.</param>
-/// <param name="Type">CLASSIC or CONSUMER.</param>
+/// <param name="Type">CLASSIC, CONSUMER or STREAMS.</param>
 /// <param name="IsSimple">Whether it only commits offsets.</param>
 /// <param name="Assignor">The assignor's name; empty until one is selected.</param>
 /// <param name="Members">Its members.</param>

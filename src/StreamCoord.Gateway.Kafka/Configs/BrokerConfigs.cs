@@ -235,6 +235,27 @@ internal sealed class BrokerConfigs
             Number(name, read(shares), read(defaults), "A default or limit of share groups.");
     }
 
+    private static IEnumerable<BrokerConfig> OfStreams(StreamsGroupOptions streams)
+    {
+        var defaults = new StreamsGroupOptions();
+        return
+        [
+            Limit("group.streams.heartbeat.interval.ms", options => options.HeartbeatIntervalMs),
+            Limit("group.streams.initial.rebalance.delay.ms", options => options.InitialRebalanceDelayMs),
+            Limit("group.streams.max.heartbeat.interval.ms", options => options.HeartbeatIntervalMsMax),
+            Limit("group.streams.max.session.timeout.ms", options => options.SessionTimeoutMsMax),
+            Limit("group.streams.max.size", options => options.MembersMax),
+            Limit("group.streams.max.standby.replicas", options => options.StandbyReplicasMax),
+            Limit("group.streams.min.heartbeat.interval.ms", options => options.HeartbeatIntervalMsMin),
+            Limit("group.streams.min.session.timeout.ms", options => options.SessionTimeoutMsMin),
+            Limit("group.streams.num.standby.replicas", options => options.StandbyReplicas),
+            Limit("group.streams.session.timeout.ms", options => options.SessionTimeoutMs),
+        ];
+
+        BrokerConfig Limit(string name, Func<StreamsGroupOptions, int> read) =>
+            Number(name, read(streams), read(defaults), "A default or limit of streams groups.");
+    }
+
     private static IEnumerable<BrokerConfig> OfGroups(GroupOptions groups)
     {
         var defaults = new GroupOptions();
@@ -242,6 +263,7 @@ internal sealed class BrokerConfigs
         return
         [
             .. OfShares(groups.Shares),
+            .. OfStreams(groups.Streams),
             new(
                 "group.consumer.assignors",
                 TopicConfigType.WordList,

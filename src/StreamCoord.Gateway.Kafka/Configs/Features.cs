@@ -19,6 +19,8 @@ internal static class Features
         ("metadata.version", 25),
         // Level 2: share groups (KIP-932) with dead letters (KIP-1191).
         ("share.version", 2),
+        // Level 1: streams groups (KIP-1071).
+        ("streams.version", 1),
         // Level 2: the transactions of KIP-890.
         ("transaction.version", 2),
     ];

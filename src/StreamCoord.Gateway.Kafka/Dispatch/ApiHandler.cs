@@ -1,4 +1,3 @@
-using StreamCoord.Events;
 using StreamCoord.Protocol.Kafka;
 
 namespace StreamCoord.Gateway.Kafka.Dispatch;
@@ -37,7 +36,7 @@ internal abstract class ApiHandler<TRequest, TResponse> : IApiHandler
     {
         if (AuditedRequests.Contains(request))
         {
-            Origin.Current = new Origin(context.Client.Principal.Name, context.ClientHost, "kafka");
+            context.NameOrigin();
         }
         TResponse response = await HandleAsync(request, context);
         return new KafkaResponse(response, context.Version, TResponse.IsFlexible(context.Version), []);

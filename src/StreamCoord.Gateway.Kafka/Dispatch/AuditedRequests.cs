@@ -1,3 +1,4 @@
+using StreamCoord.Events;
 using StreamCoord.Protocol.Kafka.Messages;
 
 namespace StreamCoord.Gateway.Kafka.Dispatch;
@@ -5,6 +6,10 @@ namespace StreamCoord.Gateway.Kafka.Dispatch;
 /// <summary>The requests that can make an audited change. Only their grain calls carry the client's name and address.</summary>
 internal static class AuditedRequests
 {
+    /// <summary>Attributes the calling method's changes to the client. Requests that seldom change anything call it themselves.</summary>
+    public static void NameOrigin(this KafkaRequestContext context) =>
+        Origin.Current = new Origin(context.Client.Principal.Name, context.ClientHost, "kafka");
+
     public static bool Contains<TRequest>(TRequest request) =>
         request
             is CreateTopicsRequest

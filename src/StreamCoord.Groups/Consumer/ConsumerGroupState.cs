@@ -40,13 +40,13 @@ public sealed class ConsumerGroupState
                 TargetEpoch = epoch.Value ?? GroupEpoch.Joining;
                 break;
             case SubscriptionChange subscription:
-                Set(_subscriptions, subscription.MemberId, subscription.Value);
+                _subscriptions.SetOrRemove(subscription.MemberId, subscription.Value);
                 break;
             case TargetChange target:
-                Set(_targets, target.MemberId, target.Value);
+                _targets.SetOrRemove(target.MemberId, target.Value);
                 break;
             case ProgressChange progress:
-                Set(_progress, progress.MemberId, progress.Value);
+                _progress.SetOrRemove(progress.MemberId, progress.Value);
                 break;
         }
     }
@@ -70,17 +70,4 @@ public sealed class ConsumerGroupState
             .. _subscriptions.Keys.Select(memberId => new SubscriptionChange(memberId, null)),
             new GroupEpochChange(null),
         ];
-
-    private static void Set<T>(Dictionary<string, T> values, string memberId, T? value)
-        where T : class
-    {
-        if (value is null)
-        {
-            values.Remove(memberId);
-        }
-        else
-        {
-            values[memberId] = value;
-        }
-    }
 }

@@ -1,6 +1,6 @@
 namespace StreamCoord.Groups.Consumer;
 
-/// <summary>The error codes and messages of a consumer group. Pure.</summary>
+/// <summary>The error codes and messages of a consumer or streams group. Pure.</summary>
 internal sealed class ConsumerRefusals(string groupId)
 {
     public GroupReply NotFound => new(ErrorCode.GroupIdNotFound, $"There is no group '{groupId}'.");
@@ -18,8 +18,8 @@ internal sealed class ConsumerRefusals(string groupId)
     public static GroupReply BadAssignor(string assignor, IEnumerable<string> known) =>
         new(ErrorCode.UnsupportedAssignor, $"There is no assignor '{assignor}'. Supported assignors: {string.Join(", ", known)}.");
 
-    public GroupReply Full(int membersMax) =>
-        new(ErrorCode.GroupMaxSizeReached, $"Group '{groupId}' has {membersMax} members, the limit set by Groups:ConsumerMembersMax.");
+    public GroupReply Full(int membersMax, string option = "Groups:ConsumerMembersMax") =>
+        new(ErrorCode.GroupMaxSizeReached, $"Group '{groupId}' has {membersMax} members, the limit set by {option}.");
 
     public GroupReply UnknownMember(string memberId) =>
         new(ErrorCode.UnknownMemberId, $"Group '{groupId}' has no member '{memberId}'. Join again with epoch 0.");

@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace StreamCoord.Groups.Consumer;
 
 /// <summary>
@@ -7,9 +5,6 @@ namespace StreamCoord.Groups.Consumer;
 /// </summary>
 internal sealed class SubscribedTopics
 {
-    private const ulong HashSeed = 14_695_981_039_346_656_037;
-    private const ulong HashFactor = 1_099_511_628_211;
-
     private readonly Dictionary<string, int> _names = [];
     private readonly Dictionary<string, CountedPattern> _patterns = [];
 
@@ -45,16 +40,7 @@ internal sealed class SubscribedTopics
     }
 
     /// <summary>Hashes the subscribed topics' names, ids and partition counts. Returns 0 if there are none.</summary>
-    public long Hash(TopicImage image)
-    {
-        ulong sum = 0;
-        foreach (string name in _names.Keys.Union(_patterns.Keys.SelectMany(pattern => MatchesOf(pattern, image))))
-        {
-            // A sum makes the hash independent of order.
-            sum = unchecked(sum + (image.Find(name) is { } topic ? Hash(topic) : 0));
-        }
-        return unchecked((long)sum);
-    }
+    public long Hash(TopicImage image) => image.Hash(_names.Keys.Union(_patterns.Keys.SelectMany(pattern => MatchesOf(pattern, image))));
 
     private void Add(string? pattern)
     {
@@ -88,26 +74,6 @@ internal sealed class SubscribedTopics
             counted.Matches = counted.Pattern is { } parsed ? [.. image.Names.Where(parsed.Matches)] : [];
         }
         return counted.Matches;
-    }
-
-    private static ulong Hash(ImageTopic topic)
-    {
-        ulong hash = HashSeed;
-        Span<byte> id = stackalloc byte[16];
-        topic.TopicId.Value.TryWriteBytes(id);
-        Mix(ref hash, id);
-        Mix(ref hash, BitConverter.GetBytes(topic.PartitionCount));
-        Mix(ref hash, Encoding.UTF8.GetBytes(topic.Name));
-        return hash;
-    }
-
-    // FNV-1a.
-    private static void Mix(ref ulong hash, ReadOnlySpan<byte> bytes)
-    {
-        foreach (byte one in bytes)
-        {
-            hash = unchecked((hash ^ one) * HashFactor);
-        }
     }
 
     private sealed class CountedPattern(TopicPattern? pattern)

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text;
 
 namespace StreamCoord.Groups.Consumer;
 
@@ -11,6 +12,9 @@ public sealed record ImageTopic(string Name, TopicId TopicId, int PartitionCount
 /// <summary>An immutable snapshot of all topics. Each change creates an image with a higher version.</summary>
 public sealed class TopicImage
 {
+    private const ulong HashSeed = 14_695_981_039_346_656_037;
+    private const ulong HashFactor = 1_099_511_628_211;
+
     private readonly ImmutableDictionary<string, ImageTopic> _byName;
     private readonly ImmutableDictionary<TopicId, ImageTopic> _byId;
 
@@ -68,4 +72,36 @@ public sealed class TopicImage
                 .Where(partition => Find(partition.Topic) is not null)
                 .Select(partition => new TopicIdPartition(Find(partition.Topic)!.TopicId, partition.Partition))
         );
+
+    /// <summary>Hashes the names, ids and partition counts of the topics that exist; 0 if none does. The value is stored.</summary>
+    internal long Hash(IEnumerable<string> distinctNames)
+    {
+        ulong sum = 0;
+        foreach (string name in distinctNames)
+        {
+            // A sum makes the hash independent of order.
+            sum = unchecked(sum + (Find(name) is { } topic ? Hash(topic) : 0));
+        }
+        return unchecked((long)sum);
+    }
+
+    private static ulong Hash(ImageTopic topic)
+    {
+        ulong hash = HashSeed;
+        Span<byte> id = stackalloc byte[16];
+        topic.TopicId.Value.TryWriteBytes(id);
+        Mix(ref hash, id);
+        Mix(ref hash, BitConverter.GetBytes(topic.PartitionCount));
+        Mix(ref hash, Encoding.UTF8.GetBytes(topic.Name));
+        return hash;
+    }
+
+    // FNV-1a.
+    private static void Mix(ref ulong hash, ReadOnlySpan<byte> bytes)
+    {
+        foreach (byte one in bytes)
+        {
+            hash = unchecked((hash ^ one) * HashFactor);
+        }
+    }
 }

@@ -37,14 +37,7 @@ public static class ConsumerGroupRecords
             ProgressChange progress => (ProgressKey, progress.MemberId),
             _ => throw new ArgumentOutOfRangeException(nameof(change)),
         };
-        var writer = new RecordBytesWriter();
-        writer.Int16(kind);
-        writer.String(groupId);
-        if (memberId is not null)
-        {
-            writer.String(memberId);
-        }
-        return writer.ToArray();
+        return GroupRecords.Key(kind, groupId, memberId);
     }
 
     /// <summary>Encodes the value of a change; null for a tombstone.</summary>

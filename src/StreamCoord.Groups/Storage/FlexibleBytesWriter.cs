@@ -78,6 +78,23 @@ internal sealed class FlexibleBytesWriter
     /// <summary>Writes an array length; null for a null array.</summary>
     public void Count(int? value) => Varint(value is { } count ? (uint)count + 1 : 0);
 
+    /// <summary>Writes an array.</summary>
+    public void Array<T>(IReadOnlyList<T> items, Action<T> write)
+    {
+        Count(items.Count);
+        foreach (T item in items)
+        {
+            write(item);
+        }
+    }
+
+    /// <summary>Writes an array of structures that have no tagged fields.</summary>
+    public void Structs<T>(IReadOnlyList<T> items, Action<T> write) => Array(items, item =>
+        {
+            write(item);
+            NoTags();
+        });
+
     /// <summary>Ends a structure that has no tagged fields.</summary>
     public void NoTags() => Varint(0);
 }

@@ -11,6 +11,8 @@ internal ref struct FlexibleSpanReader(ReadOnlySpan<byte> bytes)
     private readonly ReadOnlySpan<byte> _bytes = bytes;
     private int _at;
 
+    public delegate T ReadItem<out T>(ref FlexibleSpanReader reader);
+
     /// <summary>How many bytes were read.</summary>
     public readonly int At => _at;
 
@@ -61,6 +63,28 @@ internal ref struct FlexibleSpanReader(ReadOnlySpan<byte> bytes)
             ? (int)count - 1
             : throw new GroupFormatException("The record has an invalid array length.");
     }
+
+    /// <summary>Reads an array.</summary>
+    public T[] Array<T>(ReadItem<T> read)
+    {
+        var items = new T[Count()];
+        for (int i = 0; i < items.Length; i++)
+        {
+            items[i] = read(ref this);
+        }
+        return items;
+    }
+
+    /// <summary>Reads an array of structures, and skips their tagged fields.</summary>
+    public T[] Structs<T>(ReadItem<T> read) =>
+        Array(
+            (ref reader) =>
+            {
+                T item = read(ref reader);
+                reader.SkipTags();
+                return item;
+            }
+        );
 
     /// <summary>As <see cref="Count"/>; 0 for null.</summary>
     public int NullableCount()

@@ -28,11 +28,18 @@ public static class GroupRecords
     }
 
     /// <summary>The key of a group's metadata.</summary>
-    public static byte[] MetadataKey(string groupId)
+    public static byte[] MetadataKey(string groupId) => Key(MetadataKeyVersion, groupId, null);
+
+    /// <summary>The key of a record about a group, or about one of its members.</summary>
+    internal static byte[] Key(short kind, string groupId, string? memberId)
     {
         var writer = new RecordBytesWriter();
-        writer.Int16(MetadataKeyVersion);
+        writer.Int16(kind);
         writer.String(groupId);
+        if (memberId is not null)
+        {
+            writer.String(memberId);
+        }
         return writer.ToArray();
     }
 

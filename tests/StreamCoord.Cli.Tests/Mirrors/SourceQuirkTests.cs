@@ -1,3 +1,4 @@
+using StreamCoord.Gateway.Kafka.Tests.Client;
 using StreamCoord.Mirrors;
 using StreamCoord.Protocol.Kafka.Client;
 using StreamCoord.Protocol.Kafka.Messages;
@@ -93,23 +94,36 @@ public sealed class SourceQuirkTests(TwoSites sites) : MirrorTest(sites)
     }
 
     [Fact]
-    public async Task ACheck_NamesAStreamsGroup_AndAControllersPort()
+    public async Task AStreamsGroup_IsNamedByTheCheck_AndContinuesAtItsOffsets()
     {
-        await using var relay = new KafkaRelay(Source.Kafka);
+        await Source.WriteAsync(Name, "a b c");
+        await Source.CommitAsync(Name, Name, 2);
+        await using KafkaClient there = await KafkaClient.ConnectAsync(Source.Kafka);
+        await there.StartStreamsAsync(Name, Name);
+
+        string advice = await Target.RunAsync($"mirror check --kafka {Source.Kafka} --topic {Name}");
+        Assert.Contains($"'{Name}' is a streams group", advice);
+        Assert.Contains($"these topics are not: {Name}-counts-changelog, {Name}-words-repartition.", advice);
+
+        await CreateAsync();
+        await there.SendStreamsAsync(StreamsRequests.Beat(Name, -1));
+        await MoveAsync("promote");
+        await using KafkaClient here = await KafkaClient.ConnectAsync(Target.Kafka);
+        StreamsGroupHeartbeatResponse joined = await here.SendStreamsAsync(StreamsRequests.Join(Name, Name));
+
+        Assert.Equal([(sbyte)5], joined.Status!.Select(status => status.StatusCode));
+        Assert.Equal(2, await Target.OffsetAsync(Name, Name));
+    }
+
+    [Fact]
+    public async Task ACheck_NamesAControllersPort()
+    {
         await using var controller = new KafkaRelay(Source.Kafka);
-        relay.Intercept<ListGroupsRequest, ListGroupsResponse>(
-            (_, response) => response.Groups.Where(group => group.GroupId == Name).ToList().ForEach(group => group.ProtocolType = "streams")
-        );
         controller.Intercept<ApiVersionsRequest, ApiVersionsResponse>(
             (_, response) =>
                 response.ApiKeys = [.. response.ApiKeys.Where(api => api.ApiKey != MetadataRequest.ApiKey), new() { ApiKey = 52 }]
         );
-        await Source.CommitAsync(Name, Name, 0);
 
-        Assert.Matches(
-            $"'{Name}' is a streams group.*group.protocol=classic",
-            await Target.RunAsync($"mirror check {Flags(relay.Address)}")
-        );
         Assert.Contains("KRaft controller", await Target.RefusalOfAsync($"mirror check {Flags(controller.Address)}"));
     }
 

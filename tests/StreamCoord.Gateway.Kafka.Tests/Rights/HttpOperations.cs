@@ -176,6 +176,8 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
         GET /v1/groups/{group}: Describe Group
         GET /v1/groups/{group}/members: Describe Group
         GET /v1/groups/{group}/lags: Describe Group
+        GET /v1/groups/{group}/topology: Describe Group
+        GET /v1/groups/{group}/tasks: Describe Group
         GET /v1/groups/{group}/reset-plan: Describe Group
         GET /v1/queues?filter={group}: shown Describe Group
         GET /v1/queues/{group}: Describe Group

@@ -357,6 +357,22 @@ internal sealed class KafkaOperations(SecureSiloFixture fixture)
             name => new ConsumerGroupDescribeRequest { GroupIds = [name] },
             Group(AclOperation.Describe)
         );
+        yield return Of<StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse>(
+            0,
+            name =>
+                new()
+                {
+                    GroupId = name,
+                    Topology = new() { Subtopologies = [new() { SourceTopics = [name] }] },
+                },
+            Group(AclOperation.Read),
+            Topic(AclOperation.Describe)
+        );
+        yield return Of<StreamsGroupDescribeRequest, StreamsGroupDescribeResponse>(
+            0,
+            name => new() { GroupIds = [name] },
+            Group(AclOperation.Describe)
+        );
         yield return Of<ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse>(
             1,
             name => new() { GroupId = name, SubscribedTopicNames = [name] },

@@ -45,6 +45,10 @@ internal sealed class FigureView(HttpContext context, ClusterSnapshot snapshot, 
     public bool IsInternal(string topic) =>
         TopicName.IsInternal(topic) || (_registry is { Current.HasOwnRecords: true } && topic == _registry.Parser.Options.Topic);
 
+    /// <summary>Null if the partition does not exist, or its leader has not reported it.</summary>
+    public LogFigures? FindLog(TopicPartition partition) =>
+        snapshot.Topics.GetValueOrDefault(partition.Topic)?.Logs.ElementAtOrDefault(partition.Partition);
+
     public bool IsAlive(NodeId node) => _alive.Contains(node);
 
     public bool IsOffline(PartitionAssignment partition) => !IsAlive(partition.Leader);
@@ -107,6 +111,7 @@ internal sealed class FigureView(HttpContext context, ClusterSnapshot snapshot, 
             snapshot.AgeSeconds(lags.Min(lag => lag.OldestMs))
         )
         {
+            Type = group.Type.ToString(),
             UncommittedRecords = uncommitted.Sum(lag => lag.Records),
             IsLagIncomplete = lags.Concat(uncommitted).Any(lag => lag.Log is null),
         };

@@ -121,6 +121,8 @@ internal sealed partial class ClusterSurvey(
         {
             Uncommitted = JoinLags(group.Listing.GroupId, StartsOf(group), topics, group.UncommittedMs > 0 ? timestampsMs : []),
             UncommittedMs = group.UncommittedMs,
+            Type = group.Listing.Type,
+            NotReadyMs = group.NotReadyMs,
         };
 
     private static IEnumerable<(TopicPartition Partition, Offset Offset)> StartsOf(GroupReport group) =>

@@ -57,6 +57,10 @@ internal sealed record GroupReport(
     /// <inheritdoc cref="GroupFigures.UncommittedMs"/>
     [Id(4)]
     public long UncommittedMs { get; init; }
+
+    /// <inheritdoc cref="GroupFigures.NotReadyMs"/>
+    [Id(5)]
+    public long NotReadyMs { get; init; }
 }
 
 /// <summary>An offset in a log.</summary>

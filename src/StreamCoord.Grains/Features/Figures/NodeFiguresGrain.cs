@@ -10,6 +10,7 @@ using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Grains.Transactions;
 using StreamCoord.Groups;
+using StreamCoord.Groups.Streams;
 using StreamCoord.Partitions;
 using StreamCoord.Problems;
 using StreamCoord.Transactions;
@@ -99,6 +100,7 @@ internal sealed class NodeFiguresGrain(
             return new GroupReport(group.Listing, members, [.. group.Offsets.All.Select(pair => (pair.Key, pair.Value.Offset))])
             {
                 UncommittedMs = uncommitted.MeasureMs(group.GroupId),
+                NotReadyMs = group.Listing.State == GroupState.NotReady ? time.Read().SteadyMs - group.ListedAtMs : 0,
                 Uncommitted = members == 0 ? [] : [.. AssignedIn(group).Except(group.Offsets.All.Select(pair => pair.Key))],
             };
         }
@@ -109,7 +111,14 @@ internal sealed class NodeFiguresGrain(
             ? group.Consumers.Subscriptions.Keys.SelectMany(member => topics.Current.NamesOf(group.Consumers.ProgressOf(member).Assigned))
         : group.Metadata is { ProtocolType: "consumer" } classic
             ? classic.Members.SelectMany(member => ConsumerProtocol.ReadAssignment(member.Assignment.Span) ?? [])
+        : group.Streams is { } streams ? AssignedIn(streams)
         : [];
+
+    private IEnumerable<TopicPartition> AssignedIn(StreamsGroupState group) =>
+        group
+            .Members.Keys.SelectMany(member => group.ProgressOf(member).Assigned)
+            .Where(task => !task.IsStandby)
+            .SelectMany(new TopologyLayout(group.Topology!, topics.Current).InputsOf);
 
     // Null stands for a coordinator that is unavailable.
     private static async Task<TTerm?[]> LoadAsync<TTerm>(CoordinatorPartitions<TTerm> partitions)

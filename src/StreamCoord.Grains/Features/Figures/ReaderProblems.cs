@@ -5,7 +5,7 @@ using StreamCoord.Problems;
 
 namespace StreamCoord.Grains.Figures;
 
-/// <summary>Finds the consumer groups that are far behind, and the transactions that hold consumers up. Pure.</summary>
+/// <summary>Finds the consumer groups that are far behind or stuck, and the transactions that hold consumers up. Pure.</summary>
 internal sealed class ReaderProblems : IProblemSource
 {
     private const long DelayMsMax = 5 * TimeSpan.MillisecondsPerMinute;
@@ -16,6 +16,7 @@ internal sealed class ReaderProblems : IProblemSource
         SubjectKinds.Group,
         "It is stuck, or it would not continue where it is after a restart."
     );
+    private static readonly ProblemKind NotReady = new("group-not-ready", SubjectKinds.Group, "Its application processes nothing.");
     private static readonly ProblemKind Open = new(
         "transaction-open",
         SubjectKinds.Transaction,
@@ -23,7 +24,17 @@ internal sealed class ReaderProblems : IProblemSource
     );
 
     public IEnumerable<ClusterProblem> FindProblems(ClusterSnapshot snapshot) =>
-        [.. OfTransactions(snapshot), .. OfGroups(snapshot), .. OfUncommitted(snapshot)];
+        [.. OfTransactions(snapshot), .. OfGroups(snapshot), .. OfUncommitted(snapshot), .. OfNotReady(snapshot)];
+
+    // Every new application is not ready for a moment, while its internal topics are created.
+    private static IEnumerable<ClusterProblem> OfNotReady(ClusterSnapshot snapshot) =>
+        from reader in snapshot.Groups.Values
+        where reader.NotReadyMs >= TimeSpan.MillisecondsPerMinute
+        let message = $"Streams group '{reader.Name}' has no tasks: a topic of its topology is missing or has the wrong partition count."
+        select NotReady.Of(reader.Name, message, $"groups describe {ProblemKind.Escape(reader.Name)} --tasks") with
+        {
+            AgeMs = reader.NotReadyMs,
+        };
 
     private static IEnumerable<ClusterProblem> OfTransactions(ClusterSnapshot snapshot) =>
         from open in snapshot.Nodes.Values.SelectMany(node => node.Transactions)

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Groups;
 using StreamCoord.Groups.Consumer;
+using StreamCoord.Groups.Streams;
 using StreamCoord.Shares;
 using StreamCoord.ZNodes;
 
@@ -42,6 +43,18 @@ internal sealed class GroupConfigStore(GroupConfigs definitions, TreeFollowing p
         return new ConsumerGroupTimes(
             definitions.Value(configs, GroupConfigs.ConsumerSessionTimeoutMs),
             definitions.Value(configs, GroupConfigs.ConsumerHeartbeatIntervalMs)
+        );
+    }
+
+    /// <summary>Returns a streams group's cached settings.</summary>
+    public StreamsGroupSettings StreamsSettingsOf(string groupId)
+    {
+        IReadOnlyDictionary<string, string> configs = _folder.Find(GroupConfigPaths.NameOf(groupId));
+        return new StreamsGroupSettings(
+            definitions.Value(configs, StreamsGroupConfigs.SessionTimeoutMs),
+            definitions.Value(configs, StreamsGroupConfigs.HeartbeatIntervalMs),
+            definitions.Value(configs, StreamsGroupConfigs.InitialRebalanceDelayMs),
+            definitions.Value(configs, StreamsGroupConfigs.StandbyReplicas)
         );
     }
 

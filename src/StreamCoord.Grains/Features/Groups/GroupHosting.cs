@@ -40,6 +40,8 @@ public static class GroupHosting
         silo.Services.AddSingleton(new GroupConfigs(options));
         silo.Services.AddSingleton<ITopicNames>(services => services.GetRequiredService<TopicImages>());
         silo.Services.AddSingleton<GroupServices>();
+        silo.Services.AddSingleton<StreamsGroupSupport>();
+        silo.Services.AddSingleton<IGroupConfigRule>(services => services.GetRequiredService<StreamsGroupSupport>());
         silo.Services.AddParticipant<OffsetsPartitions>();
         silo.Services.AddParticipant<GroupMaintenance>();
         silo.Services.AddParticipant<TopicImages>();

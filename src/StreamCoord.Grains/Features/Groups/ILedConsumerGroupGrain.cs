@@ -13,4 +13,12 @@ internal interface ILedConsumerGroupGrain : IConsumerGroupGrain
     /// <summary>Adds a share group to the term if the id is free. Every kind of group begins here, so only one gets an id.</summary>
     [Alias("YieldToShares")]
     Task<GroupReply> YieldToShares();
+
+    /// <inheritdoc cref="IStreamsGroupGrain.Heartbeat"/>
+    [Alias("StreamsHeartbeat")]
+    Task<StreamsHeartbeatReply> StreamsHeartbeat(StreamsHeartbeatRequest request);
+
+    /// <inheritdoc cref="IStreamsGroupGrain.Describe"/>
+    [Alias("DescribeStreams")]
+    Task<StreamsGroupDescription> DescribeStreams();
 }

@@ -3,6 +3,7 @@ using Orleans.Concurrency;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Coordinators;
 using StreamCoord.Grains.Partitions;
+using StreamCoord.Grains.Topics;
 using StreamCoord.Groups;
 using StreamCoord.Shares;
 using StreamCoord.Transactions;
@@ -70,21 +71,19 @@ internal sealed class LedConsumerGroupGrain(
     public Task<LeaveGroupReply> Leave(IReadOnlyList<LeavingMember> members) =>
         RunAsync(live => live.LeaveAsync(members), (error, message) => new LeaveGroupReply(error, message, []));
 
-    public async Task<ConsumerHeartbeatReply> ConsumerHeartbeat(ConsumerHeartbeatRequest request)
-    {
-        try
-        {
-            await around.Topics.Ready.WaitAsync(TimeSpan.FromMilliseconds(options.LoadWaitMs), time);
-        }
-        catch (TimeoutException)
-        {
-            return ConsumerHeartbeatReply.Refused(
-                ErrorCode.CoordinatorLoadInProgress,
-                "The coordinator is loading topic metadata. Try again."
-            );
-        }
-        return await RunAsync(live => live.HeartbeatAsync(request), ConsumerHeartbeatReply.Refused);
-    }
+    public Task<ConsumerHeartbeatReply> ConsumerHeartbeat(ConsumerHeartbeatRequest request) =>
+        RunAfterAsync(around.Topics.Ready, live => live.HeartbeatAsync(request), ConsumerHeartbeatReply.Refused);
+
+    // With the default configuration in place of its own, the group would revoke its standby tasks.
+    public Task<StreamsHeartbeatReply> StreamsHeartbeat(StreamsHeartbeatRequest request) =>
+        RunAfterAsync(
+            Task.WhenAll(around.Topics.Ready, around.Configs.EnsureLoadedAsync()),
+            live => live.HeartbeatAsync(request),
+            StreamsHeartbeatReply.Refused
+        );
+
+    public Task<StreamsGroupDescription> DescribeStreams() =>
+        RunAsync(live => Task.FromResult(live.DescribeStreams()), StreamsGroupDescription.Refused);
 
     public Task<ConsumerGroupDescription> DescribeConsumers() =>
         RunAsync(
@@ -117,7 +116,11 @@ internal sealed class LedConsumerGroupGrain(
                         writer,
                         partitions.Of(GroupId).Partition
                     );
-                    check = new GroupReply(admitted.Error, admitted.Message);
+                    // The member may have lost its partitions during that call, and their new owner may have read the offsets.
+                    check =
+                        admitted.Error == ErrorCode.None
+                            ? live.CheckTransactionCommit(request.Commit)
+                            : new GroupReply(admitted.Error, admitted.Message);
                 }
                 return check.Error == ErrorCode.None
                     ? await live.CommitAsync(request.Commit, request.ProducerId, request.ProducerEpoch)
@@ -181,7 +184,20 @@ internal sealed class LedConsumerGroupGrain(
             (_, _) => false
         );
 
-    // The only place where expected failures are converted to error responses.
+    private async Task<T> RunAfterAsync<T>(Task loading, Func<LiveGroup, Task<T>> action, Func<ErrorCode, string, T> refuse)
+    {
+        try
+        {
+            await loading.WaitAsync(TimeSpan.FromMilliseconds(options.LoadWaitMs), time);
+        }
+        catch (Exception failure) when (failure is TimeoutException or TreeRefusedException)
+        {
+            return refuse(ErrorCode.CoordinatorLoadInProgress, "The coordinator is loading topic metadata. Try again.");
+        }
+        return await RunAsync(action, refuse);
+    }
+
+    // Converts the expected failures of loading the group to error responses.
     private async Task<T> RunAsync<T>(
         Func<LiveGroup, Task<T>> action,
         Func<ErrorCode, string, T> refuse,
@@ -215,7 +231,7 @@ internal sealed class LedConsumerGroupGrain(
         {
             var wait = TimeSpan.FromMilliseconds(options.LoadWaitMs);
             OffsetsTerm term = await partitions.Of(GroupId).GetTermAsync().WaitAsync(wait, time);
-            if (term.Find(GroupId).IsOfConsumers)
+            if (term.Find(GroupId).IsAssignedHere)
             {
                 // Wait for topic metadata, even for a classic request or a session expiry. Otherwise the group would treat all its topics
                 // as deleted.

@@ -8,6 +8,7 @@ using StreamCoord.Groups.Consumer;
 using StreamCoord.Groups.Conversion;
 using StreamCoord.Groups.Offsets;
 using StreamCoord.Groups.Storage;
+using StreamCoord.Groups.Streams;
 using StreamCoord.Log.Producers;
 
 namespace StreamCoord.Grains.Groups;
@@ -38,13 +39,14 @@ internal sealed partial class LiveGroup
     private readonly GroupAudit? _audit;
     private readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    // The classic state machine. Active only while _consumers is null.
+    // The classic state machine. Has members only while _consumers and _streams are null.
     private ClassicGroup _classic;
 
-    // The KIP-848 group, or null while the group is classic.
+    // The KIP-848 group or the streams group. At most one is set.
     private LiveConsumerGroup? _consumers;
+    private LiveStreamsGroup? _streams;
 
-    // The active state machine: _consumers.Group if set, otherwise _classic.
+    // The active state machine: that of _consumers or _streams if one is set, otherwise _classic.
     private IGroup _group;
 
     // Set while group deletion waits for _writesInFlight to reach zero.
@@ -78,8 +80,20 @@ internal sealed partial class LiveGroup
             _consumers = _stored.Consumers.Exists
                 ? Host(new ConsumerGroup(groupId, _options, _stored.Consumers, _around.Configs.TimesOf(groupId), NowMs))
                 : null;
+            _streams = _stored.Streams is { } streams
+                ? Host(
+                    new StreamsGroup(
+                        groupId,
+                        _options.Streams,
+                        streams,
+                        _around.Topics.Current,
+                        _around.Configs.StreamsSettingsOf(groupId),
+                        NowMs
+                    )
+                )
+                : null;
         }
-        _group = _consumers?.Group ?? (IGroup)_classic;
+        _group = _consumers?.Group ?? _streams?.Group ?? (IGroup)_classic;
         _ = CloseWithTermAsync();
     }
 
@@ -100,6 +114,10 @@ internal sealed partial class LiveGroup
 
     private bool Exists => _group.HasMembers || _group.State is not (GroupState.Empty or GroupState.Dead) || !_stored.IsEmpty;
 
+    private string OtherTypeMessage =>
+        $"Group '{_group.GroupId}' is a {_group.Type.ToString().ToLowerInvariant()} group. To change its protocol, "
+        + (_group.HasMembers ? "stop its members, and wait until their sessions have ended." : "delete it.");
+
     /// <summary>True if a share group has this id.</summary>
     public bool IsShareGroup => _term.Shares.ContainsKey(_group.GroupId) && !Exists;
 
@@ -108,6 +126,10 @@ internal sealed partial class LiveGroup
 
     public Task<JoinGroupReply> JoinAsync(JoinGroupRequest request)
     {
+        if (_streams is not null && !TryBecomeClassic())
+        {
+            return Task.FromResult(JoinGroupReply.Refused(ErrorCode.InconsistentGroupProtocol, OtherTypeMessage, request.MemberId));
+        }
         if (_consumers is { } consumers && !TryBecomeClassic())
         {
             JoinGroupReply reply = consumers.Group.Join(request, Guid.NewGuid(), _around.Topics.Current, NowMs);
@@ -167,10 +189,14 @@ internal sealed partial class LiveGroup
         {
             _ = CarryAsync(consumers);
         }
+        if (_streams is { } streams)
+        {
+            _ = SettleAsync(streams.WriteChangesAsync());
+        }
     }
 
     public GroupDescription Describe() =>
-        Exists && _consumers is null
+        Exists && _group == _classic
             ? _classic.Describe()
             : GroupDescription.Refused(ErrorCode.GroupIdNotFound, $"There is no classic group '{_group.GroupId}'.", _group.GroupId);
 
@@ -191,6 +217,32 @@ internal sealed partial class LiveGroup
             return UpgradeAsync(request);
         }
         return AnswerAsync(_consumers, Heartbeat(_consumers.Group, request), ConsumerHeartbeatReply.Refused);
+    }
+
+    public StreamsGroupDescription DescribeStreams() =>
+        _streams?.Group.Describe(_around.Topics.Current)
+        ?? StreamsGroupDescription.Refused(ErrorCode.GroupIdNotFound, $"There is no streams group '{_group.GroupId}'.");
+
+    /// <summary>Handles a KIP-1071 heartbeat. The first such member replaces an empty classic group, and keeps its offsets.</summary>
+    public async Task<StreamsHeartbeatReply> HeartbeatAsync(StreamsHeartbeatRequest request)
+    {
+        if (_streams is null && (_consumers is not null || _classic.HasMembers || _classic.State == GroupState.Dead))
+        {
+            return _group.State == GroupState.Dead
+                ? StreamsHeartbeatReply.Refused(ErrorCode.CoordinatorNotAvailable, $"Group '{_group.GroupId}' is being deleted. Try again.")
+                : StreamsHeartbeatReply.Refused(ErrorCode.GroupIdNotFound, OtherTypeMessage);
+        }
+        LiveStreamsGroup streams = _streams ?? Host(new StreamsGroup(_group.GroupId, _options.Streams));
+        StreamsGroupSettings settings = _around.Configs.StreamsSettingsOf(_group.GroupId);
+        StreamsHeartbeatReply reply = streams.Group.Heartbeat(request, _around.Topics.Current, settings, NowMs);
+        bool isNew = _streams is null;
+        if (isNew && reply.Error != ErrorCode.None)
+        {
+            return reply;
+        }
+        (_streams, _group, _classic) = (streams, streams.Group, isNew ? new ClassicGroup(_group.GroupId, _options, NowMs) : _classic);
+        ErrorCode error = await SettleAsync(isNew ? streams.WriteCreationAsync() : streams.WriteChangesAsync());
+        return error == ErrorCode.None ? reply : StreamsHeartbeatReply.Refused(error, UnknownOutcome);
     }
 
     /// <summary>Deletes a topic's offsets, except those committed after the given time.</summary>
@@ -372,6 +424,7 @@ internal sealed partial class LiveGroup
         var listing = new GroupListing(_group.GroupId, _group.ProtocolType ?? "", _group.State, _group.Type);
         if (_stored.Listing != listing)
         {
+            _stored.ListedAtMs = NowMs;
             _stored.Listing = listing;
         }
         if (_group.HasMembers)
@@ -386,6 +439,8 @@ internal sealed partial class LiveGroup
     }
 
     private LiveConsumerGroup Host(ConsumerGroup group) => new(group, _stored, AppendAsync);
+
+    private LiveStreamsGroup Host(StreamsGroup group) => new(group, _stored, AppendAsync);
 
     private IReadOnlyList<FetchedOffset> OffsetsOf(IReadOnlyList<TopicPartition>? partitions) =>
         _offsets.Fetch(partitions, isStable: false).Offsets;
@@ -403,6 +458,10 @@ internal sealed partial class LiveGroup
 
     private async Task<ConsumerHeartbeatReply> UpgradeAsync(ConsumerHeartbeatRequest request)
     {
+        if (_streams is not null)
+        {
+            return ConsumerHeartbeatReply.Refused(ErrorCode.GroupIdNotFound, OtherTypeMessage);
+        }
         if (request.Epoch != GroupEpoch.Joining || _classic.State == GroupState.Dead)
         {
             return ConsumerHeartbeatReply.Refused(ErrorCode.GroupIdNotFound, $"There is no consumer group '{_group.GroupId}'.");
@@ -467,16 +526,16 @@ internal sealed partial class LiveGroup
         return error;
     }
 
-    /// <summary>Converts an empty consumer group to a classic group. Returns false if it has members or is dead.</summary>
+    /// <summary>Converts an empty consumer or streams group to a classic group. Returns false if it has members or is dead.</summary>
     private bool TryBecomeClassic()
     {
-        if (_consumers!.Group.HasMembers || _consumers.Group.State == GroupState.Dead)
+        if (_group.HasMembers || _group.State == GroupState.Dead)
         {
             return false;
         }
         // No need to wait: the classic group's writes are ordered after this one.
-        _ = _consumers.WriteDeletionAsync();
-        (_classic, _consumers) = (new ClassicGroup(_group.GroupId, _options, NowMs), null);
+        _ = _consumers?.WriteDeletionAsync() ?? _streams!.WriteDeletionAsync();
+        (_classic, _consumers, _streams) = (new ClassicGroup(_group.GroupId, _options, NowMs), null, null);
         _group = _classic;
         return true;
     }
@@ -560,6 +619,7 @@ internal sealed partial class LiveGroup
             .. _offsets.Records([.. _offsets.ListPartitions().Select(Deletion)]),
             new(GroupRecords.MetadataKey(_group.GroupId), null),
             .. LiveConsumerGroup.Records(_group.GroupId, _consumers?.Group.ToDeletions() ?? []),
+            .. LiveStreamsGroup.Records(_group.GroupId, _stored.ToStreamsDeletions()),
         ];
         GroupReply written = await AppendTombstonesAsync(records, (batch, _) =>
         {

@@ -39,6 +39,11 @@ internal sealed class OffsetsLoader
             _groups.GetOrAdd(consumers.GroupId, static groupId => new StoredGroup(groupId)).Apply([consumers.Change]);
             return;
         }
+        if (StreamsGroupRecords.Read(record.Key.Span, record.Value.Span, record.Value.IsNull) is { } streams)
+        {
+            _groups.GetOrAdd(streams.GroupId, static groupId => new StoredGroup(groupId)).Apply([streams.Change]);
+            return;
+        }
         if (ShareRecords.Read(record.Key.Span, record.Value.Span) is { } share)
         {
             ShareGroup queue = _shares.GetOrAdd(share.GroupId, static groupId => new ShareGroup(groupId));

@@ -3,6 +3,7 @@ using StreamCoord.Groups;
 using StreamCoord.Groups.Classic;
 using StreamCoord.Groups.Consumer;
 using StreamCoord.Groups.Offsets;
+using StreamCoord.Groups.Streams;
 
 namespace StreamCoord.Grains.Groups;
 
@@ -13,12 +14,13 @@ namespace StreamCoord.Grains.Groups;
 internal sealed class StoredGroup(string groupId)
 {
     private readonly ConsumerGroupState _consumers = new();
+    private readonly StreamsGroupState _streams = new();
     private volatile GroupMetadata? _metadata;
     private volatile GroupListing _listing = new(groupId, "", GroupState.Empty);
 
     public string GroupId => groupId;
 
-    /// <summary>Guards <see cref="Offsets"/> and <see cref="Consumers"/>.</summary>
+    /// <summary>Guards <see cref="Offsets"/>, <see cref="Consumers"/> and <see cref="Streams"/>.</summary>
     public Lock Gate { get; } = new();
 
     public GroupOffsets Offsets { get; } = new();
@@ -33,17 +35,23 @@ internal sealed class StoredGroup(string groupId)
     /// <summary>The KIP-848 state: the members, and whether the group is of that type.</summary>
     public ConsumerGroupState Consumers => _consumers;
 
-    /// <summary>The members of either type. Read it under <see cref="Gate"/>.</summary>
-    public int MemberCount => Consumers.Exists ? Consumers.Subscriptions.Count : Metadata?.Members.Count ?? 0;
+    /// <summary>
+    /// The state of a streams group; null for another type. An older silo skips these records, and can give the id to a group of another
+    /// type. That group then counts.
+    /// </summary>
+    public StreamsGroupState? Streams => _streams.Exists && !_consumers.Exists && _metadata is null ? _streams : null;
 
-    /// <summary>True when the group is of the consumer type.</summary>
-    public bool IsOfConsumers
+    /// <summary>The members of any type. Read it under <see cref="Gate"/>.</summary>
+    public int MemberCount => Consumers.Exists ? Consumers.Subscriptions.Count : Metadata?.Members.Count ?? Streams?.Members.Count ?? 0;
+
+    /// <summary>True if the coordinator computes the group's assignment, for which it needs the topics.</summary>
+    public bool IsAssignedHere
     {
         get
         {
             lock (Gate)
             {
-                return _consumers.Exists;
+                return _consumers.Exists || _streams.Exists;
             }
         }
     }
@@ -55,7 +63,7 @@ internal sealed class StoredGroup(string groupId)
         {
             lock (Gate)
             {
-                return _metadata is not null || !_consumers.IsEmpty;
+                return _metadata is not null || !_consumers.IsEmpty || _streams.Exists;
             }
         }
     }
@@ -67,13 +75,16 @@ internal sealed class StoredGroup(string groupId)
         set => _listing = value;
     }
 
+    /// <summary>When the grain last changed <see cref="Listing"/>, on the monotonic clock. Set before it.</summary>
+    public long ListedAtMs { get; set; }
+
     public bool IsEmpty
     {
         get
         {
             lock (Gate)
             {
-                return _metadata is null && _consumers.IsEmpty && Offsets.Count == 0 && !Offsets.HasPending;
+                return !HasType && Offsets.Count == 0 && !Offsets.HasPending;
             }
         }
     }
@@ -90,23 +101,35 @@ internal sealed class StoredGroup(string groupId)
         }
     }
 
+    /// <summary>Applies durable changes to the state of a streams group.</summary>
+    public void Apply(IReadOnlyList<StreamsGroupChange> changes)
+    {
+        lock (Gate)
+        {
+            foreach (StreamsGroupChange change in changes)
+            {
+                _streams.Apply(change);
+            }
+        }
+    }
+
+    /// <summary>Returns the tombstones of all stored records of a streams group, whether or not it counts.</summary>
+    public IReadOnlyList<StreamsGroupChange> ToStreamsDeletions()
+    {
+        lock (Gate)
+        {
+            return _streams.ToDeletions();
+        }
+    }
+
     /// <summary>Sets the listing from the stored state.</summary>
     public void ListAsStored()
     {
-        if (_consumers.Exists)
-        {
-            _listing = new GroupListing(
-                groupId,
-                "consumer",
-                _consumers.Subscriptions.Count == 0 ? GroupState.Empty : GroupState.Stable,
-                GroupType.Consumer
-            );
-            return;
-        }
-        if (_metadata is { } metadata)
-        {
-            _listing = new GroupListing(groupId, metadata.ProtocolType, metadata.Members.Count == 0 ? GroupState.Empty : GroupState.Stable);
-        }
+        GroupState state = MemberCount == 0 ? GroupState.Empty : GroupState.Stable;
+        _listing =
+            _consumers.Exists ? new GroupListing(groupId, ConsumerProtocol.ProtocolType, state, GroupType.Consumer)
+            : Streams is not null ? new GroupListing(groupId, StreamsGroup.Protocol, state, GroupType.Streams)
+            : new GroupListing(groupId, _metadata?.ProtocolType ?? "", state);
     }
 
     /// <summary>True if the group needs maintenance even without requests: sessions or offsets may expire, or it can be deleted.</summary>
@@ -115,11 +138,7 @@ internal sealed class StoredGroup(string groupId)
         lock (Gate)
         {
             bool hasOffsets = Offsets.Count > 0 || Offsets.HasPending;
-            if (_consumers.Exists && (_consumers.Subscriptions.Count > 0 || !hasOffsets))
-            {
-                return true;
-            }
-            return _metadata is { } metadata && (metadata.Members.Count > 0 || !hasOffsets) || Offsets.MayExpire(retentionMs, now);
+            return MemberCount > 0 || (HasType && !hasOffsets) || Offsets.MayExpire(retentionMs, now);
         }
     }
 }

@@ -110,11 +110,15 @@ internal sealed class MirrorCheck(MirrorServices services)
             [.. await FindLeftBehindAsync(source, survey, acls.Length, stop)]
         )
         {
-            Advice = [.. FindAdvice(survey, topics)],
+            Advice = [.. FindAdvice(survey, topics, [.. metadata.Topics.Keys.Where(IsOfStreamsApp).Except(topics)])],
         };
     }
 
-    private static IEnumerable<string> FindAdvice(SourceSurvey survey, HashSet<string> topics)
+    // Kafka Streams names its internal topics in this way, after the application's id, under either protocol.
+    private static bool IsOfStreamsApp(string topic) =>
+        topic.EndsWith("-changelog", StringComparison.Ordinal) || topic.EndsWith("-repartition", StringComparison.Ordinal);
+
+    private static IEnumerable<string> FindAdvice(SourceSurvey survey, HashSet<string> topics, string[] omittedStreamsTopics)
     {
         if (survey.Fence.Advise(topics) is { } fence)
         {
@@ -126,10 +130,14 @@ internal sealed class MirrorCheck(MirrorServices services)
                 .OrderBy(group => group.Id, StringComparer.Ordinal)
         )
         {
+            if (Array.FindAll(omittedStreamsTopics, topic => topic.StartsWith($"{group.Id}-", StringComparison.Ordinal)) is [_, ..] omitted)
+            {
+                yield return $"Kafka Streams application '{group.Id}' would continue here without its state, because its offsets are "
+                    + $"copied and these topics are not: {string.Join(", ", omitted.Order(StringComparer.Ordinal))}. Add them to the mirror.";
+            }
             if (group.IsStreams)
             {
-                yield return $"Group '{group.Id}' is a streams group, whose protocol this cluster lacks. Its offsets are copied. "
-                    + "Start its app here with group.protocol=classic.";
+                yield return $"Group '{group.Id}' is a streams group. If it has standbys, set streams.num.standby.replicas for it here.";
             }
             if (group.FinishedAhead.Where(each => topics.Contains(each.Key.Topic)).Sum(each => each.Value) is > 0 and var count)
             {

@@ -8,6 +8,7 @@ internal static class GroupSettings
 {
     private const int PartitionsMax = 1_000;
     private const int MembersMax = 1_000_000;
+    private const int StandbysMax = 5;
 
     /// <summary>Any string of this length fits in a record, whichever characters it contains.</summary>
     private const int MetadataMax = 8_000;
@@ -50,6 +51,7 @@ internal static class GroupSettings
         return new GroupOptions
         {
             Shares = ReadShares(settings),
+            Streams = ReadStreams(settings),
             OffsetsPartitions = settings.Number("Groups:OffsetsPartitions", defaults.OffsetsPartitions, 1, PartitionsMax),
             SessionTimeoutMsMin = sessionTimeoutMsMin,
             SessionTimeoutMsMax = sessionTimeoutMsMax,
@@ -156,6 +158,52 @@ internal static class GroupSettings
             SessionsMax = settings.Number("Shares:SessionsMax", defaults.SessionsMax, 1, int.MaxValue),
             DeadLetterPrefix = settings.Text("Shares:DeadLetterPrefix", defaults.DeadLetterPrefix, "a prefix, or *")!,
             CreatesDeadLetterTopics = settings.Flag("Shares:CreatesDeadLetterTopics", false),
+        };
+    }
+
+    private static StreamsGroupOptions ReadStreams(SettingsReader settings)
+    {
+        var defaults = new StreamsGroupOptions();
+        Range session = ReadRange(
+            settings,
+            "StreamsGroups:SessionTimeoutMs",
+            defaults.SessionTimeoutMs,
+            defaults.SessionTimeoutMsMin,
+            defaults.SessionTimeoutMsMax
+        );
+        Range heartbeat = ReadRange(
+            settings,
+            "StreamsGroups:HeartbeatIntervalMs",
+            defaults.HeartbeatIntervalMs,
+            defaults.HeartbeatIntervalMsMin,
+            defaults.HeartbeatIntervalMsMax
+        );
+        if (heartbeat.Value >= session.Value)
+        {
+            throw SettingsReader.Refuse(
+                "StreamsGroups:HeartbeatIntervalMs",
+                $"{heartbeat.Value}",
+                $"it must be less than StreamsGroups:SessionTimeoutMs, which is {session.Value}"
+            );
+        }
+        int standbysMax = settings.Number("StreamsGroups:StandbyReplicasMax", defaults.StandbyReplicasMax, 0, StandbysMax);
+        return new StreamsGroupOptions
+        {
+            SessionTimeoutMs = session.Value,
+            SessionTimeoutMsMin = session.Min,
+            SessionTimeoutMsMax = session.Max,
+            HeartbeatIntervalMs = heartbeat.Value,
+            HeartbeatIntervalMsMin = heartbeat.Min,
+            HeartbeatIntervalMsMax = heartbeat.Max,
+            InitialRebalanceDelayMs = settings.Number(
+                "StreamsGroups:InitialRebalanceDelayMs",
+                defaults.InitialRebalanceDelayMs,
+                0,
+                int.MaxValue
+            ),
+            StandbyReplicas = settings.Number("StreamsGroups:StandbyReplicas", defaults.StandbyReplicas, 0, standbysMax),
+            StandbyReplicasMax = standbysMax,
+            MembersMax = settings.Number("StreamsGroups:MembersMax", defaults.MembersMax, 1, defaults.MembersMax),
         };
     }
 
