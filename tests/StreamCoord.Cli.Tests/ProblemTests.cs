@@ -3,6 +3,7 @@ using System.Text.RegularExpressions;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Client;
+using StreamCoord.Gateway.Kafka.Tests.Client;
 using StreamCoord.Server;
 using StreamCoord.Testing;
 using StreamCoord.TestSupport;
@@ -127,6 +128,22 @@ public sealed class ProblemTests : IAsyncDisposable
             StringComparison.Ordinal
         );
         await UntilGoneAsync("group-behind");
+    }
+
+    [Fact, RunsIn(TestTier.Soak)]
+    public async Task AStreamsGroup_IsListed_UntilItsSourceTopicExists()
+    {
+        await StartAsync(("StreamsGroups:SessionTimeoutMs", "86400000"), ("StreamsGroups:SessionTimeoutMsMax", "86400000"));
+        await using KafkaClient client = await KafkaClient.ConnectAsync(_server.BootstrapServers);
+        await client.SendStreamsAsync(StreamsRequests.Join("counter", "lines"));
+
+        Assert.Equal("streamcoord groups describe counter --tasks", (await UntilListedAsync("group-not-ready")).Command);
+        Assert.Contains("Source topics are missing: lines", (await RunAsync("groups describe counter --tasks")).Error);
+
+        await RunAsync("topics create lines");
+        await client.StartStreamsAsync("counter", "lines");
+        await UntilGoneAsync("group-not-ready");
+        Assert.Matches(@"TASK +LAG +OWNER.*\n0_0 +0 +test .*\n1_0 +0 +test ", (await RunAsync("groups describe counter --tasks")).Out);
     }
 
     [Fact, RunsIn(TestTier.Soak)]

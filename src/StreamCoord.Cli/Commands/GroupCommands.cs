@@ -14,6 +14,7 @@ internal static class GroupCommands
 {
     private static readonly Argument<string> Group = new("group") { Description = "The group." };
     private static readonly Option<bool> Members = new("--members") { Description = "Show members instead of offsets." };
+    private static readonly Option<bool> Tasks = new("--tasks") { Description = "Show a streams group's tasks instead of offsets." };
     private static readonly Option<string[]> Topics = new("--topic")
     {
         Description = "topic, or topic:0,2 for specific partitions. Repeatable. Default: all with committed offsets.",
@@ -34,7 +35,10 @@ internal static class GroupCommands
             "Consumer groups.",
             [
                 (new Command("list", "List the groups."), ListAsync),
-                (new Command("describe", "Show a group's offsets and lag, or its members.") { Group, Members }, DescribeAsync),
+                (
+                    new Command("describe", "Show a group's offsets and lag, its members or its tasks.") { Group, Members, Tasks },
+                    DescribeAsync
+                ),
                 (
                     new Command("reset-offsets", "Reset the offsets of an empty group; a dry run without --execute.")
                     {
@@ -73,9 +77,13 @@ internal static class GroupCommands
     {
         string group = call.Value(Group);
         KafkaConsumerGroup described = await FindAsync(call, group);
-        if (call.Value(Members))
+        if (call.Value(Members) && call.Value(Tasks))
         {
-            await DescribeMembersAsync(call, group);
+            throw CliException.Usage("Specify only one of --members and --tasks.");
+        }
+        if (call.Value(Members) || call.Value(Tasks))
+        {
+            await (call.Value(Members) ? DescribeMembersAsync(call, group) : StreamsTasks.DescribeAsync(call, group));
             return ExitCodes.Done;
         }
         PartitionRow[] lags = await ListPartitionsAsync(call, group);
@@ -91,6 +99,10 @@ internal static class GroupCommands
             if (described.State == "EMPTY")
             {
                 call.Terminal.Error.WriteLine($"Consumer group '{group}' has no active members.");
+            }
+            if (described.State == "NOT_READY")
+            {
+                call.Terminal.Error.WriteLine($"Streams group '{group}' has no tasks. Add --tasks to see why.");
             }
             var columns = new Columns("GROUP", "TOPIC", "PARTITION", "CURRENT-OFFSET", "LOG-END-OFFSET", "LAG", "CONSUMER-ID", "CLIENT-ID");
             foreach (PartitionRow lag in lags)

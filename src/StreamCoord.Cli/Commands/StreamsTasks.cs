@@ -1,0 +1,43 @@
+using StreamCoord.Api.Models;
+using StreamCoord.Cli.Http;
+using StreamCoord.Cli.Output;
+
+namespace StreamCoord.Cli.Commands;
+
+/// <summary>Shows the tasks of a Kafka Streams application, for <c>groups describe --tasks</c>.</summary>
+internal static class StreamsTasks
+{
+    public static async Task DescribeAsync(Invocation call, string group)
+    {
+        string path = $"/v1/groups/{GatewayClient.Escape(group)}";
+        TopologySummary topology = await call.Gateway.GetAsync<TopologySummary>($"{path}/topology", call.Stop);
+        List<TaskSummary> tasks = await call.ListAllAsync<TaskSummary>($"{path}/tasks");
+        var result = new
+        {
+            group,
+            topology.State,
+            topology.Problem,
+            Tasks = tasks,
+        };
+        call.Print(result, () =>
+        {
+            if (topology.Problem is { } problem)
+            {
+                call.Terminal.Error.WriteLine($"Streams group '{group}' has no tasks. {problem}");
+                return;
+            }
+            var columns = new Columns("TASK", "LAG", "OWNER", "STANDBYS", "MOVING-TO");
+            foreach (TaskSummary task in tasks)
+            {
+                columns.Add(
+                    task.Id,
+                    task is { IsLagIncomplete: false, UncommittedRecords: 0 } ? task.LagRecords : null,
+                    task.Owner?.ClientId,
+                    task.Standbys is [] ? null : string.Join(',', task.Standbys.Select(standby => standby.ClientId)),
+                    task.MovingTo?.ClientId
+                );
+            }
+            columns.WriteTo(call.Out);
+        });
+    }
+}
