@@ -5,6 +5,7 @@ using StreamCoord.Benchmarks.Client;
 using StreamCoord.Benchmarks.Cluster;
 using StreamCoord.Benchmarks.Comparing;
 using StreamCoord.Benchmarks.Grains;
+using StreamCoord.Benchmarks.Groups;
 using StreamCoord.Benchmarks.Growth;
 using StreamCoord.Benchmarks.Kafka;
 using StreamCoord.Benchmarks.Log;
@@ -77,6 +78,9 @@ static async Task<int> RunAsync(string[] args)
         case "balance-plan":
             PlanLoad.Run();
             return 0;
+        case "streams-tasks":
+            TaskAssignmentLoad.Run();
+            return 0;
         case "schema-validation":
             await ValidationLoad.RunAsync();
             return 0;
@@ -146,6 +150,7 @@ static async Task<int> RunAsync(string[] args)
                 search SILO              search by field in a million Avro and Protobuf records
                 schemas SILO             registrations, lookups, memory and startup of the schema registry
                 balance-plan             the balancer's plans for 100,000 partitions
+                streams-tasks            the assignment of 10,000 tasks to a streams group's members
                 schema-validation        produce with and without schema validation
                 kerberos SILO            a client's latency during 500 logins a second; needs tests/install.sh --soak
                 roles SILO               produce with and without 100 roles

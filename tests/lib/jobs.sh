@@ -59,7 +59,7 @@ queue_tests() {
     else
         silo_jobs+=("$name") niceness=3
     fi
-    [[ $project == Conformance && -n ${KAFKA_HOME:-} ]] && variables+=("KAFKA_HOME=$KAFKA_HOME")
+    [[ $project =~ ^(Conformance|Cluster)$ && -n ${KAFKA_HOME:-} ]] && variables+=("KAFKA_HOME=$KAFKA_HOME")
     folder=$(folder_of "$project")
     touch "$results/$name.tsv"
     { ((${#variables[@]} == 0)) || printf '%q ' "${variables[@]}"; echo "tests/run.sh $project"; } >"$results/$name.repeat"

@@ -138,7 +138,7 @@ public sealed class RunnerTests : IDisposable
     {
         const string Setup = """
             set -uo pipefail
-            unset "${!STREAMCOORD_@}"
+            unset "${!STREAMCOORD_@}" KAFKA_HOME
             for library in "$0"/*.sh; do source "$library"; done
             use_results results && mkdir -p results
             """;
