@@ -30,6 +30,39 @@ public sealed class RoleTests
         Assert.False(Authorizer.Allows(acls, Closed, "User:bob", "::1", operation, type, name));
     }
 
+    /// <summary>The authorizer searches the rules or the roles, whichever are fewer.</summary>
+    [Fact]
+    public void AnyNumberOfRolesAndRules_DecidesAsTheRulesDoOneByOne()
+    {
+        var random = new Random(TestSupport.TestSeed.Next());
+        string[] roles = [.. Enumerable.Range(0, 20).Select(number => $"Role:{number}")];
+        string[] principals = ["User:alice", "User:bob", "User:*", .. roles];
+        for (int run = 0; run < 2_000; run++)
+        {
+            AclRule[] rules =
+            [
+                .. random
+                    .GetItems(principals, random.Next(30))
+                    .Select(principal => new AclRule(
+                        principal,
+                        random.Next(2) == 0 ? "*" : "::2",
+                        random.Next(2) == 0 ? AclOperation.Read : AclOperation.Write,
+                        random.Next(3) == 0 ? AclEffect.Deny : AclEffect.Allow
+                    )),
+            ];
+            var acls = new AclSet([new(new(AclResourceType.Topic, "orders", AclPatternType.Literal), rules)]);
+            var requester = new Requester("User:alice", "::1", SomeRoles(), SomeRoles());
+            AclEffect[] effects = [.. rules.Where(rule => rule.Covers(requester, AclOperation.Read)).Select(rule => rule.Permission)];
+
+            Assert.Equal(
+                effects.Contains(AclEffect.Allow) && !effects.Contains(AclEffect.Deny),
+                Authorizer.Allows(acls, Closed, requester, AclOperation.Read, AclResourceType.Topic, "orders")
+            );
+        }
+
+        HashSet<string>? SomeRoles() => random.Next(3) == 0 ? null : [.. random.GetItems(roles, random.Next(5))];
+    }
+
     [Theory]
     [InlineData("support", null, "may Read Topic orders, because of the ACL 'Allow Role:support")]
     [InlineData("reader", null, "may Read Topic orders, because it has the ready role 'reader'")]

@@ -3,13 +3,13 @@ namespace StreamCoord.Security;
 /// <summary>A snapshot of all ACLs, indexed by resource name, and of the users' roles. Immutable.</summary>
 public sealed class AclSet
 {
-    private readonly Dictionary<AclPattern, IReadOnlyList<AclRule>> _rules;
+    private readonly Dictionary<AclPattern, PatternRules> _rules;
     private readonly Dictionary<AclResourceType, int[]> _prefixLengths;
 
     /// <summary>Builds the index, ignoring patterns without rules.</summary>
     public AclSet(IEnumerable<KeyValuePair<AclPattern, IReadOnlyList<AclRule>>> rules)
     {
-        _rules = rules.Where(one => one.Value.Count > 0).ToDictionary();
+        _rules = rules.Where(one => one.Value.Count > 0).ToDictionary(one => one.Key, one => new PatternRules(one.Value));
         _prefixLengths = _rules
             .Keys.Where(pattern => pattern.PatternType == AclPatternType.Prefixed)
             .GroupBy(pattern => pattern.ResourceType)
@@ -31,18 +31,20 @@ public sealed class AclSet
 
     /// <summary>The patterns of a type with their rules.</summary>
     public IEnumerable<KeyValuePair<AclPattern, IReadOnlyList<AclRule>>> OfType(AclResourceType type) =>
-        _rules.Where(one => one.Key.ResourceType == type);
+        _rules.Where(one => one.Key.ResourceType == type).Select(one => KeyValuePair.Create(one.Key, (IReadOnlyList<AclRule>)one.Value));
 
     /// <summary>The rules that apply to a resource, grouped by pattern.</summary>
-    public IEnumerable<IReadOnlyList<AclRule>> For(AclResourceType type, string name)
+    public IEnumerable<IReadOnlyList<AclRule>> For(AclResourceType type, string name) => Find(type, name);
+
+    internal IEnumerable<PatternRules> Find(AclResourceType type, string name)
     {
-        if (_rules.TryGetValue(new AclPattern(type, name, AclPatternType.Literal), out IReadOnlyList<AclRule>? own))
+        if (_rules.TryGetValue(new AclPattern(type, name, AclPatternType.Literal), out PatternRules? own))
         {
             yield return own;
         }
         if (
             name != AclPattern.Wildcard
-            && _rules.TryGetValue(new AclPattern(type, AclPattern.Wildcard, AclPatternType.Literal), out IReadOnlyList<AclRule>? every)
+            && _rules.TryGetValue(new AclPattern(type, AclPattern.Wildcard, AclPatternType.Literal), out PatternRules? every)
         )
         {
             yield return every;
@@ -51,7 +53,7 @@ public sealed class AclSet
         {
             if (
                 length <= name.Length
-                && _rules.TryGetValue(new AclPattern(type, name[..length], AclPatternType.Prefixed), out IReadOnlyList<AclRule>? prefixed)
+                && _rules.TryGetValue(new AclPattern(type, name[..length], AclPatternType.Prefixed), out PatternRules? prefixed)
             )
             {
                 yield return prefixed;

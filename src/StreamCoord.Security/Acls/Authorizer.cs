@@ -40,18 +40,13 @@ public static class Authorizer
         }
         bool isAny = false;
         bool isAllowed = false;
-        foreach (IReadOnlyList<AclRule> rules in acls.For(type, name))
+        foreach (PatternRules rules in acls.Find(type, name))
         {
-            isAny = true;
-            for (int i = 0; i < rules.Count; i++)
+            if (rules.Denies(requester, operation))
             {
-                AclRule rule = rules[i];
-                if (rule.Permission == AclEffect.Deny && rule.Covers(requester, operation))
-                {
-                    return false;
-                }
-                isAllowed |= rule.Permission == AclEffect.Allow && Grants(rule, requester, operation);
+                return false;
             }
+            (isAny, isAllowed) = (true, isAllowed || rules.Allows(requester, operation));
         }
         isAllowed = isAllowed || Role.FindReady(requester, options, operation, type, name) is not null;
         if (!isAny && type == AclResourceType.Subject)

@@ -20,7 +20,7 @@ internal static partial class KerberosLoad
 {
     private const int LoginsPerSecond = 500;
     private const int LoginThreads = 4;
-    private const int Pairs = 15;
+    private const int Pairs = 11;
     private const int WarmUpPairs = 3;
     private const string Topic = "probe";
 
@@ -49,15 +49,27 @@ internal static partial class KerberosLoad
         {
             ResultTable? table = pair < 0 ? null : results;
             Ticket[] tickets = await MakeTicketsAsync(client, LoginsPerSecond);
+            TimeSpan before = CpuOf(silo);
             Probe(probe, "no logins", table);
-            var watch = Stopwatch.StartNew();
-            Task<TimeSpan> logins = LogInAsync(silo.Kafka, tickets, watch);
+            TimeSpan between = CpuOf(silo);
+            Task<TimeSpan> logins = LogInAsync(silo.Kafka, tickets, Stopwatch.StartNew());
             Probe(probe, "with logins", table);
             double rate = LoginsPerSecond / (await logins).TotalSeconds;
             table?.Add("logins per second", "with logins", rate);
+            table?.Add(
+                "silo CPU ms per login",
+                "with logins",
+                (CpuOf(silo) - between - (between - before)).TotalMilliseconds / LoginsPerSecond
+            );
         }
         results.Print("Another client");
         await silo.StopAsync();
+    }
+
+    private static TimeSpan CpuOf(SiloProcess silo)
+    {
+        using var process = Process.GetProcessById(silo.Id);
+        return process.TotalProcessorTime;
     }
 
     private static async Task<GssInitiator> CreateClientAsync(Realm realm)
