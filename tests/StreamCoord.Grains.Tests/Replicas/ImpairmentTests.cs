@@ -38,6 +38,30 @@ public sealed class ImpairmentTests
     }
 
     [Fact]
+    public async Task FollowerWhoseLogIsShorterAfterAFailedWrite_GetsNoHole()
+    {
+        await using ReplicaTrio trio = await StartAsync();
+        (TrioNode leader, TrioNode follower) = (trio.Nodes[0], trio.Nodes[1]);
+        string path = Assert.Single(follower.Disk.Find(".log"));
+        int lastBatch = follower.Disk.Read(path).Length / Records * (Records - 1);
+        byte[] next = follower.Disk.Read(path)[lastBatch..];
+        next[7] = Records;
+        // The leader does not see this write fail, so its next push has records for the old end.
+        follower.Disk.FlushFailures = int.MaxValue;
+        await Assert.ThrowsAnyAsync<IOException>(() => follower.Replica.Log.FollowAsync(new() { Batches = next, MustFlush = true }));
+        // No checksum covers a batch's first offset. The log drops the batch when it opens again.
+        follower.Disk.FlipBit(path, lastBatch + 7, 4);
+        follower.Disk.FlushFailures = 0;
+
+        Task<AppendReply> append = leader.AppendAsync("after");
+        await trio.UntilAsync(() => append.IsCompleted && follower.Replica.Log.EndOffset == new Offset(Records + 1), tick: true);
+
+        using RecordData expected = (await leader.Replica.Log.ReadForReplicaAsync(Offset.Zero, 1_000)).Data;
+        using RecordData actual = (await follower.Replica.Log.ReadForReplicaAsync(Offset.Zero, 1_000)).Data;
+        Assert.Equal(expected.Bytes.ToArray(), actual.Bytes.ToArray());
+    }
+
+    [Fact]
     public async Task DamagedLeader_MustHandOverLeadership_AndTruncatesNothing()
     {
         await using ReplicaTrio trio = await StartAsync();
