@@ -133,7 +133,7 @@ internal sealed class MirrorCheck(MirrorServices services)
             if (Array.FindAll(omittedStreamsTopics, topic => topic.StartsWith($"{group.Id}-", StringComparison.Ordinal)) is [_, ..] omitted)
             {
                 yield return $"Kafka Streams application '{group.Id}' would continue here without its state, because its offsets are "
-                    + $"copied and these topics are not: {string.Join(", ", omitted.Order(StringComparer.Ordinal))}. Add them to the mirror.";
+                    + $"copied and these topics are not: {string.Join(", ", omitted.Order(StringComparer.Ordinal))}. Add them.";
             }
             if (group.IsStreams)
             {
