@@ -91,7 +91,7 @@ public sealed partial class ClientMatrixTests
 
             | Client | Tested |
             |---|---|
-            | Java's producer | idempotence, every compression, headers, transactions with offsets, fencing |
+            | Java's producer | idempotence, every compression, headers, transactions with offsets, fencing, Flink's commits |
             | Java's consumer | groups of both protocols, commits, rebalances, `read_committed` |
             | Java's share consumer | accept, release, reject, the delivery limit, two members on one partition |
             | `kafka-topics.sh`, `kafka-configs.sh`, `kafka-acls.sh` | creating, changing, listing and deleting |
