@@ -166,6 +166,7 @@ internal static class CommandLine
             )
         );
         Add(root, GroupCommands.All());
+        Add(root, ClientCommands.All());
         Add(root, SchemaCommands.All());
         Add(root, ZNodeCommands.All());
         Add(root, SessionCommands.All());
@@ -174,6 +175,7 @@ internal static class CommandLine
         Add(root, UserCommands.All());
         Add(root, RoleCommands.All());
         Add(root, AclCommands.All());
+        Add(root, TokenCommands.All());
         Add(root, QueueCommands.All());
         Add(root, MirrorCommands.All());
         Add(root, TierCommands.All());

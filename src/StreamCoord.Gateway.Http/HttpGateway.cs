@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
 using StreamCoord.Events;
 using StreamCoord.Figures;
+using StreamCoord.Gateway.Http.Clients;
 using StreamCoord.Gateway.Http.Cluster;
 using StreamCoord.Gateway.Http.Explanations;
 using StreamCoord.Gateway.Http.Groups;
@@ -126,6 +127,7 @@ public static class HttpGateway
         app.MapMirrorRoutes();
         app.MapTierRoutes();
         app.MapClusterRoutes();
+        app.MapClientRoutes();
         app.MapSecurityRoutes();
         app.MapV2Routes();
         app.MapZNodeRoutes();

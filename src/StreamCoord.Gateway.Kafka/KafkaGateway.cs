@@ -13,7 +13,6 @@ using StreamCoord.Gateway.Kafka.Handlers;
 using StreamCoord.Gateway.Kafka.Leading;
 using StreamCoord.Gateway.Kafka.Shares;
 using StreamCoord.Memory;
-using StreamCoord.Protocol.Kafka.Messages;
 using StreamCoord.Security;
 using StreamCoord.Topics;
 
@@ -132,27 +131,12 @@ public static class KafkaGateway
         services.AddSingleton<IApiHandler, DescribeClientQuotasHandler>();
         services.AddSingleton<IApiHandler, AlterClientQuotasHandler>();
         services.AddSingleton<IApiHandler, UnregisterBrokerHandler>();
-        const short NoTokens = (short)ErrorCode.DelegationTokenAuthDisabled;
-        services.AddSingleton<IApiHandler>(
-            new DisabledApiHandler<CreateDelegationTokenRequest, CreateDelegationTokenResponse>(() =>
-                new CreateDelegationTokenResponse { ErrorCode = NoTokens }
-            )
-        );
-        services.AddSingleton<IApiHandler>(
-            new DisabledApiHandler<RenewDelegationTokenRequest, RenewDelegationTokenResponse>(() =>
-                new RenewDelegationTokenResponse { ErrorCode = NoTokens }
-            )
-        );
-        services.AddSingleton<IApiHandler>(
-            new DisabledApiHandler<ExpireDelegationTokenRequest, ExpireDelegationTokenResponse>(() =>
-                new ExpireDelegationTokenResponse { ErrorCode = NoTokens }
-            )
-        );
-        services.AddSingleton<IApiHandler>(
-            new DisabledApiHandler<DescribeDelegationTokenRequest, DescribeDelegationTokenResponse>(() =>
-                new DescribeDelegationTokenResponse { ErrorCode = NoTokens }
-            )
-        );
+        services.AddSingleton<IApiHandler, CreateDelegationTokenHandler>();
+        services.AddSingleton<IApiHandler, RenewDelegationTokenHandler>();
+        services.AddSingleton<IApiHandler, ExpireDelegationTokenHandler>();
+        services.AddSingleton<IApiHandler, DescribeDelegationTokenHandler>();
+        services.AddSingleton<IApiHandler, GetTelemetrySubscriptionsHandler>();
+        services.AddSingleton<IApiHandler, PushTelemetryHandler>();
         return services;
     }
 

@@ -22,7 +22,7 @@ public interface ISecurityStore
     /// <returns>The outcome, and the rules that were deleted.</returns>
     Task<(StoreOutcome Outcome, IReadOnlyList<AclBinding> Deleted)> DeleteAclsAsync(AclFilter filter);
 
-    /// <summary>Stores a user's credentials. A null value deletes the credential.</summary>
+    /// <summary>Stores a user's credentials. A null value deletes the credential, and with the last one the user's tokens.</summary>
     /// <returns>
     /// <see cref="ErrorCode.ResourceNotFound"/> if a credential to delete does not exist; nothing is changed in that case.
     /// </returns>

@@ -19,6 +19,7 @@ public sealed class HttpFeatureTests
         "Queues",
         "Mirrors",
         "Cluster",
+        "Clients",
         "Security",
         "ZNodes",
         "Explanations",

@@ -24,6 +24,7 @@ public sealed partial class LayerTests
         "Features/Figures",
         "Features/Problems",
         "Features/Logging",
+        "Features/ClientMetrics",
         "Features/Balancing",
         "Hosting",
     ];

@@ -30,6 +30,24 @@ public sealed class AccessCommandTests(OneSilo silo)
     }
 
     [Fact]
+    public async Task Tokens_AreCreatedRenewedAndRevoked()
+    {
+        string created = (await silo.RunAsync(["tokens", "create", "--owner", "User:etl", "--renewer", "yarn", "--lifetime", "2h"]))
+            .Done()
+            .Out;
+        string id = created.Split('"')[1];
+
+        Assert.Matches($"{id} +etl +ANONYMOUS +yarn ", (await silo.RunAsync(["tokens", "list"])).Done().Out);
+        (await silo.RunAsync(["tokens", "renew", id])).Done();
+        (await silo.RunAsync(["tokens", "revoke", id])).Done();
+        Assert.Equal(ExitCodes.Refused, (await silo.RunAsync(["tokens", "renew", id])).Code);
+        Assert.Contains("Specify the owner", (await silo.RunAsync(["tokens", "create"])).Error, StringComparison.Ordinal);
+
+        (await silo.RunAsync(["acls", "add", "--principal", "scheduler", "--operation", "create-tokens", "--tokens-of", "etl"])).Done();
+        Assert.Matches("CREATE_TOKENS +USER +LITERAL +User:etl", (await silo.RunAsync(["acls", "list", "--tokens-of", "etl"])).Done().Out);
+    }
+
+    [Fact]
     public async Task Rules_AreAddedListedAndRemoved()
     {
         string[] rule = ["--principal", "tool", "--operation", "read", "--operation", "describe-configs", "--topic", "acl-", "--prefixed"];

@@ -96,6 +96,7 @@ public sealed partial class ClientMatrixTests
             | Java's share consumer | accept, release, reject, the delivery limit, two members on one partition |
             | `kafka-topics.sh`, `kafka-configs.sh`, `kafka-acls.sh` | creating, changing, listing and deleting |
             | `kafka-consumer-groups.sh`, `kafka-share-groups.sh` | listing, lag, resetting offsets, deleting |
+            | `kafka-delegation-tokens.sh`, `kafka-client-metrics.sh` | every action, a login with a token, a consumer's metrics |
             | The console producer, consumer and share consumer | their main use |
             | `kafka-get-offsets.sh`, `kafka-delete-records.sh`, `kafka-broker-api-versions.sh` | their main use |
 

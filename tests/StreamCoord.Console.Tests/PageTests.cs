@@ -34,12 +34,15 @@ public sealed class PageTests(SampleCluster sample)
         ("brokers", "brokers", "controller"),
         ("broker", "broker?name=1&all=true", "log.retention.ms"),
         ("loggers", "broker?name=1&tab=loggers&filter=Mirror", "MirrorKeeper"),
+        ("clients", "clients", "No client has a subscription."),
+        ("subscriptions", "clients?tab=subscriptions", "No subscriptions"),
         ("balance", "balance", "nothing to balance"),
         ("mirrors", "mirrors", "Mirrors"),
         ("tier", "tier", "This silo has no tier."),
         ("changes", "changes", "/shop/config"),
         ("access", "access", "Authorization is off"),
         ("roles", "access?tab=roles", "operator"),
+        ("tokens", "access?tab=tokens", "No delegation tokens"),
     ];
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;

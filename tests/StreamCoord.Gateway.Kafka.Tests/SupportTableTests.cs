@@ -69,8 +69,9 @@ public sealed class SupportTableTests(SiloFixture fixture)
         - DescribeQuorum describes the quorum, or `__znodes` if there is none. It reports no lag for live followers. With
           PostgreSQL, it has only the responding broker's directory id.
         - UnregisterBroker accepts only stopped brokers. DescribeLogDirs reports no directory as cordoned.
-        - ACL APIs return SECURITY_DISABLED without `Authorization:Enabled`. Delegation token APIs return
-          DELEGATION_TOKEN_AUTH_DISABLED.
+        - ACL APIs return SECURITY_DISABLED without `Authorization:Enabled`.
+        - [Delegation tokens](../operating/security.md#delegation-tokens) need no secret key, and
+          [client metrics](../operating/client-metrics.md) no plug-in.
         - Feature levels are fixed; `metadata.version` is that of Kafka 4.0.
 
         """;

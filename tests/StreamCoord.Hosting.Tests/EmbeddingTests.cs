@@ -1,10 +1,13 @@
 using System.Net;
+using System.Net.Http.Json;
 using System.Net.Sockets;
+using Confluent.Kafka;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Orleans.Streams;
 using StreamCoord.Client;
+using StreamCoord.Conformance.Tests.Kafka;
 using StreamCoord.Server;
 using StreamCoord.TestSupport;
 
@@ -32,6 +35,27 @@ public sealed class EmbeddingTests : IDisposable
 
         await Poll.UntilAsync(() => received == "hello");
         await app.Status.Ready;
+    }
+
+    [Fact, RunsIn(TestTier.Soak)]
+    public async Task TheMetricsOfKafkaClients_GoToTheAppsCollector_AndAreListed()
+    {
+        CancellationToken stop = TestContext.Current.CancellationToken;
+        await using MockCollector collector = await MockCollector.StartAsync("grpc");
+        await using OrleansApp app = await OrleansApp.StartAsync(_data.Path, extend: silo =>
+            collector.Settings.ToList().ForEach(setting => silo.Configuration[setting.Key] = setting.Value)
+        );
+        StreamCoordAddresses addresses = await app.Status.Ready;
+        using var http = new HttpClient { BaseAddress = addresses.HttpAddress };
+        string[] metrics = ["*"];
+        (await http.PutAsJsonAsync("/v1/client-subscriptions/all", new { metrics, interval_ms = 100 }, stop)).EnsureSuccessStatusCode();
+
+        var config = new ProducerConfig { BootstrapServers = addresses.BootstrapServers, ClientId = "shop" };
+        using IProducer<Null, Null> producer = new ProducerBuilder<Null, Null>(config).Build();
+        await producer.ProduceAsync("orders", new Message<Null, Null>(), stop);
+
+        await Poll.UntilAsync(() => collector.Has("org.apache.kafka.producer.", ("client_id", "shop")));
+        Assert.Contains("\"client_id\":\"shop\"", await http.GetStringAsync("/v1/clients", stop), StringComparison.Ordinal);
     }
 
     [TimedFact(LimitSeconds)]

@@ -40,6 +40,8 @@ public static class BrokerConfigTable
         Option("connection.failed.authentication.delay.ms", "Kafka:FailedAuthenticationDelayMs"),
         Option("connections.max.idle.ms", "Kafka:IdleMs"),
         Option("connections.max.reauth.ms", "Kafka:ReauthenticateMs"),
+        Option("delegation.token.expiry.time.ms", "DelegationTokens:RenewPeriodMs"),
+        Option("delegation.token.max.lifetime.ms", "DelegationTokens:LifetimeMsMax"),
         Option("fetch.max.bytes", "Kafka:FetchBytesMax"),
         Option("group.consumer.heartbeat.interval.ms", "Groups:ConsumerHeartbeatIntervalMs"),
         Option("group.consumer.max.heartbeat.interval.ms", "Groups:ConsumerHeartbeatIntervalMsMax"),
@@ -110,6 +112,7 @@ public static class BrokerConfigTable
         Option("sasl.server.max.receive.size", "Kafka:SaslMessageBytesMax"),
         Option("socket.request.max.bytes", "Kafka:RequestBytesMax"),
         Option("ssl.principal.mapping.rules", "Kafka:PrincipalMappingRules"),
+        Option("telemetry.max.bytes", "ClientMetrics:PushBytesMax"),
         Option("transaction.abort.timed.out.transaction.cleanup.interval.ms", "Transactions:CheckIntervalMs"),
         Option("transaction.max.timeout.ms", "Transactions:TimeoutMsMax"),
         Option("transaction.state.log.num.partitions", "Transactions:StatePartitions"),
@@ -148,11 +151,8 @@ public static class BrokerConfigTable
         ),
         .. Refused("Shutdown always transfers leadership.", "controlled.shutdown.enable"),
         .. Refused("The shutdown deadline applies.", "controlled.shutdown.max.retries controlled.shutdown.retry.backoff.ms"),
-        .. Refused(
-            "No delegation tokens.",
-            "delegation.token.expiry.check.interval.ms delegation.token.expiry.time.ms delegation.token.max.lifetime.ms "
-                + "delegation.token.secret.key"
-        ),
+        .. Refused("Each token has a random secret.", "delegation.token.secret.key"),
+        .. Refused("Expired tokens are deleted every 10 minutes.", "delegation.token.expiry.check.interval.ms"),
         .. Refused(
             "No request purgatory.",
             "delete.records.purgatory.purge.interval.requests fetch.purgatory.purge.interval.requests "
@@ -191,7 +191,7 @@ public static class BrokerConfigTable
             "Use `/metrics` or OpenTelemetry.",
             """
             kafka.metrics.polling.interval.secs kafka.metrics.reporters metric.reporters metrics.num.samples metrics.recording.level
-            metrics.sample.window.ms telemetry.max.bytes
+            metrics.sample.window.ms
             """
         ),
         .. Refused("The limit is fixed.", "leader.imbalance.per.broker.percentage max.request.partition.size.limit"),

@@ -173,8 +173,26 @@ public enum ErrorCode : short
     /// <summary>A partition reassignment is in progress.</summary>
     ReassignmentInProgress = 60,
 
-    /// <summary>Delegation tokens are not supported.</summary>
+    /// <summary>Delegation tokens are turned off, or a silo runs a version without them.</summary>
     DelegationTokenAuthDisabled = 61,
+
+    /// <summary>There is no such delegation token.</summary>
+    DelegationTokenNotFound = 62,
+
+    /// <summary>The client is not the token's owner, requester or renewer.</summary>
+    DelegationTokenOwnerMismatch = 63,
+
+    /// <summary>The client is anonymous or has logged in with a delegation token, so it cannot manage tokens.</summary>
+    DelegationTokenRequestNotAllowed = 64,
+
+    /// <summary>The client may not create delegation tokens for that user.</summary>
+    DelegationTokenAuthorizationFailed = 65,
+
+    /// <summary>The delegation token has expired.</summary>
+    DelegationTokenExpired = 66,
+
+    /// <summary>The owner or a renewer of a delegation token is not a user.</summary>
+    InvalidPrincipalType = 67,
 
     /// <summary>The group has members, or its offsets belong to a protocol that the service cannot read.</summary>
     NonEmptyGroup = 68,
@@ -280,6 +298,12 @@ public enum ErrorCode : short
 
     /// <summary>There are no endpoints of this type.</summary>
     UnsupportedEndpointType = 115,
+
+    /// <summary>The client's metrics subscription has changed; it must request the new one.</summary>
+    UnknownSubscriptionId = 117,
+
+    /// <summary>The client's metrics exceed the size limit.</summary>
+    TelemetryTooLarge = 118,
 
     /// <summary>The transaction cannot continue. The producer must abort it and can then start another (KIP-890).</summary>
     TransactionAbortable = 120,

@@ -27,6 +27,12 @@ public static class SubjectKinds
     /// <summary>The quotas of an entity.</summary>
     public const string Quota = "quota";
 
+    /// <summary>A delegation token, by id.</summary>
+    public const string Token = "token";
+
+    /// <summary>A subscription to the metrics of Kafka clients.</summary>
+    public const string Subscription = "subscription";
+
     /// <summary>A subject or context of the schema registry.</summary>
     public const string Schema = "schema";
 

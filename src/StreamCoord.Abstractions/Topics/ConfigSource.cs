@@ -21,6 +21,9 @@ public enum ConfigSource : sbyte
     /// <summary>A log level.</summary>
     BrokerLogger = 6,
 
+    /// <summary>A config of a client metrics subscription.</summary>
+    ClientMetrics = 7,
+
     /// <summary>A dynamic group config.</summary>
     Group = 8,
 }

@@ -18,7 +18,8 @@ internal static class AclCommands
     {
         Description =
             "read, write, create, delete, alter, describe, describe_configs, alter_configs, idempotent_write, "
-            + "cluster_action or all; for subjects also Confluent's names, such as subject_read. Repeatable.",
+            + "cluster_action, create_tokens, describe_tokens or all; for subjects also Confluent's names, such as subject_read. "
+            + "Repeatable.",
     };
     private static readonly Option<string?> Topic = new("--topic") { Description = "A topic; * for all." };
     private static readonly Option<string?> Group = new("--group") { Description = "A consumer group; * for all." };
@@ -27,6 +28,11 @@ internal static class AclCommands
     {
         Description = "A schema subject; * for all, __GLOBAL for the registry's settings.",
     };
+    private static readonly Option<string?> TokensOf = new("--tokens-of")
+    {
+        Description = "A user whose delegation tokens the principal may create or describe; * for all.",
+    };
+    private static readonly Option<string?> Token = new("--delegation-token") { Description = "The id of a delegation token; * for all." };
     private static readonly Option<bool> Cluster = new("--cluster") { Description = "The cluster resource." };
     private static readonly Option<bool> Prefixed = new("--prefixed") { Description = "Match the name as a prefix." };
     private static readonly Option<string?> Host = new("--host") { Description = "Apply only to this client address." };
@@ -35,10 +41,20 @@ internal static class AclCommands
     public static CommandGroup All() =>
         new(
             "acls",
-            "Access control lists of topics, groups, transactional ids, subjects and the cluster.",
+            "Access control lists of topics, groups, transactional ids, subjects, tokens and the cluster.",
             [
                 (
-                    new Command("list", "List ACLs, optionally filtered.") { Principal, Topic, Group, TransactionalId, Subject, Cluster },
+                    new Command("list", "List ACLs, optionally filtered.")
+                    {
+                        Principal,
+                        Topic,
+                        Group,
+                        TransactionalId,
+                        Subject,
+                        TokensOf,
+                        Token,
+                        Cluster,
+                    },
                     ListAsync
                 ),
                 (
@@ -50,6 +66,8 @@ internal static class AclCommands
                         Group,
                         TransactionalId,
                         Subject,
+                        TokensOf,
+                        Token,
                         Cluster,
                         Prefixed,
                         Host,
@@ -66,6 +84,8 @@ internal static class AclCommands
                         Group,
                         TransactionalId,
                         Subject,
+                        TokensOf,
+                        Token,
                         Cluster,
                         Prefixed,
                         Host,
@@ -121,7 +141,8 @@ internal static class AclCommands
         )
         {
             throw CliException.Usage(
-                "Specify --principal, --operation, and one of --topic, --group, --transactional-id, --subject and --cluster."
+                "Specify --principal, --operation, and one of --topic, --group, --transactional-id, --subject, --tokens-of, "
+                    + "--delegation-token and --cluster."
             );
         }
         return
@@ -150,6 +171,8 @@ internal static class AclCommands
                     ("GROUP", call.Value(Group)),
                     ("TRANSACTIONAL_ID", call.Value(TransactionalId)),
                     ("SUBJECT", call.Value(Subject)),
+                    ("USER", call.Value(TokensOf) is { } owner and not "*" ? NameOf(owner) : call.Value(TokensOf)),
+                    ("DELEGATION_TOKEN", call.Value(Token)),
                     ("CLUSTER", call.Value(Cluster) ? ClusterName : null),
                 ]
         )

@@ -87,7 +87,7 @@ internal sealed class EventResource(IEventLog events, ITreeInspector tree, ZNode
             {
                 SubjectKinds.Topic => context.AllowsTopic(AclOperation.Describe, recorded.Name),
                 SubjectKinds.Group => context.AllowsGroup(AclOperation.Describe, recorded.Name),
-                SubjectKinds.Quota => context.AllowsCluster(AclOperation.DescribeConfigs),
+                SubjectKinds.Quota or SubjectKinds.Subscription => context.AllowsCluster(AclOperation.DescribeConfigs),
                 SubjectKinds.ZNode => tree.MaySee(caller, recorded.Name),
                 // A denial can name any resource, so it is only for those who can grant access to all.
                 SubjectKinds.User when recorded.Origin is null => context.AllowsCluster(AclOperation.Alter),

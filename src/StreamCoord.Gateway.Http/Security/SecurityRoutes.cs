@@ -4,7 +4,7 @@ using StreamCoord.Security;
 
 namespace StreamCoord.Gateway.Http.Security;
 
-/// <summary>The routes of ACLs, users, roles, signing in and quotas.</summary>
+/// <summary>The routes of ACLs, users, roles, delegation tokens, signing in and quotas.</summary>
 internal static class SecurityRoutes
 {
     private const string Json = "application/json";
@@ -24,6 +24,7 @@ internal static class SecurityRoutes
         MapAcls(routes);
         MapUsers(routes);
         MapRoles(routes);
+        MapTokens(routes);
         MapLogin(routes);
         MapQuotas(routes);
     }
@@ -42,7 +43,7 @@ internal static class SecurityRoutes
                 "operation",
                 "query",
                 "READ, WRITE, CREATE, DELETE, ALTER, DESCRIBE, CLUSTER_ACTION, DESCRIBE_CONFIGS, ALTER_CONFIGS, IDEMPOTENT_WRITE, "
-                    + "ALL or ANY. Required for DELETE."
+                    + "CREATE_TOKENS, DESCRIBE_TOKENS, ALL or ANY. Required for DELETE."
             ),
             new("permission", "query", "ALLOW, DENY or ANY. Required for DELETE."),
         ];
@@ -127,6 +128,39 @@ internal static class SecurityRoutes
         );
         routes.Map("PUT", Assignment, context => roles.AlterAsync(context, isAssigned: true), "Users", "Assign a role", change);
         routes.Map("DELETE", Assignment, context => roles.AlterAsync(context, isAssigned: false), "Users", "Revoke a role", change);
+    }
+
+    private static void MapTokens(IEndpointRouteBuilder routes)
+    {
+        const string Tag = "Users";
+        const string Token = "/v1/tokens/{token}";
+        routes.MapQuery(
+            "/v1/tokens",
+            TokenResource.ListAsync,
+            Tag,
+            "List the delegation tokens that the caller may see",
+            ListQuery.Parameters
+        );
+        routes.MapModel(
+            "POST",
+            "/v1/tokens",
+            TokenResource.CreateAsync,
+            Tag,
+            "Create a delegation token",
+            new CallerNeeded(),
+            new ApiBody([Json], "owner (default: the caller), renewers, lifetime_ms."),
+            new ApiAnswer(StatusCodes.Status201Created, Json, "token, and the password with which its id logs in.")
+        );
+        routes.MapModel("POST", Token + "/renew", TokenResource.RenewAsync, Tag, "Renew a delegation token", new CallerNeeded());
+        routes.Map(
+            "DELETE",
+            Token,
+            TokenResource.RevokeAsync,
+            Tag,
+            "Revoke a delegation token",
+            new CallerNeeded(),
+            new ApiAnswer(StatusCodes.Status204NoContent, null, "Committed.")
+        );
     }
 
     private static void MapLogin(IEndpointRouteBuilder routes)

@@ -1,3 +1,4 @@
+using StreamCoord.ClientMetrics;
 using StreamCoord.Security;
 
 namespace StreamCoord.Gateway.Kafka.Clients;
@@ -30,6 +31,12 @@ internal sealed class ClientSession
 
     /// <summary>The client's address.</summary>
     public string Host { get; }
+
+    /// <summary>The client's port.</summary>
+    public int Port { get; init; }
+
+    /// <summary>The name and version of the client's library. Set by the read loop, if an ApiVersions request has them.</summary>
+    public (string Name, string Version) Software { get; set; } = ("unknown", "unknown");
 
     /// <summary>The name of the listener that accepted the connection. Responses contain the broker addresses advertised for it.</summary>
     public string Listener { get; }
@@ -88,6 +95,22 @@ internal sealed class ClientSession
             await _security.HoldUpAsync(Host, failure.ForLog, stop);
             return new SaslOutcome(ErrorCode.SaslAuthenticationFailed, $"Authentication failed: {failure.Message}", []);
         }
+    }
+
+    /// <summary>Describes the client for a request about delegation tokens, which is authorized with the given access.</summary>
+    public DelegationCaller AsDelegationCaller(IAccess access) =>
+        new(Principal, access.Allows)
+        {
+            LacksOwnLogin = Principal == Principal.Anonymous || Sasl.DelegationId is not null,
+            ClaimedRoles = Sasl.ClaimedRoles,
+        };
+
+    /// <summary>Describes the client for a request about its metrics.</summary>
+    public ClientInstance AsInstance(Guid id, string? clientId)
+    {
+        return new(id, Principal.Name, Cut(clientId ?? ""), Cut(Software.Name), Cut(Software.Version), Host, Port);
+
+        static string Cut(string name) => name[..Math.Min(name.Length, ClientInstance.NameCharsMax)];
     }
 
     /// <summary>Returns the quota tracker for one request.</summary>

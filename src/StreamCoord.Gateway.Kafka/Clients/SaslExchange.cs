@@ -1,3 +1,4 @@
+using StreamCoord.Gateway.Kafka.Connections;
 using StreamCoord.Protocol.Kafka;
 using StreamCoord.Protocol.Kafka.Messages;
 using StreamCoord.Security;
@@ -10,7 +11,7 @@ namespace StreamCoord.Gateway.Kafka.Clients;
 /// </summary>
 /// <remarks>
 /// An unauthenticated client may send only ApiVersions and SASL requests. It must reauthenticate as the same user (KIP-368) after
-/// <see cref="KafkaGatewayOptions.ReauthenticateMs"/> or when its access token expires.
+/// <see cref="KafkaGatewayOptions.ReauthenticateMs"/> or when its access token or delegation token expires.
 /// </remarks>
 internal sealed class SaslExchange(
     ListenerSecurity security,
@@ -24,6 +25,7 @@ internal sealed class SaslExchange(
     private SaslMechanism? _mechanism;
     private ScramServer? _scram;
     private GssapiExchange? _gssapi;
+    private DelegationToken? _offeredToken;
     private string? _refusal;
     private string? _user;
 
@@ -50,6 +52,9 @@ internal sealed class SaslExchange(
 
     /// <summary>The roles in the token of the last successful login; null for none.</summary>
     public IReadOnlySet<string>? ClaimedRoles { get; private set; }
+
+    /// <summary>The id of the delegation token of the last successful login; null for any other login.</summary>
+    public string? DelegationId { get; private set; }
 
     /// <summary>The session lifetime in milliseconds; 0 for unlimited.</summary>
     public long LifetimeMs => _user is null || IsInProgress ? 0 : _lifetimeMs;
@@ -78,6 +83,10 @@ internal sealed class SaslExchange(
         {
             throw new KafkaFormatException($"The client's SASL session expired after {_lifetimeMs} ms without reauthentication.");
         }
+        if (DelegationId is { } id && !users.Delegations!.IsValid(id))
+        {
+            throw new KafkaFormatException($"The client's delegation token {id} has expired or was revoked.");
+        }
     }
 
     /// <summary>Begins an exchange.</summary>
@@ -96,10 +105,7 @@ internal sealed class SaslExchange(
             HasFailed = true;
             return ErrorCode.UnsupportedSaslMechanism;
         }
-        (_mechanism, _refusal, _offeredRoles) = (known, null, null);
-        _scram = known is SaslMechanism.ScramSha256 or SaslMechanism.ScramSha512
-            ? new ScramServer(user => users.Find(known, user), newNonce())
-            : null;
+        (_mechanism, _refusal, _offeredRoles, _offeredToken, _scram) = (known, null, null, null, null);
         _gssapi = known is SaslMechanism.Gssapi ? new GssapiExchange(users.Kerberos!, KerberosProtocol.Kafka) : null;
         ExpectsBareToken = !hasHeaders;
         return ErrorCode.None;
@@ -116,7 +122,7 @@ internal sealed class SaslExchange(
                 SaslMechanism.Plain => AnswerPlain(token.Span),
                 SaslMechanism.OAuthBearer => await AnswerBearerAsync(token),
                 SaslMechanism.Gssapi => await AnswerGssapiAsync(_gssapi!, token),
-                _ => AnswerScram(token.Span),
+                _ => await AnswerScramAsync(token),
             };
             if (user is not null)
             {
@@ -168,8 +174,36 @@ internal sealed class SaslExchange(
         return ([], message.User, 0);
     }
 
-    private (byte[]? Answer, string? User, long LifetimeMs) AnswerScram(ReadOnlySpan<byte> token) =>
-        (_scram!.Answer(token), _scram.User, 0);
+    private async ValueTask<(byte[]? Answer, string? User, long LifetimeMs)> AnswerScramAsync(ReadOnlyMemory<byte> message)
+    {
+        _scram ??= await BeginScramAsync(_mechanism!.Value, ScramServer.FindTokenId(message.Span));
+        byte[] answer = _scram.Answer(message.Span);
+        if (_scram.User is null || _offeredToken is not { } token)
+        {
+            return (answer, _scram.User, 0);
+        }
+        long leftMs = token.ExpiresAtMs - time.GetUtcNow().ToUnixTimeMilliseconds();
+        _offeredRoles = token.ClaimedRoles;
+        return leftMs > 0 ? (answer, token.Owner, leftMs) : throw new SaslException("The delegation token has expired. Create a new one.");
+    }
+
+    private async ValueTask<ScramServer> BeginScramAsync(SaslMechanism mechanism, string? tokenId)
+    {
+        if (tokenId is null || users.Delegations is not { } tokens)
+        {
+            return new ScramServer(user => users.Find(mechanism, user), newNonce());
+        }
+        try
+        {
+            _offeredToken = await tokens.FindAsync(tokenId);
+        }
+        catch (IOException failure)
+        {
+            // Clients retry after a disconnection, but not after a refused login.
+            throw new KafkaCloseException(failure.Message);
+        }
+        return new ScramServer(id => users.Find(mechanism, id, _offeredToken), newNonce()) { ExpectsToken = true };
+    }
 
     private void Finish(string user, long credentialMs)
     {
@@ -178,7 +212,7 @@ internal sealed class SaslExchange(
             throw new SaslException("The user cannot change during reauthentication.");
         }
         (_user, _mechanism, _scram, _gssapi, ExpectsBareToken) = (user, null, null, null, false);
-        (ClaimedRoles, _authenticatedAt) = (_offeredRoles, time.GetTimestamp());
+        (ClaimedRoles, DelegationId, _authenticatedAt) = (_offeredRoles, _offeredToken?.Id, time.GetTimestamp());
         _lifetimeMs =
             credentialMs == 0 || options.ReauthenticateMs == 0
                 ? Math.Max(credentialMs, options.ReauthenticateMs)

@@ -1,5 +1,6 @@
 using System.Globalization;
 using StreamCoord.Brokers;
+using StreamCoord.ClientMetrics;
 using StreamCoord.Gateway.Kafka.Clients;
 using StreamCoord.Groups;
 using StreamCoord.Security;
@@ -7,8 +8,8 @@ using StreamCoord.Topics;
 
 namespace StreamCoord.Gateway.Kafka.Configs;
 
-/// <summary>Changes the configurations of topics, groups and brokers for clients. Safe for concurrent use.</summary>
-internal sealed class ConfigAlteration(IGrainFactory grains, IBrokerSettings brokers, BrokerLoggers loggers)
+/// <summary>Changes the configurations of topics, groups, brokers and subscriptions for clients. Safe for concurrent use.</summary>
+internal sealed class ConfigAlteration(IGrainFactory grains, IBrokerSettings brokers, BrokerLoggers loggers, ISubscriptions subscriptions)
 {
     /// <summary>The error for a resource that appears twice in a request.</summary>
     public static TopicReply Ambiguous { get; } =
@@ -47,13 +48,11 @@ internal sealed class ConfigAlteration(IGrainFactory grains, IBrokerSettings bro
                 ? AlterBrokerAsync(new NodeId(id), changes, validateOnly)
                 : Refuse($"'{resourceName}' is not a valid broker id."),
             ConfigResourceType.BrokerLogger => AlterLoggersAsync(resourceName, changes, validateOnly),
-            ConfigResourceType.ClientMetrics when changes.All(change => change.Value is null) => Task.FromResult(
-                new TopicReply(ErrorCode.None, null, null)
-            ),
-            ConfigResourceType.ClientMetrics => Refuse("Client metrics subscriptions are not supported."),
+            ConfigResourceType.ClientMetrics => AlterSubscriptionAsync(resourceName, changes, validateOnly),
             _ => Refuse(
                 $"Cannot alter resource type {resourceType}: only topics ({(sbyte)ConfigResourceType.Topic}), "
-                    + $"brokers ({(sbyte)ConfigResourceType.Broker}), their loggers ({(sbyte)ConfigResourceType.BrokerLogger}) "
+                    + $"brokers ({(sbyte)ConfigResourceType.Broker}), their loggers ({(sbyte)ConfigResourceType.BrokerLogger}), "
+                    + $"client metrics ({(sbyte)ConfigResourceType.ClientMetrics}) "
                     + $"and groups ({(sbyte)ConfigResourceType.Group}) are supported."
             ),
         };
@@ -68,6 +67,12 @@ internal sealed class ConfigAlteration(IGrainFactory grains, IBrokerSettings bro
     private async Task<TopicReply> AlterLoggersAsync(string broker, IReadOnlyList<ConfigChange> changes, bool validateOnly)
     {
         ConfigReply reply = await loggers.AlterAsync(broker, changes, validateOnly);
+        return new TopicReply(reply.Error, reply.Message, null);
+    }
+
+    private async Task<TopicReply> AlterSubscriptionAsync(string name, IReadOnlyList<ConfigChange> changes, bool validateOnly)
+    {
+        ConfigReply reply = await subscriptions.AlterAsync(name, changes, validateOnly);
         return new TopicReply(reply.Error, reply.Message, null);
     }
 

@@ -12,7 +12,7 @@ internal enum ConfigResourceType : sbyte
     /// <summary>A broker's log levels, by its id.</summary>
     BrokerLogger = 8,
 
-    /// <summary>A client metrics subscription. Not supported.</summary>
+    /// <summary>A client metrics subscription, by name, whether it exists or not.</summary>
     ClientMetrics = 16,
 
     /// <summary>A consumer group, by id, whether it exists or not.</summary>

@@ -1,3 +1,4 @@
+using System.Net;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http.Features;
@@ -51,7 +52,7 @@ internal sealed partial class KafkaConnectionHandler(
         using var served = new KafkaConnection(
             polled ?? connection.Transport.Input.AsStream(),
             polled ?? connection.Transport.Output.AsStream(),
-            new ClientSession(clientHost, principal, listener, security),
+            new ClientSession(clientHost, principal, listener, security) { Port = (connection.RemoteEndPoint as IPEndPoint)?.Port ?? 0 },
             apis,
             options,
             memory,

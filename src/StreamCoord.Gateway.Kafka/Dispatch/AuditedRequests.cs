@@ -30,5 +30,8 @@ internal static class AuditedRequests
                 or CreateAclsRequest
                 or DeleteAclsRequest
                 or AlterUserScramCredentialsRequest
+                or CreateDelegationTokenRequest
+                or RenewDelegationTokenRequest
+                or ExpireDelegationTokenRequest
                 or AlterClientQuotasRequest;
 }

@@ -1,4 +1,5 @@
 using StreamCoord.Brokers;
+using StreamCoord.ClientMetrics;
 using StreamCoord.Gateway.Kafka.Configs;
 using StreamCoord.Gateway.Kafka.Dispatch;
 using StreamCoord.Groups;
@@ -9,7 +10,7 @@ using WantedResource = StreamCoord.Protocol.Kafka.Messages.AlterConfigsRequest.A
 
 namespace StreamCoord.Gateway.Kafka.Handlers;
 
-/// <summary>Replaces the entire configuration of a topic, group or broker. Omitted keys revert to their defaults.</summary>
+/// <summary>Replaces the entire configuration of a topic, group, broker or subscription. Omitted keys revert to their defaults.</summary>
 internal sealed class AlterConfigsHandler(ConfigAlteration configs, GroupConfigs groupConfigs)
     : ApiHandler<AlterConfigsRequest, AlterConfigsResponse>
 {
@@ -57,6 +58,7 @@ internal sealed class AlterConfigsHandler(ConfigAlteration configs, GroupConfigs
         {
             ConfigResourceType.Group => groupConfigs.All.Select(definition => definition.Name),
             ConfigResourceType.Broker => BrokerConfigTable.All.Select(definition => definition.Name),
+            ConfigResourceType.ClientMetrics => SubscriptionConfigs.All.Select(definition => definition.Name),
             _ => TopicConfigs.All.Select(definition => definition.Name),
         };
         HashSet<string> named = [.. wanted.Configs.Select(config => config.Name)];

@@ -40,6 +40,10 @@ internal sealed class ApiVersionsHandler(Func<ApiTable> apis, ClusterIdentity se
         var reader = new KafkaReader(body);
         ApiVersionsRequest request = ApiVersionsRequest.Read(ref reader, context.Version);
         bool isSound = context.Version < 3 || (IsSoftwareWord(request.ClientSoftwareName) && IsSoftwareWord(request.ClientSoftwareVersion));
+        if (isSound && context.Version >= 3)
+        {
+            context.Client.Software = (request.ClientSoftwareName, request.ClientSoftwareVersion);
+        }
         ErrorCode error = isSound ? CheckDestination(request) : ErrorCode.InvalidRequest;
         ApiVersionsResponse response = error == ErrorCode.None ? List(apis(), error) : new() { ErrorCode = (short)error };
         // The response header never has tagged fields, because the client parses it before it knows the broker's versions.

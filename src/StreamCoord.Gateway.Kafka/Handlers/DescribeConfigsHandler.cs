@@ -1,5 +1,6 @@
 using System.Globalization;
 using StreamCoord.Brokers;
+using StreamCoord.ClientMetrics;
 using StreamCoord.Gateway.Kafka.Configs;
 using StreamCoord.Gateway.Kafka.Dispatch;
 using StreamCoord.Groups;
@@ -13,14 +14,15 @@ using WantedResource = StreamCoord.Protocol.Kafka.Messages.DescribeConfigsReques
 
 namespace StreamCoord.Gateway.Kafka.Handlers;
 
-/// <summary>Returns the configurations of topics, groups and this broker.</summary>
+/// <summary>Returns the configurations of topics, groups, subscriptions and this broker.</summary>
 internal sealed class DescribeConfigsHandler(
     IGrainFactory grains,
     KafkaListener listener,
     BrokerConfigs broker,
     IBrokerSettings settings,
     GroupConfigs groupConfigs,
-    BrokerLoggers loggers
+    BrokerLoggers loggers,
+    ISubscriptions subscriptions
 ) : ApiHandler<DescribeConfigsRequest, DescribeConfigsResponse>
 {
     /// <inheritdoc/>
@@ -81,14 +83,21 @@ internal sealed class DescribeConfigsHandler(
                 return outcome.Error == ErrorCode.None
                     ? Answer(wanted, levels.Select(Describe))
                     : Refuse(wanted, outcome.Error, outcome.Message!);
+            case ConfigResourceType.ClientMetrics when wanted.ResourceName.Length == 0:
+                return Refuse(wanted, ErrorCode.InvalidRequest, "The name of a subscription must not be empty.");
             case ConfigResourceType.ClientMetrics:
-                return Answer(wanted, []);
+                IReadOnlyDictionary<string, string>? stored = (await subscriptions.ListAsync()).GetValueOrDefault(wanted.ResourceName);
+                return Answer(
+                    wanted,
+                    SubscriptionConfigs.All.Select(config => Describe(config, stored?.GetValueOrDefault(config.Name), request))
+                );
             default:
                 return Refuse(
                     wanted,
                     ErrorCode.InvalidRequest,
                     $"Cannot describe resource type {wanted.ResourceType}: only topics ({(sbyte)ConfigResourceType.Topic}), "
-                        + $"brokers ({(sbyte)ConfigResourceType.Broker}), their loggers ({(sbyte)ConfigResourceType.BrokerLogger}) "
+                        + $"brokers ({(sbyte)ConfigResourceType.Broker}), their loggers ({(sbyte)ConfigResourceType.BrokerLogger}), "
+                        + $"client metrics ({(sbyte)ConfigResourceType.ClientMetrics}) "
                         + $"and groups ({(sbyte)ConfigResourceType.Group}) are supported."
                 );
         }
@@ -142,6 +151,19 @@ internal sealed class DescribeConfigsHandler(
             Value = logger.Level,
             ConfigSource = (sbyte)ConfigSource.BrokerLogger,
         };
+
+    private static ConfigAnswer Describe(SubscriptionConfig config, string? own, DescribeConfigsRequest request) =>
+        new ConfigAnswer
+        {
+            Name = config.Name,
+            Value = own ?? config.Default,
+            ConfigType = (sbyte)config.Type,
+        }.With(
+            own is null ? [] : [new SetConfig(config.Name, own, ConfigSource.ClientMetrics)],
+            config.Default,
+            config.Documentation,
+            request
+        );
 
     private static ConfigAnswer DescribeOfGroup(TopicConfigDefinition definition, string? own, DescribeConfigsRequest request) =>
         new ConfigAnswer

@@ -1,4 +1,5 @@
 using StreamCoord.Brokers;
+using StreamCoord.ClientMetrics;
 using StreamCoord.Gateway.Kafka.Clients;
 using StreamCoord.Gateway.Kafka.Configs;
 using StreamCoord.Gateway.Kafka.Dispatch;
@@ -11,10 +12,10 @@ using Resource = StreamCoord.Protocol.Kafka.Messages.ListConfigResourcesResponse
 namespace StreamCoord.Gateway.Kafka.Handlers;
 
 /// <summary>
-/// Lists configurable resources: topics, brokers and groups with overrides. Version 0 lists only client metrics subscriptions, so it is
-/// always empty.
+/// Lists configurable resources: topics, brokers, client metrics subscriptions and groups with overrides. Version 0 lists only the
+/// subscriptions.
 /// </summary>
-internal sealed class ListConfigResourcesHandler(IGrainFactory grains, IBrokers brokers)
+internal sealed class ListConfigResourcesHandler(IGrainFactory grains, IBrokers brokers, ISubscriptions subscriptions)
     : ApiHandler<ListConfigResourcesRequest, ListConfigResourcesResponse>
 {
     /// <inheritdoc/>
@@ -45,6 +46,10 @@ internal sealed class ListConfigResourcesHandler(IGrainFactory grains, IBrokers 
         foreach (ConfigResourceType type in types.Intersect([ConfigResourceType.Broker, ConfigResourceType.BrokerLogger]))
         {
             resources.AddRange(brokers.Alive.Select(broker => Describe(type, broker.NodeId.ToString())));
+        }
+        if (types.Contains(ConfigResourceType.ClientMetrics))
+        {
+            resources.AddRange((await subscriptions.ListAsync()).Keys.Select(name => Describe(ConfigResourceType.ClientMetrics, name)));
         }
         if (types.Contains(ConfigResourceType.Group))
         {

@@ -58,7 +58,8 @@ public static class Authorizer
                     || AllowsOnSchemaTopic(acls, options, requester, AclOperation.Write, hasReadyRole: isAllowed)
                 );
         }
-        return isAllowed || (!isAny && options.AllowIfNoAcl);
+        // Creating or seeing a user's delegation token is as good as knowing its password, so it is never allowed by default.
+        return isAllowed || (!isAny && options.AllowIfNoAcl && type is not (AclResourceType.User or AclResourceType.DelegationToken));
     }
 
     /// <summary>

@@ -25,6 +25,14 @@ public sealed class ScramServer(Func<string, ScramCredential> find, string serve
     /// <summary>The authenticated user; null until authentication succeeds.</summary>
     public string? User { get; private set; }
 
+    /// <summary>Whether the user name is the id of a delegation token. The client's first message must agree.</summary>
+    public bool ExpectsToken { get; init; }
+
+    /// <summary>Returns the id of the delegation token that a client's first message names, or null if it names a user.</summary>
+    /// <exception cref="SaslException">The message is malformed.</exception>
+    public static string? FindTokenId(ReadOnlySpan<byte> first) =>
+        Decode(first).Split(',') is var parts && NamesToken(parts) ? Name(parts[2], "n=") : null;
+
     /// <summary>Answers the client's next message.</summary>
     /// <exception cref="SaslException">The message is malformed or the proof is wrong. The exchange cannot continue.</exception>
     public byte[] Answer(ReadOnlySpan<byte> message)
@@ -36,6 +44,8 @@ public sealed class ScramServer(Func<string, ScramCredential> find, string serve
             : throw new SaslException("The SCRAM exchange is already complete.")
         );
     }
+
+    private static bool NamesToken(string[] parts) => parts.Skip(4).Contains("tokenauth=true", StringComparer.OrdinalIgnoreCase);
 
     private static string Decode(ReadOnlySpan<byte> message)
     {
@@ -70,9 +80,9 @@ public sealed class ScramServer(Func<string, ScramCredential> find, string serve
         {
             throw new SaslException("The first SCRAM message has no valid nonce.");
         }
-        if (parts.Skip(4).Contains("tokenauth=true"))
+        if (NamesToken(parts) != ExpectsToken)
         {
-            throw new SaslException("Delegation tokens are not supported.");
+            throw new SaslException(ExpectsToken ? "The login needs tokenauth=true." : "Delegation tokens are not accepted here.");
         }
         _header = $"{parts[0]},{parts[1]},";
         _nonce = parts[3][2..] + serverNonce;
@@ -105,7 +115,11 @@ public sealed class ScramServer(Func<string, ScramCredential> find, string serve
         byte[] conversation = Encoding.UTF8.GetBytes($"{_conversation},{message[..proofAt]}");
         if (!_credential!.VerifyProof(proof.AsSpan(0, proofBytes), conversation))
         {
-            throw new SaslException("The user or the password is wrong.");
+            throw new SaslException(
+                ExpectsToken
+                    ? "The delegation token does not exist, or its password is wrong. Create a new token."
+                    : "The user or the password is wrong."
+            );
         }
         User = _user;
         return $"v={Convert.ToBase64String(_credential.Sign(conversation))}";

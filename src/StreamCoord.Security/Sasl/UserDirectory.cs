@@ -20,6 +20,9 @@ public sealed class UserDirectory(IReadOnlyDictionary<string, string> configured
     /// <summary>Accepts Kerberos tickets; null without a keytab.</summary>
     public KerberosLogins? Kerberos { get; init; }
 
+    /// <summary>The delegation tokens with which Kafka clients can log in; null if there are none.</summary>
+    public IDelegationTokens? Delegations { get; init; }
+
     /// <summary>The key of <see cref="Sign"/> that all silos share. If null, signatures are valid only on this silo.</summary>
     public byte[]? SigningSecret { get; init; }
 
@@ -47,6 +50,10 @@ public sealed class UserDirectory(IReadOnlyDictionary<string, string> configured
         }
         return store.Current.Users.GetValueOrDefault(user)?.Of(mechanism) ?? ScramCredential.Decoy(mechanism, user, secret);
     }
+
+    /// <summary>Returns the credential of the delegation token with an id. For an unknown token, returns a decoy.</summary>
+    public ScramCredential Find(SaslMechanism mechanism, string id, DelegationToken? token) =>
+        token?.Credentials.Of(mechanism) ?? ScramCredential.Decoy(mechanism, id, secret);
 
     /// <summary>Whether a user still exists. For callers that have already authenticated as that user.</summary>
     public bool Has(string user) => _configured.ContainsKey(user) || store.Current.Users.ContainsKey(user);

@@ -93,6 +93,10 @@ internal sealed partial class EmbeddedServer(
             FaultLogging.Register(builder.Services, new LevelOverrides());
             builder.Services.AddSingleton<IHostLifetime, InProcessLifetime>();
             builder.Services.AddSingleton(guard);
+            if (CollectorSettings.TryRead(app.GetRequiredService<IConfiguration>()) is { } collector)
+            {
+                builder.Services.ForwardClientMetrics(collector);
+            }
             own.Value.ConfigureServices?.Invoke(builder.Services);
         }) { App = app };
         await using SiloHost host = await SiloHost.StartAsync(resources, setup, stopping);

@@ -30,10 +30,14 @@ internal static class Authentication
         string mechanism,
         string user,
         string password,
-        short version = 2
+        short version = 2,
+        string extensions = ""
     )
     {
-        var scram = new ScramTestClient(mechanism == "SCRAM-SHA-256" ? HashAlgorithmName.SHA256 : HashAlgorithmName.SHA512, user, password);
+        var scram = new ScramTestClient(mechanism == "SCRAM-SHA-256" ? HashAlgorithmName.SHA256 : HashAlgorithmName.SHA512, user, password)
+        {
+            Extensions = extensions,
+        };
         Assert.Equal(0, (await client.HandshakeAsync(mechanism)).ErrorCode);
         SaslAuthenticateResponse first = await client.TokenAsync(Encoding.UTF8.GetBytes(scram.First), version);
         Assert.Equal(0, first.ErrorCode);

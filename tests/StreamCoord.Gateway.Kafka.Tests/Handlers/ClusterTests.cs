@@ -89,16 +89,16 @@ public sealed class ClusterTests(SiloFixture fixture) : TopicTests(fixture)
     [Theory]
     [InlineData(0)]
     [InlineData(3)]
-    public async Task DelegationTokens_AreNotEnabled(short version)
+    public async Task DelegationTokens_NeedALogin(short version)
     {
         var create = new CreateDelegationTokenRequest { MaxLifetimeMs = -1 };
         Assert.Equal(
-            ErrorCode.DelegationTokenAuthDisabled,
+            ErrorCode.DelegationTokenRequestNotAllowed,
             (ErrorCode)(await Client.AskAsync<CreateDelegationTokenRequest, CreateDelegationTokenResponse>(create, version)).ErrorCode
         );
         var describe = new DescribeDelegationTokenRequest { Owners = null };
         Assert.Equal(
-            ErrorCode.DelegationTokenAuthDisabled,
+            ErrorCode.DelegationTokenRequestNotAllowed,
             (ErrorCode)(await Client.AskAsync<DescribeDelegationTokenRequest, DescribeDelegationTokenResponse>(describe, version)).ErrorCode
         );
     }

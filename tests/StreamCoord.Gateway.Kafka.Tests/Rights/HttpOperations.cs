@@ -11,7 +11,7 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
 {
     /// <summary>
     /// The required permissions. <c>shown</c>: unauthorized items are omitted from the response. <c>open</c>: always allowed, because znode
-    /// ACLs apply or there is nothing to protect.
+    /// ACLs apply or there is nothing to protect. <c>login</c>: allowed to every user, but not to anonymous clients.
     /// </summary>
     private const string Table = """
         GET /v1/topics/{topic}/partitions/{partition}/records: Read Topic
@@ -112,6 +112,14 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
         GET /v3/clusters/{cluster}/consumer-groups/{group}/lags/{topic}/partitions/{partition}: Describe Group
         POST /v1/groups/{group}/offsets: Read Group
         DELETE /v1/groups/{group}: Delete Group
+        GET /v1/clients: Describe Cluster
+        GET /v1/client-subscriptions: DescribeConfigs Cluster
+        PUT /v1/client-subscriptions/{subscription}: AlterConfigs Cluster
+        DELETE /v1/client-subscriptions/{subscription}: AlterConfigs Cluster
+        GET /v1/tokens: login
+        POST /v1/tokens: login
+        POST /v1/tokens/{token}/renew: login
+        DELETE /v1/tokens/{token}: login
         GET /v1/roles: Describe Cluster
         PUT /v1/roles/{role}/users/{user}: Alter Cluster
         DELETE /v1/roles/{role}/users/{user}: Alter Cluster
@@ -253,7 +261,7 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
                 bool isOpen = needs == "open";
                 return new Operation(
                     NameOf(words[0], words[1].Split('?')[0]),
-                    isOpen
+                    isOpen || needs == "login"
                         ? []
                         :
                         [
@@ -363,6 +371,8 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
             .Replace("{consumer}", "c", StringComparison.Ordinal)
             .Replace("{user}", "nobody", StringComparison.Ordinal)
             .Replace("{role}", "idler", StringComparison.Ordinal)
+            .Replace("{subscription}", name, StringComparison.Ordinal)
+            .Replace("{token}", name, StringComparison.Ordinal)
             .Replace("{instance}", "i", StringComparison.Ordinal)
             .Replace(
                 "{path}",

@@ -17,6 +17,7 @@ internal sealed class KafkaOperations(SecureSiloFixture fixture)
         ErrorCode.GroupAuthorizationFailed,
         ErrorCode.ClusterAuthorizationFailed,
         ErrorCode.TransactionalIdAuthorizationFailed,
+        ErrorCode.DelegationTokenAuthorizationFailed,
     ];
 
     public static string NameOf(short apiKey) => $"Kafka {apiKey}";
@@ -329,6 +330,8 @@ internal sealed class KafkaOperations(SecureSiloFixture fixture)
         {
             Owners = null,
         });
+        yield return Of<GetTelemetrySubscriptionsRequest, GetTelemetrySubscriptionsResponse>(0, _ => new());
+        yield return Of<PushTelemetryRequest, PushTelemetryResponse>(0, _ => new());
         yield return Of<DescribeProducersRequest, DescribeProducersResponse>(
             0,
             name => new DescribeProducersRequest

@@ -17,10 +17,13 @@ public sealed class ScramTestClient(HashAlgorithmName hash, string user, string 
     /// <summary>The prefix of the combined nonce in the final message.</summary>
     public string NoncePrefix { get; init; } = "";
 
+    /// <summary>What follows the nonce in the first message, with its leading comma.</summary>
+    public string Extensions { get; init; } = "";
+
     public string First => $"n,,{Bare}";
 
     private string Bare =>
-        $"n={user.Replace("=", "=3D", StringComparison.Ordinal).Replace(",", "=2C", StringComparison.Ordinal)},r={Nonce}";
+        $"n={user.Replace("=", "=3D", StringComparison.Ordinal).Replace(",", "=2C", StringComparison.Ordinal)},r={Nonce}{Extensions}";
 
     public string Final(string serverFirst)
     {

@@ -118,10 +118,12 @@ internal static class GatewayErrors
                 StatusCodes.Status404NotFound,
                 ConfluentUnknownTopicOrPartition
             ),
-            ErrorCode.TopicAuthorizationFailed or ErrorCode.GroupAuthorizationFailed or ErrorCode.ClusterAuthorizationFailed => (
-                StatusCodes.Status403Forbidden,
-                ConfluentAuthorization
-            ),
+            ErrorCode.TopicAuthorizationFailed
+            or ErrorCode.GroupAuthorizationFailed
+            or ErrorCode.ClusterAuthorizationFailed
+            or ErrorCode.DelegationTokenAuthorizationFailed
+            or ErrorCode.DelegationTokenOwnerMismatch => (StatusCodes.Status403Forbidden, ConfluentAuthorization),
+            ErrorCode.DelegationTokenNotFound => (StatusCodes.Status404NotFound, StatusCodes.Status404NotFound),
             ErrorCode.InvalidRecordState => (StatusCodes.Status409Conflict, StatusCodes.Status409Conflict),
             ErrorCode.OffsetOutOfRange => (StatusCodes.Status416RangeNotSatisfiable, StatusCodes.Status416RangeNotSatisfiable),
             ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge => (

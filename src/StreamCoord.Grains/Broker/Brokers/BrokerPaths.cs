@@ -8,6 +8,9 @@ internal static class BrokerPaths
     public const string ControllerEpoch = "/controller_epoch";
     public const string ClusterId = "/cluster/id";
 
+    /// <summary>The parent of the subscriptions to client metrics.</summary>
+    public const string Subscriptions = "/streamcoord/client-metrics";
+
     /// <summary>Holds the id of a cluster that was created with balancing, so that all its explicit assignments are known.</summary>
     public const string BalancedFromStart = "/streamcoord/balanced-from-start";
 

@@ -33,7 +33,7 @@ internal sealed partial class ConfigFolder : IDisposable
     private volatile bool _isLoaded;
 
     /// <summary>Tracks the children of a znode. The znode is created with its first child.</summary>
-    /// <param name="root">The znode, a child of <see cref="TopicPaths.ConfigRoot"/>, which <see cref="MetadataWatch"/> watches.</param>
+    /// <param name="root">The znode, a child of /config or /streamcoord, which <see cref="MetadataWatch"/> watches.</param>
     /// <param name="acl">The ACL of each child.</param>
     /// <param name="check">Validates a configuration; returns an error message or null.</param>
     /// <param name="parts">The services used to read and watch the tree.</param>
@@ -54,6 +54,9 @@ internal sealed partial class ConfigFolder : IDisposable
 
     /// <summary>Raised after the configuration of a name is refreshed, for one name at a time.</summary>
     public event Action<string>? Changed;
+
+    /// <summary>The ACL of the root, which decides who can list the names.</summary>
+    public IReadOnlyList<AclEntry> RootAcl { get; init; } = AclEntry.ReadOnly;
 
     /// <summary>The names that have a cached configuration.</summary>
     public IEnumerable<string> Cached => _inForce.Keys;
@@ -152,13 +155,11 @@ internal sealed partial class ConfigFolder : IDisposable
     // The parents are created with the first configuration, because applications also use the name /config.
     private async Task<ZNodeReply> CreateAsync(string path, IReadOnlyDictionary<string, string> configs)
     {
-        foreach (
-            CreateOperation parent in new[]
-            {
-                new CreateOperation(TopicPaths.ConfigRoot, null, AclEntry.Open),
-                new CreateOperation(_root, null, AclEntry.ReadOnly),
-            }
-        )
+        var root = new CreateOperation(_root, null, RootAcl);
+        CreateOperation[] parents = TopicPaths.ChildOf(TopicPaths.ConfigRoot, _root) is null
+            ? [root]
+            : [new CreateOperation(TopicPaths.ConfigRoot, null, AclEntry.Open), root];
+        foreach (CreateOperation parent in parents)
         {
             ZNodeReply made = await _tree.RequestAsync(ZNodeCaller.Service, parent);
             if (!made.IsOk && made.Error != ZNodeError.NodeExists)

@@ -23,6 +23,8 @@ internal sealed partial class MetadataWatch(ICoordination tree, ZNodeOptions opt
         (TopicPaths.Deletions, WatchKinds.PersistentRecursive),
         (BrokerPaths.Ids, WatchKinds.PersistentRecursive),
         (BrokerPaths.Controller, WatchKinds.PersistentRecursive),
+        (BrokerPaths.Subscriptions, WatchKinds.PersistentRecursive),
+        (DelegationStore.Root, WatchKinds.PersistentRecursive),
         .. SecurityPaths.Roots.Select(root => (root.Path, WatchKinds.PersistentRecursive)),
     ];
 

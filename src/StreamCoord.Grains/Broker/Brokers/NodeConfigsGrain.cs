@@ -1,5 +1,6 @@
 using StreamCoord.Brokers;
 using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.Security;
 
 namespace StreamCoord.Grains.Brokers;
 
@@ -12,7 +13,7 @@ internal interface INodeConfigsGrain : IGrainWithStringKey
 }
 
 /// <inheritdoc cref="INodeConfigsGrain"/>
-[NodePlacement, GrainType(TypeName)]
+[NodePlacement, GrainType(TypeName), Capability(DelegationTokens.Capability)]
 internal sealed class NodeConfigsGrain(Lazy<IEnumerable<IBroker>> own) : Grain, INodeConfigsGrain
 {
     public const string TypeName = "node-configs";

@@ -10,7 +10,7 @@ internal sealed class OwnedRoots(ServiceTree tree)
     private const string ConfigRoot = TopicPaths.ConfigRoot;
 
     /// <summary>Restricts all access to the service and the super user.</summary>
-    private static readonly IReadOnlyList<AclEntry> Secret = [new(ZNodePermissions.None, "world", "anyone")];
+    public static IReadOnlyList<AclEntry> Secret { get; } = [new(ZNodePermissions.None, "world", "anyone")];
 
     /// <summary>The ACL for a root and its descendants.</summary>
     public static IReadOnlyList<AclEntry> AclOf(OwnedRoot root) => root.IsSecret ? Secret : AclEntry.ReadOnly;

@@ -7,8 +7,13 @@ using StreamCoord.ZNodes;
 namespace StreamCoord.Grains.Security;
 
 /// <summary>Writes ACLs, credentials and quotas in Kafka's ZooKeeper format. Znode versions detect concurrent writes.</summary>
-internal sealed class SecurityStore(ServiceTree tree, OwnedRoots roots, SecurityFollower follower, IEventLog? events = null)
-    : ISecurityStore
+internal sealed class SecurityStore(
+    ServiceTree tree,
+    OwnedRoots roots,
+    SecurityFollower follower,
+    IEventLog? events = null,
+    IDelegationTokens? tokens = null
+) : ISecurityStore
 {
     private const int AttemptsMax = 20;
     private static readonly StoreOutcome Contended = StoreOutcome.Refused(
@@ -70,9 +75,10 @@ internal sealed class SecurityStore(ServiceTree tree, OwnedRoots roots, Security
     }
 
     /// <inheritdoc/>
-    public Task<StoreOutcome> AlterUserAsync(string user, IReadOnlyDictionary<SaslMechanism, ScramCredential?> changes)
+    public async Task<StoreOutcome> AlterUserAsync(string user, IReadOnlyDictionary<SaslMechanism, ScramCredential?> changes)
     {
-        return GuardAsync(() => ChangeConfigAsync(new QuotaEntity(user, null), config =>
+        bool isDeleted = false;
+        StoreOutcome outcome = await GuardAsync(() => ChangeConfigAsync(new QuotaEntity(user, null), config =>
             {
                 SaslMechanism[] missing =
                 [
@@ -86,8 +92,22 @@ internal sealed class SecurityStore(ServiceTree tree, OwnedRoots roots, Security
                 {
                     Set(config, mechanism.Name(), credential?.Write());
                 }
+                isDeleted = changes.Count > 0 && EntityConfigs.Credentials(config) is null;
                 return StoreOutcome.Done;
             }));
+        if (
+            outcome.Error == ErrorCode.None
+            && isDeleted
+            && tokens is not null
+            && await tokens.RevokeAllAsync(user) is { Message: { } cause }
+        )
+        {
+            return StoreOutcome.Refused(
+                ErrorCode.UnknownServerError,
+                $"User '{user}' is deleted, but may still have delegation tokens. Revoke them with 'streamcoord tokens revoke'. {cause}"
+            );
+        }
+        return outcome;
     }
 
     /// <inheritdoc/>

@@ -11,6 +11,7 @@ using StreamCoord.Gateway.ZooKeeper;
 using StreamCoord.Grains.Backups;
 using StreamCoord.Grains.Balancing;
 using StreamCoord.Grains.Brokers;
+using StreamCoord.Grains.ClientMetrics;
 using StreamCoord.Grains.Clocks;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Embedding;
@@ -24,6 +25,7 @@ using StreamCoord.Grains.Mirrors;
 using StreamCoord.Grains.Partitions;
 using StreamCoord.Grains.Problems;
 using StreamCoord.Grains.SchemaStore;
+using StreamCoord.Grains.Security;
 using StreamCoord.Grains.Shares;
 using StreamCoord.Grains.Startup;
 using StreamCoord.Grains.Tiering;
@@ -113,6 +115,7 @@ internal static class SiloApplication
             SigningSecret = resources.SigningSecret,
             Tokens = provider.GetService<ITokenVerifier>(),
             Kerberos = provider.GetService<KerberosLogins>(),
+            Delegations = provider.GetRequiredService<IDelegationTokens>(),
         });
         options.HttpGateway.AdvertisedEndpoint = options.Listeners.HttpAdvertised;
         builder.Services.AddHttpGateway(options.HttpGateway).AddSingleton<RegistryServices>();
@@ -140,6 +143,7 @@ internal static class SiloApplication
             .AddTopicServices(resources.Store, options.Topics)
             .AddBrokers()
             .AddEvents()
+            .AddDelegationTokens(options.Delegation)
             .AddSchemas(options.Schemas)
             .AddGroups(options.Groups)
             .AddShares()
@@ -148,6 +152,7 @@ internal static class SiloApplication
             .AddFigures(new FigureOptions(options.KeepsFigures))
             .AddProblems()
             .AddLogLevels()
+            .AddClientMetrics(options.ClientMetrics)
             .AddBalancing(options.Balance)
             .AddTransactions(options.Transactions);
         if (resources.Store.IsShared)

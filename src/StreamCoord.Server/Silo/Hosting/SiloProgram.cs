@@ -117,7 +117,7 @@ internal sealed class SiloProgram(TextWriter output, TextWriter error)
             builder.Logging.AddSiloConsole(configuration, levels, () => running?.IsStopping == true);
             builder.Services.Configure<ConsoleLifetimeOptions>(lifetime => lifetime.SuppressStatusMessages = true);
             builder.Services.AddSingleton<IFatalErrorHandler>(services => new FatalErrors(exit, services));
-            builder.Services.AddTelemetry(configuration, resources.Identity);
+            builder.AddTelemetry(configuration, resources.Identity);
         }) { OwnsProcess = true };
         await using SiloHost host = running = await SiloHost.StartAsync(resources, setup, CancellationToken.None);
         if (await host.TryServeAsync())

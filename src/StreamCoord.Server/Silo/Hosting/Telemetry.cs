@@ -3,14 +3,15 @@ using OpenTelemetry;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Resources;
 using OpenTelemetry.Trace;
+using StreamCoord.Grains.ClientMetrics;
+using StreamCoord.Silo.Connections;
+using StreamCoord.Silo.Options;
 
 namespace StreamCoord.Silo.Hosting;
 
 /// <summary>Metrics and traces of the silo.</summary>
 internal static class Telemetry
 {
-    private const string OtlpEndpoint = "OTEL_EXPORTER_OTLP_ENDPOINT";
-
     private const string QueuesMeter = "StreamCoord.Queues";
     private const string RequestsMeter = "Microsoft.AspNetCore.Hosting";
 
@@ -39,28 +40,31 @@ internal static class Telemetry
     ];
 
     /// <summary>
-    /// Collects metrics for <c>GET /metrics</c>. If <c>OTEL_EXPORTER_OTLP_ENDPOINT</c> is set, also exports metrics and traces to that
-    /// collector. Otherwise tracing is off.
+    /// Collects metrics for <c>GET /metrics</c>. If <c>OTEL_EXPORTER_OTLP_ENDPOINT</c> is set, also exports metrics, traces and the
+    /// metrics of Kafka clients to that collector. Otherwise tracing is off.
     /// </summary>
     /// <exception cref="StartRefusedException">The collector address is not a URL.</exception>
-    public static void AddTelemetry(this IServiceCollection services, IConfiguration configuration, ClusterIdentity identity)
+    public static void AddTelemetry(this WebApplicationBuilder builder, IConfiguration configuration, ClusterIdentity identity)
     {
-        services.AddSingleton<FamiliarMetrics>();
-        OpenTelemetryBuilder telemetry = services
-            .AddOpenTelemetry()
+        builder.Services.AddSingleton<FamiliarMetrics>();
+        OpenTelemetryBuilder telemetry = builder
+            .Services.AddOpenTelemetry()
             .ConfigureResource(resource => resource.AddService("streamcoord", serviceInstanceId: identity.NodeId.ToString()))
             .WithMetrics(metrics => metrics.AddMeter(Meters).AddView(Bound).AddView(FamiliarMetrics.Rename).AddPrometheusExporter());
-        if (configuration[OtlpEndpoint] is { Length: > 0 } collector)
+        if (CollectorSettings.Read(configuration) is { } collector)
         {
-            if (!Uri.TryCreate(collector, UriKind.Absolute, out Uri? uri) || uri.Scheme is not ("http" or "https"))
-            {
-                throw new StartRefusedException(
-                    $"{OtlpEndpoint} is '{collector}': expected the URL of a collector, such as http://localhost:4317."
-                );
-            }
+            // The exporter reads its settings from the application's configuration, which is otherwise empty.
+            builder.Configuration.AddInMemoryCollection(
+                configuration.AsEnumerable().Where(setting => setting.Key.StartsWith("OTEL_", StringComparison.OrdinalIgnoreCase))
+            );
             SendToCollector(telemetry);
+            builder.Services.ForwardClientMetrics(collector);
         }
     }
+
+    /// <summary>Sends the metrics that Kafka clients push to a collector.</summary>
+    public static void ForwardClientMetrics(this IServiceCollection services, CollectorSettings collector) =>
+        services.AddSingleton(collector).AddSingleton<IMetricsCollector, OtlpCollector>();
 
     // HTTP request metrics are exempt, because they are labelled by path, method and status.
     private static MetricStreamConfiguration? Bound(Instrument instrument) =>

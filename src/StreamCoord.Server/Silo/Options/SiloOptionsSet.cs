@@ -1,5 +1,6 @@
 using System.Net;
 using StreamCoord.Brokers;
+using StreamCoord.ClientMetrics;
 using StreamCoord.Gateway.Http;
 using StreamCoord.Gateway.Kafka;
 using StreamCoord.Gateway.ZooKeeper;
@@ -68,6 +69,10 @@ internal sealed class SiloOptionsSet
 
     public required KerberosOptions Kerberos { get; init; }
 
+    public required DelegationOptions Delegation { get; init; }
+
+    public required ClientMetricsOptions ClientMetrics { get; init; }
+
     /// <summary><c>Kafka:SaslUsers</c>: static users and their passwords. They can use every password mechanism and HTTP Basic.</summary>
     public required IReadOnlyDictionary<string, string> KafkaUsers { get; init; }
 
@@ -127,6 +132,8 @@ internal sealed class SiloOptionsSet
             Tls = tls,
             OAuth = oauth,
             Kerberos = kerberos,
+            Delegation = DelegationSettings.Read(settings),
+            ClientMetrics = ClientMetricsSettings.Read(settings),
             KafkaGateway = KafkaSettings.Read(settings, oauth, kerberos),
             ZooKeeperGateway = ZooKeeperSettings.Read(settings, listeners.ZooKeeper),
             KafkaUsers = UserList.Read(settings, "Kafka:SaslUsers"),

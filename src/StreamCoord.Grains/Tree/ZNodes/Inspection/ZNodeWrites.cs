@@ -17,6 +17,8 @@ internal sealed class ZNodeWrites(ServiceRoot root)
         "/config/clients/",
         "/config/ips/",
         "/kafka-acl",
+        "/streamcoord/client-metrics/",
+        "/streamcoord/delegation-tokens/",
     ];
 
     private readonly string[] _prefixes = [.. Managed.Select(root.ToAbsolute)];

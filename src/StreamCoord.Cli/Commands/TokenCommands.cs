@@ -1,0 +1,89 @@
+using System.CommandLine;
+using System.Globalization;
+using System.Net.Http.Json;
+using System.Text.Json.Nodes;
+using StreamCoord.Api;
+using StreamCoord.Api.Models;
+using StreamCoord.Cli.Arguments;
+using StreamCoord.Cli.Output;
+
+namespace StreamCoord.Cli.Commands;
+
+/// <summary>The equivalent of kafka-delegation-tokens.</summary>
+internal static class TokenCommands
+{
+    private const string Path = "/v1/tokens";
+
+    private static readonly Argument<string> Id = new("id") { Description = "The token's id." };
+    private static readonly Option<string?> Owner = new("--owner") { Description = "The user that it logs in as. Default: you." };
+    private static readonly Option<string[]> Renewers = new("--renewer") { Description = "Another user who may renew it. Repeatable." };
+    private static readonly Option<long?> Lifetime = Flags.Duration(
+        "--lifetime",
+        "How long renewals can keep it valid. Default: the limit."
+    );
+
+    public static CommandGroup All() =>
+        new(
+            "tokens",
+            "Delegation tokens: temporary passwords for the Kafka clients of a job.",
+            [
+                (new Command("list", "List the tokens that you may see."), ListAsync),
+                (new Command("create", "Create a token, and print its password.") { Owner, Renewers, Lifetime }, CreateAsync),
+                (new Command("renew", "Postpone a token's expiry.") { Id }, RenewAsync),
+                (new Command("revoke", "Delete a token, and disconnect its clients.") { Id }, RevokeAsync),
+            ]
+        );
+
+    private static async Task<int> ListAsync(Invocation call)
+    {
+        List<TokenSummary> tokens = await call.ListAllAsync<TokenSummary>(Path);
+        var columns = new Columns("ID", "OWNER", "REQUESTER", "RENEWERS", "EXPIRES", "RENEWABLE-UNTIL");
+        foreach (TokenSummary token in tokens)
+        {
+            string renewers = string.Join(',', token.Renewers.DefaultIfEmpty("-"));
+            columns.Add(token.Id, token.Owner, token.Requester, renewers, Time(token.ExpiresAt), Time(token.RenewableUntil));
+        }
+        call.Print(tokens, () => columns.WriteTo(call.Out));
+        return ExitCodes.Done;
+    }
+
+    private static async Task<int> CreateAsync(Invocation call)
+    {
+        var creation = new TokenCreation(
+            call.Value(Owner) is { } owner ? NameOf(owner) : null,
+            [.. (call.Value(Renewers) ?? []).Select(NameOf)],
+            call.Value(Lifetime)
+        );
+        using HttpContent body = JsonContent.Create(creation, ApiJson.Default.TokenCreation);
+        CreatedToken created = await call.Gateway.SendAsync<CreatedToken>(HttpMethod.Post, Path, body, call.Stop);
+        call.Print(
+            created,
+            $"""
+            Created a token for {created.Token.Owner}, which expires at {Time(created.Token.ExpiresAt)}. Log in with SCRAM and:
+            username="{created.Token.Id}" password="{created.Password}" tokenauth="true"
+            """
+        );
+        return ExitCodes.Done;
+    }
+
+    private static async Task<int> RenewAsync(Invocation call)
+    {
+        TokenSummary token = await call.Gateway.SendAsync<TokenSummary>(HttpMethod.Post, $"{PathOf(call)}/renew", null, call.Stop);
+        call.Print(token, $"Token {token.Id} now expires at {Time(token.ExpiresAt)}.");
+        return ExitCodes.Done;
+    }
+
+    private static async Task<int> RevokeAsync(Invocation call)
+    {
+        await call.Gateway.SendAsync(HttpMethod.Delete, PathOf(call), null, call.Stop);
+        call.Print(new JsonObject { ["revoked"] = call.Value(Id) }, $"Revoked token {call.Value(Id)}.");
+        return ExitCodes.Done;
+    }
+
+    private static string PathOf(Invocation call) => $"{Path}/{ApiClient.Escape(call.Value(Id))}";
+
+    private static string NameOf(string user) => user.Split(':', 2) is ["User", var name] ? name : user;
+
+    private static string Time(long timestamp) =>
+        DateTimeOffset.FromUnixTimeMilliseconds(timestamp).ToString("yyyy-MM-ddTHH:mm:ssZ", CultureInfo.InvariantCulture);
+}

@@ -1,0 +1,21 @@
+using StreamCoord.ClientMetrics;
+using StreamCoord.Grains.Cluster;
+
+namespace StreamCoord.Grains.ClientMetrics;
+
+/// <summary>Lists the clients that push their metrics to a node. Key: the node.</summary>
+[Alias("StreamCoord.INodeClientsGrain")]
+internal interface INodeClientsGrain : IGrainWithStringKey
+{
+    [Alias("List")]
+    Task<ClientReport[]> List();
+}
+
+/// <inheritdoc cref="INodeClientsGrain"/>
+[NodePlacement, GrainType(TypeName)]
+internal sealed class NodeClientsGrain(RecentClients clients) : Grain, INodeClientsGrain
+{
+    public const string TypeName = "node-clients";
+
+    public Task<ClientReport[]> List() => Task.FromResult(clients.List());
+}
