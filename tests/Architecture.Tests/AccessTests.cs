@@ -7,13 +7,14 @@ namespace StreamCoord.Architecture.Tests;
 /// </summary>
 public sealed class AccessTests
 {
-    /// <summary>Handlers that run before authentication or reject every request.</summary>
+    /// <summary>Handlers that run before authentication, and those with which a client reports on itself.</summary>
     private static readonly string[] ForEverybody =
     [
         "ApiVersionsHandler",
         "SaslHandshakeHandler",
         "SaslAuthenticateHandler",
-        "DisabledApiHandler",
+        "GetTelemetrySubscriptionsHandler",
+        "PushTelemetryHandler",
     ];
 
     [Fact]

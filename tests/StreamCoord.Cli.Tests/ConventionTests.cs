@@ -9,7 +9,7 @@ public sealed partial class ConventionTests
 {
     private static readonly Type[] Numbers = [typeof(short), typeof(int), typeof(long)];
 
-    [GeneratedRegex("timeout|-ttl|delay|interval|-ms$|^--since$")]
+    [GeneratedRegex("timeout|lifetime|-ttl|delay|interval|-ms$|^--since$")]
     private static partial Regex DurationName { get; }
 
     [GeneratedRegex("size|throttle|bytes")]

@@ -78,6 +78,29 @@ public sealed class UpgradeTests(SharedCluster shared, PostgreSqlServer server, 
         );
     }
 
+    // An older silo would refuse a login with a token. It ignores subscriptions, and is not asked for its clients.
+    private static async Task CheckTokensAndSubscriptionsAsync(TestCluster cluster, ClusterNode upgraded)
+    {
+        string subscription = $"/v1/client-subscriptions/of-{upgraded.Number}";
+        Assert.Equal(
+            HttpStatusCode.NoContent,
+            await SendAsync(HttpMethod.Put, subscription, """{"metrics":["*"],"match":["client_id=x"]}""")
+        );
+        Assert.Equal(HttpStatusCode.OK, await SendAsync(HttpMethod.Get, "/v1/clients", null));
+        Assert.Equal(
+            cluster.Nodes.All(node => node.Build is null) ? HttpStatusCode.Created : HttpStatusCode.BadRequest,
+            await SendAsync(HttpMethod.Post, "/v1/tokens", """{"owner":"alice"}""")
+        );
+
+        async Task<HttpStatusCode> SendAsync(HttpMethod method, string path, string? body) =>
+            (
+                await Poll.ForAsync(
+                    () => TestCluster.SendAsync(upgraded, method, path, body),
+                    each => each is { Status: not HttpStatusCode.ServiceUnavailable }
+                )
+            )!.Status;
+    }
+
     // An upgraded cluster keeps Kafka's rule until its operator asks, which is refused until the last silo is upgraded.
     private static async Task CheckCommitRuleAsync(TestCluster cluster, ClusterNode upgraded, bool isUpgrade)
     {
@@ -134,6 +157,7 @@ public sealed class UpgradeTests(SharedCluster shared, PostgreSqlServer server, 
             await CheckNewTopicConfigAsync(cluster, node, "remote.storage.enable");
             await CheckNewTopicConfigAsync(cluster, node, "streamcoord.delete.finished.jobs");
             await CheckQueuesAsync(cluster, node);
+            await CheckTokensAndSubscriptionsAsync(cluster, node);
             await CheckCommitRuleAsync(cluster, node, isUpgrade);
         }
         await cluster.AwaitCommitRuleAsync(isMajority: true, traffic.TopicId);
