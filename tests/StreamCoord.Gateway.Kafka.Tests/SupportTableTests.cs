@@ -56,6 +56,8 @@ public sealed class SupportTableTests(SiloFixture fixture)
         - [Share groups](../queues.md#differences-from-kafka) and [streams groups](../kafka-streams.md) have their own pages.
         - With KIP-890, a producer whose transaction has timed out aborts it and continues; a commit gets INVALID_TXN_STATE.
           In the older flow, it is fenced.
+        - Another connection can commit a transaction with its producer id and epoch, as Flink does when it recovers. A repeated
+          commit succeeds until the transactional id is used again. Unlike in Kafka, it does so also in the other flow.
         - TxnOffsetCommit 6 reports a member of an unknown group as ILLEGAL_GENERATION, like the earlier versions.
 
         ## Administration

@@ -58,6 +58,8 @@ internal sealed class GrainOperations(SecureSiloFixture fixture) : IAsyncDisposa
         IConsumerGroupGrain.Describe: Describe Group
         IConsumerGroupGrain.Delete: Delete Group
         IConsumerGroupGrain.Maintain: silos
+        IStreamsGroupGrain.Heartbeat: silos
+        IStreamsGroupGrain.Describe: silos
         IShareGroupGrain.Heartbeat: Read Group, Describe Topic
         IShareGroupGrain.Describe: Describe Group
         IShareGroupGrain.DescribeProgress: Describe Group
