@@ -94,7 +94,7 @@ public sealed partial class ClientMatrixTests
             | Java's producer | idempotence, every compression, headers, transactions with offsets, fencing, Flink's commits |
             | Java's consumer | groups of both protocols, commits, rebalances, `read_committed` |
             | Java's share consumer | accept, release, reject, the delivery limit, two members on one partition |
-            | Kafka Streams, `kafka-streams-groups.sh` | exactly-once counts under both protocols, killed instances and silos, standbys, resets |
+            | Kafka Streams, `kafka-streams-groups.sh` | exact counts under both protocols, killed instances and silos, standbys, resets |
             | `kafka-topics.sh`, `kafka-configs.sh`, `kafka-acls.sh` | creating, changing, listing and deleting |
             | `kafka-consumer-groups.sh`, `kafka-share-groups.sh` | listing, lag, resetting offsets, deleting |
             | `kafka-delegation-tokens.sh`, `kafka-client-metrics.sh` | every action, a login with a token, a consumer's metrics |

@@ -36,6 +36,31 @@ public sealed class ScrubTests
         Assert.Equal(3, (await log.ReadAllAsync()).Count);
     }
 
+    /// <summary>Otherwise no follower could get the last batch, and the partition would refuse writes.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task AWrongLength_IsRepairedFromAShorterCopy_IfTheRestIsIntact(bool isRestDamaged)
+    {
+        await using LogHarness log = await FillAsync(),
+            copy = await FillAsync();
+        await copy.Log.TruncateAsync(new Offset(2));
+        string segment = Assert.Single(log.Simulated.Find(".log"));
+        byte[] whole = log.Simulated.Read(segment);
+        log.Simulated.FlipBit(segment, (whole.Length / 3) + 11, bit: 2);
+        if (isRestDamaged)
+        {
+            log.Simulated.FlipBit(segment, whole.Length - 3, bit: 2);
+        }
+        byte[] damaged = log.Simulated.Read(segment);
+        CopyReader reader = async (from, maxBytes) => (await copy.Log.ReadForReplicaAsync(from, maxBytes)).Data;
+
+        await new LogScrubber(log.Log, [reader], _ => Task.CompletedTask).ScrubSegmentAsync(Offset.Zero);
+
+        Assert.Equal(isRestDamaged ? damaged : whole, log.Simulated.Read(segment));
+        Assert.Equal(isRestDamaged ? new Offset(1) : null, log.Log.DamagedFrom);
+    }
+
     [Fact]
     public async Task WithoutACopy_DamageIsReported_AndLeftInPlace()
     {

@@ -55,7 +55,7 @@ public sealed partial class LogScrubber(PartitionLog log, IEnumerable<CopyReader
         {
             if (
                 await TryReadAsync(copy, Offset.Max(damage.From, log.StartOffset), (int)sizeBytes) is { } batches
-                && await RunAsync(() => scan.TryOverwrite(damage, batches))
+                && await RunAsync(() => scan.TryOverwrite(damage, batches, (int)sizeBytes))
             )
             {
                 log.Context.Metrics.Repaired();
@@ -69,25 +69,21 @@ public sealed partial class LogScrubber(PartitionLog log, IEnumerable<CopyReader
         }
     }
 
-    // Returns null unless the copy's batches from this offset on have exactly this size.
+    // Returns the copy's batches from this offset on, up to this size or the copy's end. Null if there are none, or they exceed the size.
     private static async Task<byte[]?> TryReadAsync(CopyReader copy, Offset from, int sizeBytes)
     {
         var found = new ArrayBufferWriter<byte>(sizeBytes);
         while (found.WrittenCount < sizeBytes)
         {
             using RecordData? data = await copy(from, sizeBytes - found.WrittenCount);
-            if (data is not { Bytes.IsEmpty: false })
-            {
-                return null;
-            }
             int before = found.WrittenCount;
-            from = Take(data.Bytes.Span, found, sizeBytes, from);
+            from = data is null ? from : Take(data.Bytes.Span, found, sizeBytes, from);
             if (found.WrittenCount == before)
             {
-                return null;
+                break;
             }
         }
-        return found.WrittenCount == sizeBytes ? found.WrittenSpan.ToArray() : null;
+        return found.WrittenCount > 0 && found.WrittenCount <= sizeBytes ? found.WrittenSpan.ToArray() : null;
     }
 
     private static Offset Take(ReadOnlySpan<byte> bytes, ArrayBufferWriter<byte> found, int sizeBytes, Offset next)

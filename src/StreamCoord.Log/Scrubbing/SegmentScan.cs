@@ -94,12 +94,15 @@ internal sealed class SegmentScan : IDisposable
     }
 
     /// <summary>Replaces the damaged bytes, if these batches are what the log must have there. Durable on return.</summary>
-    /// <remarks>A crash leaves the range damaged or repaired, because only its own bytes are written.</remarks>
-    public bool TryOverwrite(DamagedRange damage, byte[] batches)
+    /// <remarks>
+    /// The batches may be only the start of the range, if the log's own bytes are intact after them. A wrong length hides all later
+    /// batches, and no copy has the uncommitted ones. A crash leaves the range damaged or repaired, because only its own bytes are written.
+    /// </remarks>
+    public bool TryOverwrite(DamagedRange damage, byte[] batches, int damagedBytes)
     {
         using (_log.Writer.Enter())
         {
-            if (!IsCurrent || !Fits(batches, damage))
+            if (!IsCurrent || !Fits(batches, damage, damagedBytes))
             {
                 return false;
             }
@@ -142,9 +145,22 @@ internal sealed class SegmentScan : IDisposable
         }
     }
 
-    private bool Fits(ReadOnlySpan<byte> bytes, DamagedRange damage)
+    private bool Fits(byte[] copied, DamagedRange damage, int damagedBytes)
     {
-        Offset next = damage.From;
+        if (Follow(copied, damage.From) is not { } copiedEnd || copiedEnd > _log.HighWatermark)
+        {
+            return false;
+        }
+        byte[] own = new byte[damagedBytes - copied.Length];
+        return _segment.Log.Read(own, damage.PositionBytes + copied.Length) == own.Length
+            && Follow(own, copiedEnd) is { } end
+            && (end == damage.To || (_mayHaveGaps && end < damage.To));
+    }
+
+    // Returns the offset after the bytes, if all of them are valid batches that may start at this offset.
+    private Offset? Follow(ReadOnlySpan<byte> bytes, Offset next)
+    {
+        int sizeBytes = 0;
         var batches = new BatchSequence(bytes);
         while (batches.MoveNext(out BatchHeader header, out ReadOnlySpan<byte> batch))
         {
@@ -155,10 +171,10 @@ internal sealed class SegmentScan : IDisposable
                 || BatchValidator.CheckStored(batch) != BatchProblem.None
             )
             {
-                return false;
+                return null;
             }
-            next = header.NextOffset;
+            (next, sizeBytes) = (header.NextOffset, sizeBytes + batch.Length);
         }
-        return next <= _log.HighWatermark && (next == damage.To || (_mayHaveGaps && next < damage.To));
+        return sizeBytes == bytes.Length ? next : null;
     }
 }

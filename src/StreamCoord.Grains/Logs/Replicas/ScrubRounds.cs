@@ -42,6 +42,12 @@ internal sealed class ScrubRounds(
 
     public IEnumerable<ClusterProblem> Problems => Damage.OfEach(replicas.Self, Findings, "topics verify");
 
+    // Damaged leaders without an in-sync replica to hand over to.
+    private IEnumerable<PartitionReplica> Stuck =>
+        replicas.All.Where(replica =>
+            replica is { IsLeading: true, Row: { HasOneCopy: false, InSync.Members.Count: 1 }, Log.DamagedFrom: not null }
+        );
+
     private IEnumerable<string> Findings
     {
         get
@@ -52,12 +58,7 @@ internal sealed class ScrubRounds(
                 yield return $"Node {replicas.Self} has damaged records in {damaged} partition(s) without another replica. "
                     + "Its log names them. Restore them from a backup, or delete the records up to the damage.";
             }
-            if (
-                replicas.All.FirstOrDefault(replica =>
-                    replica is { IsLeading: true, Row: { HasOneCopy: false, InSync.Members.Count: 1 }, Log.DamagedFrom: not null }
-                ) is
-                { } stuck
-            )
+            if (Stuck.FirstOrDefault() is { } stuck)
             {
                 yield return $"Node {replicas.Self} has the only copy of damaged records in partition {stuck.Partition} "
                     + $"of topic {context.Topics.Of(stuck.TopicId)}, so the other replicas cannot catch up. "
@@ -72,6 +73,11 @@ internal sealed class ScrubRounds(
 
     protected override async Task RunRoundAsync(CancellationToken stopping)
     {
+        // These may refuse writes, so they do not wait for the next pass.
+        foreach (PartitionReplica replica in Stuck.ToArray())
+        {
+            await ScrubberOf(replica, stopping).ScrubSegmentAsync(replica.Log.DamagedFrom ?? replica.Log.EndOffset);
+        }
         long nowMs = Time.GetUtcNow().ToUnixTimeMilliseconds();
         _position ??= await logs.ReadScrubPositionAsync();
         // A clock that was set back must not postpone the next pass.
@@ -112,18 +118,23 @@ internal sealed class ScrubRounds(
         {
             return;
         }
-        IEnumerable<CopyReader> copies = row
-            .Replicas.Where(node => node != replicas.Self)
-            .Select(node => new CopyReader(
-                (from, maxBytes) => context.Peers.ReadCommittedAsync(node, row.TopicId, row.Partition, from, maxBytes)
-            ));
-        var scrubber = new LogScrubber(replica.Log, copies, sizeBytes => PayAsync(sizeBytes, stopping));
+        LogScrubber scrubber = ScrubberOf(replica, stopping);
         for (Offset? next = first; next is { } from && !replica.IsRemoved; next = await scrubber.ScrubSegmentAsync(from))
         {
             await PayAsync(SegmentBytesMin, stopping);
             _position = new ScrubPosition(startedMs, (row.TopicId, row.Partition, from));
             await (context.Clock.NowMs - _savedMs < SaveIntervalMs ? Task.CompletedTask : SaveAsync(_position));
         }
+    }
+
+    private LogScrubber ScrubberOf(PartitionReplica replica, CancellationToken stopping)
+    {
+        IEnumerable<CopyReader> copies = replica
+            .Row.Replicas.Where(node => node != replicas.Self)
+            .Select(node => new CopyReader(
+                (from, maxBytes) => context.Peers.ReadCommittedAsync(node, replica.TopicId, replica.Partition, from, maxBytes)
+            ));
+        return new LogScrubber(replica.Log, copies, sizeBytes => PayAsync(sizeBytes, stopping));
     }
 
     private async Task PayAsync(long sizeBytes, CancellationToken stopping)
