@@ -12,6 +12,14 @@ public sealed class AccessCommandTests(OneSilo silo)
         Assert.Equal(ExitCodes.Refused, (await silo.RunAsync(["users", "delete", "tool/user"])).Code);
     }
 
+    [Theory]
+    [InlineData("write topic __consumer_offsets", "may not Write Topic __consumer_offsets, because no client may")]
+    [InlineData("read topic __streamcoord_events", "may not Read Topic __streamcoord_events")]
+    [InlineData("read topic __consumer_offsets", "may Read Topic __consumer_offsets")]
+    [InlineData("create_tokens user zed", "User User:zed")]
+    public async Task AnExplanation_KnowsInternalTopics_AndTheNamesOfUsers(string request, string expected) =>
+        Assert.Contains(expected, (await silo.RunAsync(["explain", "access", "eve", .. request.Split(' ')])).Done().Out);
+
     [Fact]
     public async Task Roles_AreAssignedExplainedAndRevoked()
     {

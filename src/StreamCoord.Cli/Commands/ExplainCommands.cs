@@ -11,7 +11,10 @@ internal static class ExplainCommands
     private static readonly Argument<string> Name = new("name") { Description = "Its name or id." };
     private static readonly Argument<string> User = new("user") { Description = "The user, such as alice." };
     private static readonly Argument<string> Operation = new("operation") { Description = "Such as read, write or alter_configs." };
-    private static readonly Argument<string> Type = new("type") { Description = "topic, group, transactional_id, subject or cluster." };
+    private static readonly Argument<string> Type = new("type")
+    {
+        Description = "topic, group, transactional_id, subject, user, delegation_token or cluster.",
+    };
     private static readonly Argument<string?> Resource = new("resource")
     {
         Description = "The resource's name. Not needed for the cluster.",

@@ -37,11 +37,12 @@ internal static class TokenCommands
     private static async Task<int> ListAsync(Invocation call)
     {
         List<TokenSummary> tokens = await call.ListAllAsync<TokenSummary>(Path);
-        var columns = new Columns("ID", "OWNER", "REQUESTER", "RENEWERS", "EXPIRES", "RENEWABLE-UNTIL");
+        var columns = new Columns("ID", "OWNER", "REQUESTER", "RENEWERS", "EXPIRES", "RENEWABLE-UNTIL", "ROLES");
         foreach (TokenSummary token in tokens)
         {
             string renewers = string.Join(',', token.Renewers.DefaultIfEmpty("-"));
-            columns.Add(token.Id, token.Owner, token.Requester, renewers, Time(token.ExpiresAt), Time(token.RenewableUntil));
+            string roles = string.Join(',', token.Roles.DefaultIfEmpty("-"));
+            columns.Add(token.Id, token.Owner, token.Requester, renewers, Time(token.ExpiresAt), Time(token.RenewableUntil), roles);
         }
         call.Print(tokens, () => columns.WriteTo(call.Out));
         return ExitCodes.Done;

@@ -1,25 +1,36 @@
 using StreamCoord.Api.Models;
 using StreamCoord.Events;
 using StreamCoord.Security;
+using StreamCoord.Topics;
+using StreamCoord.ZNodes;
 
 namespace StreamCoord.Gateway.Http.Explanations;
 
 /// <summary>Explains whether a user may perform an operation.</summary>
-internal sealed class AccessExplanationResource(ISecurityStore store, AuthorizationOptions options, EventResource events)
+internal sealed class AccessExplanationResource(
+    ISecurityStore store,
+    AuthorizationOptions options,
+    ZNodeOptions znodes,
+    EventResource events
+)
 {
     private const int AclsMax = 20;
     private const string UserPrefix = Principal.UserType + ":";
 
     public async Task<Explanation> GetAsync(HttpContext context)
     {
-        string user = Required(context, "user");
         AclResourceType type = Word(context, "resource_type", AclResourceType.Topic);
         var request = new AccessRequest(
-            Principal.User(user.StartsWith(UserPrefix, StringComparison.Ordinal) ? user[UserPrefix.Length..] : user),
+            UserOf(Required(context, "user")),
             RequestParameters.Query(context, "host") ?? AclRule.AnyHost,
             Word(context, "operation", AclOperation.Read),
             type,
-            type == AclResourceType.Cluster ? AclPattern.ClusterName : Required(context, "resource_name")
+            type switch
+            {
+                AclResourceType.Cluster => AclPattern.ClusterName,
+                AclResourceType.User => $"{UserOf(Required(context, "resource_name"))}",
+                _ => Required(context, "resource_name"),
+            }
         )
         {
             ClaimedRoles = RequestParameters.Query(context, "roles")?.Split(',').Select(name => Role.Prefix + name).ToHashSet(),
@@ -37,10 +48,27 @@ internal sealed class AccessExplanationResource(ISecurityStore store, Authorizat
             evidence.Add("Some ACLs apply to one address only. Specify the client's address to include them.");
         }
 
-        var explanation = new Explanation(request.Explain(acls, options), evidence, []);
+        var explanation = new Explanation(ExplainInternal(request) ?? request.Explain(acls, options), evidence, []);
         return context.AllowsCluster(AclOperation.Alter)
             ? await events.CompleteAsync(explanation, SubjectKinds.User, request.Principal.Name)
             : explanation;
+    }
+
+    private static Principal UserOf(string name) =>
+        Principal.User(name.StartsWith(UserPrefix, StringComparison.Ordinal) ? name[UserPrefix.Length..] : name);
+
+    // These are refused whatever the ACLs say.
+    private string? ExplainInternal(AccessRequest request)
+    {
+        string? reason = request switch
+        {
+            _ when request.Type != AclResourceType.Topic || !TopicName.IsInternal(request.Name) => null,
+            { Operation: AclOperation.Write or AclOperation.Create or AclOperation.Delete } => "no client may change an internal topic",
+            { Operation: not AclOperation.Read } => null,
+            { Name: IZNodeTreeGrain.TreeName } when !znodes.TopicReadable => $"ZNodes:{nameof(znodes.TopicReadable)} is off",
+            _ => JournalTopics.Contains(request.Name) ? "only the silos read this topic" : null,
+        };
+        return reason is null ? null : $"{request.Principal} may not {request.Operation} Topic {request.Name}, because {reason}.";
     }
 
     private static string Required(HttpContext context, string name) =>

@@ -34,8 +34,8 @@ internal sealed class RoleResource(ISecurityStore store)
     public async Task AlterAsync(HttpContext context, bool isAssigned)
     {
         StoreOutcome outcome = await store.AlterRoleAsync(
-            RequestParameters.Route(context, "user"),
-            RequestParameters.Route(context, "role"),
+            Without($"{Principal.UserType}:", RequestParameters.Route(context, "user")),
+            Without(Role.Prefix, RequestParameters.Route(context, "role")),
             isAssigned
         );
         if (outcome.Error == ErrorCode.ResourceNotFound)
@@ -45,4 +45,7 @@ internal sealed class RoleResource(ISecurityStore store)
         RequestException.ThrowIfFailed(outcome.Error, outcome.Message);
         context.Response.StatusCode = StatusCodes.Status204NoContent;
     }
+
+    private static string Without(string prefix, string name) =>
+        name.StartsWith(prefix, StringComparison.Ordinal) ? name[prefix.Length..] : name;
 }

@@ -81,5 +81,13 @@ internal static class TokenResource
     }
 
     private static TokenSummary Summarize(DelegationToken token) =>
-        new(token.Id, token.Owner, token.Requester, token.Renewers, token.IssuedAtMs, token.ExpiresAtMs, token.RenewableUntilMs);
+        new(token.Id, token.Owner, token.Requester, token.Renewers, token.IssuedAtMs, token.ExpiresAtMs, token.RenewableUntilMs)
+        {
+            Roles =
+            [
+                .. (token.ClaimedRoles ?? Enumerable.Empty<string>())
+                    .Select(role => role[Role.Prefix.Length..])
+                    .Order(StringComparer.Ordinal),
+            ],
+        };
 }

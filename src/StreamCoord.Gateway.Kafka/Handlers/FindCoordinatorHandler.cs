@@ -14,16 +14,22 @@ namespace StreamCoord.Gateway.Kafka.Handlers;
 internal sealed class FindCoordinatorHandler(ICoordinators coordinators, IBrokers brokers)
     : ApiHandler<FindCoordinatorRequest, FindCoordinatorResponse>
 {
+    private const short FirstBatchedVersion = 4;
     private const sbyte TransactionKeyType = 1;
     private const sbyte ShareKeyType = 2;
 
     /// <summary>The placeholder broker in error responses.</summary>
     private static readonly LiveBroker None = new(new NodeId(-1), "", -1, null, null);
 
+    /// <summary>The default values of the fields that batched responses lack.</summary>
+    private static readonly LiveBroker Unused = new(new NodeId(0), "", 0, null, null);
+
     /// <inheritdoc/>
     protected override Task<FindCoordinatorResponse> HandleAsync(FindCoordinatorRequest request, KafkaRequestContext context)
     {
-        Outcome asked = Find(request.KeyType, request.Key, context);
+        // Batched requests have no single key. Authorizing it would record a denial.
+        Outcome asked =
+            context.Version >= FirstBatchedVersion ? new(ErrorCode.None, null, Unused) : Find(request.KeyType, request.Key, context);
         return Task.FromResult(
             new FindCoordinatorResponse
             {

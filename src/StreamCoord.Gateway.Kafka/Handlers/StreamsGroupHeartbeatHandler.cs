@@ -30,7 +30,10 @@ internal sealed class StreamsGroupHeartbeatHandler(IGrainFactory grains)
     {
         await context.Client.Offsets.SettleAsync();
         StreamsHeartbeatReply reply = await SendAsync(request, context);
-        return StreamsHeartbeats.Write(request.MemberId, reply.MissingTopics is [] ? reply : await CreateTopicsAsync(reply, context));
+        return StreamsHeartbeats.Write(
+            request.MemberId,
+            reply.MissingTopics is [] ? reply : await CreateTopicsAsync(request.GroupId, reply, context)
+        );
     }
 
     private async Task<StreamsHeartbeatReply> SendAsync(StreamsGroupHeartbeatRequest request, KafkaRequestContext context)
@@ -49,7 +52,7 @@ internal sealed class StreamsGroupHeartbeatHandler(IGrainFactory grains)
             : StreamsHeartbeatReply.Refused(ErrorCode.TopicAuthorizationFailed, Access.Refusal);
     }
 
-    private async Task<StreamsHeartbeatReply> CreateTopicsAsync(StreamsHeartbeatReply reply, KafkaRequestContext context)
+    private async Task<StreamsHeartbeatReply> CreateTopicsAsync(string groupId, StreamsHeartbeatReply reply, KafkaRequestContext context)
     {
         context.NameOrigin();
         string?[] outcomes = await Task.WhenAll(reply.MissingTopics.Take(CreationsMax).Select(topic => CreateAsync(topic, context)));
@@ -58,6 +61,7 @@ internal sealed class StreamsGroupHeartbeatHandler(IGrainFactory grains)
         {
             return reply with { HeartbeatIntervalMs = Math.Min(reply.HeartbeatIntervalMs, AfterCreationMs) };
         }
+        await grains.GetGrain<IStreamsGroupGrain>(groupId).ReportFailure(failures);
         return reply with
         {
             Statuses =

@@ -22,7 +22,12 @@ internal sealed class ConsumerRefusals(string groupId)
         new(ErrorCode.GroupMaxSizeReached, $"Group '{groupId}' has {membersMax} members, the limit set by {option}.");
 
     public GroupReply UnknownMember(string memberId) =>
-        new(ErrorCode.UnknownMemberId, $"Group '{groupId}' has no member '{memberId}'. Join again with epoch 0.");
+        new(
+            ErrorCode.UnknownMemberId,
+            memberId.Length == 0
+                ? $"Group '{groupId}' has members, and only they may change its offsets. Stop them first."
+                : $"Group '{groupId}' has no member '{memberId}'. Join again with epoch 0."
+        );
 
     public GroupReply UnknownInstance(string instanceId) =>
         new(ErrorCode.UnknownMemberId, $"Group '{groupId}' has no static member '{instanceId}'. Join again with epoch 0.");

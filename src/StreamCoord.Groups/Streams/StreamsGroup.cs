@@ -30,6 +30,9 @@ internal sealed class StreamsGroup(string groupId, StreamsGroupOptions options) 
 
     // The member that asked all to stop. Kept only in memory, until the group is empty.
     private string? _shutdownBy;
+
+    // Why the topics that this layout lacks could not be created.
+    private (TopologyLayout Layout, string Reason)? _creationFailure;
     private bool _isDead;
 
     /// <summary>Restores a stored group and restarts its members' timers.</summary>
@@ -172,6 +175,9 @@ internal sealed class StreamsGroup(string groupId, StreamsGroupOptions options) 
     /// <summary>Returns the tombstones that delete the group.</summary>
     public IReadOnlyList<StreamsGroupChange> ToDeletions() => Stored.ToDeletions();
 
+    /// <summary>Adds a reason to the description's problem, until the topics change.</summary>
+    public void NoteCreationFailure(string reason) => _creationFailure = (_members.Layout, reason);
+
     /// <summary>Describes the group on the current topics.</summary>
     public StreamsGroupDescription Describe(TopicImage image)
     {
@@ -184,7 +190,13 @@ internal sealed class StreamsGroup(string groupId, StreamsGroupOptions options) 
             TargetEpoch = Stored.TargetEpoch,
             Topology = layout.Topology,
             Tasks = layout.Tasks.ToDictionary(task => task, task => layout.InputsOf(task).ToArray()),
-            Problem = layout.Problem,
+            Problem =
+                layout is { MissingTopics: [_, ..], Problem: { } problem } && _creationFailure is var (failed, reason) && failed == layout
+                    ? problem with
+                    {
+                        Detail = $"{problem.Detail} {reason}",
+                    }
+                    : layout.Problem,
             Members =
             [
                 .. from member in Stored.Members.OrderBy(pair => pair.Key, StringComparer.Ordinal)

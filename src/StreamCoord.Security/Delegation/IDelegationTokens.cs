@@ -23,6 +23,6 @@ public interface IDelegationTokens
     /// <summary>Lets a token expire after a period from now. A negative period deletes it.</summary>
     Task<DelegationReply> ExpireAsync(DelegationCaller caller, string id, long periodMs);
 
-    /// <summary>Deletes the tokens that log in as a user.</summary>
-    Task<StoreOutcome> RevokeAllAsync(string owner);
+    /// <summary>Deletes the tokens that log in as a user, and those that it has created, whose passwords it knows.</summary>
+    Task<StoreOutcome> RevokeAllAsync(string user);
 }

@@ -146,6 +146,20 @@ public sealed class CopyTests(TwoSites sites) : MirrorTest(sites)
     }
 
     [Fact]
+    public async Task ARoleThatIsDeniedAccess_IsAWarning_UntilAUserHasIt()
+    {
+        string warning = $"deny access to the role '{Name}'";
+        await Source.RunAsync($"acls add --deny --principal Role:{Name} --operation Read --topic {Name}");
+        Assert.Contains(warning, await Target.RunAsync($"mirror check {Flags()}"));
+        await StartAsync("a");
+
+        Assert.Contains(warning, await MoveAsync("failover"));
+
+        await Target.RunAsync($"roles assign {Name} eve");
+        Assert.DoesNotContain(warning, await Target.RunAsync($"mirror status {Name}"));
+    }
+
+    [Fact]
     public async Task TheLimitAndAPause_HoldTheCopyBack()
     {
         await Source.WriteAsync(Name, $"{new string('a', 10_000)} b c");

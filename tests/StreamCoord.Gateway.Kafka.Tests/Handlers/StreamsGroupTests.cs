@@ -124,9 +124,16 @@ public sealed class StreamsGroupTests(SiloFixture fixture) : TopicTests(fixture)
 
         string detail = joined.Status!.Single(status => status.StatusCode == MissingInternalTopics).StatusDetail;
         Assert.Contains($"Could not create '{GroupId}-counts-changelog'", detail);
-        JsonElement topology = await GetAsync("topology");
+        // The other topic was created, which makes a failure from before then outdated.
+        JsonElement topology = await Poll.ForAsync(
+            async () =>
+            {
+                await Client.SendStreamsAsync(join);
+                return await GetAsync("topology");
+            },
+            json => json.GetProperty("problem").GetString()!.Contains("counts-changelog. Could not create")
+        );
         Assert.Equal("NotReady", topology.GetProperty("state").GetString());
-        Assert.Contains("counts-changelog", topology.GetProperty("problem").GetString());
     }
 
     [Fact]

@@ -59,6 +59,7 @@ internal sealed class GrainOperations(SecureSiloFixture fixture) : IAsyncDisposa
         IConsumerGroupGrain.Delete: Delete Group
         IConsumerGroupGrain.Maintain: silos
         IStreamsGroupGrain.Heartbeat: silos
+        IStreamsGroupGrain.ReportFailure: silos
         IStreamsGroupGrain.Describe: silos
         IShareGroupGrain.Heartbeat: Read Group, Describe Topic
         IShareGroupGrain.Describe: Describe Group

@@ -176,7 +176,7 @@ public sealed class ConsumerGroupProtocolTests : IAsyncDisposable
             ErrorCode.InvalidConfig,
             (await config.Alter([new ConfigChange(GroupConfigs.ConsumerHeartbeatIntervalMs, "1")], false)).Error
         );
-        Assert.Equal(ErrorCode.InvalidConfig, (await config.Alter([new ConfigChange("streams.session.timeout.ms", "50000")], false)).Error);
+        Assert.Equal(ErrorCode.InvalidConfig, (await config.Alter([new ConfigChange("unknown.session.timeout.ms", "50000")], false)).Error);
         Assert.Equal(
             ErrorCode.None,
             (await config.Alter([new ConfigChange(GroupConfigs.ConsumerHeartbeatIntervalMs, "6000")], true)).Error

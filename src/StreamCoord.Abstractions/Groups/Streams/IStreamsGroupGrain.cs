@@ -11,6 +11,10 @@ internal interface IStreamsGroupGrain : IGrainWithStringKey
     [Alias("Heartbeat")]
     Task<StreamsHeartbeatReply> Heartbeat(StreamsHeartbeatRequest request);
 
+    /// <summary>Says why internal topics could not be created, so that the group's description has the reason.</summary>
+    [Alias("ReportFailure")]
+    Task ReportFailure(string reason);
+
     /// <summary>Describes the group. A group of another type is not found.</summary>
     [Alias("Describe")]
     Task<StreamsGroupDescription> Describe();

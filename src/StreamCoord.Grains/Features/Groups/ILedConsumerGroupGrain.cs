@@ -18,6 +18,10 @@ internal interface ILedConsumerGroupGrain : IConsumerGroupGrain
     [Alias("StreamsHeartbeat")]
     Task<StreamsHeartbeatReply> StreamsHeartbeat(StreamsHeartbeatRequest request);
 
+    /// <inheritdoc cref="IStreamsGroupGrain.ReportFailure"/>
+    [Alias("ReportStreamsFailure")]
+    Task<GroupReply> ReportStreamsFailure(string reason);
+
     /// <inheritdoc cref="IStreamsGroupGrain.Describe"/>
     [Alias("DescribeStreams")]
     Task<StreamsGroupDescription> DescribeStreams();

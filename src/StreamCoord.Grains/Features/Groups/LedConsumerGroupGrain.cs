@@ -82,6 +82,16 @@ internal sealed class LedConsumerGroupGrain(
             StreamsHeartbeatReply.Refused
         );
 
+    public Task<GroupReply> ReportStreamsFailure(string reason) =>
+        RunAsync(
+            live =>
+            {
+                live.Streams?.NoteCreationFailure(reason);
+                return Task.FromResult(GroupReply.Done);
+            },
+            (error, message) => new GroupReply(error, message)
+        );
+
     public Task<StreamsGroupDescription> DescribeStreams() =>
         RunAsync(live => Task.FromResult(live.DescribeStreams()), StreamsGroupDescription.Refused);
 

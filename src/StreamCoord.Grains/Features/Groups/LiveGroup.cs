@@ -107,6 +107,9 @@ internal sealed partial class LiveGroup
 
     public bool HasMembers => _group.HasMembers;
 
+    /// <summary>Null for a group of another type.</summary>
+    public StreamsGroup? Streams => _streams?.Group;
+
     /// <summary>The monotonic clock used for deadlines: <see cref="ClockReading.SteadyMs"/>.</summary>
     public long NowMs => Now.SteadyMs;
 

@@ -19,6 +19,9 @@ internal sealed class StreamsGroupGrain(CoordinatorLocator leaders, StreamsGroup
             ? Task.FromResult(StreamsHeartbeatReply.Refused(ErrorCode.InvalidRequest, problem))
             : CallAsync(led => led.StreamsHeartbeat(request), StreamsHeartbeatReply.Refused, ErrorCode.CoordinatorNotAvailable);
 
+    public Task ReportFailure(string reason) =>
+        CallAsync(led => led.ReportStreamsFailure(reason), (error, message) => new GroupReply(error, message), ErrorCode.GroupIdNotFound);
+
     public Task<StreamsGroupDescription> Describe() =>
         CallAsync(led => led.DescribeStreams(), StreamsGroupDescription.Refused, ErrorCode.GroupIdNotFound);
 

@@ -110,7 +110,11 @@ internal sealed class MirrorCheck(MirrorServices services)
             [.. await FindLeftBehindAsync(source, survey, acls.Length, stop)]
         )
         {
-            Advice = [.. FindAdvice(survey, topics, [.. metadata.Topics.Keys.Where(IsOfStreamsApp).Except(topics)])],
+            Advice =
+            [
+                .. CopiedAcls.FindEmptyRoles(acls, services.Security.Current.Acls),
+                .. FindAdvice(survey, topics, [.. metadata.Topics.Keys.Where(IsOfStreamsApp).Except(topics)]),
+            ],
         };
     }
 

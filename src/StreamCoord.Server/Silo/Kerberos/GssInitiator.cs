@@ -47,6 +47,13 @@ internal sealed class GssInitiator(Keytab keytab, string principal) : IKerberosI
         {
             throw new SaslException($"{Gss.Missing} on every silo.");
         }
+        catch (SaslException)
+        {
+            // With an expired ticket in the cache, the library reports that instead of why it cannot get a new one.
+            _tickets?.Dispose();
+            _tickets = null;
+            throw;
+        }
         catch (IOException failure)
         {
             throw new SaslException($"The silo cannot pass the keytab to the Kerberos library: {failure.Message}");

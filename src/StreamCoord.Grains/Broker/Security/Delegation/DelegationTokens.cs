@@ -104,11 +104,11 @@ internal sealed class DelegationTokens(
                 : ChangeAsync(id, "Set the expiry of", token => DelegationRules.SetExpiry(caller, token, periodMs, NowMs))
         );
 
-    public async Task<StoreOutcome> RevokeAllAsync(string owner)
+    public async Task<StoreOutcome> RevokeAllAsync(string user)
     {
         try
         {
-            foreach (DelegationToken token in (await store.ListAsync()).Where(token => token.Owner == owner))
+            foreach (DelegationToken token in (await store.ListAsync()).Where(token => token.Owner == user || token.Requester == user))
             {
                 DelegationReply reply = await ChangeAsync(token.Id, "Revoked", DelegationReply.Done, deletes: true);
                 if (reply.Outcome.Error is not (ErrorCode.None or ErrorCode.DelegationTokenNotFound))

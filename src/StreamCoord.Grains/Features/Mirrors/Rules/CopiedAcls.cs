@@ -19,6 +19,18 @@ internal static class CopiedAcls
             _ => false,
         };
 
+    /// <summary>Warns of the roles that these ACLs deny something, but that no user has here. A mirror cannot copy that.</summary>
+    public static IEnumerable<string> FindEmptyRoles(IEnumerable<AclBinding> copied, AclSet local) =>
+        copied
+            .Where(acl => acl.Rule.Permission == AclEffect.Deny && acl.Rule.Principal.StartsWith(Role.Prefix, StringComparison.Ordinal))
+            .Select(acl => acl.Rule.Principal)
+            .Except(local.Roles.Values.SelectMany(roles => roles))
+            .Select(role => role[Role.Prefix.Length..])
+            .Select(role =>
+                $"Copied ACLs deny access to the role '{role}', but no user has it here, so they stop only those whose tokens claim it. "
+                + $"Run 'streamcoord roles assign {role} USER' for its users at the source."
+            );
+
     /// <summary>Returns what makes the ACLs here equal to the source's. The keys are hashes.</summary>
     /// <param name="source">The source's ACLs.</param>
     /// <param name="local">The ACLs here.</param>

@@ -4,6 +4,7 @@ using StreamCoord.Grains.Jobs;
 using StreamCoord.Mirrors;
 using StreamCoord.Partitions;
 using StreamCoord.Protocol.Kafka.Client;
+using StreamCoord.Security;
 
 namespace StreamCoord.Grains.Mirrors;
 
@@ -57,6 +58,17 @@ internal sealed class LiveMirror : IAsyncDisposable
     public GroupSync Groups { get; }
 
     public IZNodeMirror? ZNodes { get; }
+
+    /// <summary>Needs no source, so that it also shows after a failover.</summary>
+    public IEnumerable<string> AclWarnings
+    {
+        get
+        {
+            AclSet acls = _services.Security.Current.Acls;
+            IEnumerable<AclBinding> denying = acls.All.Where(acl => acl.Rule.Permission == AclEffect.Deny);
+            return CopiedAcls.FindEmptyRoles(denying.IntersectBy(Store.Mirror.CopiedAcls, CopiedAcls.Hash), acls);
+        }
+    }
 
     public KafkaCluster Source =>
         _cluster

@@ -153,7 +153,9 @@ internal static class MirrorFindings
             from warning in topic.Warnings
             group topic.Name by warning into same
             select $"Topic {Quote([.. same])}: {same.Key}";
-        foreach (string warning in stored.Concat(mirror.Groups.Warnings).Concat(mirror.ZNodes?.Status.Warnings ?? []))
+        foreach (
+            string warning in stored.Concat(mirror.AclWarnings).Concat(mirror.Groups.Warnings).Concat(mirror.ZNodes?.Status.Warnings ?? [])
+        )
         {
             yield return warning;
         }

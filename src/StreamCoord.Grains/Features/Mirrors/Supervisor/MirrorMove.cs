@@ -10,6 +10,9 @@ namespace StreamCoord.Grains.Mirrors;
 /// </summary>
 internal sealed class MirrorMove(LiveMirror mirror, string[]? names, TimeProvider time, CancellationToken stop)
 {
+    private const string StateMayDiffer =
+        " The state of a Kafka Streams application may not match its offsets, so it may count records twice or not at all. Reset it.";
+
     private static readonly TimeSpan PollDelay = TimeSpan.FromMilliseconds(50);
 
     // A source whose ends stay the same for this long counts as having no producers.
@@ -77,6 +80,7 @@ internal sealed class MirrorMove(LiveMirror mirror, string[]? names, TimeProvide
         await MakeWritableAsync(topic =>
             $"Failed over with {(mirror.FindLag(topic) is { } lag ? $"a known lag of {lag}" : "an unknown lag")}. {contact} "
             + "Later records and commits may be missing, and a transaction may be committed in only some of its partitions."
+            + (topic.Name.EndsWith("-changelog", StringComparison.Ordinal) ? StateMayDiffer : "")
         );
     }
 
