@@ -1,6 +1,5 @@
 using System.Text;
 using StreamCoord.Gateway.Kafka.Tests.Client;
-using StreamCoord.Gateway.Kafka.Tests.Rights;
 using StreamCoord.Protocol.Kafka.Messages;
 using StreamCoord.TestSupport;
 
