@@ -12,6 +12,6 @@ public interface IClientMetrics
     /// <summary>Accepts or refuses a push. It neither waits for the collector, nor keeps the payload's memory.</summary>
     Task<ErrorCode> PushAsync(ClientInstance client, MetricsPush push);
 
-    /// <summary>Lists the recent clients that have a subscription. Leaves out those of silos that do not respond.</summary>
+    /// <summary>Lists the recent clients that have a subscription. Throws if a live silo does not respond.</summary>
     Task<IReadOnlyList<ClientReport>> ListAsync();
 }

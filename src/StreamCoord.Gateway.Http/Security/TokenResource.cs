@@ -60,6 +60,7 @@ internal static class TokenResource
             ? new DelegationCaller(caller.Principal, caller.Allows)
             {
                 LacksOwnLogin = caller.Principal == Principal.Anonymous,
+                IsStoredUser = caller.AdmittedBy.Users.ContainsKey(caller.Principal.Name),
                 IsAdministrator = context.AllowsCluster(AclOperation.Alter),
                 ClaimedRoles = caller.ClaimedRoles,
             }

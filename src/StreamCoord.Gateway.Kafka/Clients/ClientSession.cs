@@ -102,6 +102,7 @@ internal sealed class ClientSession
         new(Principal, access.Allows)
         {
             LacksOwnLogin = Principal == Principal.Anonymous || Sasl.DelegationId is not null,
+            IsStoredUser = Sasl.IsStoredUser,
             ClaimedRoles = Sasl.ClaimedRoles,
         };
 

@@ -56,6 +56,9 @@ internal sealed class SaslExchange(
     /// <summary>The id of the delegation token of the last successful login; null for any other login.</summary>
     public string? DelegationId { get; private set; }
 
+    /// <summary>Whether the last successful login used a stored password.</summary>
+    public bool IsStoredUser { get; private set; }
+
     /// <summary>The session lifetime in milliseconds; 0 for unlimited.</summary>
     public long LifetimeMs => _user is null || IsInProgress ? 0 : _lifetimeMs;
 
@@ -211,6 +214,8 @@ internal sealed class SaslExchange(
         {
             throw new SaslException("The user cannot change during reauthentication.");
         }
+        IsStoredUser =
+            _mechanism is not (SaslMechanism.OAuthBearer or SaslMechanism.Gssapi) && _offeredToken is null && !users.IsConfigured(user);
         (_user, _mechanism, _scram, _gssapi, ExpectsBareToken) = (user, null, null, null, false);
         (ClaimedRoles, DelegationId, _authenticatedAt) = (_offeredRoles, _offeredToken?.Id, time.GetTimestamp());
         _lifetimeMs =

@@ -20,8 +20,6 @@ internal sealed class StreamsGroupHeartbeatHandler(IGrainFactory grains)
     /// <summary>The heartbeat interval after topics were created. The next heartbeat gets tasks, or creates more topics.</summary>
     private const int AfterCreationMs = 500;
 
-    private const int FailuresShownMax = 3;
-
     /// <inheritdoc/>
     protected override async Task<StreamsGroupHeartbeatResponse> HandleAsync(
         StreamsGroupHeartbeatRequest request,
@@ -56,18 +54,18 @@ internal sealed class StreamsGroupHeartbeatHandler(IGrainFactory grains)
     {
         context.NameOrigin();
         string?[] outcomes = await Task.WhenAll(reply.MissingTopics.Take(CreationsMax).Select(topic => CreateAsync(topic, context)));
-        string failures = string.Join(' ', outcomes.OfType<string>().Take(FailuresShownMax));
-        if (failures.Length == 0)
+        // An application's topics usually fail for the same reason.
+        if (outcomes.OfType<string>().FirstOrDefault() is not { } failure)
         {
             return reply with { HeartbeatIntervalMs = Math.Min(reply.HeartbeatIntervalMs, AfterCreationMs) };
         }
-        await grains.GetGrain<IStreamsGroupGrain>(groupId).ReportFailure(failures);
+        await grains.GetGrain<IStreamsGroupGrain>(groupId).ReportFailure(failure);
         return reply with
         {
             Statuses =
             [
                 .. reply.Statuses.Select(status =>
-                    status.Code == StreamsStatusCode.MissingInternalTopics ? status with { Detail = $"{status.Detail} {failures}" } : status
+                    status.Code == StreamsStatusCode.MissingInternalTopics ? status with { Detail = $"{status.Detail} {failure}" } : status
                 ),
             ],
         };

@@ -8,6 +8,9 @@ public sealed record DelegationCaller(Principal Principal, Func<AclOperation, Ac
     /// <summary>Whether it is anonymous or has logged in with a delegation token. Every request of such a client is refused.</summary>
     public bool LacksOwnLogin { get; init; }
 
+    /// <summary>Whether it was a stored user when it logged in. It gets no token once that user is deleted.</summary>
+    public bool IsStoredUser { get; init; }
+
     /// <summary>Whether it may list and revoke all tokens. Set it only if responses to it contain no secrets of listed tokens.</summary>
     public bool IsAdministrator { get; init; }
 

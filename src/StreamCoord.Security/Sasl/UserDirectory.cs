@@ -58,6 +58,9 @@ public sealed class UserDirectory(IReadOnlyDictionary<string, string> configured
     /// <summary>Whether a user still exists. For callers that have already authenticated as that user.</summary>
     public bool Has(string user) => _configured.ContainsKey(user) || store.Current.Users.ContainsKey(user);
 
+    /// <summary>Whether a user's password is in the silo's options, where it cannot be deleted.</summary>
+    public bool IsConfigured(string user) => _configured.ContainsKey(user);
+
     /// <summary>Verifies a password. An unknown user takes as long to reject as a configured or stored one.</summary>
     public bool Verify(string user, string password)
     {

@@ -143,7 +143,7 @@ public sealed class PushTests(TwoSites sites) : MirrorTest(sites)
             ($"{Push()} --target-topic {Name}-none", ExitCodes.Refused, "Create it there with 1 partition"),
             ($"topics push {Name}-wide --kafka {Source.Kafka} --target-topic {Name}", ExitCodes.Refused, "Raise that to 2"),
             ($"topics push __consumer_offsets --kafka {Source.Kafka}", ExitCodes.Refused, "is internal"),
-            ($"{secured} --sasl-mechanism GSSAPI", ExitCodes.Refused, "PLAIN, SCRAM"),
+            ($"{secured} --sasl-mechanism AWS_MSK_IAM", ExitCodes.Refused, "PLAIN, SCRAM"),
             ($"{secured} --target-topic {Name}-guarded", ExitCodes.Refused, "does not let the user write"),
         ];
         foreach ((string line, int code, string message) in cases)

@@ -155,6 +155,23 @@ public sealed class DelegationTokenTests(SecureSiloFixture fixture)
         Assert.Empty(await admin.ListTokensAsync(user));
     }
 
+    [Fact]
+    public async Task ADeletedUser_GetsNoToken_OnAConnectionThatIsStillOpen()
+    {
+        string user = fixture.NewName();
+        await using KafkaClient admin = await fixture.LogInAsync("admin");
+        await SendAsync("admin", HttpMethod.Put, $"/v1/users/{user}", new JsonObject { ["password"] = $"{user}-secret" });
+        await using KafkaClient client = await fixture.LogInAsync(user);
+        Task<CreateDelegationTokenResponse> CreateAsync() =>
+            client.AskAsync<CreateDelegationTokenRequest, CreateDelegationTokenResponse>(new(), 2);
+        Assert.Equal(0, (await CreateAsync()).ErrorCode);
+
+        await SendAsync("admin", HttpMethod.Delete, $"/v1/users/{user}");
+
+        Assert.Equal(ErrorCode.DelegationTokenRequestNotAllowed, (ErrorCode)(await CreateAsync()).ErrorCode);
+        Assert.Empty(await admin.ListTokensAsync(user));
+    }
+
     [Fact, RunsIn(TestTier.Soak)]
     public async Task Tokens_OutliveARestart_AndExpiredOnesMakeRoom()
     {

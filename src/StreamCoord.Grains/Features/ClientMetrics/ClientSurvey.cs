@@ -1,5 +1,6 @@
 using StreamCoord.ClientMetrics;
 using StreamCoord.Grains.Cluster;
+using StreamCoord.ZNodes;
 
 namespace StreamCoord.Grains.ClientMetrics;
 
@@ -24,6 +25,8 @@ internal sealed class ClientSurvey(IGrainFactory grains, IClusterNodes nodes, IC
         Task<ClientReport[]> asking = grains.GetGrain<INodeClientsGrain>(NodeKey.Of(node, "")).List();
         asking.Ignore();
         await ((Task)asking).WaitAsync(Patience, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return asking.IsCompletedSuccessfully ? await asking : [];
+        return asking.IsCompletedSuccessfully
+            ? await asking
+            : throw new CoordinationUnavailableException($"Node {node} has not listed its clients. Try again.");
     }
 }

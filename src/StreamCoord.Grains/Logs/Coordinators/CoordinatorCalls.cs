@@ -14,7 +14,8 @@ internal static class CoordinatorCalls
         }
         catch (Exception failure) when (failure is OrleansException or TimeoutException)
         {
-            return refuse(ErrorCode.NotCoordinator, $"The coordinator could not be reached: {failure.Message}");
+            // Orleans puts the stack trace of a failed connection into its message.
+            return refuse(ErrorCode.NotCoordinator, $"The coordinator could not be reached: {failure.Message.Split('\n')[0]}");
         }
     }
 }

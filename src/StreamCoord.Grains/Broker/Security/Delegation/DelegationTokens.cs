@@ -12,6 +12,7 @@ namespace StreamCoord.Grains.Security;
 /// <inheritdoc cref="IDelegationTokens"/>
 internal sealed class DelegationTokens(
     DelegationStore store,
+    SecurityFollower users,
     DelegationOptions options,
     IClusterNodes nodes,
     IClusterManifestProvider manifests,
@@ -181,7 +182,21 @@ internal sealed class DelegationTokens(
             return Contended;
         }
         events.Changed("Created", SubjectKinds.Token, token.Id, after: Describe(token));
+        // A deletion removes the user and then lists its tokens. This goes the other way, so at least one of them sees the other.
+        if (caller.IsStoredUser && !await IsStoredAsync(caller.Principal.Name))
+        {
+            await ChangeAsync(token.Id, "Revoked", DelegationReply.Done, deletes: true);
+            return DelegationReply.Refused(ErrorCode.DelegationTokenRequestNotAllowed, $"{caller.Principal} was deleted. Log in again.");
+        }
         return reply;
+    }
+
+    // This silo's tree has applied the caller's last write, and so every deletion before it.
+    private async Task<bool> IsStoredAsync(string user)
+    {
+        string path = SecurityPaths.Of(new QuotaEntity(user, null));
+        await users.ReadAsync(SecurityPaths.RootOf(path)!, [path]);
+        return users.State.Current.Users.ContainsKey(user);
     }
 
     private async Task<DelegationReply> ChangeAsync(
