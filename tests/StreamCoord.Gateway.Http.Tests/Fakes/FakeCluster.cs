@@ -61,6 +61,10 @@ public sealed class FakeCluster : IGrainFactory
         {
             return (TGrainInterface)(object)Group(primaryKey);
         }
+        if (typeof(TGrainInterface) == typeof(IStreamsGroupGrain))
+        {
+            return (TGrainInterface)(object)new NoStreamsGroup();
+        }
         Assert.True(TopicPartition.TryParse(primaryKey, out TopicPartition partition));
         return (TGrainInterface)(object)Partition(partition.Topic, partition.Partition);
     }

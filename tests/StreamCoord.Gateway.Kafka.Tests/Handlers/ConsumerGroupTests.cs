@@ -302,7 +302,7 @@ public sealed class ConsumerGroupTests(SiloFixture fixture) : TopicTests(fixture
         Assert.Equal(("50000", 8), (await ReadAsync(Timeout)));
         Assert.Equal((short)ErrorCode.InvalidConfig, await AlterAsync(Timeout, 0, "1"));
         Assert.Equal((short)ErrorCode.InvalidConfig, await AlterAsync(Timeout, 2, "1"));
-        Assert.Equal((short)ErrorCode.InvalidConfig, await AlterAsync("streams.session.timeout.ms", 0, "50000"));
+        Assert.Equal((short)ErrorCode.InvalidConfig, await AlterAsync("unknown.session.timeout.ms", 0, "50000"));
         var list = new ListConfigResourcesRequest { ResourceTypes = [Group] };
         Assert.Contains(
             (await Client.AskAsync<ListConfigResourcesRequest, ListConfigResourcesResponse>(list, 1)).ConfigResources,

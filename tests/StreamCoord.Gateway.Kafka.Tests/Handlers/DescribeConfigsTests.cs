@@ -126,11 +126,12 @@ public sealed class DescribeConfigsTests(SiloFixture fixture) : TopicTests(fixtu
         );
         Assert.Equal("1", brokers.ConfigResources.Single().ResourceName);
 
-        Assert.Empty(
-            (
-                await Client.AskAsync<ListConfigResourcesRequest, ListConfigResourcesResponse>(new ListConfigResourcesRequest(), 0)
-            ).ConfigResources
+        // Version 0 lists only the subscriptions to client metrics, which other tests create with this prefix.
+        ListConfigResourcesResponse oldest = await Client.AskAsync<ListConfigResourcesRequest, ListConfigResourcesResponse>(
+            new ListConfigResourcesRequest(),
+            0
         );
+        Assert.All(oldest.ConfigResources, resource => Assert.StartsWith("metrics/", resource.ResourceName));
         ListConfigResourcesResponse unknown = await Client.AskAsync<ListConfigResourcesRequest, ListConfigResourcesResponse>(
             new ListConfigResourcesRequest { ResourceTypes = [3] },
             1
