@@ -33,6 +33,10 @@ public sealed record AppendRequest(
     /// </summary>
     [Id(5)]
     public bool FollowsUnconfirmed { get; init; }
+
+    /// <summary>Whether the records' <see cref="AppendCondition"/> headers are checked.</summary>
+    [Id(6)]
+    public ConditionHandling Conditions { get; init; }
 }
 
 /// <summary>The result of starting a coordinator's term.</summary>
@@ -67,6 +71,13 @@ public sealed record AppendReply(
     [property: Id(5)] Offset LogStartOffset
 )
 {
+    /// <summary>
+    /// If conditions did not hold, their records in order, and <see cref="Error"/> is <see cref="ErrorCode.PolicyViolation"/>. Otherwise
+    /// null.
+    /// </summary>
+    [Id(6)]
+    public IReadOnlyList<AppendConflict>? Conflicts { get; init; }
+
     /// <summary>Creates an error response. Nothing was written.</summary>
     public static AppendReply Refused(ErrorCode error, string message) => new(error, message, Offset.None, Offset.None, -1, Offset.None);
 }

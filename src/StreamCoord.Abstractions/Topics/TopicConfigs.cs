@@ -51,6 +51,7 @@ public static class TopicConfigs
     public const string CommitRule = "streamcoord.commit.rule";
     public const string DeletesFinished = "streamcoord.delete.finished.jobs";
     public const string FencePath = "streamcoord.fence.path";
+    public const string KeyIndex = "streamcoord.key.index";
     public const string LeaderRacks = "streamcoord.leader.racks";
     public const string Mirror = "streamcoord.mirror";
     public const string ZNodesPath = "streamcoord.znodes.path";
@@ -135,6 +136,7 @@ public static class TopicConfigs
         ),
         new(DeletesFinished, TopicConfigType.Boolean, "false", 0, 0, [], "Whether records are deleted once all queues have finished them."),
         new(FencePath, TopicConfigType.Word, "", 0, 0, [], "If set, only the holder of this lock may produce."),
+        new(KeyIndex, TopicConfigType.Boolean, "false", 0, 0, [], "Whether records can be read by key, and appended on a condition."),
         new(LeaderRacks, TopicConfigType.WordList, "", 0, 0, [], "If set, balancing moves the leaders to these racks."),
         new(Mirror, TopicConfigType.Word, "", 0, 0, [], "Set by the service while this mirror writes the topic.")
         {
@@ -181,6 +183,13 @@ public static class TopicConfigs
     /// <summary>True if the topic promises each key's newest record, so that its records must not be deleted by offset.</summary>
     public static bool IsOnlyCompacted(IReadOnlyDictionary<string, string> configs) =>
         TopicConfigDefinition.SplitWords(Value(configs, CleanupPolicy)) is [_, ..] policies && !policies.Contains("delete");
+
+    /// <summary>True if the topic sets <see cref="KeyIndex"/>.</summary>
+    public static bool HasKeyIndex(IReadOnlyDictionary<string, string> configs) => bool.Parse(Value(configs, KeyIndex));
+
+    /// <summary>Says that a topic cannot be read by key or written on a condition, and what to do.</summary>
+    public static string DescribeMissingKeyIndex(string topic) =>
+        $"The topic '{topic}' has no key index, which conditions and reads by key need. Set {KeyIndex}=true on it.";
 
     /// <summary>As <see cref="Value"/>, for a <see cref="TopicConfigType.Int"/> or <see cref="TopicConfigType.Long"/>.</summary>
     public static long Number(IReadOnlyDictionary<string, string> configs, string name) =>
@@ -244,6 +253,7 @@ public static class TopicConfigs
             or AcceptsDeadLetters
             or DeletesFinished
             or FencePath
+            or KeyIndex
             or LeaderRacks
             or Mirror
             or ZNodesPath => [],

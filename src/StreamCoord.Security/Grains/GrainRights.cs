@@ -76,6 +76,14 @@ public static class GrainRights
         yield return new(grain, nameof(IPartitionGrain.Maintain), ForSilos);
         yield return new(grain, nameof(IPartitionGrain.Reconfigure), ForSilos);
         yield return new(grain, nameof(IPartitionGrain.Remove), ForSilos);
+        Type keys = typeof(IPartitionKeysGrain);
+        yield return new(keys, nameof(IPartitionKeysGrain.ReadKeys), call => call.Topic(AclOperation.Read), KeysReply.Refused);
+        yield return new(
+            keys,
+            nameof(IPartitionKeysGrain.DescribeKeys),
+            call => call.Topic(AclOperation.Describe),
+            KeyIndexDescription.Refused
+        );
     }
 
     private static IEnumerable<GrainRight> OfTopics()

@@ -35,6 +35,8 @@ internal sealed class GrainOperations(SecureSiloFixture fixture) : IAsyncDisposa
         IPartitionGrain.Maintain: silos
         IPartitionGrain.Reconfigure: silos
         IPartitionGrain.Remove: silos
+        IPartitionKeysGrain.ReadKeys: Read Topic
+        IPartitionKeysGrain.DescribeKeys: Describe Topic
         ITopicGrain.Create: Create Topic
         ITopicGrain.Describe: Describe Topic
         ITopicGrain.DescribeOrCreate: Describe Topic
@@ -252,7 +254,7 @@ internal sealed class GrainOperations(SecureSiloFixture fixture) : IAsyncDisposa
         : typeof(IGrainWithIntegerKey).IsAssignableFrom(type) ? grains.GetGrain(type, 0)
         : grains.GetGrain(
             type,
-            type == typeof(IPartitionGrain) ? $"{name}/0"
+            type == typeof(IPartitionGrain) || type == typeof(IPartitionKeysGrain) ? $"{name}/0"
                 : type == typeof(IZNodeTreeGrain) ? $"1/{IZNodeTreeGrain.TreeName}"
                 : name
         );
