@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 using StreamCoord.Client.Calls;
 using StreamCoord.Client.Coordination;
+using StreamCoord.Client.Keys;
 
 namespace StreamCoord.Client;
 
@@ -48,6 +49,7 @@ public sealed class StreamCoordClient
         Topics = new TopicAdmin(_calls);
         Groups = new GroupAdmin(_calls);
         Cluster = new ClusterAdmin(_calls);
+        Keys = new KeyFinder(new CoalescedKeyCalls(_calls));
     }
 
     /// <summary>Creates, describes, alters and deletes topics.</summary>
@@ -58,6 +60,9 @@ public sealed class StreamCoordClient
 
     /// <summary>Describes the cluster.</summary>
     public ClusterAdmin Cluster { get; }
+
+    /// <summary>Reads records by key. Concurrent lookups of a partition share one request.</summary>
+    public KeyFinder Keys { get; }
 
     internal TimeProvider Time => _calls.Time;
 

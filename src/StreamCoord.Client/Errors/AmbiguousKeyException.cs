@@ -1,0 +1,18 @@
+namespace StreamCoord.Client;
+
+/// <summary>A key has records in several partitions, which have no common order. Read each of <see cref="Partitions"/> by number.</summary>
+public sealed class AmbiguousKeyException : StreamCoordException
+{
+    internal AmbiguousKeyException(string topic, IReadOnlyList<int> partitions)
+        : base(
+            ErrorCode.InvalidRequest,
+            $"The key has records in the partitions {string.Join(", ", partitions)} of topic '{topic}'. Its producers use different "
+                + $"partitioners, or the partition count was raised. Name the partition to read."
+        ) => (Topic, Partitions) = (topic, partitions);
+
+    /// <summary>The topic.</summary>
+    public string Topic { get; }
+
+    /// <summary>The partitions that have the key, in ascending order.</summary>
+    public IReadOnlyList<int> Partitions { get; }
+}
