@@ -45,6 +45,9 @@ public sealed class BackupTests(SharedCluster shared, PostgreSqlServer server)
             await using SiloProcess joined = await StartAsync(directory.Combine("joined"), 8, database);
             Assert.Null(await chains.FindProblemAsync(joined.Http, before, after));
             await Poll.UntilAsync(() => IsSpreadAsync(joined.Http));
+            await Poll.UntilAsync(() => AreCoordinatorsSpreadAsync(joined.Http, "__consumer_offsets"));
+            await Poll.UntilAsync(() => AreCoordinatorsSpreadAsync(joined.Http, "__transaction_state"));
+            await Poll.UntilAsync(() => restored.Output.Contains("spread over 2 silos", StringComparison.Ordinal));
 
             await UnpackAsync(archive, directory.Combine("twice"));
             (int exitCode, string output) = await SiloProcess.RunToExitAsync(directory.Combine("twice"), OptionsOf(9, database));
@@ -60,6 +63,13 @@ public sealed class BackupTests(SharedCluster shared, PostgreSqlServer server)
             && replicas.Where(replica => (bool)replica!["is_leader"]!).DistinctBy(replica => (int)replica!["broker_id"]!).Count() == 2;
 
         async Task<JsonArray> ListAsync(string path) => JsonNode.Parse(await http.GetStringAsync(path, Cancelled))!["data"]!.AsArray();
+    }
+
+    private static async Task<bool> AreCoordinatorsSpreadAsync(HttpClient http, string topic)
+    {
+        JsonNode page = JsonNode.Parse(await http.GetStringAsync($"/v1/topics/{topic}/partitions?limit=100", Cancelled))!;
+        int[] led = [.. page["items"]!.AsArray().CountBy(partition => (int?)partition!["leader"] ?? 0).Select(leader => leader.Value)];
+        return led is [var first, var second] && Math.Abs(first - second) <= 1;
     }
 
     private static async Task AwaitRoundsAsync(CausalChains chains, int rounds)

@@ -34,6 +34,24 @@ public sealed class RestorePlanTests
     }
 
     [Fact]
+    public void CoordinatorPartitions_KeepTheirReplicas_AndGetEvenLeaders_Once()
+    {
+        NodeId[] joined = [new(7), new(9), new(8)];
+        LeadershipRow[] rows =
+        [
+            .. Enumerable.Range(0, 51).Select(partition => Row(partition, 7) with { Assignment = Assignment.Of(joined) }),
+        ];
+
+        var moves = RestorePlan.SpreadLeaders(rows).ToList();
+
+        Assert.All(moves, move => Assert.Equivalent(joined, move.Target, strict: true));
+        Assert.Equal([17, 17, 17], moves.CountBy(move => move.Target[0]).Select(led => led.Value));
+        Assert.All(RestorePlan.SpreadLeaders(moves.Select(move => move.Row with { Assignment = Assignment.Of(move.Target) })), again =>
+            Assert.Equal(again.Row.Replicas, again.Target)
+        );
+    }
+
+    [Fact]
     public void PartitionsThatAnOperatorMovedOrAdded_AreLeftAlone() =>
         Assert.Empty(new RestorePlan(Manifest).FindTargets([Row(0, 2), Row(Partitions, 1)], [Nodes(1), Nodes(3)]));
 

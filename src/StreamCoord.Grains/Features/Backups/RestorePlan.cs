@@ -12,6 +12,18 @@ internal sealed class RestorePlan(BackupManifest manifest)
         .. manifest.Topics.Where(topic => topic.ReplicationFactor > 0 && !TopicName.IsInternal(topic.Name)),
     ];
 
+    /// <summary>
+    /// Returns the replicas of a coordinator topic in an order that spreads its leaders. A joining silo adds itself as the last replica, so
+    /// the restored silo would lead every partition.
+    /// </summary>
+    public static IEnumerable<(LeadershipRow Row, IReadOnlyList<NodeId> Target)> SpreadLeaders(IEnumerable<LeadershipRow> rows)
+    {
+        LeadershipRow[] settled = [.. rows.Where(row => !row.Assignment.IsMoving).OrderBy(row => row.Partition)];
+        NodeId[][] sorted = Array.ConvertAll(settled, row => row.Replicas.OrderBy(node => node.Value).ToArray());
+        IEnumerable<IReadOnlyList<NodeId>> targets = LeaderOrder.Level(sorted, sorted.SelectMany(replicas => replicas).Distinct());
+        return settled.Zip(targets);
+    }
+
     /// <summary>The number of nodes that gives every topic its replication factor; 0 if there is nothing to place.</summary>
     public int NodesNeeded => _topics.Select(topic => topic.ReplicationFactor).DefaultIfEmpty().Max();
 

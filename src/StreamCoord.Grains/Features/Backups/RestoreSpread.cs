@@ -2,11 +2,13 @@ using Microsoft.Extensions.Logging;
 using StreamCoord.Brokers;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.InternalLogs;
 using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Placement;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Topics;
+using StreamCoord.Groups;
 
 namespace StreamCoord.Grains.Backups;
 
@@ -20,6 +22,7 @@ internal sealed partial class RestoreSpread(
     IBrokers brokers,
     ILeadershipTable table,
     ReplicaMoves moves,
+    InternalTopics internalTopics,
     TimeProvider time,
     ILogger<RestoreSpread> logger
 ) : BackgroundJob(new JobSchedule(IntervalMs: 1_000) { RunsAtStartup = false }, time, logger)
@@ -42,7 +45,7 @@ internal sealed partial class RestoreSpread(
     protected override async Task RunRoundAsync(CancellationToken stopping)
     {
         _plan ??= new RestorePlan(BackupManifest.Read(await File.ReadAllBytesAsync(manifestPath, stopping)));
-        if (_plan.NodesNeeded == 0 || (start.Done.IsCompletedSuccessfully && await StepAsync(_plan, stopping) == Stage.Done))
+        if (start.Done.IsCompletedSuccessfully && await StepAsync(_plan, stopping) == Stage.Done)
         {
             Finish();
         }
@@ -89,7 +92,7 @@ internal sealed partial class RestoreSpread(
 
     private async Task<Progress> ReassignAsync(RestorePlan plan, Progress progress)
     {
-        var targets = plan.FindTargets(await table.ReadAllAsync(), progress.ToNodes());
+        var targets = await FindTargetsAsync(plan, progress);
         return await moves.MoveAllAsync([.. targets.Where(move => !move.Target.SequenceEqual(move.Row.Assignment.Target))]) is { } refusal
             ? throw new InvalidOperationException(refusal.Message)
             : new Progress(Stage.Electing, [progress.Layouts[^1]]);
@@ -99,7 +102,7 @@ internal sealed partial class RestoreSpread(
     {
         LeadershipRow[] left =
         [
-            .. plan.FindTargets(await table.ReadAllAsync(), progress.ToNodes())
+            .. (await FindTargetsAsync(plan, progress))
                 .Select(move => move.Row)
                 .Where(row => row.Assignment.IsMoving || PartitionAssignments.Of(row).Leader != row.Replicas[0]),
         ];
@@ -112,6 +115,17 @@ internal sealed partial class RestoreSpread(
             await moves.ElectPreferredAsync(row.TopicId, row.Partition)
         );
         return progress;
+    }
+
+    private async Task<IEnumerable<(LeadershipRow Row, IReadOnlyList<NodeId> Target)>> FindTargetsAsync(RestorePlan plan, Progress progress)
+    {
+        IReadOnlyList<LeadershipRow> rows = await table.ReadAllAsync();
+        return plan.FindTargets(rows, progress.ToNodes())
+            .Concat(
+                CoordinatorTopics.All.SelectMany(name =>
+                    RestorePlan.SpreadLeaders(rows.Where(row => internalTopics.Find(row.TopicId)?.Name == name))
+                )
+            );
     }
 
     [LoggerMessage(7420, LogLevel.Information, "The restored topics are spread over {Silos} silos.")]
