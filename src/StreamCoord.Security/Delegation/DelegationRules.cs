@@ -3,6 +3,9 @@ namespace StreamCoord.Security;
 /// <summary>Decides who may create, see, renew and expire delegation tokens, and when they expire. Pure; thread-safe.</summary>
 public sealed class DelegationRules(DelegationOptions options)
 {
+    /// <summary>Why a silo with a limit of 0 refuses token requests and token logins.</summary>
+    public const string TurnedOff = "Delegation tokens are turned off. Set StreamCoord:DelegationTokens:CountMax above 0.";
+
     private const int RenewersMax = 100;
 
     /// <summary>The total length of a token's user and role names. Every silo keeps them in memory.</summary>
@@ -15,11 +18,7 @@ public sealed class DelegationRules(DelegationOptions options)
                 ErrorCode.DelegationTokenRequestNotAllowed,
                 "Anonymous clients, and those that use a delegation token, cannot manage tokens. Log in as a user."
             )
-        : options.CountMax == 0
-            ? DelegationReply.Refused(
-                ErrorCode.DelegationTokenAuthDisabled,
-                "Delegation tokens are turned off. Set StreamCoord:DelegationTokens:CountMax above 0."
-            )
+        : options.CountMax == 0 ? DelegationReply.Refused(ErrorCode.DelegationTokenAuthDisabled, TurnedOff)
         : null;
 
     /// <summary>Returns why a user cannot create another token, or null.</summary>

@@ -9,6 +9,7 @@ public interface IDelegationTokens
 
     /// <summary>Returns the token of a login, which may have expired; null if there is none.</summary>
     /// <exception cref="IOException">This silo has no such valid token, and cannot find out whether the cluster has one.</exception>
+    /// <exception cref="SaslException">Tokens are turned off.</exception>
     Task<DelegationToken?> FindAsync(string id);
 
     /// <summary>Lists the tokens that the caller may see, oldest first.</summary>

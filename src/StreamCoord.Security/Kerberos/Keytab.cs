@@ -30,7 +30,14 @@ public sealed class Keytab
             );
         }
         byte[] buffer = new byte[Math.Min(base64.Length, MirrorKerberos.KeytabBytesMax)];
-        if (!Convert.TryFromBase64String(base64, buffer, out int length) || buffer.AsSpan(0, length) is not [5, 2, .. var rest])
+        return Convert.TryFromBase64String(base64, buffer, out int length) ? Read(buffer.AsMemory(0, length)) : throw Malformed();
+    }
+
+    /// <summary>Reads the bytes of a keytab, and keeps them.</summary>
+    /// <exception cref="FormatException">It has no keys, or is no keytab.</exception>
+    public static Keytab Read(Memory<byte> content)
+    {
+        if (content.Span is not [5, 2, .. var rest])
         {
             throw Malformed();
         }
@@ -46,8 +53,11 @@ public sealed class Keytab
         }
         return principals is []
             ? throw new FormatException("The keytab has no keys. Add those of the client's principal.")
-            : new Keytab(buffer.AsMemory(0, length), [.. principals.Distinct()]);
+            : new Keytab(content, [.. principals.Distinct()]);
     }
+
+    /// <summary>Whether it has a key of a service, such as kafka, on any host.</summary>
+    public bool HasService(string service) => _principals.Any(each => KerberosName.TryParse(each)?.Primary == service);
 
     /// <summary>Returns the full name of a principal, whose realm may be left out. Without a name, returns the only principal.</summary>
     /// <exception cref="FormatException">Not exactly one principal matches.</exception>

@@ -164,6 +164,26 @@ public sealed class KerberosTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task AKeytabWithoutAListenersService_IsReported_AtStartupAndAfterAChange()
+    {
+        await StartAsync("--StreamCoord:Kerberos:KafkaService=broker");
+        await AwaitProblemAsync("has no key for broker/HOST, so Kafka clients", isListed: true);
+        Assert.Contains("has no key for broker/HOST", _silo.Output, StringComparison.Ordinal);
+
+        await _realm.AddAsync(_realm.KeytabOf("rotated"), "broker/127.0.0.1");
+        File.Move(_realm.KeytabOf("rotated"), _realm.Keytab, overwrite: true);
+
+        // A cluster may use Kerberos only for Kafka, so this is a warning but no problem.
+        await Poll.UntilAsync(() => _silo.Output.Contains("has no key for zookeeper/HOST or HTTP/HOST", StringComparison.Ordinal));
+        await AwaitProblemAsync("keytab", isListed: false);
+
+        Task AwaitProblemAsync(string text, bool isListed) =>
+            Poll.UntilAsync(async () =>
+                (await _silo.Http.GetStringAsync("/health/problems", Stop)).Contains(text, StringComparison.Ordinal) == isListed
+            );
+    }
+
+    [Fact]
     public async Task AMissingKeytab_RefusesTheStart()
     {
         StreamCoordStartException refusal = await Assert.ThrowsAsync<StreamCoordStartException>(() => StartSiloAsync());

@@ -208,6 +208,25 @@ public sealed class DelegationTokenTests(SecureSiloFixture fixture)
         }
     }
 
+    [Fact, RunsIn(TestTier.Soak)]
+    public async Task ATokenLogin_WhileTokensAreOff_IsRefusedWithThatReason()
+    {
+        using var directory = new TemporaryDirectory();
+        await using ITestSilo silo = await InProcessSilo.StartAsync(
+            directory.Path,
+            "--StreamCoord:Kafka:Security=SaslPlaintext",
+            "--StreamCoord:Kafka:SaslUsers=alice:secret",
+            "--StreamCoord:DelegationTokens:CountMax=0"
+        );
+        await using KafkaClient client = await KafkaClient.ConnectAsync(silo.Kafka);
+        await client.HandshakeAsync("SCRAM-SHA-512");
+
+        SaslAuthenticateResponse refusal = await client.TokenAsync("n,,n=token,r=nonce,tokenauth=true"u8.ToArray(), 2);
+
+        Assert.Equal(ErrorCode.SaslAuthenticationFailed, (ErrorCode)refusal.ErrorCode);
+        Assert.Contains("Delegation tokens are turned off", refusal.ErrorMessage, StringComparison.Ordinal);
+    }
+
     private static async Task<ErrorCode> TryLogInAsync(ITestSilo silo, CreateDelegationTokenResponse token)
     {
         await using KafkaClient client = await KafkaClient.ConnectAsync(silo.Kafka);

@@ -104,7 +104,7 @@ internal static class SiloApplication
         }
         if (options.Kerberos.KeytabPath is { } keytab)
         {
-            AddKerberos(builder.Services, options.Kerberos, new GssFiles(keytab, Path.Combine(directory.Path, GssFiles.ReplayCacheName)));
+            AddKerberos(builder.Services, options, new GssFiles(keytab, Path.Combine(directory.Path, GssFiles.ReplayCacheName)));
         }
         builder.Services.AddSingleton(provider => new UserDirectory(
             options.KafkaUsers,
@@ -197,7 +197,7 @@ internal static class SiloApplication
         builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(listener.EndPoint, listen => listen.Protocols = HttpProtocols.Http1));
     }
 
-    private static void AddKerberos(IServiceCollection services, KerberosOptions options, GssFiles files)
+    private static void AddKerberos(IServiceCollection services, SiloOptionsSet options, GssFiles files)
     {
         if (GssAcceptor.FindObstacle(files) is { } obstacle)
         {
@@ -205,7 +205,10 @@ internal static class SiloApplication
         }
         services.AddSingleton(files).AddSingleton<GssAcceptor>();
         services.AddSingleton<IProblemSource>(provider => provider.GetRequiredService<GssAcceptor>());
-        services.AddSingleton(provider => new KerberosLogins(provider.GetRequiredService<GssAcceptor>(), options));
+        services.AddSingleton(provider => new KerberosLogins(provider.GetRequiredService<GssAcceptor>(), options.Kerberos));
+        services.AddSingleton(KerberosService.ListAll(options));
+        services.AddParticipant<KeytabWatch>();
+        services.AddSingleton<IProblemSource>(provider => provider.GetRequiredService<KeytabWatch>());
     }
 
     private static void Listen(KestrelServerOptions kestrel, Endpoints endpoints, SiloOptionsSet options, TlsCertificates? certificates)

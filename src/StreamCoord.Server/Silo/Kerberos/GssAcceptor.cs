@@ -18,6 +18,9 @@ internal sealed partial class GssAcceptor(GssFiles files, ClusterIdentity identi
     // Bounds the memory of the waiting tokens to 64 MB.
     private const int WaitingMax = 1_000;
 
+    // About 10,000 keys.
+    private const int KeytabBytesMax = 1 << 20;
+
     private static readonly ProblemKind Unreadable = new("keytab-unreadable", SubjectKinds.Broker, "Kerberos logins fail there.", true);
 
     private readonly BlockingThread _thread = new("kerberos");
@@ -59,6 +62,22 @@ internal sealed partial class GssAcceptor(GssFiles files, ClusterIdentity identi
             Interlocked.Decrement(ref _waiting);
         }
     }
+
+    /// <summary>Returns null if the keytab is unreadable, too large, or in a format that only the library knows.</summary>
+    public Task<Keytab?> TryReadKeytabAsync() =>
+        _thread.RunAsync(() =>
+        {
+            try
+            {
+                return Task.FromResult(
+                    new FileInfo(files.Keytab).Length > KeytabBytesMax ? null : Keytab.Read(File.ReadAllBytes(files.Keytab))
+                );
+            }
+            catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or FormatException)
+            {
+                return Task.FromResult<Keytab?>(null);
+            }
+        });
 
     public void Dispose() => _thread.Dispose();
 

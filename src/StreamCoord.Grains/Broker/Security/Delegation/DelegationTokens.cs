@@ -42,12 +42,14 @@ internal sealed class DelegationTokens(
 
     public async Task<DelegationToken?> FindAsync(string id)
     {
+        if (options.CountMax == 0)
+        {
+            throw new SaslException(DelegationRules.TurnedOff);
+        }
         try
         {
             // Another silo may just have created or renewed it.
-            return options.CountMax == 0 ? null
-                : IsValid(id) ? store.Cached.GetValueOrDefault(id)
-                : (await store.ReadAsync(id)).Token;
+            return IsValid(id) ? store.Cached.GetValueOrDefault(id) : (await store.ReadAsync(id)).Token;
         }
         catch (Exception failure) when (IsOutage(failure))
         {
