@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net;
 using System.Text.Json;
 using StreamCoord.Cluster.Tests.Running;
@@ -29,6 +30,89 @@ public sealed class FigureTests(SharedCluster shared)
                 await AwaitAsync(node, "/v1/topics/measured/records", list => list.GetProperty("records").GetArrayLength() == 3);
                 await AwaitAsync(node, "/v1/series?topic=measured", series =>
                     series.GetProperty("values").GetProperty("bytes_in").EnumerateArray().Any(rate => rate.GetDouble() > 0)
+                );
+            }
+        });
+
+    [Fact]
+    public Task WhileACoordinatorFailsOver_ListsAreComplete_Marked_OrRefused() =>
+        shared.RunAsync(async cluster =>
+        {
+            const int Groups = 12;
+            await cluster.CreateTopicAsync("listed", 1);
+            const string Offsets = """{"offsets":[{"topic":"listed","partition":0,"offset":0}]}""";
+            for (int group = 0; group < Groups; group++)
+            {
+                await cluster.SendUntilAsync(HttpMethod.Post, $"/v1/groups/listing-{group}/offsets", Offsets, HttpStatusCode.NoContent);
+            }
+            string v3 = await cluster.FindClusterPathAsync();
+            JsonElement first = (
+                await cluster.SendUntilAsync(HttpMethod.Get, $"{v3}/consumer-groups/listing-0", null, HttpStatusCode.OK)
+            ).Json;
+            ClusterNode coordinator = cluster.Node(
+                int.Parse(first.GetProperty("coordinator").GetProperty("related").GetString()!.Split('/')[^1], CultureInfo.InvariantCulture)
+            );
+            ClusterNode[] others = [.. cluster.Nodes.Where(node => node != coordinator)];
+            (string Path, Func<JsonElement, int?> Count)[] lists =
+            [
+                ("/v1/groups?filter=listing-", page => page.GetProperty("total").GetInt32()),
+                ($"{v3}/consumer-groups", page => page.GetProperty("data").EnumerateArray().Count(IsListing)),
+                ("/v1/topics/listed", topic =>
+                    topic.GetProperty("are_groups_incomplete").GetBoolean() ? null : topic.GetProperty("groups").GetInt32()
+                ),
+                ("/v1/topics/listed/usage", usage =>
+                    $"{usage}".Contains("unavailable", StringComparison.Ordinal) ? null : usage.GetProperty("readers").GetArrayLength()
+                ),
+            ];
+            await Task.WhenAll(others.Select(node => AwaitAsync(node, lists[0].Path, page => lists[0].Count(page) == Groups)));
+
+            await coordinator.KillAsync();
+
+            // A complete list may be from before the kill, so each list is watched until the coordinator has been replaced.
+            Task replaced = Poll.UntilAsync(async () =>
+                (await cluster.ReadRowsAsync()).All(row => row.Leader != coordinator.Number || row.ReplicaCount == 1)
+            );
+            await Task.WhenAll(from node in others from list in lists select WatchAsync(node, list.Path, list.Count));
+            await replaced;
+            coordinator.Start();
+            await cluster.AwaitWholeAsync();
+
+            Task WatchAsync(ClusterNode node, string path, Func<JsonElement, int?> count) =>
+                Poll.UntilAsync(async () =>
+                {
+                    bool isOver = replaced.IsCompleted;
+                    HttpAnswer? answer = await TestCluster.SendAsync(node, HttpMethod.Get, path);
+                    Assert.True(
+                        answer?.Status is null or HttpStatusCode.OK or HttpStatusCode.ServiceUnavailable,
+                        $"{path}: {answer?.Body}"
+                    );
+                    int? found = answer?.Status == HttpStatusCode.OK ? count(answer.Json) : null;
+                    Assert.True(found is null or Groups, $"Node {node.Number} shows {found} groups in {path}.");
+                    return isOver && found is not null;
+                });
+
+            static bool IsListing(JsonElement group) =>
+                group.GetProperty("consumer_group_id").GetString()!.StartsWith("listing-", StringComparison.Ordinal);
+        });
+
+    [Fact]
+    public Task ASiloWithOtherSuperUsers_IsAProblem_UntilItAgrees() =>
+        shared.RunAsync(async cluster =>
+        {
+            ClusterNode odd = cluster.Nodes[^1];
+            IReadOnlyList<string> options = odd.Options;
+
+            await RestartAsync([.. options, "--StreamCoord:Authorization:SuperUsers=User:other"], isListed: true);
+            await RestartAsync(options, isListed: false);
+
+            async Task RestartAsync(IReadOnlyList<string> changed, bool isListed)
+            {
+                await odd.TerminateAsync();
+                odd.Options = changed;
+                odd.Start();
+                await cluster.AwaitWholeAsync();
+                await AwaitAsync(cluster.Nodes[0], "/v1/overview", overview =>
+                    $"{overview}".Contains("disagree on Authorization:SuperUsers", StringComparison.Ordinal) == isListed
                 );
             }
         });

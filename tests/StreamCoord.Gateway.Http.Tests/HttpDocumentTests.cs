@@ -37,6 +37,18 @@ public sealed class HttpDocumentTests
             `Content-Encoding: gzip` or `deflate`. See also `/openapi/v1.json`, the [examples](../getting-started.md), and
             [health and metrics](../operating/monitoring.md).
 
+            ## Lists during a failover
+
+            While a group coordinator is unavailable, no response omits its groups silently:
+
+            | Routes | Response |
+            |---|---|
+            | The lists of groups, of v3 consumer groups and of queues | They wait up to 3 s for the coordinator, and then return 503 |
+            | The overview, topics and a single record | `are_groups_incomplete` is true. For a topic, so is `is_lag_incomplete` |
+            | A topic's usage | The last reader is "an unknown number of groups and queues whose coordinator is unavailable" |
+
+            The search for names returns only suggestions, and leaves those groups out.
+
             ## Import files
 
             `records:import` stores one record per line:

@@ -18,6 +18,9 @@ public sealed record ClusterSnapshot(
     /// <summary>The nodes that are alive, but did not respond or are too old to.</summary>
     public IReadOnlyList<NodeId> Silent { get; init; } = [];
 
+    /// <summary>True while a coordinator is unavailable, so that some groups and queues may be missing.</summary>
+    public bool AreGroupsIncomplete { get; init; }
+
     /// <summary>The share groups, by name.</summary>
     public IReadOnlyDictionary<string, QueueLevels> Queues { get; init; } = new Dictionary<string, QueueLevels>();
 

@@ -50,6 +50,10 @@ public sealed record NodeHealth(
     /// <summary>The tasks of stream processors whose transactions the node coordinates. Null from older silos.</summary>
     [Id(7)]
     public IReadOnlyList<ProcessorTask>? Tasks { get; init; }
+
+    /// <summary>The node's values of the options that all silos must share, by key. Null from older silos.</summary>
+    [Id(8)]
+    public IReadOnlyDictionary<string, string>? SharedOptions { get; init; }
 }
 
 /// <summary>A task of a stream processor. The application's id is also the name of its group.</summary>

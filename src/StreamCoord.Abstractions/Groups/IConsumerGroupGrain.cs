@@ -87,7 +87,7 @@ public interface IConsumerGroupGrain : IGrainWithStringKey
 [Alias("StreamCoord.IGroupCatalogueGrain")]
 public interface IGroupCatalogueGrain : IGrainWithIntegerKey
 {
-    /// <summary>Lists all groups in the cluster with their states. On error the list may be incomplete.</summary>
+    /// <summary>Lists all groups in the cluster with their states. The list is complete unless there is an error.</summary>
     [Alias("List")]
     Task<ListGroupsReply> List();
 

@@ -54,7 +54,7 @@ public interface ITransactionGrain : IGrainWithStringKey
 [Alias("StreamCoord.ITransactionCatalogueGrain")]
 public interface ITransactionCatalogueGrain : IGrainWithIntegerKey
 {
-    /// <summary>Describes all transactional ids in the cluster. On error the list may be incomplete.</summary>
+    /// <summary>Describes all transactional ids in the cluster. The list is complete unless there is an error.</summary>
     [Alias("List")]
     Task<ListTransactionsReply> List();
 

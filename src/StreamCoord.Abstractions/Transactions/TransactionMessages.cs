@@ -129,4 +129,9 @@ public sealed record ListTransactionsReply(
     [property: Id(0)] ErrorCode Error,
     [property: Id(1)] string? Message,
     [property: Id(2)] IReadOnlyList<TransactionDescription> Transactions
-);
+)
+{
+    /// <summary>The coordinator partitions that one silo's list covers. Null in other lists, and from older silos.</summary>
+    [Id(3)]
+    public IReadOnlyList<int>? Partitions { get; init; }
+}

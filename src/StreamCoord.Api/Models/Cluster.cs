@@ -7,6 +7,9 @@ public sealed record Overview(IReadOnlyList<Problem> Problems, int Topics, int G
 {
     /// <summary>The partitions whose leader has not reported, and which the size therefore lacks.</summary>
     public int Unmeasured { get; init; }
+
+    /// <summary>True while a coordinator is unavailable, so that the count of groups may be too low.</summary>
+    public bool AreGroupsIncomplete { get; init; }
 }
 
 /// <summary>Something that needs an operator's attention.</summary>

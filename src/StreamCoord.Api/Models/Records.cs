@@ -55,7 +55,11 @@ public sealed record RecordList(IReadOnlyList<RecordPreview> Records, string? Ne
 
 /// <summary>One record and its readers.</summary>
 /// <param name="Groups">The groups that have committed an offset in its partition.</param>
-public sealed record RecordDetail(RecordPreview Record, IReadOnlyList<GroupPosition> Groups);
+public sealed record RecordDetail(RecordPreview Record, IReadOnlyList<GroupPosition> Groups)
+{
+    /// <summary>True while a coordinator is unavailable, so that groups may be missing.</summary>
+    public bool AreGroupsIncomplete { get; init; }
+}
 
 /// <summary>A group's committed offset.</summary>
 public sealed record GroupPosition(string Group, long CommittedOffset);

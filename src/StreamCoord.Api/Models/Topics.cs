@@ -27,6 +27,9 @@ public sealed record TopicSummary(
     /// <summary>The partitions whose leader has not reported its log. The records and the size leave them out.</summary>
     public int Unmeasured { get; init; }
 
+    /// <summary>True while a coordinator is unavailable, so that the counts of groups and queues may be too low.</summary>
+    public bool AreGroupsIncomplete { get; init; }
+
     /// <summary>The share groups that read it.</summary>
     public int Queues { get; init; }
 

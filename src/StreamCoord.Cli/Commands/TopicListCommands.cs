@@ -90,8 +90,8 @@ internal static class TopicListCommands
                 topic.Partitions,
                 topic.ReplicationFactor,
                 topic.Unmeasured > 0 ? null : topic.Records,
-                topic.Groups,
-                topic.Queues,
+                topic.AreGroupsIncomplete ? null : topic.Groups,
+                topic.AreGroupsIncomplete ? null : topic.Queues,
                 topic.IsLagIncomplete || topic.Groups == 0
                     ? null
                     : $"{(topic.UncommittedRecords > 0 ? "<=" : "")}{topic.LagRecords + topic.UncommittedRecords}",

@@ -20,6 +20,7 @@ internal static class OverviewResource
             FigureView.RatesOf(Throughput.Sum(topics.Select(topic => topic.Rates)))
         )
         {
+            AreGroupsIncomplete = view.Snapshot.AreGroupsIncomplete,
             Unmeasured = topics.Sum(topic => topic.Logs.Count(log => log is null)),
         };
     }

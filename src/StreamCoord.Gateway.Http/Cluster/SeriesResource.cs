@@ -112,7 +112,12 @@ internal sealed class SeriesResource(IClusterFigures figures, IGaugeHistory gaug
                     : await ReadAsync(topic.Topic.TopicId, null, isWeek, OfLogs);
             case (null, { } group, null, false):
                 context.RequireGroup(AclOperation.Describe, group);
-                QueueLevels? queue = (await figures.ReadAsync()).Queues.GetValueOrDefault(group);
+                ClusterSnapshot now = await figures.ReadAsync();
+                if (now.AreGroupsIncomplete && !now.Groups.ContainsKey(group) && !now.Queues.ContainsKey(group))
+                {
+                    now = (await CoordinatorWait.ViewAllGroupsAsync(context)).Snapshot;
+                }
+                QueueLevels? queue = now.Queues.GetValueOrDefault(group);
                 RequireAllTopics(
                     context,
                     group,

@@ -30,9 +30,9 @@ internal sealed class StreamExplanationResource(
     public async Task<Explanation> ExplainTopicAsync(HttpContext context)
     {
         TopicDescription topic = TopicLookup.Unwrap(await DescribeAsync(RequestParameters.Topic(context)));
-        OpenTransaction[] open = [.. (await ListOpenAsync(context)).Where(transaction => transaction.Partition.Topic == topic.Name)];
-        Explanation found = Findings.OfTopic(topic, Alive, open);
-        found = found with { Evidence = [.. found.Evidence, .. await TierRoutes.ExplainAsync(context, topic)] };
+        (OpenTransaction[] open, string[] gaps) = await ListOpenAsync(context);
+        Explanation found = Findings.OfTopic(topic, Alive, [.. open.Where(transaction => transaction.Partition.Topic == topic.Name)]);
+        found = found with { Evidence = [.. found.Evidence, .. gaps, .. await TierRoutes.ExplainAsync(context, topic)] };
         return await events.CompleteAsync(found, SubjectKinds.Topic, topic.Name);
     }
 
@@ -42,7 +42,9 @@ internal sealed class StreamExplanationResource(
         GroupView? group = await groups.FindAsync(name);
         if (group is null && await context.Create<QueueResource>().FindAsync(context, name) is { } queue)
         {
-            return QueueFindings.Of(queue, queue.Queue.Figures?.Blocked > 0 ? await ListOpenAsync(context) : []);
+            (OpenTransaction[] open, string[] gaps) = queue.Queue.Figures?.Blocked > 0 ? await ListOpenAsync(context) : ([], []);
+            Explanation found = QueueFindings.Of(queue, open);
+            return found with { Evidence = [.. found.Evidence, .. gaps] };
         }
         group ??= await groups.GetAsync(name);
         Explanation explanation = await events.CompleteAsync(
@@ -102,7 +104,7 @@ internal sealed class StreamExplanationResource(
     private async Task<OpenTransaction?> FindBlockingAsync(HttpContext context, ConsumerLag[] lags)
     {
         Dictionary<TopicPartition, ConsumerLag> behind = lags.Where(lag => lag.RecordCount > 0).ToDictionary(lag => lag.Partition);
-        OpenTransaction[] open = behind.Count == 0 ? [] : await ListOpenAsync(context);
+        OpenTransaction[] open = behind.Count == 0 ? [] : (await ListOpenAsync(context)).Open;
         foreach (OpenTransaction oldest in open.DistinctBy(transaction => transaction.Partition))
         {
             if (behind.TryGetValue(oldest.Partition, out ConsumerLag? lag))
@@ -122,14 +124,15 @@ internal sealed class StreamExplanationResource(
 
     private Task<TopicReply> DescribeAsync(string topic) => topics.FindAsync(topic, grains.GetGrain<ITopicGrain>(topic).Describe);
 
-    // The oldest first. Empty while a coordinator is unreachable, so that the outage itself can be explained.
-    private async Task<OpenTransaction[]> ListOpenAsync(HttpContext context)
+    // The oldest first. An unavailable coordinator is a gap in the evidence, so that the outage itself can be explained.
+    private async Task<(OpenTransaction[] Open, string[] Gaps)> ListOpenAsync(HttpContext context)
     {
+        const string Gap = "A transaction coordinator is unavailable, so its open transactions are not considered.";
         try
         {
             ListTransactionsReply all = await grains.GetGrain<ITransactionCatalogueGrain>(0).List().WaitAsync(Timeout, time);
             ClockReading now = time.Read();
-            return
+            OpenTransaction[] found =
             [
                 .. all
                     .Transactions.Where(open => open.State == TransactionState.Ongoing)
@@ -143,10 +146,11 @@ internal sealed class StreamExplanationResource(
                         ))
                     ),
             ];
+            return (found, all.Error == ErrorCode.None ? [] : [Gap]);
         }
         catch (Exception failure) when (failure is OrleansException or TimeoutException)
         {
-            return [];
+            return ([], [Gap]);
         }
 
         string? Shown(string id) =>

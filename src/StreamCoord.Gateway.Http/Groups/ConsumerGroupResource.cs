@@ -9,7 +9,7 @@ internal sealed class ConsumerGroupResource(GroupReader groups, ClusterIdentity 
     public async Task<V3List<KafkaConsumerGroup>> ListAsync(HttpContext context)
     {
         RequestParameters.RequireCluster(context, cluster);
-        IReadOnlyList<GroupView> all = await groups.ListAsync(group =>
+        IReadOnlyList<GroupView> all = await groups.ListAsync(context, group =>
             context.AllowsCluster(AclOperation.Describe) || context.AllowsGroup(AclOperation.Describe, group)
         );
         var links = new V3Links(context.Request, cluster);

@@ -11,7 +11,7 @@ internal sealed class GroupFiguresResource(GroupReader groups, IClusterFigures f
     {
         var query = ListQuery.Of(context);
         string? topic = RequestParameters.Query(context, "topic");
-        FigureView view = await FigureView.OfAsync(context);
+        FigureView view = await CoordinatorWait.ViewAllGroupsAsync(context);
         return query.Summarize(
             view.Groups.Where(group =>
                 topic is null || view.LagsOf(group).Concat(view.UncommittedOf(group)).Any(lag => lag.Partition.Topic == topic)

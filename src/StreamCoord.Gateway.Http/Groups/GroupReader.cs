@@ -10,13 +10,10 @@ internal sealed class GroupReader(IGrainFactory grains, PartitionReads reads)
     private const string Consumers = "consumer";
 
     /// <summary>Lists consumer groups in ordinal order of id, omitting any deleted during the call.</summary>
-    public async Task<IReadOnlyList<GroupView>> ListAsync(Func<string, bool> isVisible)
+    public async Task<IReadOnlyList<GroupView>> ListAsync(HttpContext context, Func<string, bool> isVisible)
     {
-        ListGroupsReply reply = await grains.GetGrain<IGroupCatalogueGrain>(0).List();
-        RequestException.ThrowIfFailed(reply.Error, reply.Message);
-        GroupView?[] groups = await Task.WhenAll(
-            reply.Groups.Where(group => isVisible(group.GroupId)).Select(group => FindAsync(group.GroupId))
-        );
+        IReadOnlyList<GroupListing> all = await CoordinatorWait.ListGroupsAsync(context, grains);
+        GroupView?[] groups = await Task.WhenAll(all.Where(group => isVisible(group.GroupId)).Select(group => FindAsync(group.GroupId)));
         return [.. groups.OfType<GroupView>().OrderBy(group => group.GroupId, StringComparer.Ordinal)];
     }
 

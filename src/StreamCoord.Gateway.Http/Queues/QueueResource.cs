@@ -15,9 +15,8 @@ internal sealed class QueueResource(IGrainFactory grains, ISharePartitions share
 {
     public async Task<Page<QueueSummary>> ListAsync(HttpContext context)
     {
-        ListGroupsReply reply = await grains.GetGrain<IGroupCatalogueGrain>(0).List();
-        RequestException.ThrowIfFailed(reply.Error, reply.Message);
-        HashSet<string> names = [.. reply.Groups.Where(group => group.Type == GroupType.Share).Select(group => group.GroupId)];
+        IReadOnlyList<GroupListing> all = await CoordinatorWait.ListGroupsAsync(context, grains);
+        HashSet<string> names = [.. all.Where(group => group.Type == GroupType.Share).Select(group => group.GroupId)];
         Page<string> page = ListQuery
             .Of(context)
             .Apply(

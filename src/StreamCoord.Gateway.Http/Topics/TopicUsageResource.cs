@@ -30,7 +30,7 @@ internal sealed class TopicUsageResource(IGrainFactory grains, TimeProvider time
             owners.Length > 0 || TopicName.IsInternal(name),
             // The producers in a mirrored topic's records are those of the source.
             [.. owners, .. WritersOf(view, name), .. owners.Length > 0 ? [] : await FindProducersAsync(context, view, topic)],
-            [.. ReadersOf(view, name), .. HiddenReadersOf(context, view.Snapshot, name)],
+            [.. ReadersOf(view, name), .. HiddenReadersOf(context, view.Snapshot, name), .. UnknownReadersOf(view.Snapshot)],
             [.. SubjectsOf(name).Where(context.MayRead)],
             figures?.Logs.Sum(log => log!.End - log.Start),
             figures?.SizeBytes,
@@ -115,6 +115,10 @@ internal sealed class TopicUsageResource(IGrainFactory grains, TimeProvider time
             .Count(group => !context.AllowsGroup(AclOperation.Describe, group));
         return count == 0 ? [] : [new(null, $"{Counted.Of(count, "group")} that your permissions hide")];
     }
+
+    // As a reader, this is shown wherever the tool or the console asks before it deletes records.
+    private static TopicUser[] UnknownReadersOf(ClusterSnapshot snapshot) =>
+        snapshot.AreGroupsIncomplete ? [new(null, "an unknown number of groups and queues whose coordinator is unavailable")] : [];
 
     private static IEnumerable<ProcessorTask> TasksOf(FigureView view) => view.Snapshot.Nodes.Values.SelectMany(node => node.Tasks ?? []);
 

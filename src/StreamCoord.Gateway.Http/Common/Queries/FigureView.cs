@@ -90,7 +90,8 @@ internal sealed class FigureView(HttpContext context, ClusterSnapshot snapshot, 
         )
         {
             UncommittedRecords = LargestOf([.. lags, .. uncommitted]) - LargestOf(lags),
-            IsLagIncomplete = lags.Concat(uncommitted).Any(lag => lag.Log is null),
+            IsLagIncomplete = snapshot.AreGroupsIncomplete || lags.Concat(uncommitted).Any(lag => lag.Log is null),
+            AreGroupsIncomplete = snapshot.AreGroupsIncomplete,
             Unmeasured = figures.Logs.Count(log => log is null),
             Queues = QueuesOf(topic.Name).Count(queue => ShareIds.QueueOf(queue.Name) is null),
         };

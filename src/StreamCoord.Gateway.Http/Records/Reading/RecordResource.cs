@@ -25,11 +25,15 @@ internal sealed class RecordResource(
         {
             throw Missing(range);
         }
+        ClusterSnapshot snapshot = await figures.ReadAsync();
         IEnumerable<GroupPosition> positions =
-            from lag in (await figures.ReadAsync()).LagsByTopic[record.Topic]
+            from lag in snapshot.LagsByTopic[record.Topic]
             where lag.Partition == range.Partition && context.AllowsGroup(AclOperation.Describe, lag.Group)
             select new GroupPosition(lag.Group, lag.Committed.Value);
-        return new RecordDetail(record, [.. positions.OrderBy(position => position.Group, StringComparer.Ordinal)]);
+        return new RecordDetail(record, [.. positions.OrderBy(position => position.Group, StringComparer.Ordinal)])
+        {
+            AreGroupsIncomplete = snapshot.AreGroupsIncomplete,
+        };
     }
 
     public async Task GetValueAsync(HttpContext context)

@@ -44,6 +44,9 @@ internal sealed class ClusterFigures(ClusterSurvey survey, TopicImages images, S
         IReadOnlyList<CommittedLag> lags = now.Groups.GetValueOrDefault(group)?.Lags ?? [];
         return now.Queues.TryGetValue(group, out QueueLevels? queue)
             ? (Sample.OfQueue(group, queue, before: null), queue.Depth is null)
-            : (Sample.OfGroup(group, lags), lags.Any(lag => lag.Log is null));
+            : (
+                Sample.OfGroup(group, lags),
+                lags.Any(lag => lag.Log is null) || (now.AreGroupsIncomplete && !now.Groups.ContainsKey(group))
+            );
     }
 }

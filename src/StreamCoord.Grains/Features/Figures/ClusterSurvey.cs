@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using StreamCoord.Clocks;
 using StreamCoord.Figures;
 using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.Coordinators;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Groups;
 using StreamCoord.Shares;
@@ -15,6 +16,7 @@ internal sealed partial class ClusterSurvey(
     IClusterNodes nodes,
     IClusterManifestProvider manifests,
     TopicImages images,
+    CoordinatorCoverage coverage,
     TimeProvider time,
     ILogger<ClusterSurvey> logger
 )
@@ -34,6 +36,10 @@ internal sealed partial class ClusterSurvey(
         await images.Ready.WaitAsync(Patience, time);
         NodeId[] alive = Alive;
         Dictionary<NodeId, NodeReport> reports = await AskAsync(alive, node => node.Describe());
+        string? gap = coverage.FindGap(
+            CoordinatorTopics.ConsumerOffsets,
+            reports.Where(report => report.Value.HasAllGroups).ToDictionary(report => report.Key, report => report.Value.Partitions)
+        );
 
         // During a leader change, two nodes may report the same group or log.
         GroupReport[] groups = [.. reports.Values.SelectMany(report => report.Groups).DistinctBy(group => group.Listing.GroupId)];
@@ -79,10 +85,11 @@ internal sealed partial class ClusterSurvey(
             measured.Keys.ToDictionary(node => node, node => reports[node].Health)
         )
         {
+            AreGroupsIncomplete = gap is not null,
             Silent = [.. nodes.Alive.Select(each => each.Node).Except(measured.Keys)],
             Queues = queues.ToDictionary(queue => queue.Key, queue => JoinQueue(queue.Key, queue.Value, topics, timestampsMs)),
         };
-        return (snapshot, measured.Count(pair => pair.Value.IsComplete && reports[pair.Key].HasAllGroups) == alive.Length);
+        return (snapshot, gap is null && measured.Count(pair => pair.Value.IsComplete && reports[pair.Key].HasAllGroups) == alive.Length);
     }
 
     private static Dictionary<TopicId, Throughput> Sum(IEnumerable<Dictionary<TopicId, Throughput>> byNode) =>

@@ -21,6 +21,7 @@ internal static class FigureHosting
         silo.Services.AddSingleton<Gauges>();
         silo.Services.AddSingleton<IGaugeHistory>(services => services.GetRequiredService<Gauges>());
         silo.Services.AddSingleton<IProblemSource, ReaderProblems>();
+        silo.Services.AddSingleton<IProblemSource, OptionProblems>();
         silo.Services.AddParticipant<FigureSampler>();
         silo.Services.AddParticipant<UncommittedGroups>();
         return silo;

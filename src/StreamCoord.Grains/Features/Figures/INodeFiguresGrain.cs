@@ -33,6 +33,10 @@ internal sealed record NodeReport(
     /// <summary>The share groups; null from an older silo.</summary>
     [Id(4)]
     public List<QueueReport>? Queues { get; init; }
+
+    /// <summary>The partitions of <c>__consumer_offsets</c> that the node leads; null from an older silo.</summary>
+    [Id(5)]
+    public IReadOnlyList<int>? Partitions { get; init; }
 }
 
 /// <summary>A share group and the stored summaries of its partitions.</summary>

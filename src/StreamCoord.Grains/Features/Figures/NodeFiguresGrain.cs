@@ -13,6 +13,7 @@ using StreamCoord.Groups;
 using StreamCoord.Groups.Streams;
 using StreamCoord.Partitions;
 using StreamCoord.Problems;
+using StreamCoord.Security;
 using StreamCoord.Transactions;
 
 namespace StreamCoord.Grains.Figures;
@@ -30,6 +31,7 @@ internal sealed class NodeFiguresGrain(
     IClusterProblems problems,
     UncommittedGroups uncommitted,
     TopicImages topics,
+    AuthorizationOptions authorization,
     TimeProvider time
 ) : Grain, INodeFiguresGrain
 {
@@ -45,8 +47,9 @@ internal sealed class NodeFiguresGrain(
 
     public async Task<NodeReport> Describe()
     {
-        OffsetsTerm?[] groupTerms = await LoadAsync(offsets);
-        TransactionsTerm?[] transactionTerms = await LoadAsync(transactions);
+        (IReadOnlyList<int> led, IReadOnlyList<CoordinatorPartition<OffsetsTerm>> used) = await offsets.FindLedAsync();
+        OffsetsTerm?[] groupTerms = await LoadAsync(used);
+        TransactionsTerm?[] transactionTerms = await LoadAsync(await transactions.FindUsedAsync());
         VolumeSize? disk = await MeasureDiskAsync();
         ClockReading now = time.Read();
         TransactionAge[] open =
@@ -62,6 +65,7 @@ internal sealed class NodeFiguresGrain(
             {
                 Version = Version,
                 Reported = own,
+                SharedOptions = OptionProblems.Describe(authorization),
                 Tasks =
                 [
                     .. transactionTerms
@@ -80,6 +84,7 @@ internal sealed class NodeFiguresGrain(
             !groupTerms.Contains(null)
         )
         {
+            Partitions = led,
             Queues =
             [
                 .. from term in groupTerms
@@ -121,10 +126,10 @@ internal sealed class NodeFiguresGrain(
             .SelectMany(new TopologyLayout(group.Topology!, topics.Current).InputsOf);
 
     // Null stands for a coordinator that is unavailable.
-    private static async Task<TTerm?[]> LoadAsync<TTerm>(CoordinatorPartitions<TTerm> partitions)
+    private static async Task<TTerm?[]> LoadAsync<TTerm>(IEnumerable<CoordinatorPartition<TTerm>> partitions)
         where TTerm : class, ICoordinatorTerm =>
         await Task.WhenAll(
-            (await partitions.FindUsedAsync()).Select(async partition =>
+            partitions.Select(async partition =>
             {
                 try
                 {

@@ -42,6 +42,7 @@ public static class GroupHosting
         silo.Services.AddSingleton<GroupServices>();
         silo.Services.AddSingleton<StreamsGroupSupport>();
         silo.Services.AddSingleton<IGroupConfigRule>(services => services.GetRequiredService<StreamsGroupSupport>());
+        silo.Services.AddSingleton<CoordinatorCoverage>();
         silo.Services.AddParticipant<OffsetsPartitions>();
         silo.Services.AddParticipant<GroupMaintenance>();
         silo.Services.AddParticipant<TopicImages>();

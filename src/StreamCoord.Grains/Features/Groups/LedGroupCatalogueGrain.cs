@@ -13,9 +13,10 @@ internal sealed class LedGroupCatalogueGrain(OffsetsPartitions partitions, TimeP
     public async Task<ListGroupsReply> List()
     {
         List<GroupListing> groups = [];
+        (IReadOnlyList<int> led, IReadOnlyList<CoordinatorPartition<OffsetsTerm>> used) = await partitions.FindLedAsync();
         try
         {
-            foreach (CoordinatorPartition<OffsetsTerm> partition in await partitions.FindUsedAsync())
+            foreach (CoordinatorPartition<OffsetsTerm> partition in used)
             {
                 OffsetsTerm term = await partition.GetTermAsync();
                 groups.AddRange(term.Groups.Select(group => group.Listing));
@@ -26,6 +27,6 @@ internal sealed class LedGroupCatalogueGrain(OffsetsPartitions partitions, TimeP
         {
             return new ListGroupsReply(exception.Error, exception.Message, groups);
         }
-        return new ListGroupsReply(ErrorCode.None, null, groups);
+        return new ListGroupsReply(ErrorCode.None, null, groups) { Partitions = led };
     }
 }

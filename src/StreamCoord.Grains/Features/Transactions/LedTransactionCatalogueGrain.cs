@@ -12,9 +12,10 @@ internal sealed class LedTransactionCatalogueGrain(TransactionPartitions partiti
     public async Task<ListTransactionsReply> List()
     {
         List<TransactionDescription> transactions = [];
+        (IReadOnlyList<int> led, IReadOnlyList<CoordinatorPartition<TransactionsTerm>> used) = await partitions.FindLedAsync();
         try
         {
-            foreach (CoordinatorPartition<TransactionsTerm> partition in await partitions.FindUsedAsync())
+            foreach (CoordinatorPartition<TransactionsTerm> partition in used)
             {
                 TransactionsTerm term = await partition.GetTermAsync();
                 transactions.AddRange(term.All.Select(pair => LiveTransaction.Describe(pair.Key, pair.Value)));
@@ -24,6 +25,6 @@ internal sealed class LedTransactionCatalogueGrain(TransactionPartitions partiti
         {
             return new ListTransactionsReply(exception.Error, exception.Message, transactions);
         }
-        return new ListTransactionsReply(ErrorCode.None, null, transactions);
+        return new ListTransactionsReply(ErrorCode.None, null, transactions) { Partitions = led };
     }
 }

@@ -1,24 +1,41 @@
 using Orleans.Concurrency;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Coordinators;
+using StreamCoord.Groups;
 using StreamCoord.Transactions;
 
 namespace StreamCoord.Grains.Transactions;
 
 /// <summary>Lists transactional ids by querying every live node. Stateless.</summary>
 [Reentrant, SiloLocalPlacement, GrainType("transactioncatalogue")]
-internal sealed class TransactionCatalogueGrain(IClusterNodes nodes, ClusterIdentity identity) : Grain, ITransactionCatalogueGrain
+internal sealed class TransactionCatalogueGrain(IClusterNodes nodes, ClusterIdentity identity, CoordinatorCoverage coverage)
+    : Grain,
+        ITransactionCatalogueGrain
 {
-    public Task<ListTransactionsReply> ListOwn() => ListAsync(identity.NodeId);
+    public async Task<ListTransactionsReply> ListOwn()
+    {
+        // Checked first, because a partition that this silo takes over meanwhile may be missing from its list.
+        string? gap = coverage.FindOrphans(CoordinatorTopics.TransactionState);
+        ListTransactionsReply own = await ListAsync(identity.NodeId);
+        return gap is null ? own : own with { Error = ErrorCode.CoordinatorLoadInProgress, Message = gap };
+    }
 
     public async Task<ListTransactionsReply> List()
     {
-        ListTransactionsReply[] replies = await Task.WhenAll(nodes.Alive.Select(replica => ListAsync(replica.Node)));
+        NodeId[] asked = [.. nodes.Alive.Select(replica => replica.Node).Append(identity.NodeId).Distinct()];
+        ListTransactionsReply[] replies = await Task.WhenAll(asked.Select(ListAsync));
+        string? gap = coverage.FindGap(
+            CoordinatorTopics.TransactionState,
+            asked
+                .Zip(replies)
+                .Where(each => each.Second.Error == ErrorCode.None)
+                .ToDictionary(each => each.First, each => each.Second.Partitions)
+        );
         ListTransactionsReply? failed = replies.FirstOrDefault(reply => reply.Error != ErrorCode.None);
         // During a leader change, two nodes may report the same id.
         return new ListTransactionsReply(
-            failed?.Error ?? ErrorCode.None,
-            failed?.Message,
+            failed?.Error ?? (gap is null ? ErrorCode.None : ErrorCode.CoordinatorNotAvailable),
+            failed?.Message ?? gap,
             [.. replies.SelectMany(reply => reply.Transactions).DistinctBy(transaction => transaction.TransactionalId)]
         );
     }

@@ -42,19 +42,27 @@ internal abstract class CoordinatorPartitions<TTerm>(
     }
 
     /// <summary>Returns the partitions that this silo leads and that have ever been written to.</summary>
-    public async Task<IReadOnlyList<CoordinatorPartition<TTerm>>> FindUsedAsync()
+    public async Task<IReadOnlyList<CoordinatorPartition<TTerm>>> FindUsedAsync() => (await FindLedAsync()).Used;
+
+    /// <summary>Returns the indexes of the partitions that this silo leads, and those of them that have ever been written to.</summary>
+    public async Task<(IReadOnlyList<int> Led, IReadOnlyList<CoordinatorPartition<TTerm>> Used)> FindLedAsync()
     {
         CoordinatorPartition<TTerm>[] all = EnsureAll();
         TopicDescription topic = Topic;
+        List<int> led = [];
         List<CoordinatorPartition<TTerm>> used = [];
         for (int partition = 0; partition < all.Length; partition++)
         {
-            if (await replicas.FindAsync(topic.TopicId, partition) is { MayLead: true } replica && await replica.HasRecordsAsync())
+            if (await replicas.FindAsync(topic.TopicId, partition) is { MayLead: true } replica)
             {
-                used.Add(all[partition]);
+                led.Add(partition);
+                if (await replica.HasRecordsAsync())
+                {
+                    used.Add(all[partition]);
+                }
             }
         }
-        return used;
+        return (led, used);
     }
 
     /// <inheritdoc/>

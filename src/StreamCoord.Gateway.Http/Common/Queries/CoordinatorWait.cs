@@ -1,0 +1,51 @@
+using Microsoft.Extensions.DependencyInjection;
+using StreamCoord.Groups;
+
+namespace StreamCoord.Gateway.Http;
+
+/// <summary>Waits briefly for a coordinator that fails over, so that a list of groups is complete or refused. Stateless.</summary>
+internal static class CoordinatorWait
+{
+    // Enough for a handover. After a crash, the caller may have to retry.
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>Lists all groups of all types.</summary>
+    /// <exception cref="RequestException">A coordinator is still unavailable.</exception>
+    public static async Task<IReadOnlyList<GroupListing>> ListGroupsAsync(HttpContext context, IGrainFactory grains)
+    {
+        ListGroupsReply reply = await RetryAsync(context, grains.GetGrain<IGroupCatalogueGrain>(0).List, found =>
+            found.Error.IsRetriable()
+        );
+        RequestException.ThrowIfFailed(reply.Error, reply.Message);
+        return reply.Groups;
+    }
+
+    /// <summary>Returns figures that have all groups.</summary>
+    /// <exception cref="RequestException">A coordinator is still unavailable.</exception>
+    public static async Task<FigureView> ViewAllGroupsAsync(HttpContext context)
+    {
+        FigureView view = await RetryAsync(context, () => FigureView.OfAsync(context), found => found.Snapshot.AreGroupsIncomplete);
+        return view.Snapshot.AreGroupsIncomplete
+            ? throw new RequestException(
+                GatewayErrors.Of(
+                    ErrorCode.CoordinatorNotAvailable,
+                    "The list would be incomplete, because a group coordinator is unavailable. Retry later."
+                )
+            )
+            : view;
+    }
+
+    private static async Task<T> RetryAsync<T>(HttpContext context, Func<Task<T>> read, Func<T, bool> isIncomplete)
+    {
+        TimeProvider time = context.RequestServices.GetRequiredService<TimeProvider>();
+        long begunAt = time.GetTimestamp();
+        T result = await read();
+        while (isIncomplete(result) && time.GetElapsedTime(begunAt) < Patience)
+        {
+            await Task.Delay(Pause, time, context.RequestAborted);
+            result = await read();
+        }
+        return result;
+    }
+}

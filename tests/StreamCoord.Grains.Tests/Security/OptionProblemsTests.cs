@@ -1,0 +1,45 @@
+using StreamCoord.Figures;
+using StreamCoord.Grains.Figures;
+using StreamCoord.Security;
+
+namespace StreamCoord.Grains.Tests.Security;
+
+/// <summary>Compares the authorization options of silos. Null stands for an older silo.</summary>
+[RunsIn(TestTier.Fast)]
+public sealed class OptionProblemsTests
+{
+    [Fact]
+    public void EqualOptions_OlderSilos_AndOptionsWithoutEffect_AreNoProblem()
+    {
+        Assert.Empty(Find(On("a", "b"), On("b", "a"), null));
+        Assert.Empty(Find(new AuthorizationOptions(), new AuthorizationOptions { AllowIfNoAcl = false }));
+    }
+
+    [Fact]
+    public void EachDifference_IsListed_WithoutTheNamesOfUsers() =>
+        Assert.Equal(
+            [
+                "The silos disagree on Authorization:Enabled: true on brokers 1, 3; false on broker 2",
+                "The silos disagree on Authorization:AllowIfNoAcl: true on broker 1; false on broker 3",
+                "The silos disagree on Authorization:SuperUsers: one list on broker 1; another on broker 3",
+            ],
+            Find(On("a"), new AuthorizationOptions(), new AuthorizationOptions { Enabled = true, AllowIfNoAcl = false })
+        );
+
+    private static AuthorizationOptions On(params string[] superUsers) => new() { Enabled = true, SuperUsers = superUsers.ToHashSet() };
+
+    private static IEnumerable<string> Find(params AuthorizationOptions?[] silos)
+    {
+        Dictionary<NodeId, NodeHealth> nodes = silos
+            .Index()
+            .ToDictionary(
+                silo => new NodeId(silo.Index + 1),
+                silo => new NodeHealth(null, null, null, [])
+                {
+                    SharedOptions = silo.Item is null ? null : OptionProblems.Describe(silo.Item),
+                }
+            );
+        var snapshot = new ClusterSnapshot(0, new Dictionary<string, TopicFigures>(), new Dictionary<string, GroupFigures>(), nodes);
+        return new OptionProblems().FindProblems(snapshot).Select(problem => problem.Message.Split('.')[0]);
+    }
+}
