@@ -47,7 +47,7 @@ public sealed class ListenerOptionTests : IDisposable
         Assert.Equal(0, await silent.ReadToEndAsync());
     }
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task ACertificate_IsItsClientsIdentity()
     {
         using var authority = new TestAuthority();

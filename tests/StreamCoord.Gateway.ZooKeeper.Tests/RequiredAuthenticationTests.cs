@@ -81,7 +81,7 @@ public sealed class RequiredAuthenticationTests : IAsyncLifetime
         Assert.Equal(40_000, (await client.ExistsAsync("/large")).Body<ExistsResponse>().Stat.ChildCount);
     }
 
-    [Theory]
+    [Theory, RunsIn(TestTier.Soak)]
     [InlineData(1_000, 5_000)]
     [InlineData(90_000, 90_000)]
     [InlineData(100_000, 90_000)]

@@ -15,7 +15,7 @@ public sealed class StopTests : IDisposable
 
     public void Dispose() => _directory.Dispose();
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task AStop_AnswersWhatWasBegun_AndTheSessionIsThereAfterTheStart()
     {
         ConnectResponse session;

@@ -43,7 +43,7 @@ public sealed class RecoveryTests
         await CheckEveryFlipAsync(harness, SegmentFileName.LogSuffix, 5);
     }
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task Open_AfterAnyFlippedByteOfAFinishedSegment_LosesThatBatchOnly()
     {
         await using LogHarness harness = await LogHarness.StartAsync(configs: [("segment.bytes", "400"), ("index.interval.bytes", "1")]);
@@ -77,7 +77,7 @@ public sealed class RecoveryTests
         Assert.Equal((null, missing), (harness.Log.DamagedFrom, harness.Log.EndOffset));
     }
 
-    [Theory]
+    [Theory, RunsIn(TestTier.Soak)]
     [InlineData(SegmentFileName.IndexSuffix)]
     [InlineData(SegmentFileName.SnapshotSuffix)]
     [InlineData(LogState.FileName)]

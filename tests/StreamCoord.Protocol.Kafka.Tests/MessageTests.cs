@@ -23,7 +23,7 @@ public sealed class MessageTests
     [MemberData(nameof(Messages))]
     public void Message_ThatIsCutOffAnywhere_IsRefused(string name) => Run(name, nameof(CheckTruncation));
 
-    [Theory]
+    [Theory, RunsIn(TestTier.Soak)]
     [MemberData(nameof(Messages))]
     public void Message_WithDamagedBytes_IsReadOrRefused(string name) => Run(name, nameof(CheckDamage));
 

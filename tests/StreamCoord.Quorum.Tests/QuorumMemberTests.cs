@@ -72,7 +72,7 @@ public sealed class QuorumMemberTests : IAsyncLifetime
         Assert.Equal(2, await CountAsync(full));
     }
 
-    [Theory]
+    [Theory, RunsIn(TestTier.Soak)]
     [InlineData(0)]
     [InlineData(1)]
     public async Task MemberThatCannotWrite_IsNamedByAll_AndByAFailedWrite(int offset)

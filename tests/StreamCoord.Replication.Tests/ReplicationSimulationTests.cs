@@ -11,7 +11,9 @@ public sealed partial class ReplicationSimulationTests(ITestOutputHelper output)
     [Fact, RunsIn(TestTier.Gate)]
     public async Task AnySchedule_LosesNothingAndComesBack()
     {
-        int count = int.Parse(Environment.GetEnvironmentVariable("STREAMCOORD_SCHEDULES") ?? "50", CultureInfo.InvariantCulture);
+        int count = Environment.GetEnvironmentVariable("STREAMCOORD_SCHEDULES") is { } named
+            ? int.Parse(named, CultureInfo.InvariantCulture)
+            : TestSeed.Repetitions(50);
 
         Dictionary<string, long> activity = ActivityIn(await SimulateAsync(TestSeed.Next(), count));
 

@@ -35,7 +35,7 @@ public sealed class CoordinationSamplesTests(SiloFixture coord)
         Assert.Equal("eve works on 3 regions: ada's regions were reassigned.", lines[^1]);
     }
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task PythonAndGrains_WorkOnTheSameData()
     {
         string[] lines = await RunAsync(

@@ -11,7 +11,7 @@ public sealed class SensorAlertsTests(SiloFixture coord)
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task HotSeconds_BecomeAlerts_AndLateReadingsDoNot()
     {
         await using var sample = new SampleProcess(

@@ -171,7 +171,7 @@ public sealed class StoreOwnerTests : IDisposable
         Assert.DoesNotContain("discard-damaged", await site.RefusalOfAsync("tier verify kept"));
     }
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task AMissingMount_ReleasesNothing()
     {
         await using (Site site = await StartAsync("original"))
@@ -197,7 +197,7 @@ public sealed class StoreOwnerTests : IDisposable
         }
     }
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task ALostObject_DoesNotStopTheBackup_WhichReportsItsGap()
     {
         await using (Site site = await StartAsync("original"))

@@ -14,7 +14,7 @@ public sealed class LostConnectionTests(ITestOutputHelper output)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task WatchThatLasts_HasEveryChangeOnce_HoweverOftenTheConnectionBreaks()
     {
         await using var silo = new InsideSilo();

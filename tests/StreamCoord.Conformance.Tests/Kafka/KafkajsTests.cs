@@ -18,7 +18,7 @@ public sealed class KafkajsTests : IAsyncLifetime
         _directory.Dispose();
     }
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task AnAdministrator_GetsTheSameResponsesAsFromApacheKafka()
     {
         string[] lines = await ClientProgram.RunKafkajsAsync([], "administer", _silo.Kafka, "administered");

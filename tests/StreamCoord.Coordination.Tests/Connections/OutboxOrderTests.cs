@@ -66,7 +66,7 @@ public sealed class OutboxOrderTests
                 iter: 5_000
             );
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task Threads_keep_the_order()
     {
         int seed = TestSeed.Next();

@@ -198,7 +198,7 @@ public sealed class SessionTrackerTests
     }
 
     /// <summary>Compares random session activity with a simple list of deadlines.</summary>
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public void Sessions_end_when_a_naive_list_says_so()
     {
         Gen<(Do What, int Who, int Ms)> step = Gen.Select(

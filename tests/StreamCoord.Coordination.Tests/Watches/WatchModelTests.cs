@@ -57,7 +57,7 @@ public sealed class WatchModelTests
         Fire,
     }
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public void Watches_fire_as_in_two_plain_tables() => GenStep.Array[1, 40].Seeded().Sample(Run, iter: 3_000);
 
     private static void Run(Step[] steps)

@@ -49,7 +49,7 @@ public sealed class ResumedTransactionTests(SiloFixture fixture)
         Assert.Single((await FetchAsync(silo, saved)).AbortedTransactions!);
     }
 
-    [Fact, RunsIn(TestTier.Gate)]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task AfterARestart_OpenTransactionsAreCommitted_AndCommitsAreRepeated()
     {
         using var directory = new TemporaryDirectory();

@@ -155,7 +155,7 @@ public sealed class PartitionGrainTests
         Assert.Equal(ErrorCode.None, (await silo.AppendAsync("lines", new string('v', 100))).Error);
     }
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task AConfiguration_WrittenAsAPlainZNode_IsFollowedByTheLog_AndAnIllegalOneIsNot_AlsoAfterARestart()
     {
         await using PartitionSilo silo = await PartitionSilo.StartAsync();

@@ -11,7 +11,7 @@ namespace StreamCoord.Groups.Tests.Shares;
 /// </summary>
 public sealed class ShareSimulationTests
 {
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public void EveryRecordEnds_WithOneHolderAtATime_InTheOrderOfItsKey()
     {
         var seeds = new Random(TestSeed.Next());

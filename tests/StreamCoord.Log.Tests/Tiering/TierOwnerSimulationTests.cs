@@ -14,7 +14,7 @@ public sealed class TierOwnerSimulationTests
     private const int StepsPerHistory = 60;
     private const int SitesMax = 3;
 
-    [Theory]
+    [Theory, RunsIn(TestTier.Soak)]
     [InlineData("delete")]
     [InlineData("compact")]
     public Task OnlyTheOwnerChangesAFolder_AndItsRecordsAndBackupsStayReadable(string policy) => RunAsync(policy, histories: 20);

@@ -13,7 +13,7 @@ public sealed class WalModelTests
 {
     private const int Steps = 150;
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task RandomOperations_KeepFlushedBytes_AndRestoreNoOthers()
     {
         int first = TestSeed.Next();

@@ -91,7 +91,7 @@ public sealed class OpenIdTokensTests : IAsyncLifetime
         Assert.Throws<StartRefusedException>(() => Create(("JwksUrl", "http://id.example/keys")));
     }
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task Http_AppliesTheClockSkew_AndReportsAProviderThatIsDown()
     {
         var options = new StreamCoordServerOptions

@@ -8,7 +8,7 @@ public sealed class BacklogTests(ITestOutputHelper output)
 {
     private const int Streams = 4;
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public void EveryFollower_GetsEveryEventOfItsStream_Once_AndInOrder_WhateverIsForgottenMeanwhile()
     {
         int seed = TestSeed.Next();

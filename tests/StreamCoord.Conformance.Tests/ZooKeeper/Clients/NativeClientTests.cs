@@ -38,7 +38,7 @@ public sealed class NativeClientTests(ServicePair pair, NativeClient client)
     }
 
     /// <summary>After kill -9, a client does not close its session. Its ephemeral znode is deleted when the session expires.</summary>
-    [Theory]
+    [Theory, RunsIn(TestTier.Soak)]
     [InlineData(true)]
     [InlineData(false)]
     public async Task AClientThatIsKilled_LeavesNothingBehind(bool isReference)

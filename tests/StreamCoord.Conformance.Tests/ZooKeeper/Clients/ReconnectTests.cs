@@ -6,7 +6,7 @@ namespace StreamCoord.Conformance.Tests.ZooKeeper.Clients;
 /// <summary>The Java client reconnects with the same session, restores its watches and receives the events that it missed.</summary>
 public sealed class ReconnectTests(ServicePair pair)
 {
-    [Theory]
+    [Theory, RunsIn(TestTier.Soak)]
     [InlineData(true)]
     [InlineData(false)]
     public async Task WatchesAndTheSession_OutliveTheConnection(bool isReference)
