@@ -11,7 +11,8 @@ namespace StreamCoord.Client.Producing;
 /// </summary>
 /// <remarks>
 /// The sequence number advances when a batch is written. If a batch was definitely not written, the next batch reuses its number. If the
-/// outcome is unknown, the producer identity is not used again.
+/// outcome is unknown, the producer identity is not used again. A batch that is refused for its conditions is sent again in parts, before
+/// any later batch.
 /// </remarks>
 internal sealed class BatchSender(TopicPartition partition, SenderContext context)
 {
@@ -26,17 +27,44 @@ internal sealed class BatchSender(TopicPartition partition, SenderContext contex
     /// <summary>Sends a batch. Never throws.</summary>
     public async Task<BatchOutcome> SendAsync(ProducerBatch batch)
     {
-        ProducerIdentity? identity = null;
+        (BatchOutcome outcome, ProducerIdentity? identity) = await SendPartAsync(batch, identity: null).ConfigureAwait(false);
+        if (outcome.Refusal is not { } refusal)
+        {
+            Report(identity, outcome.Failure);
+            return outcome;
+        }
+        var split = new SplitBatch(partition, refusal.Batch, batch.ConditionalCalls);
+        Report(identity, split.Apply(outcome));
+        while (!split.IsSettled)
+        {
+            split.Fill(batch);
+            (outcome, identity) = await SendPartAsync(batch, split.IsInDoubt ? identity : null).ConfigureAwait(false);
+            Report(identity, split.Apply(outcome));
+        }
+        return split.ToOutcome();
+    }
+
+    private void Report(ProducerIdentity? identity, BatchFailure? failure)
+    {
+        if (failure is not null)
+        {
+            context.Identities.Failed(identity, failure);
+        }
+    }
+
+    // Sends the records that the batch has now, with the current identity unless one is given.
+    private async ValueTask<(BatchOutcome, ProducerIdentity?)> SendPartAsync(ProducerBatch batch, ProducerIdentity? identity)
+    {
         BatchOutcome outcome;
         try
         {
-            identity = await IdentifyAsync().ConfigureAwait(false);
+            identity ??= await IdentifyAsync().ConfigureAwait(false);
             int recordCount = batch.RecordCount;
             outcome = await SendAsync(batch, identity).ConfigureAwait(false);
             if (outcome.Failure is null)
             {
                 _nextSequence = (int)(((long)_nextSequence + recordCount) & int.MaxValue);
-                return outcome;
+                return (outcome, identity);
             }
         }
         catch (StreamCoordException refusal)
@@ -62,8 +90,7 @@ internal sealed class BatchSender(TopicPartition partition, SenderContext contex
             outcome = BatchOutcome.Failed(new BatchFailure(ErrorCode.UnknownServerError, bug.Message, MayBeWritten: true, bug));
         }
         batch.Reset();
-        context.Identities.Failed(identity, outcome.Failure!);
-        return outcome;
+        return (outcome, identity);
     }
 
     private string? FencedIdOf(StreamCoordException refusal) => refusal is ProducerFencedException ? context.Options.TransactionalId : null;
@@ -85,15 +112,25 @@ internal sealed class BatchSender(TopicPartition partition, SenderContext contex
         Backoff? backoff = null;
         using var given = CancellationTokenSource.CreateLinkedTokenSource(context.Closing, identity.Abandoned);
         bool mayBeWritten = false;
+        ConditionHandling conditions = batch.ConditionalCalls.Count > 0 ? ConditionHandling.Required : ConditionHandling.IfIndexed;
         while (true)
         {
-            (BatchOutcome outcome, bool isUncertain, bool mayPass) = await TryAppendAsync(data, identity, given.Token)
+            (BatchOutcome outcome, bool isUncertain, bool mayPass) = await TryAppendAsync(data, conditions, identity, given.Token)
                 .ConfigureAwait(false);
             mayBeWritten |= isUncertain;
             if (outcome.Failure is not { } failure)
             {
                 data.Dispose();
                 return outcome;
+            }
+            if (outcome.Refusal is { } refusal)
+            {
+                using RecordData refused = data;
+                return outcome with
+                {
+                    Failure = failure with { MayBeWritten = mayBeWritten },
+                    Refusal = refusal with { Batch = Again(refused, isUncertain: true).Bytes },
+                };
             }
             if (
                 !mayPass
@@ -129,6 +166,7 @@ internal sealed class BatchSender(TopicPartition partition, SenderContext contex
     /// </summary>
     private async ValueTask<(BatchOutcome Outcome, bool IsUncertain, bool MayPass)> TryAppendAsync(
         RecordData data,
+        ConditionHandling conditions,
         ProducerIdentity identity,
         CancellationToken given
     )
@@ -140,7 +178,7 @@ internal sealed class BatchSender(TopicPartition partition, SenderContext contex
         try
         {
             Task<AppendReply> append = _leader.Append(
-                new AppendRequest(data, context.Options.Acks) { TransactionalId = identity.TransactionalId }
+                new AppendRequest(data, context.Options.Acks) { TransactionalId = identity.TransactionalId, Conditions = conditions }
             );
             // A non-idempotent batch cannot be retried, so the attempt timeout does not apply.
             AppendReply reply = await (
@@ -148,7 +186,7 @@ internal sealed class BatchSender(TopicPartition partition, SenderContext contex
             ).ConfigureAwait(false);
             return reply.Error == ErrorCode.None
                 ? (new BatchOutcome(reply.BaseOffset, reply.LogAppendTimeMs, null), false, false)
-                : await JudgeAsync(reply, identity).ConfigureAwait(false);
+                : await JudgeAsync(reply, conditions, identity).ConfigureAwait(false);
         }
         catch (Exception failure) when (GrainFailures.IsTransient(failure))
         {
@@ -171,13 +209,21 @@ internal sealed class BatchSender(TopicPartition partition, SenderContext contex
         }
     }
 
-    private async ValueTask<(BatchOutcome Outcome, bool IsUncertain, bool MayPass)> JudgeAsync(AppendReply reply, ProducerIdentity identity)
+    private async ValueTask<(BatchOutcome Outcome, bool IsUncertain, bool MayPass)> JudgeAsync(
+        AppendReply reply,
+        ConditionHandling conditions,
+        ProducerIdentity identity
+    )
     {
         bool isFenced = identity.TransactionalId is not null && reply.Error is ErrorCode.InvalidProducerEpoch or ErrorCode.ProducerFenced;
         var failure = new BatchFailure(reply.Error, reply.Message ?? $"{partition} rejected the batch.", MayBeWritten: false)
         {
             FencedId = isFenced ? identity.TransactionalId : null,
         };
+        if (reply.Conflicts is not null || (reply.Error == ErrorCode.InvalidRequest && conditions == ConditionHandling.Required))
+        {
+            return (BatchOutcome.Failed(failure) with { Refusal = new ConditionRefusal(reply.Conflicts) }, false, false);
+        }
         bool mayPass = reply.Error.IsRetriable();
         if (reply.Error == ErrorCode.UnknownTopicOrPartition)
         {

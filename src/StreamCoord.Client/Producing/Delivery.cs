@@ -23,6 +23,7 @@ public readonly struct Delivery
     /// <summary>Waits until the record is acknowledged according to the producer's acks setting.</summary>
     /// <param name="cancellationToken">Cancels the wait. The record is still sent.</param>
     /// <exception cref="DeliveryFailedException">The record was not delivered, or the outcome is unknown.</exception>
+    /// <exception cref="AppendConflictException">The record has a condition in its headers, which does not hold.</exception>
     /// <exception cref="ProducerFencedException">A newer producer with the same transactional id fenced this one.</exception>
     public ValueTask<DeliveryReport> WaitAsync(CancellationToken cancellationToken = default)
     {
@@ -30,16 +31,16 @@ public readonly struct Delivery
         {
             return WaitSlowlyAsync(this, cancellationToken);
         }
-        return _batch.Outcome.Failure is { } failure
-            ? ValueTask.FromException<DeliveryReport>(failure.Again())
-            : new(ReportOf(_batch.Outcome));
+        return Outcome.Failure is { } failure ? ValueTask.FromException<DeliveryReport>(failure.Again()) : new(ReportOf(Outcome));
     }
+
+    private BatchOutcome Outcome => _batch.Outcome.Records?[_index] ?? _batch.Outcome;
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private static async ValueTask<DeliveryReport> WaitSlowlyAsync(Delivery delivery, CancellationToken cancellationToken)
     {
         await delivery._batch.Settled.WaitAsync(cancellationToken).ConfigureAwait(false);
-        return delivery.ReportOf(delivery._batch.Outcome);
+        return delivery.ReportOf(delivery.Outcome);
     }
 
     private DeliveryReport ReportOf(BatchOutcome outcome) =>
@@ -47,7 +48,7 @@ public readonly struct Delivery
             ? throw failure.Again()
             : new DeliveryReport(
                 _batch.Partition,
-                outcome.BaseOffset == Offset.None ? Offset.None : outcome.BaseOffset + _index,
+                outcome.OffsetOf(_batch.Outcome.Records is null ? _index : 0),
                 outcome.LogAppendTimeMs >= 0 ? outcome.LogAppendTimeMs : _timestampMs
             );
 }

@@ -62,26 +62,12 @@ internal sealed class PartitionSender(TopicPartition partition, SenderContext co
     {
         lock (_gate)
         {
-            if (_open is not null && _open.RecordCount > 0 && _open.SizeBytes + sizeBytes > batchBytesMax)
+            if (ReserveLocked(sizeBytes, batchBytesMax, ref creditBytes) is > 0 and var missingBytes)
             {
-                CloseLocked();
+                delivery = default;
+                return missingBytes;
             }
-            long missingBytes = (_open?.SizeBytes ?? BatchLayout.HeaderSizeBytes) + sizeBytes - (_open?.TakenBytes ?? 0);
-            if (missingBytes > 0)
-            {
-                missingBytes = Math.Max(missingBytes, Math.Min(PartBytes, context.Options.BatchBytes));
-                if (creditBytes >= missingBytes)
-                {
-                    creditBytes -= missingBytes;
-                }
-                else if (!context.Budget.TryTake(missingBytes))
-                {
-                    delivery = default;
-                    return missingBytes;
-                }
-            }
-            ProducerBatch open = _open ?? OpenLocked();
-            open.TakenBytes += Math.Max(missingBytes, 0);
+            ProducerBatch open = _open!;
             delivery = open.Add(record, timestampMs, headers);
             if (open.RecordCount == 1)
             {
@@ -91,6 +77,32 @@ internal sealed class PartitionSender(TopicPartition partition, SenderContext co
             {
                 CloseLocked();
             }
+            return 0;
+        }
+    }
+
+    /// <summary>
+    /// Adds all records of a conditional call to one batch if memory is available. The batch does not linger, because the caller waits for
+    /// it before its next write. The delivery is that of the last record.
+    /// </summary>
+    /// <returns>0 if the records were added; otherwise the number of bytes to reserve before retrying.</returns>
+    public long TryTake(ConditionalWrite write, int batchBytesMax, ref long creditBytes, out Delivery delivery)
+    {
+        delivery = default;
+        lock (_gate)
+        {
+            if (ReserveLocked((int)write.SizeBytes, batchBytesMax, ref creditBytes) is > 0 and var missingBytes)
+            {
+                return missingBytes;
+            }
+            ProducerBatch open = _open!;
+            open.ConditionalCalls.Add((open.RecordCount, write.Records.Length));
+            foreach (OutgoingRecord record in write.Records)
+            {
+                delivery = open.Add(record, record.TimestampMs!.Value, record.Headers.Span);
+            }
+            _isDue = true;
+            RunLocked();
             return 0;
         }
     }
@@ -149,6 +161,30 @@ internal sealed class PartitionSender(TopicPartition partition, SenderContext co
         _linger?.Dispose();
         _open?.Dispose();
         _spare?.Dispose();
+    }
+
+    // Returns 0 if _open now has room and memory for the bytes; otherwise the number of bytes to reserve.
+    private long ReserveLocked(int sizeBytes, int batchBytesMax, ref long creditBytes)
+    {
+        if (_open is not null && _open.RecordCount > 0 && _open.SizeBytes + sizeBytes > batchBytesMax)
+        {
+            CloseLocked();
+        }
+        long missingBytes = (_open?.SizeBytes ?? BatchLayout.HeaderSizeBytes) + sizeBytes - (_open?.TakenBytes ?? 0);
+        if (missingBytes > 0)
+        {
+            missingBytes = Math.Max(missingBytes, Math.Min(PartBytes, context.Options.BatchBytes));
+            if (creditBytes >= missingBytes)
+            {
+                creditBytes -= missingBytes;
+            }
+            else if (!context.Budget.TryTake(missingBytes))
+            {
+                return missingBytes;
+            }
+        }
+        (_open ?? OpenLocked()).TakenBytes += Math.Max(missingBytes, 0);
+        return 0;
     }
 
     private ProducerBatch OpenLocked()
@@ -247,18 +283,36 @@ internal sealed class PartitionSender(TopicPartition partition, SenderContext co
         }
         context.Budget.Return(takenBytes);
         delivery.Settle(outcome);
-        if (outcome.Failure is { } failure && context.Options.DeliveryFailed is { } failed)
+        if (context.Options.DeliveryFailed is not { } failed)
         {
-            try
-            {
-                failed(partition, delivery.RecordCount, failure.ToDeliveryFailure());
-            }
+            return;
+        }
+        if (outcome.Failure is { } failure)
+        {
+            Notify(failed, delivery.RecordCount, failure);
+        }
+        foreach (
+            (BatchFailure cause, int count) in (outcome.Records ?? [])
+                .Select(each => each.Failure)
+                .OfType<BatchFailure>()
+                .CountBy(each => each)
+        )
+        {
+            Notify(failed, count, cause);
+        }
+    }
+
+    private void Notify(Action<TopicPartition, int, DeliveryFailedException> failed, int recordCount, BatchFailure failure)
+    {
+        try
+        {
+            failed(partition, recordCount, failure.ToDeliveryFailure());
+        }
 #pragma warning disable CA1031 // The application's callback must not stop the send loop.
-            catch (Exception thrown)
+        catch (Exception thrown)
 #pragma warning restore CA1031
-            {
-                ClientLog.DeliveryCallbackFailed(context.Logger, partition, thrown);
-            }
+        {
+            ClientLog.DeliveryCallbackFailed(context.Logger, partition, thrown);
         }
     }
 }

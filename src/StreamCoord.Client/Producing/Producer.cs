@@ -10,6 +10,7 @@ using StreamCoord.Client.Diagnostics;
 using StreamCoord.Client.Producing;
 using StreamCoord.Client.Topics;
 using StreamCoord.Groups;
+using StreamCoord.Partitions;
 using StreamCoord.Records;
 using StreamCoord.Topics;
 using StreamCoord.Transactions;
@@ -77,7 +78,7 @@ public sealed class Producer : IAsyncDisposable
             && !writer.IsStale
             && TryTake(writer, record, ref creditBytes, out Delivery delivery) == 0
             ? new(delivery)
-            : SendSlowlyAsync(topic, record, cancellationToken);
+            : SendSlowlyAsync(topic, record, write: null, cancellationToken);
     }
 
     /// <summary>Sends a record and waits for its delivery. Use <see cref="SendAsync"/> to have many records in flight.</summary>
@@ -91,6 +92,96 @@ public sealed class Producer : IAsyncDisposable
     {
         Delivery delivery = await SendAsync(topic, record, cancellationToken).ConfigureAwait(false);
         return await delivery.WaitAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Writes a record if a condition holds, and waits for its delivery. The topic needs <c>streamcoord.key.index=true</c>. The record does
+    /// not linger. It shares a batch with those of concurrent callers, and a conflict fails no other call.
+    /// </summary>
+    /// <param name="topic">The topic. It is never created.</param>
+    /// <param name="record">
+    /// The record. Its memory must not change until the call completes. If the condition has an offset and the topic has several
+    /// partitions, the record must name the partition of that offset.
+    /// </param>
+    /// <param name="condition">The condition.</param>
+    /// <param name="cancellationToken">Cancels the wait. The record may still be written.</param>
+    /// <exception cref="AppendConflictException">The condition does not hold. Nothing was written.</exception>
+    /// <exception cref="DeliveryFailedException">Nothing was written for another reason, or the outcome is unknown.</exception>
+    /// <exception cref="StreamCoordException">The topic has no key index, or the producer did not accept the write.</exception>
+    /// <exception cref="ArgumentException">The key or the partition is missing, or does not match.</exception>
+    /// <exception cref="InvalidOperationException">The producer is not idempotent.</exception>
+    public ValueTask<DeliveryReport> ProduceAsync(
+        string topic,
+        OutgoingRecord record,
+        AppendCondition condition,
+        CancellationToken cancellationToken = default
+    ) => ProduceIfAsync(topic, [record], condition, cancellationToken);
+
+    /// <summary>Writes a record if its key's last record still has an offset.</summary>
+    /// <param name="topic">The topic.</param>
+    /// <param name="record">The record. If the topic has several partitions, it must name the partition of the offset.</param>
+    /// <param name="lastOffset">The offset of the last record that the caller saw; <see cref="Offset.None"/> if the key had none.</param>
+    /// <param name="cancellationToken">Cancels the wait. The record may still be written.</param>
+    /// <inheritdoc cref="ProduceAsync(string, OutgoingRecord, AppendCondition, CancellationToken)" path="/exception"/>
+    public ValueTask<DeliveryReport> ProduceAsync(
+        string topic,
+        OutgoingRecord record,
+        Offset lastOffset,
+        CancellationToken cancellationToken = default
+    ) =>
+        ProduceAsync(
+            topic,
+            record,
+            lastOffset == Offset.None ? AppendCondition.KeyAbsent : AppendCondition.KeyOffset(lastOffset),
+            cancellationToken
+        );
+
+    /// <summary>Writes a record if the last one that the caller saw is still its key's last, and to that record's partition.</summary>
+    /// <param name="topic">The topic.</param>
+    /// <param name="record">The record.</param>
+    /// <param name="lastSeen">The key's last record, as <see cref="StreamCoordClient.Keys"/> returned it; null if the key had none.</param>
+    /// <param name="cancellationToken">Cancels the wait. The record may still be written.</param>
+    /// <inheritdoc cref="ProduceAsync(string, OutgoingRecord, AppendCondition, CancellationToken)" path="/exception"/>
+    public ValueTask<DeliveryReport> ProduceAsync(
+        string topic,
+        OutgoingRecord record,
+        ConsumedRecord? lastSeen,
+        CancellationToken cancellationToken = default
+    ) => ProduceAsync(topic, [record], lastSeen, cancellationToken);
+
+    /// <summary>Writes several records atomically, at consecutive offsets, if a condition holds before the first.</summary>
+    /// <param name="topic">The topic.</param>
+    /// <param name="records">
+    /// Records of one partition and, unless the condition is <see cref="AppendCondition.NextOffset"/>, of one key. Together they must fit
+    /// <see cref="ProducerOptions.RecordBytesMax"/> and the topic's <c>max.message.bytes</c>.
+    /// </param>
+    /// <param name="condition">The condition.</param>
+    /// <param name="cancellationToken">Cancels the wait. The records may still be written.</param>
+    /// <returns>The position of the last record.</returns>
+    /// <inheritdoc cref="ProduceAsync(string, OutgoingRecord, AppendCondition, CancellationToken)" path="/exception"/>
+    public ValueTask<DeliveryReport> ProduceAsync(
+        string topic,
+        IReadOnlyList<OutgoingRecord> records,
+        AppendCondition condition,
+        CancellationToken cancellationToken = default
+    ) => ProduceIfAsync(topic, [.. records], condition, cancellationToken);
+
+    /// <summary>Writes several records of a key atomically, if the last one that the caller saw is still the key's last.</summary>
+    /// <param name="topic">The topic.</param>
+    /// <param name="records">The records. They go to the partition of <paramref name="lastSeen"/>.</param>
+    /// <param name="lastSeen">The key's last record; null if the key had none.</param>
+    /// <param name="cancellationToken">Cancels the wait. The records may still be written.</param>
+    /// <returns>The position of the last record.</returns>
+    /// <inheritdoc cref="ProduceAsync(string, OutgoingRecord, AppendCondition, CancellationToken)" path="/exception"/>
+    public ValueTask<DeliveryReport> ProduceAsync(
+        string topic,
+        IReadOnlyList<OutgoingRecord> records,
+        ConsumedRecord? lastSeen,
+        CancellationToken cancellationToken = default
+    )
+    {
+        OutgoingRecord[] own = [.. records];
+        return ProduceIfAsync(topic, own, ConditionalWrite.Follow(topic, own, lastSeen), cancellationToken);
     }
 
     /// <summary>
@@ -236,23 +327,63 @@ public sealed class Producer : IAsyncDisposable
         {
             ReadOnlySpan<RecordHeader> headers = traced ?? record.Headers.Span;
             long sizeBytes = RecordSize.Max(record, headers);
-            if (sizeBytes > _options.RecordBytesMax)
-            {
-                throw new StreamCoordException(
-                    ErrorCode.MessageTooLarge,
-                    string.Create(
-                        CultureInfo.InvariantCulture,
-                        $"The record needs up to {sizeBytes} bytes, but {nameof(ProducerOptions)}.{nameof(ProducerOptions.RecordBytesMax)} "
-                            + $"is {_options.RecordBytesMax}. Send smaller records or raise the limit."
-                    )
-                );
-            }
+            RequireFit(sizeBytes, 1);
             long timestampMs = record.TimestampMs ?? _calls.Time.GetUtcNow().ToUnixTimeMilliseconds();
             return writer.TryTake(record, timestampMs, headers, (int)sizeBytes, ref creditBytes, out delivery);
         }
     }
 
-    private async ValueTask<Delivery> SendSlowlyAsync(string topic, OutgoingRecord record, CancellationToken cancellationToken)
+    private long TryTake(TopicWriter writer, ConditionalWrite write, ref long creditBytes, out Delivery delivery)
+    {
+        ObjectDisposedException.ThrowIf(_isClosed, this);
+        _transactions?.RequireOpen();
+        return writer.TryTake(write, ref creditBytes, out delivery);
+    }
+
+    private void RequireFit(long sizeBytes, int recordCount)
+    {
+        if (sizeBytes > _options.RecordBytesMax)
+        {
+            throw new StreamCoordException(
+                ErrorCode.MessageTooLarge,
+                string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"{RecordSize.Describe(sizeBytes, recordCount)}, but {nameof(ProducerOptions)}."
+                        + $"{nameof(ProducerOptions.RecordBytesMax)} is {_options.RecordBytesMax}. Send smaller records or raise the limit."
+                )
+            );
+        }
+    }
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<DeliveryReport> ProduceIfAsync(
+        string topic,
+        OutgoingRecord[] records,
+        AppendCondition condition,
+        CancellationToken cancellationToken
+    )
+    {
+        if (!_options.IsIdempotent)
+        {
+            throw new InvalidOperationException(
+                $"A conditional write to topic '{topic}' needs an idempotent producer, because a retry would conflict with its own first "
+                    + $"attempt. Set {nameof(ProducerOptions)}.{nameof(ProducerOptions.IsIdempotent)} to true and "
+                    + $"{nameof(ProducerOptions.Acks)} to {nameof(RequiredAcks.All)}."
+            );
+        }
+        var write = ConditionalWrite.Of(topic, records, condition, _calls.Time.GetUtcNow().ToUnixTimeMilliseconds());
+        RequireFit(write.SizeBytes, records.Length);
+        Delivery delivery = await SendSlowlyAsync(topic, default, write, cancellationToken).ConfigureAwait(false);
+        return await delivery.WaitAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    // Buffers the conditional write if there is one, and otherwise the record.
+    private async ValueTask<Delivery> SendSlowlyAsync(
+        string topic,
+        OutgoingRecord record,
+        ConditionalWrite? write,
+        CancellationToken cancellationToken
+    )
     {
         long creditBytes = 0;
         try
@@ -261,10 +392,12 @@ public sealed class Producer : IAsyncDisposable
             {
                 ObjectDisposedException.ThrowIf(_isClosed, this);
                 TopicWriter writer =
-                    _topics.TryGetValue(topic, out TopicWriter? known) && !known.IsStale
+                    _topics.TryGetValue(topic, out TopicWriter? known) && IsCurrent(known, write)
                         ? known
-                        : await FindTopicAsync(topic, cancellationToken).ConfigureAwait(false);
-                long neededBytes = TryTake(writer, record, ref creditBytes, out Delivery delivery);
+                        : await FindTopicAsync(topic, write, cancellationToken).ConfigureAwait(false);
+                long neededBytes = write is null
+                    ? TryTake(writer, record, ref creditBytes, out Delivery delivery)
+                    : TryTake(writer, write, ref creditBytes, out delivery);
                 if (neededBytes == 0)
                 {
                     return delivery;
@@ -283,16 +416,22 @@ public sealed class Producer : IAsyncDisposable
         }
         finally
         {
-            _budget.Return(creditBytes);
+            if (creditBytes > 0)
+            {
+                _budget.Return(creditBytes);
+            }
         }
     }
 
-    private async Task<TopicWriter> FindTopicAsync(string topic, CancellationToken cancellationToken)
+    private static bool IsCurrent(TopicWriter writer, ConditionalWrite? write) =>
+        !writer.IsStale && (write is null || writer.IsReadyFor(write));
+
+    private async Task<TopicWriter> FindTopicAsync(string topic, ConditionalWrite? write, CancellationToken cancellationToken)
     {
         await _topicGate.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            if (_topics.TryGetValue(topic, out TopicWriter? known) && !known.IsStale)
+            if (_topics.TryGetValue(topic, out TopicWriter? known) && IsCurrent(known, write))
             {
                 return known;
             }
@@ -301,7 +440,7 @@ public sealed class Producer : IAsyncDisposable
                 : await _calls
                     .AskAsync(
                         grains =>
-                            _options.CreatesTopics
+                            _options.CreatesTopics && write is null
                                 ? grains.GetGrain<ITopicGrain>(topic).DescribeOrCreate()
                                 : grains.GetGrain<ITopicGrain>(topic).Describe(),
                         found => found.Error,

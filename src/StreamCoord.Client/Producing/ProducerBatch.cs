@@ -20,6 +20,9 @@ internal sealed class ProducerBatch(CompressionCodec codec, int? level) : IDispo
     /// <summary>The clock's timestamp when the batch was opened.</summary>
     public long Started { get; private set; }
 
+    /// <summary>The records of each conditional call, in order.</summary>
+    public List<(int Start, int Count)> ConditionalCalls { get; } = [];
+
     /// <summary>The number of records.</summary>
     public int RecordCount => _builder.RecordCount;
 
@@ -34,6 +37,7 @@ internal sealed class ProducerBatch(CompressionCodec codec, int? level) : IDispo
     {
         Delivery = new BatchDelivery(partition);
         (Started, TakenBytes) = (started, 0);
+        ConditionalCalls.Clear();
         _builder.Reserve(expectedBytes);
     }
 
@@ -49,6 +53,9 @@ internal sealed class ProducerBatch(CompressionCodec codec, int? level) : IDispo
         Delivery.RecordCount = _builder.RecordCount;
         return new Delivery(Delivery, _builder.RecordCount - 1, timestampMs);
     }
+
+    /// <summary>Adds a record of this batch again, after <see cref="Build"/>. It keeps its delivery.</summary>
+    public void AddCopy(in RecordSlice record) => _builder.AppendCopy(record.TimestampMs, record);
 
     /// <summary>Builds the compressed batch with its sequence number. The caller owns the bytes.</summary>
     public RecordData Build(ProducerIdentity identity, int baseSequence)

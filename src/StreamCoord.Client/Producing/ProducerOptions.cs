@@ -75,7 +75,8 @@ public sealed class ProducerOptions
 
     /// <summary>
     /// Called for every failed batch with the partition, record count and error, as an alternative to awaiting each <see cref="Delivery"/>.
-    /// Runs on a thread pool thread and must return quickly. Exceptions are logged and ignored.
+    /// If conditions fail only some records of a batch, it is called for those. Runs on a thread pool thread and must return quickly.
+    /// Exceptions are logged and ignored.
     /// </summary>
     public Action<TopicPartition, int, DeliveryFailedException>? DeliveryFailed { get; set; }
 

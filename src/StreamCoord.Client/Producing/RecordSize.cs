@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 using StreamCoord.Records;
 
@@ -18,4 +19,10 @@ internal static class RecordSize
         }
         return sizeBytes;
     }
+
+    /// <summary>Begins the message about records that are too large.</summary>
+    public static string Describe(long sizeBytes, int recordCount) =>
+        recordCount == 1
+            ? string.Create(CultureInfo.InvariantCulture, $"The record needs up to {sizeBytes} bytes")
+            : string.Create(CultureInfo.InvariantCulture, $"The {recordCount} records of the write need up to {sizeBytes} bytes together");
 }

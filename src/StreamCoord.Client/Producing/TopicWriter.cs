@@ -1,6 +1,8 @@
 using System.Globalization;
 using StreamCoord.Client.Topics;
+using StreamCoord.Partitions;
 using StreamCoord.Records;
+using StreamCoord.Topics;
 
 namespace StreamCoord.Client.Producing;
 
@@ -48,7 +50,7 @@ internal sealed class TopicWriter
     /// <summary>Whether the metadata needs a refresh to detect new partitions. Checked when a batch closes.</summary>
     public bool IsStale => Volatile.Read(ref _isStale);
 
-    /// <summary>Buffers a record if memory is available; see <see cref="PartitionSender.TryTake"/>.</summary>
+    /// <summary>Buffers a record if memory is available. Returns 0, or else the number of bytes to reserve.</summary>
     /// <exception cref="StreamCoordException">The record is too large, or its partition does not exist.</exception>
     public long TryTake(
         in OutgoingRecord record,
@@ -60,17 +62,7 @@ internal sealed class TopicWriter
     )
     {
         KnownTopic topic = Volatile.Read(ref _topic);
-        if (sizeBytes + BatchLayout.HeaderSizeBytes > topic.BatchBytesMax)
-        {
-            throw new StreamCoordException(
-                ErrorCode.MessageTooLarge,
-                string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"The record needs up to {sizeBytes} bytes, but max.message.bytes of topic '{topic.Name}' is {topic.BatchBytesMax}. "
-                        + $"Send smaller records or raise the limit."
-                )
-            );
-        }
+        RequireFit(topic, sizeBytes, 1);
         PartitionSender[] senders = Volatile.Read(ref _senders);
         int partition = Choose(record, senders.Length);
         return senders[partition]
@@ -84,6 +76,27 @@ internal sealed class TopicWriter
                 out delivery
             );
     }
+
+    /// <summary>Buffers a conditional call if memory is available. Returns 0, or else the number of bytes to reserve.</summary>
+    /// <exception cref="StreamCoordException">The topic has no key index or no such partition, or the records are too large.</exception>
+    /// <exception cref="ArgumentException">The partition is not determined.</exception>
+    public long TryTake(ConditionalWrite write, ref long creditBytes, out Delivery delivery)
+    {
+        KnownTopic topic = Volatile.Read(ref _topic);
+        if (!topic.HasKeyIndex)
+        {
+            // An older silo would append the records without checking.
+            throw new StreamCoordException(ErrorCode.InvalidRequest, TopicConfigs.DescribeMissingKeyIndex(topic.Name));
+        }
+        RequireFit(topic, write.SizeBytes, write.Records.Length);
+        PartitionSender[] senders = Volatile.Read(ref _senders);
+        return senders[Choose(write, senders.Length)]
+            .TryTake(write, Math.Min(_context.Options.BatchBytes, topic.BatchBytesMax), ref creditBytes, out delivery);
+    }
+
+    /// <summary>Whether the metadata has the key index and the partition that a write needs. If not, it may be out of date.</summary>
+    public bool IsReadyFor(ConditionalWrite write) =>
+        Volatile.Read(ref _topic).HasKeyIndex && (write.Records[0].Partition ?? 0) < Senders.Count;
 
     /// <summary>Applies refreshed metadata. The partition count never decreases.</summary>
     public void Update(KnownTopic topic)
@@ -105,6 +118,45 @@ internal sealed class TopicWriter
                 Volatile.Write(ref _senders, more);
             }
         }
+    }
+
+    private static void RequireFit(KnownTopic topic, long sizeBytes, int recordCount)
+    {
+        if (sizeBytes + BatchLayout.HeaderSizeBytes > topic.BatchBytesMax)
+        {
+            throw new StreamCoordException(
+                ErrorCode.MessageTooLarge,
+                string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"{RecordSize.Describe(sizeBytes, recordCount)}, but max.message.bytes of topic '{topic.Name}' is "
+                        + $"{topic.BatchBytesMax}. Send smaller records or raise the limit."
+                )
+            );
+        }
+    }
+
+    // A condition is checked in one partition only. In the wrong one, it would fail or hold for no reason.
+    private int Choose(ConditionalWrite write, int partitionCount)
+    {
+        OutgoingRecord first = write.Records[0];
+        if (first.Partition is not null || partitionCount == 1)
+        {
+            return Choose(first, partitionCount);
+        }
+        if (write.Condition.Kind != ConditionKind.KeyAbsent)
+        {
+            throw new ArgumentException(
+                $"The condition {write.Condition} refers to one partition, but topic '{Name}' has {partitionCount}. Set "
+                    + $"{nameof(OutgoingRecord)}.{nameof(OutgoingRecord.Partition)} to the partition that the offset was read from."
+            );
+        }
+        IKeyPartitioner partitioner = _context.Options.Partitioner;
+        return partitioner is RoundRobinPartitioner || partitioner.Choose(first.Key!.Value.Span, partitionCount) is not { } chosen
+            ? throw new ArgumentException(
+                $"The condition {write.Condition} needs the key's partition of topic '{Name}', but the producer's partitioner ignores "
+                    + $"this key. Set {nameof(OutgoingRecord)}.{nameof(OutgoingRecord.Partition)}, or use a partitioner that hashes keys."
+            )
+            : Choose(first with { Partition = chosen }, partitionCount);
     }
 
     private int Choose(in OutgoingRecord record, int partitionCount)

@@ -6,7 +6,8 @@ namespace StreamCoord.Client.Topics;
 /// <param name="Name">Its name.</param>
 /// <param name="PartitionCount">The number of partitions. Never decreases.</param>
 /// <param name="BatchBytesMax">The topic's <c>max.message.bytes</c>.</param>
-internal sealed record KnownTopic(string Name, int PartitionCount, int BatchBytesMax)
+/// <param name="HasKeyIndex">Whether the topic checks conditions.</param>
+internal sealed record KnownTopic(string Name, int PartitionCount, int BatchBytesMax, bool HasKeyIndex)
 {
     /// <summary>Extracts the metadata from a topic description.</summary>
     public static KnownTopic Of(TopicReply reply)
@@ -15,7 +16,8 @@ internal sealed record KnownTopic(string Name, int PartitionCount, int BatchByte
         return new(
             topic.Name,
             topic.Partitions.Count,
-            (int)TopicConfigs.Number(reply.EffectiveConfigs ?? topic.Configs, TopicConfigs.MaxMessageBytes)
+            (int)TopicConfigs.Number(reply.EffectiveConfigs ?? topic.Configs, TopicConfigs.MaxMessageBytes),
+            TopicConfigs.HasKeyIndex(reply.EffectiveConfigs ?? topic.Configs)
         );
     }
 }

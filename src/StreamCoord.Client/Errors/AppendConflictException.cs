@@ -1,0 +1,20 @@
+namespace StreamCoord.Client;
+
+/// <summary>
+/// The condition of a write does not hold, and none of the call's records was written. A read that follows sees the conflicting record. The
+/// producer stays usable, but its open transaction can only be aborted.
+/// </summary>
+public sealed class AppendConflictException : StreamCoordException
+{
+    internal AppendConflictException(TopicPartition partition, Offset currentOffset, string message)
+        : base(ErrorCode.PolicyViolation, message) => (Partition, CurrentOffset) = (partition, currentOffset);
+
+    /// <summary>The topic and partition.</summary>
+    public TopicPartition Partition { get; }
+
+    /// <summary>
+    /// The offset of the key's last record, or <see cref="Offset.None"/> if it has none. For
+    /// <see cref="Partitions.AppendCondition.NextOffset"/>, the partition's next offset.
+    /// </summary>
+    public Offset CurrentOffset { get; }
+}
