@@ -60,6 +60,9 @@ public sealed record LogConfig
     /// <summary><c>streamcoord.mirror</c>; null unless a mirror writes the log.</summary>
     public string? Mirror { get; init; }
 
+    /// <summary><c>streamcoord.key.index</c>.</summary>
+    public bool IndexesKeys { get; init; }
+
     /// <summary><c>remote.storage.enable</c>.</summary>
     public bool IsTiered { get; init; }
 
@@ -156,6 +159,7 @@ public sealed record LogConfig
             DeleteRetentionMs = TopicConfigs.Number(configs, TopicConfigs.DeleteRetentionMs),
             FileDeleteDelayMs = TopicConfigs.Number(configs, TopicConfigs.FileDeleteDelayMs),
             Mirror = PathOf(configs, TopicConfigs.Mirror),
+            IndexesKeys = TopicConfigs.HasKeyIndex(configs),
             IsTiered = TierConfigs.IsEnabled(configs),
             Uploads = TierConfigs.Uploads(configs),
             LocalRetentionMs = TierConfigs.LocalRetentionMs(configs),

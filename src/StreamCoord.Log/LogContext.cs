@@ -33,6 +33,9 @@ internal sealed record LogContext(
     /// <summary>Where records are saved before an unclean truncation.</summary>
     public Following.DiscardedRecords? Discarded { get; init; }
 
+    /// <summary>What the key indexes share.</summary>
+    public Keys.KeyIndexes Keys { get; } = new(Options);
+
     /// <summary>The wall clock, for timestamps that are written. Milliseconds since 1970.</summary>
     public long NowMs => Time.GetUtcNow().ToUnixTimeMilliseconds();
 

@@ -19,4 +19,6 @@ internal static class LogEvents
     public const int DiskStallChanged = 1014;
     public const int Repaired = 1015;
     public const int NotRepaired = 1016;
+    public const int KeyIndexFailed = 1017;
+    public const int KeyIndexDamaged = 1018;
 }

@@ -91,6 +91,7 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
             Discarded = Discarded = new DiscardedRecords(disk, dataDirectory),
         };
         _context.Metrics.Observe(space, stalls);
+        _context.Metrics.Observe(_context.Keys, () => _logs.Values.Sum(log => log.KeyLagOffsets));
         stalls.Changed += WakeReaders;
         Gate = new AppendGate(time);
         _idle = TimeSpan.FromMilliseconds(options.IdleCloseMs);
@@ -213,6 +214,7 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
         {
             return;
         }
+        _context.Keys.IsStopping = true;
         Gate.Retire();
         await _idleTimer.DisposeAsync();
         await Task.WhenAll(_logs.Values.Where(log => log.IsInUse).Select(log => log.CloseAsync()));

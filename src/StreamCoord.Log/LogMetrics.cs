@@ -27,6 +27,9 @@ public sealed class LogMetrics : IDisposable
     private readonly Counter<long> _recoveries;
     private readonly Counter<long> _compactedBytes;
     private readonly Counter<long> _scrubbedBytes;
+    private readonly Counter<long> _keyReads;
+    private readonly Counter<long> _conditions;
+    private readonly Counter<long> _conflicts;
     private readonly Histogram<double> _appendSeconds;
     private readonly Histogram<double> _flushSeconds;
     private readonly Histogram<int> _groupRequests;
@@ -63,6 +66,9 @@ public sealed class LogMetrics : IDisposable
         _scrubbedBytes = _meter.CreateCounter<long>("streamcoord.log.scrubbed", "By", "Bytes that scrubbing checked.");
         _recoveries = _meter.CreateCounter<long>("streamcoord.log.recoveries", "{recovery}", "Incomplete writes truncated after a crash.");
         _compactedBytes = _meter.CreateCounter<long>("streamcoord.log.compacted", "By", "Bytes that compaction read.");
+        _keyReads = _meter.CreateCounter<long>("streamcoord.log.key_reads", "{read}", "Reads by key.");
+        _conditions = _meter.CreateCounter<long>("streamcoord.log.conditions", "{condition}", "Conditions of appends that were checked.");
+        _conflicts = _meter.CreateCounter<long>("streamcoord.log.conflicts", "{record}", "Records whose condition did not hold.");
         _appendSeconds = _meter.CreateHistogram<double>(
             "streamcoord.log.append.duration",
             "s",
@@ -109,6 +115,20 @@ public sealed class LogMetrics : IDisposable
             "{disk}",
             "1 while produce requests are refused because the disk is full."
         );
+    }
+
+    internal void Observe(Keys.KeyIndexes keys, Func<long> sumLag)
+    {
+        _meter.CreateObservableGauge("streamcoord.log.key_index_memory", () => keys.MemoryBytes, "By", "Key index entries in memory.");
+        _meter.CreateObservableGauge("streamcoord.log.key_index_lag", sumLag, "{offset}", "Offsets that key indexes have yet to read.");
+    }
+
+    internal void KeysRead(int count) => _keyReads.Add(count);
+
+    internal void ConditionsChecked(int count, int conflicts)
+    {
+        _conditions.Add(count);
+        _conflicts.Add(conflicts);
     }
 
     internal void Appended(long sizeBytes, long records, int requests)

@@ -75,6 +75,16 @@ public sealed class LogOptions
     /// <value>1,000,000, about 64 MB while a pass runs. 1,000 or more.</value>
     public int CompactionKeysMax { get; set; } = 1_000_000;
 
+    /// <summary>The memory for the newest entries of all key indexes. Above it, they are written to the disk sooner. Bytes.</summary>
+    /// <value>64 MiB, enough for six partitions at full speed. 1 MiB or more.</value>
+    public long KeyIndexMemoryBytes { get; set; } = 64 * 1024 * 1024;
+
+    /// <summary>A key index writes a run after this many records, which take 5 MiB of memory.</summary>
+    internal int KeyTableEntriesMax { get; init; } = 256 * 1024;
+
+    /// <summary>The bits of a key's hash that are used. Tests clear some to cause collisions.</summary>
+    internal ulong KeyHashMask { get; init; } = ulong.MaxValue;
+
     /// <summary>
     /// The maximum decompressed size of a produced batch in bytes; 0 means 1/32 of the available memory, from 64 MiB to 512 MiB.
     /// </summary>

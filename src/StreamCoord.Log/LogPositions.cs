@@ -48,6 +48,9 @@ internal sealed class LogPositions
     // The log end offset.
     private long _end;
 
+    // The value of CleanedTo.
+    private long _cleanedTo;
+
     // The external bound on the high watermark, or NoLimit. Lowering it does not lower the high watermark.
     private long _commitLimit = NoLimit.Value;
 
@@ -72,6 +75,9 @@ internal sealed class LogPositions
     /// <summary>The high watermark does not advance beyond this offset.</summary>
     public Offset CommitLimit => new(Interlocked.Read(ref _commitLimit));
 
+    /// <summary>The log is compacted below this offset.</summary>
+    public Offset CleanedTo => new(Interlocked.Read(ref _cleanedTo));
+
     /// <summary>The offset range of each leader epoch.</summary>
     public EpochRanges Epochs
     {
@@ -81,6 +87,15 @@ internal sealed class LogPositions
             {
                 return new EpochRanges(_epochs, Start, End);
             }
+        }
+    }
+
+    /// <summary>Returns the high watermark, and the transactions that are not decided below it.</summary>
+    public (Offset HighWatermark, UndecidedTransaction[] Undecided) ReadCommitted()
+    {
+        lock (_gate)
+        {
+            return (HighWatermark, _undecided?.List() ?? []);
         }
     }
 
@@ -137,6 +152,7 @@ internal sealed class LogPositions
             Interlocked.Exchange(ref _start, log.StartOffset.Value);
             Interlocked.Exchange(ref _end, log.EndOffset.Value);
             Interlocked.Exchange(ref _flushed, log.FlushedOffset.Value);
+            Interlocked.Exchange(ref _cleanedTo, log.CleanedTo.Value);
             _epochs = log.Epochs.Snapshot;
             _visible = isFlushedOnly ? log.FlushedOffset : log.EndOffset;
             if (_undecided != log.Producers.Undecided)

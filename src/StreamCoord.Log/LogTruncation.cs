@@ -1,3 +1,4 @@
+using StreamCoord.Log.Keys;
 using StreamCoord.Log.Segments;
 
 namespace StreamCoord.Log;
@@ -12,6 +13,7 @@ internal static class LogTruncation
     public static void Truncate(LogContext context, string directory, Offset target)
     {
         SegmentFiles.DeleteSnapshots(context, directory, above: target);
+        KeyRunFiles.DeleteFrom(context.Disk, directory, target);
         List<Segment> segments = SegmentFiles.FindSegments(context, directory, context.Disk.List(directory));
         if (segments.Count == 0)
         {

@@ -1,5 +1,6 @@
 using StreamCoord.Log.Appending;
 using StreamCoord.Log.Epochs;
+using StreamCoord.Log.Keys;
 using StreamCoord.Log.Producers;
 using StreamCoord.Log.Segments;
 using StreamCoord.Log.Storage;
@@ -53,7 +54,16 @@ internal sealed class OpenLog
     /// <inheritdoc cref="PartitionLog.Label"/>
     public string Label => _owner.Label;
 
+    public PartitionLog Owner => _owner;
+
     public BatchAppender Appender { get; }
+
+    /// <summary>The key index, or null until <see cref="KeyIndexer"/> has opened it. Any thread may read it.</summary>
+    public KeyIndex? Keys
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
 
     /// <summary>The time since the active segment was created or opened.</summary>
     public long ActiveAgeMs => _context.Now.SteadyMs - _activeSinceMs;
@@ -394,10 +404,18 @@ internal sealed class OpenLog
     public void Release()
     {
         _isReleased = true;
+        DropKeys();
         foreach (Segment segment in Segments)
         {
             segment.Retire();
         }
+    }
+
+    /// <summary>Closes the key index, if it is open. Its files stay.</summary>
+    public void DropKeys()
+    {
+        (KeyIndex? open, Keys) = (Keys, null);
+        open?.Dispose();
     }
 
     private long UnsnapshotBytes(Segment active) =>

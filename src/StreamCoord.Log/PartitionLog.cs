@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using StreamCoord.Log.Appending;
 using StreamCoord.Log.Epochs;
 using StreamCoord.Log.Following;
+using StreamCoord.Log.Keys;
 using StreamCoord.Log.Maintenance;
 using StreamCoord.Log.Producers;
 using StreamCoord.Log.Reading;
@@ -60,8 +61,8 @@ public sealed partial class PartitionLog
     // The number of running KeepOpen calls. Raised under Writer and lowered on any thread, both atomically.
     private int _scans;
 
-    // True once this process has opened the log. Guarded by Writer.
-    private bool _recovered;
+    // True once this process has opened the log. Written under Writer; any thread may read it.
+    private volatile bool _recovered;
 
     // True after Remove; the log never opens again. Guarded by Writer.
     private bool _removed;
@@ -71,6 +72,9 @@ public sealed partial class PartitionLog
 
     // The value of TieredEnd. Volatile.
     private long _tieredEnd;
+
+    // The value of Keys; null until it is needed. Set once, atomically.
+    private PartitionKeys? _keys;
 
     // The last compaction check, or null. Written by the maintenance thread; any thread may read it.
     private volatile CompactionLook? _lastLook;
@@ -229,8 +233,20 @@ public sealed partial class PartitionLog
     public LogConfig Config
     {
         get => Volatile.Read(ref _config);
-        set => Volatile.Write(ref _config, value);
+        set
+        {
+            if (Interlocked.Exchange(ref _config, value).IndexesKeys != value.IndexesKeys)
+            {
+                Keys.Indexer.RequestUpkeep();
+            }
+        }
     }
+
+    /// <summary>Reads by key. Only for a topic with <see cref="LogConfig.IndexesKeys"/>.</summary>
+    public PartitionKeys Keys => _keys ?? Interlocked.CompareExchange(ref _keys, new PartitionKeys(_context, this), null) ?? _keys;
+
+    /// <summary>The number of offsets that the key index lacks; 0 if it is ready, or the topic has none.</summary>
+    public long KeyLagOffsets => Config.IndexesKeys ? Keys.Indexer.LagOffsets : 0;
 
     /// <summary>
     /// Recovers the log files and returns their latest leader epoch (<see cref="LeaderEpoch.Unknown"/> for an empty log). Idempotent.
@@ -338,6 +354,19 @@ public sealed partial class PartitionLog
             new AppendOrigin(request.Term, request.Term is not null, ResumesInline: true, filter)
             {
                 FollowsUnconfirmed = request.FollowsUnconfirmed,
+                Conditions = request.Conditions,
+            }
+        );
+
+    /// <summary>Appends a client's request like <see cref="AppendAsync"/>, but only in one leader epoch.</summary>
+    public Task<AppendReply> AppendInEpochAsync(AppendRequest request, LeaderEpoch epoch) =>
+        EnqueueAsync(
+            request.Data.Bytes,
+            request.Acks,
+            new AppendOrigin(epoch, IsFromCoordinator: false)
+            {
+                FollowsUnconfirmed = request.FollowsUnconfirmed,
+                Conditions = request.Conditions,
             }
         );
 
@@ -549,6 +578,8 @@ public sealed partial class PartitionLog
         set => _lastLook = value;
     }
 
+    internal bool IsRecovered => _recovered;
+
     internal bool IsInUse => IsOpen || !Term.Uncommitted.IsEmpty;
 
     internal TimeSpan IdleTime => _context.Time.GetElapsedTime(Volatile.Read(ref _lastUsedTimestamp));
@@ -699,6 +730,23 @@ public sealed partial class PartitionLog
         }
     }
 
+    /// <summary>Opens or closes the key index as the configuration says, before a write.</summary>
+    internal void OpenKeys(OpenLog log)
+    {
+        if (Config.IndexesKeys || log.Keys is not null)
+        {
+            Keys.Indexer.Open(log);
+        }
+    }
+
+    /// <summary>Reports damage that a read has found. Any thread.</summary>
+    internal void NoteDamage(DamagedRange damage)
+    {
+        _context.Metrics.Damaged();
+        Health.NoteDamage(damage.From, LocalStartOffset);
+        Changed?.Invoke();
+    }
+
     /// <summary>Acknowledges the appends below the high watermark. Any thread.</summary>
     internal void SettleCommitted() => Term.Uncommitted.Settle(Positions.HighWatermark, Positions.ReadableStart);
 
@@ -776,6 +824,7 @@ public sealed partial class PartitionLog
     {
         RecordHolds holds = await FindHoldsAsync();
         await _context.Io.Maintenance.RunAsync(() => run(new LogMaintenance(_context, this, holds)));
+        _keys?.Indexer.Maintain();
     }
 
     private DeleteRecordsReply DeleteRecords(Offset before)
@@ -865,6 +914,10 @@ public sealed partial class PartitionLog
             failure = exception;
         }
         Publish(log);
+        if (failure is null && log.Keys is { } index)
+        {
+            Keys.Indexer.Close(index);
+        }
         if (failure is FlushFailedException)
         {
             // Unflushed data may still be readable but never reach the disk. Truncate it so that it is not recovered as durable.
@@ -937,6 +990,10 @@ public sealed partial class PartitionLog
         {
             _recovered = true;
             Positions.Recovered(log);
+            if (Config.IndexesKeys)
+            {
+                Keys.Indexer.RequestUpkeep();
+            }
         }
         Publish(log);
     }

@@ -28,11 +28,11 @@ public static class DeadLetterBatch
     /// </summary>
     public static async Task<AppendReply> AppendAsync(IPartitionGrain partition, RecordData batch)
     {
-        AppendReply reply = await partition.Append(new(batch, RequiredAcks.All)).ConfigureAwait(false);
+        AppendReply reply = await partition.Append(CopyOf(batch)).ConfigureAwait(false);
         if (reply.Error == ErrorCode.MessageTooLarge)
         {
             batch = Compress(batch);
-            reply = await partition.Append(new(batch, RequiredAcks.All)).ConfigureAwait(false);
+            reply = await partition.Append(CopyOf(batch)).ConfigureAwait(false);
         }
         // After a failure, the log may still use the bytes.
         if (reply.Error == ErrorCode.None)
@@ -45,6 +45,8 @@ public static class DeadLetterBatch
     /// <summary>Returns the value of <see cref="QueueHeaders.Redriven"/> for a record in a topic.</summary>
     public static string MarkOf(string topic, in RecordSlice record) =>
         $"{topic}:{Crc32C.Compute(record.Key.GetValueOrDefault().Span):x8}{Crc32C.Compute(record.Value.GetValueOrDefault().Span):x8}";
+
+    private static AppendRequest CopyOf(RecordData batch) => new(batch, RequiredAcks.All) { Conditions = ConditionHandling.Ignored };
 
     private static RecordData Compress(RecordData batch)
     {

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace StreamCoord.Records;
 
 /// <summary>
@@ -56,6 +58,22 @@ public sealed class RecordCursor : IDisposable
         _recordsLeft--;
         record = new RecordSlice(_records.Slice(_at - frame.Body.Length, frame.Body.Length), frame, _header);
         return true;
+    }
+
+    /// <summary>Reads all remaining records, and adds those that have a key to a list.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)] // Few calls with long loops: tiering would optimize it late.
+    public void FindKey(ReadOnlySpan<byte> key, ICollection<RecordSlice> found)
+    {
+        ReadOnlySpan<byte> records = _records.Span;
+        (int at, int left) = (_at, _recordsLeft);
+        for (; left > 0 && RecordFrame.TryRead(records, ref at, out RecordFrame frame); left--)
+        {
+            if (frame.KeyLength == key.Length && frame.Body.Slice(frame.KeyAt, key.Length).SequenceEqual(key))
+            {
+                found.Add(new RecordSlice(_records.Slice(at - frame.Body.Length, frame.Body.Length), frame, _header));
+            }
+        }
+        (_recordsLeft, Problem) = (0, left > 0 ? BatchProblem.MalformedRecord : Problem);
     }
 
     /// <summary>Releases the pooled memory, which invalidates records read from a compressed batch.</summary>

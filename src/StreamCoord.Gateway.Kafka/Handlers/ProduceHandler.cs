@@ -190,6 +190,12 @@ internal sealed class ProduceHandler(
             _ => error,
         };
 
+    // A condition that cannot be checked yet gets the code that all producers retry, and that says that nothing was written.
+    private static ErrorCode ErrorOf(AppendReply reply, short version) =>
+        reply.Error == ErrorCode.OffsetNotAvailable || (reply.Error == ErrorCode.ConcurrentTransactions && version < FirstVersionThatEnters)
+            ? ErrorCode.NotEnoughReplicas
+            : reply.Error;
+
     // Awaited one at a time to preserve order. The batch is copied because the grain may still use it after the call times out.
     private static Task<AppendReply> AppendByGrainAsync(IPartitionGrain grain, AppendRequest append) =>
         grain.Append(append with { Data = new RecordData(append.Data.Bytes.ToArray()) });
@@ -235,7 +241,7 @@ internal sealed class ProduceHandler(
             {
                 bool needsHint = replies[i].Error == ErrorCode.NotLeaderOrFollower && context.Version >= FirstVersionWithHints;
                 LeaderHint? hint = needsHint ? hints.Find(appends[i].Partition) : null;
-                partitions.Add(Describe(appends[i].Partition.Partition, replies[i], hint));
+                partitions.Add(Describe(appends[i].Partition.Partition, replies[i], hint, context.Version));
                 if (hint is not null)
                 {
                     AddEndpoint(endpoints, hint.Broker.Through(context.Client.Listener));
@@ -269,11 +275,19 @@ internal sealed class ProduceHandler(
         }
     }
 
-    private static PartitionAnswer Describe(int partition, AppendReply reply, LeaderHint? leads) =>
+    private static PartitionAnswer Describe(int partition, AppendReply reply, LeaderHint? leads, short version) =>
         new()
         {
             Index = partition,
-            ErrorCode = (short)reply.Error,
+            ErrorCode = (short)ErrorOf(reply, version),
+            RecordErrors = reply
+                .Conflicts?.Select(conflict => new ProduceResponse.BatchIndexAndErrorMessage
+                {
+                    BatchIndex = conflict.RecordIndex,
+                    BatchIndexErrorMessage = conflict.Message,
+                })
+                .ToArray()
+                ?? [],
             BaseOffset = reply.BaseOffset.Value,
             LogAppendTimeMs = reply.LogAppendTimeMs,
             LogStartOffset = reply.LogStartOffset.Value,

@@ -70,6 +70,7 @@ public static class TopicHosting
         );
         silo.Services.AddSingleton<ITopicRule>(provider => provider.GetRequiredService<CommitRuleCheck>());
         silo.Services.AddSingleton<ITopicRule, SchemaTopicRules>();
+        silo.Services.AddSingleton<ITopicRule, KeyIndexRule>();
         silo.Services.AddSingleton<ITopicRule>(provider => new Tiering.TierTopicRule(new(provider.GetService<ITiers>)));
         silo.Services.AddSingleton<ITopicRule, Mirrors.MirrorTopicRule>();
         silo.Services.AddSingleton<ReplicaMoves>();

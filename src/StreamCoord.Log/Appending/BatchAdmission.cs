@@ -1,7 +1,9 @@
 using System.Globalization;
 using StreamCoord.Clocks;
+using StreamCoord.Log.Keys;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
+using StreamCoord.Topics;
 
 namespace StreamCoord.Log.Appending;
 
@@ -13,6 +15,44 @@ internal static class BatchAdmission
 {
     /// <summary>Returns either the append to queue or an error reply. If a batch is invalid, none has been stamped.</summary>
     public static (PendingAppend? Append, AppendReply? Refusal) Admit(
+        Memory<byte> bytes,
+        RequiredAcks acks,
+        LogConfig config,
+        int decompressedBytesMax,
+        ClockReading now,
+        AppendOrigin origin
+    )
+    {
+        if (!config.IndexesKeys || origin.IsFromCoordinator || origin.Conditions == ConditionHandling.Ignored)
+        {
+            return origin.Conditions == ConditionHandling.Required
+                ? Refuse(
+                    ErrorCode.InvalidRequest,
+                    $"The topic has no key index, which conditions need. Set {TopicConfigs.KeyIndex}=true on it."
+                )
+                : Validate(bytes, acks, config, decompressedBytesMax, now, origin);
+        }
+        var conditions = new ConditionCollector(origin.Filter);
+        (PendingAppend? append, AppendReply? refusal) = Validate(
+            bytes,
+            acks,
+            config,
+            decompressedBytesMax,
+            now,
+            origin with
+            {
+                Filter = conditions,
+            }
+        );
+        if (append is null || conditions.Refusal is not null)
+        {
+            return (null, refusal ?? conditions.Refusal);
+        }
+        append.Conditions = conditions.Finish(append.Batches);
+        return (append, null);
+    }
+
+    private static (PendingAppend?, AppendReply?) Validate(
         Memory<byte> bytes,
         RequiredAcks acks,
         LogConfig config,

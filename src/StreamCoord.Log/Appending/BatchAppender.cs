@@ -1,4 +1,5 @@
 using StreamCoord.Log.Following;
+using StreamCoord.Log.Keys;
 using StreamCoord.Log.Producers;
 using StreamCoord.Log.Segments;
 using StreamCoord.Records;
@@ -27,12 +28,13 @@ internal sealed class BatchAppender(OpenLog log)
     private int _gatheredBytes;
 
     /// <summary>
-    /// Assigns offsets and writes the requests, with one write per segment. Requests that fail producer validation are rejected, and
-    /// duplicates get their original offsets; neither is written. Returns the bytes written. Throws on a disk failure; the caller must then
-    /// truncate the log to its previous end.
+    /// Assigns offsets and writes the requests, with one write per segment. Requests that fail producer validation or a condition
+    /// are rejected, and duplicates get their original offsets; neither is written. Returns the bytes written. Throws on a disk failure;
+    /// the caller must then truncate the log to its previous end.
     /// </summary>
     public long Append(IReadOnlyList<PendingAppend> group, LeaderEpoch epoch, LogConfig config, TransactionAdmission transactions)
     {
+        log.Owner.OpenKeys(log);
         Offset next = log.EndOffset;
         long sizeBytes = 0;
         foreach (PendingAppend request in group)
@@ -40,7 +42,7 @@ internal sealed class BatchAppender(OpenLog log)
             bool isSettled =
                 request.IsMirrored || config.Mirror is not null
                     ? MirrorAdmission.TrySettle(request, config.Mirror, log.StartOffset, next)
-                    : IsSettledByProducer(request, transactions);
+                    : IsSettledByProducer(request, transactions) || IsSettledByConditions(request, next, config);
             if (isSettled)
             {
                 continue;
@@ -68,6 +70,7 @@ internal sealed class BatchAppender(OpenLog log)
     /// </summary>
     public void AppendFollowed(FollowedBatches batches, LogConfig config)
     {
+        log.Owner.OpenKeys(log);
         int from = 0;
         foreach (BatchHeader header in batches.Headers)
         {
@@ -100,6 +103,20 @@ internal sealed class BatchAppender(OpenLog log)
             return true;
         }
         return false;
+    }
+
+    // After the producer's checks, so that the retry of a written batch does not conflict with that batch.
+    private bool IsSettledByConditions(PendingAppend request, Offset next, LogConfig config)
+    {
+        if (request.Conditions is null)
+        {
+            return false;
+        }
+        if (ConditionCheck.NeedsUnwritten(request.Conditions, log, next))
+        {
+            WriteGathered(config);
+        }
+        return ConditionCheck.TrySettle(request, log, next);
     }
 
     private ProducerVerdict CheckProducer(PendingAppend request, TransactionAdmission transactions)
@@ -172,6 +189,10 @@ internal sealed class BatchAppender(OpenLog log)
         if (log.Producers.Appended(header, bytes) is { } aborted)
         {
             _gatheredAborts.Add(aborted);
+        }
+        if (log.Keys is { } index)
+        {
+            log.Owner.Keys.Indexer.Follow(index, header, bytes);
         }
         _gatheredHeaders.Add(header);
         _gatheredBytes += header.SizeBytes;

@@ -149,6 +149,10 @@ internal sealed partial class GroupWriter(LogContext context, PartitionLog owner
         {
             if (!append.IsAnswered && (append.Acks != RequiredAcks.All || append.LastOffset < owner.HighWatermark))
             {
+                if (append.Acks == RequiredAcks.Leader && owner.Config.IndexesKeys)
+                {
+                    owner.Keys.NoteAcknowledged(append.LastOffset + 1);
+                }
                 append.Acknowledge(owner.StartOffset);
             }
         }

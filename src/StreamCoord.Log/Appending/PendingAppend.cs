@@ -1,3 +1,4 @@
+using StreamCoord.Log.Keys;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
 
@@ -20,6 +21,9 @@ internal readonly record struct AppendOrigin(
 
     /// <inheritdoc cref="AppendRequest.FollowsUnconfirmed"/>
     public bool FollowsUnconfirmed { get; init; }
+
+    /// <inheritdoc cref="AppendRequest.Conditions"/>
+    public ConditionHandling Conditions { get; init; }
 }
 
 /// <summary>
@@ -50,6 +54,12 @@ internal sealed class PendingAppend(AdmittedBatch[] batches, int sizeBytes, Requ
 
     public bool FollowsUnconfirmed => origin.FollowsUnconfirmed;
 
+    /// <summary>The conditions of its records, or null.</summary>
+    public IReadOnlyList<RecordCondition>? Conditions { get; set; }
+
+    /// <summary>Set if conditions did not hold. It is then not written, and refused where it would be acknowledged.</summary>
+    public IReadOnlyList<AppendConflict>? Conflicts { get; set; }
+
     /// <summary>When it was queued, by the log's clock.</summary>
     public long QueuedTimestamp { get; set; }
 
@@ -64,8 +74,16 @@ internal sealed class PendingAppend(AdmittedBatch[] batches, int sizeBytes, Requ
     /// <summary>Completes the append with an error.</summary>
     public void Refuse(ErrorCode error, string message) => Complete(AppendReply.Refused(error, message));
 
-    /// <summary>Completes the append with its assigned offsets.</summary>
-    public void Acknowledge(Offset logStartOffset) => Complete(Success(logStartOffset));
+    /// <summary>Completes the append with its assigned offsets, or its conflicts.</summary>
+    public void Acknowledge(Offset logStartOffset) =>
+        Complete(
+            Conflicts is [var first, ..]
+                ? AppendReply.Refused(ErrorCode.PolicyViolation, first.Message) with
+                {
+                    Conflicts = Conflicts,
+                }
+                : Success(logStartOffset)
+        );
 
     /// <summary>Fails the append with an exception that has no error code.</summary>
     public void Fail(Exception exception) => Complete(exception);

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using StreamCoord.Clocks;
+using StreamCoord.Log.Keys;
 using StreamCoord.Log.Segments;
 using StreamCoord.Log.Space;
 using StreamCoord.Log.Storage;
@@ -102,6 +103,10 @@ internal sealed partial class LogMaintenance(LogContext context, PartitionLog ow
             else if (isDeleted && _now.AgeMs(sinceMs) >= _config.FileDeleteDelayMs)
             {
                 context.Disk.DeleteInSteps(log.PathOf(entry.Name));
+            }
+            else if (!_config.IndexesKeys && entry.Name.EndsWith(KeyRunLayout.Suffix, StringComparison.Ordinal))
+            {
+                context.Disk.Delete(log.PathOf(entry.Name));
             }
             hasAny |= isDeleted;
         }

@@ -9,8 +9,8 @@ internal sealed class OpenTransactions
 {
     private readonly Lock _gate = new();
 
-    // Maps a transaction's first offset to its marker offset, or to None while it is open. Guarded by _gate.
-    private readonly SortedDictionary<Offset, Offset> _markers = [];
+    // The transactions by first offset. Guarded by _gate.
+    private readonly SortedDictionary<Offset, UndecidedTransaction> _markers = [];
 
     /// <summary>The first offset of the oldest tracked transaction, or null.</summary>
     public Offset? First
@@ -31,9 +31,9 @@ internal sealed class OpenTransactions
         {
             lock (_gate)
             {
-                foreach ((Offset from, Offset marker) in _markers)
+                foreach ((Offset from, UndecidedTransaction transaction) in _markers)
                 {
-                    if (marker == Offset.None)
+                    if (transaction.Marker == Offset.None)
                     {
                         return from;
                     }
@@ -53,20 +53,20 @@ internal sealed class OpenTransactions
     }
 
     /// <summary>Records the start of a transaction.</summary>
-    public void Opened(Offset from)
+    public void Opened(long producerId, Offset from)
     {
         lock (_gate)
         {
-            _markers.TryAdd(from, Offset.None);
+            _markers.TryAdd(from, new(producerId, from, Offset.None));
         }
     }
 
     /// <summary>Records a transaction's marker.</summary>
-    public void Marked(Offset from, Offset marker)
+    public void Marked(long producerId, Offset from, Offset marker)
     {
         lock (_gate)
         {
-            _markers[from] = marker;
+            _markers[from] = new(producerId, from, marker);
         }
     }
 
@@ -77,11 +77,11 @@ internal sealed class OpenTransactions
     /// <param name="end">The current log end offset. Markers at or above it were truncated.</param>
     public void Inherit(OpenTransactions? before, Offset end)
     {
-        foreach ((Offset from, Offset marker) in before?.Marks() ?? [])
+        foreach ((long producerId, Offset from, Offset marker) in before?.List() ?? [])
         {
-            if (marker < end)
+            if (marker != Offset.None && marker < end)
             {
-                Marked(from, marker);
+                Marked(producerId, from, marker);
             }
         }
     }
@@ -91,24 +91,22 @@ internal sealed class OpenTransactions
     {
         lock (_gate)
         {
-            if (_markers.Count == 0)
+            foreach ((_, Offset from, Offset marker) in List())
             {
-                return;
-            }
-            foreach (
-                (Offset from, Offset marker) in _markers.Where(pair => pair.Value != Offset.None && pair.Value < highWatermark).ToArray()
-            )
-            {
-                _markers.Remove(from);
+                if (marker != Offset.None && marker < highWatermark)
+                {
+                    _markers.Remove(from);
+                }
             }
         }
     }
 
-    private KeyValuePair<Offset, Offset>[] Marks()
+    /// <summary>Returns all transactions, oldest first.</summary>
+    public UndecidedTransaction[] List()
     {
         lock (_gate)
         {
-            return [.. _markers.Where(pair => pair.Value != Offset.None)];
+            return _markers.Count == 0 ? [] : [.. _markers.Values];
         }
     }
 }

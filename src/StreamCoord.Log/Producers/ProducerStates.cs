@@ -38,7 +38,7 @@ internal sealed class ProducerStates
         _producers[producerId] = entry;
         if (entry.OpenFrom != Offset.None)
         {
-            Undecided.Opened(entry.OpenFrom);
+            Undecided.Opened(producerId, entry.OpenFrom);
         }
     }
 
@@ -128,7 +128,7 @@ internal sealed class ProducerStates
         if (header.IsTransactional && entry.OpenFrom == Offset.None)
         {
             entry.Open(header.BaseOffset);
-            Undecided.Opened(header.BaseOffset);
+            Undecided.Opened(header.ProducerId, header.BaseOffset);
         }
         return null;
     }
@@ -151,9 +151,9 @@ internal sealed class ProducerStates
     // A transaction is still open here only if its records were deleted.
     private void Reset(Offset offset)
     {
-        foreach (ProducerEntry entry in _producers.Values.Where(entry => entry.OpenFrom != Offset.None))
+        foreach ((long producerId, ProducerEntry entry) in _producers.Where(pair => pair.Value.OpenFrom != Offset.None))
         {
-            Undecided.Marked(entry.OpenFrom, offset);
+            Undecided.Marked(producerId, entry.OpenFrom, offset);
         }
         _producers.Clear();
     }
@@ -167,7 +167,7 @@ internal sealed class ProducerStates
         {
             return null;
         }
-        Undecided.Marked(from, header.BaseOffset);
+        Undecided.Marked(header.ProducerId, from, header.BaseOffset);
         return marker.IsCommit
             ? null
             : new AbortedRange(

@@ -24,6 +24,15 @@ public sealed class TransactionAdmission
         }
     }
 
+    /// <summary>The <see cref="Inquiry.TransactionalId"/> of a verified producer, or null.</summary>
+    public string? FindTransactionalId(long producerId)
+    {
+        lock (_gate)
+        {
+            return _producers.GetValueOrDefault(producerId) is { IsAdmitted: true } inquiry ? inquiry.TransactionalId : null;
+        }
+    }
+
     /// <summary>Starts a verification. Call it before querying the coordinator.</summary>
     public Inquiry Begin(long producerId, short producerEpoch)
     {
@@ -85,6 +94,9 @@ public sealed class TransactionAdmission
     public sealed class Inquiry
     {
         internal Inquiry(long producerId, short producerEpoch) => (ProducerId, ProducerEpoch) = (producerId, producerEpoch);
+
+        /// <summary>The id whose coordinator has confirmed the producer. Set it before <see cref="TryAdmit"/>.</summary>
+        public string? TransactionalId { get; set; }
 
         internal long ProducerId { get; }
 

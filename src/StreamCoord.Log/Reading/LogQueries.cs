@@ -46,7 +46,7 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
             }
             if (outcome.Damage is { } damage)
             {
-                NoteDamage(damage);
+                owner.NoteDamage(damage);
                 return reply with
                 {
                     Error = ErrorCode.CorruptMessage,
@@ -125,7 +125,7 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
             }
             if (outcome.Damage is { } damage)
             {
-                NoteDamage(damage);
+                owner.NoteDamage(damage);
                 return ReplicaRead.Nothing with { Error = ErrorCode.CorruptMessage, Damage = damage };
             }
             return ForReplica(outcome.Data);
@@ -200,13 +200,6 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
                 SkipTo = read.Error == ErrorCode.CorruptMessage ? read.SkipTo ?? range.LocalStart : Offset.None,
             };
         }
-    }
-
-    private void NoteDamage(DamagedRange damage)
-    {
-        context.Metrics.Damaged();
-        owner.Health.NoteDamage(damage.From, owner.LocalStartOffset);
-        owner.Changed?.Invoke();
     }
 
     private static ReplicaRead ForReplica(RecordData data)

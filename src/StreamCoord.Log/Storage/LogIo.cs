@@ -2,7 +2,7 @@ namespace StreamCoord.Log.Storage;
 
 /// <summary>
 /// The disk I/O threads, which keep Orleans and pool threads from blocking. To prevent starvation, there are separate pools for appends
-/// (including their flushes), background flushes, reads and maintenance.
+/// (including their flushes), background flushes, reads, maintenance and key indexes.
 /// </summary>
 /// <remarks>Owns its threads. Safe for concurrent use. Disposing it finishes the work that is queued.</remarks>
 public sealed class LogIo : IDisposable
@@ -20,6 +20,7 @@ public sealed class LogIo : IDisposable
         Flushes = start("log-flush", appendThreads);
         Reads = start("log-read", readThreads);
         Maintenance = start("log-maintenance", 1);
+        Keys = start("log-keys", 1);
     }
 
     internal IoThreads Appends { get; }
@@ -32,6 +33,9 @@ public sealed class LogIo : IDisposable
 
     internal IoThreads Maintenance { get; }
 
+    /// <summary>Builds and merges key indexes, which must not wait for a compaction.</summary>
+    internal IoThreads Keys { get; }
+
     internal static IoThreads StartPool(string name, int threadCount) => new IoThreadPool(name, threadCount);
 
     /// <inheritdoc/>
@@ -39,6 +43,7 @@ public sealed class LogIo : IDisposable
     {
         Reads.Dispose();
         Maintenance.Dispose();
+        Keys.Dispose();
         Flushes.Dispose();
         Appends.Dispose();
     }

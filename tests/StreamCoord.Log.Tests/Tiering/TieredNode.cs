@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using StreamCoord.Log.Tiering;
 using StreamCoord.Partitions;
-using StreamCoord.Records;
 using StreamCoord.TestSupport.Disk;
 
 namespace StreamCoord.Log.Tests.Tiering;
@@ -162,28 +161,5 @@ internal sealed class TieredNode : IAsyncDisposable
     }
 
     /// <summary>Reads as a consumer with read_committed does.</summary>
-    public async Task<List<(long Offset, TestRecord Record)>> ReadAsync(int maxBytes = 300)
-    {
-        List<(long, TestRecord)> records = [];
-        for (Offset at = Log.StartOffset; at < Log.LastStableOffset; )
-        {
-            FetchReply reply = await Log.ReadAsync(at, maxBytes, IsolationLevel.ReadCommitted);
-            using RecordData data = reply.Data;
-            Assert.False(data.Bytes.IsEmpty, $"Nothing at {at}: {reply.Message}");
-            var committed = new CommittedFilter(reply.Aborted);
-            for (
-                var batches = new BatchSequence(data.Bytes.Span);
-                batches.MoveNext(out BatchHeader header, out ReadOnlySpan<byte> batch);
-                at = header.NextOffset
-            )
-            {
-                records.AddRange(
-                    committed.IsDropped(header, batch) || header.IsControl
-                        ? []
-                        : TestRecord.Decode(batch.ToArray()).Where(each => each.Offset >= at.Value)
-                );
-            }
-        }
-        return records;
-    }
+    public Task<List<(long Offset, TestRecord Record)>> ReadAsync(int maxBytes = 300) => CommittedScan.ReadAsync(Log, maxBytes);
 }

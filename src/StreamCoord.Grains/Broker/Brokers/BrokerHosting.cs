@@ -24,6 +24,7 @@ public static class BrokerHosting
         silo.Services.AddParticipant<CompactionRounds>();
         silo.Services.AddParticipant<ScrubRounds>();
         silo.Services.AddSingleton<IProblemSource>(provider => provider.GetRequiredService<ScrubRounds>());
+        silo.Services.AddSingleton<IProblemSource, Partitions.KeyIndexProblems>();
         silo.Services.AddSingleton<IProblemSource, SiloProblems>().AddSingleton<IProblemSource, PartitionProblems>();
         silo.Services.AddParticipant<ReplicaConfigs>();
         silo.Services.AddSingleton<IBrokerSettings>(provider => provider.GetRequiredService<BrokerSettingsStore>());

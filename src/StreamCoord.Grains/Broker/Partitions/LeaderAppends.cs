@@ -54,5 +54,14 @@ internal sealed class LeaderAppends(IGrainFactory grains, AppendChecks checks)
 
     // Only the service's own writers name an epoch. A topic's checks do not apply to them.
     private Task<AppendReply> ValidateAsync(string topic, PartitionReplica replica, AppendRequest request) =>
-        request.Term is null ? checks.AppendAsync(topic, replica, request) : replica.Log.AppendInlineAsync(request);
+        request.Term is not null ? replica.Log.AppendInlineAsync(request)
+        : replica.Log.Config.IndexesKeys ? ConfirmConflictAsync(replica, checks.AppendAsync(topic, replica, request))
+        : checks.AppendAsync(topic, replica, request);
+
+    // A conflict reads the log without writing to it, so it needs the lease. A deposed leader would name an outdated offset.
+    private static async Task<AppendReply> ConfirmConflictAsync(PartitionReplica replica, Task<AppendReply> appending)
+    {
+        AppendReply reply = await appending.ConfigureAwait(false);
+        return reply.Conflicts is not null && replica.CheckRead() is var (error, message) ? AppendReply.Refused(error, message) : reply;
+    }
 }

@@ -9,7 +9,7 @@ namespace StreamCoord.Grains.Partitions;
 /// not the leader, calls return an error instead of being forwarded.
 /// </summary>
 [Alias("StreamCoord.ILedPartitionGrain")]
-internal interface ILedPartitionGrain : IPartitionGrain;
+internal interface ILedPartitionGrain : IPartitionGrain, IPartitionKeysGrain;
 
 /// <inheritdoc cref="ILedPartitionGrain"/>
 [Reentrant, NodePlacement, GrainType("led-partition")]

@@ -53,6 +53,7 @@ internal sealed class LogOptionsValidator : IValidateOptions<LogOptions>
             );
         }
         Check(nameof(LogOptions.CompactionKeysMax), options.CompactionKeysMax, 1_000, int.MaxValue);
+        Check(nameof(LogOptions.KeyIndexMemoryBytes), options.KeyIndexMemoryBytes, 1024 * KiB, long.MaxValue);
         if (options.DecompressedBytesMax != 0)
         {
             Check(

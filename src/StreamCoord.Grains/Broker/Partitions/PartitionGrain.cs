@@ -22,8 +22,8 @@ namespace StreamCoord.Grains.Partitions;
 /// which can change across any await. Duplicate activations are harmless: leadership belongs to the silo's <see cref="PartitionReplica"/>
 /// and is granted by the leadership table.
 /// </remarks>
-[Reentrant, SiloLocalPlacement, GrainType(IPartitionGrain.GrainType)]
-internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain
+[Reentrant, SiloLocalPlacement, GrainType(IPartitionGrain.GrainType), Capability(KeyIndexRule.Capability)]
+internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain, IPartitionKeysGrain
 {
     private TopicPartition _partition;
     private PartitionReplica? _replica;
@@ -89,6 +89,24 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain
             },
             leader => leader.Fetch(request),
             PartitionFailures.RefuseFetch
+        );
+
+    /// <inheritdoc/>
+    public Task<KeysReply> ReadKeys(KeysRequest request) =>
+        RunAsync(
+            ServeAsync,
+            replica => KeyReads.ReadAsync(_partition, replica, request, GrainFactory, parts.Time),
+            leader => leader.ReadKeys(request),
+            KeysReply.Refused
+        );
+
+    /// <inheritdoc/>
+    public Task<KeyIndexDescription> DescribeKeys() =>
+        RunAsync(
+            ServeAsync,
+            replica => KeyReads.DescribeAsync(_partition, replica),
+            leader => leader.DescribeKeys(),
+            KeyIndexDescription.Refused
         );
 
     /// <inheritdoc/>
@@ -328,7 +346,7 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain
     private async Task<T> RunAsync<T>(
         Func<ValueTask<Access>> enter,
         Func<PartitionReplica, Task<T>> action,
-        Func<IPartitionGrain, Task<T>> passOn,
+        Func<ILedPartitionGrain, Task<T>> passOn,
         Func<ErrorCode, string, T> refuse
     )
     {

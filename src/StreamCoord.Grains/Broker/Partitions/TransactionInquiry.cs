@@ -88,6 +88,7 @@ internal static class TransactionInquiry
                         writer.Enters ? EnterMode.AddByLeader : EnterMode.Verify
                     )
                 );
+            inquiry.TransactionalId = reply.Error == ErrorCode.None ? writer.TransactionalId : inquiry.TransactionalId;
             isAdmitted = reply.Error == ErrorCode.None && admission.TryAdmit(inquiry);
             return isAdmitted || reply.Error != ErrorCode.None ? reply : null;
         }

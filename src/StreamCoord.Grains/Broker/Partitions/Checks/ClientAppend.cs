@@ -11,11 +11,11 @@ internal sealed record ClientAppend(string Topic, PartitionLog Log, TopicSetting
     public LeaderEpoch? OnlyEpoch { get; set; }
 
     /// <summary>Queues the batches in the log before it returns.</summary>
-    public Task<AppendReply> EnterLogAsync() => OnlyEpoch is null ? Log.AppendInlineAsync(Request) : AppendInEpochAsync();
+    public Task<AppendReply> EnterLogAsync() => OnlyEpoch is { } epoch ? AppendInEpochAsync(epoch) : Log.AppendInlineAsync(Request);
 
-    private async Task<AppendReply> AppendInEpochAsync()
+    private async Task<AppendReply> AppendInEpochAsync(LeaderEpoch epoch)
     {
-        AppendReply reply = await Log.AppendAsync(Request.Data, Request.Acks, OnlyEpoch).ConfigureAwait(false);
+        AppendReply reply = await Log.AppendInEpochAsync(Request, epoch).ConfigureAwait(false);
         return reply.Error == ErrorCode.FencedLeaderEpoch
             ? AppendReply.Refused(ErrorCode.NotLeaderOrFollower, "The partition's leader epoch changed. Retry the request.")
             : reply;

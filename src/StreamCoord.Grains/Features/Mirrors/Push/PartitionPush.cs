@@ -7,7 +7,7 @@ namespace StreamCoord.Grains.Mirrors;
 
 /// <summary>
 /// Copies a range of one partition to the same partition of another cluster. Records keep their bytes, timestamps and codec, but are
-/// put into new batches. One call at a time.
+/// put into new batches and lose their conditions. One call at a time.
 /// </summary>
 internal sealed class PartitionPush(int index, IPartitionGrain leader, Offset from, Offset to)
 {
@@ -112,7 +112,28 @@ internal sealed class PartitionPush(int index, IPartitionGrain leader, Offset fr
             ProducerEpoch = producer.Epoch,
             BaseSequence = _sequence,
         };
-        records.ForEach(record => batch.AppendCopy(record.TimestampMs, record));
+        records.ForEach(record => Copy(record, batch));
         return batch.Build();
+    }
+
+    // The target gets the records as a producer's, so it would check their conditions against other offsets.
+    private static void Copy(RecordSlice record, RecordBatchBuilder batch)
+    {
+        if (record.Headers.FindLast(AppendCondition.HeaderNameUtf8).IsNull)
+        {
+            batch.AppendCopy(record.TimestampMs, record);
+            return;
+        }
+        List<RecordHeader> kept = [];
+        foreach (RecordHeaderView header in record.Headers)
+        {
+            if (header.Name != AppendCondition.HeaderName)
+            {
+                kept.Add(header.Value.IsNull ? new(header.Name, null) : new(header.Name, header.Value.ToArray()));
+            }
+        }
+        batch.Append(record.TimestampMs, BytesOf(record.Key), BytesOf(record.Value), [.. kept]);
+
+        static NullableBytes BytesOf(ReadOnlyMemory<byte>? bytes) => bytes is { } present ? present.Span : NullableBytes.Null;
     }
 }

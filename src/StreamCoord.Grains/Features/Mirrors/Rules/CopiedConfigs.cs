@@ -25,6 +25,7 @@ internal static class CopiedConfigs
         TopicConfigs.RetentionMs,
         TopicConfigs.SegmentBytes,
         TopicConfigs.SegmentMs,
+        TopicConfigs.KeyIndex,
     ];
 
     /// <summary>For a topic whose settings the source does not show. This cluster's defaults might delete what the source keeps.</summary>
@@ -36,8 +37,11 @@ internal static class CopiedConfigs
             [TopicConfigs.RetentionBytes] = "-1",
         };
 
+    // A key index is copied only where it is set, because a cluster with older silos refuses the setting even as false.
     public static bool IsCopied(RemoteConfig config) =>
-        Names.Contains(config.Name) && TopicConfigs.Find(config.Name)!.Check(config.Value) is null;
+        Names.Contains(config.Name)
+        && (config.IsSet || config.Name != TopicConfigs.KeyIndex)
+        && TopicConfigs.Find(config.Name)!.Check(config.Value) is null;
 
     public static Dictionary<string, string> Of(IEnumerable<RemoteConfig> configs) =>
         TopicConfigs.Clean(

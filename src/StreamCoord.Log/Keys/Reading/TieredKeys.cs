@@ -1,0 +1,47 @@
+namespace StreamCoord.Log.Keys;
+
+/// <summary>The last record of a key.</summary>
+/// <param name="Last">Its offset, or <see cref="Offset.None"/>.</param>
+/// <param name="HasValue">False if there is none, or it is a tombstone.</param>
+internal readonly record struct KeyState(Offset Last, bool HasValue)
+{
+    public static readonly KeyState None = new(Offset.None, HasValue: false);
+}
+
+/// <summary>
+/// What recent searches for a key's last record found in the tier, by the offset at which they left the disk. The log writer checks
+/// conditions with it, because it cannot wait for a download. Thread-safe.
+/// </summary>
+internal sealed class TieredKeys
+{
+    // Enough for the conditions of the largest request.
+    private const int SizeBytesMax = 4 * 1024 * 1024;
+    private const int EntryBytes = 96;
+
+    // Guards the two fields below.
+    private readonly Lock _gate = new();
+    private readonly Dictionary<long, (byte[] Key, KeyState State)> _states = [];
+    private long _sizeBytes;
+
+    public void Add(long from, ReadOnlySpan<byte> key, KeyState state)
+    {
+        lock (_gate)
+        {
+            if (_sizeBytes > SizeBytesMax)
+            {
+                _states.Clear();
+                _sizeBytes = 0;
+            }
+            _sizeBytes += _states.ContainsKey(from) ? 0 : EntryBytes + key.Length;
+            _states[from] = (key.ToArray(), state);
+        }
+    }
+
+    public KeyState? Find(long from, ReadOnlySpan<byte> key)
+    {
+        lock (_gate)
+        {
+            return _states.TryGetValue(from, out (byte[] Key, KeyState State) known) && key.SequenceEqual(known.Key) ? known.State : null;
+        }
+    }
+}
