@@ -37,6 +37,8 @@ public sealed class InsideSilo : IAsyncLifetime
 
     public IServiceProvider Services => _cluster!.GetSiloServiceProvider();
 
+    public IGrainFactory Grains => Services.GetRequiredService<IGrainFactory>();
+
     public StreamCoordClient Client => Services.GetRequiredService<StreamCoordClient>();
 
     public async ValueTask InitializeAsync()
@@ -75,6 +77,15 @@ public sealed class InsideSilo : IAsyncLifetime
 
     public Task<TopicDescription> CreateTopicAsync(string name, int partitions = 1) =>
         Client.Topics.CreateAsync(name, partitions, cancellationToken: TestContext.Current.CancellationToken);
+
+    /// <summary>Creates a topic with a key index.</summary>
+    public Task<TopicDescription> CreateIndexedTopicAsync(string name, int partitions = 1) =>
+        Client.Topics.CreateAsync(
+            name,
+            partitions,
+            configs: new Dictionary<string, string> { [TopicConfigs.KeyIndex] = "true" },
+            cancellationToken: TestContext.Current.CancellationToken
+        );
 
     public async ValueTask DisposeAsync()
     {

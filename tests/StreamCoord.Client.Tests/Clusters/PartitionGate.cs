@@ -7,12 +7,22 @@ internal sealed class PartitionGate : IIncomingGrainCallFilter
 {
     private volatile TaskCompletionSource? _closed;
     private int _appends;
+    private int _keyReads;
 
     /// <summary>Selects the fault for each append by its number. Null disables faults.</summary>
     public Func<int, AppendFault>? Faults { get; set; }
 
     /// <summary>The number of appends received.</summary>
     public int Appends => Volatile.Read(ref _appends);
+
+    /// <summary>The number of requests for keys received.</summary>
+    public int KeyReads => Volatile.Read(ref _keyReads);
+
+    /// <summary>Runs before each append and its fault, and may wait. Null for nothing.</summary>
+    public Func<AppendRequest, Task>? BeforeAppend { get; set; }
+
+    /// <summary>Runs before each request for keys, and may wait. Null for nothing.</summary>
+    public Func<Task>? BeforeKeyRead { get; set; }
 
     /// <summary>Starts blocking appends.</summary>
     public void Close() => _closed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -23,8 +33,16 @@ internal sealed class PartitionGate : IIncomingGrainCallFilter
     public async Task Invoke(IIncomingGrainCallContext context)
     {
         if (
+            context.InterfaceMethod?.DeclaringType == typeof(IPartitionKeysGrain)
+            && context.TargetId.Type.ToString() == IPartitionGrain.GrainType
+        )
+        {
+            Interlocked.Increment(ref _keyReads);
+            await (BeforeKeyRead?.Invoke() ?? Task.CompletedTask);
+        }
+        if (
             context.InterfaceMethod?.Name != nameof(IPartitionGrain.Append)
-            || context.Request.GetArgument(0) is not AppendRequest { Term: null }
+            || context.Request.GetArgument(0) is not AppendRequest { Term: null } request
         )
         {
             await context.Invoke();
@@ -35,6 +53,7 @@ internal sealed class PartitionGate : IIncomingGrainCallFilter
         {
             await closed.Task;
         }
+        await (BeforeAppend?.Invoke(request) ?? Task.CompletedTask);
         AppendFault fault = Faults?.Invoke(number) ?? AppendFault.None;
         if (fault is AppendFault.LostRequest)
         {
