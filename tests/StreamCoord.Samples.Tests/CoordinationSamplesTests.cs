@@ -63,6 +63,13 @@ public sealed class CoordinationSamplesTests(SiloFixture coord)
         );
     }
 
+    [Fact, RunsIn(TestTier.Soak)]
+    public async Task CompetingWriters_NeverOverdrawAnAccount() =>
+        Assert.Equal(
+            File.ReadLines(TestSupport.RepositoryFiles.PathOf("src/Samples/Accounts/README.md")).TakeLast(4).Select(line => line.Trim()),
+            await RunAsync("Accounts", "--SiloPort", $"{SampleProcess.FreePort()}")
+        );
+
     private async Task<string[]> RunAsync(string name, params string[] arguments)
     {
         await using var sample = new SampleProcess(

@@ -175,6 +175,14 @@ public sealed class TopicAdmin
         return reply.LogStartOffset;
     }
 
+    /// <summary>Describes a topic that must exist, together with the defaults that it inherits.</summary>
+    internal async Task<TopicReply> RequireAsync(string name)
+    {
+        TopicReply reply = await AskAsync(name, topic => topic.Describe(), CancellationToken.None).ConfigureAwait(false);
+        GrainCalls.Require(reply.Error, reply.Message);
+        return reply;
+    }
+
     private Task<TopicReply> AskAsync(string name, Func<ITopicGrain, Task<TopicReply>> call, CancellationToken cancellationToken) =>
         _calls.AskAsync(grains => call(grains.GetGrain<ITopicGrain>(name)), reply => reply.Error, cancellationToken);
 

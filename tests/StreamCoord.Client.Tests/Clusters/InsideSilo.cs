@@ -35,6 +35,9 @@ public sealed class InsideSilo : IAsyncLifetime
     /// <summary>The heartbeat interval of group members.</summary>
     internal int HeartbeatIntervalMs { get; init; } = 50;
 
+    /// <summary>Adds further services to the silo.</summary>
+    internal Action<ISiloBuilder>? Configure { get; init; }
+
     public IServiceProvider Services => _cluster!.GetSiloServiceProvider();
 
     public IGrainFactory Grains => Services.GetRequiredService<IGrainFactory>();
@@ -69,6 +72,7 @@ public sealed class InsideSilo : IAsyncLifetime
                 host.AddIncomingGrainCallFilter(Faults);
                 host.AddIncomingGrainCallFilter(Heartbeats);
                 host.Services.AddStreamCoordClient();
+                Configure?.Invoke(host);
             }
         );
         _cluster = await builder.DeployAsync();

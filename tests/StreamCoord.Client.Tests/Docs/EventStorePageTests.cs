@@ -1,0 +1,129 @@
+using System.Text.RegularExpressions;
+using Confluent.Kafka;
+using Orleans.EventSourcing;
+using Orleans.Providers;
+using Orleans.TestingHost;
+using StreamCoord.Client.Tests.Clusters;
+using StreamCoord.EventSourcing;
+using StreamCoord.Partitions;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.InProcess;
+
+namespace StreamCoord.Client.Tests.Docs;
+
+/// <summary>Runs the examples of docs/event-store-csharp.md and checks that the page matches the test code.</summary>
+public sealed partial class EventStorePageTests(OutsideFixture coord)
+{
+    [Fact]
+    public void EveryExample_MatchesTheTestCode()
+    {
+        string here = Folded(File.ReadAllText(RepositoryFiles.PathOf("tests/StreamCoord.Client.Tests/Docs/EventStorePageTests.cs")));
+        MatchCollection examples = Example().Matches(File.ReadAllText(RepositoryFiles.PathOf("docs/event-store-csharp.md")));
+
+        Assert.Equal(4, examples.Count);
+        Assert.All(examples, example => Assert.Contains(Folded(example.Groups[1].Value), here));
+    }
+
+#pragma warning disable xUnit1051 // The examples omit cancellation tokens.
+    [Fact]
+    public async Task TheClientsExamples_Run()
+    {
+        StreamCoordClient client = coord.Client;
+        await client.Topics.CreateAsync("stock", 3, configs: new Dictionary<string, string> { ["streamcoord.key.index"] = "true" });
+        await using Producer producer = client.CreateProducer();
+        await producer.ProduceAsync("stock", OutgoingRecord.Of("apples", "10"), AppendCondition.KeyAbsent);
+
+        while (true)
+        {
+            ConsumedRecord? seen = await client.Keys.ReadLatestAsync("stock", "apples");
+            int count = int.Parse(seen?.ValueText ?? "0");
+            try
+            {
+                await producer.ProduceAsync("stock", OutgoingRecord.Of("apples", $"{count + 1}"), seen);
+                break;
+            }
+            catch (AppendConflictException)
+            {
+                // Another writer was faster. Read again.
+            }
+        }
+
+        ConsumedRecord? yesterday = await client.Keys.ReadAtAsync("stock", "apples", DateTimeOffset.UtcNow.AddDays(-1));
+        List<string?> history = await client.Keys.ReadKeyAsync("stock", "apples").Select(each => each.ValueText).ToListAsync();
+
+        Assert.Null(yesterday);
+        Assert.Equal(["10", "11"], history);
+    }
+#pragma warning restore xUnit1051
+
+    [Fact]
+    public async Task TheGrain_SharesItsEventsWithAKafkaClient()
+    {
+        var builder = new InProcessTestClusterBuilder(1);
+        builder.ConfigureSilo(
+            (_, silo) =>
+            {
+                silo.Services.AddStreamCoordClient(options => options.Gateways = [coord.Silo.Gateway]);
+                silo.AddStreamCoordEventSourcing("wallets", options => options.AddEvent<Booked>().Topic = "wallets");
+            }
+        );
+        await using InProcessTestCluster cluster = await builder.DeployAsync();
+        IWalletGrain wallet = cluster.Client.GetGrain<IWalletGrain>("ada");
+        Assert.True(await wallet.TryBook(30));
+
+        using var kafka = new ProducerBuilder<string, string>(new ProducerConfig { BootstrapServers = coord.Kafka }).Build();
+        Headers headers = new() { { "streamcoord.event.type", "Booked"u8.ToArray() }, { "streamcoord.if", "key-offset=0"u8.ToArray() } };
+        await kafka.ProduceAsync(
+            "wallets",
+            new()
+            {
+                Key = "wallet/ada",
+                Value = """{"amount":-25}""",
+                Headers = headers,
+            },
+            TestContext.Current.CancellationToken
+        );
+
+        Assert.False(await wallet.TryBook(-10));
+        Assert.True(await wallet.TryBook(-5));
+    }
+
+    private static string Folded(string code) => Blanks().Replace(code, "");
+
+    // Leaves out the complete program, which PageProgramTests compiles.
+    [GeneratedRegex("```csharp\n(?!using [A-Z][A-Za-z.]*;)(.*?)```", RegexOptions.Singleline)]
+    private static partial Regex Example();
+
+    [GeneratedRegex(@"\s+")]
+    private static partial Regex Blanks();
+}
+
+public interface IWalletGrain : IGrainWithStringKey
+{
+    Task<bool> TryBook(int amount);
+}
+
+public sealed record Booked(int Amount);
+
+public sealed class Wallet
+{
+    public int Balance { get; private set; }
+
+    public void Apply(Booked booked) => Balance += booked.Amount;
+}
+
+[LogConsistencyProvider(ProviderName = "wallets")]
+public sealed class WalletGrain : JournaledGrain<Wallet>, IWalletGrain
+{
+    public async Task<bool> TryBook(int amount)
+    {
+        while (State.Balance + amount >= 0)
+        {
+            if (await RaiseConditionalEvent(new Booked(amount)))
+            {
+                return true;
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,89 @@
+using System.Text;
+using StreamCoord.Client.Tests.Clusters;
+using StreamCoord.EventSourcing;
+using StreamCoord.Records;
+using StreamCoord.Topics;
+
+namespace StreamCoord.Client.Tests.EventSourcing;
+
+/// <summary>Tests journaled grains inside a silo that intercepts partition calls.</summary>
+public sealed class JournalTests : IAsyncLifetime
+{
+    private readonly InsideSilo _silo = new() { Configure = silo => silo.AddStreamCoordEventSourcing("notes", options =>
+            {
+                (options.AddEvent<Noted>().Topic, options.PartitionCount, options.WriteTimeoutMs) = ("notes", 2, 1);
+                options.KeyOf = grain => grain.Key.ToString()!.Split('#')[0];
+            }) };
+
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    public ValueTask InitializeAsync() => _silo.InitializeAsync();
+
+    public ValueTask DisposeAsync() => _silo.DisposeAsync();
+
+    [Fact]
+    public async Task TwoActivations_LoseAndRepeatNothing_WhateverResponsesGetLost()
+    {
+        (INotesGrain one, INotesGrain two) = (Notes("a#1"), Notes("a#2"));
+        Assert.Equal("", await two.Read(refreshes: false));
+        Assert.Equal("ab", await one.Note("a", "b"));
+        Assert.False(await two.TryNote("x"));
+        Assert.True(await two.TryNote("c"));
+        await _silo.Client.Topics.SetPartitionCountAsync("notes", 7, Stop);
+        Assert.Equal("abcd", await one.Note("d"));
+
+        foreach (AppendFault fault in new[] { AppendFault.LostAnswer, AppendFault.LostRequest })
+        {
+            // The write timeout has passed at the second attempt, so the producer reports an unknown outcome.
+            int last = _silo.Gate.Appends + 2;
+            _silo.Gate.Faults = number => number <= last ? fault : AppendFault.None;
+            Assert.True(await one.TryNote("e"));
+        }
+        Assert.NotEqual(0, await one.Issues());
+        Assert.Equal("abcdee", await two.Read(refreshes: true));
+        Assert.Equal("bcd", await Notes("a#3").Retrieve(1, 4));
+        ConsumedRecord record = (await _silo.Client.Keys.ReadLatestAsync("notes", "a", cancellationToken: Stop))!.Value;
+        Assert.Equal(
+            ("""{"text":"e"}""", "Noted", "6"),
+            (record.ValueText, record.HeaderText(EventHeaders.Type), record.HeaderText(EventHeaders.Version))
+        );
+
+        await one.Clear();
+        Assert.Equal("f", await two.Note("f"));
+        Assert.Equal("f", await Notes("a#4").Retrieve(0, 1));
+    }
+
+    [Fact]
+    public async Task AWrongTopicOrRecord_FailsTheGrainWithItsCause_UntilItIsCorrected()
+    {
+        await _silo.CreateIndexedTopicAsync("notes", 3);
+        await FailsAsync("a#1", "Set retention.ms=-1");
+        await _silo.Client.Topics.AlterConfigsAsync("notes", [new ConfigChange(TopicConfigs.RetentionMs, "-1", ConfigOperation.Set)], Stop);
+        await using Producer outside = _silo.Client.CreateProducer(new ProducerOptions { LingerMs = 0 });
+
+        await WriteAsync(2, "Noted", """{"text":"o"}""");
+        Assert.Equal("og", await Notes("a#2").Note("g"));
+        await WriteAsync(0, "Noted", """{"text":"stray"}""");
+        await FailsAsync("a#3", "partitions 0, 2");
+        await WriteAsync(0, "", null);
+        Assert.Equal("og", await Notes("a#4").Read(refreshes: false));
+        await WriteAsync(2, "System.Version", "{}");
+        await FailsAsync("a#2", "'System.Version' is not an event");
+
+        async Task WriteAsync(int partition, string type, string? value) =>
+            await outside.ProduceAsync(
+                "notes",
+                OutgoingRecord.Of("a", value) with
+                {
+                    Partition = partition,
+                    Headers = new RecordHeader[] { new(EventHeaders.Type, Encoding.UTF8.GetBytes(type)) },
+                },
+                Stop
+            );
+
+        async Task FailsAsync(string grain, string cause) =>
+            Assert.Contains(cause, (await Assert.ThrowsAsync<JournalException>(() => Notes(grain).Note("x"))).Message);
+    }
+
+    private INotesGrain Notes(string key) => _silo.Grains.GetGrain<INotesGrain>(key);
+}
