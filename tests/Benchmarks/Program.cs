@@ -109,6 +109,9 @@ static async Task<int> RunAsync(string[] args)
             await ClientLoad.RunAsync(args[1]);
             await ClientLoad.RunInsideAsync(args.Length > 2 ? args[2] : Path.GetTempPath());
             return 0;
+        case "keys" when args.Length > 1:
+            await KeyLoad.RunAsync(args[1]);
+            return 0;
         case "recipes" when args.Length > 1:
             await RecipeLoad.RunAsync(args[1]);
             return 0;
@@ -161,6 +164,7 @@ static async Task<int> RunAsync(string[] args)
                 compare-cluster OPTIONS  builds, Kafka, ZooKeeper and the machine's limit, with three replicas; see its --help
                 compaction SILO          produce latency while 1 GB is compacted
                 client SILO [DIRECTORY]  produce and consume with the client library, outside and inside a silo
+                keys SILO                produce with and without a key index; lookups in ten million keys; conditional writes
                 recipes SILO             locks, and watches of 10,000 sessions
                 streams SILO             Orleans stream events from grain to grain
                 processing SILO          windowed counts over a backlog and at 200,000 events/s
