@@ -31,6 +31,7 @@ internal sealed class JournalAdaptor<TState, TEvent>(
     // Whether the last read or write succeeded, so that the journal probably has every record.
     private bool _isCurrent;
     private bool _wantsRefresh;
+    private bool _isActivated;
     private bool _isDeactivating;
 
     public TState TentativeView => journal.Tentative;
@@ -53,7 +54,11 @@ internal sealed class JournalAdaptor<TState, TEvent>(
         }
     }
 
-    public Task PostOnActivate() => _isCurrent ? Task.CompletedTask : Synchronize();
+    public async Task PostOnActivate()
+    {
+        await (_isCurrent && _failure is null ? Task.CompletedTask : Synchronize());
+        _isActivated = true;
+    }
 
     public async Task PostOnDeactivate()
     {
@@ -233,7 +238,11 @@ internal sealed class JournalAdaptor<TState, TEvent>(
         _current!.SetException(_failure);
         _next?.SetException(_failure);
         _next = null;
-        (grain as IGrainBase)?.DeactivateOnIdle();
+        // During activation the exception ends the grain. A request to deactivate would hide it, and Orleans would activate it again.
+        if (_isActivated)
+        {
+            (grain as IGrainBase)?.DeactivateOnIdle();
+        }
     }
 
     private JournalException Describe(Exception cause) =>
