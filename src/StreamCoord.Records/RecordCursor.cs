@@ -66,9 +66,9 @@ public sealed class RecordCursor : IDisposable
     {
         ReadOnlySpan<byte> records = _records.Span;
         (int at, int left) = (_at, _recordsLeft);
-        for (; left > 0 && RecordFrame.TryRead(records, ref at, out RecordFrame frame); left--)
+        for (int start = at; left > 0 && RecordFrame.TrySkipComparing(records, ref at, key, out bool isMatch); left--, start = at)
         {
-            if (frame.KeyLength == key.Length && frame.Body.Slice(frame.KeyAt, key.Length).SequenceEqual(key))
+            if (isMatch && RecordFrame.TryRead(records, ref start, out RecordFrame frame))
             {
                 found.Add(new RecordSlice(_records.Slice(at - frame.Body.Length, frame.Body.Length), frame, _header));
             }

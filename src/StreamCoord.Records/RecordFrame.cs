@@ -39,6 +39,30 @@ internal ref struct RecordFrame
         return frame.TryReadBody();
     }
 
+    /// <summary>Advances past a record like <see cref="TryRead"/>, but parses only its key, which it compares.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static bool TrySkipComparing(ReadOnlySpan<byte> records, ref int at, ReadOnlySpan<byte> key, out bool isMatch)
+    {
+        isMatch = false;
+        if (!Varint.TryReadInt32(records, ref at, out int length) || (uint)length > (uint)(records.Length - at))
+        {
+            return false;
+        }
+        ReadOnlySpan<byte> record = records.Slice(at, length);
+        int keyAt = 1;
+        if (
+            !Varint.TryReadInt64(record, ref keyAt, out _)
+            || !Varint.TryReadInt32(record, ref keyAt, out _)
+            || !Varint.TryReadInt32(record, ref keyAt, out int keyLength)
+        )
+        {
+            return false;
+        }
+        isMatch = keyLength == key.Length && record[keyAt..].StartsWith(key);
+        at += length;
+        return true;
+    }
+
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private bool TryReadBody()
     {

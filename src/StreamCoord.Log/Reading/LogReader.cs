@@ -31,6 +31,9 @@ internal static class LogReader
     /// <summary>The most data that a fetch reads and validates on the caller's thread: about 30 microseconds of work.</summary>
     private const int TailBytesMax = 128 * 1_024;
 
+    // More than this between two index entries means that entries are missing, or that the batch itself takes long to read.
+    private const int IndexedBytesMax = 256 * 1_024;
+
     // Contains every header between two index entries at the default index.interval.bytes.
     private const int SeekBytes = 4096 + BatchLayout.HeaderSizeBytes;
 
@@ -94,6 +97,26 @@ internal static class LogReader
         return ReadOutcome.Nothing;
     }
 
+    /// <summary>Like <see cref="Read"/> for one batch at a random offset, which usually takes a single read of the segment.</summary>
+    public static ReadOutcome ReadBatch(OpenLog log, Offset offset, LogConfig config)
+    {
+        if (log.SegmentsFrom(offset) is [Segment segment, ..] && segment.TryAcquire())
+        {
+            try
+            {
+                if (TryReadIndexed(new BatchRules(log, segment, config), offset) is { } outcome)
+                {
+                    return outcome;
+                }
+            }
+            finally
+            {
+                segment.Release();
+            }
+        }
+        return Read(log, offset, log.EndOffset, maxBytes: 1, config);
+    }
+
     /// <summary>
     /// The fast path for readers at the log end: reads recent batches from the page cache. Never blocks, so any thread may call it. Returns
     /// null if a regular read is needed.
@@ -129,6 +152,35 @@ internal static class LogReader
         {
             buffer?.Dispose();
             active.Release();
+        }
+    }
+
+    // Reads everything between two index entries. Whatever is unusual, such as a gap, damage or a wrong entry, is left to a regular read.
+    private static ReadOutcome? TryReadIndexed(BatchRules rules, Offset offset)
+    {
+        Segment segment = rules.Segment;
+        (IndexEntry? floor, IndexEntry? next) = segment.Index.FindAround(offset);
+        IndexEntry start = floor ?? new IndexEntry(segment.BaseOffset, 0, -1);
+        long windowBytes = (long)Math.Min(next?.Position ?? int.MaxValue, segment.SizeBytes) - start.Position;
+        if (start.Position < 0 || windowBytes is <= 0 or > IndexedBytesMax)
+        {
+            return null;
+        }
+        IMemoryOwner<byte> buffer = ByteArrays.RentOwned((int)windowBytes);
+        try
+        {
+            Span<byte> bytes = buffer.Memory.Span[..(int)windowBytes];
+            return
+                segment.Read(bytes, start.Position) == bytes.Length
+                && BatchHeader.TryRead(bytes, out BatchHeader first)
+                && first.BaseOffset == start.BaseOffset
+                && WalkBatches(bytes, rules, (offset, rules.Log.EndOffset), start.BaseOffset, maxBytes: 1) is { KeptBytes: > 0 } walk
+                ? Take(ref buffer, walk)
+                : null;
+        }
+        finally
+        {
+            buffer?.Dispose();
         }
     }
 

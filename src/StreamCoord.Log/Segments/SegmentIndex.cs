@@ -23,6 +23,9 @@ internal sealed class SegmentIndex : IDisposable
     // A search reads this many remaining entries at once: one page costs little more than one entry.
     private const int BlockEntries = 256;
 
+    // FindAround remembers one in this many entries.
+    private const int FenceEntries = 32;
+
     private readonly ILogDisk _disk;
     private readonly string _path;
     private readonly Offset _segmentBase;
@@ -35,6 +38,9 @@ internal sealed class SegmentIndex : IDisposable
 
     // Null until the first entry is written, so a small segment needs no index file. Set by the writer before it raises _count.
     private ILogFile? _file;
+
+    // The relative offsets of every FenceEntries-th entry that FindAround has read, otherwise 0. Any thread fills or replaces it.
+    private volatile uint[] _fences = [];
 
     private SegmentIndex(ILogDisk disk, string path, Offset segmentBase) => (_disk, _path, _segmentBase) = (disk, path, segmentBase);
 
@@ -78,7 +84,7 @@ internal sealed class SegmentIndex : IDisposable
     public void Clear()
     {
         _unwritten.Clear();
-        _count = 0;
+        (_count, _fences) = (0, []);
         _file?.SetLength(0);
     }
 
@@ -128,6 +134,7 @@ internal sealed class SegmentIndex : IDisposable
         }
         _file?.SetLength(PositionOf(keep));
         Volatile.Write(ref _count, keep);
+        _fences = [];
     }
 
     /// <summary>The seal, when the index ends with one for a segment of this size.</summary>
@@ -139,6 +146,40 @@ internal sealed class SegmentIndex : IDisposable
 
     /// <summary>The last entry whose batch begins at or before an offset, or null.</summary>
     public IndexEntry? FloorOffset(Offset offset) => LastWhere(entry => entry.BaseOffset <= offset);
+
+    /// <summary>
+    /// Returns the entries before and after the batch that contains an offset, where there are any. For frequent random reads: it keeps
+    /// one byte for every eight entries in memory, and then needs one small read.
+    /// </summary>
+    public (IndexEntry? Floor, IndexEntry? Next) FindAround(Offset offset)
+    {
+        int count = Volatile.Read(ref _count);
+        uint[] fences = _fences.Length > count / FenceEntries ? _fences : _fences = new uint[2 * (count / FenceEntries + 1)];
+        int low = 0;
+        for (int high = (count - 1) / FenceEntries; low < high; )
+        {
+            int middle = (low + high + 1) / 2;
+            ref uint fence = ref fences[middle];
+            fence = fence > 0 ? fence : (uint)(Read(middle * FenceEntries).BaseOffset - _segmentBase);
+            (low, high) = _segmentBase + fence <= offset ? (middle, high) : (low, middle - 1);
+        }
+        Span<byte> block = stackalloc byte[Math.Min(FenceEntries + 1, count - low * FenceEntries) * EntrySizeBytes];
+        IndexEntry? floor = null;
+        if (!block.IsEmpty)
+        {
+            Fill(block, low * FenceEntries);
+        }
+        for (; !block.IsEmpty; block = block[EntrySizeBytes..])
+        {
+            IndexEntry entry = Parse(block);
+            if (entry.BaseOffset > offset)
+            {
+                return (floor, entry);
+            }
+            floor = entry;
+        }
+        return (floor, null);
+    }
 
     /// <summary>Finds the last entry that meets a condition, if any, without blocking. Returns false if the index is not cached.</summary>
     public bool TryFloorCached(Func<IndexEntry, bool> condition, out IndexEntry? last) => Search(condition, mayBlock: false, out last) >= 0;

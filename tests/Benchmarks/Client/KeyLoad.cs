@@ -39,7 +39,7 @@ internal static class KeyLoad
         await client.Topics.CreateAsync("keyed", 1, configs: new Dictionary<string, string> { [TopicConfigs.KeyIndex] = "true" });
         var server = new ProcessTree(silo.Id);
         Fill(silo, server);
-        foreach (int readers in (int[])[1, 32, 64])
+        foreach (int readers in (int[])[32, 256])
         {
             await MeasureAsync($"Lookups by {readers}", server, readers, _ => LookUpAsync(client));
         }

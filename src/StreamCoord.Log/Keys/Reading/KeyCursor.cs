@@ -70,9 +70,7 @@ internal sealed class KeyCursor(PartitionLog owner, ReadOnlyMemory<byte> key, Of
         while (TryFindCandidate(index))
         {
             ReadOutcome read =
-                Candidate < index.Log.StartOffset
-                    ? ReadOutcome.Nothing
-                    : LogReader.Read(index.Log, Candidate, index.Log.EndOffset, maxBytes: 1, owner.Config);
+                Candidate < index.Log.StartOffset ? ReadOutcome.Nothing : LogReader.ReadBatch(index.Log, Candidate, owner.Config);
             ObjectDisposedException.ThrowIf(read.IsStale && index.Log.IsReleased, index.Log);
             // Checked after the read, because the start offset rises before a segment is removed.
             if (Candidate < index.Log.StartOffset || (read.Damage is not null && Candidate < owner.TieredEnd))
