@@ -121,7 +121,7 @@ internal static class ConditionCheck
             }
         }
         return step == KeyStep.End ? KeyState.None
-            : index.Tiered.Find(cursor.Candidate.Value, key.Span) is not { } known ? null
+            : index.Tiered.Find(cursor.Candidate.Value, key) is not { } known ? null
             : known.Last < log.ReadableStart ? KeyState.None
             : known;
     }

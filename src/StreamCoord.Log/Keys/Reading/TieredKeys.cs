@@ -20,7 +20,7 @@ internal sealed class TieredKeys
 
     // Guards the two fields below.
     private readonly Lock _gate = new();
-    private readonly Dictionary<long, (byte[] Key, KeyState State)> _states = [];
+    private readonly Dictionary<Search, KeyState> _states = [];
     private long _sizeBytes;
 
     public void Add(long from, ReadOnlySpan<byte> key, KeyState state)
@@ -32,16 +32,25 @@ internal sealed class TieredKeys
                 _states.Clear();
                 _sizeBytes = 0;
             }
-            _sizeBytes += _states.ContainsKey(from) ? 0 : EntryBytes + key.Length;
-            _states[from] = (key.ToArray(), state);
+            var search = new Search(from, key.ToArray());
+            _sizeBytes += _states.ContainsKey(search) ? 0 : EntryBytes + key.Length;
+            _states[search] = state;
         }
     }
 
-    public KeyState? Find(long from, ReadOnlySpan<byte> key)
+    public KeyState? Find(long from, ReadOnlyMemory<byte> key)
     {
         lock (_gate)
         {
-            return _states.TryGetValue(from, out (byte[] Key, KeyState State) known) && key.SequenceEqual(known.Key) ? known.State : null;
+            return _states.TryGetValue(new Search(from, key), out KeyState known) ? known : null;
         }
+    }
+
+    // Keys with the same hash leave the disk at the same offset, and one batch may need them all.
+    private readonly record struct Search(long From, ReadOnlyMemory<byte> Key)
+    {
+        public bool Equals(Search other) => From == other.From && Key.Span.SequenceEqual(other.Key.Span);
+
+        public override int GetHashCode() => From.GetHashCode();
     }
 }
