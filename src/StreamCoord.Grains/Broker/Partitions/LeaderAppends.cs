@@ -59,9 +59,11 @@ internal sealed class LeaderAppends(IGrainFactory grains, AppendChecks checks)
         : checks.AppendAsync(topic, replica, request);
 
     // A conflict reads the log without writing to it, so it needs the lease. A deposed leader would name an outdated offset.
+    // It would also refuse a sequence number, and the producer would then send the batch as a new one, which conflicts with itself.
     private static async Task<AppendReply> ConfirmConflictAsync(PartitionReplica replica, Task<AppendReply> appending)
     {
         AppendReply reply = await appending.ConfigureAwait(false);
-        return reply.Conflicts is not null && replica.CheckRead() is var (error, message) ? AppendReply.Refused(error, message) : reply;
+        bool hasReadLog = reply.Conflicts is not null || reply.Error == ErrorCode.OutOfOrderSequenceNumber;
+        return hasReadLog && replica.CheckRead() is var (error, message) ? AppendReply.Refused(error, message) : reply;
     }
 }
