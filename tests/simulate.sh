@@ -4,6 +4,7 @@
 #   tests/simulate.sh                      100 schedules with new seeds
 #   tests/simulate.sh --count 10000        more of them
 #   tests/simulate.sh --seed 17 --trace    one schedule, with its faults and the silos' logs
+#   tests/simulate.sh --keys               with a key index, and writers that compete for its keys
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 

@@ -7,19 +7,22 @@ var seed = new Option<int?>("--seed") { Description = "The first schedule's seed
 var count = new Option<int?>("--count") { Description = "How many schedules to run. Default: 1 with --seed, otherwise 100." };
 var failures = new Option<int>("--failures") { Description = "Stop after this many failed schedules.", DefaultValueFactory = _ => 1 };
 var trace = new Option<bool>("--trace") { Description = "Print the faults, the leadership table's changes and the silos' logs." };
+var keys = new Option<bool>("--keys") { Description = "Give the topic a key index, and let writers compete for its keys." };
 var command = new RootCommand("Runs StreamCoord's production code on simulated machines. A seed repeats a schedule exactly.")
 {
     seed,
     count,
     failures,
     trace,
+    keys,
 };
 command.SetAction(given =>
     new Simulation(
         given.GetValue(seed) ?? System.Security.Cryptography.RandomNumberGenerator.GetInt32(int.MaxValue),
         given.GetValue(count) ?? (given.GetValue(seed) is null ? 100 : 1),
         given.GetValue(failures),
-        given.GetValue(trace)
+        given.GetValue(trace),
+        given.GetValue(keys)
     ).Run()
 );
 return command.Parse(args).Invoke();

@@ -34,6 +34,12 @@ internal sealed class PartitionCheck(Cluster cluster, string name, LeadershipRow
     /// <summary>Clients have asked to delete the records below this offset.</summary>
     public Offset DeletedTo { get; set; } = Offset.Zero;
 
+    /// <summary>If set, a check has yet to read the records from this offset on, so they must not be deleted or compacted.</summary>
+    public Offset? NeededFrom { get; set; }
+
+    /// <summary>Compaction may have changed or removed the batches below this offset.</summary>
+    public Offset CompactedTo { get; set; } = Offset.Zero;
+
     /// <summary>Says whether a batch may be committed at its offset.</summary>
     public Func<BatchHeader, bool> IsExpected { get; set; } = _ => true;
 
@@ -196,7 +202,9 @@ internal sealed class PartitionCheck(Cluster cluster, string name, LeadershipRow
                 from = read.Batches.Count > 0 ? read.Batches[^1].NextOffset : from;
             }
             Require(
-                _batches.All(batch => batch.Value.Next <= log.LocalStartOffset || batch.Key >= end || found.Contains(batch.Key)),
+                _batches.All(batch =>
+                    batch.Value.Next <= Offset.Max(log.LocalStartOffset, CompactedTo) || batch.Key >= end || found.Contains(batch.Key)
+                ),
                 $"The log of {machine} lacks a batch."
             );
         }
@@ -329,7 +337,10 @@ internal sealed class PartitionCheck(Cluster cluster, string name, LeadershipRow
         while (batches.MoveNext(out BatchHeader header, out _) && !(header.BaseOffset >= end))
         {
             (Offset, LeaderEpoch, uint) batch = (header.NextOffset, header.LeaderEpoch, header.Crc);
-            if (_batches.TryAdd(header.BaseOffset, batch) ? !IsExpected(header) : _batches[header.BaseOffset] != batch)
+            if (
+                header.BaseOffset >= CompactedTo
+                && (_batches.TryAdd(header.BaseOffset, batch) ? !IsExpected(header) : _batches[header.BaseOffset] != batch)
+            )
             {
                 Require(false, $"{source} batch at offset {header.BaseOffset} that differs from the one that was committed there.");
             }

@@ -19,13 +19,13 @@ internal sealed class TopicClients(Cluster cluster)
     /// <summary>While true, partitions sometimes rest, and records are deleted or count as uploaded.</summary>
     public bool AreVarying { get; set; }
 
+    private bool IsPlain => cluster.Setup is { Feature: FeatureKind.None, Keys: null };
+
     public void Start()
     {
         _world.Every(60, () => WithAny(Append));
         _world.Every(150, () => WithAny((silo, partition) => _world.Spawn(() => ReadAsync(silo, partition))));
-        _world.Every(cluster.Setup.Feature == FeatureKind.None ? 3_000 : 10_000, () =>
-            WithAny((silo, partition) => _world.Spawn(() => TrimAsync(silo, partition)))
-        );
+        _world.Every(IsPlain ? 3_000 : 10_000, () => WithAny((silo, partition) => _world.Spawn(() => TrimAsync(silo, partition))));
         _world.Every(4_000, () =>
             _ = _world.Chance(40) ? _resting.Add(_world.Pick(cluster.Topic)) : _resting.Remove(_world.Pick(cluster.Topic))
         );
@@ -36,10 +36,15 @@ internal sealed class TopicClients(Cluster cluster)
         using var builder = new RecordBatchBuilder();
         for (int count = _world.Random.Next(1, 4); count > 0; count--)
         {
-            builder.Append(timestampMs, NullableBytes.Null, BitConverter.GetBytes(_nextValue++));
+            byte[]? key = cluster.Setup.Keys is null ? null : [(byte)_world.Random.Next(KeyWriter.HotKeyCount, KeyWriter.KeyCount / 2)];
+            builder.Append(timestampMs, key, BitConverter.GetBytes(_nextValue++));
         }
         return builder.Build();
     }
+
+    // Clients that found a leader idle would still write to its successor.
+    public bool MayWrite(PartitionCheck partition) =>
+        AreWriting && !(AreVarying && _resting.Contains(partition) && partition.Row.InSync.Members.Count > 1);
 
     private void WithAny(Action<SimulatedSilo, PartitionCheck> action)
     {
@@ -51,12 +56,7 @@ internal sealed class TopicClients(Cluster cluster)
 
     private void Append(SimulatedSilo silo, PartitionCheck partition)
     {
-        // Clients that found a leader idle would still write to its successor.
-        if (
-            !AreWriting
-            || cluster.Setup.Feature == FeatureKind.Mirror
-            || (AreVarying && _resting.Contains(partition) && partition.Row.InSync.Members.Count > 1)
-        )
+        if (!MayWrite(partition) || cluster.Setup.Feature == FeatureKind.Mirror)
         {
             return;
         }
@@ -102,8 +102,9 @@ internal sealed class TopicClients(Cluster cluster)
         }
         PartitionLog log = leader.Log;
         // Without a feature, nothing reads old records, so a tier can be pretended.
-        bool isUploaded = cluster.Setup.Feature == FeatureKind.None && _world.Chance(40);
+        bool isUploaded = IsPlain && _world.Chance(40);
         Offset end = isUploaded || _world.Chance(50) ? log.HighWatermark : new Offset(_world.Random.NextInt64(log.HighWatermark.Value + 1));
+        end = Offset.Min(end, partition.NeededFrom ?? end);
         partition.DispensableTo = Offset.Max(partition.DispensableTo, end);
         _world.Note($"{partition} can do without the records below {end}");
         if (isUploaded)

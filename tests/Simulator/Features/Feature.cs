@@ -13,7 +13,7 @@ internal enum FeatureKind
 internal abstract class Feature
 {
     /// <summary>What the feature does, and how often it has.</summary>
-    public abstract (string Name, int Count) Activity { get; }
+    public abstract IEnumerable<(string Name, int Count)> Activity { get; }
 
     public abstract void Start();
 

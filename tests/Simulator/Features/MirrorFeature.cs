@@ -18,7 +18,7 @@ internal sealed class MirrorFeature(Cluster cluster, TopicClients clients) : Fea
     private readonly List<(BatchHeader Header, byte[] Bytes)>[] _source = [.. cluster.Topic.Select(_ => new List<(BatchHeader, byte[])>())];
     private int _copyCount;
 
-    public override (string Name, int Count) Activity => ("mirrored fetches", _copyCount);
+    public override IEnumerable<(string Name, int Count)> Activity => [("mirrored fetches", _copyCount)];
 
     public override void Start()
     {

@@ -35,7 +35,7 @@ internal sealed class QueueFeature(Cluster cluster, TopicClients clients) : Feat
     // The jobs that a worker has finished, and since when it has had the confirmation.
     private readonly Dictionary<(PartitionCheck, long), double> _finished = [];
 
-    public override (string Name, int Count) Activity => ("finished jobs", _finished.Count);
+    public override IEnumerable<(string Name, int Count)> Activity => [("finished jobs", _finished.Count)];
 
     public override void Start() =>
         _world.Every(150, () => _world.Spawn(() => WorkAsync(_world.Pick(cluster.Topic), $"worker {_world.Random.Next(3)}")));

@@ -13,7 +13,7 @@ internal sealed class TierFeature(Cluster cluster, TopicClients clients) : Featu
 {
     private readonly World _world = cluster.World;
 
-    public override (string Name, int Count) Activity => ("uploads", cluster.Bucket.UploadCount);
+    public override IEnumerable<(string Name, int Count)> Activity => [("uploads", cluster.Bucket.UploadCount)];
 
     public override void Start()
     {

@@ -7,6 +7,8 @@ namespace StreamCoord.Simulator.Machines;
 /// <summary>Routes a silo's calls to a partition's leader, as its grain does, and shows the results to the partition's checks.</summary>
 internal sealed class PartitionCalls(Cluster cluster, SimulatedSilo silo, PartitionCheck check)
 {
+    private TopicPartition Name => new("simulated", check.Partition);
+
     public Task<AppendReply> AppendAsync(AppendRequest request)
     {
         // The log writes offsets into the bytes, and may use them after the caller has given up.
@@ -25,6 +27,17 @@ internal sealed class PartitionCalls(Cluster cluster, SimulatedSilo silo, Partit
             return reply;
         });
     }
+
+    /// <summary>Appends as a client does, through the topic's checks and conditions.</summary>
+    public Task<AppendReply> ProduceAsync(byte[] batch) =>
+        CallAsync(isRead: false, AppendReply.Refused, (leader, replica) =>
+            leader.Get<LeaderAppends>().AppendAsync(Name, replica, new AppendRequest(new RecordData(batch.ToArray()), RequiredAcks.All))
+        );
+
+    public Task<KeysReply> ReadKeysAsync(KeysRequest request) =>
+        CallAsync(isRead: true, KeysReply.Refused, (leader, replica) =>
+            KeyReads.ReadAsync(Name, replica, request, leader.Get<IGrainFactory>(), leader.Process)
+        );
 
     public Task<TermReply> BeginTermAsync() =>
         CallAsync(

@@ -34,6 +34,9 @@ internal sealed record Setup
 
     public required FeatureKind Feature { get; init; }
 
+    /// <summary>Null unless the topic has a key index.</summary>
+    public KeySetup? Keys { get; init; }
+
     public bool HasDatabase => VoterCount == 1;
 
     public LogConfig TopicConfig =>
@@ -48,6 +51,8 @@ internal sealed record Setup
             Uploads = Feature == FeatureKind.Tier,
             LocalRetentionMs = 2_000,
             FileDeleteDelayMs = 1_000,
+            IndexesKeys = Keys is not null,
+            Compacts = Keys is { Compacts: true },
         };
 
     public LogOptions LogOptions =>
@@ -62,6 +67,8 @@ internal sealed record Setup
             ScrubIntervalMs = ScrubIntervalMs,
             // The limit blocks its thread on a timer.
             MaintenanceBytesPerSecond = 0,
+            KeyTableEntriesMax = Keys?.TableEntriesMax ?? int.MaxValue,
+            KeyHashMask = Keys?.HashMask ?? ulong.MaxValue,
         };
 
     public static Setup Draw(World world)
@@ -89,8 +96,21 @@ internal sealed record Setup
         };
     }
 
+    public static Setup DrawWithKeys(World world)
+    {
+        bool isTiered = world.Chance(35);
+        return Draw(world) with
+        {
+            Feature = isTiered ? FeatureKind.Tier : FeatureKind.None,
+            Keys = new(world.Pick(4, 16, 64), world.Pick(0x3ul, 0xF000_0000_0000_0000, ulong.MaxValue), !isTiered && world.Chance(50)),
+        };
+    }
+
     public override string ToString() =>
         $"{NodeCount} nodes, {(HasDatabase ? "a database" : $"{VoterCount} voters")}, {ReplicationFactor} replicas, {InSyncMin} in sync, "
         + $"majority {CommitsOnMajority}, flushes {Flushes}, links {HasPushLinks}, write-ahead log {HasWriteAheadLog}, "
-        + $"fragile node {FragileNode}, feature {Feature}";
+        + $"fragile node {FragileNode}, feature {Feature}{(Keys is null ? "" : $", {Keys}")}";
 }
+
+/// <summary>A key index whose tables are small, so that runs are written and merged, and whose hashes may collide.</summary>
+internal sealed record KeySetup(int TableEntriesMax, ulong HashMask, bool Compacts);

@@ -8,6 +8,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.InternalLogs;
+using StreamCoord.Grains.Partitions;
+using StreamCoord.Grains.Partitions.Checks;
 using StreamCoord.Grains.QuorumStore;
 using StreamCoord.Grains.Startup;
 using StreamCoord.Grains.Topics;
@@ -140,6 +142,8 @@ internal sealed class SimulatedSilo
             .AddSingleton<Func<SiloAddress, IReplicaService>>(address => new ReplicaCalls(_cluster.Network, this, _cluster.Find(address)))
             .AddSingleton<ILeadershipTable>(new StoredTable(store.Leadership, _cluster, new DiskThread(Process, drive), disk))
             .AddSingleton(provider => StartLogs(new DiskThread(Process, drive), disk, provider.GetRequiredService<ILogger<LogManager>>()))
+            .AddSingleton<AppendChecks>()
+            .AddSingleton<LeaderAppends>()
             .AddReplication(store)
             .AddZNodes(Machine.DataDirectory, new ZNodeOptions { CheckpointBytes = 8 * 1024 });
         services.AddParticipant<InternalTopics>();

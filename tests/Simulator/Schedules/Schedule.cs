@@ -16,20 +16,21 @@ internal sealed class Schedule
     private readonly TopicClients _topic;
     private readonly TreeClients _tree;
     private readonly RandomFaults _faults;
-    private readonly Feature? _feature;
+    private readonly Feature[] _features;
 
-    public Schedule(World world)
+    public Schedule(World world, bool hasKeys)
     {
         _world = world;
-        Cluster = new Cluster(world, Setup.Draw(world));
+        Cluster = new Cluster(world, hasKeys ? Setup.DrawWithKeys(world) : Setup.Draw(world));
         (_topic, _tree, _faults) = (new TopicClients(Cluster), new TreeClients(Cluster), new RandomFaults(Cluster));
-        _feature = Cluster.Setup.Feature switch
+        Feature? feature = Cluster.Setup.Feature switch
         {
             FeatureKind.Tier => new TierFeature(Cluster, _topic),
             FeatureKind.Queue => new QueueFeature(Cluster, _topic),
             FeatureKind.Mirror => new MirrorFeature(Cluster, _topic),
             _ => null,
         };
+        _features = [.. new[] { feature, hasKeys ? new KeysFeature(Cluster, _topic) : null }.OfType<Feature>()];
     }
 
     public Cluster Cluster { get; }
@@ -51,7 +52,7 @@ internal sealed class Schedule
             ("takeovers by a longer log", Cluster.Partitions.Sum(partition => partition.PassCount)),
             ("rollbacks", _faults.RollBackCount),
             ("changed bits", _faults.RotCount),
-            .. _feature is null ? [] : new[] { _feature.Activity },
+            .. _features.SelectMany(feature => feature.Activity),
         ];
 
     public async Task RunAsync()
@@ -60,7 +61,7 @@ internal sealed class Schedule
         _faults.End();
         _topic.Start();
         _tree.Start();
-        _feature?.Start();
+        Array.ForEach(_features, feature => feature.Start());
         await _world.DelayAsync(_world.Pick(0, 4_000));
 
         _topic.AreVarying = true;
@@ -95,7 +96,10 @@ internal sealed class Schedule
         {
             await partition.CheckFilesAsync();
         }
-        await (_feature?.CheckAsync() ?? Task.CompletedTask);
+        foreach (Feature feature in _features)
+        {
+            await feature.CheckAsync();
+        }
         SetWriting(true);
     }
 
