@@ -9,8 +9,12 @@ internal sealed class MarkerGate : IIncomingGrainCallFilter
 {
     private readonly TaskCompletionSource _open = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile bool _opensAtEnter;
+    private volatile bool _opensAfterDescribe;
 
     public void OpenAtNextEnter() => _opensAtEnter = true;
+
+    /// <summary>Opens once the coordinator has described a transaction, so the caller sees the state before the markers.</summary>
+    public void OpenAfterNextDescribe() => _opensAfterDescribe = true;
 
     public async Task Invoke(IIncomingGrainCallContext context)
     {
@@ -21,5 +25,9 @@ internal sealed class MarkerGate : IIncomingGrainCallFilter
             _open.TrySetResult();
         }
         await call;
+        if (_opensAfterDescribe && context is { Grain: LedTransactionGrain, MethodName: nameof(ITransactionGrain.Describe) })
+        {
+            _open.TrySetResult();
+        }
     }
 }

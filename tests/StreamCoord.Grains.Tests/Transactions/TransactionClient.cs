@@ -22,6 +22,9 @@ internal sealed class TransactionClient(IServiceProvider silo, string transactio
 
     public short ProducerEpoch { get; private set; } = -1;
 
+    /// <summary>The key of all records.</summary>
+    public byte[]? Key { get; init; }
+
     private IGrainFactory Grains { get; } = silo.GetRequiredService<IGrainFactory>();
 
     private ILocalPartitions Locals { get; } = silo.GetRequiredService<ILocalPartitions>();
@@ -149,7 +152,7 @@ internal sealed class TransactionClient(IServiceProvider silo, string transactio
         };
         foreach (string value in values)
         {
-            builder.Append(900_000_000_000, NullableBytes.Null, Encoding.UTF8.GetBytes(value));
+            builder.Append(900_000_000_000, Key, Encoding.UTF8.GetBytes(value));
         }
         _sequences[partition] = sequence + values.Length;
         return builder.Build();
