@@ -72,6 +72,28 @@ public sealed class JobHandlingTests(QueueServer fixture) : QueueScenario(fixtur
     }
 
     [Fact]
+    public async Task AJobWithAStaleCondition_BecomesADeadLetter_AndIsPutBack()
+    {
+        await CreateQueueAsync();
+        await Client.Topics.AlterConfigsAsync(Name, [new(TopicConfigs.KeyIndex, "true")], Stop);
+        await Client.Topics.AlterConfigsAsync(Letters, [new(TopicConfigs.KeyIndex, "true")], Stop);
+        await ProduceAsync(
+            Job("done"),
+            Job("a") with
+            {
+                Headers = new RecordHeader[] { new("streamcoord.if", "next-offset=1"u8.ToArray()) },
+            }
+        );
+        await AnswerAsync("complete", await TakeAsync("done", 1));
+
+        await AnswerAsync("reject", await TakeAsync("a", 1));
+        await UntilDeadAsync(1);
+
+        Assert.Equal(new RedriveResult(1, 0), await PostAsync<RedriveResult>($"{Name}/dead/redrive", All));
+        await TakeAsync("a", 1);
+    }
+
+    [Fact]
     public async Task AJobThatFitsOnlyCompressed_Returns_AndItsHeadersHideNoResult()
     {
         string large = new('x', 200_000);

@@ -39,6 +39,44 @@ public sealed class ProducerTests(SharedSilo silo)
         Assert.Equal(values, Enumerable.Range(0, Count).Select(_ => NextRecord(consumer).Message.Value));
     }
 
+    [Theory, RunsIn(TestTier.Soak)]
+    [InlineData(0)]
+    [InlineData(20)]
+    public async Task AConflictAmongBatchesInFlight_FailsOnlyItsBatch(int stale)
+    {
+        string topic = await silo.CreateTopicAsync(configs: new() { ["streamcoord.key.index"] = "true" });
+        using IProducer<string, string> producer = Producer(config =>
+            (config.EnableIdempotence, config.BatchNumMessages, config.MaxInFlight) = (true, 1, 5)
+        );
+
+        Task<DeliveryResult<string, string>>[] sent =
+        [
+            .. Enumerable
+                .Range(0, Count)
+                .Select(i =>
+                    producer.SendAsync(
+                        topic,
+                        new Message<string, string>
+                        {
+                            Key = $"{i}",
+                            Value = $"{i}",
+                            Headers = new() { { "streamcoord.if", Encoding.ASCII.GetBytes(i == stale ? "key-offset=0" : "key-absent") } },
+                        }
+                    )
+                ),
+        ];
+
+        Assert.Equal(
+            KafkaError.PolicyViolation,
+            (await Assert.ThrowsAsync<ProduceException<string, string>>(() => sent[stale])).Error.Code
+        );
+        DeliveryResult<string, string>[] delivered = await Task.WhenAll(sent.Where((_, i) => i != stale));
+        Assert.Equal(Enumerable.Range(0, Count - 1), delivered.Select(one => (int)one.Offset.Value));
+        using IConsumer<string, string> consumer = silo.Consumer(new KafkaPartitionOffset(topic, 0, KafkaOffset.Beginning));
+        Assert.Equal(delivered.Select(one => one.Value), delivered.Select(_ => NextRecord(consumer).Message.Value));
+        Assert.True(consumer.Next().IsPartitionEOF);
+    }
+
     [Fact]
     public async Task Keys_LandWhereMurmur2PutsThem()
     {
