@@ -34,6 +34,19 @@ public sealed partial class ReplicationSimulationTests(ITestOutputHelper output)
         Assert.All(activity, each => Assert.True(each.Value >= 100, $"There were only {each.Value} {each.Key}."));
     }
 
+    [Fact, RunsIn(TestTier.Soak)]
+    public async Task CompetingWriters_LoseNoUpdate_AndKeysAreLinearizable()
+    {
+        const int Count = 100;
+
+        Dictionary<string, long> activity = ActivityIn(await SimulateAsync(TestSeed.Next(), Count, "--keys"));
+
+        Assert.InRange(activity["conditional writes"], 50L * Count, long.MaxValue);
+        Assert.InRange(activity["conflicts"], 50L * Count, long.MaxValue);
+        Assert.InRange(activity["reads by key"], 100L * Count, long.MaxValue);
+        Assert.InRange(activity["retried writes"], Count, long.MaxValue);
+    }
+
     [Fact, RunsIn(TestTier.Gate)]
     public Task ASeed_RepeatsItsSchedule() => AssertRepeatsAsync(processCount: 2);
 
@@ -61,10 +74,10 @@ public sealed partial class ReplicationSimulationTests(ITestOutputHelper output)
         Assert.Single(fingerprints.Distinct());
     }
 
-    private async Task<string> SimulateAsync(int seed, int count)
+    private async Task<string> SimulateAsync(int seed, int count, params string[] options)
     {
         string program = Path.Combine(AppContext.BaseDirectory, "StreamCoord.Simulator.dll");
-        var start = new ProcessStartInfo("dotnet", [program, FormattableString.Invariant($"--seed={seed}"), $"--count={count}"])
+        var start = new ProcessStartInfo("dotnet", [program, FormattableString.Invariant($"--seed={seed}"), $"--count={count}", .. options])
         {
             RedirectStandardOutput = true,
         };
