@@ -11,7 +11,7 @@ public interface IPartitionKeysGrain : IGrainWithStringKey
 {
     /// <summary>
     /// Returns the records of some keys. It sees every write and transaction that was acknowledged before the call, and no record of an
-    /// open or aborted transaction.
+    /// open or aborted transaction, unless a query has <see cref="KeyQuery.IncludesUncommitted"/>.
     /// </summary>
     [Alias("ReadKeys")]
     Task<KeysReply> ReadKeys(KeysRequest request);

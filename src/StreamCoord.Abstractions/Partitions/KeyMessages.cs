@@ -26,6 +26,10 @@ public sealed record KeyQuery([property: Id(0)] ReadOnlyMemory<byte> Key)
     [Id(4)]
     public int RecordsMax { get; init; }
 
+    /// <summary>Whether records of open and aborted transactions are selected too, as in an uncommitted fetch.</summary>
+    [Id(5)]
+    public bool IncludesUncommitted { get; init; }
+
     /// <summary>Selects a key's last record, or the last one with a timestamp up to <paramref name="atMs"/>.</summary>
     public static KeyQuery Latest(ReadOnlyMemory<byte> key, long? atMs = null) =>
         new(key)

@@ -107,7 +107,11 @@ internal sealed class KeysRead(PartitionLog owner, KeysRequest request) : IDispo
             }
             rest = cursor.Rest;
             _visitedBytes += cursor.Matches.Count == 0 ? VisitBytesMin : Math.Max(cursor.Header.SizeBytes, VisitBytesMin);
-            if (cursor.Matches.Count > 0 && IsVisible(cursor, index.Log) && Take(query, cursor, index, recordsMax) is { } left)
+            if (
+                cursor.Matches.Count > 0
+                && (query.IncludesUncommitted || IsVisible(cursor, index.Log))
+                && Take(query, cursor, index, recordsMax) is { } left
+            )
             {
                 rest = rest.IsNewestFirst ? rest with { To = left.Value + 1 } : rest with { From = left.Value };
                 break;
@@ -152,7 +156,12 @@ internal sealed class KeysRead(PartitionLog owner, KeysRequest request) : IDispo
     // A writer usually reads a key before it states a condition, which then needs no second download.
     private void Remember(KeyQuery query, KeyIndex index, KeyState state)
     {
-        if (_tieredFrom is { } from && _recordCount == 0 && Skipped.Count == 0 && query is { IsNewestFirst: true, AtMs: null })
+        if (
+            _tieredFrom is { } from
+            && _recordCount == 0
+            && Skipped.Count == 0
+            && query is { IsNewestFirst: true, AtMs: null, IncludesUncommitted: false }
+        )
         {
             index.Tiered.Add(from.Value, query.Key.Span, state);
         }
