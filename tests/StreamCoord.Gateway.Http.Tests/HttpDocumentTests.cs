@@ -66,6 +66,38 @@ public sealed class HttpDocumentTests
             A failure reports `detail`, `line`, the number `imported` and, if any were, `resume`. To continue without duplicates,
             fix the line and resend the whole file with that `resume` parameter.
 
+            ## Keys and conditions
+
+            A topic with `streamcoord.key.index=true` can be [read by key and written on a condition](../event-store.md):
+
+                curl -i -X PUT -H 'If-None-Match: *' -d 100 localhost:8080/v1/topics/accounts/keys/42   # 201, ETag: "0-0"
+                curl -i -X PUT -H 'If-Match: "0-0"' -d 70 localhost:8080/v1/topics/accounts/keys/42     # 200, then 412
+                curl localhost:8080/v1/topics/accounts/keys/42/history
+
+            The key is one percent-encoded path segment, so a slash is `%2F`. Give a key that is empty, `.` or `..`, or has a zero
+            byte, with `key_format=hex`, such as `0x` or `0x00ff`. The `ETag` is the partition and offset of the key's last record.
+
+            The parameter `partition` or the ETag in `If-Match` names the partition. Otherwise, all partitions are asked, because
+            clients' partitioners differ. A new key goes where Java's default partitioner puts it. A write reports the choice as
+            `partition_source`: `request`, `etag`, `existing_key` or `default_partitioner`. A condition covers only that partition.
+
+            | Status | Meaning |
+            |---|---|
+            | 201 | A `PUT` with `If-None-Match: *` has created the value |
+            | 400 | The topic has no key index, or a precondition is malformed. A write takes one strong ETag or `*` |
+            | 404 `KEY_NOT_FOUND` | The key has no value. For a tombstone, the problem has `partition`, `current_offset` and `etag` |
+            | 409 `AMBIGUOUS_KEY` | Several partitions have the key. The problem lists them in `partitions`; name one |
+            | 412 `CONDITION_FAILED` | Nothing was written. If the key has a record, see `partition`, `current_offset` and `etag` |
+            | 503 with `Retry-After` | Nothing was written. For 5 s, the index was not ready, or the key was in an open transaction |
+            | 5xx without it | The record may have been written. Read the key before you repeat the request |
+
+            The v3 produce routes pass on a record's `streamcoord.if` header. A conflict has the `error_code` 412, and fails only that
+            record. `records:import` and `records:copy` store the header without checking it.
+
+            A search, export or copy with `key` uses the index to skip other records, and finds what a scan finds. It scans while the
+            index is being built, and if keys have a schema: the topic has a key subject, a key that it has read has a schema, or
+            `key_format` is `schema`. Use that format if only some keys have a schema, and the topic has no key subject.
+
             ## REST Proxy v2
 
             The content type is `application/vnd.kafka.v2+json`; records use `application/vnd.kafka.binary.v2+json` (base64) or

@@ -33,7 +33,7 @@ public sealed record TopicSummary(
     /// <summary>The share groups that read it.</summary>
     public int Queues { get; init; }
 
-    /// <summary>Which of compacted, tiered, mirrored, znode-changes, dead-letters and schema apply. Null if that is unknown.</summary>
+    /// <summary>Which of compacted, tiered, mirrored, znode-changes, dead-letters, key-index and schema apply. Null if unknown.</summary>
     public IReadOnlyList<string>? Traits { get; init; }
 }
 

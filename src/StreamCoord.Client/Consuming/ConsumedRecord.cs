@@ -54,5 +54,8 @@ public readonly struct ConsumedRecord
         return null;
     }
 
+    /// <summary>The record as <see cref="RecordCursor"/> read it. Nothing is copied.</summary>
+    public RecordSlice AsSlice() => _record;
+
     private static string? Text(ReadOnlyMemory<byte>? bytes) => bytes is { } present ? Encoding.UTF8.GetString(present.Span) : null;
 }

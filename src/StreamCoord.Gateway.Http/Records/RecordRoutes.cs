@@ -14,7 +14,7 @@ internal static class RecordRoutes
     private const string Record = "/v1/topics/{topic}/partitions/{partition}/records/{offset}";
 
     private static readonly TopicNeeds Read = new(AclOperation.Read);
-    private static readonly ApiParameter ValueBytes = new(
+    public static readonly ApiParameter ValueBytes = new(
         "value_bytes",
         "query",
         "Bytes to return of each key and value: 0 to 4096 (the default)."
@@ -32,6 +32,7 @@ internal static class RecordRoutes
         services.AddSingleton<RangeReader>();
         services.AddSingleton<ScanLimit>();
         services.AddSingleton<RecordScans>();
+        services.AddKeyRoutes();
     }
 
     public static void MapRecordRoutes(this IEndpointRouteBuilder routes)
@@ -40,6 +41,7 @@ internal static class RecordRoutes
         MapImport(routes);
         MapBrowsing(routes);
         MapSearch(routes);
+        routes.MapKeyRoutes();
         MapProduce(routes);
     }
 

@@ -53,6 +53,7 @@ internal sealed class TopicUsageResource(IGrainFactory grains, TimeProvider time
             ("mirrored", TopicConfigs.Value(configs, TopicConfigs.Mirror) != ""),
             ("znode-changes", TopicConfigs.Value(configs, TopicConfigs.ZNodesPath) != ""),
             ("dead-letters", TopicConfigs.Value(configs, TopicConfigs.AcceptsDeadLetters) == "true"),
+            ("key-index", TopicConfigs.HasKeyIndex(configs)),
             ("schema", SubjectsOf(summary.Name).Any()),
         ];
         return summary with { Traits = [.. traits.Where(trait => trait.Applies).Select(trait => trait.Name)] };

@@ -172,6 +172,12 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
         GET /v1/records:search?topic={topic}: Read Topic
         GET /v1/records:export?topic={topic}: Read Topic
         POST /v1/records:copy?topic={topic}&target={topic}: Read Topic Write Topic
+        GET /v1/topics/{topic}/keys/{key}: Read Topic
+        GET /v1/topics/{topic}/keys/{key}/history: Read Topic
+        GET /v1/topics/{topic}/keys:preview?key=k: Read Topic
+        PUT /v1/topics/{topic}/keys/{key}: Write Topic
+        DELETE /v1/topics/{topic}/keys/{key}: Write Topic
+        GET /v1/topics/{topic}/key-index: Describe Topic
         GET /v1/overview: open
         GET /v1/brokers: Describe Cluster
         GET /v1/series: Describe Cluster
@@ -365,6 +371,7 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
             .Replace("{group}", name, StringComparison.Ordinal)
             .Replace("{partition}", "0", StringComparison.Ordinal)
             .Replace("{offset}", "0", StringComparison.Ordinal)
+            .Replace("{key}", "k", StringComparison.Ordinal)
             .Replace("{broker}", "1", StringComparison.Ordinal)
             .Replace("{config}", "retention.ms", StringComparison.Ordinal)
             .Replace("{command}", "ruok", StringComparison.Ordinal)

@@ -17,6 +17,10 @@ internal static class ErrorResponse
         {
             context.Response.Headers.RetryAfter = error.RetryAfterSeconds.ToString(CultureInfo.InvariantCulture);
         }
+        if (error.ETag is { } etag)
+        {
+            context.Response.Headers.ETag = etag;
+        }
         if (error.Status == StatusCodes.Status401Unauthorized)
         {
             context.Response.Headers.WWWAuthenticate = "Basic realm=\"StreamCoord\", charset=\"UTF-8\"";
@@ -84,6 +88,19 @@ internal static class ErrorResponse
         if (error.Resume is { } resume)
         {
             writer.WriteString("resume", resume);
+        }
+        if (error.ETag is { } etag)
+        {
+            writer.WriteString("etag", etag);
+        }
+        if (error.Partitions is { } partitions)
+        {
+            writer.WriteStartArray("partitions");
+            foreach (int partition in partitions)
+            {
+                writer.WriteNumberValue(partition);
+            }
+            writer.WriteEndArray();
         }
         if (error.Results is { } results)
         {

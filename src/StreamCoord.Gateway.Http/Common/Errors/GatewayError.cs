@@ -13,6 +13,12 @@ internal sealed record GatewayError(int Status, string Code, int ConfluentCode, 
     /// <summary>Where an import that failed can be resumed; null for every other failure.</summary>
     public string? Resume { get; init; }
 
+    /// <summary>The entity tag of a key's last record, for an error that depends on that record.</summary>
+    public string? ETag { get; init; }
+
+    /// <summary>The partitions that have a key, if there are several.</summary>
+    public IReadOnlyList<int>? Partitions { get; init; }
+
     /// <summary>True when the same request may succeed a little later.</summary>
     public bool IsRetriable { get; init; } = Status is StatusCodes.Status503ServiceUnavailable or StatusCodes.Status507InsufficientStorage;
 

@@ -41,6 +41,10 @@ internal static class GatewayErrors
     public static GatewayError InvalidBatch(string detail) =>
         new(StatusCodes.Status422UnprocessableEntity, ErrorCode.InvalidRequest.WireName(), ConfluentBatch, detail);
 
+    /// <summary>A write whose condition does not hold: 412.</summary>
+    public static GatewayError ConditionFailed(string detail) =>
+        new(StatusCodes.Status412PreconditionFailed, "CONDITION_FAILED", StatusCodes.Status412PreconditionFailed, detail);
+
     /// <summary>A size limit is exceeded: 413.</summary>
     public static GatewayError TooLarge(string detail) => Of(ErrorCode.MessageTooLarge, detail);
 

@@ -1,3 +1,4 @@
+using System.Web;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.AspNetCore.Routing.Patterns;
@@ -28,7 +29,13 @@ internal static class RequestTarget
 
     /// <summary>The value of a route parameter, decoded once.</summary>
     /// <exception cref="RequestException">The path has dot segments, so it is not clear which segment is meant.</exception>
-    public static string Segment(HttpContext context, string parameter)
+    public static string Segment(HttpContext context, string parameter) => Uri.UnescapeDataString(EncodedSegment(context, parameter));
+
+    /// <summary>Like <see cref="Segment"/>, for a value that need not be UTF-8.</summary>
+    public static byte[] SegmentBytes(HttpContext context, string parameter) =>
+        HttpUtility.UrlDecodeToBytes(EncodedSegment(context, parameter).Replace("+", "%2B", StringComparison.Ordinal));
+
+    private static string EncodedSegment(HttpContext context, string parameter)
     {
         string[] segments = Path(context).ToString().Split('/');
         int count = CountSegments(context.Request.PathBase) + CountSegments(context.Request.Path);
@@ -44,7 +51,7 @@ internal static class RequestTarget
         int at = pattern
             .PathSegments.TakeWhile(segment => !segment.Parts.OfType<RoutePatternParameterPart>().Any(part => part.Name == parameter))
             .Count();
-        return Uri.UnescapeDataString(segments[1 + CountSegments(context.Request.PathBase) + at]);
+        return segments[1 + CountSegments(context.Request.PathBase) + at];
     }
 
     private static int CountSegments(PathString path) => path.Value?.AsSpan().Count('/') ?? 0;

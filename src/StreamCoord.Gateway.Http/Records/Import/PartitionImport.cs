@@ -4,7 +4,7 @@ namespace StreamCoord.Gateway.Http.Records;
 
 /// <summary>
 /// Appends an import's batches to one partition, with at most one append in flight to preserve order. Counts only durable records. Used by
-/// one import, one call at a time.
+/// one import, one call at a time. The records may be copies, so the conditions in their headers are not checked.
 /// </summary>
 internal sealed class PartitionImport(int partition, IPartitionGrain leader, ImportProgress progress)
 {
@@ -34,7 +34,7 @@ internal sealed class PartitionImport(int partition, IPartitionGrain leader, Imp
         _linesInFlight = batch.Lines;
         progress.Send(_linesInFlight);
         _data = batch.Records.Build();
-        _inFlight = leader.Append(new AppendRequest(_data, RequiredAcks.All));
+        _inFlight = leader.Append(new AppendRequest(_data, RequiredAcks.All) { Conditions = ConditionHandling.Ignored });
     }
 
     /// <summary>Waits for the append in flight, if any.</summary>

@@ -82,36 +82,32 @@ internal sealed partial class PartitionAppender(
         return batch;
     }
 
-    private async Task AppendAsync(RecordBatchBuilder builder, List<PendingRecord> batch)
+    private async Task AppendAsync(RecordBatchBuilder builder, List<PendingRecord> whole)
     {
-        GatewayError? error = await TryAppendAsync(builder, batch);
-        if (error is null)
+        Stack<List<PendingRecord>> batches = new([whole]);
+        while (batches.TryPop(out List<PendingRecord>? batch))
         {
-            return;
-        }
-        if (batch.Count > 1 && error.Status < StatusCodes.Status500InternalServerError)
-        {
-            // The batch was rejected, so nothing was written. Retry one by one, so that a single bad record does not fail the others.
-            foreach (PendingRecord record in batch)
+            if (await TryAppendAsync(builder, batch) is { } failure)
             {
-                await AppendAsync(builder, [record]);
+                foreach (List<PendingRecord> part in Enumerable.Reverse(FailedBatch.Settle(batch, failure)))
+                {
+                    batches.Push(part);
+                }
             }
-            return;
-        }
-        foreach (PendingRecord record in batch)
-        {
-            record.Complete(ProduceOutcome.Failed(error));
         }
     }
 
     /// <summary>Appends a batch. On success, completes its records and returns null.</summary>
-    private async Task<GatewayError?> TryAppendAsync(RecordBatchBuilder builder, List<PendingRecord> batch)
+    private async Task<ProduceOutcome?> TryAppendAsync(RecordBatchBuilder builder, List<PendingRecord> batch)
     {
         AppendReply reply;
         try
         {
             RecordData data = Build(builder, batch);
-            reply = await leader.Append(new AppendRequest(data, RequiredAcks.All));
+            ConditionHandling conditions = batch.Exists(pending => pending.Record.NeedsKeyIndex)
+                ? ConditionHandling.Required
+                : ConditionHandling.IfIndexed;
+            reply = await leader.Append(new AppendRequest(data, RequiredAcks.All) { Conditions = conditions });
             data.Dispose();
         }
         catch (Exception exception)
@@ -119,14 +115,14 @@ internal sealed partial class PartitionAppender(
             builder.Reset();
             if (FailureTranslation.Expected(exception) is { } expected)
             {
-                return expected;
+                return ProduceOutcome.Failed(expected);
             }
             LogBug(logger, exception, partition);
-            return GatewayErrors.Internal();
+            return ProduceOutcome.Failed(GatewayErrors.Internal());
         }
         if (reply.Error != ErrorCode.None)
         {
-            return GatewayErrors.Of(reply.Error, reply.Message);
+            return ProduceOutcome.Refused(reply);
         }
         for (int i = 0; i < batch.Count; i++)
         {

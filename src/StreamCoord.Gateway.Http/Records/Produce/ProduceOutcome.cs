@@ -1,3 +1,5 @@
+using StreamCoord.Partitions;
+
 namespace StreamCoord.Gateway.Http.Records;
 
 /// <summary>The result of producing a record: its partition and offset, or an error.</summary>
@@ -8,5 +10,26 @@ namespace StreamCoord.Gateway.Http.Records;
 /// <param name="TimestampMs">Its timestamp as stored, in milliseconds since 1970.</param>
 internal sealed record ProduceOutcome(GatewayError? Error, ProduceRecord? Record, int Partition, Offset Offset, long TimestampMs)
 {
+    /// <summary>The conditions of the append that do not hold, or null.</summary>
+    public IReadOnlyList<AppendConflict>? Conflicts { get; init; }
+
+    /// <summary>True if a condition cannot be checked yet. Nothing was written, so the append can be repeated.</summary>
+    public bool IsUndecided { get; init; }
+
     public static ProduceOutcome Failed(GatewayError error) => new(error, null, -1, Offset.None, -1);
+
+    public static ProduceOutcome Refused(AppendReply reply) =>
+        reply.Conflicts is { Count: > 0 } conflicts
+            ? Conflicted(conflicts)
+            : Failed(GatewayErrors.Of(reply.Error, reply.Message)) with
+            {
+                IsUndecided =
+                    reply.Error is ErrorCode.OffsetNotAvailable or ErrorCode.ConcurrentTransactions or ErrorCode.UnstableOffsetCommit,
+            };
+
+    public static ProduceOutcome Conflicted(IReadOnlyList<AppendConflict> conflicts) =>
+        Failed(GatewayErrors.ConditionFailed(conflicts[0].Message)) with
+        {
+            Conflicts = conflicts,
+        };
 }

@@ -1,4 +1,5 @@
 using StreamCoord.Gateway.Http.Schemas;
+using StreamCoord.Partitions;
 using StreamCoord.Records;
 
 namespace StreamCoord.Gateway.Http.Records;
@@ -29,4 +30,16 @@ internal sealed record ProduceRecord(
     private static long HeaderSizeBytesMax(RecordHeader header) => 10 + (3L * header.Name.Length) + (header.Value?.Length ?? 0);
 
     public RecordEncoders Encoders { get; init; }
+
+    /// <summary>True if a topic without a key index must refuse the record, instead of ignoring its condition.</summary>
+    public bool NeedsKeyIndex { get; init; }
+
+    public bool HasCondition => Array.Exists(Headers, header => header.Name == AppendCondition.HeaderName);
+
+    public bool HasNextOffsetCondition =>
+        Array.Exists(Headers, header =>
+            header.Name == AppendCondition.HeaderName
+            && AppendCondition.TryParse(header.Value.GetValueOrDefault().Span, out AppendCondition condition)
+            && condition.Kind == ConditionKind.NextOffset
+        );
 }

@@ -104,7 +104,7 @@ internal sealed class RecordDecoder(HttpContext context)
             ? Parse(_registry.Current, latest).Parsed
             : null;
 
-    public bool HasSubject(string topic, bool isKey) => FindLatest(topic, isKey) is not null;
+    public bool HasSubject(string topic, bool isKey) => _registry is not null && FindLatest(topic, isKey) is not null;
 
     /// <summary>Adds key_readable and value_readable, or else key_decoded and value_decoded, each only if it decodes.</summary>
     public void Write(Utf8JsonWriter writer, string topic, NullableBytes key, NullableBytes value, RecordHeaders headers)

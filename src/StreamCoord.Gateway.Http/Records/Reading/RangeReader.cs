@@ -13,7 +13,7 @@ internal sealed class RangeReader(PartitionReads reads, RequestMemory memory)
 {
     // A short range needs only a small fetch, and the largest is 1 MiB.
     private const int FetchBytesPerOffset = 1_024;
-    private const int FetchOffsetsMax = 1_024;
+    public const int FetchOffsetsMax = 1_024;
 
     private readonly MeteredReads _records = new(reads, memory);
 

@@ -14,12 +14,14 @@ internal sealed class RecordScan(
     RecordFilter filter,
     RangeReader reader,
     ScanLimit limit,
+    KeySkipper? skipper,
     CancellationToken stopping
 )
 {
     private int _index;
     private string? _firstUndecoded;
     private long _lastReadBytes;
+    private long _skipped;
 
     public bool IsComplete => _index == ranges.Count;
 
@@ -47,6 +49,7 @@ internal sealed class RecordScan(
     public SearchProgress Describe(ScanTally tally) =>
         new(tally.Searched, 0, "Searched all selected records.", null)
         {
+            Skipped = _skipped,
             Undecoded = tally.Undecoded,
             Warnings = [.. filter.Warnings, .. tally.Warn(_firstUndecoded)],
         };
@@ -74,6 +77,12 @@ internal sealed class RecordScan(
         }
         string topic = range.Partition.Topic;
         context.RequireTopic(AclOperation.Read, topic);
+        int expectedCount = await SkipAsync(range);
+        if (range.Count == 0)
+        {
+            _lastReadBytes = 0;
+            return;
+        }
         using var key = new SearchedPart(Decoder, topic, isKey: true);
         using var value = new SearchedPart(Decoder, topic, isKey: false);
         _lastReadBytes = await reader.ReadAsync(
@@ -82,11 +91,20 @@ internal sealed class RecordScan(
                 Decoder.PrepareAsync(topic, record) is { IsCompleted: false } prepared
                     ? FilterAfterAsync(prepared, record)
                     : FilterAsync(record),
-            context.RequestAborted
+            context.RequestAborted,
+            expectedCount
         );
 
         ValueTask<bool> FilterAsync(in RecordSlice record)
         {
+            if (skipper?.Applies(range.Partition) == true)
+            {
+                key.MoveTo(record);
+                if (key.HasSchema)
+                {
+                    skipper.Exclude(topic);
+                }
+            }
             bool? isMatch = filter.Matches(record, key, value);
             Tally += new ScanTally(1, isMatch is null ? 1 : 0);
             if (isMatch is null && _firstUndecoded is null)
@@ -102,5 +120,23 @@ internal sealed class RecordScan(
             await prepared;
             return await FilterAsync(record);
         }
+    }
+
+    // Returns the number of offsets worth fetching. The first batch is always read, because it shows whether the keys have a schema.
+    private async ValueTask<int> SkipAsync(OffsetRange range)
+    {
+        if (skipper?.Applies(range.Partition) != true)
+        {
+            return RangeReader.FetchOffsetsMax;
+        }
+        if (range.FirstTimestampMs is null)
+        {
+            return 1;
+        }
+        Offset from = range.From;
+        bool isSparse = await skipper.SkipAsync(range, context.RequestAborted);
+        _skipped += range.From - from;
+        Tally += new ScanTally(range.From - from, 0);
+        return isSparse ? 1 : RangeReader.FetchOffsetsMax;
     }
 }

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Hosting;
+using StreamCoord.Client;
 using StreamCoord.Partitions;
 using StreamCoord.Security;
 using StreamCoord.Topics;
@@ -12,15 +13,18 @@ internal sealed class RecordScans(
     TopicAccess access,
     RangeReader reader,
     ScanLimit limit,
-    IHostApplicationLifetime lifetime
+    IHostApplicationLifetime lifetime,
+    TimeProvider time
 )
 {
+    private readonly KeyFinder _finder = new(grains, new StreamCoordClientOptions { RetryTimeoutMs = 0 }, time);
+
     public static ApiParameter[] Parameters { get; } =
     [
         new("topic", "query", "Can be repeated. Default: every topic that the caller may read, except internal ones."),
         new("partition", "query", "Only this partition."),
         new("text", "query", "Text in the key, the value or a header value, ignoring case."),
-        new("key", "query", "The exact key."),
+        new("key", "query", "The exact key. A topic's key index speeds this up."),
         new("header", "query", "A header's name, or name=value."),
         new("json", "query", "Paths and comparisons with and, or and not, such as $.customer.id == 7 and not $.paid == true."),
         new("from", "query", "The earliest timestamp, in milliseconds since 1970."),
@@ -36,7 +40,11 @@ internal sealed class RecordScans(
         var filter = new RecordFilter(context);
         var from = new Offset(RequestParameters.OptionalNumber(context, "from_offset") ?? 0);
         var to = new Offset(RequestParameters.OptionalNumber(context, "to_offset") ?? long.MaxValue);
-        IEnumerable<TopicPartition> partitions = (await SelectAsync(context)).Where(partition => cursor?.HasPassed(partition) != true);
+        TopicDescription[] topics = await SelectAsync(context);
+        int? only = RequestParameters.OptionalPartition(context);
+        IEnumerable<TopicPartition> partitions = topics
+            .SelectMany(topic => TopicLookup.Partitions(topic, only))
+            .Where(partition => cursor?.HasPassed(partition) != true);
         OffsetRange[] ranges = await partitions.SelectAsync(FindRangeAsync);
         return new RecordScan(
             context,
@@ -44,6 +52,7 @@ internal sealed class RecordScans(
             filter,
             reader,
             limit,
+            CreateSkipper(context, filter, topics),
             lifetime.ApplicationStopping
         );
 
@@ -65,7 +74,22 @@ internal sealed class RecordScans(
         }
     }
 
-    private async Task<IEnumerable<TopicPartition>> SelectAsync(HttpContext context)
+    private KeySkipper? CreateSkipper(HttpContext context, RecordFilter filter, TopicDescription[] topics)
+    {
+        var decoder = new RecordDecoder(context);
+        if (filter.Key is not { } key || decoder.Formats.Key == ByteFormat.Schema)
+        {
+            return null;
+        }
+        IEnumerable<string> indexed =
+            from topic in topics
+            where
+                TopicConfigs.HasKeyIndex(topic.Configs) && (decoder.Formats.Key is not null || !decoder.HasSubject(topic.Name, isKey: true))
+            select topic.Name;
+        return new KeySkipper(_finder, key, [.. indexed]);
+    }
+
+    private async Task<TopicDescription[]> SelectAsync(HttpContext context)
     {
         string[] named = [.. context.Request.Query["topic"].Select(name => RequestParameters.RequireValid(name!)).Distinct()];
         foreach (string name in named)
@@ -87,8 +111,6 @@ internal sealed class RecordScans(
             .. replies.Where(reply => named.Length > 0 || reply.Error != ErrorCode.UnknownTopicOrPartition).Select(TopicLookup.Unwrap),
         ];
         int? only = RequestParameters.OptionalPartition(context);
-        return topics
-            .Where(topic => named.Length == 1 || (only ?? 0) < topic.Partitions.Count)
-            .SelectMany(topic => TopicLookup.Partitions(topic, only));
+        return [.. topics.Where(topic => named.Length == 1 || (only ?? 0) < topic.Partitions.Count)];
     }
 }

@@ -26,6 +26,8 @@ internal sealed class RecordFilter
 
     public long? FromMs { get; }
 
+    public byte[]? Key => _key;
+
     public IEnumerable<string> Warnings => _json?.Warnings ?? [];
 
     /// <summary>Returns null if the outcome depends on a key or value that cannot be decoded.</summary>
