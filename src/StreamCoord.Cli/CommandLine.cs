@@ -161,6 +161,7 @@ internal static class CommandLine
                 [
                     (ProduceCommand.Create(), ProduceCommand.RunAsync),
                     (ConsumeCommand.Create(), WhileRead(ConsumeCommand.RunAsync)),
+                    (GetCommand.Create(), GetCommand.RunAsync),
                     SearchCommands.Search(),
                 ]
             )

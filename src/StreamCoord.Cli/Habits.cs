@@ -26,7 +26,8 @@ internal static class Habits
             ["mirror", "list" or "ls" or "describe", .. var rest] => ["mirror", "status", .. rest],
             ["topics", "alter-config", .. var rest] => ["topics", "alter", .. rest],
             ["cluster", "info" or "health", .. var rest] => ["cluster", "status", .. rest],
-            ["ls" or "get" or "set" or "stat" or "create" or "delete" or "deleteall" or "getAcl" or "setAcl", ..] => ["znodes", .. line],
+            ["get", .. var rest] when NamesZNode(rest) => ["znodes", .. line],
+            ["ls" or "set" or "stat" or "create" or "delete" or "deleteall" or "getAcl" or "setAcl", ..] => ["znodes", .. line],
             ["-C" or "consume", .. var rest] =>
             [
                 "consume",
@@ -35,6 +36,19 @@ internal static class Habits
             ["-P" or "produce", .. var rest] => ["produce", .. WithoutTopicFlag(rest)],
             ["-L", .. var rest] => ["topics", "describe", .. WithoutTopicFlag(rest)],
             _ => line,
+        };
+
+    // The first argument is a path, which no topic's name can be.
+    private static bool NamesZNode(string[] words) =>
+        words switch
+        {
+            [['/', ..], ..] or ["--stat" or "-s", ..] => true,
+            ["--history" or "--readable" or "--decode", ..] => false,
+            [['-', ..] option, .. var rest] when option is "--" or "--kerberos" || option.AsSpan().ContainsAny('=', ':') => NamesZNode(
+                rest
+            ),
+            [['-', ..], _, .. var rest] => NamesZNode(rest),
+            _ => false,
         };
 
     // Here, -o otherwise selects the output format.

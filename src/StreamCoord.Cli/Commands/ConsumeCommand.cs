@@ -41,7 +41,7 @@ internal static class ConsumeCommand
         bareMs: 1,
         "--timeout-ms"
     );
-    private static readonly Option<string?> Format = new("--format", "-f")
+    public static readonly Option<string?> Format = new("--format", "-f")
     {
         Description = $"Output format, such as '%k=%s\\n': {RecordFormat.Places}.",
     };
@@ -53,7 +53,7 @@ internal static class ConsumeCommand
         Description = "Print the timestamp in milliseconds since 1970.",
     };
 
-    private static readonly Option<bool> Decode = new("--decode")
+    public static readonly Option<bool> Decode = new("--decode")
     {
         Description = "Print what has a schema in Avro's or Protobuf's own JSON. See also --readable.",
     };
@@ -103,6 +103,12 @@ internal static class ConsumeCommand
         return ExitCodes.Done;
     }
 
+    /// <summary>The value of the parameter decode.</summary>
+    public static string DecodingOf(Invocation call) =>
+        FormatOptions.IsReadable(call) ? "readable"
+        : call.Value(Decode) ? "true"
+        : "false";
+
     private static RecordSourceOptions SourceOf(Invocation call)
     {
         string? offset = call.Value(Offset) is [_, ..] word && word.All(char.IsAsciiLetter) ? call.TimeOf(word) : call.Value(Offset);
@@ -124,17 +130,13 @@ internal static class ConsumeCommand
         {
             throw CliException.Usage("--offset needs --partition for an absolute offset, because offsets are per partition.");
         }
-        string decode =
-            FormatOptions.IsReadable(call) ? "readable"
-            : call.Value(Decode) ? "true"
-            : "false";
         return new RecordSourceOptions(
             call.Value(Topics),
             call.Value(Group),
             call.Value(Partition),
             offset ?? (call.Value(FromBeginning) || call.Value(ToEnd) ? "earliest" : "latest"),
             call.Value(ToEnd),
-            GatewayClient.Query("", [("decode", decode), .. FormatOptions.ParametersOf(call)]).TrimStart('?')
+            GatewayClient.Query("", [("decode", DecodingOf(call)), .. FormatOptions.ParametersOf(call)]).TrimStart('?')
         );
     }
 
@@ -152,7 +154,13 @@ internal static class ConsumeCommand
             .. call.Value(PrintKey) ? ["%k"] : Array.Empty<string>(),
             "%s",
         ];
-        var format = RecordFormat.Parse(call.Value(Format) ?? string.Join("\\t", places) + "\\n");
+        return PrinterOf(call, call.Value(Format) ?? string.Join("\\t", places) + "\\n");
+    }
+
+    /// <summary>Prints records in a <see cref="RecordFormat"/>, and reports those that could not be decoded.</summary>
+    public static Action<JsonNode> PrinterOf(Invocation call, string places)
+    {
+        var format = RecordFormat.Parse(places);
         return record =>
         {
             format.Print(record, call.Terminal);

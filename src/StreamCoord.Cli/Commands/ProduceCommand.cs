@@ -6,6 +6,7 @@ using Spectre.Console;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Cli.Http;
+using StreamCoord.Partitions;
 
 namespace StreamCoord.Cli.Commands;
 
@@ -59,6 +60,18 @@ internal static class ProduceCommand
     private static readonly Option<string?> Partition = new("--partition", "-p") { Description = "The partition of all records." };
     private static readonly Option<string?> Key = new("--key", "-k") { Description = "The key of all records, without --key-separator." };
 
+    private static readonly (string Name, Option<string?> Option)[] Parameters =
+    [
+        ("key", KeyColumn),
+        ("resume", Resume),
+        ("key_schema", KeySchema),
+        ("value_schema", ValueSchema),
+        ("value_message", Message),
+        ("key_format", FormatOptions.Key),
+        ("value_format", FormatOptions.Value),
+        ("partition", Partition),
+    ];
+
     public static Command Create() =>
         new("produce", "Produce one record per input line and wait until all are durable.")
         {
@@ -79,6 +92,8 @@ internal static class ProduceCommand
             FormatOptions.Value,
             Partition,
             Key,
+            ConditionalProduce.IfOffset,
+            ConditionalProduce.IfAbsent,
         };
 
     public static async Task<int> RunAsync(Invocation call)
@@ -100,9 +115,18 @@ internal static class ProduceCommand
                 "--json and --csv cannot be combined with each other or with --key, --key-separator, --null-marker or --header."
             );
         }
+        if (lines.Headers.Any(header => header.Key == AppendCondition.HeaderName))
+        {
+            throw CliException.Usage($"The header {AppendCondition.HeaderName} would not be checked. Use --if-offset or --if-absent.");
+        }
         await (call.Terminal.IsInteractive ? CheckTargetAsync(call, call.Value(Topic)) : Task.CompletedTask);
         FileInfo? file = call.Value(File);
         await using Stream input = file?.OpenRead() ?? call.Terminal.OpenInput();
+        if (ConditionalProduce.IsRequested(call))
+        {
+            Dictionary<string, object?> values = Parameters.ToDictionary(each => each.Name, each => (object?)call.Value(each.Option));
+            return await ConditionalProduce.RunAsync(call, call.Value(Topic), input, lines, values);
+        }
         JsonNode reply = await WithProgressAsync(call, file, progress => SendAsync(call, new LineContent(input, lines, progress)));
         call.Print(reply, () =>
             call.Terminal.Error.WriteLine($"{Counted.Of((long?)reply["records"], "record is", "records are")} durable.")
@@ -114,7 +138,8 @@ internal static class ProduceCommand
     private static async Task CheckTargetAsync(Invocation call, string topic)
     {
         if (
-            await call.Gateway.FindAsync(await call.ClusterPathAsync(TopicCommands.PathOf(topic)), call.Stop) is null
+            !ConditionalProduce.IsRequested(call)
+            && await call.Gateway.FindAsync(await call.ClusterPathAsync(TopicCommands.PathOf(topic)), call.Stop) is null
             && !await call.Terminal.ConfirmAsync($"There is no topic '{topic}', so it will be created.", call.Stop)
         )
         {
@@ -137,20 +162,9 @@ internal static class ProduceCommand
 
     private static async Task<JsonNode> SendAsync(Invocation call, LineContent lines)
     {
-        (string Name, Option<string?> Option)[] parameters =
-        [
-            ("key", KeyColumn),
-            ("resume", Resume),
-            ("key_schema", KeySchema),
-            ("value_schema", ValueSchema),
-            ("value_message", Message),
-            ("key_format", FormatOptions.Key),
-            ("value_format", FormatOptions.Value),
-            ("partition", Partition),
-        ];
         string query = string.Join(
             '&',
-            from parameter in parameters
+            from parameter in Parameters
             let text = call.Value(parameter.Option)
             where text is not null
             select $"{parameter.Name}={GatewayClient.Escape(text)}"

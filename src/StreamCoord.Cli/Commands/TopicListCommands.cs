@@ -1,8 +1,10 @@
 using System.CommandLine;
 using System.Globalization;
+using System.Text.Json.Serialization;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Cli.Output;
+using StreamCoord.Topics;
 
 namespace StreamCoord.Cli.Commands;
 
@@ -57,7 +59,12 @@ internal static class TopicListCommands
                 )
             );
         }
-        return new(topic, described.IsInternal, described.PartitionsCount, described.ReplicationFactor, configs, partitions, usage);
+        return new(topic, described.IsInternal, described.PartitionsCount, described.ReplicationFactor, configs, partitions, usage)
+        {
+            KeyIndex = TopicConfigs.HasKeyIndex(configs)
+                ? await call.Gateway.FindAsync<KeyIndexSummary>($"/v1{path}/key-index", call.Stop)
+                : null,
+        };
     }
 
     /// <summary>Returns null if the silo cannot tell, which must not keep a topic from being described or deleted.</summary>
@@ -124,6 +131,10 @@ internal static class TopicListCommands
                     )
             );
         }
+        if (topic.KeyIndex is { } index)
+        {
+            writer.WriteLine(ModelOutput.OneLine($"Key index: {index.Describe()}"));
+        }
         if (isLong && topic.Usage is { } usage)
         {
             string[] lines =
@@ -145,7 +156,11 @@ internal static class TopicListCommands
         Dictionary<string, string> Configs,
         List<DescribedPartition> Partitions,
         TopicUsage? Usage
-    );
+    )
+    {
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public KeyIndexSummary? KeyIndex { get; init; }
+    }
 
     internal sealed record DescribedPartition(
         int Partition,
