@@ -1,0 +1,36 @@
+using StreamCoord.WebConsole.Tests.Browsing;
+
+namespace StreamCoord.WebConsole.Tests;
+
+public sealed class KeyPageTests(SampleCluster sample)
+{
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task AKeysHistory_IsLookedUp_AndPaged()
+    {
+        const string Topic = """{"topic_name":"ledger","configs":[{"name":"streamcoord.key.index","value":"true"}]}""";
+        string topics = $"{await sample.Api.ClusterPathAsync(Stop)}/topics";
+        await sample.Api.SendAsync(HttpMethod.Post, topics, new StringContent(Topic, null, "application/json"), Stop);
+        string lines = string.Join('\n', Enumerable.Range(0, 104).Select(i => $$"""{"key":"a/{{i % 2}}","value":"v{{i}}"}"""));
+        await sample.Api.SendAsync(
+            HttpMethod.Put,
+            "/v1/topics/ledger/records:import",
+            new StringContent(lines, null, "application/x-ndjson"),
+            Stop
+        );
+        await using Tab tab = await sample.OpenAsync("topic?name=orders&tab=keys");
+        await tab.ShowsAsync("This topic has no key index.");
+
+        await tab.GoAsync("topic?name=ledger&tab=keys");
+        await tab.ShowsAsync("Key index: ready, 104 entries");
+        await tab.TypeAsync(("Key", "a/1"));
+        await tab.ClickAsync("Look up");
+
+        await Expect(tab.Rows("Records")).ToHaveCountAsync(50);
+        await Expect(tab.Rows("Records").First).ToContainTextAsync("v103");
+        await tab.ShowsAsync("The latest value is at offset");
+        await tab.ClickAsync("Older records");
+        await Expect(tab.Rows("Records")).ToHaveCountAsync(2);
+    }
+}
