@@ -227,6 +227,7 @@ internal sealed class SiloOptionsSet
             ),
             DecompressedBytesMax = settings.Number("Log:DecompressedBytesMax", defaults.DecompressedBytesMax, int.MinValue, int.MaxValue),
             CompactionKeysMax = settings.Number("Log:CompactionKeysMax", defaults.CompactionKeysMax, int.MinValue, int.MaxValue),
+            KeyIndexMemoryBytes = settings.Number("Log:KeyIndexMemoryBytes", defaults.KeyIndexMemoryBytes, long.MinValue, long.MaxValue),
             ProducerIdExpirationMs = settings.Number(
                 "Log:ProducerIdExpirationMs",
                 defaults.ProducerIdExpirationMs,
