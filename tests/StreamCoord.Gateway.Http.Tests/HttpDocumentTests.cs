@@ -86,7 +86,7 @@ public sealed class HttpDocumentTests
             | 201 | A `PUT` with `If-None-Match: *` has created the value |
             | 400 | The topic has no key index, or a precondition is malformed. A write takes one strong ETag or `*` |
             | 404 `KEY_NOT_FOUND` | The key has no value. For a tombstone, the problem has `partition`, `current_offset` and `etag` |
-            | 409 `AMBIGUOUS_KEY` | Several partitions have the key. The problem lists them in `partitions`; name one |
+            | 409 `AMBIGUOUS_KEY` | Several partitions have a value for the key. The problem lists them in `partitions`; name one |
             | 412 `CONDITION_FAILED` | Nothing was written. If the key has a record, see `partition`, `current_offset` and `etag` |
             | 503 with `Retry-After` | Nothing was written. For 5 s, the index was not ready, or the key was in an open transaction |
             | 5xx without it | The record may have been written. Read the key before you repeat the request |

@@ -13,7 +13,7 @@ namespace StreamCoord.Client;
 /// </summary>
 /// <remarks>
 /// Clients' partitioners differ, so a key's partition is never computed. A call that names a partition reads only that one. Other calls
-/// read all partitions, and throw <see cref="AmbiguousKeyException"/> if several have the key. Tombstones are returned as records without
+/// read all partitions, and throw <see cref="AmbiguousKeyException"/> if several have a value. Tombstones are returned as records without
 /// a value. A key's memory must not change until the call completes. Every call throws <see cref="StreamCoordException"/> if the topic or
 /// partition does not exist, has no index, or is unavailable for <see cref="StreamCoordClientOptions.RetryTimeoutMs"/>.
 /// </remarks>
@@ -42,7 +42,7 @@ public sealed class KeyFinder
     /// <param name="key">The key. Text is encoded as UTF-8.</param>
     /// <param name="partition">The key's partition; null to search all partitions.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="AmbiguousKeyException">No partition was named, and several have the key.</exception>
+    /// <exception cref="AmbiguousKeyException">No partition was named, and several have a value for the key.</exception>
     public Task<ConsumedRecord?> ReadLatestAsync(
         string topic,
         ReadOnlyMemory<byte> key,
@@ -67,7 +67,7 @@ public sealed class KeyFinder
     /// <param name="time">The time, inclusive.</param>
     /// <param name="partition">The key's partition; null to search all partitions.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="AmbiguousKeyException">No partition was named, and several have the key.</exception>
+    /// <exception cref="AmbiguousKeyException">No partition was named, and several have a value for the key.</exception>
     public async Task<ConsumedRecord?> ReadAtAsync(
         string topic,
         ReadOnlyMemory<byte> key,
@@ -93,7 +93,7 @@ public sealed class KeyFinder
     /// <param name="key">The key. Text is encoded as UTF-8.</param>
     /// <param name="partition">The key's partition; null to search all partitions.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="AmbiguousKeyException">No partition was named, and several have the key.</exception>
+    /// <exception cref="AmbiguousKeyException">No partition was named, and several have a value for the key.</exception>
     public IAsyncEnumerable<ConsumedRecord> ReadKeyAsync(
         string topic,
         ReadOnlyMemory<byte> key,
@@ -114,7 +114,7 @@ public sealed class KeyFinder
     /// <param name="query">The query. Its <see cref="KeyQuery.RecordsMax"/> limits the total, and 0 sets no limit.</param>
     /// <param name="partition">The key's partition; null to search all partitions.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="AmbiguousKeyException">No partition was named, and several have the key.</exception>
+    /// <exception cref="AmbiguousKeyException">No partition was named, and several have a value for the key.</exception>
     public async IAsyncEnumerable<ConsumedRecord> ReadKeyAsync(
         string topic,
         KeyQuery query,
@@ -191,7 +191,16 @@ public sealed class KeyFinder
         {
             [] => null,
             [var only] => only,
-            var several => throw new AmbiguousKeyException(topic, [.. several.Select(record => record.Partition.Partition)]),
+            var several => Choose(topic, several),
+        };
+
+    // A partition in which the key is deleted does not count, so that a tombstone corrects a write to a wrong partition.
+    private static ConsumedRecord Choose(string topic, IReadOnlyList<ConsumedRecord> several) =>
+        several.Where(record => record.Value is not null).ToArray() switch
+        {
+            [] => several.MaxBy(record => record.TimestampMs),
+            [var only] => only,
+            var values => throw new AmbiguousKeyException(topic, [.. values.Select(record => record.Partition.Partition)]),
         };
 
     private async ValueTask<TopicPartition?> LocateAsync(

@@ -15,5 +15,7 @@ internal readonly record struct SequenceMark(long ProducerId, short Epoch, int S
             ? new(-1, -1, -1)
             : new(id, BinaryPrimitives.ReadInt16BigEndian(batch[EpochAt..]), BinaryPrimitives.ReadInt32BigEndian(batch[SequenceAt..]));
 
-    public bool IsAfter(SequenceMark other) => (ProducerId, Epoch) == (other.ProducerId, other.Epoch) && Sequence > other.Sequence;
+    /// <summary>Whether this batch cannot be the producer's first, given that it has sent the other. A new epoch starts at 0.</summary>
+    public bool IsAfter(SequenceMark other) =>
+        ProducerId == other.ProducerId && (Epoch == other.Epoch ? Sequence > other.Sequence : Epoch > other.Epoch && Sequence > 0);
 }

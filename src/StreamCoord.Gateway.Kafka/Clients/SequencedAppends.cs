@@ -9,7 +9,7 @@ namespace StreamCoord.Gateway.Kafka.Clients;
 /// <remarks>
 /// On an out-of-order error, librdkafka would bump its epoch and resend the pending batches of all partitions, duplicating those already
 /// written but unacknowledged. Thread-safe; pass a partition's appends in request order. Retains in-flight appends, and each partition's
-/// latest append if it will be retried.
+/// latest append if it was refused. After a final refusal, Java's producer renumbers its batches in flight, and can send a new one first.
 /// </remarks>
 internal sealed class SequencedAppends
 {
@@ -25,7 +25,7 @@ internal sealed class SequencedAppends
     // The latest append per partition; cleared when it reaches PartitionsMax entries. Guarded by _lock.
     private readonly Dictionary<TopicPartition, (Task<Outcome>? Outcome, SequenceMark Mark)> _newest = [];
 
-    /// <summary>Whether a batch is behind one of its producer that is in flight or must be sent again.</summary>
+    /// <summary>Whether a batch is behind one of its producer that is in flight or was refused.</summary>
     public bool FollowsUnconfirmed(TopicPartition partition, SequenceMark mark)
     {
         lock (_lock)
@@ -50,7 +50,7 @@ internal sealed class SequencedAppends
         Outcome outcome = await following;
         lock (_lock)
         {
-            if (outcome.RefusedCount == 0 && _newest.GetValueOrDefault(partition).Outcome == following)
+            if (outcome.Reply.Error == ErrorCode.None && _newest.GetValueOrDefault(partition).Outcome == following)
             {
                 _newest.Remove(partition);
             }

@@ -41,7 +41,8 @@ internal static class KeyLoad
         Fill(silo, server);
         foreach (int readers in (int[])[32, 256])
         {
-            await MeasureAsync($"Lookups by {readers}", server, readers, _ => LookUpAsync(client));
+            Random[] keys = [.. Enumerable.Range(readers, readers).Select(seed => new Random(seed))];
+            await MeasureAsync($"Lookups by {readers}", server, readers, reader => LookUpAsync(client, keys[reader].Next(Keys)));
         }
         await using Producer producer = client.CreateProducer();
         Offset[] last = [.. Enumerable.Range(0, Writers).Select(writer => new Offset(writer))];
@@ -113,9 +114,8 @@ internal static class KeyLoad
 
     private static byte[] KeyOf(int number) => Encoding.ASCII.GetBytes($"account-{number:D8}");
 
-    private static async Task LookUpAsync(StreamCoordClient client)
+    private static async Task LookUpAsync(StreamCoordClient client, int key)
     {
-        int key = Random.Shared.Next(Keys);
         ConsumedRecord? found = await client.Keys.ReadLatestAsync("keyed", KeyOf(key), partition: 0);
         if (found?.Offset.Value != key)
         {

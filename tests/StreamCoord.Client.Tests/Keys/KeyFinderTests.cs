@@ -30,12 +30,14 @@ public sealed class KeyFinderTests(InsideSilo silo) : IClassFixture<InsideSilo>,
         Assert.Empty(await keys.ReadKeyAsync(topic, "b", cancellationToken: Stop).ToListAsync(Stop));
 
         await silo.Client.Topics.SetPartitionCountAsync(topic, 4, Stop);
-        await WriteAsync(topic, At(3, 4_000, "stray"));
+        await WriteAsync(topic, At(3, 4_000, "moved"));
+        Assert.Equal("moved", (await keys.ReadLatestAsync(topic, "a", cancellationToken: Stop))?.ValueText);
+        await WriteAsync(topic, At(2, 5_000, "stray"));
         AmbiguousKeyException failure = await Assert.ThrowsAsync<AmbiguousKeyException>(() =>
             keys.ReadLatestAsync(topic, "a", cancellationToken: Stop)
         );
-        Assert.Equal([1, 3], failure.Partitions);
-        Assert.Contains($"partitions 1, 3 of topic '{topic}'", failure.Message);
+        Assert.Equal([2, 3], failure.Partitions);
+        Assert.Contains($"partitions 2, 3 of topic '{topic}'", failure.Message);
         Assert.Equal(["old", "new", null], await keys.ReadKeyAsync(topic, "a", 1, Stop).Select(each => each.ValueText).ToListAsync(Stop));
     }
 

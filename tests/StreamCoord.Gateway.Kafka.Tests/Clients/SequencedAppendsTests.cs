@@ -33,14 +33,16 @@ public sealed class SequencedAppendsTests
         Assert.Same(unknown, await FollowAsync(Gap));
     }
 
-    [Fact]
-    public async Task OnlyALaterBatchOfTheSameProducer_FollowsAnUnconfirmedOne()
+    [Theory]
+    [InlineData(ErrorCode.NotEnoughReplicas)]
+    [InlineData(ErrorCode.PolicyViolation)]
+    public async Task OnlyALaterBatchOfTheSameProducer_FollowsAnUnconfirmedOne(ErrorCode error)
     {
         var first = new SequenceMark(7, 0, 0);
-        SequenceMark[] next = [first with { Sequence = 3 }, first, new(7, 1, 3), new(8, 0, 3), default];
+        SequenceMark[] next = [first with { Sequence = 3 }, first, new(7, 1, 3), new(7, 1, 0), new(8, 0, 3), default];
 
-        await _appends.FollowAsync(Partition, Task.FromResult(Refused), first);
-        Assert.Equal([true, false, false, false, false], next.Select(mark => _appends.FollowsUnconfirmed(Partition, mark)));
+        await _appends.FollowAsync(Partition, Task.FromResult(Refused with { Error = error }), first);
+        Assert.Equal([true, false, true, false, false, false], next.Select(mark => _appends.FollowsUnconfirmed(Partition, mark)));
 
         await _appends.FollowAsync(Partition, Task.FromResult(Refused with { Error = ErrorCode.None }), first);
         Assert.False(_appends.FollowsUnconfirmed(Partition, next[0]));
