@@ -91,12 +91,12 @@ public sealed class HttpDocumentTests
             | 503 with `Retry-After` | Nothing was written. For 5 s, the index was not ready, or the key was in an open transaction |
             | 5xx without it | The record may have been written. Read the key before you repeat the request |
 
-            The v3 produce routes pass on a record's `streamcoord.if` header. A conflict has the `error_code` 412, and fails only that
-            record. `records:import` and `records:copy` store the header without checking it.
+            The v3 produce routes pass on a record's `streamcoord.if` header. A conflict has the `error_code` 412, and fails only
+            that record. `records:import` and `records:copy` store the header without checking it.
 
-            A search, export or copy with `key` uses the index to skip other records, and finds what a scan finds. It scans while the
-            index is being built, and if keys have a schema: the topic has a key subject, a key that it has read has a schema, or
-            `key_format` is `schema`. Use that format if only some keys have a schema, and the topic has no key subject.
+            A search, export or copy with `key` uses the index to skip other records, and finds what a scan finds. It scans while
+            the index is being built, and if keys have a schema: the topic has a key subject, a key that it has read has a schema,
+            or `key_format` is `schema`. Use that format if only some keys have a schema, and the topic has no key subject.
 
             ## REST Proxy v2
 

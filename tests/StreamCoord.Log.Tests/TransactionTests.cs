@@ -1,4 +1,5 @@
 using StreamCoord.Log.Producers;
+using StreamCoord.Log.Tests.Keys;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
 
@@ -19,6 +20,32 @@ public sealed class TransactionTests
         Assert.Equal(ErrorCode.None, (await MarkAsync(harness, 7, 0, isCommit: true)).Error);
         // The transaction is over: a late batch of it must not begin another one.
         Assert.Equal(ErrorCode.InvalidTxnState, (await AppendAsync(harness, 7, 0, 1)).Error);
+    }
+
+    [Fact]
+    public async Task ACopyOfACompactedLog_HasNoOpenTransaction_ThoughTheMarkerIsGone()
+    {
+        await using LogHarness leader = await LogHarness.StartAsync(
+            configs: [("cleanup.policy", "compact"), ("delete.retention.ms", "1000"), ("min.cleanable.dirty.ratio", "0")]
+        );
+        await leader.Log.ProduceAsync((7, 0, true), new("a", "aborted", TimestampMs: leader.NowMs));
+        await leader.Log.EndAsync(7, isCommit: false);
+        for (int pass = 0; pass < 4; pass++)
+        {
+            await leader.AppendAsync(leader.Record("plain", $"k{pass}"));
+            await leader.Log.RollAsync();
+            leader.Time.Advance(TimeSpan.FromSeconds(2));
+            await leader.Log.MaintainAsync();
+        }
+        List<ReplicaBatch> batches = await leader.ReadBatchesAsync(Offset.Zero);
+        await using LogHarness copy = await LogHarness.StartFollowerAsync(("cleanup.policy", "compact"));
+
+        await copy.Log.FollowAsync(new FollowedChange { Batches = batches.SelectMany(batch => batch.Bytes).ToArray(), MustFlush = true });
+        copy.Log.CommitLimit = copy.Log.EndOffset;
+
+        // The empty batch keeps the producer's sequence number.
+        Assert.Equal((5, BatchLayout.HeaderSizeBytes), (batches.Count, batches[0].Bytes.Length));
+        Assert.Equal(leader.Log.EndOffset, copy.Log.LastStableOffset);
     }
 
     [Fact]

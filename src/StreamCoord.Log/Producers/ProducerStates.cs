@@ -125,7 +125,8 @@ internal sealed class ProducerStates
             header.ProducerEpoch,
             new ProducerBatch(header.BaseSequence, header.LastSequence, header.BaseOffset, header.LastOffset, header.MaxTimestampMs)
         );
-        if (header.IsTransactional && entry.OpenFrom == Offset.None)
+        // Only compaction leaves a batch without records. Its transaction has ended, and the marker may be gone.
+        if (header.IsTransactional && header.RecordCount > 0 && entry.OpenFrom == Offset.None)
         {
             entry.Open(header.BaseOffset);
             Undecided.Opened(header.ProducerId, header.BaseOffset);
