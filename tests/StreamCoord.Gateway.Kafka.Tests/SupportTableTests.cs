@@ -64,6 +64,8 @@ public sealed class SupportTableTests(SiloFixture fixture)
 
         - Clients cannot write, trim or delete `__consumer_offsets`, `__transaction_state` or `__znodes`. The first two are
           listed as internal and readable, with configurable segments and compaction. Other topic names may start with `__`.
+        - While the leader of a coordinator partition is down and not yet replaced, ListGroups and ListTransactions return
+          COORDINATOR_LOAD_IN_PROGRESS on its other replicas, or on every broker if none of those runs.
         - Reassignments can be replaced or cancelled at any time. If no original replica is in sync, the leader continues until
           one is. Internal topics can be reassigned, but a live broker keeps its `__znodes` replica.
         - ElectLeaders elects preferred replicas. Unclean elections return ELIGIBLE_LEADERS_NOT_AVAILABLE;
