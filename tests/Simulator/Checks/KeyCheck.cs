@@ -23,7 +23,7 @@ internal readonly record struct KeyRecord(Offset Offset, long? Value)
     }
 }
 
-/// <summary>A batch with conditions, and what has become of it.</summary>
+/// <summary>A batch with conditions, and its outcome.</summary>
 internal sealed class KeyWrite(long id, (byte Key, AppendCondition Condition)[] records)
 {
     /// <summary>The timestamp of its records, which no other batch of an idempotent producer has.</summary>
