@@ -9,16 +9,15 @@ public static class DeadLetterBatch
     /// <summary>Builds a batch of one record, in which the given headers replace those that queues have used.</summary>
     public static RecordData Of(RecordSlice? original, IEnumerable<RecordHeader> headers, long timestampMs)
     {
-        List<RecordHeader> kept = [];
-        foreach (RecordHeaderView header in original is { } record ? record.Headers : default)
-        {
-            if (!IsOfQueues(header.Name))
-            {
-                kept.Add(header.Value.IsNull ? new(header.Name, null) : new(header.Name, header.Value.ToArray()));
-            }
-        }
         using var builder = new RecordBatchBuilder();
-        builder.Append(timestampMs, BytesOf(original?.Key), BytesOf(original?.Value), [.. kept, .. headers]);
+        if (original is { } record)
+        {
+            builder.AppendCopy(timestampMs, record, IsOfQueues, headers);
+        }
+        else
+        {
+            builder.Append(timestampMs, NullableBytes.Null, NullableBytes.Null, [.. headers]);
+        }
         return builder.Build();
     }
 
@@ -62,6 +61,4 @@ public static class DeadLetterBatch
     private static bool IsOfQueues(string header) =>
         header is QueueHeaders.OnlyGroup or QueueHeaders.Redriven or QueueHeaders.NotBefore
         || header.StartsWith(QueueHeaders.DeadLetter, StringComparison.Ordinal);
-
-    private static NullableBytes BytesOf(ReadOnlyMemory<byte>? bytes) => bytes is { } present ? present.Span : NullableBytes.Null;
 }

@@ -151,6 +151,26 @@ public sealed class RecordBatchBuilder : IDisposable
         EndRecord(_lastOffsetDelta + 1, timestampMs, at + record.SizeBytes);
     }
 
+    /// <summary>Appends the key and value of another batch's record at the next offset, and changes its headers.</summary>
+    /// <param name="timestampMs">Milliseconds since 1970.</param>
+    /// <param name="record">The record.</param>
+    /// <param name="isDropped">Selects the headers to leave out, by name.</param>
+    /// <param name="added">Follow the remaining headers.</param>
+    public void AppendCopy(long timestampMs, in RecordSlice record, Predicate<string> isDropped, params IEnumerable<RecordHeader> added)
+    {
+        List<RecordHeader> kept = [];
+        foreach (RecordHeaderView header in record.Headers)
+        {
+            if (!isDropped(header.Name))
+            {
+                kept.Add(header.Value.IsNull ? new(header.Name, null) : new(header.Name, header.Value.ToArray()));
+            }
+        }
+        Append(timestampMs, BytesOf(record.Key), BytesOf(record.Value), [.. kept, .. added]);
+
+        static NullableBytes BytesOf(ReadOnlyMemory<byte>? bytes) => bytes is { } present ? present.Span : NullableBytes.Null;
+    }
+
     /// <summary>Finishes the batch and begins the next. The caller owns the batch.</summary>
     /// <exception cref="InvalidOperationException">There is no record.</exception>
     public RecordData Build()

@@ -122,18 +122,10 @@ internal sealed class PartitionPush(int index, IPartitionGrain leader, Offset fr
         if (record.Headers.FindLast(AppendCondition.HeaderNameUtf8).IsNull)
         {
             batch.AppendCopy(record.TimestampMs, record);
-            return;
         }
-        List<RecordHeader> kept = [];
-        foreach (RecordHeaderView header in record.Headers)
+        else
         {
-            if (header.Name != AppendCondition.HeaderName)
-            {
-                kept.Add(header.Value.IsNull ? new(header.Name, null) : new(header.Name, header.Value.ToArray()));
-            }
+            batch.AppendCopy(record.TimestampMs, record, header => header == AppendCondition.HeaderName);
         }
-        batch.Append(record.TimestampMs, BytesOf(record.Key), BytesOf(record.Value), [.. kept]);
-
-        static NullableBytes BytesOf(ReadOnlyMemory<byte>? bytes) => bytes is { } present ? present.Span : NullableBytes.Null;
     }
 }
