@@ -62,6 +62,17 @@ public sealed class UpgradeTests(SharedCluster shared, PostgreSqlServer server, 
         Assert.Equal(cluster.Nodes.All(node => node.Build is null), answer.Status == HttpStatusCode.OK);
     }
 
+    // The stopped silo may return with an older version, unless the cluster was created by this one.
+    private static async Task CheckKeyIndexAsync(TestCluster cluster, ClusterNode stopped, bool isUpgrade)
+    {
+        string topics = $"{await cluster.FindClusterPathAsync()}/topics";
+        string body = $$"""
+            {"topic_name":"k{{stopped.Number}}","validate_only":true,"configs":[{"name":"streamcoord.key.index","value":"true"}]}
+            """;
+        HttpAnswer answer = await cluster.SendUntilAsync(HttpMethod.Post, topics, body, HttpStatusCode.OK, HttpStatusCode.BadRequest);
+        Assert.True(isUpgrade == (answer.Status == HttpStatusCode.BadRequest), answer.Body);
+    }
+
     // An older silo would ignore a queue's whole configuration, and drop its failed jobs.
     private static async Task CheckQueuesAsync(TestCluster cluster, ClusterNode upgraded)
     {
@@ -142,6 +153,7 @@ public sealed class UpgradeTests(SharedCluster shared, PostgreSqlServer server, 
             long since = Stopwatch.GetTimestamp();
             await node.TerminateAsync();
             await traffic.AwaitProgressAsync();
+            await CheckKeyIndexAsync(cluster, node, isUpgrade);
             node.Options = node.Build is null ? node.Options : [.. node.Options, $"--StreamCoord:Tier:Location={cluster.TierDirectory}"];
             node.Build = null;
             node.Start();
@@ -156,6 +168,7 @@ public sealed class UpgradeTests(SharedCluster shared, PostgreSqlServer server, 
             await CheckTopicsAsync(cluster, node);
             await CheckNewTopicConfigAsync(cluster, node, "remote.storage.enable");
             await CheckNewTopicConfigAsync(cluster, node, "streamcoord.delete.finished.jobs");
+            await CheckNewTopicConfigAsync(cluster, node, "streamcoord.key.index");
             await CheckQueuesAsync(cluster, node);
             await CheckTokensAndSubscriptionsAsync(cluster, node);
             await CheckCommitRuleAsync(cluster, node, isUpgrade);

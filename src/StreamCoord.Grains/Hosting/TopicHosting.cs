@@ -68,6 +68,9 @@ public static class TopicHosting
         silo.Services.AddSingleton(provider =>
             ActivatorUtilities.CreateInstance<CommitRuleCheck>(provider, new Lazy<TopicPlaces>(provider.GetRequiredService<TopicPlaces>))
         );
+        silo.Services.AddSingleton(provider =>
+            ActivatorUtilities.CreateInstance<UpgradeCheck>(provider, new Lazy<TopicPlaces>(provider.GetRequiredService<TopicPlaces>))
+        );
         silo.Services.AddSingleton<ITopicRule>(provider => provider.GetRequiredService<CommitRuleCheck>());
         silo.Services.AddSingleton<ITopicRule, SchemaTopicRules>();
         silo.Services.AddSingleton<ITopicRule, KeyIndexRule>();

@@ -55,6 +55,7 @@ internal sealed class BaseNodes(ServiceTree tree, ClusterIdentity identity, IClu
         {
             await CreateAsync(BrokerPaths.BalancedFromStart, Encoding.UTF8.GetBytes(identity.ClusterId));
             await CreateAsync(BrokerPaths.MajorityFromStart, []);
+            Require(await tree.RequestAsync(ZNodeCaller.Service, UpgradeCheck.RecordAll()));
         }
         await CreateAsync(BrokerPaths.ClusterId, ClusterIdNode.Write(identity.ClusterId));
     }

@@ -1,35 +1,28 @@
-using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.Brokers;
 using StreamCoord.Topics;
 
 namespace StreamCoord.Grains.Topics;
 
 /// <summary>Allows a key index only once all silos are upgraded, because an older leader would ignore conditions. Thread-safe.</summary>
-/// <param name="nodes">The live nodes.</param>
-/// <param name="manifests">Says what their versions can do.</param>
-internal sealed class KeyIndexRule(IClusterNodes nodes, IClusterManifestProvider manifests) : ITopicRule
+internal sealed class KeyIndexRule(UpgradeCheck upgrade) : ITopicRule
 {
     public const string Capability = "streamcoord-key-index";
 
-    private NodeId[] OlderNodes => [.. nodes.Without(manifests, Capability)];
+    public async ValueTask<TopicReply?> CheckAsync(TopicChange change) =>
+        change is TopicChange.Configure(var topic, var wanted, _, _) && await FindObstacleAsync(topic?.Configs, wanted) is { } obstacle
+            ? TopicReply.Refused(ErrorCode.InvalidConfig, obstacle)
+            : null;
 
-    public ValueTask<TopicReply?> CheckAsync(TopicChange change) =>
-        new(
-            change is TopicChange.Configure(var topic, var wanted, _, _) && IsNew(topic?.Configs, wanted) && OlderNodes is [_, ..] older
-                ? TopicReply.Refused(ErrorCode.InvalidConfig, Describe(older))
-                : null
-        );
+    public async ValueTask<StoredTopic> ProtectAsync(string name, StoredTopic stored) =>
+        stored.Written.Configs is { } wanted && await FindObstacleAsync(stored.Configs, wanted) is { } obstacle
+            ? stored.IgnoreWritten(obstacle)
+            : stored;
 
-    public ValueTask<StoredTopic> ProtectAsync(string name, StoredTopic stored) =>
-        new(
-            stored.Written.Configs is { } wanted && IsNew(stored.Configs, wanted) && OlderNodes is [_, ..] older
-                ? stored.IgnoreWritten(Describe(older))
-                : stored
-        );
-
-    private static bool IsNew(IReadOnlyDictionary<string, string>? present, IReadOnlyDictionary<string, string> wanted) =>
-        wanted.TryGetValue(TopicConfigs.KeyIndex, out string? value) && value != present?.GetValueOrDefault(TopicConfigs.KeyIndex);
-
-    private static string Describe(NodeId[] older) =>
-        $"A topic can set {TopicConfigs.KeyIndex} once all silos are upgraded, but broker {string.Join(", ", older)} runs an older "
-        + "version. Finish the upgrade, and try again.";
+    private async ValueTask<string?> FindObstacleAsync(
+        IReadOnlyDictionary<string, string>? present,
+        IReadOnlyDictionary<string, string> wanted
+    ) =>
+        wanted.TryGetValue(TopicConfigs.KeyIndex, out string? value) && value != present?.GetValueOrDefault(TopicConfigs.KeyIndex)
+            ? await upgrade.FindObstacleAsync(Capability, TopicConfigs.KeyIndex)
+            : null;
 }
