@@ -1,5 +1,6 @@
 using System.IO.Compression;
 using System.Text.RegularExpressions;
+using Microsoft.Win32.SafeHandles;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Client;
@@ -192,6 +193,29 @@ public sealed class ProblemTests : IAsyncDisposable
         _faults.RefuseWrites = false;
         await refused;
         await UntilGoneAsync("disk-refuses-writes");
+    }
+
+    [Fact, RunsIn(TestTier.Soak)]
+    public async Task AKeyIndex_IsListed_WhileDamageStopsItsBuild()
+    {
+        await StartAsync();
+        await RunAsync("produce accounts -k a", "to-be-damaged");
+        await RunAsync("produce accounts -k a", "intact");
+        foreach (string segment in Directory.GetFiles(_server.DataDirectory, "*.log", SearchOption.AllDirectories))
+        {
+            if ((await File.ReadAllBytesAsync(segment, Stop)).AsSpan().IndexOf("to-be-damaged"u8) is >= 0 and var position)
+            {
+                using SafeFileHandle file = File.OpenHandle(segment, FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
+                await RandomAccess.WriteAsync(file, "?"u8.ToArray(), position, Stop);
+            }
+        }
+
+        await RunAsync("topics alter accounts -c streamcoord.key.index=true");
+
+        Assert.Contains("Offsets 0 up to 1 are damaged", (await UntilListedAsync("key-index-stuck")).Message, StringComparison.Ordinal);
+        await RunAsync("topics delete-records accounts --partition 0 --before 1");
+        await UntilGoneAsync("key-index-stuck");
+        Assert.Equal("intact\n", (await RunAsync("get accounts a")).Out);
     }
 
     [Fact]

@@ -79,6 +79,17 @@ public sealed class JavaProducerTests(SharedSilo shared, KafkaPrograms kafka) : 
         Assert.Equal(["3", "3"], await kafka.JavaAsync("offsets-in-transactions", shared.Servers, topic));
     }
 
+    [Fact]
+    public async Task AfterARefusedCondition_TheBatchesInFlight_ArriveOnceAndInOrder()
+    {
+        string topic = await shared.CreateTopicAsync(configs: new() { ["streamcoord.key.index"] = "true" });
+
+        string[] sent = await kafka.JavaAsync("stale-conditions", shared.Servers, topic);
+
+        Assert.Equal(Enumerable.Range(0, 200).Select(i => i % 10 == 0 ? $"PolicyViolationException {i}" : $"{i - i / 10 - 1} {i}"), sent);
+        Assert.Equal(sent.Where((_, i) => i % 10 != 0), await ReadAsync(topic, "read_uncommitted"));
+    }
+
     private async Task<string[]> ReadAsync(string topic, string isolation) =>
         FirstWords(2, await kafka.JavaAsync("dump", shared.Servers, topic, isolation));
 }

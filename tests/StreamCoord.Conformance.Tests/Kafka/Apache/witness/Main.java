@@ -22,6 +22,7 @@ public final class Main {
             case "resuming" -> Resuming.commitElsewhere(clients);
             case "fencing" -> Producing.fencing(clients);
             case "offsets-in-transactions" -> Producing.offsetsInTransactions(clients);
+            case "stale-conditions" -> Producing.staleConditions(clients);
             case "send" -> Producing.send(clients, argument);
             case "dump" -> Consuming.dump(clients, argument);
             case "take-four" -> Consuming.takeFour(clients, argument);

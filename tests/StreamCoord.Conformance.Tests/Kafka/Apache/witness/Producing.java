@@ -97,6 +97,31 @@ final class Producing {
         }
     }
 
+    /**
+     * Sends 200 batches of one record without waiting. The first and every tenth after it have a stale condition. Prints each value with
+     * its offset, or with the reason for its refusal.
+     */
+    static void staleConditions(Clients clients) throws Exception {
+        try (var producer = clients.producer("batch.size=0")) {
+            List<Future<RecordMetadata>> sent = new ArrayList<>();
+            for (int i = 0; i < 200; i++) {
+                // A second small record would fit into the first one's buffer.
+                var record = new ProducerRecord<>(clients.topic(), 0, "key-".repeat(100) + i, "" + i);
+                if (i % 10 == 0) {
+                    record.headers().add("streamcoord.if", "key-offset=999999".getBytes(UTF_8));
+                }
+                sent.add(producer.send(record));
+            }
+            for (int i = 0; i < sent.size(); i++) {
+                try {
+                    print(sent.get(i).get().offset(), i);
+                } catch (ExecutionException refusal) {
+                    print(refusal.getCause().getClass().getSimpleName(), i);
+                }
+            }
+        }
+    }
+
     /** Prints the record's offset, or why it was refused. */
     static void send(Clients clients, String value) throws Exception {
         try (var producer = clients.producer()) {
