@@ -20,6 +20,8 @@ public sealed class KafkaStreamsTests(PostgreSqlServer server)
         await using TestCluster cluster = await TestCluster.StartAsync(
             server,
             TestCluster.SelectedStore ?? StoreKind.Quorum,
+            // For the application's internal topics. Over PostgreSQL, the default is 1.
+            "--StreamCoord:Topics:DefaultReplicationFactor=3",
             "--StreamCoord:StreamsGroups:SessionTimeoutMs=12000",
             "--StreamCoord:StreamsGroups:SessionTimeoutMsMin=12000",
             "--StreamCoord:StreamsGroups:HeartbeatIntervalMs=1000",
