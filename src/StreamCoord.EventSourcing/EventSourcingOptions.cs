@@ -33,6 +33,12 @@ public sealed class EventSourcingOptions
     /// </summary>
     public int WriteTimeoutMs { get; set; } = 15_000;
 
+    /// <summary>
+    /// Whether a grain without records is new although records of the topic were deleted. If false (the default), it fails with
+    /// <see cref="JournalException"/>, because it may have lost all its events.
+    /// </summary>
+    public bool AllowsDeletedRecords { get; set; }
+
     /// <summary>Adds a type to <see cref="Events"/>.</summary>
     /// <param name="name">Its name in records; null for the type's name without its namespace.</param>
     /// <exception cref="ArgumentException">Another type has the name.</exception>

@@ -71,7 +71,7 @@ internal sealed class EventFormat(EventSourcingOptions options)
         return options.ReadUnknown?.Invoke(record) as TEvent
             ?? throw new JournalException(
                 $"The event of '{record.KeyText}' at offset {record.Offset} of {record.Partition} cannot be read. {problem} "
-                    + $"Register its type, or set {nameof(EventSourcingOptions)}.{nameof(options.ReadUnknown)}."
+                    + $"Register a type that reads it, or set {nameof(EventSourcingOptions)}.{nameof(options.ReadUnknown)}."
             );
     }
 }

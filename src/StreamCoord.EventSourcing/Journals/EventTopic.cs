@@ -10,7 +10,7 @@ internal sealed class EventTopic(StreamCoordClient client, EventSourcingOptions 
     public const int WriteBytesMax = 1_024 * 1_024;
 
     // Activations after this time check the configuration again.
-    private static readonly TimeSpan AgeMax = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan AgeMax = TimeSpan.FromSeconds(5);
 
     private static readonly Dictionary<string, string> Configs = new()
     {

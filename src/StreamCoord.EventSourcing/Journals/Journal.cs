@@ -52,8 +52,8 @@ internal sealed class Journal<TState, TEvent>(
     /// <summary>Whether the oldest pending event has this id.</summary>
     public bool IsNext(string? id) => _pending.TryPeek(out PendingEvent<TEvent>? next) && next.Id == id;
 
-    /// <summary>Confirms the oldest pending event.</summary>
-    public void ConfirmNext()
+    /// <summary>Confirms the oldest pending event, and returns its id.</summary>
+    public string ConfirmNext()
     {
         PendingEvent<TEvent> confirmed = _pending.Dequeue();
         Advance(confirmed.Event);
@@ -61,6 +61,7 @@ internal sealed class Journal<TState, TEvent>(
         {
             confirmed.Result?.SetResult(true);
         }
+        return confirmed.Id;
     }
 
     /// <summary>Applies another writer's event, or its tombstone for null. All pending conditional events fail.</summary>

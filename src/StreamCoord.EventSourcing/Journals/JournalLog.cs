@@ -10,4 +10,7 @@ internal static partial class JournalLog
 
     [LoggerMessage(2, LogLevel.Error, "The grain of '{Key}' in topic '{Topic}' is deactivated with {Count} unconfirmed events.")]
     public static partial void Failed(ILogger logger, string key, string topic, int count, Exception failure);
+
+    [LoggerMessage(3, LogLevel.Warning, "The record of '{Key}' at offset {Offset} of topic '{Topic}' repeats an event, and is skipped.")]
+    public static partial void Skipped(ILogger logger, string key, string topic, long offset);
 }

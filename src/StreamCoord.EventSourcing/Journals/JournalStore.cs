@@ -21,9 +21,13 @@ internal sealed class JournalStore<TState, TEvent>(JournalProvider provider, Jou
     // The key's last record in _partition that the journal reflects, or None.
     private Offset _last = Offset.None;
 
+    // Tells that record from another at its offset, as after the topic was recreated or rolled back.
+    private string? _lastIdentity;
+
     // No event of the current versions is before this offset.
     private Offset _start = Offset.Zero;
     private int _writeBytesMax;
+    private bool _isKnownAsNew;
 
     private string Topic => provider.Options.Topic;
 
@@ -82,8 +86,7 @@ internal sealed class JournalStore<TState, TEvent>(JournalProvider provider, Jou
             DeliveryReport report = await provider.Producer.ProduceAsync(Topic, records[..wholeCount], condition);
             for (int i = 0; i < wholeCount; i++)
             {
-                journal.ConfirmNext();
-                MoveTo(report.Offset + (i + 1 - wholeCount));
+                MoveTo(report.Offset + (i + 1 - wholeCount), journal.ConfirmNext());
             }
         }
         catch (AppendConflictException)
@@ -100,18 +103,39 @@ internal sealed class JournalStore<TState, TEvent>(JournalProvider provider, Jou
         List<TEvent> events = [];
         if (fromVersion < toVersion)
         {
-            var query = new KeyQuery(_key) { From = _start, RecordsMax = toVersion };
-            await foreach (ConsumedRecord record in provider.Client.Keys.ReadKeyAsync(Topic, query, _partition).Skip(fromVersion))
+            int version = 0;
+            var query = new KeyQuery(_key) { From = _start };
+            await foreach (ConsumedRecord record in provider.Client.Keys.ReadKeyAsync(Topic, query, _partition))
             {
-                events.Add(record.Value is null ? throw Missing() : provider.Format.Read<TEvent>(record));
+                if (!IsCopy(record, version) && ++version > fromVersion)
+                {
+                    events.Add(record.Value is null ? throw Missing() : provider.Format.Read<TEvent>(record));
+                }
+                if (version == toVersion)
+                {
+                    break;
+                }
             }
         }
         return events.Count == toVersion - fromVersion ? events : throw Missing();
     }
 
     /// <summary>Creates the exception for a history that has lost records.</summary>
-    public JournalException Missing() =>
-        new($"Events of '{key}' are missing from topic '{Topic}'. Its records were deleted or compacted. Restore them from a backup.");
+    public JournalException Missing(string evidence = "") =>
+        new(
+            $"Events of '{key}' are missing from topic '{Topic}'.{evidence} If records were deleted or compacted, restore them from a "
+                + "backup. A tombstone resets the grain."
+        );
+
+    private static int? StatedVersion(in ConsumedRecord record) =>
+        int.TryParse(record.HeaderText(EventHeaders.Version), CultureInfo.InvariantCulture, out int stated) ? stated : null;
+
+    // The provider's writes are conditional, so its record with a version that exists already was copied by someone else.
+    private static bool IsCopy(in ConsumedRecord record, int version) =>
+        record.Value is not null && StatedVersion(record) <= version && record.HeaderText(EventHeaders.Id) is not null;
+
+    private static string IdentityOf(in ConsumedRecord record) =>
+        record.HeaderText(EventHeaders.Id) ?? record.TimestampMs.ToString(CultureInfo.InvariantCulture);
 
     // Selects the partition of a journal at version 0. Returns true if it has events to apply.
     private async Task<bool> LocateAsync()
@@ -125,6 +149,11 @@ internal sealed class JournalStore<TState, TEvent>(JournalProvider provider, Jou
                     + "Write a tombstone for the key to each wrong partition, and correct the writer's partitioner."
             );
         }
+        if (found.Count == 0 && !_isKnownAsNew && !provider.Options.AllowsDeletedRecords)
+        {
+            await Task.WhenAll(Enumerable.Range(0, provider.Options.PartitionCount).Select(RequireUncutAsync));
+            _isKnownAsNew = true;
+        }
         int partition = live is [var only] ? only : Partitioner.ForKey(_key, provider.Options.PartitionCount);
         if (partition != _partition)
         {
@@ -134,17 +163,40 @@ internal sealed class JournalStore<TState, TEvent>(JournalProvider provider, Jou
         return found.Any(last => last.Partition.Partition == partition && last.Offset != _last);
     }
 
+    private async Task RequireUncutAsync(int partition)
+    {
+        Offset start = (await provider.Client.Topics.DescribeAsync(new TopicPartition(Topic, partition))).LogStartOffset;
+        if (start > Offset.Zero)
+        {
+            throw new JournalException(
+                $"Topic '{Topic}' has no event of '{key}', but may have had some: the records before offset {start} of partition "
+                    + $"{partition} were deleted. Restore them from a backup, or set {nameof(EventSourcingOptions)}."
+                    + $"{nameof(EventSourcingOptions.AllowsDeletedRecords)} to treat such grains as new."
+            );
+        }
+    }
+
     private async Task CatchUpAsync()
     {
         // A problem does not matter if a later tombstone clears the log.
         JournalException? problem = null;
-        var query = new KeyQuery(_key) { From = _last == Offset.None ? null : _last + 1 };
+        // The last applied record is read again, because the state is void without it.
+        bool isConfirmed = _last == Offset.None;
+        var query = new KeyQuery(_key) { From = isConfirmed ? null : _last };
         await foreach (ConsumedRecord record in provider.Client.Keys.ReadKeyAsync(Topic, query, _partition))
         {
-            if (problem is null || record.Value is null)
+            if (!isConfirmed)
+            {
+                isConfirmed = record.Offset == _last && IdentityOf(record) == _lastIdentity ? true : throw Replaced();
+            }
+            else if (problem is null || record.Value is null)
             {
                 problem = TryApply(record);
             }
+        }
+        if (!isConfirmed)
+        {
+            throw Replaced();
         }
         if (problem is not null)
         {
@@ -162,12 +214,13 @@ internal sealed class JournalStore<TState, TEvent>(JournalProvider provider, Jou
         {
             journal.ApplyForeign(null);
         }
-        else if (
-            int.TryParse(record.HeaderText(EventHeaders.Version), CultureInfo.InvariantCulture, out int stated)
-            && stated > journal.Version + 1
-        )
+        else if (IsCopy(record, journal.Version))
         {
-            return Missing();
+            JournalLog.Skipped(provider.Logger, key, Topic, record.Offset.Value);
+        }
+        else if (StatedVersion(record) is { } stated && stated > journal.Version + 1)
+        {
+            return Missing($" The record at offset {record.Offset} has version {stated}, but follows version {journal.Version}.");
         }
         else
         {
@@ -180,9 +233,16 @@ internal sealed class JournalStore<TState, TEvent>(JournalProvider provider, Jou
                 return unreadable;
             }
         }
-        MoveTo(record.Offset);
+        MoveTo(record.Offset, IdentityOf(record));
         return null;
     }
 
-    private void MoveTo(Offset applied) => (_last, _start) = (applied, journal.Version == 0 ? applied + 1 : _start);
+    private void MoveTo(Offset applied, string identity) =>
+        (_last, _lastIdentity, _start) = (applied, identity, journal.Version == 0 ? applied + 1 : _start);
+
+    private JournalException Replaced() =>
+        new(
+            $"The record of '{key}' at offset {_last} of topic '{Topic}' is gone or has changed, so the grain's state is void. The topic "
+                + "was recreated, restored or cut. Call the grain again, which reads its events anew."
+        );
 }

@@ -85,5 +85,33 @@ public sealed class JournalTests : IAsyncLifetime
             Assert.Contains(cause, (await Assert.ThrowsAsync<JournalException>(() => Notes(grain).Note("x"))).Message);
     }
 
+    [Fact]
+    public async Task AHistoryThatWasRepeatedReplacedOrDeleted_NeverGivesAWrongState()
+    {
+        Assert.Equal("ab", await Notes("a#1").Note("a", "b"));
+        ConsumedRecord last = (await _silo.Client.Keys.ReadLatestAsync("notes", "a", cancellationToken: Stop))!.Value;
+        string[] names = [EventHeaders.Type, EventHeaders.Version, EventHeaders.Id];
+        await using (Producer outside = _silo.Client.CreateProducer())
+        {
+            RecordHeader[] headers = [.. names.Select(name => new RecordHeader(name, Encoding.UTF8.GetBytes(last.HeaderText(name)!)))];
+            OutgoingRecord copy = OutgoingRecord.Of("a", last.ValueText) with { Headers = headers };
+            await outside.ProduceAsync("notes", copy, last, Stop);
+        }
+        Assert.Equal("abc", await Notes("a#1").Note("c"));
+        Assert.Equal("bc", await Notes("a#2").Retrieve(1, 3));
+
+        // The new topic has another record of the key at each old offset.
+        await _silo.Client.Topics.DeleteAsync("notes", Stop);
+        Dictionary<string, string> configs = new() { [TopicConfigs.KeyIndex] = "true", [TopicConfigs.RetentionMs] = "-1" };
+        await _silo.Client.Topics.CreateAsync("notes", 2, configs: configs, cancellationToken: Stop);
+        Assert.Equal("vwxyz", await Notes("a#3").Note("v", "w", "x", "y", "z"));
+        Assert.Contains("is gone or has changed", (await Assert.ThrowsAsync<JournalException>(() => Notes("a#1").Read(true))).Message);
+        Assert.Equal("vwxyz", await Notes("a#1").Read(refreshes: false));
+
+        await _silo.Client.Topics.DeleteRecordsAsync(last.Partition, new Offset(5), Stop);
+        Assert.Contains("is gone or has changed", (await Assert.ThrowsAsync<JournalException>(() => Notes("a#1").Read(true))).Message);
+        Assert.Contains("before offset 5", (await Assert.ThrowsAsync<JournalException>(() => Notes("a#4").Read(false))).Message);
+    }
+
     private INotesGrain Notes(string key) => _silo.Grains.GetGrain<INotesGrain>(key);
 }
