@@ -130,7 +130,12 @@ internal sealed class SplitBatch
         {
             return FailAll(failure);
         }
-        if (failure.MayBeWritten && !isFinal)
+        if (isFinal)
+        {
+            // The part in doubt has the same condition, so it cannot be accepted either.
+            _doubted = null;
+        }
+        else if (failure.MayBeWritten)
         {
             if (_doubted is not null)
             {
