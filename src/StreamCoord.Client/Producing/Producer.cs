@@ -74,7 +74,8 @@ public sealed class Producer : IAsyncDisposable
     {
         long creditBytes = 0;
         return
-            _topics.TryGetValue(topic, out TopicWriter? writer)
+            !cancellationToken.IsCancellationRequested
+            && _topics.TryGetValue(topic, out TopicWriter? writer)
             && !writer.IsStale
             && TryTake(writer, record, ref creditBytes, out Delivery delivery) == 0
             ? new(delivery)
@@ -391,6 +392,7 @@ public sealed class Producer : IAsyncDisposable
             while (true)
             {
                 ObjectDisposedException.ThrowIf(_isClosed, this);
+                cancellationToken.ThrowIfCancellationRequested();
                 TopicWriter writer =
                     _topics.TryGetValue(topic, out TopicWriter? known) && IsCurrent(known, write)
                         ? known
