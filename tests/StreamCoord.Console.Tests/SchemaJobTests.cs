@@ -37,7 +37,9 @@ public sealed class SchemaJobTests(SampleCluster sample)
         Assert.EndsWith("\"105\",\"Müller\",\"18.75\",\"2024-10-04\"", File.ReadLines(await sheet.PathAsync()).Last());
         RecordPreview sent = (await sample.Api.GetAsync<RecordList>($"/v1/topics/{topic}/records?decode=readable", Stop)).Records[0];
         Assert.Equal((8, type, message), (sent.Key!.SizeBytes, sent.Value!.Readable!.Schema!.Type, sent.Value.Readable.Schema.Message));
-        Assert.Equal([0, 255], Assert.Single(sent.Headers).Value!.Base64);
+        Assert.Equal(2, sent.Headers.Count);
+        Assert.Equal([0, 255], sent.Headers[0].Value!.Base64);
+        Assert.Equal("acme", sent.Headers[1].Value!.Text);
 
         async Task FindAsync(int hits)
         {

@@ -22,7 +22,8 @@ internal static class BytesText
 
     public static bool IsText(BytesPreview bytes) => bytes.Text?.Any(c => c is (< ' ' or '\x7F') and not ('\t' or '\n' or '\r')) == false;
 
-    public static byte[] Raw(BytesPreview bytes) => bytes.Base64 ?? Encoding.UTF8.GetBytes(bytes.Text!);
+    // The text decides, because the API writes a missing Base64 as an empty string.
+    public static byte[] Raw(BytesPreview bytes) => bytes.Text is { } text ? Encoding.UTF8.GetBytes(text) : bytes.Base64!;
 
     public static string Text(BytesPreview bytes) => bytes.Text ?? Encoding.UTF8.GetString(bytes.Base64!);
 

@@ -81,7 +81,7 @@ public sealed class SampleCluster : IAsyncLifetime
                 {
                     key = $"{id}",
                     value,
-                    headers = new[] { new { name = "trace", value_base64 = "AP8=" } },
+                    headers = new[] { new { name = "trace", value_base64 = "AP8=" }, new { name = "tenant", value_base64 = "YWNtZQ==" } },
                 }
             );
         string route = ApiClient.Query(
