@@ -1,9 +1,7 @@
 using System.Buffers;
-using System.Buffers.Binary;
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
-using System.Text.Unicode;
 
 namespace StreamCoord.Schemas.Formats.Avro;
 
@@ -15,15 +13,13 @@ internal ref struct AvroDecoder
     private readonly Utf8JsonWriter _json;
     private readonly JsonStyle _style;
     private readonly int _depthMax;
-    private readonly int _length;
     private readonly long _outputEnd;
-    private ReadOnlySpan<byte> _rest;
+    private AvroInput _input;
 
     public AvroDecoder(ReadOnlySpan<byte> payload, Utf8JsonWriter json, int depthMax, JsonStyle style)
     {
         _style = style;
-        _rest = payload;
-        _length = payload.Length;
+        _input = new AvroInput(payload);
         _json = json;
         _depthMax = depthMax;
 
@@ -36,15 +32,19 @@ internal ref struct AvroDecoder
         if (root.Kind == AvroKind.Bytes)
         {
             // Confluent's serializers write top-level bytes without a length.
-            CopyBytes(root, _length);
+            CopyBytes(root, _input.SizeBytes);
             return;
         }
 
         CopyValue(root, 1);
-        if (!_rest.IsEmpty)
-        {
-            throw Fail($"{_rest.Length} bytes follow the value");
-        }
+        _input.RequireEnd();
+    }
+
+    /// <summary>Converts the value at the start of the payload, and returns its size.</summary>
+    public int DecodeFirst(AvroType type)
+    {
+        CopyValue(type, 1);
+        return _input.SizeBytes - _input.Rest.Length;
     }
 
     private void CopyValue(AvroType type, int depth)
@@ -52,7 +52,7 @@ internal ref struct AvroDecoder
         AvroLimits.CheckDepth(depth, _depthMax);
         if (_json.BytesCommitted + _json.BytesPending > _outputEnd)
         {
-            throw new SchemaException($"The Avro value of {_length} bytes is too large as JSON. Read it as binary.");
+            throw new SchemaException($"The Avro value of {_input.SizeBytes} bytes is too large as JSON. Read it as binary.");
         }
 
         switch (type.Kind)
@@ -61,31 +61,31 @@ internal ref struct AvroDecoder
                 _json.WriteNullValue();
                 break;
             case AvroKind.Boolean:
-                _json.WriteBooleanValue(InRange(Take(1)[0], 0, 1, type) == 1);
+                _json.WriteBooleanValue(_input.ReadBoolean(type));
                 break;
             case AvroKind.Int:
-                ScalarOf(type).Write(_json, InRange(ReadLong(), int.MinValue, int.MaxValue, type));
+                ScalarOf(type).Write(_json, _input.ReadInt(type));
                 break;
             case AvroKind.Long:
-                ScalarOf(type).Write(_json, ReadLong());
+                ScalarOf(type).Write(_json, _input.ReadLong());
                 break;
             case AvroKind.Float or AvroKind.Double:
                 CopyReal(type.Kind == AvroKind.Float);
                 break;
             case AvroKind.Bytes:
-                CopyBytes(type, ReadLong());
+                CopyBytes(type, _input.ReadLong());
                 break;
             case AvroKind.Fixed:
                 CopyBytes(type, type.Size);
                 break;
             case AvroKind.String:
-                _json.WriteStringValue(ReadString());
+                _json.WriteStringValue(_input.ReadString());
                 break;
             case AvroKind.Enum:
-                _json.WriteStringValue(type.Symbols[InRange(ReadLong(), 0, type.Symbols.Length - 1, type)]);
+                _json.WriteStringValue(type.Symbols[_input.ReadIndex(type.Symbols.Length, type)]);
                 break;
             case AvroKind.Union:
-                CopyBranch(type, type.Children[InRange(ReadLong(), 0, type.Children.Length - 1, type)], depth);
+                CopyBranch(type, type.Children[_input.ReadIndex(type.Children.Length, type)], depth);
                 break;
             case AvroKind.Array:
                 _json.WriteStartArray();
@@ -143,7 +143,7 @@ internal ref struct AvroDecoder
     {
         var text = new ArrayBufferWriter<byte>();
         using var json = new Utf8JsonWriter(text);
-        new AvroDecoder(_rest, json, _depthMax, _style).CopyValue(branch, 1);
+        new AvroDecoder(_input.Rest, json, _depthMax, _style).CopyValue(branch, 1);
         json.Flush();
         return union.Union.Choose(JsonElement.Parse(text.WrittenSpan)).Branch != branch;
     }
@@ -152,20 +152,13 @@ internal ref struct AvroDecoder
 
     private void CopyBlocks(AvroType type, int depth)
     {
-        int count;
-        while ((count = InRange(ReadLong(), -int.MaxValue, int.MaxValue, type)) != 0)
+        while (_input.ReadBlockCount(type) is > 0 and var count)
         {
-            if (count < 0)
-            {
-                // A negative count is followed by the block's size in bytes.
-                _ = ReadLong();
-            }
-
-            for (int left = Math.Abs(count); left > 0; left--)
+            for (int left = count; left > 0; left--)
             {
                 if (type.Kind == AvroKind.Map)
                 {
-                    _json.WritePropertyName(ReadString());
+                    _json.WritePropertyName(_input.ReadString());
                 }
 
                 CopyValue(type.Children[0], depth + 1);
@@ -175,7 +168,7 @@ internal ref struct AvroDecoder
 
     private void CopyReal(bool isSingle)
     {
-        double value = isSingle ? BinaryPrimitives.ReadSingleLittleEndian(Take(4)) : BinaryPrimitives.ReadDoubleLittleEndian(Take(8));
+        double value = isSingle ? _input.ReadFloat() : _input.ReadDouble();
         if (!double.IsFinite(value))
         {
             _json.WriteStringValue(value.ToString(CultureInfo.InvariantCulture));
@@ -194,54 +187,11 @@ internal ref struct AvroDecoder
     {
         if (_style == JsonStyle.Standard)
         {
-            _json.WriteStringValue(Encoding.Latin1.GetString(Take(length)));
+            _json.WriteStringValue(Encoding.Latin1.GetString(_input.Take(length)));
         }
         else
         {
-            type.Scalar.Write(_json, Take(length));
+            type.Scalar.Write(_json, _input.Take(length));
         }
     }
-
-    private ReadOnlySpan<byte> ReadString()
-    {
-        ReadOnlySpan<byte> text = Take(ReadLong());
-        return Utf8.IsValid(text) ? text : throw Fail("a string is not valid UTF-8");
-    }
-
-    private long ReadLong()
-    {
-        ulong zigzag = 0;
-        for (int shift = 0; ; shift += 7)
-        {
-            ulong next = Take(1)[0];
-            if (shift == 63 && next > 1)
-            {
-                throw Fail("a number has more than 64 bits");
-            }
-
-            zigzag |= (next & 0x7F) << shift;
-            if (next < 0x80)
-            {
-                return (long)(zigzag >> 1) ^ -(long)(zigzag & 1);
-            }
-        }
-    }
-
-    private ReadOnlySpan<byte> Take(long length)
-    {
-        if (length < 0 || length > _rest.Length)
-        {
-            throw Fail("a length is negative or the data ends early");
-        }
-
-        ReadOnlySpan<byte> taken = _rest[..(int)length];
-        _rest = _rest[(int)length..];
-        return taken;
-    }
-
-    private readonly int InRange(long value, int min, int max, AvroType type) =>
-        value >= min && value <= max ? (int)value : throw Fail($"{value} is out of range for {type.Name}");
-
-    private readonly SchemaException Fail(string reason) =>
-        new($"The data does not match the Avro schema at byte {_length - _rest.Length}: {reason}.");
 }

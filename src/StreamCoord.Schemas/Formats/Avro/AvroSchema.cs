@@ -29,6 +29,8 @@ internal sealed class AvroSchema : ParsedSchema
 
     public override IReadOnlyList<string> FieldNames => Array.ConvertAll(_document.Root.Fields, member => member.Name);
 
+    internal AvroType Root => _document.Root;
+
     public override string? Format(string format) =>
         format.Equals("resolved", StringComparison.OrdinalIgnoreCase) ? Print(_document with { References = [] }) : null;
 

@@ -41,6 +41,8 @@ internal sealed class JsonSchemaDocument : ParsedSchema
 
     public override IReadOnlyList<string> FieldNames { get; }
 
+    internal SchemaNode Root => _root;
+
     public override string? Format(string format) => null;
 
     public override IReadOnlyList<string> FindProblemsReading(ParsedSchema writer, bool isLenient = false)

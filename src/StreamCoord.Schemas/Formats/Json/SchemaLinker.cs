@@ -111,6 +111,7 @@ internal sealed class SchemaLinker(SchemaSource source, WorkBudget budget)
             DynamicAnchors = scope.DynamicAnchors,
             HasDefault = place["default"] is not null,
             Example = JsonSample.ExampleOf(place),
+            Format = place["format"]?.Text,
         };
         place.Node = node;
         scope.Anchors.TryAdd(place["$anchor"]?.Text ?? id.Fragment, node);

@@ -43,6 +43,9 @@ internal sealed class SchemaNode
 
     /// <summary>The JSON of its first example or its default, if that is short.</summary>
     public string? Example { get; init; }
+
+    /// <summary>Its <c>format</c>, which is not validated.</summary>
+    public string? Format { get; init; }
     public JsonTypes Types { get; set; } = JsonTypes.Any;
 
     /// <summary>The <see cref="JsonText.Key"/> of each value that enum and const allow.</summary>

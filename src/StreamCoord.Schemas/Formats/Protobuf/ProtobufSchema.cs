@@ -39,6 +39,10 @@ internal sealed class ProtobufSchema : ParsedSchema
 
     public override IReadOnlyList<string> FieldNames { get; }
 
+    internal ProtoFile File => _file;
+
+    internal SymbolTable Symbols => _symbols;
+
     public override string? Format(string format) =>
         format.ToLowerInvariant() switch
         {

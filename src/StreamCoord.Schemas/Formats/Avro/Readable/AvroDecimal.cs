@@ -15,6 +15,10 @@ internal sealed class AvroDecimal(int precision, int scale, int? size) : AvroSca
     // What System.Decimal can print.
     private const int ShortScaleMax = 28;
 
+    public int Precision => precision;
+
+    public int Scale => scale;
+
     public override string Example => scale == 0 ? "0" : "0." + new string('0', scale);
 
     public static AvroScalar Create(AvroType type, string? precision, string scale) =>

@@ -23,6 +23,11 @@ internal sealed partial class AvroTime(TimeShape shape, byte digits) : AvroScala
     private static readonly long SecondsMin = DateTimeOffset.MinValue.ToUnixTimeSeconds();
     private static readonly long SecondsMax = DateTimeOffset.MaxValue.ToUnixTimeSeconds();
 
+    public TimeShape Shape => shape;
+
+    /// <summary>The digits of a second's fraction.</summary>
+    public int Digits => digits;
+
     private readonly long _perSecond = (long)Math.Pow(10, digits);
 
     public override string Example =>
