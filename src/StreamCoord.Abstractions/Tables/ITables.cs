@@ -1,0 +1,75 @@
+namespace StreamCoord.Tables;
+
+/// <summary>
+/// The Iceberg tables of the cluster's topics, for this silo's gateways. Thread-safe. Calls throw <see cref="IOException"/> if the store or
+/// the znodes are unavailable.
+/// </summary>
+public interface ITables
+{
+    /// <summary>Returns the topics that have a table or ask for one, sorted by name.</summary>
+    Task<IReadOnlyList<string>> ListAsync();
+
+    /// <summary>Returns null if the topic has no table and asks for none.</summary>
+    Task<TableStatus?> DescribeAsync(string topic);
+
+    /// <summary>Returns the name and type of each top-level column; none before the first commit.</summary>
+    Task<IReadOnlyList<(string Name, string Type)>> ListColumnsAsync(string topic, CancellationToken cancellationToken);
+
+    /// <summary>Commits what the table lacks, if that takes little time, and returns its metadata. Null if there is no table.</summary>
+    /// <param name="topic">The topic.</param>
+    /// <param name="isErrors">True for the table of the records that could not be decoded.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    Task<LoadedTable?> LoadAsync(string topic, bool isErrors, CancellationToken cancellationToken);
+
+    /// <summary>Returns null unless the name can be that of a file of the topic's table.</summary>
+    Task<TableFileReader?> OpenFileAsync(string topic, string table, string name);
+
+    /// <summary>Deletes a table. If its topic still asks for one, that is built from the log. Returns false if there was none.</summary>
+    Task<bool> DeleteAsync(string topic);
+}
+
+/// <summary>The state of a topic's table.</summary>
+/// <param name="Topic">The topic.</param>
+/// <param name="Mode">Its <c>streamcoord.table</c>: one of <see cref="TableModes"/>.</param>
+public sealed record TableStatus(string Topic, string Mode)
+{
+    /// <summary>False until the first commit.</summary>
+    public bool Exists { get; init; }
+
+    /// <summary>The committed rows.</summary>
+    public long Rows { get; init; }
+
+    /// <summary>Its data and delete files.</summary>
+    public int Files { get; init; }
+
+    /// <summary>Their size.</summary>
+    public long SizeBytes { get; init; }
+
+    /// <summary>The rows in the table of errors.</summary>
+    public long BadRecords { get; init; }
+
+    /// <summary>The offsets that it lacks; null if a partition's leader did not respond.</summary>
+    public long? LagOffsets { get; init; }
+
+    /// <summary>When rows were last added, in milliseconds since 1970; null if never.</summary>
+    public long? WrittenMs { get; init; }
+
+    /// <summary>Why it is not being written, or null.</summary>
+    public string? Problem { get; init; }
+
+    /// <summary>The newest reasons why it differs from what was written to the topic.</summary>
+    public IReadOnlyList<(long AtMs, string Message)> Gaps { get; init; } = [];
+}
+
+/// <summary>One version of an Iceberg table.</summary>
+/// <param name="MetadataLocation">The path of its metadata file.</param>
+/// <param name="Metadata">That file's JSON.</param>
+/// <param name="IsFresh">Whether it has every record that was acknowledged before it was requested.</param>
+public sealed record LoadedTable(string MetadataLocation, ReadOnlyMemory<byte> Metadata, bool IsFresh);
+
+/// <summary>A file of a table.</summary>
+/// <param name="SizeBytes">Its size.</param>
+/// <param name="ReadAsync">
+/// Fills memory from a position, or throws <see cref="FileNotFoundException"/>. A call that fails may still use the memory afterwards.
+/// </param>
+public sealed record TableFileReader(long SizeBytes, Func<long, Memory<byte>, CancellationToken, Task> ReadAsync);
