@@ -49,6 +49,10 @@ public sealed class ContentTests(PackageFeed feed)
         );
 
     [Fact]
+    public void Libraries_DoNotBringTheFormatsOfTables() =>
+        Assert.Empty(Libraries.SelectMany(package => package.Dependencies.Keys).Intersect(["ParquetSharp", "Apache.Avro"]));
+
+    [Fact]
     public void Tool_IsUnder100Megabytes() =>
         Assert.InRange(feed.Packages[$"streamcoord.{RuntimeInformation.RuntimeIdentifier}"].SizeBytes, 1, 100_000_000);
 

@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using System.Globalization;
+using StreamCoord.Tables;
 
 namespace StreamCoord.Topics;
 
@@ -54,6 +55,8 @@ public static class TopicConfigs
     public const string KeyIndex = "streamcoord.key.index";
     public const string LeaderRacks = "streamcoord.leader.racks";
     public const string Mirror = "streamcoord.mirror";
+    public const string Table = "streamcoord.table";
+    public const string TableRetentionMs = "streamcoord.table.retention.ms";
     public const string ZNodesPath = "streamcoord.znodes.path";
     public const string UncleanLeaderElectionEnable = "unclean.leader.election.enable";
 #pragma warning restore CS1591
@@ -142,6 +145,14 @@ public static class TopicConfigs
         {
             Form = ("the name of a mirror, or empty", name => name.Length == 0 || TopicName.Check(name) is null),
         },
+        Words(
+            Table,
+            TopicConfigType.Word,
+            TableModes.Off,
+            [TableModes.Off, TableModes.Append, TableModes.Upsert],
+            "Writes the records into an Iceberg table: one row for each record, or for each key."
+        ),
+        Long(TableRetentionMs, -1, -1, Unlimited, "How long an append table keeps its rows; -1 for no limit."),
         new(ZNodesPath, TopicConfigType.Word, "", 0, 0, [], "If set, the topic is a read-only change feed of this subtree."),
         Never(UncleanLeaderElectionEnable, "An out-of-sync replica never leads automatically."),
     ]);
@@ -256,6 +267,8 @@ public static class TopicConfigs
             or KeyIndex
             or LeaderRacks
             or Mirror
+            or Table
+            or TableRetentionMs
             or ZNodesPath => [],
             _ => [new($"log.{name}")],
         };
@@ -271,7 +284,7 @@ public static class TopicConfigs
     {
         const string Package = "io.confluent.kafka.serializers.subject";
         string[] classes = [$"{Package}.TopicNameStrategy", $"{Package}.RecordNameStrategy", $"{Package}.TopicRecordNameStrategy"];
-        return Words(name, TopicConfigType.Word, classes[0], classes, "How schema validation names the subject.");
+        return Words(name, TopicConfigType.Word, classes[0], classes, "How schema validation and tables name the subject.");
     }
 
     private static TopicConfigDefinition Words(string name, TopicConfigType type, string @default, string[] words, string documentation) =>

@@ -76,6 +76,14 @@ public static class TopicHosting
         silo.Services.AddSingleton<ITopicRule, KeyIndexRule>();
         silo.Services.AddSingleton<ITopicRule>(provider => new Tiering.TierTopicRule(new(provider.GetService<ITiers>)));
         silo.Services.AddSingleton<ITopicRule, Mirrors.MirrorTopicRule>();
+        silo.Services.AddSingleton<Tables.TableNodes>();
+        silo.Services.AddSingleton<ITopicRule>(provider =>
+            ActivatorUtilities.CreateInstance<Tables.TableTopicRule>(
+                provider,
+                new Lazy<Tables.TableStores?>(provider.GetService<Tables.TableStores>),
+                new Lazy<ITiers?>(provider.GetService<ITiers>)
+            )
+        );
         silo.Services.AddSingleton<ReplicaMoves>();
         silo.Services.AddSingleton<PinnedPartitions>();
         silo.Services.AddParticipant<PreferredLeaderElection>();

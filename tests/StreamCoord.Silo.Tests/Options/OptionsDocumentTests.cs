@@ -30,6 +30,7 @@ public sealed partial class OptionsDocumentTests
         "StreamCoord.Gateway.ZooKeeper",
         "StreamCoord.Schemas",
         "StreamCoord.Security",
+        "StreamCoord.Tables",
         "StreamCoord.Abstractions",
     ];
 

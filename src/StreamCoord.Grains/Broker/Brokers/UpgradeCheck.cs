@@ -14,10 +14,13 @@ namespace StreamCoord.Grains.Brokers;
 /// <param name="places">Resolved lazily, because it reads topics.</param>
 internal sealed class UpgradeCheck(IClusterNodes nodes, IClusterManifestProvider manifests, ServiceTree tree, Lazy<TopicPlaces> places)
 {
+    /// <summary>The capability to write and serve Iceberg tables.</summary>
+    public const string Tables = "streamcoord-tables";
+
     private const string Records = "/streamcoord/capabilities";
 
     /// <summary>Records the capabilities of a cluster that this version creates.</summary>
-    public static MultiOperation RecordAll() => Record(KeyIndexRule.Capability);
+    public static MultiOperation RecordAll() => Record(KeyIndexRule.Capability, Tables);
 
     /// <summary>Returns why a setting that needs the capability cannot be used yet, or null.</summary>
     public async Task<string?> FindObstacleAsync(string capability, string setting)

@@ -44,8 +44,10 @@ public static class PartitionHosting
         {
             WriterFailed = provider.GetService<CallbackGuard>()?.Failed,
             FindTopicName = provider.GetRequiredService<TopicLabels>().FindName,
-            FindHolds = (topicId, partition) =>
-                provider.GetService<IRecordHolders>()?.FindAsync(topicId, partition) ?? Task.FromResult(RecordHolds.None),
+            FindHolds = async (topicId, partition) =>
+                RecordHolds.Combine(
+                    await Task.WhenAll(provider.GetServices<IRecordHolders>().Select(each => each.FindAsync(topicId, partition)))
+                ),
             Tier = provider.GetService<Tier>(),
             IsInternal = topicId => provider.GetRequiredService<InternalTopics>().Find(topicId) is not null,
         });

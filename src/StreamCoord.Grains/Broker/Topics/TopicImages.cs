@@ -54,6 +54,9 @@ internal sealed partial class TopicImages : ITopicNames, ILifecycleParticipant<I
     /// <summary>Raised when a topic enters the image, also at startup.</summary>
     public event Action<string>? Created;
 
+    /// <summary>Raised in order after each read of a topic, which follows every change of it. Null if the topic does not exist.</summary>
+    public event Action<string, StoredTopic?>? Refreshed;
+
     /// <summary>Completes when the first full image is loaded.</summary>
     public Task Ready => _ready.Task;
 
@@ -116,7 +119,12 @@ internal sealed partial class TopicImages : ITopicNames, ILifecycleParticipant<I
     private void OnChanged(WatchEvent change)
     {
         if (
-            (TopicPaths.ChildOf(TopicPaths.Topics, change.Path) ?? TopicPaths.ChildOf(TopicPaths.Deletions, change.Path)) is { } topic
+            (
+                TopicPaths.ChildOf(TopicPaths.Topics, change.Path)
+                ?? TopicPaths.ChildOf(TopicPaths.Deletions, change.Path)
+                ?? TopicPaths.ChildOf(TopicPaths.Configs, change.Path)
+            )
+                is { } topic
             && TopicName.Check(topic) is null
         )
         {
@@ -175,6 +183,7 @@ internal sealed partial class TopicImages : ITopicNames, ILifecycleParticipant<I
                 ? null
                 : new ImageTopic(topic, stored.TopicId, stored.PartitionCount);
             _current = _current.With(topic, present);
+            Refreshed?.Invoke(topic, stored);
             if (known is not null && known.TopicId != present?.TopicId)
             {
                 Deleted?.Invoke(topic);

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Log;
 using StreamCoord.Log.Tiering;
@@ -99,19 +100,6 @@ internal sealed class TieredReplica(PartitionReplica replica, TierServices servi
         );
     }
 
-    private static async Task LimitAsync(SemaphoreSlim limit, Func<Task> work, CancellationToken stop)
-    {
-        await limit.WaitAsync(stop);
-        try
-        {
-            await work();
-        }
-        finally
-        {
-            limit.Release();
-        }
-    }
-
     private async Task RecheckAsync(CancellationToken stop)
     {
         foreach ((long offset, _) in _damaged.Where(each => services.Time.GetElapsedTime(each.Value) >= RecheckInterval))
@@ -139,7 +127,7 @@ internal sealed class TieredReplica(PartitionReplica replica, TierServices servi
     {
         if (Writer is null || !Log.Config.IsTiered)
         {
-            await LimitAsync(services.Openings, () => OpenAsync(stop), stop);
+            await services.Openings.RunAsync(() => OpenAsync(stop), stop);
         }
         if (Writer is not { } writer)
         {
@@ -152,11 +140,11 @@ internal sealed class TieredReplica(PartitionReplica replica, TierServices servi
         finally
         {
             _upload.Start(() => UploadAsync(writer, stop));
-            _check.Start(() => writer.IsCheckDue ? LimitAsync(services.Checks, () => writer.CheckAsync(stop), stop) : Task.CompletedTask);
+            _check.Start(() => writer.IsCheckDue ? services.Checks.RunAsync(() => writer.CheckAsync(stop), stop) : Task.CompletedTask);
             _rewrite.Start(async () =>
                 await (
                     await writer.IsRewriteDueAsync()
-                        ? LimitAsync(services.Rewrites, () => writer.RewriteAsync(stop), stop)
+                        ? services.Rewrites.RunAsync(() => writer.RewriteAsync(stop), stop)
                         : Task.CompletedTask
                 )
             );
@@ -197,8 +185,7 @@ internal sealed class TieredReplica(PartitionReplica replica, TierServices servi
     {
         for (int sizeBytes = 1; sizeBytes > 0 && writer.IsUploadDue; )
         {
-            await LimitAsync(
-                services.Uploads,
+            await services.Uploads.RunAsync(
                 async () =>
                 {
                     sizeBytes = await writer.UploadAsync(stop);

@@ -1,6 +1,7 @@
 using System.Collections.Frozen;
 using System.Runtime.CompilerServices;
 using StreamCoord.Log;
+using StreamCoord.Tables;
 using StreamCoord.Topics;
 
 namespace StreamCoord.Grains.Replicas;
@@ -15,6 +16,9 @@ internal sealed record TopicSettings(LogConfig Log)
 
     /// <summary><c>streamcoord.fence.path</c>; null for none.</summary>
     public string? FencePath { get; init; }
+
+    /// <summary>Whether <c>streamcoord.table</c> is on.</summary>
+    public bool HasTable { get; init; }
 
     /// <summary><c>streamcoord.znodes.path</c>; null for none.</summary>
     public string? ZNodesPath { get; init; }
@@ -42,6 +46,7 @@ internal sealed record TopicSettings(LogConfig Log)
         {
             CommitsOnMajority = configs.TryGetValue(TopicConfigs.CommitRule, out string? rule) ? rule == CommitRules.Majority : null,
             FencePath = PathOf(TopicConfigs.FencePath),
+            HasTable = TopicConfigs.Value(configs, TopicConfigs.Table) != TableModes.Off,
             ZNodesPath = PathOf(TopicConfigs.ZNodesPath),
             KeySubjectStrategy = StrategyOf(TopicConfigs.KeySchemaValidation, TopicConfigs.KeySubjectNameStrategy),
             ValueSubjectStrategy = StrategyOf(TopicConfigs.ValueSchemaValidation, TopicConfigs.ValueSubjectNameStrategy),

@@ -28,6 +28,7 @@ using StreamCoord.Grains.SchemaStore;
 using StreamCoord.Grains.Security;
 using StreamCoord.Grains.Shares;
 using StreamCoord.Grains.Startup;
+using StreamCoord.Grains.Tables;
 using StreamCoord.Grains.Tiering;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Grains.Transactions;
@@ -149,6 +150,7 @@ internal static class SiloApplication
             .AddShares()
             .AddMirrors((keys, principal) => new GssInitiator(keys, principal))
             .AddTiering(resources.Tier, new(new PhysicalDisk().FindBirthTime(directory.Path), options.Cluster.IsStandalone))
+            .AddTables(options.Tables, new(new DirectoryStore(Path.Combine(directory.Path, "tables")), options.Cluster.IsStandalone))
             .AddFigures(new FigureOptions(options.KeepsFigures))
             .AddProblems()
             .AddLogLevels()

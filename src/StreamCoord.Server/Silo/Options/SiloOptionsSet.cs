@@ -11,6 +11,7 @@ using StreamCoord.Groups;
 using StreamCoord.Log;
 using StreamCoord.Schemas.Registry;
 using StreamCoord.Security;
+using StreamCoord.Tables;
 using StreamCoord.Topics;
 using StreamCoord.Transactions;
 using StreamCoord.ZNodes;
@@ -58,6 +59,8 @@ internal sealed class SiloOptionsSet
 
     /// <summary>Null without a tier.</summary>
     public required TierSettings? Tier { get; init; }
+
+    public required TableOptions Tables { get; init; }
 
     public required MemoryOptions Memory { get; init; }
 
@@ -128,6 +131,7 @@ internal sealed class SiloOptionsSet
             ),
             Memory = MemoryOptions.Read(settings),
             Tier = TierSettings.Read(settings),
+            Tables = TableSettings.Read(settings),
             Backup = BackupSettings.Read(settings),
             Tls = tls,
             OAuth = oauth,

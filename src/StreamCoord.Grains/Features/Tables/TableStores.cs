@@ -1,0 +1,90 @@
+using StreamCoord.Grains.Tiering;
+using StreamCoord.Log;
+using StreamCoord.Log.Space;
+using StreamCoord.Log.Tiering;
+using StreamCoord.Tables;
+
+namespace StreamCoord.Grains.Tables;
+
+/// <summary>A silo's place for tables without a tier. Immutable.</summary>
+/// <param name="Store">A directory in the data directory.</param>
+/// <param name="IsStandalone">Whether new tables may use it. In a cluster, the other silos could not read them.</param>
+internal sealed record LocalTables(IObjectStore Store, bool IsStandalone);
+
+/// <summary>
+/// Puts tables into the cluster's folder of the tier, under the tier's rules for ownership and backups. A standalone silo without a tier
+/// uses its data directory. Thread-safe.
+/// </summary>
+internal sealed class TableStores(
+    LocalTables local,
+    ClusterIdentity identity,
+    LogManager logs,
+    TierPins pins,
+    TierSetup? tier = null,
+    TierFolder? folder = null
+) : ITableStores
+{
+    public const string NoTier =
+        "In a cluster, tables need a tier. Start all silos with --tier s3://bucket/prefix, or with a directory that they share.";
+
+    // A tier's folder always has a '-', before its random part.
+    private const string LocalPrefix = "local.";
+
+    // A restored or replaced data directory has another incarnation, and lacks the files.
+    private readonly string _localOwner = $"{LocalPrefix}{identity.Incarnation.Value:n}";
+
+    public bool HasTier => tier is not null;
+
+    public bool IsAvailable => HasTier || local.IsStandalone;
+
+    /// <summary>Returns the owner that this cluster writes as, without a check that it may.</summary>
+    public async Task<string> FindOwnerAsync() => folder is null ? _localOwner : await folder.FindAsync();
+
+    public async Task<string> RequireOwnerAsync()
+    {
+        if (folder is null)
+        {
+            return !local.IsStandalone ? throw new TableException(NoTier)
+                : logs.Space.Level >= DiskLevel.Full ? throw new TableException(logs.Space.Describe())
+                : _localOwner;
+        }
+        string owner = await folder.FindAsync();
+        await folder.Claim.RequireAsync(Tier.ClaimsOf(owner));
+        return owner;
+    }
+
+    public TableFolder Open(string owner, string table) =>
+        !IsLocal(owner) && tier is not null ? new(tier.Store, $"{owner}/tables/{table}/")
+        // A standalone silo that was restored finds nothing in another owner's folder, and builds the table again.
+        : owner == _localOwner || local.IsStandalone ? new(local.Store, $"{table}.{owner}/")
+        : !IsLocal(owner) ? throw new TableException(NoTier)
+        : throw new TableException(
+            "The table is in the data directory of a silo that was standalone. With a tier, that silo moves it there when it leads "
+                + "partition 0. If that directory is gone, delete the table to build it again."
+        );
+
+    public async Task<DeletionVerdict> JudgeAsync(string owner, long zxid)
+    {
+        if (IsLocal(owner))
+        {
+            return owner == _localOwner ? DeletionVerdict.Delete : DeletionVerdict.Forget;
+        }
+        if (folder is null)
+        {
+            return local.IsStandalone ? DeletionVerdict.Forget : DeletionVerdict.Wait;
+        }
+        if (owner != await folder.FindAsync())
+        {
+            return DeletionVerdict.Forget;
+        }
+        if (zxid >= await pins.FindOldestAsync())
+        {
+            return DeletionVerdict.Wait;
+        }
+        // Also before the reads: without its mount, a directory would seem to have nothing left to delete.
+        await folder.Claim.ConfirmAsync(Tier.ClaimsOf(owner));
+        return DeletionVerdict.Delete;
+    }
+
+    private static bool IsLocal(string owner) => owner.StartsWith(LocalPrefix, StringComparison.Ordinal) && !owner.Contains('-');
+}

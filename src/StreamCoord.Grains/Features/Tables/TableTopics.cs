@@ -1,0 +1,45 @@
+using System.Collections.Concurrent;
+using StreamCoord.Grains.Topics;
+using StreamCoord.Tables;
+using StreamCoord.Topics;
+
+namespace StreamCoord.Grains.Tables;
+
+/// <summary>What a topic's configuration says about its table. Immutable.</summary>
+internal sealed record TableTopic(string Name, TopicId TopicId, string Mode, long RetentionMs, string SubjectStrategy)
+{
+    public bool IsOn => Mode != TableModes.Off;
+
+    public static TableTopic Of(string name, StoredTopic topic) =>
+        new(
+            name,
+            topic.TopicId,
+            TopicConfigs.Value(topic.Configs, TopicConfigs.Table),
+            TopicConfigs.Number(topic.Configs, TopicConfigs.TableRetentionMs),
+            TopicConfigs.Value(topic.Configs, TopicConfigs.ValueSubjectNameStrategy)
+        );
+}
+
+/// <summary>The topics that ask for a table. It may briefly lag the tree. Thread-safe.</summary>
+internal sealed class TableTopics
+{
+    private readonly ConcurrentDictionary<string, TableTopic> _byName = new();
+
+    public TableTopics(TopicImages images) => images.Refreshed += See;
+
+    public IEnumerable<TableTopic> All => _byName.Select(each => each.Value);
+
+    public TableTopic? Find(string name) => _byName.GetValueOrDefault(name);
+
+    private void See(string name, StoredTopic? stored)
+    {
+        if (stored is { IsBeingDeleted: false } && TableTopic.Of(name, stored) is { IsOn: true } topic)
+        {
+            _byName[name] = topic;
+        }
+        else
+        {
+            _byName.TryRemove(name, out _);
+        }
+    }
+}
