@@ -24,6 +24,8 @@ namespace StreamCoord.Api;
 [JsonSerializable(typeof(SiloDiagnostics))]
 [JsonSerializable(typeof(TopicPushResult))]
 [JsonSerializable(typeof(Page<TierPartitionDetail>))]
+[JsonSerializable(typeof(Page<TableSummary>))]
+[JsonSerializable(typeof(TableDetail))]
 [JsonSerializable(typeof(TierSummary))]
 [JsonSerializable(typeof(TierVerification))]
 [JsonSerializable(typeof(UnexplainedObjects))]

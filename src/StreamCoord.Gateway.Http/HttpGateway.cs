@@ -13,6 +13,7 @@ using StreamCoord.Gateway.Http.Queues;
 using StreamCoord.Gateway.Http.Records;
 using StreamCoord.Gateway.Http.Schemas;
 using StreamCoord.Gateway.Http.Security;
+using StreamCoord.Gateway.Http.Tables;
 using StreamCoord.Gateway.Http.Topics;
 using StreamCoord.Gateway.Http.V2;
 using StreamCoord.Gateway.Http.ZNodes;
@@ -57,6 +58,7 @@ public static class HttpGateway
         services.AddSingleton<StreamSlots>();
         services.AddRecordRoutes();
         services.AddTopicRoutes();
+        services.AddTableRoutes();
         services.AddGroupRoutes();
         services.AddClusterRoutes();
         services.AddSecurityRoutes();
@@ -126,6 +128,7 @@ public static class HttpGateway
         app.MapQueueRoutes();
         app.MapMirrorRoutes();
         app.MapTierRoutes();
+        app.MapTableRoutes();
         app.MapClusterRoutes();
         app.MapClientRoutes();
         app.MapSecurityRoutes();

@@ -15,6 +15,7 @@ public sealed class HttpFeatureTests
         "Schemas",
         "Records",
         "Topics",
+        "Tables",
         "Groups",
         "Queues",
         "Mirrors",

@@ -20,6 +20,7 @@ public sealed partial class LayerTests
         "Features/SchemaStore",
         "Features/Mirrors",
         "Features/Tiering",
+        "Features/Tables",
         "Features/Backups",
         "Features/Figures",
         "Features/Problems",

@@ -18,6 +18,7 @@ public sealed class ReferenceTableTests
         ["StreamCoord.Groups"] = ["StreamCoord.Abstractions"],
         ["StreamCoord.Schemas"] = [],
         ["StreamCoord.Security"] = ["StreamCoord.Abstractions"],
+        ["StreamCoord.Tables"] = ["StreamCoord.Log", "StreamCoord.Schemas"],
         ["StreamCoord.Grains"] =
         [
             "StreamCoord.Abstractions",
@@ -30,6 +31,7 @@ public sealed class ReferenceTableTests
             "StreamCoord.Protocol.Kafka",
             "StreamCoord.Schemas",
             "StreamCoord.Security",
+            "StreamCoord.Tables",
         ],
         ["StreamCoord.Streaming"] = ["StreamCoord.Client"],
         ["StreamCoord.EventSourcing"] = ["StreamCoord.Client"],
@@ -89,6 +91,7 @@ public sealed class ReferenceTableTests
         "StreamCoord.Groups",
         "StreamCoord.Schemas",
         "StreamCoord.Security",
+        "StreamCoord.Tables",
         "StreamCoord.Protocol.Kafka",
         "StreamCoord.Protocol.ZooKeeper",
     ];

@@ -85,11 +85,13 @@ public sealed class UserDirectory(IReadOnlyDictionary<string, string> configured
         return isRight;
     }
 
+    /// <summary>Whether a user has a password, which <see cref="Sign"/> needs.</summary>
+    public bool HasPassword(string user) => FindCredential(user) is not null;
+
     /// <summary>Signs a message for a user. The signature changes with the user's password.</summary>
     public byte[] Sign(string user, string message)
     {
-        string? credential = _configured.GetValueOrDefault(user)
-            ?? store.Current.Users.GetValueOrDefault(user)?.Of(SaslMechanism.Plain)?.Write();
+        string? credential = FindCredential(user);
         // An unknown user gets a random key, so no signature is ever valid.
         byte[] key = credential is null
             ? RandomNumberGenerator.GetBytes(SaltBytes)
@@ -100,6 +102,9 @@ public sealed class UserDirectory(IReadOnlyDictionary<string, string> configured
     /// <summary>Signs a message about a user without a password. No password gives its key, because the label is not UTF-8.</summary>
     public byte[] SignForProvider(string message) =>
         HMACSHA256.HashData(HMACSHA256.HashData(SigningSecret ?? secret, (byte[])[byte.MaxValue]), Encoding.UTF8.GetBytes(message));
+
+    private string? FindCredential(string user) =>
+        _configured.GetValueOrDefault(user) ?? store.Current.Users.GetValueOrDefault(user)?.Of(SaslMechanism.Plain)?.Write();
 
     private byte[] Fingerprint(string password) => HMACSHA256.HashData(secret, Encoding.UTF8.GetBytes(password));
 }

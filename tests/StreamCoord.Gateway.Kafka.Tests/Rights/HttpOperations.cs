@@ -3,6 +3,7 @@ using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json;
 using StreamCoord.Security;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Gateway.Kafka.Tests.Rights;
 
@@ -55,6 +56,20 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
         POST /v1/topics/{topic}/configs:preview: AlterConfigs Topic
         POST /v1/broker-configs:preview: AlterConfigs Cluster
         GET /v1/tier: Describe Cluster
+        GET /v1/tables: shown Describe Topic
+        GET /v1/topics/{topic}/table: Describe Topic
+        DELETE /v1/topics/{topic}/table: Delete Topic
+        GET /iceberg/v1/config: open
+        POST /iceberg/v1/oauth/tokens: login
+        GET /iceberg/v1/namespaces: open
+        GET /iceberg/v1/namespaces/{namespace}: open
+        HEAD /iceberg/v1/namespaces/{namespace}: open
+        GET /iceberg/v1/namespaces/{namespace}/tables: shown Read Topic
+        GET /iceberg/v1/namespaces/{namespace}/tables/{table}: Read Topic
+        HEAD /iceberg/v1/namespaces/{namespace}/tables/{table}: Read Topic
+        POST /iceberg/v1/namespaces/{namespace}/tables/{table}/metrics: Read Topic
+        GET /iceberg/files/{topic}/{table}/{kind}/{file}: Read Topic
+        HEAD /iceberg/files/{topic}/{table}/{kind}/{file}: Read Topic
         DELETE /v1/tier/backups: Alter Cluster
         DELETE /v1/tier/backups/missing: Alter Cluster
         GET /v1/tier/unexplained: Alter Cluster
@@ -307,6 +322,10 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
             );
             path = path[..^"{zxid}".Length] + JsonElement.Parse(znode).GetProperty("stat").GetProperty("mzxid");
         }
+        if (path.EndsWith("/tables", StringComparison.Ordinal))
+        {
+            await CreateTableAsync(name);
+        }
         using var request = new HttpRequestMessage(new HttpMethod(method), Fill(method, path, name));
         if (user is not null)
         {
@@ -349,6 +368,18 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
             : Outcome.Refused;
     }
 
+    private async Task CreateTableAsync(string topic)
+    {
+        CancellationToken stop = TestContext.Current.CancellationToken;
+        using var body = new StringContent("""{"value":"append"}""", Encoding.UTF8, "application/json");
+        string config = $"/v3/clusters/{fixture.ClusterId}/topics/{topic}/configs/streamcoord.table";
+        (await fixture.Silo.Http.PutAsync(config, body, stop)).EnsureSuccessStatusCode();
+        await Poll.ForAsync(
+            () => fixture.Silo.Http.GetStringAsync("/v1/tables", stop),
+            list => list.Contains(topic, StringComparison.Ordinal)
+        );
+    }
+
     // The client that opened a session may use it.
     private async Task OpenSessionAsync(HttpRequestMessage request)
     {
@@ -371,6 +402,9 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
             .Replace("{group}", name, StringComparison.Ordinal)
             .Replace("{partition}", "0", StringComparison.Ordinal)
             .Replace("{offset}", "0", StringComparison.Ordinal)
+            .Replace("{namespace}", "default", StringComparison.Ordinal)
+            .Replace("{table}", name, StringComparison.Ordinal)
+            .Replace("{kind}/{file}", "data/file", StringComparison.Ordinal)
             .Replace("{key}", "k", StringComparison.Ordinal)
             .Replace("{broker}", "1", StringComparison.Ordinal)
             .Replace("{config}", "retention.ms", StringComparison.Ordinal)

@@ -106,6 +106,10 @@ internal sealed partial class HttpAuthentication(
         {
             return;
         }
+        if (IcebergFormat.AppliesTo(context.Request.Path) && TryTakeIcebergTicket(context))
+        {
+            return;
+        }
         try
         {
             if (users.Tokens is { } tokens && ParameterOf(context.Request, "Bearer") is { } token)
@@ -124,6 +128,36 @@ internal sealed partial class HttpAuthentication(
                 failure.IsRetriable ? GatewayErrors.Unavailable(failure.Message) : GatewayErrors.Unauthenticated(failure.Message)
             );
         }
+    }
+
+    // Returns false if the request may have another kind of login.
+    private bool TryTakeIcebergTicket(HttpContext context)
+    {
+        HttpRequest request = context.Request;
+        // PyIceberg sends this when it has no login.
+        if (request.Headers.Authorization == "Bearer None")
+        {
+            request.Headers.Authorization = default;
+            return true;
+        }
+        if (!IcebergFormat.IsFile(request.Path) || !request.Headers.Authorization.ToString().StartsWith("AWS4-", StringComparison.Ordinal))
+        {
+            context.Features.Set(tickets.FindUser(ParameterOf(request, "Bearer"), IcebergFormat.ScopeOfCatalog));
+            return context.Features.Get<TokenUser>() is not null;
+        }
+        // S3's clients sign every request, also with keys that mean nothing.
+        if (request.Headers["X-Amz-Security-Token"].ToString() is not { Length: > 0 } ticket)
+        {
+            request.Headers.Authorization = default;
+            return true;
+        }
+        context.Features.Set(
+            tickets.FindUser(ticket, IcebergFormat.ScopeOfFiles($"{request.RouteValues["topic"]}"))
+                ?? throw new RequestException(
+                    GatewayErrors.Unauthenticated("The session token is wrong or has expired. Load the table again.")
+                )
+        );
+        return true;
     }
 
     private void Admit(HttpContext context)
@@ -206,8 +240,9 @@ internal sealed partial class HttpAuthentication(
 
     // The console needs these to show its sign-in page. Each part of /v1/live is admitted like a request of its own.
     private static bool NeedsLogin(PathString path) =>
-        path.StartsWithSegments("/v1", StringComparison.OrdinalIgnoreCase)
-        && path.Value is not ("/v1/login" or "/v1/login/provider" or "/v1/login/kerberos" or "/v1/me" or "/v1/live");
+        (path.StartsWithSegments("/v1", StringComparison.OrdinalIgnoreCase) || IcebergFormat.AppliesTo(path))
+        && path.Value
+            is not (IcebergFormat.Tokens or "/v1/login" or "/v1/login/provider" or "/v1/login/kerberos" or "/v1/me" or "/v1/live");
 
     private static bool HasNeeds(EndpointMetadataCollection? metadata) =>
         metadata is not null
@@ -250,7 +285,8 @@ internal sealed partial class HttpAuthentication(
     [LoggerMessage(7110, LogLevel.Warning, "Authentication failed for the HTTP client at {ClientHost}: {Reason}")]
     private static partial void LogFailed(ILogger logger, string clientHost, string reason);
 
-    private static (string? User, string? Password) TryReadBasic(string? header)
+    /// <summary>Returns nulls unless the header has a user and a password.</summary>
+    public static (string? User, string? Password) TryReadBasic(string? header)
     {
         if (
             !AuthenticationHeaderValue.TryParse(header, out AuthenticationHeaderValue? value)

@@ -8,26 +8,27 @@ namespace StreamCoord.Gateway.Http;
 
 /// <summary>
 /// Issues and checks the value of the login cookie: user, expiry, the roles of a token if it has any, and signature.
-/// Every silo accepts it, and a new password revokes it.
+/// Every silo accepts it, and a new password revokes it. A ticket with a scope is valid only where that scope is asked for.
 /// </summary>
 internal sealed class LoginTickets(UserDirectory users, TimeProvider time, ISignInProvider? provider = null)
 {
     /// <summary>Neither the provider nor the KDC can revoke a ticket, so their users sign in more often.</summary>
     public static TimeSpan LifetimeOf(bool isOfProvider) => TimeSpan.FromHours(isOfProvider ? 1 : 12);
 
-    public string Issue(string user, IReadOnlySet<string>? roles, bool isOfProvider)
+    public string Issue(string user, IReadOnlySet<string>? roles, bool isOfProvider, string? scope = null)
     {
         long expires = (time.GetUtcNow() + LifetimeOf(isOfProvider)).ToUnixTimeSeconds();
         string claims = string.Create(CultureInfo.InvariantCulture, $"{Encode(user)}.{expires}");
         claims += string.Concat(roles?.Select(role => $".{Encode(role[Role.Prefix.Length..])}") ?? []);
-        return $"{claims}.{Sign(user, claims, isOfProvider)}";
+        return $"{claims}.{Sign(user, InScope(claims, scope), isOfProvider)}";
     }
 
     /// <summary>Returns null for a ticket that is malformed, forged, revoked or expired.</summary>
-    public TokenUser? FindUser(string? ticket)
+    public TokenUser? FindUser(string? ticket, string? scope = null)
     {
         if (
             ticket?.Split('.') is not [var name, var expiry, .. var roles, var signature]
+            || ticket.Contains(' ')
             || !Base64Url.IsValid(name)
             || !long.TryParse(expiry, CultureInfo.InvariantCulture, out long expires)
             || expires <= time.GetUtcNow().ToUnixTimeSeconds()
@@ -40,7 +41,7 @@ internal sealed class LoginTickets(UserDirectory users, TimeProvider time, ISign
         // A user can derive the key of a password login. Roles are therefore accepted only if the provider's key signed them.
         return
             (roles is [] && IsSigned(isOfProvider: false))
-            || ((provider is not null || users.Kerberos is not null) && IsSigned(isOfProvider: true))
+            || ((scope is not null || provider is not null || users.Kerberos is not null) && IsSigned(isOfProvider: true))
             ? new TokenUser(user, DateTimeOffset.FromUnixTimeSeconds(expires))
             {
                 Roles = roles is [] ? null : roles.Select(role => Role.Prefix + Decode(role)).ToHashSet(),
@@ -50,9 +51,12 @@ internal sealed class LoginTickets(UserDirectory users, TimeProvider time, ISign
         bool IsSigned(bool isOfProvider) =>
             CryptographicOperations.FixedTimeEquals(
                 Encoding.UTF8.GetBytes(signature),
-                Encoding.UTF8.GetBytes(Sign(user, ticket[..ticket.LastIndexOf('.')], isOfProvider))
+                Encoding.UTF8.GetBytes(Sign(user, InScope(ticket[..ticket.LastIndexOf('.')], scope), isOfProvider))
             );
     }
+
+    // The claims of a ticket that a caller presents could contain anything, so the signed text of a scope has a form that none has.
+    private static string InScope(string claims, string? scope) => scope is null ? claims : $" {scope} {claims}";
 
     private static string Encode(string text) => Base64Url.EncodeToString(Encoding.UTF8.GetBytes(text));
 

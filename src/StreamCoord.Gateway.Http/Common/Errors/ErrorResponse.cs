@@ -34,6 +34,10 @@ internal static class ErrorResponse
                 context.Response.Headers.Append(HeaderNames.WWWAuthenticate, "Bearer realm=\"StreamCoord\"");
             }
         }
+        if (IcebergFormat.AppliesTo(context.Request.Path))
+        {
+            return IcebergFormat.WriteErrorAsync(context, error);
+        }
         if (RegistryFormat.AppliesTo(context))
         {
             return JsonReply.WriteAsync(

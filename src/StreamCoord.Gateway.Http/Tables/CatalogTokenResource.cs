@@ -1,0 +1,62 @@
+using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.WebUtilities;
+using Microsoft.Extensions.Primitives;
+using StreamCoord.Security;
+
+namespace StreamCoord.Gateway.Http.Tables;
+
+/// <summary>OAuth's client credentials, with which Iceberg clients log in. The client is a user with a password. Thread-safe.</summary>
+internal sealed class CatalogTokenResource(UserDirectory users, LoginTickets tickets, HttpAuthentication authentication)
+{
+    private const int FormBytesMax = 16 * 1024;
+
+    public async Task PostAsync(HttpContext context)
+    {
+        (string? user, string? password) = HttpAuthentication.TryReadBasic(context.Request.Headers.Authorization);
+        if (user is null && await ReadFormAsync(context) is var form)
+        {
+            (user, password) = (form.GetValueOrDefault("client_id"), form.GetValueOrDefault("client_secret"));
+        }
+        // Without access control, a client that is configured with credentials must still work.
+        if (authentication.IsEnabled && (user is null || password is null || !users.Verify(user, password)))
+        {
+            await authentication.DelayFailureAsync(context);
+            await WriteAsync(
+                context,
+                StatusCodes.Status401Unauthorized,
+                new() { ["error"] = "invalid_client", ["error_description"] = "The user or the password is wrong." }
+            );
+            return;
+        }
+        await WriteAsync(
+            context,
+            StatusCodes.Status200OK,
+            new()
+            {
+                ["access_token"] = tickets.Issue(user ?? "", null, isOfProvider: false, IcebergFormat.ScopeOfCatalog),
+                ["token_type"] = "bearer",
+                ["issued_token_type"] = "urn:ietf:params:oauth:token-type:access_token",
+                ["expires_in"] = (int)LoginTickets.LifetimeOf(isOfProvider: false).TotalSeconds,
+            }
+        );
+    }
+
+    private static async Task<Dictionary<string, StringValues>> ReadFormAsync(HttpContext context)
+    {
+        using var reader = new FormReader(context.Request.Body) { ValueCountLimit = 16, ValueLengthLimit = FormBytesMax };
+        try
+        {
+            return await reader.ReadFormAsync(context.RequestAborted);
+        }
+        catch (InvalidDataException tooLarge)
+        {
+            throw new RequestException(GatewayErrors.InvalidRequest($"The form cannot be read: {tooLarge.Message}"));
+        }
+    }
+
+    private static Task WriteAsync(HttpContext context, int status, JsonObject body)
+    {
+        context.Response.Headers.CacheControl = "no-store";
+        return JsonReply.WriteAsync(context, status, json => body.WriteTo(json));
+    }
+}

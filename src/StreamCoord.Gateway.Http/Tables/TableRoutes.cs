@@ -1,0 +1,86 @@
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
+using StreamCoord.Security;
+
+namespace StreamCoord.Gateway.Http.Tables;
+
+/// <summary>The routes that show tables, Iceberg's REST catalog, and the tables' files.</summary>
+internal static class TableRoutes
+{
+    private const string Tag = "Tables";
+    private const string CatalogTag = "Iceberg catalog";
+    private const string Namespaces = $"{IcebergFormat.Catalog}/namespaces";
+    private const string Namespace = $"{Namespaces}/{{namespace}}";
+    private const string Table = $"{Namespace}/tables/{{table}}";
+    private const string File = $"{IcebergFormat.Files}/{{topic}}/{{table}}/{{kind}}/{{file}}";
+
+    private static readonly ApiAnswer NoContent = new(StatusCodes.Status204NoContent, null, "Done, or it exists.");
+
+    public static void AddTableRoutes(this IServiceCollection services) =>
+        services.AddSingleton<CatalogTokenResource>().AddSingleton<CatalogResource>().AddSingleton<TableFileResource>();
+
+    public static void MapTableRoutes(this IEndpointRouteBuilder routes)
+    {
+        const string OfTopic = "/v1/topics/{topic}/table";
+        routes.MapQuery("/v1/tables", TableResource.ListAsync, Tag, "List the Iceberg tables of topics");
+        routes.MapQuery(
+            OfTopic,
+            TableResource.GetAsync,
+            Tag,
+            "Get a table's rows, files, lag and columns",
+            new TopicNeeds(AclOperation.Describe)
+        );
+        routes.Map(
+            "DELETE",
+            OfTopic,
+            TableResource.DeleteAsync,
+            Tag,
+            "Delete a table. If the topic still asks for one, it is built again from the log",
+            new TopicNeeds(AclOperation.Delete),
+            NoContent
+        );
+        MapCatalog(routes, routes.ServiceProvider.GetRequiredService<CatalogResource>());
+        routes.Map(
+            "POST",
+            IcebergFormat.Tokens,
+            routes.ServiceProvider.GetRequiredService<CatalogTokenResource>().PostAsync,
+            CatalogTag,
+            "Exchange a user and password for a token that only the catalog accepts",
+            new ChangesNothing(),
+            new ApiBody(["application/x-www-form-urlencoded"], "client_id and client_secret, unless they are sent with Basic."),
+            Routes.Ok
+        );
+        foreach (string method in (string[])["GET", "HEAD"])
+        {
+            routes.Map(
+                method,
+                File,
+                routes.ServiceProvider.GetRequiredService<TableFileResource>().GetAsync,
+                CatalogTag,
+                "Read a table's file, as from S3 with path-style access",
+                new TopicNeeds(AclOperation.Read),
+                new ApiParameter("Range", "header", "One range of bytes."),
+                new ApiAnswer(StatusCodes.Status200OK, "application/octet-stream", "The file, or with 206 the range.")
+            );
+        }
+    }
+
+    private static void MapCatalog(IEndpointRouteBuilder routes, CatalogResource catalog)
+    {
+        (string Method, string Path, RequestDelegate Handler, string Summary, ApiAnswer Answer)[] all =
+        [
+            ("GET", $"{IcebergFormat.Catalog}/config", CatalogResource.GetConfigAsync, "Get the routes that the catalog has", Routes.Ok),
+            ("GET", Namespaces, CatalogResource.ListNamespacesAsync, "List the namespaces: default and errors", Routes.Ok),
+            ("GET", Namespace, CatalogResource.GetNamespaceAsync, "Get a namespace", Routes.Ok),
+            ("HEAD", Namespace, CatalogResource.CheckNamespaceAsync, "Check that a namespace exists", NoContent),
+            ("GET", $"{Namespace}/tables", CatalogResource.ListTablesAsync, "List the tables that the caller may read", Routes.Ok),
+            ("GET", Table, catalog.LoadTableAsync, "Commit what a table lacks, and get its metadata", Routes.Ok),
+            ("HEAD", Table, CatalogResource.CheckTableAsync, "Check that a table exists", NoContent),
+            ("POST", $"{Table}/metrics", CatalogResource.CheckTableAsync, "Accept and ignore a scan's report", NoContent),
+        ];
+        foreach ((string method, string path, RequestDelegate handler, string summary, ApiAnswer answer) in all)
+        {
+            routes.Map(method, path, handler, CatalogTag, summary, new CallerNeeded(), new ChangesNothing(), answer);
+        }
+    }
+}
