@@ -68,6 +68,12 @@ readonly kubernetes=~/.cache/streamcoord/kubernetes
 if [[ " $* " == *" --soak "* && ! -x $kubernetes/bin/kube-apiserver ]] && command -v micromamba >/dev/null; then
     micromamba create -q -y -p "$kubernetes" -c conda-forge kubernetes-server kubernetes-client etcd >/dev/null || exit 1
 fi
+# Debian has no readers of Iceberg tables. Without them, the tests that compare them with a consumer are skipped.
+readonly iceberg=~/.cache/streamcoord/iceberg trino=~/.cache/streamcoord/trino
+if [[ " $* " == *" --soak "* ]] && command -v micromamba >/dev/null; then
+    [[ -x $iceberg/bin/python ]] || micromamba create -q -y -p "$iceberg" -c conda-forge pyiceberg pyarrow polars >/dev/null || exit 1
+    [[ -x $trino/bin/java ]] || micromamba create -q -y -p "$trino" -c conda-forge trino-server=434 >/dev/null || exit 1
+fi
 # Installing a KDC would start it as a service of this machine, so its packages are only unpacked.
 readonly kerberos=~/.cache/streamcoord/kerberos
 if [[ " $* " == *" --soak "* && ! -d $kerberos ]] && command -v apt-get >/dev/null; then

@@ -180,6 +180,7 @@ internal static class CommandLine
         Add(root, QueueCommands.All());
         Add(root, MirrorCommands.All());
         Add(root, TierCommands.All());
+        Add(root, TableCommands.All());
         Add(root, StorageCommands.All());
         Add(root, QuotaCommands.All());
         Command cluster = Add(root, ClusterCommands.All());

@@ -53,10 +53,12 @@ public sealed class UpgradeTests(SharedCluster shared, PostgreSqlServer server, 
     }
 
     // What an older silo cannot do must be refused until the last one is upgraded, whichever build hosts the topic's grain.
-    private static async Task CheckNewTopicConfigAsync(TestCluster cluster, ClusterNode upgraded, string name)
+    private static async Task CheckNewTopicConfigAsync(TestCluster cluster, ClusterNode upgraded, string name, string value = "true")
     {
         string topics = $"{await cluster.FindClusterPathAsync()}/topics";
-        string body = $$"""{"topic_name":"t{{upgraded.Number}}","validate_only":true,"configs":[{"name":"{{name}}","value":"true"}]}""";
+        string body = $$"""
+            {"topic_name":"t{{upgraded.Number}}","validate_only":true,"configs":[{"name":"{{name}}","value":"{{value}}"}]}
+            """;
         HttpAnswer answer = await cluster.SendUntilAsync(HttpMethod.Post, topics, body, HttpStatusCode.OK, HttpStatusCode.BadRequest);
         TestContext.Current.TestOutputHelper?.WriteLine(answer.Body);
         Assert.Equal(cluster.Nodes.All(node => node.Build is null), answer.Status == HttpStatusCode.OK);
@@ -90,7 +92,7 @@ public sealed class UpgradeTests(SharedCluster shared, PostgreSqlServer server, 
     }
 
     // An older silo would refuse a login with a token. It ignores subscriptions, and is not asked for its clients.
-    private static async Task CheckTokensAndSubscriptionsAsync(TestCluster cluster, ClusterNode upgraded)
+    private static async Task CheckTokensAndSubscriptionsAsync(TestCluster cluster, ClusterNode upgraded, bool isUpgrade)
     {
         string subscription = $"/v1/client-subscriptions/of-{upgraded.Number}";
         Assert.Equal(
@@ -98,8 +100,11 @@ public sealed class UpgradeTests(SharedCluster shared, PostgreSqlServer server, 
             await SendAsync(HttpMethod.Put, subscription, """{"metrics":["*"],"match":["client_id=x"]}""")
         );
         Assert.Equal(HttpStatusCode.OK, await SendAsync(HttpMethod.Get, "/v1/clients", null));
+        // The cluster of one build has authorization, and gives an anonymous caller no token.
         Assert.Equal(
-            cluster.Nodes.All(node => node.Build is null) ? HttpStatusCode.Created : HttpStatusCode.BadRequest,
+            !isUpgrade ? HttpStatusCode.Unauthorized
+                : cluster.Nodes.All(node => node.Build is null) ? HttpStatusCode.Created
+                : HttpStatusCode.BadRequest,
             await SendAsync(HttpMethod.Post, "/v1/tokens", """{"owner":"alice"}""")
         );
 
@@ -169,8 +174,9 @@ public sealed class UpgradeTests(SharedCluster shared, PostgreSqlServer server, 
             await CheckNewTopicConfigAsync(cluster, node, "remote.storage.enable");
             await CheckNewTopicConfigAsync(cluster, node, "streamcoord.delete.finished.jobs");
             await CheckNewTopicConfigAsync(cluster, node, "streamcoord.key.index");
+            await CheckNewTopicConfigAsync(cluster, node, "streamcoord.table", "append");
             await CheckQueuesAsync(cluster, node);
-            await CheckTokensAndSubscriptionsAsync(cluster, node);
+            await CheckTokensAndSubscriptionsAsync(cluster, node, isUpgrade);
             await CheckCommitRuleAsync(cluster, node, isUpgrade);
         }
         await cluster.AwaitCommitRuleAsync(isMajority: true, traffic.TopicId);

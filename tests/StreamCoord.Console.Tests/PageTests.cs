@@ -38,6 +38,7 @@ public sealed class PageTests(SampleCluster sample)
         ("subscriptions", "clients?tab=subscriptions", "No subscriptions"),
         ("balance", "balance", "nothing to balance"),
         ("mirrors", "mirrors", "Mirrors"),
+        ("tables", "tables", "Tables"),
         ("tier", "tier", "This silo has no tier."),
         ("changes", "changes", "/shop/config"),
         ("access", "access", "Authorization is off"),

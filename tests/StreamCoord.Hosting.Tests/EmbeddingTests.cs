@@ -38,6 +38,21 @@ public sealed class EmbeddingTests : IDisposable
     }
 
     [Fact, RunsIn(TestTier.Soak)]
+    public async Task ATable_IsWrittenAndServed()
+    {
+        CancellationToken stop = TestContext.Current.CancellationToken;
+        await using OrleansApp app = await OrleansApp.StartAsync(_data.Path, options => options.Settings["Tables:FreshWaitMs"] = "60000");
+        using var http = new HttpClient { BaseAddress = (await app.Status.Ready).HttpAddress };
+        Dictionary<string, string> configs = new() { ["streamcoord.table"] = "append" };
+        await app.Client.Topics.CreateAsync("orders", 3, configs: configs, cancellationToken: stop);
+
+        await app.ProduceAsync("a", partitions: 3);
+
+        string table = await http.GetStringAsync("/iceberg/v1/namespaces/default/tables/orders", stop);
+        Assert.Contains("\"total-records\":\"3\"", table, StringComparison.Ordinal);
+    }
+
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task TheMetricsOfKafkaClients_GoToTheAppsCollector_AndAreListed()
     {
         CancellationToken stop = TestContext.Current.CancellationToken;

@@ -38,6 +38,7 @@ internal static class DebugCommands
         ("groups.json", "/v1/groups?limit=1000"),
         ("queues.json", "/v1/queues?limit=1000"),
         ("mirrors.json", "/v1/mirrors"),
+        ("tables.json", "/v1/tables"),
         ("tier.json", "/v1/tier"),
         ("decisions.json", "/v1/decisions?limit=1000"),
     ];

@@ -1,0 +1,111 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using StreamCoord.Api;
+using StreamCoord.Api.Models;
+using StreamCoord.Cli.Output;
+
+namespace StreamCoord.Cli.Commands;
+
+/// <summary>Commands that show and delete the Iceberg tables of topics.</summary>
+internal static class TableCommands
+{
+    private static readonly Argument<string> Topic = new("topic") { Description = "The table's topic." };
+
+    public static CommandGroup All() =>
+        new(
+            "tables",
+            "Topics as Iceberg tables. To create one, set streamcoord.table=append on its topic.",
+            [
+                (new Command("list", "List the tables with their rows, files, lag and bad records."), ListAsync),
+                (new Command("describe", "Show a table's state, columns and gaps.") { Topic }, DescribeAsync),
+                (
+                    new Command("attach", "Print the lines with which PyIceberg, Polars, Trino and ClickHouse read a table.") { Topic },
+                    AttachAsync
+                ),
+                (
+                    new Command("delete", "Delete a table. If its topic still asks for one, it is built again from the log.")
+                    {
+                        Topic,
+                        LossConfirmation.Yes,
+                    },
+                    DeleteAsync
+                ),
+            ]
+        );
+
+    private static string PathOf(Invocation call) => $"/v1/topics/{ApiClient.Escape(call.Value(Topic))}/table";
+
+    private static async Task<int> ListAsync(Invocation call)
+    {
+        IReadOnlyList<TableSummary> all = (await call.Gateway.GetAsync<Page<TableSummary>>("/v1/tables", call.Stop)).Items;
+        call.Print(all, () => Print(call, all));
+        return ExitCodes.Done;
+    }
+
+    private static async Task<int> DescribeAsync(Invocation call)
+    {
+        TableDetail detail = await call.Gateway.GetAsync<TableDetail>(PathOf(call), call.Stop);
+        call.Print(detail, () =>
+        {
+            Print(call, [detail.Table]);
+            foreach (TableGap gap in detail.Gaps)
+            {
+                call.Out.WriteLine($"Gap at {DateTimeOffset.FromUnixTimeMilliseconds(gap.AtMs):u}: {gap.Message}");
+            }
+            var columns = new Columns("COLUMN", "TYPE");
+            detail.Columns.ToList().ForEach(column => columns.Add(column.Name, column.Type));
+            call.Out.WriteLine();
+            columns.WriteTo(call.Out);
+        });
+        return ExitCodes.Done;
+    }
+
+    private static async Task<int> AttachAsync(Invocation call)
+    {
+        TableDetail detail = await call.Gateway.GetAsync<TableDetail>(PathOf(call), call.Stop);
+        IReadOnlyList<(string Engine, string Lines)> readers = TableReaders.For(call.Gateway.Address, detail.Table.Topic);
+        call.Print(
+            new JsonObject(readers.Select(each => KeyValuePair.Create(each.Engine, (JsonNode?)each.Lines))),
+            string.Join("\n\n", readers.Select(each => $"{each.Engine}:\n{each.Lines}"))
+        );
+        return ExitCodes.Done;
+    }
+
+    private static async Task<int> DeleteAsync(Invocation call)
+    {
+        TableSummary table = (await call.Gateway.GetAsync<TableDetail>(PathOf(call), call.Stop)).Table;
+        await LossConfirmation.RequireAsync(
+            call,
+            $"This deletes {Counted.Of(table.Rows, "row")}. Those whose records the topic no longer has are lost."
+        );
+        await call.Gateway.SendAsync(HttpMethod.Delete, PathOf(call), null, call.Stop);
+        call.Print(
+            table,
+            $"Deleted the table of '{table.Topic}'.{(table.Mode == "off" ? "" : " It is being built again from the topic.")}"
+        );
+        return ExitCodes.Done;
+    }
+
+    private static void Print(Invocation call, IReadOnlyList<TableSummary> tables)
+    {
+        var columns = new Columns("TOPIC", "MODE", "STATE", "ROWS", "FILES", "SIZE", "LAG", "BAD RECORDS");
+        foreach (TableSummary each in tables)
+        {
+            columns.Add(
+                each.Topic,
+                each.Mode,
+                each.State,
+                each.Rows,
+                each.Files,
+                Amounts.Size(each.SizeBytes),
+                each.Lag ?? (object)"unknown",
+                each.BadRecords
+            );
+        }
+        columns.WriteTo(call.Out);
+        foreach (TableSummary failing in tables.Where(each => each.Problem is not null))
+        {
+            call.Out.WriteLine($"{failing.Topic}: {failing.Problem}");
+        }
+    }
+}

@@ -1,0 +1,200 @@
+using System.Net;
+using StreamCoord.Cli.Tests.Mirrors;
+using StreamCoord.Cli.Tests.Tiering;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Backups;
+
+namespace StreamCoord.Cli.Tests.Tables;
+
+/// <summary>Tables with restarts, backups, the tier, retention and mirrors.</summary>
+[RunsIn(TestTier.Soak)]
+public sealed class TableLifeTests : IDisposable
+{
+    private const string Create = "topics create orders -c streamcoord.table=append";
+
+    private static readonly (string, string) QuickDeletion = ("Tables:DeleteDelayMs", "200");
+
+    private readonly TemporaryDirectory _files = new();
+
+    private string Data => _files.Combine("data");
+
+    private string Tier => _files.Combine("tier");
+
+    public void Dispose() => _files.Dispose();
+
+    [Fact]
+    public async Task ATable_CanBeStopped_Continued_AndBuiltAgain_AndGoesWithItsTopic()
+    {
+        await using Site site = await TableSite.StartAsync(Data, QuickDeletion);
+        Assert.Contains("needs a compacted topic", await site.RefusalOfAsync(Create.Replace("append", "upsert")));
+        await site.RunAsync(Create);
+        await site.WriteAsync("orders", "a");
+        Assert.Equal("0:a", await site.QueryAsync("orders"));
+
+        await site.RunAsync("topics alter orders -c streamcoord.table=off");
+        await site.WriteAsync("orders", "b");
+        Assert.Equal("0:a", await site.QueryAsync("orders"));
+        Assert.Matches("orders +off +stopped +1 +1 .* 1 +0", await site.RunAsync("tables list"));
+        Assert.Contains(
+            "other mode",
+            await site.RefusalOfAsync("topics alter orders -c streamcoord.table=upsert -c cleanup.policy=compact")
+        );
+
+        await site.RunAsync("topics delete-records orders --before latest");
+        await site.RunAsync("topics alter orders -c streamcoord.table=append");
+        await site.WriteAsync("orders", "c");
+        Assert.Equal("0:a 2:c", await site.QueryAsync("orders"));
+        await Poll.ForAsync(() => site.RunAsync("problems"), list => list.Contains("Offsets 1 to 1 of partition 0 were deleted"));
+
+        await site.RunAsync("tables delete orders");
+        Assert.Equal("2:c", await site.QueryAsync("orders"));
+        await site.RunAsync("topics delete orders");
+        await Poll.UntilAsync(() => FilesIn(Path.Combine(Data, "tables")) is []);
+        await site.RunAsync(Create);
+        Assert.Equal("", await site.QueryAsync("orders"));
+    }
+
+    [Fact]
+    public async Task ATableInTheDataDirectory_MovesToANewTier_AndIsBuiltAgainAfterARestore()
+    {
+        await using (Site site = await TableSite.StartAsync(Data))
+        {
+            await WriteRowsThatOnlyTheTableHasAsync(site);
+            await site.RunAsync($"cluster backup {_files.Combine("backup.tar")}");
+        }
+        await using (Site site = await TableSite.StartAsync(Data, ("Tier:Location", Tier), QuickDeletion))
+        {
+            await site.WriteAsync("orders", "c");
+            Assert.Equal("0:a 1:b 2:c", await site.QueryAsync("orders"));
+            await Poll.UntilAsync(() => FilesIn(Path.Combine(Data, "tables")) is []);
+        }
+
+        (await Tool.RunAsync(["backups", "restore", _files.Combine("backup.tar"), "--data", _files.Combine("restored")])).Done();
+        await using Site restored = await TableSite.StartAsync(_files.Combine("restored"));
+        Assert.Equal("1:b", await restored.QueryAsync("orders"));
+        Assert.Contains("built again", await restored.RunAsync("tables describe orders"));
+    }
+
+    [Fact]
+    public async Task ABackup_KeepsTheFiles_AndItsRestoreCopiesThem_WithoutTouchingTheOriginals()
+    {
+        await using (Site site = await TableSite.StartAsync(Data, ("Tier:Location", Tier)))
+        {
+            await WriteRowsThatOnlyTheTableHasAsync(site);
+        }
+        string original = Directory.GetDirectories(Tier).Single();
+        await using (Site site = await TableSite.StartAsync(Data, ("Tier:Location", Tier), ("Backup:Schedule", "@yearly"), QuickDeletion))
+        {
+            await Poll.UntilAsync(() => Directory.GetFiles(Tier, "*.tar").Length == 1);
+            await site.RunAsync("topics delete orders");
+            // Its first commit takes longer than the delay of a deletion.
+            await site.RunAsync(Create.Replace("orders", "other"));
+            await site.LoadAsync("other");
+        }
+        string[] before = FilesIn(original);
+
+        (await Tool.RunAsync(["backups", "restore", Tier, "--data", _files.Combine("restored")])).Done();
+        await using Site restored = await TableSite.StartAsync(_files.Combine("restored"), ("Tier:Location", Tier), QuickDeletion);
+        await restored.WriteAsync("orders", "c");
+
+        Assert.Equal("0:a 1:b 2:c", await restored.QueryAsync("orders"));
+        Assert.Equal(before, FilesIn(original));
+        Directory.Delete(original, recursive: true);
+        Assert.Equal("0:a 1:b 2:c", await restored.QueryAsync("orders"));
+    }
+
+    [Fact]
+    public async Task ACopyOfTheDataDirectory_WritesNothing_UntilItBranchesOff()
+    {
+        await using (Site site = await TableSite.StartAsync(Data, ("Tier:Location", Tier)))
+        {
+            await WriteRowsThatOnlyTheTableHasAsync(site);
+        }
+        (await Tool.RunProcessAsync(new("cp", ["-r", Data, _files.Combine("copy")]), TestContext.Current.CancellationToken)).Done();
+        string[] before = FilesIn(Path.Combine(Directory.GetDirectories(Tier).Single(), "tables"));
+        await using Site copy = await TableSite.StartAsync(_files.Combine("copy"), ("Tier:Location", Tier), QuickDeletion);
+        await copy.WriteAsync("orders", "c");
+        await Poll.ForAsync(() => copy.RunAsync("tables list"), list => list.Contains("storage branch-off"));
+
+        await copy.RunAsync("storage branch-off");
+
+        Assert.Equal("0:a 1:b 2:c", await copy.QueryAsync("orders"));
+        Assert.Equal(before, FilesIn(Path.GetDirectoryName(before[0])!));
+    }
+
+    [Fact]
+    public async Task WhileTheStoreIsAway_ProduceGoesOn_RetentionWaits_AndTheTableCatchesUp()
+    {
+        await using Site site = await TableSite.StartAsync(Data, ("Tier:Location", Tier), ("Tables:FreshWaitMs", "3000"));
+        await site.RunAsync($"{Create} -c segment.bytes=100 -c retention.bytes=1");
+        await Poll.ForAsync(() => site.RunAsync("tables list"), list => list.Contains("running"));
+        Directory.Move(Tier, _files.Combine("away"));
+
+        await site.WriteAsync("orders", "a b c");
+        using HttpClient http = site.Http();
+        using HttpResponseMessage refused = await http.GetAsync(
+            $"{TableSite.Catalog}/namespaces/default/tables/orders",
+            TestContext.Current.CancellationToken
+        );
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, refused.StatusCode);
+        await Poll.ForAsync(() => site.RunAsync("problems"), list => list.Contains("The table of topic 'orders' cannot be written"));
+        await site.Partition("orders").Maintain();
+        Assert.Equal("0:a 1:b 2:c", await site.ReadAsync("orders"));
+
+        Directory.Move(_files.Combine("away"), Tier);
+        await Poll.ForAsync(() => site.QueryAsync("orders"), rows => rows == "0:a 1:b 2:c");
+        await site.Partition("orders").Maintain();
+        Assert.Equal("2:c", await site.ReadAsync("orders"));
+    }
+
+    [Fact]
+    public async Task RecordsThatAreOnlyInABucket_BecomeRowsInIt()
+    {
+        Assert.SkipUnless(S3Server.IsInstalled, S3Server.Missing);
+        await using S3Server s3 = await S3Server.StartAsync();
+        await using Site site = await TieredSite.StartAsync(
+            "s3://backups/prod",
+            null,
+            new(s3.Settings) { ["Tables:FreshWaitMs"] = "120000" }
+        );
+        await site.RunAsync($"topics create orders {TieredSite.NothingLocal}");
+        await site.WriteAsync("orders", "a b");
+        await TieredSite.AwaitLocalStartAsync(site, "orders", 2);
+
+        await site.RunAsync("topics alter orders -c streamcoord.table=append");
+
+        Assert.Equal("0:a 1:b", await site.QueryAsync("orders"));
+    }
+
+    [Fact]
+    public async Task AMirroredTopic_CanHaveATableOfItsOwn()
+    {
+        await using Site source = await TableSite.StartAsync();
+        await using Site target = await TableSite.StartAsync();
+        await source.RunAsync(Create);
+        await source.WriteAsync("orders", "a b");
+        await target.RunAsync($"mirror create old --kafka {source.Kafka} --topic orders");
+        await Poll.ForAsync(
+            () => target.TryAsync("topics alter orders -c streamcoord.table=append"),
+            result => result.Code == ExitCodes.Done
+        );
+
+        await Poll.ForAsync(() => target.QueryAsync("orders"), rows => rows == "0:a 1:b");
+        await target.RunAsync("mirror promote old");
+        await target.WriteAsync("orders", "c");
+
+        Assert.Matches("^0:a 1:b .:c$", await target.QueryAsync("orders"));
+        Assert.Equal(await target.ReadAsync("orders"), await target.QueryAsync("orders"));
+        Assert.DoesNotContain("Gap", await target.RunAsync("tables describe orders"));
+    }
+
+    private static string[] FilesIn(string directory) => [.. Directory.GetFiles(directory, "*", SearchOption.AllDirectories).Order()];
+
+    private static async Task WriteRowsThatOnlyTheTableHasAsync(Site site)
+    {
+        await site.RunAsync(Create);
+        await site.WriteAsync("orders", "a b");
+        await site.LoadAsync("orders");
+        await site.RunAsync("topics delete-records orders --partition 0 --before 1");
+    }
+}
