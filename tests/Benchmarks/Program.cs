@@ -13,6 +13,7 @@ using StreamCoord.Benchmarks.Processing;
 using StreamCoord.Benchmarks.Security;
 using StreamCoord.Benchmarks.Silo;
 using StreamCoord.Benchmarks.Streams;
+using StreamCoord.Benchmarks.Tables;
 using StreamCoord.Benchmarks.Tiering;
 using StreamCoord.Benchmarks.ZNodes;
 using StreamCoord.Benchmarks.ZooKeeper;
@@ -112,6 +113,9 @@ static async Task<int> RunAsync(string[] args)
         case "keys" when args.Length > 1:
             await KeyLoad.RunAsync(args[1]);
             return 0;
+        case "tables" when args.Length > 1:
+            await TableLoad.RunAsync(args[1]);
+            return 0;
         case "recipes" when args.Length > 1:
             await RecipeLoad.RunAsync(args[1]);
             return 0;
@@ -165,6 +169,7 @@ static async Task<int> RunAsync(string[] args)
                 compaction SILO          produce latency while 1 GB is compacted
                 client SILO [DIRECTORY]  produce and consume with the client library, outside and inside a silo
                 keys SILO                produce with and without a key index; lookups in ten million keys; conditional writes
+                tables SILO              Iceberg tables from backlogs of Avro records; acknowledged to visible
                 recipes SILO             locks, and watches of 10,000 sessions
                 streams SILO             Orleans stream events from grain to grain
                 processing SILO          windowed counts over a backlog and at 200,000 events/s
