@@ -77,7 +77,7 @@ public sealed class ExactImportTests : IDisposable
         await AssertContinuesAsync(server.HttpAddress);
     }
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task ARefusedImport_LeavesNothing()
     {
         await using StreamCoordServer server = await StartAsync();

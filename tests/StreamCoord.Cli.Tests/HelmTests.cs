@@ -65,7 +65,7 @@ public sealed partial class HelmTests : IAsyncDisposable
         );
     }
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task EveryOption_Renders_AndASiloAcceptsIt()
     {
         HelmRelease release = await HelmRelease.RenderAsync(

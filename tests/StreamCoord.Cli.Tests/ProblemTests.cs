@@ -34,7 +34,7 @@ public sealed class ProblemTests : IAsyncDisposable
         }
     }
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task AQueue_IsListedWithoutWorkers_AndWithDeadLetters_AndShowsInItsTopic()
     {
         await StartAsync();

@@ -4,7 +4,7 @@ namespace StreamCoord.Cli.Tests;
 
 public sealed class QueueCommandTests(OneSilo silo)
 {
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task Jobs_AreAnsweredCountedAndPutBack()
     {
         await RunAsync("topics create dlq.chores -c errors.deadletterqueue.group.enable=true");

@@ -91,7 +91,7 @@ public sealed class JobTests(SampleCluster sample)
         Assert.Equal(1, tab.Clicks);
     }
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task WhatChangedInAZNode_InThreeClicks_AndRestoredInFive()
     {
         await sample.Api.SendAsync(HttpMethod.Post, "/v1/znodes/colour", new StringContent("blue"), Stop);

@@ -7,7 +7,7 @@ namespace StreamCoord.WebConsole.Tests;
 
 public sealed class MirrorPageTests(SampleCluster sample)
 {
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task AMirror_IsPausedPromotedAndDeleted()
     {
         CancellationToken stop = TestContext.Current.CancellationToken;

@@ -146,7 +146,7 @@ public sealed class PageTests(SampleCluster sample)
         await Expect(tab.Rows("Records")).ToHaveCountAsync(1);
     }
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task ASearch_StopsAtFiveHundredHits_AndContinues()
     {
         await using Tab tab = await sample.OpenAsync("topic?name=orders&match=paid");
@@ -162,7 +162,7 @@ public sealed class PageTests(SampleCluster sample)
         await Expect(tab.Rows("Records")).ToContainTextAsync(["order-507", "order-407", "order-307", "order-207", "order-107", "order-7"]);
     }
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task AZNodeIsEdited_UnlessAnotherClientChangedIt()
     {
         await using Tab tab = await sample.OpenAsync("znodes");

@@ -49,7 +49,7 @@ public sealed class SchemaJobTests(SampleCluster sample)
         }
     }
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task ASchema_IsRegisteredUsedTestedComparedAndDeleted()
     {
         await using Tab tab = await sample.OpenAsync("register");

@@ -73,7 +73,7 @@ public sealed class BackupTests : IDisposable
         );
     }
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task AnArchiveThatWasCutOff_OrDamaged_IsNotStartedOn()
     {
         await using (SiloProcess silo = await StartAsync("data"))

@@ -86,7 +86,7 @@ public sealed class StreamsGroupTests(SiloFixture fixture) : TopicTests(fixture)
         Assert.Contains("is a classic group", (await Client.SendStreamsAsync(StreamsRequests.Join(GroupId, TopicName))).ErrorMessage);
     }
 
-    [Fact, RunsIn(TestTier.Gate)]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task AGroupThatWasClassic_KeepsItsMembersAndTasks_WhenTheSiloIsKilled()
     {
         using var directory = new TemporaryDirectory();

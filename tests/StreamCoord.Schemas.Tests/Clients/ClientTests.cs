@@ -27,7 +27,7 @@ public sealed class ClientTests
     private static readonly string[] Topics = ["avro", "json", "protobuf"];
     private static readonly RecordSchema Resolved = (RecordSchema)RecordSchema.Parse(AvroOrder.Replace("\"shop.Item\"", AvroItem));
 
-    [Fact]
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task Python_SharesSubjectsWithDotNet()
     {
         string python = Path.Combine(

@@ -51,7 +51,7 @@ public sealed class CuratorTests(ServicePair pair, CuratorRecipes recipes)
             "simpleQueue",
         ];
 
-    [Theory]
+    [Theory, RunsIn(TestTier.Soak)]
     [MemberData(nameof(Cases))]
     public async Task ARecipe_Works(string name)
     {
