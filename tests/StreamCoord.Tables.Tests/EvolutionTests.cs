@@ -101,6 +101,19 @@ public sealed class EvolutionTests
     }
 
     [Fact]
+    public async Task AProtobufFieldWithAnotherNumber_GetsAnotherColumn()
+    {
+        await WriteAsync(Register("int32 a = 1;"), "{'a':1}");
+        await WriteAsync(Register("int32 a = 2;"), "{'a':2}");
+        await WriteAsync(Register("int32 x = 1; int32 a = 2;"), "{'x':3,'a':4}");
+
+        Assert.Equal(["x:int", "a_v2:int"], new TableScan(_cluster).Columns);
+        Assert.Equal(["""{"a":1}""", """{"a_v2":2}""", """{"x":3,"a_v2":4}"""], new TableScan(_cluster).ReadValues());
+
+        int Register(string fields) => _cluster.Topic.Register($$"""syntax = "proto3"; message M { {{fields}} }""", SchemaType.Protobuf);
+    }
+
+    [Fact]
     public async Task NamesThatReadersConfuse_AreChanged()
     {
         string[] names = ["id", "ID", "a.b", "kafka_offset", "kafka_value", "_pos", ""];

@@ -60,10 +60,18 @@ internal sealed class SchemaEvolution
         {
             foreach ((int i, Source field) in fields.Index().Where(each => matches[each.Index] < 0))
             {
-                matches[i] = candidates(field).FirstOrDefault(position => Accepts(columns[position], field) && taken.Add(position), -1);
+                matches[i] = candidates(field)
+                    .FirstOrDefault(at => Accepts(columns[at], field) && !HasOtherNumber(columns[at], field) && taken.Add(at), -1);
             }
         }
     }
+
+    // A Protobuf field is its number. If one column took two numbers of a message, a later schema could use both.
+    private static bool HasOtherNumber(Column column, Source field) =>
+        field.Tag is { } tag
+        && column.Sources.Any(source =>
+            source != tag && source.AsSpan().StartsWith(tag.AsSpan(0, tag.IndexOf('#', StringComparison.Ordinal) + 1))
+        );
 
     private Column BindFields(Column parent, IReadOnlyList<Source> fields)
     {
