@@ -46,6 +46,9 @@ internal sealed record TableState
     /// <summary>For each partition, the leader epoch of the last batch that was read, or -1.</summary>
     public ImmutableArray<int> Epochs { get; init; } = [];
 
+    /// <summary>For each partition, its end when the table began it. Records that are missing below that were never the table's.</summary>
+    public ImmutableArray<long> FirstEnds { get; init; } = [];
+
     /// <summary>The newest reasons why the table differs from what was written to the topic.</summary>
     public ImmutableArray<TableGap> Gaps { get; init; } = [];
 

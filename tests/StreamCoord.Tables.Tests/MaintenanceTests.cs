@@ -134,6 +134,19 @@ public sealed class MaintenanceTests
     }
 
     [Fact]
+    public async Task RecordsThatWereCompacted_AreReported_ButNotThoseFromBeforeTheTable()
+    {
+        for (int round = 0; round < 2; round++)
+        {
+            Enumerable.Range(0, 3).ToList().ForEach(_ => Log.Append([("key", [1])]));
+            Log.Compact(Log.End - 2);
+            await _cluster.DrainAsync();
+        }
+
+        Assert.StartsWith("Records of partition 0 from offset 4 on were compacted", Assert.Single(_cluster.State!.Gaps).Message);
+    }
+
+    [Fact]
     public async Task ARestoredTableWithoutItsFiles_IsBuiltAgain_ButOneThatLostThemInPlaceIsNot()
     {
         Log.Append([(null, [1])]);

@@ -20,6 +20,11 @@ internal sealed class BacklogReader(TableContext context, TableState state, IRea
     [
         .. state.Epochs.Concat(Enumerable.Repeat(-1, Math.Max(partitions.Count, state.Offsets.Length) - state.Epochs.Length)),
     ];
+    private readonly long[] _firstEnds =
+    [
+        .. Enumerable.Range(0, Math.Max(partitions.Count, state.Offsets.Length)).Select(each => state.FirstEnds.ElementAtOrDefault(each)),
+    ];
+    private readonly HashSet<int> _withHoles = [];
     private readonly List<string> _gaps = [];
     private readonly Queue<int> _pending = [];
     private long _readBytes;
@@ -38,6 +43,7 @@ internal sealed class BacklogReader(TableContext context, TableState state, IRea
         {
             Offsets = [.. _offsets],
             Epochs = [.. _epochs],
+            FirstEnds = [.. _firstEnds],
         };
 
     /// <summary>Finds where to continue in each partition.</summary>
@@ -50,6 +56,7 @@ internal sealed class BacklogReader(TableContext context, TableState state, IRea
             PartitionDescription log = partitions[partition];
             if (Succeeded(partition, log.Error, log.Message) && await TryFollowLeaderAsync(partition, verified))
             {
+                _firstEnds[partition] = _offsets[partition] == TableState.NotBegun ? log.LogEndOffset.Value : _firstEnds[partition];
                 SkipDeleted(partition, log.LogStartOffset);
                 Resume(partition);
             }
@@ -137,6 +144,19 @@ internal sealed class BacklogReader(TableContext context, TableState state, IRea
         _offsets[partition] = Math.Max(_offsets[partition], start.Value);
     }
 
+    // Compaction waits for the table, but not while it is off or too far behind.
+    private void SkipCompacted(int partition, long next)
+    {
+        if (next > _offsets[partition] && next > _firstEnds[partition] && _withHoles.Add(partition))
+        {
+            _gaps.Add(
+                $"Records of partition {partition} from offset {_offsets[partition]} on were compacted before the table had them."
+                    + (context.IsUpsert ? " Keys that were deleted may still have rows. Delete the table to build it again." : "")
+            );
+        }
+        _offsets[partition] = Math.Max(_offsets[partition], next);
+    }
+
     private void Take(int partition, FetchReply read, RecordTranslator translator)
     {
         long before = _offsets[partition];
@@ -167,12 +187,14 @@ internal sealed class BacklogReader(TableContext context, TableState state, IRea
                 return;
             }
             _epochs[partition] = header.LeaderEpoch.Value;
+            SkipCompacted(partition, header.BaseOffset.Value);
             bool isHidden = committed.IsDropped(header, rest.Span) || header.IsControl;
             if (!isHidden && !TryTakeRecords(partition, rest, translator))
             {
                 return;
             }
-            _offsets[partition] = Math.Max(_offsets[partition], header.NextOffset.Value);
+            _offsets[partition] = isHidden ? Math.Max(_offsets[partition], header.NextOffset.Value) : _offsets[partition];
+            SkipCompacted(partition, header.NextOffset.Value);
         }
     }
 
@@ -187,6 +209,7 @@ internal sealed class BacklogReader(TableContext context, TableState state, IRea
                 {
                     return false;
                 }
+                SkipCompacted(partition, record.Offset.Value);
                 translator.Add(partition, record);
                 _offsets[partition] = record.Offset.Value + 1;
             }

@@ -126,6 +126,9 @@ internal sealed class MemoryPartition
         }
     }
 
+    /// <summary>Removes a batch, as compaction does.</summary>
+    public void Compact(long offset) => _batches.RemoveAll(batch => batch.Header.BaseOffset.Value == offset);
+
     /// <summary>Elects a leader that lacks the batches from an offset on.</summary>
     public void ElectUncleanly(long end)
     {
