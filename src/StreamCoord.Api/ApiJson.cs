@@ -26,6 +26,7 @@ namespace StreamCoord.Api;
 [JsonSerializable(typeof(Page<TierPartitionDetail>))]
 [JsonSerializable(typeof(Page<TableSummary>))]
 [JsonSerializable(typeof(TableDetail))]
+[JsonSerializable(typeof(TableVerification))]
 [JsonSerializable(typeof(TierSummary))]
 [JsonSerializable(typeof(TierVerification))]
 [JsonSerializable(typeof(UnexplainedObjects))]

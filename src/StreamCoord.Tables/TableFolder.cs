@@ -18,8 +18,16 @@ internal sealed class TableFolder(IObjectStore store, string prefix)
     public async Task<byte[]> ReadAsync(TableFile file, CancellationToken stop)
     {
         byte[] content = new byte[file.SizeBytes];
-        await ReadAsync(file, 0, content, stop);
-        return content;
+        try
+        {
+            await ReadAsync(file, 0, content, stop);
+            return content;
+        }
+        catch (FileNotFoundException missing)
+        {
+            string advice = "Restore it, or build the table again from the topic with 'streamcoord tables delete'.";
+            throw new FileNotFoundException($"{missing.Message} {advice}", prefix + file, missing);
+        }
     }
 
     public IAsyncEnumerable<TableFile> ListAsync(CancellationToken stop) =>

@@ -24,6 +24,9 @@ public interface ITables
     /// <summary>Returns null unless the name can be that of a file of the topic's table.</summary>
     Task<TableFileReader?> OpenFileAsync(string topic, string table, string name);
 
+    /// <summary>Reads and checks the files of a table's current snapshot. Returns null if there is no table.</summary>
+    Task<TableCheck?> VerifyAsync(string topic, CancellationToken cancellationToken);
+
     /// <summary>Deletes a table. If its topic still asks for one, that is built from the log. Returns false if there was none.</summary>
     Task<bool> DeleteAsync(string topic);
 }
@@ -60,6 +63,12 @@ public sealed record TableStatus(string Topic, string Mode)
     /// <summary>The newest reasons why it differs from what was written to the topic.</summary>
     public IReadOnlyList<(long AtMs, string Message)> Gaps { get; init; } = [];
 }
+
+/// <summary>What a check of a table's files has found.</summary>
+/// <param name="Files">The intact data and delete files.</param>
+/// <param name="SizeBytes">Their size.</param>
+/// <param name="Problems">The first files that are missing or damaged.</param>
+public sealed record TableCheck(int Files, long SizeBytes, IReadOnlyList<string> Problems);
 
 /// <summary>One version of an Iceberg table.</summary>
 /// <param name="MetadataLocation">The path of its metadata file.</param>

@@ -32,3 +32,6 @@ public sealed record TableColumn(string Name, string Type);
 
 /// <summary>A reason why a table differs from what was written to its topic, and when that was noticed.</summary>
 public sealed record TableGap(long AtMs, string Message);
+
+/// <summary>The number and size of a table's intact files, and what is wrong with the first of the others.</summary>
+public sealed record TableVerification(string Topic, int Files, long SizeBytes, IReadOnlyList<string> Problems);

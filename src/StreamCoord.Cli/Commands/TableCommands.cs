@@ -6,10 +6,16 @@ using StreamCoord.Cli.Output;
 
 namespace StreamCoord.Cli.Commands;
 
-/// <summary>Commands that show and delete the Iceberg tables of topics.</summary>
+/// <summary>Commands that show, verify and delete the Iceberg tables of topics.</summary>
 internal static class TableCommands
 {
     private static readonly Argument<string> Topic = new("topic") { Description = "The table's topic." };
+
+    private static readonly Argument<string?> AnyTopic = new("topic")
+    {
+        Description = "Only this topic's table.",
+        Arity = ArgumentArity.ZeroOrOne,
+    };
 
     public static CommandGroup All() =>
         new(
@@ -22,6 +28,7 @@ internal static class TableCommands
                     new Command("attach", "Print the lines with which PyIceberg, Polars, Trino and ClickHouse read a table.") { Topic },
                     AttachAsync
                 ),
+                (new Command("verify", "Let a silo read and check the files of the tables.") { AnyTopic }, VerifyAsync),
                 (
                     new Command("delete", "Delete a table. If its topic still asks for one, it is built again from the log.")
                     {
@@ -33,7 +40,9 @@ internal static class TableCommands
             ]
         );
 
-    private static string PathOf(Invocation call) => $"/v1/topics/{ApiClient.Escape(call.Value(Topic))}/table";
+    private static string PathOf(Invocation call) => PathOf(call.Value(Topic));
+
+    private static string PathOf(string topic) => $"/v1/topics/{ApiClient.Escape(topic)}/table";
 
     private static async Task<int> ListAsync(Invocation call)
     {
@@ -69,6 +78,25 @@ internal static class TableCommands
             string.Join("\n\n", readers.Select(each => $"{each.Engine}:\n{each.Lines}"))
         );
         return ExitCodes.Done;
+    }
+
+    private static async Task<int> VerifyAsync(Invocation call)
+    {
+        IEnumerable<string> topics = call.Value(AnyTopic) is { } one
+            ? [one]
+            : (await call.Gateway.GetAsync<Page<TableSummary>>("/v1/tables", call.Stop)).Items.Select(table => table.Topic);
+        List<TableVerification> all = [];
+        foreach (string topic in topics)
+        {
+            all.Add(await call.Gateway.SendAsync<TableVerification>(HttpMethod.Post, $"{PathOf(topic)}:verify", null, call.Stop));
+        }
+        string[] problems = [.. all.SelectMany(each => each.Problems.Select(problem => $"{each.Topic}: {problem}"))];
+        string intact = $"Intact: {Counted.Of(all.Sum(each => each.Files), "file")}, {Amounts.Size(all.Sum(each => each.SizeBytes))}.";
+        string[] advice = problems is []
+            ? []
+            : ["Restore the others, or build a table again from its topic with 'streamcoord tables delete'."];
+        call.Print(all, string.Join(call.Out.NewLine, [.. problems, intact, .. advice]));
+        return problems is [] ? ExitCodes.Done : ExitCodes.Damaged;
     }
 
     private static async Task<int> DeleteAsync(Invocation call)

@@ -28,7 +28,10 @@ internal static class TierCommands
                     StatusAsync
                 ),
                 (
-                    new Command("verify", "Let a silo check every object, and upload a damaged one again from a disk.") { Topic },
+                    new Command("verify", "Let a silo check the objects with records, and upload a damaged one again from a disk.")
+                    {
+                        Topic,
+                    },
                     VerifyAsync
                 ),
                 (

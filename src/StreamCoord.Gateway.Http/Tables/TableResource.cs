@@ -4,7 +4,7 @@ using StreamCoord.Tables;
 
 namespace StreamCoord.Gateway.Http.Tables;
 
-/// <summary>Shows and deletes tables.</summary>
+/// <summary>Shows, verifies and deletes tables.</summary>
 internal static class TableResource
 {
     public static async Task<Page<TableSummary>> ListAsync(HttpContext context)
@@ -39,6 +39,14 @@ internal static class TableResource
             [.. columns.Select(column => new TableColumn(column.Name, column.Type))],
             [.. table.Gaps.Select(gap => new TableGap(gap.AtMs, gap.Message))]
         );
+    }
+
+    public static async Task<TableVerification> VerifyAsync(HttpContext context)
+    {
+        string topic = RequestParameters.Topic(context);
+        TableCheck check = await context.CallTablesAsync(tables => tables.VerifyAsync(topic, context.RequestAborted))
+            ?? throw TableCalls.NoTable(topic);
+        return new(topic, check.Files, check.SizeBytes, check.Problems);
     }
 
     public static async Task DeleteAsync(HttpContext context)

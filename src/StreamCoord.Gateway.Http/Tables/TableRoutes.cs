@@ -30,6 +30,15 @@ internal static class TableRoutes
             "Get a table's rows, files, lag and columns",
             new TopicNeeds(AclOperation.Describe)
         );
+        routes.MapModel(
+            "POST",
+            $"{OfTopic}:verify",
+            TableResource.VerifyAsync,
+            Tag,
+            "Read and check the files of a table's current snapshot",
+            new ClusterNeeds(AclOperation.Alter),
+            new ChangesNothing()
+        );
         routes.Map(
             "DELETE",
             OfTopic,

@@ -18,7 +18,7 @@ internal sealed class PositionDeletes
     // Writing this many positions again costs less than another file does.
     private const int AbsorbedRows = 10_000;
 
-    private static readonly Column Schema = KafkaColumns.Initial with
+    public static readonly Column Schema = KafkaColumns.Initial with
     {
         Children =
         [

@@ -34,7 +34,7 @@ public sealed partial class ReaderTests
         await using Site site = await TableSite.StartAsync();
         string page = await File.ReadAllTextAsync(RepositoryFiles.PathOf("docs/tables.md"), Stop);
 
-        Assert.Equal(8, Step().Count(page));
+        Assert.Equal(9, Step().Count(page));
         foreach (GroupCollection step in Step().Matches(page).Select(match => match.Groups))
         {
             string printed = step["python"].Success

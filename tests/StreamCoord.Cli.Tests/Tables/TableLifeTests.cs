@@ -148,6 +148,52 @@ public sealed class TableLifeTests : IDisposable
     }
 
     [Fact]
+    public async Task Verify_FindsALostAndADamagedFile_AndDeletingTheTableRepairsThem()
+    {
+        await using Site site = await TableSite.StartAsync(Data);
+        await site.RunAsync($"{Create.Replace("append", "upsert")} -c cleanup.policy=compact");
+        foreach (string batch in (string[])["a,b", "a", "c"])
+        {
+            await site.WriteAsync("orders", batch);
+            await site.LoadAsync("orders");
+        }
+        Assert.StartsWith("Intact: 4 files", await site.RunAsync("tables verify"));
+        string[] files = [.. FilesIn(Path.Combine(Data, "tables")).Where(file => file.EndsWith(".parquet", StringComparison.Ordinal))];
+        File.Delete(files[0]);
+        byte[] content = File.ReadAllBytes(files[^1]);
+        Array.Fill<byte>(content, 0xFF, startIndex: 24, count: 8);
+        File.WriteAllBytes(files[^1], content);
+
+        ToolResult found = await site.TryAsync("tables verify orders");
+
+        Assert.Equal(ExitCodes.Damaged, found.Code);
+        Assert.Contains($"{Path.GetFileName(files[0])} is missing", found.Out);
+        Assert.Contains($"{Path.GetFileName(files[^1])} is damaged", found.Out);
+        await site.RunAsync("tables delete orders");
+        Assert.Equal("1:b 2:a 3:c", await site.QueryAsync("orders"));
+    }
+
+    [Fact]
+    public async Task WhileATableIsOff_CompactionDoesNotWait_AndTheGapIsReported()
+    {
+        await using Site site = await TableSite.StartAsync(Data);
+        await site.RunAsync($"{Create} -c cleanup.policy=compact -c segment.bytes=100 -c min.cleanable.dirty.ratio=0");
+        await site.LoadAsync("orders");
+        await site.RunAsync("topics alter orders -c streamcoord.table=off");
+        await site.WriteAsync("orders", "a a a b");
+        await Poll.UntilAsync(async () =>
+        {
+            await site.Partition("orders").Maintain();
+            return await site.ReadAsync("orders") == "2:a 3:b";
+        });
+
+        await site.RunAsync("topics alter orders -c streamcoord.table=append");
+
+        Assert.Equal("2:a 3:b", await site.QueryAsync("orders"));
+        Assert.Contains("before the table had them", await site.RunAsync("tables describe orders"));
+    }
+
+    [Fact]
     public async Task RecordsThatAreOnlyInABucket_BecomeRowsInIt()
     {
         Assert.SkipUnless(S3Server.IsInstalled, S3Server.Missing);

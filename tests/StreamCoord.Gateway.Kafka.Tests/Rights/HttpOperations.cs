@@ -58,6 +58,7 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
         GET /v1/tier: Describe Cluster
         GET /v1/tables: shown Describe Topic
         GET /v1/topics/{topic}/table: Describe Topic
+        POST /v1/topics/{topic}/table:verify: Alter Cluster
         DELETE /v1/topics/{topic}/table: Delete Topic
         GET /iceberg/v1/config: open
         POST /iceberg/v1/oauth/tokens: login
@@ -373,11 +374,10 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
         CancellationToken stop = TestContext.Current.CancellationToken;
         using var body = new StringContent("""{"value":"append"}""", Encoding.UTF8, "application/json");
         string config = $"/v3/clusters/{fixture.ClusterId}/topics/{topic}/configs/streamcoord.table";
-        (await fixture.Silo.Http.PutAsync(config, body, stop)).EnsureSuccessStatusCode();
-        await Poll.ForAsync(
-            () => fixture.Silo.Http.GetStringAsync("/v1/tables", stop),
-            list => list.Contains(topic, StringComparison.Ordinal)
-        );
+        using var admin = new HttpClient { BaseAddress = fixture.Silo.Http.BaseAddress };
+        admin.DefaultRequestHeaders.Authorization = new("Basic", Convert.ToBase64String("admin:admin-secret"u8));
+        (await admin.PutAsync(config, body, stop)).EnsureSuccessStatusCode();
+        await Poll.ForAsync(() => admin.GetStringAsync("/v1/tables", stop), list => list.Contains(topic, StringComparison.Ordinal));
     }
 
     // The client that opened a session may use it.

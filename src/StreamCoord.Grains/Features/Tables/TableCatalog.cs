@@ -6,6 +6,7 @@ using StreamCoord.Grains.Topics;
 using StreamCoord.Partitions;
 using StreamCoord.Tables;
 using StreamCoord.Tables.Iceberg;
+using StreamCoord.Tables.Maintenance;
 
 namespace StreamCoord.Grains.Tables;
 
@@ -99,6 +100,20 @@ internal sealed class TableCatalog(TableServices services, TableTopics topics, T
         }
         TableFolder folder = services.Stores.Open(state.Owner, state.Id);
         return new TableFileReader(file.SizeBytes, (position, target, stop) => folder.ReadAsync(file, position, target, stop));
+    }
+
+    public async Task<TableCheck?> VerifyAsync(string topic, CancellationToken cancellationToken)
+    {
+        await services.Nodes.SyncAsync();
+        (TableTopic, int, TableState? State)? found = await FindAsync(topic);
+        if (found?.State is not { } state)
+        {
+            return found is null ? null : new TableCheck(0, 0, []);
+        }
+        var verifier = new TableVerifier(services.Stores.Open(state.Owner, state.Id), services.Threads.RunAsync, cancellationToken);
+        return TableLibraries.FindObstacle() is { } obstacle
+            ? throw new TableException(obstacle)
+            : await services.Checks.RunAsync(() => verifier.RunAsync(state), cancellationToken);
     }
 
     public async Task<bool> DeleteAsync(string topic)

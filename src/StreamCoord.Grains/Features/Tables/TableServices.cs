@@ -25,6 +25,9 @@ internal sealed record TableServices(
     /// <summary>Opening an upsert table, or copying a restored one, holds one file at a time.</summary>
     public SemaphoreSlim Openings { get; } = new(2);
 
+    /// <summary>A verification holds one file at a time.</summary>
+    public SemaphoreSlim Checks { get; } = new(1);
+
     public TableContext ContextOf(TableTopic topic, TablePartitions partitions) =>
         new(topic.Name, partitions, Nodes.LedgerOf(topic), Stores, Options)
         {

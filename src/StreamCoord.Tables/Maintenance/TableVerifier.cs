@@ -1,0 +1,63 @@
+using StreamCoord.Tables.Iceberg;
+using StreamCoord.Tables.Parquet;
+using StreamCoord.Tables.Upserts;
+
+namespace StreamCoord.Tables.Maintenance;
+
+/// <summary>Reads every file of a table's current snapshots, one at a time, and checks the pages' checksums. Single use.</summary>
+/// <param name="folder">The table's files.</param>
+/// <param name="compute">See <see cref="TableContext.Compute"/>.</param>
+/// <param name="stop">Cancels the reads.</param>
+internal sealed class TableVerifier(TableFolder folder, Func<Action, Task> compute, CancellationToken stop)
+{
+    private const int ProblemsMax = 100;
+
+    private readonly List<string> _problems = [];
+    private int _files;
+    private long _sizeBytes;
+
+    /// <exception cref="IOException">The store is unavailable.</exception>
+    public async Task<TableCheck> RunAsync(TableState state)
+    {
+        foreach (TableFile metadata in new[] { state.Rows?.Metadata, state.Errors?.Metadata }.OfType<TableFile>())
+        {
+            IcebergTable? table = null;
+            await CheckAsync(metadata, async () => table = await IcebergTable.ReadAsync(folder, metadata, stop));
+            foreach (DataFile file in (table?.Files ?? []).TakeWhile(_ => _problems.Count < ProblemsMax))
+            {
+                await CheckAsync(file.Name, () => ReadRowsAsync(file, file.IsDeletes ? PositionDeletes.Schema : table!.Metadata.Schema));
+            }
+        }
+        return new(_files, _sizeBytes, _problems);
+    }
+
+    private async Task ReadRowsAsync(DataFile file, Columns.Column schema)
+    {
+        byte[] content = await folder.ReadAsync(file.Name, stop);
+        await compute(() =>
+        {
+            long rows = ParquetInput.Read(content, schema).Sum(group => (long)group.Count);
+            _ = rows == file.Rows ? rows : throw new InvalidDataException($"It has {rows} rows instead of {file.Rows}.");
+        });
+        (_files, _sizeBytes) = (_files + 1, _sizeBytes + content.Length);
+    }
+
+    private async Task CheckAsync(TableFile file, Func<Task> read)
+    {
+        try
+        {
+            await read();
+        }
+        catch (FileNotFoundException missing)
+        {
+            _problems.Add($"The file {missing.FileName} is missing.");
+        }
+        // The libraries have no common exception for malformed input.
+        catch (Exception damage) when (damage is EndOfStreamException or not (IOException or OperationCanceledException))
+        {
+            _problems.Add(
+                $"The file {file}{(file.Extension == TableFile.Parquet ? "" : ", or one of its manifests,")} is damaged: {damage.Message}"
+            );
+        }
+    }
+}
