@@ -32,7 +32,7 @@ public sealed record KeyIndexSummary(
     public string Describe() =>
         State == "off"
             ? "off."
-            : $"{State}, {Counted.Of(Entries, "entry", "entries")}, {Amounts.Size(SizeBytes)}."
+            : $"{State}, {Counted.Of(Entries, "entry", "entries")}, {Amounts.Size(SizeBytes)} on disk."
                 + (LagOffsets > 0 ? $" {Counted.Of(LagOffsets, "offset is", "offsets are")} not indexed yet." : "")
                 + (
                     Partitions.FirstOrDefault(each => each.Problem is not null) is { } bad

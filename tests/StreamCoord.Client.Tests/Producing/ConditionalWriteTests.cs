@@ -158,6 +158,30 @@ public sealed class ConditionalWriteTests(InsideSilo silo) : IClassFixture<Insid
     }
 
     [Fact]
+    public async Task ALostBatch_EndsInConflicts_OnceAnotherWriterHasPassedItsOffset()
+    {
+        await using Producer producer = await BeginBatchAsync("passed");
+        await using Producer other = silo.Client.CreateProducer(new ProducerOptions { LingerMs = 0 });
+        Task<DeliveryReport>[] calls =
+        [
+            producer.ProduceAsync("passed", Record("taken", "one"), Offset.Zero, Stop).AsTask(),
+            producer.ProduceAsync("passed", Record("taken", "two"), Offset.Zero, Stop).AsTask(),
+        ];
+        int attempts = 0;
+        // The first attempt is lost. The second is refused only because its two calls conflict, and the third has only one of them.
+        silo.Gate.BeforeAppend = request =>
+            (request.Conditions == ConditionHandling.Required ? ++attempts : 0) switch
+            {
+                1 => throw new TimeoutException("The request is lost."),
+                3 => Task.Run(() => other.ProduceAsync("passed", Record("taken", "other"), Stop).AsTask()),
+                _ => Task.CompletedTask,
+            };
+        silo.Gate.Open();
+
+        Assert.Equal(["conflict at 1", "conflict at 1"], await OutcomesAsync(calls));
+    }
+
+    [Fact]
     public async Task ARefusedRetry_IsNoConflict_WhileItsFirstAttemptCanStillBeWritten()
     {
         await using Producer producer = await BeginBatchAsync("doubt");
