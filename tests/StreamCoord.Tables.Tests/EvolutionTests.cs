@@ -114,6 +114,21 @@ public sealed class EvolutionTests
     }
 
     [Fact]
+    public async Task ANewTable_NamesItsColumns_AsIfItHadSeenEveryVersion()
+    {
+        _cluster.Topic.Register("""{"properties":{"price":{"type":"integer"}}}""", SchemaType.Json);
+        int last = _cluster.Topic.Register(
+            """{"properties":{"price":{"type":"string"},"at":{"type":"string","format":"date-time"}}}""",
+            SchemaType.Json
+        );
+
+        await WriteAsync(last, "{'price':'low','at':'2024-12-31T23:59:59.99999999Z'}");
+
+        Assert.Equal(["price:long", "price_v2:string", "at:timestamptz"], new TableScan(_cluster).Columns);
+        Assert.Equal(["""{"price_v2":"low","at":"2024-12-31T23:59:59.9999990Z"}"""], new TableScan(_cluster).ReadValues());
+    }
+
+    [Fact]
     public async Task NamesThatReadersConfuse_AreChanged()
     {
         string[] names = ["id", "ID", "a.b", "kafka_offset", "kafka_value", "_pos", ""];

@@ -56,18 +56,19 @@ public sealed class MaintenanceTests
             """
             {"type":"record","name":"R","fields":[{"name":"s","type":"string"},{"name":"f","type":"float"},
             {"name":"long_text","type":"string"},
-            {"name":"d","type":{"type":"bytes","logicalType":"decimal","precision":20}}]}
+            {"name":"d","type":{"type":"bytes","logicalType":"decimal","precision":20}},
+            {"name":"debt","type":{"type":"bytes","logicalType":"decimal","precision":20}}]}
             """
         );
         Log.Append([
-            (null, _cluster.Topic.Encode(id, $$"""{"s":"😀","f":"NaN","long_text":"{{new string('x', 100)}}","d":-129}""")),
-            (null, _cluster.Topic.Encode(id, """{"s":"ﬁ","f":1,"long_text":"","d":128}""")),
+            (null, _cluster.Topic.Encode(id, $$"""{"s":"😀","f":"NaN","long_text":"{{new string('x', 100)}}","d":127,"debt":-129}""")),
+            (null, _cluster.Topic.Encode(id, """{"s":"ﬁ","f":1,"long_text":"","d":128,"debt":1}""")),
         ]);
 
         await _cluster.DrainAsync();
 
         GenericRecord file = Assert.Single(new TableScan(_cluster).Files);
-        Assert.Equal("1:00000000 2:0000000000000000 3:40420F0000000000 11:EFAC81 12:0000803F 14:FF7F", BoundsOf("lower_bounds"));
+        Assert.Equal("1:00000000 2:0000000000000000 3:40420F0000000000 11:EFAC81 12:0000803F 14:7F", BoundsOf("lower_bounds"));
         Assert.Equal("1:00000000 2:0100000000000000 3:40420F0000000000 11:F09F9880 12:0000803F 14:0080", BoundsOf("upper_bounds"));
         Assert.Contains(_cluster.Objects.Values, content =>
             Encoding.Latin1.GetString(content).Contains("\"logicalType\":\"map\"", StringComparison.Ordinal)

@@ -62,7 +62,7 @@ internal sealed record Column(int Id, string Name, ColumnType Type)
     /// <summary>The names, aliases and Protobuf numbers of the records' fields that have filled it.</summary>
     public ImmutableArray<string> Sources { get; init; } = [];
 
-    /// <summary>The id of the schema that gave it its name. Only a later schema renames it.</summary>
+    /// <summary>The rank of the schema that gave it its name. Only a later schema renames it.</summary>
     public int NamedBy { get; init; }
 
     /// <summary>This column and all below it, parents first.</summary>

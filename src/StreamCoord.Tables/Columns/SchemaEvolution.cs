@@ -13,20 +13,20 @@ internal sealed class SchemaEvolution
     /// <summary>Each row takes memory and time for every column, whether it has a value or not.</summary>
     public const int ColumnsMax = 4_000;
 
-    private readonly int _schemaId;
+    private readonly int _rank;
     private int _lastId;
 
-    private SchemaEvolution(int schemaId, int lastId) => (_schemaId, _lastId) = (schemaId, lastId);
+    private SchemaEvolution(int rank, int lastId) => (_rank, _lastId) = (rank, lastId);
 
     /// <summary>Sets each field's <see cref="Source.ColumnId"/>. Returns the same schema if it needs no change.</summary>
     /// <exception cref="SchemaException">The table would have too many columns.</exception>
-    public static Column Bind(Column schema, IReadOnlyList<Source> fields, int schemaId)
+    public static Column Bind(Column schema, IReadOnlyList<Source> fields, int rank)
     {
-        var evolution = new SchemaEvolution(schemaId, Math.Max(schema.LastId, KafkaColumns.Error));
+        var evolution = new SchemaEvolution(rank, Math.Max(schema.LastId, KafkaColumns.Error));
         Column evolved = evolution.BindFields(schema, fields);
         return evolution._lastId <= ColumnsMax
             ? evolved
-            : throw new SchemaException($"With schema {schemaId}, the table would have more than {ColumnsMax} columns.");
+            : throw new SchemaException($"With the record's schema, the table would have more than {ColumnsMax} columns.");
     }
 
     private static bool Accepts(Column column, Source source) =>
@@ -80,14 +80,14 @@ internal sealed class SchemaEvolution
         {
             if (position < 0)
             {
-                columns.Add(Remember(Create(field, FreeName(parent, columns, field.Name)), field) with { NamedBy = _schemaId });
+                columns.Add(Remember(Create(field, FreeName(parent, columns, field.Name)), field) with { NamedBy = _rank });
                 continue;
             }
             Column column = BindValue(columns[position], field);
-            if (!column.Sources.Contains(field.Name) && _schemaId > column.NamedBy)
+            if (!column.Sources.Contains(field.Name) && _rank > column.NamedBy)
             {
                 string name = FreeName(parent, columns.Where(other => other.Id != column.Id), field.Name);
-                column = column with { Name = name, NamedBy = _schemaId };
+                column = column with { Name = name, NamedBy = _rank };
             }
             columns[position] = Remember(column, field);
         }

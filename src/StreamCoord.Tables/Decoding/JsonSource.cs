@@ -166,12 +166,25 @@ internal sealed class JsonSource : Source
             ? integer
             : throw new SchemaException($"The number in '{Name}' is not an integer of 64 bits.");
 
+    // The parser would round, perhaps into the next year.
+    private static string CutToMicroseconds(string text) =>
+        text.IndexOf('.', StringComparison.Ordinal) + 1 is > 0 and var first
+        && text.AsSpan(first).IndexOfAnyExceptInRange('0', '9') is var end
+        && (end < 0 ? text.Length - first : end) is > 6 and var digits
+            ? text.Remove(first + 6, digits - 6)
+            : text;
+
     private long ParseTime(string text) =>
         Type.Kind == ColumnKind.Date && DateOnly.TryParseExact(text, "O", out DateOnly date)
             ? date.DayNumber - DateOnly.FromDateTime(DateTime.UnixEpoch).DayNumber
         : Type.Kind != ColumnKind.Date
         && text is [_, _, _, _, '-', _, _, '-', ..]
-        && DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time)
+        && DateTimeOffset.TryParse(
+            CutToMicroseconds(text),
+            CultureInfo.InvariantCulture,
+            DateTimeStyles.AssumeUniversal,
+            out DateTimeOffset time
+        )
             ? time.UtcTicks / TimeSpan.TicksPerMicrosecond - DateTime.UnixEpoch.Ticks / TimeSpan.TicksPerMicrosecond
         : throw new SchemaException($"The text in '{Name}' does not have the format that its schema declares.");
 }

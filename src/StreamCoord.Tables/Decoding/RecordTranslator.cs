@@ -4,6 +4,7 @@ using StreamCoord.Records;
 using StreamCoord.Schemas.Formats;
 using StreamCoord.Schemas.Formats.Protobuf;
 using StreamCoord.Schemas.Payloads;
+using StreamCoord.Schemas.Registry;
 using StreamCoord.Tables.Columns;
 using StreamCoord.Tables.Rows;
 using StreamCoord.Tables.Upserts;
@@ -33,20 +34,27 @@ internal sealed class RecordTranslator(Column schema, TopicSchemas schemas, KeyC
 
     public long SizeBytes => Rows.SizeBytes + Errors.SizeBytes + (keys?.SizeBytes ?? 0);
 
-    /// <summary>Returns a new table's columns from the subject's latest schema, so that it can be queried while it is empty.</summary>
+    /// <summary>
+    /// Returns a new table's columns, so that it can be queried while it is empty. They follow all versions in order, so that a table that
+    /// is built again has the same names.
+    /// </summary>
     public static Column InitialSchema(TopicSchemas schemas)
     {
-        try
+        Column columns = KafkaColumns.Initial;
+        foreach (SchemaVersion version in schemas.Versions)
         {
-            // For Protobuf, the payload selects the first message.
-            return schemas.FindLatest() is var (latest, id)
-                ? SchemaEvolution.Bind(KafkaColumns.Initial, ValueDecoder.For(latest, [0]).Fields, id)
-                : KafkaColumns.Initial;
+            try
+            {
+                (ParsedSchema parsed, int rank) = schemas.Parse(version);
+                // For Protobuf, the payload selects the first message.
+                columns = SchemaEvolution.Bind(columns, ValueDecoder.For(parsed, [0]).Fields, rank);
+            }
+            catch (SchemaException)
+            {
+                // Its records go to the table of errors.
+            }
         }
-        catch (SchemaException)
-        {
-            return KafkaColumns.Initial;
-        }
+        return columns;
     }
 
     public void Add(int partition, in RecordSlice record)
@@ -130,12 +138,12 @@ internal sealed class RecordTranslator(Column schema, TopicSchemas schemas, KeyC
         {
             return last.Decoder;
         }
-        (ParsedSchema parsed, int number) = schemas.Parse(id);
+        (ParsedSchema parsed, int rank) = schemas.Parse(id);
         string? message = MessageOf(parsed, payload);
         if (!_decoders.TryGetValue((id, message), out ValueDecoder? decoder))
         {
             decoder = ValueDecoder.For(parsed, payload);
-            Evolve(SchemaEvolution.Bind(Rows.Schema, decoder.Fields, number));
+            Evolve(SchemaEvolution.Bind(Rows.Schema, decoder.Fields, rank));
             Attach(_decoders[(id, message)] = decoder);
         }
         _last = (id, parsed, message, decoder);

@@ -15,31 +15,24 @@ internal sealed class TopicSchemas(RegistryState state, SchemaParser parser, str
     /// <summary>Whether every value must have a schema.</summary>
     public bool AreExpected { get; } = strategy != SubjectStrategy.TopicName || FindLatestVersion(state, topic) is not null;
 
-    /// <summary>Returns the subject's latest schema, if it has a usable one.</summary>
-    public (ParsedSchema Schema, int Id)? FindLatest()
-    {
-        try
-        {
-            return strategy == SubjectStrategy.TopicName && FindLatestVersion(state, topic) is { } latest
-                ? (parser.Parse(state, latest), latest.Id)
-                : null;
-        }
-        catch (SchemaException)
-        {
-            return null;
-        }
-    }
+    /// <summary>The subject's versions, oldest first. None if the subject depends on the record.</summary>
+    public IEnumerable<SchemaVersion> Versions =>
+        strategy == SubjectStrategy.TopicName && FindLatestVersion(state, topic) is { } latest
+            ? state.VersionsOf(latest.Subject).Where(version => !version.Deleted)
+            : [];
 
     /// <summary>Returns why a value, which begins with its schema id, has none of the topic's schemas; otherwise null.</summary>
     public string? FindProblem(ReadOnlySpan<byte> value) => _check.Check(value)?.Message;
 
     /// <summary>Returns the schema of a value that has no problem.</summary>
     /// <exception cref="SchemaException">The registry's text cannot be parsed.</exception>
-    public (ParsedSchema Schema, int Id) Parse(SchemaId id)
-    {
-        SchemaVersion version = strategy == SubjectStrategy.TopicName ? id.FindIn(state, SubjectOf(topic))! : id.FindAll(state)[0];
-        return (parser.Parse(state, version), version.Id);
-    }
+    public (ParsedSchema Schema, int Rank) Parse(SchemaId id) =>
+        Parse(strategy == SubjectStrategy.TopicName ? id.FindIn(state, SubjectOf(topic))! : id.FindAll(state)[0]);
+
+    /// <summary>A later schema has a higher rank. It may have a lower id, if another subject had it first.</summary>
+    /// <exception cref="SchemaException">The registry's text cannot be parsed.</exception>
+    public (ParsedSchema Schema, int Rank) Parse(SchemaVersion version) =>
+        (parser.Parse(state, version), strategy == SubjectStrategy.TopicName ? version.Version : version.Id);
 
     private static string SubjectOf(string topic) => SubjectStrategy.TopicName.SubjectOf(topic, isKey: false);
 

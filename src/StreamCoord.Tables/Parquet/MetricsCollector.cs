@@ -67,8 +67,10 @@ internal sealed class MetricsCollector
 
         public ColumnMetrics ToMetrics(int id)
         {
+            // Polars reads a negative decimal bound as positive, and would skip the file.
             (byte[], byte[])? bounds =
-                _integers.Lower <= _integers.Upper ? (Encode(_integers.Lower), Encode(_integers.Upper))
+                type.Kind == ColumnKind.Decimal && _integers.Lower < 0 ? null
+                : _integers.Lower <= _integers.Upper ? (Encode(_integers.Lower), Encode(_integers.Upper))
                 : _reals.Lower <= _reals.Upper ? (Encode(_reals.Lower), Encode(_reals.Upper))
                 : _bytes is { Lower.Length: <= BoundBytesMax, Upper.Length: <= BoundBytesMax } ? _bytes
                 : null;
