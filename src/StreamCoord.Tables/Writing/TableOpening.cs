@@ -15,6 +15,9 @@ internal sealed class TableOpening(TableContext context, int partitions, Cancell
         "The table's files were missing after a restore or a move, so it was built again from the topic. It lacks the rows of records "
         + "that the topic no longer had.";
 
+    /// <summary>Whether an empty table is created if there is none, or if its files are missing in another owner's folder.</summary>
+    public bool MayCreate { get; init; } = true;
+
     /// <summary>Fences all earlier writers, and gives up what they had not committed.</summary>
     public async Task<Committer> OpenAsync()
     {
@@ -25,6 +28,10 @@ internal sealed class TableOpening(TableContext context, int partitions, Cancell
             throw new TableException(
                 $"The table was built for {(found.IsUpsert ? "upsert" : "append")}. Set that mode again, or delete the table."
             );
+        }
+        if (found is null && !MayCreate)
+        {
+            throw new TableException("The table was deleted.");
         }
         long nowMs = context.Time.Read().NowMs;
         // Read before the run begins, so that tries during an outage of the store record nothing.
@@ -80,7 +87,8 @@ internal sealed class TableOpening(TableContext context, int partitions, Cancell
     private async Task<Parts> CreatePartsAsync(TableState state)
     {
         string location = TableMetadata.LocationOf(context.TopicName, state.Id);
-        Column schema = RecordTranslator.InitialSchema(await context.Topic.SyncSchemasAsync());
+        TopicSchemas schemas = await context.Topic.SyncSchemasAsync();
+        Column schema = await context.ComputeAsync(() => RecordTranslator.InitialSchema(schemas));
         return new(
             new(new(context.NewId(), location, schema), null, []),
             new(new(context.NewId(), location, KafkaColumns.OfErrors), null, [])
@@ -104,7 +112,7 @@ internal sealed class TableOpening(TableContext context, int partitions, Cancell
             await (state.Owner == owner ? Task.CompletedTask : CopyAsync(parts, folder, context.Stores.Open(owner, state.Id)));
             return parts;
         }
-        catch (FileNotFoundException) when (state.Owner != owner)
+        catch (FileNotFoundException) when (state.Owner != owner && MayCreate)
         {
             return null;
         }

@@ -104,6 +104,36 @@ public sealed class TableLifeTests : IDisposable
     }
 
     [Fact]
+    public async Task ATableThatIsOff_IsMovedAndCopiedToo_AndTheTierReportsItUntilThen()
+    {
+        await using (Site site = await TableSite.StartAsync(Data))
+        {
+            await WriteRowsThatOnlyTheTableHasAsync(site);
+            await site.RunAsync("topics alter orders -c streamcoord.table=off");
+        }
+        await using (Site site = await TableSite.StartAsync(Data, ("Tier:Location", Tier), QuickDeletion))
+        {
+            await Poll.UntilAsync(() => FilesIn(Path.Combine(Data, "tables")) is []);
+        }
+        string original = Directory.GetDirectories(Tier).Single();
+        await using (Site site = await TableSite.StartAsync(Data, ("Tier:Location", Tier), ("Backup:Schedule", "@yearly")))
+        {
+            await Poll.UntilAsync(() => Directory.GetFiles(Tier, "*.tar").Length == 1);
+        }
+        (await Tool.RunAsync(["backups", "restore", Tier, "--data", _files.Combine("restored")])).Done();
+        Directory.Move(Path.Combine(original, "tables"), _files.Combine("away"));
+
+        await using Site restored = await TableSite.StartAsync(_files.Combine("restored"), ("Tier:Location", Tier), QuickDeletion);
+
+        await Poll.ForAsync(() => restored.RunAsync("problems"), list => list.Contains("'orders' cannot be copied"));
+        Assert.Contains("1 table(s) are still being copied", (await restored.TryAsync("tier status")).Out);
+        Directory.Move(_files.Combine("away"), Path.Combine(original, "tables"));
+        await Poll.ForAsync(() => restored.TryAsync("tier status"), status => !status.Out.Contains("being copied"));
+        Directory.Delete(original, recursive: true);
+        Assert.Equal("0:a 1:b", await restored.QueryAsync("orders"));
+    }
+
+    [Fact]
     public async Task ACopyOfTheDataDirectory_WritesNothing_UntilItBranchesOff()
     {
         await using (Site site = await TableSite.StartAsync(Data, ("Tier:Location", Tier)))

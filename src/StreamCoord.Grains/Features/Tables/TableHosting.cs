@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Partitions;
 using StreamCoord.Grains.Startup;
+using StreamCoord.Grains.Tiering;
 using StreamCoord.Tables;
 
 namespace StreamCoord.Grains.Tables;
@@ -18,6 +19,9 @@ internal static class TableHosting
         silo.Services.AddSingleton<IProblemSource>(services => services.GetRequiredService<TableJob>());
         silo.Services.AddParticipant<TableSweepJob>();
         silo.Services.AddSingleton<IProblemSource>(services => services.GetRequiredService<TableSweepJob>());
+        silo.Services.AddParticipant<TableMoveJob>();
+        silo.Services.AddSingleton<IProblemSource>(services => services.GetRequiredService<TableMoveJob>());
+        silo.Services.AddSingleton<ITierTenant>(services => services.GetRequiredService<TableNodes>());
         return silo;
     }
 }

@@ -90,7 +90,10 @@ internal sealed partial class TableJob(TableTopics topics, ReplicaRegistry repli
         (string topic, TableState? state, ClockReading now) = (table.Topic.Name, table.State, services.Time.Read());
         (ProblemKind Kind, string? Message)[] all =
         [
-            (Failing, table.Problem is { } problem ? $"The table of topic '{topic}' cannot be written, and is retried. {problem}" : null),
+            (
+                Failing,
+                table.Problem is { } problem ? $"The table of topic '{topic}' cannot be written or merged, and is retried. {problem}" : null
+            ),
             (Gap, state?.Gaps is [.., var gap] && now.AgeMs(gap.AtMs) < ReportedMs ? $"Table '{topic}': {gap.Message}" : null),
             (
                 BadRecords,
@@ -129,6 +132,6 @@ internal sealed partial class TableJob(TableTopics topics, ReplicaRegistry repli
         led.Stop.CancelAsync().ContinueWith(_ => led.Stop.Dispose(), TaskScheduler.Default).Ignore();
     }
 
-    [LoggerMessage(3301, LogLevel.Warning, "The table of topic '{Topic}' cannot be written, and is retried: {Problem}")]
+    [LoggerMessage(3301, LogLevel.Warning, "The table of topic '{Topic}' cannot be written or merged, and is retried: {Problem}")]
     private static partial void LogFailing(ILogger logger, string topic, string problem);
 }

@@ -1,5 +1,7 @@
 using StreamCoord.Clocks;
 using StreamCoord.Grains.Brokers;
+using StreamCoord.Grains.Jobs;
+using StreamCoord.Grains.Tiering;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Tables;
 using StreamCoord.ZNodes;
@@ -8,7 +10,7 @@ namespace StreamCoord.Grains.Tables;
 
 /// <summary>The znodes of tables: one for each topic's state and each deletion. Failures are <see cref="TableException"/>s.</summary>
 /// <remarks>Thread-safe. A state's znode stays until its topic is deleted, so that its version never repeats.</remarks>
-internal sealed class TableNodes(ServiceTree tree, TimeProvider time) : ITableDeletions
+internal sealed class TableNodes(ServiceTree tree, TimeProvider time) : ITableDeletions, ITierTenant
 {
     private const string Root = "/streamcoord/tables";
     private const string States = $"{Root}/topics";
@@ -32,6 +34,31 @@ internal sealed class TableNodes(ServiceTree tree, TimeProvider time) : ITableDe
         ((await RequestAsync(new GetChildrenOperation(States), ZNodeError.NoNode)).Names ?? []).Select(name => new TopicId(
             Guid.Parse(name)
         ));
+
+    /// <summary>Returns the tables whose files are not in an owner's folder. Without tables, it does not ask for the owner.</summary>
+    public async Task<List<(TopicId TopicId, TableState State)>> ListElsewhereAsync(Func<Task<string>> findOwner)
+    {
+        (List<(TopicId, TableState)> found, string? owner) = ([], null);
+        foreach (TopicId topicId in await ListTopicsAsync())
+        {
+            if ((await ReadAsync(topicId)).State is { } state && state.Owner != (owner ??= await findOwner()))
+            {
+                found.Add((topicId, state));
+            }
+        }
+        return found;
+    }
+
+    public async Task<string?> DescribeCopyingAsync(Func<Task<string>> findFolder)
+    {
+        int count = 0;
+        return await Attempts.TryAsync(async () => count = (await ListElsewhereAsync(findFolder)).Count) is { } failure
+                ? $"Tables may still have to be copied: {failure}"
+            : count > 0
+                ? $"{count} table(s) are still being copied from a data directory, or from the cluster that this one was restored or "
+                    + "branched off from. Keep their files."
+            : null;
+    }
 
     /// <summary>Drops a table's state, and records the deletion of its files. Returns false if there was no table.</summary>
     public async Task<bool> DeleteAsync(TopicId topicId, bool isTopicDeleted)

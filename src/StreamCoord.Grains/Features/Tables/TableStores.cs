@@ -27,6 +27,12 @@ internal sealed class TableStores(
     public const string NoTier =
         "In a cluster, tables need a tier. Start all silos with --tier s3://bucket/prefix, or with a directory that they share.";
 
+    private const string InTier = "The table is in a tier. Start the silo with that tier, or delete the table to build it again.";
+
+    private const string OnOtherSilo =
+        "The table is in the data directory of a silo that was standalone, which moves it once it runs with a tier. If that directory is "
+        + "gone, delete the table to build it again.";
+
     // A tier's folder always has a '-', before its random part.
     private const string LocalPrefix = "local.";
 
@@ -53,15 +59,13 @@ internal sealed class TableStores(
         return owner;
     }
 
+    public bool IsOnThisSilo(string owner) => owner == _localOwner;
+
     public TableFolder Open(string owner, string table) =>
-        !IsLocal(owner) && tier is not null ? new(tier.Store, $"{owner}/tables/{table}/")
-        // A standalone silo that was restored finds nothing in another owner's folder, and builds the table again.
-        : owner == _localOwner || local.IsStandalone ? new(local.Store, $"{table}.{owner}/")
-        : !IsLocal(owner) ? throw new TableException(NoTier)
-        : throw new TableException(
-            "The table is in the data directory of a silo that was standalone. With a tier, that silo moves it there when it leads "
-                + "partition 0. If that directory is gone, delete the table to build it again."
-        );
+        !IsLocal(owner)
+            ? new(tier?.Store ?? throw new TableException(InTier), $"{owner}/tables/{table}/")
+            // A standalone silo that was restored finds nothing in another owner's folder, and builds the table again.
+            : new(IsOnThisSilo(owner) || local.IsStandalone ? local.Store : throw new TableException(OnOtherSilo), $"{table}.{owner}/");
 
     public async Task<DeletionVerdict> JudgeAsync(string owner, long zxid)
     {

@@ -18,6 +18,7 @@ internal sealed class Tiers(
     TierReplicas replicas,
     UntieringCheck untiering,
     TimeProvider time,
+    IEnumerable<ITierTenant> tenants,
     TierSetup? setup = null,
     Tier? tier = null,
     TierCatalog? catalog = null,
@@ -67,6 +68,9 @@ internal sealed class Tiers(
                         + "Keep its objects.",
                 ]
                 : [];
+        string?[] copying = topic is null
+            ? await Task.WhenAll(tenants.Select(tenant => tenant.DescribeCopyingAsync(folder!.FindAsync)))
+            : [];
         int leaderless = job!
             .Uploaded.Where(each => topic is null || each.Topic == topic)
             .Except(partitions.Select(each => each.Partition))
@@ -75,7 +79,7 @@ internal sealed class Tiers(
         return new TierStatus(
             setup!.Location,
             [.. partitions],
-            [.. all.SelectMany(each => each.Problems), .. restoring, .. missing],
+            [.. all.SelectMany(each => each.Problems), .. restoring, .. copying.OfType<string>(), .. missing],
             topic is null ? (await pins.ListAsync()).Count : 0
         )
         {
