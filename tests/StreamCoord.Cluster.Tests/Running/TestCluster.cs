@@ -281,8 +281,14 @@ internal sealed class TestCluster : IAsyncDisposable
 
     public Task<IReadOnlyList<PartitionRow>> ReadRowsAsync() => Store.ReadRowsAsync();
 
+    /// <summary>Waits while the partition has no leader, as during a handover.</summary>
     public async Task<ClusterNode> FindLeaderAsync(string topicId, int partition) =>
-        Node((await ReadRowsAsync()).Single(row => row.TopicId == topicId && row.Partition == partition).Leader);
+        Node(
+            await Poll.ForAsync(
+                async () => (await ReadRowsAsync()).Single(row => row.TopicId == topicId && row.Partition == partition).Leader,
+                leader => leader >= 0
+            )
+        );
 
     /// <summary>The silos' log lines that contain the text, sorted by timestamp.</summary>
     public string FindLines(string what) =>
