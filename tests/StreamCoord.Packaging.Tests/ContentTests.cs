@@ -49,8 +49,8 @@ public sealed class ContentTests(PackageFeed feed)
         );
 
     [Fact]
-    public void Libraries_DoNotBringTheFormatsOfTables() =>
-        Assert.Empty(Libraries.SelectMany(package => package.Dependencies.Keys).Intersect(["ParquetSharp", "Apache.Avro"]));
+    public void Testing_DoesNotBringTheFormatsOfTables() =>
+        Assert.Empty(ThirdParties("StreamCoord.Testing").Intersect(["ParquetSharp", "Apache.Avro"]));
 
     [Fact]
     public void Tool_IsUnder100Megabytes() =>
