@@ -31,7 +31,7 @@ public sealed class JobHandlingTests(QueueServer fixture) : QueueScenario(fixtur
         );
         Assert.Equal((1, 3), (cancelled.Changed, cancelled.Refused));
         Assert.Contains($"{Name}:0:0: A worker holds it.", cancelled.Problems);
-        await UntilProblemAsync($"Queue '{Name}' holds back 1 job");
+        await UntilProblemAsync($"Queue '{Name}' holds back 1 job", held);
         Assert.Equal(1, (await PostAsync<JobOutcome>($"{Name}/jobs/run", $$"""{"ids":["{{Name}}:0:2"]}""")).Changed);
         await ChangeLeaderAsync();
         await AnswerAsync("complete", await TakeAsync("held", 1));
@@ -255,9 +255,14 @@ public sealed class JobHandlingTests(QueueServer fixture) : QueueScenario(fixtur
             Stop
         );
 
-    private Task UntilProblemAsync(string text) =>
+    // Each poll skips time, and a slow machine polls more often. Without a renewal, the lock of a held job would expire there.
+    private Task UntilProblemAsync(string text, TakenJob? held = null) =>
         Poll.UntilAsync(async () =>
         {
+            if (held is not null)
+            {
+                await AnswerAsync("renew", held);
+            }
             Fixture.Clock.Advance(TimeSpan.FromSeconds(10));
             using var http = new HttpClient();
             using HttpResponseMessage response = await http.GetAsync(new Uri(Fixture.Server.HttpAddress, "/health/problems"), Stop);
