@@ -41,6 +41,16 @@ public sealed class KeyCommandTests(OneSilo silo)
         Assert.StartsWith("Key index: ready, 1500 entries", (await silo.RunAsync(["topics", "describe", "keys-long"])).Done().Lines[^1]);
     }
 
+    [Fact]
+    public async Task BlankLines_AroundAKeyedLine_AreSkipped()
+    {
+        await CreateAsync("keys-blank");
+
+        (await silo.RunAsync(["produce", "keys-blank", "-K", ":", "--if-absent"], "\r\nk:one\r\n \r\n\r\n")).Done();
+
+        Assert.Equal(["0\tone"], (await silo.RunAsync(["get", "keys-blank", "k", "--history"])).Done().Lines);
+    }
+
     [Theory]
     [InlineData("--if-absent", "a\n", "needs a key")]
     [InlineData("-k k --if-absent", "a\nb\n", "exactly one line")]

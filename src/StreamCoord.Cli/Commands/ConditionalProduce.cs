@@ -86,13 +86,23 @@ internal static class ConditionalProduce
         using var reader = new StreamReader(input, lines.Encoding ?? new UTF8Encoding(false, throwOnInvalidBytes: true), leaveOpen: true);
         try
         {
-            return await reader.ReadLineAsync(stop) is { } line && await reader.ReadLineAsync(stop) is null
+            return await NextAsync() is { } line && await NextAsync() is null
                 ? line
                 : throw CliException.Usage("A condition applies to one record, so the input must have exactly one line.");
         }
         catch (DecoderFallbackException)
         {
             throw CliException.Usage("The input cannot be decoded. Specify its encoding with --encoding, such as windows-1252.");
+        }
+
+        async Task<string?> NextAsync()
+        {
+            string? next;
+            do
+            {
+                next = await reader.ReadLineAsync(stop);
+            } while (next is not null && lines.Skips(next));
+            return next;
         }
     }
 

@@ -86,7 +86,7 @@ internal sealed class LineContent : HttpContent
         long total = 0;
         for (long number = 1; await ReadLineAsync(reader) is { } line; number++)
         {
-            if (string.IsNullOrWhiteSpace(line) && _options.KeySeparator is not null)
+            if (_options.Skips(line))
             {
                 // The gateway skips the blank line but counts it.
                 await writer.WriteLineAsync();

@@ -23,4 +23,7 @@ internal sealed record LineOptions(
 
     /// <summary>Whether the tool must parse the lines itself.</summary>
     public bool NeedsParsing => Key is not null || KeySeparator is not null || NullMarker is not null || Headers.Count > 0;
+
+    /// <summary>A blank line is a record, unless each line must have a key.</summary>
+    public bool Skips(string line) => KeySeparator is not null && string.IsNullOrWhiteSpace(line);
 }
