@@ -144,7 +144,11 @@ public sealed class ProblemTests : IAsyncDisposable
         await RunAsync("topics create lines");
         await client.StartStreamsAsync("counter", "lines");
         await UntilGoneAsync("group-not-ready");
-        Assert.Matches(@"TASK +LAG +OWNER.*\n0_0 +0 +test .*\n1_0 +0 +test ", (await RunAsync("groups describe counter --tasks")).Out);
+        // A task's lag is unknown until the leaders of the new partitions have reported.
+        await Poll.ForAsync(
+            () => AdvanceAsync("groups describe counter --tasks"),
+            tasks => Regex.IsMatch(tasks.Out, @"TASK +LAG +OWNER.*\n0_0 +0 +test .*\n1_0 +0 +test ")
+        );
     }
 
     [Fact, RunsIn(TestTier.Soak)]
