@@ -24,6 +24,11 @@ public sealed partial class ReplicationSimulationTests(ITestOutputHelper output)
         Assert.InRange(activity["terms"], 5L * count, long.MaxValue);
     }
 
+    // Only one schedule in several hundred depends on this. If a change of the simulator lets tests/planted-bugs.sh miss
+    // removes-lagging-followers-one-by-one, apply that patch and search for another seed.
+    [Fact, RunsIn(TestTier.Gate)]
+    public Task FollowersThatFallSilentTogether_CanReplaceTheirLeader() => SimulateAsync(seed: 1303, count: 1);
+
     [Fact, RunsIn(TestTier.Soak)]
     public async Task AThousandSchedules_ReachEveryRareState()
     {
