@@ -230,6 +230,7 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
             RemotePart =
                 Tier is { } tier && IsInternal?.Invoke(topicId) != true ? new(() => new RemoteLog(tier, new(topicId, partition))) : null,
             FindHolds = FindHolds is { } find && IsInternal?.Invoke(topicId) != true ? () => find(topicId, partition) : null,
+            RequiresEpoch = IsInternal?.Invoke(topicId) == true,
             FindName = () => FindTopicName?.Invoke(topicId) is { } topic ? $"{topic}-{partition}" : null,
         };
 

@@ -594,6 +594,9 @@ public sealed partial class PartitionLog
     /// <summary>Returns the topic and partition as Kafka writes them, or null if the topic's name is unknown.</summary>
     internal Func<string?>? FindName { get; init; }
 
+    /// <summary>True for an internal topic. Its writer decides from what it has read in one epoch, so every append must name that.</summary>
+    internal bool RequiresEpoch { get; init; }
+
     /// <inheritdoc cref="LogManager.FindHolds"/>
     internal Func<Task<RecordHolds>>? FindHolds { get; init; }
 
@@ -877,7 +880,9 @@ public sealed partial class PartitionLog
         _context.Io.Reads.RunAsync(() => _queries.Read(from, maxBytes, isolation, batchBytesMax));
 
     private Task<AppendReply> EnqueueAsync(Memory<byte> bytes, RequiredAcks acks, AppendOrigin origin) =>
-        EnqueueAsync(BatchAdmission.Admit(bytes, acks, Config, DecompressedBytesMax, _context.Now, origin));
+        RequiresEpoch && origin.OnlyEpoch is null
+            ? Task.FromResult(AppendReply.Refused(ErrorCode.InvalidTopicException, "Only its own service can write to an internal topic."))
+            : EnqueueAsync(BatchAdmission.Admit(bytes, acks, Config, DecompressedBytesMax, _context.Now, origin));
 
     private Task<AppendReply> EnqueueAsync((PendingAppend?, AppendReply?) admitted)
     {

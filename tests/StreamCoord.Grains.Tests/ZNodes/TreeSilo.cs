@@ -26,6 +26,8 @@ internal sealed class TreeSilo : IAsyncDisposable
 
     public SimulatedDisk Disk { get; private set; } = new();
 
+    public InProcessTestCluster Cluster => _cluster!;
+
     public IServiceProvider Services => _cluster!.GetSiloServiceProvider();
 
     public ICoordination Tree => Services.GetRequiredService<ICoordination>();

@@ -1,5 +1,7 @@
+using StreamCoord.Grains.Coordinators;
 using StreamCoord.Grains.Partitions.Checks;
 using StreamCoord.Grains.Replicas;
+using StreamCoord.Groups;
 using StreamCoord.Partitions;
 using StreamCoord.Transactions;
 
@@ -9,7 +11,11 @@ namespace StreamCoord.Grains.Partitions;
 /// Appends to the partitions that this silo leads, for both the Kafka gateway and the grain. Admits an append to its partition and its
 /// transaction, and then passes it to the topic's checks. One per silo; thread-safe.
 /// </summary>
-internal sealed class LeaderAppends(IGrainFactory grains, AppendChecks checks)
+/// <remarks>
+/// A coordinator answers from memory, so a batch that reached its log in another way would make its answers wrong. The topic's name alone
+/// therefore decides who writes, and nothing that can change with the leadership.
+/// </remarks>
+internal sealed class LeaderAppends(IGrainFactory grains, AppendChecks checks, IEnumerable<IMarkedTopic> markedTopics)
 {
     /// <summary>See <see cref="IPartitionGrain.Append"/>. Without a transactional id, the batches are queued before this returns.</summary>
     public Task<AppendReply> AppendAsync(TopicPartition partition, PartitionReplica replica, AppendRequest request)
@@ -18,7 +24,7 @@ internal sealed class LeaderAppends(IGrainFactory grains, AppendChecks checks)
         {
             return Task.FromResult(AppendReply.Refused(error, message));
         }
-        if (TopicName.IsInternal(partition.Topic) && request.Term is null)
+        if (TopicName.IsInternal(partition.Topic) && (request.Term is null || CoordinatorTopics.All.Contains(partition.Topic)))
         {
             return Task.FromResult(
                 AppendReply.Refused(
@@ -30,6 +36,23 @@ internal sealed class LeaderAppends(IGrainFactory grains, AppendChecks checks)
         return request.TransactionalId is { } id
             ? AppendInTransactionAsync(partition, replica, request, id)
             : ValidateAsync(partition.Topic, replica, request);
+    }
+
+    /// <summary>See <see cref="IPartitionGrain.WriteMarker"/>.</summary>
+    public async Task<MarkerReply> WriteMarkerAsync(TopicPartition partition, PartitionReplica replica, ProducerMarker marker)
+    {
+        if (TopicName.IsInternal(partition.Topic))
+        {
+            // The other internal topics have no transactional records, so there is nothing to end.
+            return markedTopics.FirstOrDefault(topic => topic.TopicName == partition.Topic) is { } coordinator
+                ? await coordinator.WriteMarkerAsync(partition.Partition, marker)
+                : new MarkerReply(ErrorCode.None, null);
+        }
+        // An open transaction blocks read_committed consumers, so it must be able to end on a full disk too.
+        AppendReply reply = replica.CheckAppend(RequiredAcks.All, mayUseReserve: true) is var (error, message)
+            ? AppendReply.Refused(error, message)
+            : await replica.Log.Stalls.WaitAsync(replica.Log.AppendMarkerAsync(marker));
+        return new MarkerReply(reply.Error, reply.Message);
     }
 
     private async Task<AppendReply> AppendInTransactionAsync(
@@ -55,15 +78,16 @@ internal sealed class LeaderAppends(IGrainFactory grains, AppendChecks checks)
     // Only the service's own writers name an epoch. A topic's checks do not apply to them.
     private Task<AppendReply> ValidateAsync(string topic, PartitionReplica replica, AppendRequest request) =>
         request.Term is not null ? replica.Log.AppendInlineAsync(request)
-        : replica.Log.Config.IndexesKeys ? ConfirmConflictAsync(replica, checks.AppendAsync(topic, replica, request))
+        : replica.Log.Config.IndexesKeys || !replica.Row.HasOneCopy
+            ? ConfirmRefusalAsync(replica, checks.AppendAsync(topic, replica, request))
         : checks.AppendAsync(topic, replica, request);
 
-    // A conflict reads the log without writing to it, so it needs the lease. A deposed leader would name an outdated offset.
-    // It would also refuse a sequence number, and the producer would then send the batch as a new one, which conflicts with itself.
-    private static async Task<AppendReply> ConfirmConflictAsync(PartitionReplica replica, Task<AppendReply> appending)
+    // These refusals read the log without writing to it, so they need the lease. A deposed leader would name an outdated offset in a
+    // conflict. It would also refuse a correct sequence number, and the producer would then send its batches again as new ones.
+    internal static async Task<AppendReply> ConfirmRefusalAsync(PartitionReplica replica, Task<AppendReply> appending)
     {
         AppendReply reply = await appending.ConfigureAwait(false);
-        bool hasReadLog = reply.Conflicts is not null || reply.Error == ErrorCode.OutOfOrderSequenceNumber;
-        return hasReadLog && replica.CheckRead() is var (error, message) ? AppendReply.Refused(error, message) : reply;
+        bool hasReadLog = reply.Conflicts is not null || reply.Error is ErrorCode.OutOfOrderSequenceNumber or ErrorCode.InvalidTxnState;
+        return hasReadLog && replica.CheckRead() is var (_, message) ? AppendReply.Refused(ErrorCode.NotLeaderOrFollower, message) : reply;
     }
 }

@@ -120,21 +120,12 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain,
 
     /// <inheritdoc/>
     public Task<MarkerReply> WriteMarker(ProducerMarker marker) =>
-        FindMarked() is { } marked
-            ? marked.WriteMarkerAsync(_partition.Partition, marker)
-            : RunAsync(
-                LeadAsync,
-                async replica =>
-                {
-                    // An open transaction blocks read_committed consumers, so it must be able to end on a full disk too.
-                    AppendReply reply = replica.CheckAppend(RequiredAcks.All, mayUseReserve: true) is var (error, message)
-                        ? AppendReply.Refused(error, message)
-                        : await replica.Log.Stalls.WaitAsync(replica.Log.AppendMarkerAsync(marker));
-                    return new MarkerReply(reply.Error, reply.Message);
-                },
-                leader => leader.WriteMarker(marker),
-                (error, message) => new MarkerReply(error, message)
-            );
+        RunAsync(
+            LeadAsync,
+            replica => parts.Appends.WriteMarkerAsync(_partition, replica, marker),
+            leader => leader.WriteMarker(marker),
+            (error, message) => new MarkerReply(error, message)
+        );
 
     /// <inheritdoc/>
     public Task<DeleteRecordsReply> DeleteRecords(Offset before) =>
@@ -277,9 +268,6 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain,
     }
 
     private static EpochEndReply RefuseEpochEnd(ErrorCode error, string message) => new(error, message, LeaderEpoch.Unknown, Offset.None);
-
-    private IMarkedTopic? FindMarked() =>
-        parts.MarkedTopics.FirstOrDefault(topic => topic.TopicName == _partition.Topic && _replica is { IsLeading: true });
 
     private async Task LoadTopicAsync()
     {

@@ -1,5 +1,4 @@
 using StreamCoord.Events;
-using StreamCoord.Grains.Coordinators;
 using StreamCoord.Grains.InternalLogs;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Topics;
@@ -15,7 +14,6 @@ namespace StreamCoord.Grains.Partitions;
 /// <param name="Locals">The local leader replicas, by topic name.</param>
 /// <param name="Names">This silo's topic name cache; null if none is registered.</param>
 /// <param name="Appends">Appends to the leader replicas.</param>
-/// <param name="MarkedTopics">Topics whose coordinator writes the markers itself.</param>
 /// <param name="Configs">Configures the replicas.</param>
 /// <param name="Time">The clock.</param>
 /// <param name="Events">The audit, if the silo has one.</param>
@@ -27,7 +25,6 @@ internal sealed record PartitionServices(
     LocalPartitions Locals,
     Lazy<ITopicNames?> Names,
     LeaderAppends Appends,
-    IEnumerable<IMarkedTopic> MarkedTopics,
     ReplicaConfigs Configs,
     TimeProvider Time,
     IEventLog? Events = null

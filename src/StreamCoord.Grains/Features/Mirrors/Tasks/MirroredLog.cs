@@ -72,7 +72,12 @@ internal sealed record MirroredLog(TopicPartition Name, LeaderTerm Term)
     /// </summary>
     public async Task SkipToAsync(Offset start, long nowMs)
     {
+        // Read before the check. After the term, the log may have grown by the records that the next leader has copied.
         Offset end = Log.EndOffset;
+        if (Term.HasEnded || Log.Epoch != Term.Epoch)
+        {
+            throw new MirrorException(ErrorCode.NotLeaderOrFollower, $"This node does not lead {Name} anymore.");
+        }
         // Deleted first, because the reset would let the records of open transactions count as committed.
         await Log.RaiseStartOffsetAsync(end);
         if (Log.StartOffset < end)
