@@ -7,7 +7,8 @@ using StreamCoord.Security;
 namespace StreamCoord.Gateway.Kafka.Handlers;
 
 /// <summary>Deletes committed offsets of topics that a group does not subscribe to.</summary>
-internal sealed class OffsetDeleteHandler(IGrainFactory grains) : ApiHandler<OffsetDeleteRequest, OffsetDeleteResponse>
+internal sealed class OffsetDeleteHandler(IGrainFactory grains, PartitionLookup lookup)
+    : ApiHandler<OffsetDeleteRequest, OffsetDeleteResponse>
 {
     /// <inheritdoc/>
     protected override Task<OffsetDeleteResponse> HandleAsync(OffsetDeleteRequest request, KafkaRequestContext context) =>
@@ -22,9 +23,10 @@ internal sealed class OffsetDeleteHandler(IGrainFactory grains) : ApiHandler<Off
             ),
         ];
         TopicPartition[] allowed = [.. partitions.Where(partition => context.Access.AllowsTopic(AclOperation.Read, partition.Topic))];
+        Dictionary<TopicPartition, ErrorCode> missing = await lookup.FindMissingAsync(allowed);
         OffsetsReply reply = context.Access.CheckGroup(AclOperation.Delete, request.GroupId) is { } illegal
             ? OffsetsReply.Refused(illegal, "")
-            : await grains.GetGrain<IConsumerGroupGrain>(request.GroupId).DeleteOffsets(allowed);
+            : await grains.GetGrain<IConsumerGroupGrain>(request.GroupId).DeleteOffsets([.. allowed.Except(missing.Keys)]);
         return new OffsetDeleteResponse
         {
             ErrorCode = (short)reply.Error,
@@ -33,7 +35,10 @@ internal sealed class OffsetDeleteHandler(IGrainFactory grains) : ApiHandler<Off
                 .. reply
                     .Partitions.Concat(
                         reply.Error == ErrorCode.None
-                            ? partitions.Except(allowed).Select(one => new PartitionOutcome(one, ErrorCode.TopicAuthorizationFailed))
+                            ? partitions
+                                .Except(allowed)
+                                .Select(one => new PartitionOutcome(one, ErrorCode.TopicAuthorizationFailed))
+                                .Concat(missing.Select(one => new PartitionOutcome(one.Key, one.Value)))
                             : []
                     )
                     .GroupBy(one => one.Partition.Topic)

@@ -12,7 +12,11 @@ internal sealed class TopicIdLookup(ITopicNames names, IGrainFactory grains)
         List<Guid> missing = [];
         foreach (Guid topicId in topicIds.Distinct())
         {
-            if (names.FindName(new TopicId(topicId)) is { } name)
+            // The cached name outlasts a deletion briefly, and may belong to the next topic by then. The partitions do not.
+            if (
+                names.FindName(new TopicId(topicId)) is { } name
+                && (TopicName.IsInternal(name) || names.Contains(new TopicPartition(name, 0)))
+            )
             {
                 found.Add(topicId, name);
             }

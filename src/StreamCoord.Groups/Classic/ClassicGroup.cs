@@ -231,8 +231,8 @@ public sealed class ClassicGroup : IGroup
             _ => _refusals.UnreadableProtocol(ProtocolType),
         };
 
-    /// <inheritdoc/>
-    public bool SubscribesTo(string topic) => SubscribedTopics?.Contains(topic) ?? false;
+    /// <summary>A member whose subscription cannot be read may subscribe to any topic.</summary>
+    public bool SubscribesTo(string topic) => SubscribedTopics?.Contains(topic) ?? _members.Count > 0;
 
     /// <summary>
     /// Retention starts when the group becomes empty. It starts at the commit if that is later, if the group never had members, or if a

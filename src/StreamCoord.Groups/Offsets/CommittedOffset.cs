@@ -14,6 +14,12 @@ public sealed record CommittedOffset(
     long? ExpireTimestampMs
 )
 {
+    /// <summary>The <see cref="TopicId"/> of an offset that was committed while no topic had its name.</summary>
+    public static TopicId NoTopic => default;
+
+    /// <summary>The topic that the offset belongs to. If it is null, the offset counts for whichever topic has the name.</summary>
+    public TopicId? TopicId { get; init; }
+
     /// <summary>A retention in milliseconds that overrides the configured one, or null.</summary>
     internal long? OwnRetentionMs => ExpireTimestampMs - CommitTimestampMs;
 }

@@ -14,7 +14,10 @@ public sealed class GroupOffsets
     private readonly Dictionary<TopicPartition, Stored> _committed = [];
     private readonly Dictionary<long, Dictionary<TopicPartition, Stored>> _pending = [];
 
-    /// <summary>How many partitions have an offset.</summary>
+    // Deleted topics whose offsets are hidden until their tombstones arrive.
+    private readonly HashSet<(string Name, TopicId Id)> _deleted = [];
+
+    /// <summary>How many partitions have an offset, including the hidden ones.</summary>
     public int Count => _committed.Count;
 
     /// <summary>True if an open transaction has pending offsets.</summary>
@@ -22,25 +25,43 @@ public sealed class GroupOffsets
 
     /// <summary>All committed offsets, in no particular order.</summary>
     public IEnumerable<KeyValuePair<TopicPartition, CommittedOffset>> All =>
-        _committed.Select(pair => KeyValuePair.Create(pair.Key, pair.Value.Committed));
+        _committed.Where(pair => !IsHidden(pair.Key, pair.Value)).Select(pair => KeyValuePair.Create(pair.Key, pair.Value.Committed));
 
     /// <summary>The partitions with a committed or pending offset. May contain duplicates.</summary>
     public IEnumerable<TopicPartition> Partitions => _committed.Keys.Concat(_pending.Values.SelectMany(offsets => offsets.Keys));
 
+    /// <summary>The topics that the committed and pending offsets belong to. May contain duplicates.</summary>
+    public IEnumerable<(string Name, TopicId Id)> Topics =>
+        from pair in CommittedAndPending
+        where pair.Value.Committed.TopicId is not null
+        select (pair.Key.Topic, pair.Value.Committed.TopicId.GetValueOrDefault());
+
+    private IEnumerable<KeyValuePair<TopicPartition, Stored>> CommittedAndPending =>
+        _committed.Concat(_pending.Values.SelectMany(offsets => offsets));
+
     /// <summary>
-    /// Returns a topic's partitions with a committed or pending offset from up to the given time, in milliseconds since 1970.
+    /// Returns a topic's partitions whose offsets all belong to no particular topic, and are from up to the given time, in milliseconds
+    /// since 1970.
     /// </summary>
     public IReadOnlyList<TopicPartition> OfTopic(string topic, long committedUntilMs) =>
-        [
-            .. _committed
-                .Concat(_pending.Values.SelectMany(offsets => offsets))
-                .Where(pair => pair.Key.Topic == topic && pair.Value.Committed.CommitTimestampMs <= committedUntilMs)
-                .Select(pair => pair.Key)
-                .Distinct(),
-        ];
+        FindWhereAll(
+            (partition, stored) =>
+                partition.Topic == topic
+                && (stored.Committed.TopicId ?? CommittedOffset.NoTopic) == CommittedOffset.NoTopic
+                && stored.Committed.CommitTimestampMs <= committedUntilMs
+        );
+
+    /// <summary>Hides the offsets of deleted topics. Returns the partitions that have no others, and so may get a tombstone.</summary>
+    public IReadOnlyList<TopicPartition> Hide(IEnumerable<(string Name, TopicId Id)> deleted)
+    {
+        _deleted.UnionWith(deleted);
+        _deleted.IntersectWith(Topics);
+        return FindWhereAll(IsHidden);
+    }
 
     /// <summary>The offset of a partition, or null.</summary>
-    public CommittedOffset? Find(TopicPartition partition) => _committed.GetValueOrDefault(partition)?.Committed;
+    public CommittedOffset? Find(TopicPartition partition) =>
+        _committed.TryGetValue(partition, out Stored? stored) && !IsHidden(partition, stored) ? stored.Committed : null;
 
     /// <summary>Whether an open transaction has committed an offset for the partition.</summary>
     public bool IsUnstable(TopicPartition partition) => _pending.Values.Any(offsets => offsets.ContainsKey(partition));
@@ -122,6 +143,13 @@ public sealed class GroupOffsets
                     : now.SteadyMs - baseMs >= retentionMs
             );
     }
+
+    private bool IsHidden(TopicPartition partition, Stored stored) =>
+        stored.Committed.TopicId is { } topicId && _deleted.Contains((partition.Topic, topicId));
+
+    // A tombstone deletes a partition's committed and pending offsets together.
+    private TopicPartition[] FindWhereAll(Func<TopicPartition, Stored, bool> matches) =>
+        [.. Partitions.Except(CommittedAndPending.Where(pair => !matches(pair.Key, pair.Value)).Select(pair => pair.Key))];
 
     /// <summary>A committed offset and its record's position in the log.</summary>
     private sealed record Stored(CommittedOffset Committed, Offset At);

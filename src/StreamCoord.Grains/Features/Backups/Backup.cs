@@ -1,6 +1,7 @@
 using System.Formats.Tar;
 using Microsoft.Extensions.Logging;
 using StreamCoord.Backups;
+using StreamCoord.Grains.Leadership;
 using StreamCoord.Partitions;
 
 namespace StreamCoord.Grains.Backups;
@@ -8,6 +9,7 @@ namespace StreamCoord.Grains.Backups;
 /// <inheritdoc cref="IBackup"/>
 internal sealed partial class Backup(
     IGrainFactory grains,
+    LeadershipCache rows,
     IReadOnlyList<IBackupNodeGrain> silos,
     BackupManifest manifest,
     IReadOnlyList<PartitionCut> cuts,
@@ -51,6 +53,11 @@ internal sealed partial class Backup(
                 time,
                 uploaded
             ).RunAsync(cancellationToken);
+            // A partition is read by its name, which may belong to another topic by now. A deletion removes the rows before that.
+            if (cut.End > (uploaded?.End ?? cut.Start) && rows.Find(cut.TopicId, cut.Partition.Partition) is null)
+            {
+                throw new BackupFailedException($"Topic '{cut.Partition.Topic}' was deleted during the backup. Take the backup again.");
+            }
         }
         await files.WriteAsync(BackupManifest.FileName, written.ToBytes(), cancellationToken);
         LogWritten(logger, manifest.BackupId, files.WrittenBytes);

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using StreamCoord.Backups;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.Leadership;
 using StreamCoord.Replication;
 
 namespace StreamCoord.Grains.Backups;
@@ -15,6 +16,7 @@ namespace StreamCoord.Grains.Backups;
 internal sealed partial class Backups(
     PartitionEnds ends,
     IGrainFactory grains,
+    LeadershipCache rows,
     IClusterNodes nodes,
     ServiceTree tree,
     ClusterIdentity identity,
@@ -90,6 +92,7 @@ internal sealed partial class Backups(
             null,
             new Backup(
                 grains,
+                rows,
                 silos,
                 BackupManifest.Of(id, identity.ClusterId, zxid.Value, takenAt, noted.All),
                 noted.All,

@@ -8,8 +8,8 @@ using StreamCoord.Groups;
 namespace StreamCoord.Grains.Groups;
 
 /// <summary>
-/// Deletes the committed offsets of deleted topics, so that a topic recreated under the same name is read from the beginning. One per silo.
-/// Work interrupted by a shutdown is completed at the next startup.
+/// Deletes the committed offsets of a topic as soon as this silo learns of its deletion. Only offsets without a topic id depend on this:
+/// the others are also checked when they are read. One per silo. Work interrupted by a shutdown is completed at the next startup.
 /// </summary>
 internal sealed partial class DeletedTopicOffsets : ILifecycleParticipant<ISiloLifecycle>, IDisposable
 {

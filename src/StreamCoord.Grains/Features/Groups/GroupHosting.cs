@@ -39,6 +39,7 @@ public static class GroupHosting
         silo.Services.AddSingleton<IMarkedTopic>(services => services.GetRequiredService<OffsetsPartitions>());
         silo.Services.AddSingleton(new GroupConfigs(options));
         silo.Services.AddSingleton<ITopicNames>(services => services.GetRequiredService<TopicImages>());
+        silo.Services.AddSingleton<OffsetTopics>();
         silo.Services.AddSingleton<GroupServices>();
         silo.Services.AddSingleton<StreamsGroupSupport>();
         silo.Services.AddSingleton<IGroupConfigRule>(services => services.GetRequiredService<StreamsGroupSupport>());

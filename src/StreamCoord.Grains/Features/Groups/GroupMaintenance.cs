@@ -7,11 +7,12 @@ using StreamCoord.Groups;
 namespace StreamCoord.Grains.Groups;
 
 /// <summary>
-/// Runs maintenance on groups whose offsets may expire, and on groups with members, whose sessions would otherwise never expire after a
-/// restart.
+/// Runs maintenance on groups whose offsets may expire or belong to a deleted topic, and on groups with members, whose sessions would
+/// otherwise never expire after a restart.
 /// </summary>
 internal sealed class GroupMaintenance(
     OffsetsPartitions partitions,
+    OffsetTopics topics,
     IGrainFactory grains,
     GroupOptions options,
     TimeProvider time,
@@ -25,7 +26,11 @@ internal sealed class GroupMaintenance(
         {
             OffsetsTerm term = await partition.GetTermAsync();
             ClockReading now = Time.Read();
-            foreach (StoredGroup group in term.Groups.Where(group => group.NeedsMaintenance(options.OffsetsRetentionMs, now)))
+            foreach (
+                StoredGroup group in term.Groups.Where(group =>
+                    group.NeedsMaintenance(options.OffsetsRetentionMs, now) || !group.ListTopics().All(topics.IsCurrent)
+                )
+            )
             {
                 stopping.ThrowIfCancellationRequested();
                 await grains.GetGrain<IConsumerGroupGrain>(GroupKey.Of(group.GroupId)).Maintain();

@@ -5,6 +5,7 @@ namespace StreamCoord.Grains.Groups;
 
 /// <summary>The metadata that consumer groups track in the znode tree.</summary>
 /// <param name="Topics">The topics.</param>
+/// <param name="OffsetTopics">The topics that offsets belong to.</param>
 /// <param name="Configs">The group configurations.</param>
 /// <param name="Events">The audit, if the silo has one.</param>
-internal sealed record GroupServices(TopicImages Topics, GroupConfigStore Configs, IEventLog? Events = null);
+internal sealed record GroupServices(TopicImages Topics, OffsetTopics OffsetTopics, GroupConfigStore Configs, IEventLog? Events = null);

@@ -105,39 +105,31 @@ internal sealed class LedConsumerGroupGrain(
         RunAsync(live => live.ForgetTopicAsync(topic, committedUntilMs), (error, message) => new GroupReply(error, message));
 
     public Task<OffsetsReply> CommitOffsets(CommitOffsetsRequest request) =>
-        RunAsync(live => live.CommitAsync(request), OffsetsReply.Refused);
+        CommitAsync(request, (live, topicIds) => live.CommitAsync(request, topicIds));
 
     public Task<OffsetsReply> CommitTransactionOffsets(CommitTransactionOffsetsRequest request) =>
-        RunAsync(
-            async live =>
+        CommitAsync(request.Commit, async (live, topicIds) =>
+        {
+            GroupReply check = live.CheckTransactionCommit(request.Commit);
+            if (check.Error == ErrorCode.None)
             {
-                GroupReply check = live.CheckTransactionCommit(request.Commit);
-                if (check.Error == ErrorCode.None)
-                {
-                    var writer = new TransactionalWriter(
-                        request.TransactionalId,
-                        request.ProducerId,
-                        request.ProducerEpoch,
-                        request.Enters
-                    );
-                    TransactionReply admitted = await TransactionInquiry.AdmitAsync(
-                        live.Transactions,
-                        GrainFactory,
-                        writer,
-                        partitions.Of(GroupId).Partition
-                    );
-                    // The member may have lost its partitions during that call, and their new owner may have read the offsets.
-                    check =
-                        admitted.Error == ErrorCode.None
-                            ? live.CheckTransactionCommit(request.Commit)
-                            : new GroupReply(admitted.Error, admitted.Message);
-                }
-                return check.Error == ErrorCode.None
-                    ? await live.CommitAsync(request.Commit, request.ProducerId, request.ProducerEpoch)
-                    : OffsetsReply.Refused(check.Error, check.Message!);
-            },
-            OffsetsReply.Refused
-        );
+                var writer = new TransactionalWriter(request.TransactionalId, request.ProducerId, request.ProducerEpoch, request.Enters);
+                TransactionReply admitted = await TransactionInquiry.AdmitAsync(
+                    live.Transactions,
+                    GrainFactory,
+                    writer,
+                    partitions.Of(GroupId).Partition
+                );
+                // The member may have lost its partitions during that call, and their new owner may have read the offsets.
+                check =
+                    admitted.Error == ErrorCode.None
+                        ? live.CheckTransactionCommit(request.Commit)
+                        : new GroupReply(admitted.Error, admitted.Message);
+            }
+            return check.Error == ErrorCode.None
+                ? await live.CommitAsync(request.Commit, topicIds, request.ProducerId, request.ProducerEpoch)
+                : OffsetsReply.Refused(check.Error, check.Message!);
+        });
 
     public Task<FetchOffsetsReply> FetchOffsets(
         IReadOnlyList<TopicPartition>? partitions,
@@ -145,16 +137,18 @@ internal sealed class LedConsumerGroupGrain(
         bool isStable = false
     ) =>
         RunAsync(
-            live =>
-                Task.FromResult(
-                    live.HoldsLease
-                        ? live.Fetch(partitions, member, isStable)
-                        : new FetchOffsetsReply(
-                            ErrorCode.CoordinatorLoadInProgress,
-                            "The coordinator is waiting for its in-sync replicas. Try again.",
-                            []
-                        )
-                ),
+            async live =>
+            {
+                // The offsets are hidden even if their tombstones cannot be written.
+                await live.ForgetDeletedTopicsAsync(partitions);
+                return live.HoldsLease
+                    ? live.Fetch(partitions, member, isStable)
+                    : new FetchOffsetsReply(
+                        ErrorCode.CoordinatorLoadInProgress,
+                        "The coordinator is waiting for its in-sync replicas. Try again.",
+                        []
+                    );
+            },
             (error, message) => new FetchOffsetsReply(error, message, []),
             () => Task.FromResult(_live!.Fetch(partitions, null, isStable))
         );
@@ -189,10 +183,28 @@ internal sealed class LedConsumerGroupGrain(
             async live =>
             {
                 await live.MaintainAsync();
+                await live.ForgetDeletedTopicsAsync();
                 return true;
             },
             (_, _) => false
         );
+
+    // The lookup comes first, so that nothing is awaited between the group's check of a commit and its append.
+    private async Task<OffsetsReply> CommitAsync(
+        CommitOffsetsRequest request,
+        Func<LiveGroup, IReadOnlyDictionary<string, TopicId?>, Task<OffsetsReply>> commit
+    )
+    {
+        try
+        {
+            IReadOnlyDictionary<string, TopicId?> topicIds = await around.OffsetTopics.IdentifyAsync(request);
+            return await RunAsync(live => commit(live, topicIds), OffsetsReply.Refused);
+        }
+        catch (CoordinatorUnavailableException exception)
+        {
+            return OffsetsReply.Refused(exception.Error, exception.Message);
+        }
+    }
 
     private async Task<T> RunAfterAsync<T>(Task loading, Func<LiveGroup, Task<T>> action, Func<ErrorCode, string, T> refuse)
     {
@@ -207,20 +219,23 @@ internal sealed class LedConsumerGroupGrain(
         return await RunAsync(action, refuse);
     }
 
-    // Converts the expected failures of loading the group to error responses.
+    // Converts the expected failures of loading the group and its topics to error responses.
     private async Task<T> RunAsync<T>(
         Func<LiveGroup, Task<T>> action,
         Func<ErrorCode, string, T> refuse,
         Func<Task<T>>? ofShareGroup = null
     )
     {
-        LiveGroup live;
         try
         {
+            LiveGroup live;
             do
             {
                 live = await EnsureLiveAsync();
             } while (live.IsClosed);
+            return !live.IsShareGroup ? await action(live)
+                : ofShareGroup is null ? refuse(ErrorCode.GroupIdNotFound, IdIsTaken)
+                : await ofShareGroup();
         }
         catch (CoordinatorUnavailableException exception)
         {
@@ -230,9 +245,6 @@ internal sealed class LedConsumerGroupGrain(
         {
             return refuse(ErrorCode.CoordinatorLoadInProgress, "The coordinator is loading offsets or topic metadata. Try again.");
         }
-        return !live.IsShareGroup ? await action(live)
-            : ofShareGroup is null ? refuse(ErrorCode.GroupIdNotFound, IdIsTaken)
-            : await ofShareGroup();
     }
 
     private async ValueTask<LiveGroup> EnsureLiveAsync()

@@ -55,6 +55,9 @@ internal sealed partial class LiveGroup
     // Appends not yet completed. An empty group stays registered with the term until this is zero.
     private int _writesInFlight;
 
+    // The commits among those. The stored state does not show them yet, and a tombstone would be written after them.
+    private readonly HashSet<KeyValuePair<TopicPartition, CommittedOffset?>[]> _committing = [];
+
     // The last request token issued.
     private long _lastToken;
 
@@ -100,7 +103,7 @@ internal sealed partial class LiveGroup
     /// <summary>True when this instance no longer serves requests.</summary>
     public bool IsClosed => _closed.Task.IsCompleted || _term.HasEnded;
 
-    public bool HoldsLease => _term.HoldsLease;
+    public bool HoldsLease => !_term.HasEnded && _term.HoldsLease;
 
     /// <summary>When <see cref="Advance"/> is next due, on the <see cref="NowMs"/> clock.</summary>
     public long NextDeadlineMs => _group.NextDeadlineMs;
@@ -115,7 +118,8 @@ internal sealed partial class LiveGroup
 
     private ClockReading Now => _time.Read();
 
-    private bool Exists => _group.HasMembers || _group.State is not (GroupState.Empty or GroupState.Dead) || !_stored.IsEmpty;
+    private bool Exists =>
+        _group.HasMembers || _group.State is not (GroupState.Empty or GroupState.Dead) || _writesInFlight > 0 || !_stored.IsEmpty;
 
     private string OtherTypeMessage =>
         $"Group '{_group.GroupId}' is a {_group.Type.ToString().ToLowerInvariant()} group. To change its protocol, "
@@ -125,7 +129,7 @@ internal sealed partial class LiveGroup
     public bool IsShareGroup => _term.Shares.ContainsKey(_group.GroupId) && !Exists;
 
     /// <summary>Gives the id to a new share group, unless this group uses it.</summary>
-    public bool TryYield() => !Exists && _writesInFlight == 0 && _term.Shares.TryAdd(_group.GroupId, new(_group.GroupId));
+    public bool TryYield() => !Exists && _term.Shares.TryAdd(_group.GroupId, new(_group.GroupId));
 
     public Task<JoinGroupReply> JoinAsync(JoinGroupRequest request)
     {
@@ -248,20 +252,35 @@ internal sealed partial class LiveGroup
         return error == ErrorCode.None ? reply : StreamsHeartbeatReply.Refused(error, UnknownOutcome);
     }
 
-    /// <summary>Deletes a topic's offsets, except those committed after the given time.</summary>
-    public Task<GroupReply> ForgetTopicAsync(string topic, long committedUntilMs) =>
-        WriteDeletionsAsync(_offsets.OfTopic(topic, committedUntilMs));
+    /// <summary>Deletes a deleted topic's offsets. Of those without a topic id, it keeps the ones committed after the given time.</summary>
+    public async Task<GroupReply> ForgetTopicAsync(string topic, long committedUntilMs) =>
+        await ForgetDeletedTopicsAsync() is { Error: not ErrorCode.None } failed
+            ? failed
+            : await DeleteUnlessCommittingAsync(_offsets.OfTopic(topic, committedUntilMs));
 
-    public async Task<OffsetsReply> CommitAsync(CommitOffsetsRequest request)
+    /// <summary>Hides and deletes the offsets of deleted topics. Checks the topics of the given partitions, or all.</summary>
+    /// <exception cref="CoordinatorUnavailableException">It is unknown whether a topic was deleted.</exception>
+    public async ValueTask<GroupReply> ForgetDeletedTopicsAsync(IReadOnlyList<TopicPartition>? partitions = null) =>
+        await _around.OffsetTopics.FindDeletedAsync(_stored.ListTopics(partitions)) is [_, ..] deleted
+            ? await DeleteUnlessCommittingAsync(_offsets.Hide(deleted))
+            : GroupReply.Done;
+
+    public async Task<OffsetsReply> CommitAsync(CommitOffsetsRequest request, IReadOnlyDictionary<string, TopicId?> topicIds)
     {
         GroupReply check = _group.CheckCommit(request, NowMs);
         if (check.Error != ErrorCode.None)
         {
             return OffsetsReply.Refused(check.Error, check.Message!);
         }
-        (PartitionOutcome[] outcomes, KeyValuePair<TopicPartition, CommittedOffset?>[] accepted) = _offsets.Accept(request, Now.NowMs);
+        (PartitionOutcome[] outcomes, KeyValuePair<TopicPartition, CommittedOffset?>[] accepted) = _offsets.Accept(
+            request,
+            topicIds,
+            Now.NowMs
+        );
         IReadOnlyList<FetchedOffset>? before = request.GenerationId < 0 ? OffsetsOf([.. accepted.Select(offset => offset.Key)]) : null;
-        GroupReply written = await WriteOffsetsAsync(accepted);
+        GroupReply written = Outcome(
+            await WriteCommitAsync(accepted, records => _term.AppendAsync(records, at => _offsets.Apply(accepted, at)))
+        );
         _committedMs = NowMs;
         if (before is not null && written.Error == ErrorCode.None)
         {
@@ -282,25 +301,26 @@ internal sealed partial class LiveGroup
     public TransactionAdmission Transactions => _term.Transactions;
 
     /// <summary>Commits offsets that take effect when the producer's transaction commits.</summary>
-    public async Task<OffsetsReply> CommitAsync(CommitOffsetsRequest request, long producerId, short producerEpoch)
+    public async Task<OffsetsReply> CommitAsync(
+        CommitOffsetsRequest request,
+        IReadOnlyDictionary<string, TopicId?> topicIds,
+        long producerId,
+        short producerEpoch
+    )
     {
         if (IsClosed || _group.State == GroupState.Dead)
         {
             // The group was deleted during the call to the transaction coordinator. Its successor would not see this write.
             return OffsetsReply.Refused(ErrorCode.CoordinatorNotAvailable, $"Group '{_group.GroupId}' was deleted. Retry the request.");
         }
-        (PartitionOutcome[] outcomes, KeyValuePair<TopicPartition, CommittedOffset?>[] accepted) = _offsets.Accept(request, Now.NowMs);
-        ErrorCode error =
-            accepted.Length == 0
-                ? ErrorCode.None
-                : await WriteAsync(() =>
-                    _term.AppendAsync(
-                        _offsets.Records(accepted),
-                        at => _offsets.ApplyPending(producerId, accepted, at),
-                        producerId,
-                        producerEpoch
-                    )
-                );
+        (PartitionOutcome[] outcomes, KeyValuePair<TopicPartition, CommittedOffset?>[] accepted) = _offsets.Accept(
+            request,
+            topicIds,
+            Now.NowMs
+        );
+        ErrorCode error = await WriteCommitAsync(accepted, records =>
+            _term.AppendAsync(records, at => _offsets.ApplyPending(producerId, accepted, at), producerId, producerEpoch)
+        );
         _committedMs = NowMs;
         GroupReply written = error is ErrorCode.InvalidTxnState or ErrorCode.InvalidProducerEpoch or ErrorCode.TransactionCoordinatorFenced
             ? new GroupReply(error, "The transaction that the offsets belong to has ended.")
@@ -585,14 +605,27 @@ internal sealed partial class LiveGroup
         }
     }
 
-    private async Task<GroupReply> WriteOffsetsAsync(KeyValuePair<TopicPartition, CommittedOffset?>[] changes)
+    private async Task<ErrorCode> WriteCommitAsync(
+        KeyValuePair<TopicPartition, CommittedOffset?>[] offsets,
+        Func<CoordinatorRecord[], Task<ErrorCode>> append
+    )
     {
-        if (changes.Length == 0)
+        _committing.Add(offsets);
+        try
         {
-            return GroupReply.Done;
+            return offsets.Length == 0 ? ErrorCode.None : await WriteAsync(() => append(_offsets.Records(offsets)));
         }
-        return Outcome(await AppendAsync(_offsets.Records(changes), at => _offsets.Apply(changes, at)));
+        finally
+        {
+            _committing.Remove(offsets);
+        }
     }
+
+    // A closed group writes nothing, because it does not know the commits of its successor.
+    private Task<GroupReply> DeleteUnlessCommittingAsync(IReadOnlyList<TopicPartition> partitions) =>
+        IsClosed || _group.State == GroupState.Dead
+            ? Task.FromResult(Outcome(ErrorCode.NotCoordinator))
+            : WriteDeletionsAsync([.. partitions.Except(_committing.SelectMany(offsets => offsets).Select(offset => offset.Key))]);
 
     private Task<GroupReply> WriteDeletionsAsync(IReadOnlyList<TopicPartition> partitions)
     {

@@ -68,11 +68,11 @@ internal sealed class OffsetsLoader
         }
         else if (batch.IsTransactional && !record.Value.IsNull)
         {
-            group.Offsets.ApplyPending(batch.ProducerId, partition, GroupRecords.ReadOffset(record.Value.Span), record.Offset);
+            group.Offsets.ApplyPending(batch.ProducerId, partition, OffsetRecords.Read(record), record.Offset);
         }
         else
         {
-            group.Offsets.Apply(partition, record.Value.IsNull ? null : GroupRecords.ReadOffset(record.Value.Span), record.Offset);
+            group.Offsets.Apply(partition, record.Value.IsNull ? null : OffsetRecords.Read(record), record.Offset);
         }
     }
 }

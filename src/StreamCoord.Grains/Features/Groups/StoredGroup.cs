@@ -89,6 +89,23 @@ internal sealed class StoredGroup(string groupId)
         }
     }
 
+    /// <summary>Lists the topics that the offsets of some partitions belong to, or those of all offsets.</summary>
+    public HashSet<(string Name, TopicId Id)> ListTopics(IReadOnlyList<TopicPartition>? partitions = null)
+    {
+        lock (Gate)
+        {
+            return partitions is null || Offsets.HasPending
+                ? [.. Offsets.Topics]
+                :
+                [
+                    .. from partition in partitions
+                    let topicId = Offsets.Find(partition)?.TopicId
+                    where topicId is not null
+                    select (partition.Topic, topicId.GetValueOrDefault()),
+                ];
+        }
+    }
+
     /// <summary>Applies durable changes to the KIP-848 state.</summary>
     public void Apply(IReadOnlyList<ConsumerGroupChange> changes)
     {

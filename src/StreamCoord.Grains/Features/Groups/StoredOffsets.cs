@@ -2,7 +2,6 @@ using StreamCoord.Clocks;
 using StreamCoord.Grains.Coordinators;
 using StreamCoord.Groups;
 using StreamCoord.Groups.Offsets;
-using StreamCoord.Groups.Storage;
 
 namespace StreamCoord.Grains.Groups;
 
@@ -30,7 +29,16 @@ internal sealed class StoredOffsets(string groupId, StoredGroup stored, GroupOpt
         }
     }
 
-    /// <summary>Lists a topic's partitions with an offset from up to the given time.</summary>
+    /// <inheritdoc cref="GroupOffsets.Hide"/>
+    public IReadOnlyList<TopicPartition> Hide(IEnumerable<(string Name, TopicId Id)> deleted)
+    {
+        lock (stored.Gate)
+        {
+            return stored.Offsets.Hide(deleted);
+        }
+    }
+
+    /// <inheritdoc cref="GroupOffsets.OfTopic"/>
     public IReadOnlyList<TopicPartition> OfTopic(string topic, long committedUntilMs)
     {
         lock (stored.Gate)
@@ -77,6 +85,7 @@ internal sealed class StoredOffsets(string groupId, StoredGroup stored, GroupOpt
     /// <summary>Validates each offset of a commit and returns the changes to write.</summary>
     public (PartitionOutcome[] Outcomes, KeyValuePair<TopicPartition, CommittedOffset?>[] Accepted) Accept(
         CommitOffsetsRequest request,
+        IReadOnlyDictionary<string, TopicId?> topicIds,
         long nowMs
     )
     {
@@ -93,7 +102,12 @@ internal sealed class StoredOffsets(string groupId, StoredGroup stored, GroupOpt
                     .Select(pair =>
                         KeyValuePair.Create(
                             pair.First.Partition,
-                            (CommittedOffset?)CommitRules.Accept(pair.First, request.RetentionMs, nowMs)
+                            (CommittedOffset?)(
+                                CommitRules.Accept(pair.First, request.RetentionMs, nowMs) with
+                                {
+                                    TopicId = topicIds[pair.First.Partition.Topic],
+                                }
+                            )
                         )
                     ),
             ]
@@ -102,12 +116,7 @@ internal sealed class StoredOffsets(string groupId, StoredGroup stored, GroupOpt
 
     /// <summary>Encodes one record per change.</summary>
     public CoordinatorRecord[] Records(KeyValuePair<TopicPartition, CommittedOffset?>[] changes) =>
-        [
-            .. changes.Select(change => new CoordinatorRecord(
-                GroupRecords.OffsetKey(groupId, change.Key),
-                change.Value is { } committed ? GroupRecords.OffsetValue(committed) : null
-            )),
-        ];
+        [.. changes.Select(change => OffsetRecords.Write(groupId, change.Key, change.Value))];
 
     /// <summary>Applies changes whose records start at the given log offset.</summary>
     public void Apply(KeyValuePair<TopicPartition, CommittedOffset?>[] changes, Offset at)

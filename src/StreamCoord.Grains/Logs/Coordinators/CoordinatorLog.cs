@@ -129,7 +129,7 @@ internal sealed partial class CoordinatorLog : IDisposable
             long nowMs = _time.GetUtcNow().ToUnixTimeMilliseconds();
             foreach (CoordinatorRecord record in records)
             {
-                _builder.Append(nowMs, record.Key, record.Value);
+                _builder.Append(nowMs, record.Key, record.Value, record.Header is { } header ? [header] : []);
             }
             if (_builder.SizeBytes > BatchBytesMax)
             {
@@ -173,7 +173,7 @@ internal sealed partial class CoordinatorLog : IDisposable
         long sizeBytes = 0;
         for (int i = 0; i < records.Count; i++)
         {
-            int recordBytes = RecordOverheadBytesMax + records[i].Key.Length + (records[i].Value?.Length ?? 0);
+            int recordBytes = RecordOverheadBytesMax + records[i].SizeBytes;
             if (i > from && BatchLayout.HeaderSizeBytes + sizeBytes + recordBytes > BatchBytesMax)
             {
                 yield return from..i;
