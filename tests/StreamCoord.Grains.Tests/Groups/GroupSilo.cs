@@ -50,5 +50,10 @@ internal static class GroupSilo
         (await silo.Services.GetRequiredService<ReplicaRegistry>().FindAsync(topicId, 0))!;
 
     public static ClusterProblem[] FindProblems(this TreeSilo silo, string kind) =>
-        [.. silo.Services.GetServices<IProblemSource>().SelectMany(source => source.Problems).Where(problem => problem.Kind.Name == kind)];
+        [
+            .. silo
+                .Services.GetServices<IProblemSource>()
+                .SelectMany(source => source.Problems)
+                .Where(problem => problem.Kind.Name.EndsWith(kind, StringComparison.Ordinal)),
+        ];
 }

@@ -63,6 +63,7 @@ public static class BrokerHosting
         services.AddSingleton<BaseNodes>();
         services.AddSingleton<MetadataStart>();
         services.AddSingleton<MetadataWatch>();
+        services.AddSingleton<ConfigProblems>().AddSingleton<IProblemSource>(provider => provider.GetRequiredService<ConfigProblems>());
         services.AddSingleton<TreeFollowing>();
         services.AddSingleton<InternalTopicConfigs>();
         services.AddSingleton<ConfigFollower>();

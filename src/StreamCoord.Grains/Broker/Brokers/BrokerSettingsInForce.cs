@@ -13,16 +13,21 @@ internal sealed class BrokerSettingsInForce(TopicOptions options)
 {
     private static readonly IReadOnlyDictionary<string, string> None = new Dictionary<string, string>();
 
-    private volatile BrokerSettings _current = new(None, None, options.Defaults);
+    private readonly TaskCompletionSource _loaded = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    // True once Set has been told how the cluster was created. Written after _current.
-    private volatile bool _isComplete;
+    private volatile Snapshot _snapshot = new(new(None, None, options.Defaults), IsComplete: false);
 
     /// <summary>Raised when the effective configs change.</summary>
     public event Action? Changed;
 
     /// <summary>The effective configs.</summary>
-    public BrokerSettings Current => _current;
+    public BrokerSettings Current => _snapshot.Settings;
+
+    /// <summary>The effective configs together with whether they are complete.</summary>
+    public Snapshot Latest => _snapshot;
+
+    /// <summary>Completes when the dynamic configs have been read once.</summary>
+    public Task Loaded => _loaded.Task;
 
     /// <summary>The default partition count for new topics.</summary>
     public int Partitions => Number(BrokerConfigTable.Partitions) ?? options.DefaultPartitions;
@@ -34,25 +39,37 @@ internal sealed class BrokerSettingsInForce(TopicOptions options)
     public bool AutoCreate => Find(BrokerConfigTable.AutoCreateTopics) is { } value ? bool.Parse(value) : options.AutoCreate;
 
     /// <summary>Whether topics commit on a majority unless they say otherwise; null until the tree has been read.</summary>
-    public bool? CommitsOnMajority => _isComplete ? Find(TopicConfigs.CommitRule) == CommitRules.Majority : null;
+    public bool? CommitsOnMajority => Loaded.IsCompleted ? Find(TopicConfigs.CommitRule) == CommitRules.Majority : null;
 
     /// <summary>Applies the dynamic configs. For one caller at a time.</summary>
     /// <param name="own">Those of this broker.</param>
     /// <param name="shared">Those of the cluster.</param>
     /// <param name="isMajorityFromStart">Whether <see cref="BrokerPaths.MajorityFromStart"/> exists; null until all are read.</param>
-    public void Set(IReadOnlyDictionary<string, string> own, IReadOnlyDictionary<string, string> shared, bool? isMajorityFromStart = null)
+    /// <param name="isIncomplete">Whether some are not understood.</param>
+    public void Set(
+        IReadOnlyDictionary<string, string> own,
+        IReadOnlyDictionary<string, string> shared,
+        bool? isMajorityFromStart = null,
+        bool isIncomplete = false
+    )
     {
         Dictionary<string, string> defaults = new(options.Defaults);
         if (isMajorityFromStart == true)
         {
             defaults.TryAdd(TopicConfigs.CommitRule, CommitRules.Majority);
         }
-        _current = new BrokerSettings(own, shared, defaults);
-        _isComplete = isMajorityFromStart is not null;
+        _snapshot = new(new BrokerSettings(own, shared, defaults), IsComplete: isMajorityFromStart is not null && !isIncomplete);
+        if (isMajorityFromStart is not null)
+        {
+            _loaded.TrySetResult();
+        }
         Changed?.Invoke();
     }
 
-    private string? Find(string name) => _current.Find(name).FirstOrDefault()?.Value;
+    private string? Find(string name) => Current.Find(name).FirstOrDefault()?.Value;
 
     private int? Number(string name) => Find(name) is { } value ? int.Parse(value, CultureInfo.InvariantCulture) : null;
+
+    /// <summary>The configs, and whether all stored ones are read and understood. Until then, nothing may be deleted by them.</summary>
+    internal sealed record Snapshot(BrokerSettings Settings, bool IsComplete);
 }

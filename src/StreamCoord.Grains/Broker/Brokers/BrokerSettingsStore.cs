@@ -57,7 +57,7 @@ internal sealed class BrokerSettingsStore : IBrokerSettings, ILifecycleParticipa
         _loading = new WorkQueue<string>(path => LoadAsync(parts.Tree, path), parts.Time, logger);
         (_inForce, _self) = (inForce, identity.NodeId.ToString());
         OfLogs = Describe(topics, new TopicOptions(), logs.Value, new LogOptions());
-        _folder = new ConfigFolder(Root, AclEntry.ReadOnly, CheckStored, parts, logger);
+        _folder = new ConfigFolder(Root, AclEntry.ReadOnly, CheckStored, parts, logger) { KeepsLastValid = true };
         _folder.Changed += Adopt;
         catchUp.KafkaRates = node =>
             (FindRate(node, BrokerConfigTable.LeaderThrottledRate), FindRate(node, BrokerConfigTable.FollowerThrottledRate));
@@ -236,7 +236,12 @@ internal sealed class BrokerSettingsStore : IBrokerSettings, ILifecycleParticipa
         if (name is All or Rule || name == _self)
         {
             Dictionary<string, string> shared = _folder.Find(Rule).UnionBy(_folder.Find(All), config => config.Key).ToDictionary();
-            _inForce.Set(_folder.Find(_self), shared, _isMajorityFromStart);
+            _inForce.Set(
+                _folder.Find(_self),
+                shared,
+                _isMajorityFromStart,
+                isIncomplete: _folder.FindStored(_self).IsIncomplete || _folder.FindStored(All).IsIncomplete
+            );
         }
     }
 }

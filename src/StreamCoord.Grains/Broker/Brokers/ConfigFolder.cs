@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
+using StreamCoord.Events;
 using StreamCoord.Grains.Startup;
 using StreamCoord.Grains.Topics;
 using StreamCoord.ZNodes;
@@ -8,24 +9,24 @@ namespace StreamCoord.Grains.Brokers;
 
 /// <summary>
 /// Configurations stored as children of one znode, each named after its resource. A watch picks up changes from any writer. An invalid
-/// configuration is ignored entirely. Thread-safe.
+/// configuration is a listed problem. Thread-safe.
 /// </summary>
 internal sealed partial class ConfigFolder : IDisposable
 {
     /// <summary>The work item that means all configurations. Real names are never empty.</summary>
     private const string Everything = "";
 
-    private static readonly IReadOnlyDictionary<string, string> None = new Dictionary<string, string>();
-
     private readonly string _root;
     private readonly IReadOnlyList<AclEntry> _acl;
     private readonly Func<IReadOnlyDictionary<string, string>, string?> _check;
     private readonly MetadataStart _start;
     private readonly ServiceTree _tree;
+    private readonly ConfigProblems _problems;
     private readonly ZNodeDamage _damage = new();
     private readonly ILogger _logger;
     private readonly WorkQueue<string> _changed;
-    private readonly ConcurrentDictionary<string, IReadOnlyDictionary<string, string>> _inForce = new();
+    private readonly WorkQueue<string> _unrecorded;
+    private readonly ConcurrentDictionary<string, StoredConfig> _inForce = new();
 
     // Held from a read until Changed returns, so that an older configuration cannot replace a newer one. Never disposed, because refreshes
     // in progress outlive Dispose.
@@ -48,6 +49,7 @@ internal sealed partial class ConfigFolder : IDisposable
     {
         (_root, _acl, _check, _start, _tree, _logger) = (root, acl, check, parts.Start, parts.Tree, logger);
         _changed = new WorkQueue<string>(name => name == Everything ? RefreshAllAsync() : RefreshAsync(name), parts.Time, logger);
+        (_problems, _unrecorded) = (parts.Problems, new WorkQueue<string>(RecordAsync, parts.Time, logger));
         parts.Watch.Changed += OnChanged;
         parts.Watch.Interrupted += Load;
     }
@@ -57,6 +59,15 @@ internal sealed partial class ConfigFolder : IDisposable
 
     /// <summary>The ACL of the root, which decides who can list the names.</summary>
     public IReadOnlyList<AclEntry> RootAcl { get; init; } = AclEntry.ReadOnly;
+
+    /// <summary>
+    /// Whether the last valid configuration stays in force in place of an invalid one. Otherwise an invalid one counts as absent, which
+    /// suits only those that grant something.
+    /// </summary>
+    public bool KeepsLastValid { get; init; }
+
+    /// <summary>What the names stand for, as one of <see cref="SubjectKinds"/>.</summary>
+    public string SubjectKind { get; init; } = SubjectKinds.Cluster;
 
     /// <summary>The names that have a cached configuration.</summary>
     public IEnumerable<string> Cached => _inForce.Keys;
@@ -72,7 +83,10 @@ internal sealed partial class ConfigFolder : IDisposable
     }
 
     /// <summary>Returns the cached effective configuration for a name.</summary>
-    public IReadOnlyDictionary<string, string> Find(string name) => _inForce.GetValueOrDefault(name, None);
+    public IReadOnlyDictionary<string, string> Find(string name) => FindStored(name).InForce;
+
+    /// <summary>Returns the cached configuration for a name, and whether it is complete.</summary>
+    public StoredConfig FindStored(string name) => _inForce.GetValueOrDefault(name, StoredConfig.None);
 
     /// <summary>Loads the configurations after startup, once the tree is available, and stops tracking them at shutdown.</summary>
     public void Participate(ISiloLifecycle lifecycle, string name) =>
@@ -98,76 +112,104 @@ internal sealed partial class ConfigFolder : IDisposable
         return await _tree.ListAsync(_root);
     }
 
-    /// <summary>Reads a configuration and its znode version, which is -1 if the znode does not exist.</summary>
+    /// <summary>Reads what a change starts from, and the znode's version, which is -1 if the znode does not exist.</summary>
     public async Task<(IReadOnlyDictionary<string, string> Configs, int Version)> ReadAsync(string name)
     {
-        await _start.Done;
-        ZNodeReply reply = await _tree.RequestAsync(ZNodeCaller.Service, new GetDataOperation(PathOf(name)));
-        if (!reply.IsOk)
-        {
-            return reply.Error is ZNodeError.NoNode
-                ? (None, -1)
-                : throw new TreeRefusedException($"The znode request failed with {reply.Error}: {reply.Message}");
-        }
-        if (
-            (
-                TopicConfigNode.TryReadForm(
-                    (reply.Data ?? ReadOnlyMemory<byte>.Empty).Span,
-                    out IReadOnlyDictionary<string, string> configs
-                ) ?? _check(configs)
-            ) is
-            { } problem
-        )
-        {
-            if (_damage.IsNew(PathOf(name), reply.Stat!.Value.Mzxid))
-            {
-                LogIllegal(_logger, PathOf(name), problem);
-            }
-            configs = None;
-        }
-        return (configs, reply.Stat!.Value.Version);
+        Reading read = await ReadZNodesAsync(name);
+        return (read.Config.Basis, read.Version);
     }
+
+    /// <summary>Reads the effective configuration, without the cache.</summary>
+    public async Task<IReadOnlyDictionary<string, string>> ReadInForceAsync(string name) => (await ReadZNodesAsync(name)).Config.InForce;
 
     /// <summary>Writes a configuration. Returns false and changes nothing if the version does not match.</summary>
     public async Task<bool> TryWriteAsync(string name, IReadOnlyDictionary<string, string> configs, int version)
     {
         string path = PathOf(name);
-        ZNodeReply reply =
-            version >= 0 && configs.Count == 0 ? await _tree.RequestAsync(ZNodeCaller.Service, new DeleteOperation(path, version))
-            : version >= 0
-                ? await _tree.RequestAsync(ZNodeCaller.Service, new SetDataOperation(path, TopicConfigNode.Write(configs), version))
-            : await CreateAsync(path, configs);
-        if (!reply.IsOk && reply.Error is not (ZNodeError.BadVersion or ZNodeError.NodeExists or ZNodeError.NoNode))
-        {
-            throw new TreeRefusedException($"The znode request failed with {reply.Error}: {reply.Message}");
-        }
+        await (version < 0 ? CreateParentsAsync() : Task.CompletedTask);
+        WriteOperation write =
+            version < 0 ? new CreateOperation(path, TopicConfigNode.Write(configs), _acl)
+            : configs.Count == 0 ? new DeleteOperation(path, version)
+            : new SetDataOperation(path, TopicConfigNode.Write(configs), version);
+        bool isWritten = await TryAsync(
+            KeepsLastValid ? new MultiOperation([write, .. LastValidConfigs.Write(path, write is DeleteOperation ? null : configs)]) : write
+        );
         await RefreshAsync(name);
-        return reply.IsOk;
+        return isWritten;
     }
 
     /// <inheritdoc/>
-    public void Dispose() => _changed.Dispose();
+    public void Dispose()
+    {
+        _changed.Dispose();
+        _unrecorded.Dispose();
+    }
+
+    private static TreeRefusedException Refused(ZNodeReply reply) => new($"The znode request failed with {reply.Error}: {reply.Message}");
 
     private void Load() => _changed.Add(Everything);
 
     private string PathOf(string name) => $"{_root}/{name}";
 
     // The parents are created with the first configuration, because applications also use the name /config.
-    private async Task<ZNodeReply> CreateAsync(string path, IReadOnlyDictionary<string, string> configs)
+    private async Task CreateParentsAsync()
     {
-        var root = new CreateOperation(_root, null, RootAcl);
-        CreateOperation[] parents = TopicPaths.ChildOf(TopicPaths.ConfigRoot, _root) is null
-            ? [root]
-            : [new CreateOperation(TopicPaths.ConfigRoot, null, AclEntry.Open), root];
-        foreach (CreateOperation parent in parents)
+        if (TopicPaths.ChildOf(TopicPaths.ConfigRoot, _root) is not null)
         {
-            ZNodeReply made = await _tree.RequestAsync(ZNodeCaller.Service, parent);
-            if (!made.IsOk && made.Error != ZNodeError.NodeExists)
-            {
-                return made;
-            }
+            await TryAsync(new CreateOperation(TopicPaths.ConfigRoot, null, AclEntry.Open));
         }
-        return await _tree.RequestAsync(ZNodeCaller.Service, new CreateOperation(path, TopicConfigNode.Write(configs), _acl));
+        await TryAsync(new CreateOperation(_root, null, RootAcl));
+    }
+
+    // Returns false if another writer was first.
+    private async Task<bool> TryAsync(WriteOperation write)
+    {
+        ZNodeReply reply = await _tree.RequestAsync(ZNodeCaller.Service, write);
+        return reply.IsOk || reply.Error is ZNodeError.BadVersion or ZNodeError.NodeExists or ZNodeError.NoNode
+            ? reply.IsOk
+            : throw Refused(reply);
+    }
+
+    private async Task<(StoredConfig Config, ZNodeStat Stat)?> FindZNodeAsync(string path)
+    {
+        ZNodeReply reply = await _tree.RequestAsync(ZNodeCaller.Service, new GetDataOperation(path));
+        return reply.IsOk ? (StoredConfig.Read(reply.Data.GetValueOrDefault().Span, _check), reply.Stat!.Value)
+            : reply.Error == ZNodeError.NoNode ? null
+            : throw Refused(reply);
+    }
+
+    private async Task<Reading> ReadZNodesAsync(string name)
+    {
+        await _start.Done;
+        string path = PathOf(name);
+        (StoredConfig Config, ZNodeStat Stat)? found = await FindZNodeAsync(path);
+        (StoredConfig Config, ZNodeStat Stat)? kept = KeepsLastValid ? await FindZNodeAsync(LastValidConfigs.PathOf(path)) : null;
+        if (found is not var (written, stat))
+        {
+            return new(StoredConfig.None, -1, IsUnrecorded: kept is not null);
+        }
+        if (written.Problem is { } problem && _damage.IsNew(path, stat.Mzxid))
+        {
+            LogIllegal(_logger, path, problem);
+        }
+        // An older copy is that of a znode that was deleted.
+        StoredConfig? lastValid = kept?.Stat.Mzxid >= stat.Czxid ? kept?.Config : null;
+        return KeepsLastValid
+            ? new(written.Or(lastValid), stat.Version, IsUnrecorded: written.Problem is null && !written.HasSameSettings(lastValid))
+            : new(written.Or(StoredConfig.None), stat.Version, IsUnrecorded: false);
+    }
+
+    // For the changes of clients and older silos. If the znode has changed again, the watch reports it.
+    private async Task RecordAsync(string name)
+    {
+        if (await ReadZNodesAsync(name) is { IsUnrecorded: true } read)
+        {
+            string path = PathOf(name);
+            WriteOperation isUnchanged = read.Version < 0 ? new CheckMissingOperation(path) : new CheckOperation(path, read.Version);
+            await TryAsync(
+                new MultiOperation([isUnchanged, .. LastValidConfigs.Write(path, read.Version < 0 ? null : read.Config.InForce)])
+            );
+        }
     }
 
     private void OnChanged(WatchEvent change)
@@ -192,7 +234,12 @@ internal sealed partial class ConfigFolder : IDisposable
         await _refreshing.WaitAsync();
         try
         {
-            Apply(name, (await ReadAsync(name)).Configs);
+            Reading read = await ReadZNodesAsync(name);
+            Apply(name, read.Config);
+            if (read.IsUnrecorded)
+            {
+                _unrecorded.Add(name);
+            }
         }
         finally
         {
@@ -200,19 +247,24 @@ internal sealed partial class ConfigFolder : IDisposable
         }
     }
 
-    private void Apply(string name, IReadOnlyDictionary<string, string> configs)
+    private void Apply(string name, StoredConfig config)
     {
-        if (configs.Count == 0)
+        string subject = SubjectKind == SubjectKinds.Cluster ? "" : Uri.UnescapeDataString(name);
+        _problems.Report(PathOf(name), (SubjectKind, subject), config.Problem, config.IsIncomplete);
+        if (config is { InForce.Count: 0, IsIncomplete: false })
         {
             _inForce.TryRemove(name, out _);
         }
         else
         {
-            _inForce[name] = configs;
+            _inForce[name] = config;
         }
         Changed?.Invoke(name);
     }
 
     [LoggerMessage(2613, LogLevel.Warning, "The configuration in the znode {Path} is ignored: {Problem}")]
     private static partial void LogIllegal(ILogger logger, string path, string problem);
+
+    /// <summary>A configuration, its znode's version, and whether its last valid content has yet to be updated.</summary>
+    private sealed record Reading(StoredConfig Config, int Version, bool IsUnrecorded);
 }

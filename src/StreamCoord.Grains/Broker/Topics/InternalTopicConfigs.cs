@@ -1,4 +1,6 @@
+using System.Globalization;
 using Microsoft.Extensions.Logging;
+using StreamCoord.Events;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.InternalLogs;
 using StreamCoord.Topics;
@@ -23,7 +25,11 @@ internal sealed class InternalTopicConfigs : ILifecycleParticipant<ISiloLifecycl
     public InternalTopicConfigs(InternalTopics topics, ReplicaConfigs replicas, TreeFollowing parts, ILogger<InternalTopicConfigs> logger)
     {
         (Topics, _replicas) = (topics, replicas);
-        _folder = new ConfigFolder(Root, AclEntry.ReadOnly, Check, parts, logger);
+        _folder = new ConfigFolder(Root, AclEntry.ReadOnly, Check, parts, logger)
+        {
+            KeepsLastValid = true,
+            SubjectKind = SubjectKinds.Topic,
+        };
         _folder.Changed += Adopt;
     }
 
@@ -97,7 +103,13 @@ internal sealed class InternalTopicConfigs : ILifecycleParticipant<ISiloLifecycl
 
     private void Adopt(string topic)
     {
-        Topics.Configure(topic, _folder.Find(topic));
+        StoredConfig stored = _folder.FindStored(topic);
+        Dictionary<string, string> configs = new(stored.InForce);
+        if (stored.IsIncomplete)
+        {
+            configs[TopicConfigs.MinCompactionLagMs] = long.MaxValue.ToString(CultureInfo.InvariantCulture);
+        }
+        Topics.Configure(topic, configs);
         if (Topics.Find(topic) is var (topicId, _))
         {
             _replicas.ApplyInternal(topicId);

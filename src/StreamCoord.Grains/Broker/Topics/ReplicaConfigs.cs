@@ -169,6 +169,8 @@ internal sealed partial class ReplicaConfigs : BackgroundJob
 
     private async Task ReadAsync(string name, bool isSynced)
     {
+        // A configuration is current only together with the broker's defaults.
+        await (isSynced ? _settings.Loaded : Task.CompletedTask);
         KnownConfig known;
         (bool isWatched, int interruptions) = (_start.Done.IsCompletedSuccessfully, Volatile.Read(ref _interruptions));
         using (_lock.Enter())
@@ -247,11 +249,18 @@ internal sealed partial class ReplicaConfigs : BackgroundJob
         return settings with { CommitsOnMajority = isMajority == true ? !_commitRule.HasOlderSilos : isMajority };
     }
 
+    // A setting that is unread or not understood may be the one that keeps records.
+    private TopicSettings ParseStored(IReadOnlyDictionary<string, string> configs)
+    {
+        (BrokerSettingsInForce.Snapshot broker, var own) = (_settings.Latest, StoredConfig.Of(configs, TopicRules.CheckStored));
+        TopicSettings settings = Parse(broker.Settings.Complete(own.InForce));
+        return broker.IsComplete && !own.IsIncomplete ? settings : settings.WithoutDeletion();
+    }
+
     // This and the two below require the lock.
     private (TopicSettings Config, bool IsCurrent)? Find(TopicId topicId) =>
         _internalTopics.Find(topicId) is { } definition ? (Parse(definition.Configs), true)
-        : _byId.GetValueOrDefault(topicId) is { Topic: { } topic } known
-            ? (Parse(_settings.Current.Complete(topic.Configs)), known.IsCurrent)
+        : _byId.GetValueOrDefault(topicId) is { Topic: { } topic } known ? (ParseStored(topic.Configs), known.IsCurrent)
         : null;
 
     private void Apply(TopicId topicId)

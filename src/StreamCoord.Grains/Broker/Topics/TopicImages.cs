@@ -1,4 +1,6 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
+using StreamCoord.Events;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.InternalLogs;
 using StreamCoord.Grains.Leadership;
@@ -27,9 +29,13 @@ internal sealed partial class TopicImages : ITopicNames, ILifecycleParticipant<I
     private readonly LeadershipCache _rows;
     private readonly ServiceTree _tree;
     private readonly ILogger<TopicImages> _logger;
+    private readonly ConfigProblems _problems;
     private readonly WorkQueue<string> _changed;
     private readonly SemaphoreSlim _turn = new(1);
     private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    // The topics with a listed problem, by the path of their record, whose name can differ from theirs.
+    private readonly ConcurrentDictionary<string, string> _invalid = new();
 
     // The latest image. Replaced while holding _turn; read without a lock.
     private volatile TopicImage _current = TopicImage.Empty;
@@ -44,6 +50,7 @@ internal sealed partial class TopicImages : ITopicNames, ILifecycleParticipant<I
     {
         (_start, _internalTopics, _store, _rows, _tree, _logger) = (parts.Start, internalTopics, store, rows, parts.Tree, logger);
         _changed = new WorkQueue<string>(topic => topic == Everything ? RefreshAllAsync() : RefreshAsync(topic), parts.Time, logger);
+        _problems = parts.Problems;
         parts.Watch.Changed += OnChanged;
         parts.Watch.Interrupted += () => _changed.Add(Everything);
     }
@@ -123,6 +130,7 @@ internal sealed partial class TopicImages : ITopicNames, ILifecycleParticipant<I
                 TopicPaths.ChildOf(TopicPaths.Topics, change.Path)
                 ?? TopicPaths.ChildOf(TopicPaths.Deletions, change.Path)
                 ?? TopicPaths.ChildOf(TopicPaths.Configs, change.Path)
+                ?? _invalid.GetValueOrDefault(change.Path)
             )
                 is { } topic
             && TopicName.Check(topic) is null
@@ -178,6 +186,7 @@ internal sealed partial class TopicImages : ITopicNames, ILifecycleParticipant<I
         try
         {
             StoredTopic? stored = await _store.ReadAsync(topic);
+            Report(topic, stored is { IsBeingDeleted: false } ? (TopicRules.CheckStored(stored.Configs), stored.Written.Problem) : default);
             ImageTopic? known = _current.Find(topic);
             ImageTopic? present = stored is null or { IsBeingDeleted: true }
                 ? null
@@ -193,9 +202,25 @@ internal sealed partial class TopicImages : ITopicNames, ILifecycleParticipant<I
                 Created?.Invoke(topic);
             }
         }
+        catch (TopicZNodeException damaged)
+        {
+            Report(topic, (damaged.Message, null));
+            throw;
+        }
         finally
         {
             _turn.Release();
+        }
+    }
+
+    private void Report(string topic, (string? Effective, string? Written) problem)
+    {
+        string record = TopicPaths.Record(topic);
+        // A topic whose name collides with this one may have the record.
+        if (problem != default ? _invalid.GetOrAdd(record, topic) == topic : _invalid.TryRemove(KeyValuePair.Create(record, topic)))
+        {
+            _problems.Report(record, (SubjectKinds.Topic, topic), problem.Effective, isIncomplete: true);
+            _problems.Report(TopicPaths.Config(topic), (SubjectKinds.Topic, topic), problem.Written, isIncomplete: false);
         }
     }
 

@@ -107,6 +107,12 @@ internal static class TopicRules
                 + $"Use fewer partitions, or raise StreamCoord:ZNodes:DataBytesMax."
         );
 
+    /// <summary>Returns what this version does not understand in stored configs. Older versions stored any text as a throttle.</summary>
+    public static string? CheckStored(IReadOnlyDictionary<string, string> configs) =>
+        TopicConfigs.Check(
+            configs.Where(config => config.Key is not (TopicConfigs.LeaderThrottledReplicas or TopicConfigs.FollowerThrottledReplicas))
+        );
+
     public static TopicReply? CheckConfigs(IReadOnlyCollection<KeyValuePair<string, string>> configs) =>
         (TopicConfigs.Check(configs) ?? CheckPaths(configs)) is { } problem ? TopicReply.Refused(ErrorCode.InvalidConfig, problem) : null;
 

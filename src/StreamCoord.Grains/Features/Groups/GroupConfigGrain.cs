@@ -24,7 +24,7 @@ internal sealed partial class GroupConfigGrain(
     private string GroupId => this.GetPrimaryKeyString();
 
     public Task<GroupConfigReply> Describe() =>
-        RunAsync(async () => new GroupConfigReply(ErrorCode.None, null, (await store.ReadAsync(GroupId)).Configs));
+        RunAsync(async () => new GroupConfigReply(ErrorCode.None, null, await store.ReadInForceAsync(GroupId)));
 
     public Task<GroupConfigReply> Alter(IReadOnlyList<ConfigChange> changes, bool validateOnly) =>
         RunAsync(async () =>

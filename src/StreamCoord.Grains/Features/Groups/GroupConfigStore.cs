@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
+using StreamCoord.Events;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Groups;
 using StreamCoord.Groups.Consumer;
@@ -17,7 +18,11 @@ internal sealed class GroupConfigStore(GroupConfigs definitions, TreeFollowing p
     /// <summary>Every client of the tree may set a group's configuration, as with Kafka's own znodes.</summary>
     private static readonly IReadOnlyList<AclEntry> Writable = [new(ZNodePermissions.Read | ZNodePermissions.Write, "world", "anyone")];
 
-    private readonly ConfigFolder _folder = new(GroupConfigPaths.Root, Writable, definitions.CheckStored, parts, logger);
+    private readonly ConfigFolder _folder = new(GroupConfigPaths.Root, Writable, definitions.CheckStored, parts, logger)
+    {
+        KeepsLastValid = true,
+        SubjectKind = SubjectKinds.Group,
+    };
     private readonly ConditionalWeakTable<IReadOnlyDictionary<string, string>, ShareSettings> _parsed = [];
 
     /// <summary>The supported settings.</summary>
@@ -58,9 +63,20 @@ internal sealed class GroupConfigStore(GroupConfigs definitions, TreeFollowing p
         );
     }
 
-    /// <summary>Returns a share group's cached settings.</summary>
-    public ShareSettings SettingsOf(string groupId) =>
-        _parsed.GetValue(_folder.Find(GroupConfigPaths.NameOf(groupId)), definitions.Shares.Read);
+    /// <summary>Returns a share group's cached settings. While some are not understood, retention waits for all its jobs.</summary>
+    public ShareSettings SettingsOf(string groupId)
+    {
+        StoredConfig stored = Find(groupId);
+        ShareSettings settings = _parsed.GetValue(stored.InForce, definitions.Shares.Read);
+        return stored.IsIncomplete ? settings with { DelaysRetention = true, RetainedBytesMax = long.MaxValue } : settings;
+    }
+
+    /// <inheritdoc cref="ConfigFolder.FindStored"/>
+    public StoredConfig Find(string groupId) => _folder.FindStored(GroupConfigPaths.NameOf(groupId));
+
+    /// <inheritdoc cref="ConfigFolder.ReadInForceAsync"/>
+    public Task<IReadOnlyDictionary<string, string>> ReadInForceAsync(string groupId) =>
+        _folder.ReadInForceAsync(GroupConfigPaths.NameOf(groupId));
 
     /// <summary>Fills the cache, which has only the defaults just after startup.</summary>
     public Task RefreshAsync(string groupId) => _folder.RefreshAsync(GroupConfigPaths.NameOf(groupId));

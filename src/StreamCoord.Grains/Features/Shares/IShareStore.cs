@@ -37,6 +37,11 @@ internal sealed class CoordinatorShareStore(ShareRoutes routes, GroupConfigStore
     {
         // Just after startup, the cache has only the default settings.
         await configs.RefreshAsync(groupId);
+        if (configs.Find(groupId) is { IsIncomplete: true } stored)
+        {
+            // With the defaults, failed jobs would be dropped.
+            return new(ErrorCode.CoordinatorNotAvailable, $"Group '{groupId}' waits until its settings are corrected: {stored.Problem}");
+        }
         return await routes.ToCoordinatorAsync(
             groupId,
             group => group.Open(partition, writer, start),

@@ -16,7 +16,11 @@ internal sealed class CompactionRounds(
     /// <inheritdoc/>
     protected override async Task RunRoundAsync(CancellationToken stopping)
     {
-        foreach (PartitionReplica replica in replicas.All.Where(replica => !replica.IsRemoved && replica.Log.MayNeedCompaction).ToArray())
+        foreach (
+            PartitionReplica replica in replicas
+                .All.Where(replica => !replica.IsRemoved && (replica.IsConfigured || replica.IsInternal) && replica.Log.MayNeedCompaction)
+                .ToArray()
+        )
         {
             stopping.ThrowIfCancellationRequested();
             await replica.Log.CompactAsync();

@@ -40,6 +40,13 @@ internal sealed record TopicSettings(LogConfig Log)
     /// </summary>
     public static TopicSettings From(IReadOnlyDictionary<string, string> configs) => Known.GetValue(configs, Make);
 
+    /// <summary>Returns the settings with retention and compaction suspended. A compacted topic still demands keys.</summary>
+    public TopicSettings WithoutDeletion() =>
+        this with
+        {
+            Log = Log with { Deletes = false, DeletesFinished = false, MinCompactionLagMs = long.MaxValue },
+        };
+
     private static TopicSettings Make(IReadOnlyDictionary<string, string> configs)
     {
         return new TopicSettings(LogConfig.From(configs))

@@ -1,3 +1,5 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
 using StreamCoord.Mirrors;
 
 namespace StreamCoord.Grains.Mirrors;
@@ -29,6 +31,10 @@ internal sealed record StoredMirror(string Servers, byte[] Secret, string Source
 
     /// <summary>Whether a restore is the reason for its pause.</summary>
     public bool IsRestored { get; init; }
+
+    /// <summary>The fields of a later version, which a write must not drop.</summary>
+    [JsonExtensionData]
+    public Dictionary<string, JsonElement>? Unknown { get; set; }
 
     /// <summary>
     /// Returns the mirror for a start in a cluster with these data directories. A restored cluster has none of the original's, even if it
@@ -84,6 +90,10 @@ internal sealed record MirroredTopic(string Name, Guid SourceId, MirrorStep Step
     public string? Problem { get; init; }
 
     public string[] Warnings { get; init; } = [];
+
+    /// <inheritdoc cref="StoredMirror.Unknown"/>
+    [JsonExtensionData]
+    public Dictionary<string, JsonElement>? Unknown { get; set; }
 
     public MirroredTopic Warn(params IEnumerable<string> warnings) =>
         this with

@@ -1,0 +1,60 @@
+using System.Collections.ObjectModel;
+using StreamCoord.Grains.Topics;
+
+namespace StreamCoord.Grains.Brokers;
+
+/// <summary>What a silo makes of a stored configuration, which a client or a later version may have written (ADR 0053). Pure.</summary>
+/// <param name="InForce">The settings that apply. All are valid.</param>
+internal sealed record StoredConfig(IReadOnlyDictionary<string, string> InForce)
+{
+    public static StoredConfig None { get; } = new(ReadOnlyDictionary<string, string>.Empty);
+
+    /// <summary>What a change starts from. It includes the settings that are not understood, so that no change drops them.</summary>
+    public IReadOnlyDictionary<string, string> Basis { get; private init; } = InForce;
+
+    /// <summary>Why the stored configuration is not in force, or null.</summary>
+    public string? Problem { get; init; }
+
+    /// <summary>True if defaults stand in for some settings. Nothing may be deleted by them.</summary>
+    public bool IsIncomplete { get; private init; }
+
+    /// <summary>Reads the data of a config znode.</summary>
+    public static StoredConfig Read(ReadOnlySpan<byte> json, Func<IReadOnlyDictionary<string, string>, string?> check) =>
+        TopicConfigNode.TryReadForm(json, out IReadOnlyDictionary<string, string> configs) is { } problem
+            ? None with
+            {
+                Problem = problem,
+                IsIncomplete = true,
+            }
+            : Of(configs, check);
+
+    /// <summary>Keeps as many of the settings as are valid together.</summary>
+    public static StoredConfig Of(IReadOnlyDictionary<string, string> configs, Func<IReadOnlyDictionary<string, string>, string?> check)
+    {
+        if (check(configs) is not { } problem)
+        {
+            return new(configs);
+        }
+        Dictionary<string, string> understood = [];
+        foreach ((string name, string value) in configs)
+        {
+            understood[name] = value;
+            if (check(understood) is not null)
+            {
+                understood.Remove(name);
+            }
+        }
+        return new(understood)
+        {
+            Basis = configs,
+            Problem = problem,
+            IsIncomplete = true,
+        };
+    }
+
+    /// <summary>Returns the earlier configuration in place of an invalid one, if there is one.</summary>
+    public StoredConfig Or(StoredConfig? lastValid) =>
+        Problem is null || lastValid is null ? this : lastValid with { Problem = lastValid.Problem ?? Problem };
+
+    public bool HasSameSettings(StoredConfig? other) => other?.Basis.Count == Basis.Count && !Basis.Except(other.Basis).Any();
+}
