@@ -4,6 +4,7 @@ using StreamCoord.Backups;
 using StreamCoord.Brokers;
 using StreamCoord.Grains.Balancing;
 using StreamCoord.Grains.Brokers;
+using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Health;
 using StreamCoord.Grains.InternalLogs;
@@ -65,15 +66,12 @@ public static class TopicHosting
         silo.AddReplicas(store);
         silo.Services.AddSingleton<TopicPlaces>();
         silo.Services.AddSingleton<RemoteReplicaConfigs>();
+        silo.Services.AddSingleton<CapabilityStore>();
         silo.Services.AddSingleton(provider =>
-            ActivatorUtilities.CreateInstance<CommitRuleCheck>(provider, new Lazy<TopicPlaces>(provider.GetRequiredService<TopicPlaces>))
+            ActivatorUtilities.CreateInstance<CapabilityGate>(provider, new Lazy<TopicPlaces>(provider.GetRequiredService<TopicPlaces>))
         );
-        silo.Services.AddSingleton(provider =>
-            ActivatorUtilities.CreateInstance<UpgradeCheck>(provider, new Lazy<TopicPlaces>(provider.GetRequiredService<TopicPlaces>))
-        );
-        silo.Services.AddSingleton<ITopicRule>(provider => provider.GetRequiredService<CommitRuleCheck>());
+        silo.Services.AddSingleton<ITopicRule, CapabilityTopicRule>();
         silo.Services.AddSingleton<ITopicRule, SchemaTopicRules>();
-        silo.Services.AddSingleton<ITopicRule, KeyIndexRule>();
         silo.Services.AddSingleton<ITopicRule>(provider => new Tiering.TierTopicRule(new(provider.GetService<ITiers>)));
         silo.Services.AddSingleton<ITopicRule, Mirrors.MirrorTopicRule>();
         silo.Services.AddSingleton<Tables.TableNodes>();

@@ -1,4 +1,5 @@
 using System.Text;
+using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Topics;
 using StreamCoord.ZNodes;
@@ -55,7 +56,7 @@ internal sealed class BaseNodes(ServiceTree tree, ClusterIdentity identity, IClu
         {
             await CreateAsync(BrokerPaths.BalancedFromStart, Encoding.UTF8.GetBytes(identity.ClusterId));
             await CreateAsync(BrokerPaths.MajorityFromStart, []);
-            Require(await tree.RequestAsync(ZNodeCaller.Service, UpgradeCheck.RecordAll()));
+            Require(await tree.RequestAsync(ZNodeCaller.Service, CapabilityStore.RecordCommon()));
         }
         await CreateAsync(BrokerPaths.ClusterId, ClusterIdNode.Write(identity.ClusterId));
     }

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Brokers;
+using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Security;
@@ -31,6 +32,7 @@ public static class BrokerHosting
         silo.Services.AddParticipant<BrokerSettingsStore>();
         silo.Services.AddParticipant<InternalTopicConfigs>();
         silo.Services.AddParticipant<ChangeFeeds>();
+        silo.Services.AddParticipant<CapabilitySurvey>();
         return silo;
     }
 

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using StreamCoord.Brokers;
 using StreamCoord.Events;
+using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Startup;
 using StreamCoord.Grains.Topics;
@@ -35,7 +36,7 @@ internal sealed class BrokerSettingsStore : IBrokerSettings, ILifecycleParticipa
     private readonly string _self;
     private readonly ConfigFolder _folder;
     private readonly IEventLog? _events;
-    private readonly CommitRuleCheck _commitRule;
+    private readonly CapabilityGate _capabilities;
     private readonly WorkQueue<string> _loading;
 
     // Null until the configs of this broker and of the cluster have been read once. Set before a refresh, which then applies it.
@@ -48,12 +49,12 @@ internal sealed class BrokerSettingsStore : IBrokerSettings, ILifecycleParticipa
         ClusterIdentity identity,
         TreeFollowing parts,
         CatchUpLimit catchUp,
-        CommitRuleCheck commitRule,
+        CapabilityGate capabilities,
         ILogger<BrokerSettingsStore> logger,
         IEventLog? events = null
     )
     {
-        (_events, _commitRule) = (events, commitRule);
+        (_events, _capabilities) = (events, capabilities);
         _loading = new WorkQueue<string>(path => LoadAsync(parts.Tree, path), parts.Time, logger);
         (_inForce, _self) = (inForce, identity.NodeId.ToString());
         OfLogs = Describe(topics, new TopicOptions(), logs.Value, new LogOptions());
@@ -181,10 +182,15 @@ internal sealed class BrokerSettingsStore : IBrokerSettings, ILifecycleParticipa
                 {
                     return refusal;
                 }
-                if (_inForce.CommitsOnMajority != true && _commitRule.FindObstacle(present, changed) is { } obstacle)
+                CapabilityUse[] uses =
+                [
+                    .. Capability.OfTopic(changed.Except(present).Where(config => config.Value == CommitRules.Majority)),
+                ];
+                if (_inForce.CommitsOnMajority != true && _capabilities.FindObstacle(uses) is { } obstacle)
                 {
                     return new ConfigReply(ErrorCode.InvalidConfig, obstacle);
                 }
+                await _capabilities.RecordAsync(validateOnly ? [] : uses);
                 if (validateOnly || (changed.Count == 0 && version < 0) || await _folder.TryWriteAsync(name, changed, version))
                 {
                     if (!validateOnly)

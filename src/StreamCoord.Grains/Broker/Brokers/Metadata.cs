@@ -1,3 +1,4 @@
+using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Security;
 using StreamCoord.Grains.Startup;
 using StreamCoord.Grains.Topics;
@@ -13,6 +14,7 @@ internal sealed class Metadata(
     MetadataStart start,
     MetadataWatch watch,
     BrokerRegistration registration,
+    CapabilityGate capabilities,
     MetadataServices parts,
     TopicMigration? migration = null
 ) : ILifecycleParticipant<ISiloLifecycle>, IDisposable
@@ -46,6 +48,7 @@ internal sealed class Metadata(
         {
             await start.RetryAsync(EnsureNodesAsync, _stopping.Token);
             await start.RetryAsync(watch.StartAsync, _stopping.Token);
+            await start.RetryAsync(CheckCapabilitiesAsync, _stopping.Token);
             await start.RetryAsync(parts.Security.LoadAsync, _stopping.Token);
             start.Complete();
         }
@@ -68,6 +71,13 @@ internal sealed class Metadata(
             await nodes.CompleteAsync();
         }
         await nodes.CorrectClusterIdAsync();
+    }
+
+    // After this sync, the configurations that the silo reads are also at least as new as its start.
+    private async Task CheckCapabilitiesAsync()
+    {
+        await tree.SyncAsync().WaitAsync(_stopping.Token);
+        await capabilities.RequireAllInUseAsync();
     }
 
     private async Task StopAsync()

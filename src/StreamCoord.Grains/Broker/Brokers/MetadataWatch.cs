@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Security;
 using StreamCoord.Grains.Topics;
 using StreamCoord.ZNodes;
@@ -24,6 +25,7 @@ internal sealed partial class MetadataWatch(ICoordination tree, ZNodeOptions opt
         (BrokerPaths.Ids, WatchKinds.PersistentRecursive),
         (BrokerPaths.Controller, WatchKinds.PersistentRecursive),
         (BrokerPaths.Subscriptions, WatchKinds.PersistentRecursive),
+        (CapabilityStore.Root, WatchKinds.PersistentRecursive),
         (DelegationStore.Root, WatchKinds.PersistentRecursive),
         .. SecurityPaths.Roots.Select(root => (root.Path, WatchKinds.PersistentRecursive)),
     ];

@@ -1,6 +1,6 @@
 using StreamCoord.Brokers;
+using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Cluster;
-using StreamCoord.Grains.Security;
 
 namespace StreamCoord.Grains.Brokers;
 
@@ -13,7 +13,7 @@ internal interface INodeConfigsGrain : IGrainWithStringKey
 }
 
 /// <inheritdoc cref="INodeConfigsGrain"/>
-[NodePlacement, GrainType(TypeName), Capability(DelegationTokens.Capability)]
+[NodePlacement, GrainType(TypeName), Capabilities]
 internal sealed class NodeConfigsGrain(Lazy<IEnumerable<IBroker>> own) : Grain, INodeConfigsGrain
 {
     public const string TypeName = "node-configs";

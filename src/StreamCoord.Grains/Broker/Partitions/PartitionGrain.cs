@@ -22,7 +22,7 @@ namespace StreamCoord.Grains.Partitions;
 /// which can change across any await. Duplicate activations are harmless: leadership belongs to the silo's <see cref="PartitionReplica"/>
 /// and is granted by the leadership table.
 /// </remarks>
-[Reentrant, SiloLocalPlacement, GrainType(IPartitionGrain.GrainType), Capability(KeyIndexRule.Capability)]
+[Reentrant, SiloLocalPlacement, GrainType(IPartitionGrain.GrainType)]
 internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain, IPartitionKeysGrain
 {
     private TopicPartition _partition;

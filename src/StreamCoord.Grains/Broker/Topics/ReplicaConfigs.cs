@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using Microsoft.Extensions.Logging;
 using StreamCoord.Grains.Brokers;
+using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.InternalLogs;
 using StreamCoord.Grains.Jobs;
@@ -27,7 +28,7 @@ internal sealed partial class ReplicaConfigs : BackgroundJob
     private readonly InternalTopics _internalTopics;
     private readonly TopicStore _store;
     private readonly BrokerSettingsInForce _settings;
-    private readonly CommitRuleCheck _commitRule;
+    private readonly CapabilityGate _capabilities;
     private readonly MetadataStart _start;
     private readonly Lazy<ITopicNames?> _names;
     private readonly ILogger<ReplicaConfigs> _logger;
@@ -43,7 +44,7 @@ internal sealed partial class ReplicaConfigs : BackgroundJob
     private volatile bool _isScanDue = true;
 
     // What the last round saw. Only the rounds use it.
-    private bool _hadOlderSilos;
+    private bool? _allowedMajority;
 
     public ReplicaConfigs(
         ReplicaRegistry replicas,
@@ -52,7 +53,7 @@ internal sealed partial class ReplicaConfigs : BackgroundJob
         InternalTopics internalTopics,
         TopicStore store,
         BrokerSettingsInForce settings,
-        CommitRuleCheck commitRule,
+        CapabilityGate capabilities,
         TreeFollowing tree,
         Lazy<ITopicNames?> names,
         ILogger<ReplicaConfigs> logger
@@ -60,12 +61,18 @@ internal sealed partial class ReplicaConfigs : BackgroundJob
         : base(new JobSchedule(IntervalMs), tree.Time, logger)
     {
         (_replicas, _rows, _nodes, _internalTopics, _store) = (replicas, rows, nodes, internalTopics, store);
-        (_settings, _commitRule, _start, _names, _logger) = (settings, commitRule, tree.Start, names, logger);
+        (_settings, _capabilities, _start, _names, _logger) = (settings, capabilities, tree.Start, names, logger);
         replicas.Added += OnAdded;
         tree.Watch.Changed += OnChanged;
         tree.Watch.Interrupted += OnInterrupted;
         settings.Changed += ApplyAll;
     }
+
+    // Options cannot be refused, so a rule from there waits for the upgrade. While an offline silo may be older, partitions keep theirs.
+    private bool? AllowsMajority =>
+        _capabilities.FindObstacle(Capability.MajorityCommit.For(TopicConfigs.CommitRule)) is null ? true
+        : _nodes.Alive.Any(replica => _capabilities.IsOlder(replica.Node, Capability.MajorityCommit)) ? false
+        : null;
 
     /// <summary>Waits until this silo's tree has every change that was acknowledged before the call.</summary>
     public Task SyncAsync() => _nodes.Alive.Count > 1 ? _store.SyncAsync() : Task.CompletedTask;
@@ -128,9 +135,9 @@ internal sealed partial class ReplicaConfigs : BackgroundJob
 
     protected override async Task RunRoundAsync(CancellationToken stopping)
     {
-        if (_commitRule.HasOlderSilos != _hadOlderSilos)
+        if (AllowsMajority is var allows && allows != _allowedMajority)
         {
-            _hadOlderSilos = !_hadOlderSilos;
+            _allowedMajority = allows;
             ApplyAll();
         }
         if (!_start.Done.IsCompletedSuccessfully || !Interlocked.Exchange(ref _isScanDue, false))
@@ -246,7 +253,7 @@ internal sealed partial class ReplicaConfigs : BackgroundJob
     {
         var settings = TopicSettings.From(configs);
         bool? isMajority = settings.CommitsOnMajority ?? _settings.CommitsOnMajority;
-        return settings with { CommitsOnMajority = isMajority == true ? !_commitRule.HasOlderSilos : isMajority };
+        return settings with { CommitsOnMajority = isMajority == true ? AllowsMajority : isMajority };
     }
 
     // A setting that is unread or not understood may be the one that keeps records.

@@ -13,7 +13,7 @@ internal interface IReplicaConfigsGrain : IGrainWithStringKey
 }
 
 /// <inheritdoc cref="IReplicaConfigsGrain"/>
-[Reentrant, NodePlacement, GrainType(TypeName), Capability(CommitRuleCheck.Capability)]
+[Reentrant, NodePlacement, GrainType(TypeName)]
 internal sealed class ReplicaConfigsGrain(ReplicaConfigs configs) : Grain, IReplicaConfigsGrain
 {
     public const string TypeName = "replica-configs";

@@ -1,4 +1,5 @@
 using StreamCoord.Grains.Brokers;
+using StreamCoord.Grains.Capabilities;
 using StreamCoord.Replication;
 using StreamCoord.ZNodes;
 
@@ -9,7 +10,7 @@ namespace StreamCoord.Grains.Topics;
 /// Stateless and thread-safe; znode versions detect concurrent changes. A completed write is durable and visible to all later reads on this
 /// silo. A write with an unknown outcome throws.
 /// </remarks>
-internal sealed class TopicStore(ServiceTree tree, IEnumerable<ITopicRule> rules, SchemaLedger? schemas = null)
+internal sealed class TopicStore(ServiceTree tree, IEnumerable<ITopicRule> rules, CapabilityGate capabilities, SchemaLedger? schemas = null)
 {
     /// <summary>Below any configurable limit on a multi, and small enough not to delay other writes.</summary>
     private const int DeletesMax = 500;
@@ -87,6 +88,7 @@ internal sealed class TopicStore(ServiceTree tree, IEnumerable<ITopicRule> rules
         IReadOnlyDictionary<string, string> configs
     )
     {
+        await capabilities.RecordAsync(Capability.OfTopic(configs));
         WriteOperation[] creates =
         [
             new CreateOperation(TopicPaths.Record(name), TopicRecordNode.Write(name, configs), ReadOnly),
@@ -122,6 +124,7 @@ internal sealed class TopicStore(ServiceTree tree, IEnumerable<ITopicRule> rules
     /// </summary>
     public async Task<ZNodeReply> ConfigureAsync(string name, StoredTopic topic, IReadOnlyDictionary<string, string> configs)
     {
+        await capabilities.RecordAsync(Capability.OfTopic(configs));
         ZNodeReply reply = await tree.RequestAsync(
             ZNodeCaller.Service,
             new MultiOperation([
@@ -138,6 +141,7 @@ internal sealed class TopicStore(ServiceTree tree, IEnumerable<ITopicRule> rules
     /// </summary>
     public async Task<ZNodeReply> AdoptAsync(string name, WrittenConfig written)
     {
+        await capabilities.RecordAsync(Capability.OfTopic(written.Configs!));
         ZNodeReply reply = await WriteAsync([
             new CheckOperation(TopicPaths.Config(name), written.Version),
             new SetDataOperation(TopicPaths.Record(name), TopicRecordNode.Write(name, written.Configs!)),

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using StreamCoord.Events;
+using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Groups;
@@ -11,6 +12,7 @@ namespace StreamCoord.Grains.Groups;
 [SiloLocalPlacement, GrainType("groupconfig")]
 internal sealed partial class GroupConfigGrain(
     GroupConfigStore store,
+    CapabilityGate capabilities,
     ILogger<GroupConfigGrain> logger,
     IEnumerable<IGroupConfigRule> rules,
     IEventLog? events = null
@@ -36,6 +38,10 @@ internal sealed partial class GroupConfigGrain(
                 {
                     return refusal;
                 }
+                if (capabilities.FindObstacle(Capability.OfGroup(changed.Except(present))) is { } obstacle)
+                {
+                    return GroupConfigReply.Refused(ErrorCode.InvalidConfig, obstacle);
+                }
                 foreach (IGroupConfigRule rule in rules)
                 {
                     if (await rule.CheckAsync(GroupId, changes, changed) is { } problem)
@@ -43,6 +49,7 @@ internal sealed partial class GroupConfigGrain(
                         return GroupConfigReply.Refused(ErrorCode.InvalidConfig, problem);
                     }
                 }
+                await capabilities.RecordAsync(validateOnly ? [] : Capability.OfGroup(changed));
                 if (validateOnly || (changed.Count == 0 && version < 0) || await store.TryWriteAsync(GroupId, changed, version))
                 {
                     if (!validateOnly)

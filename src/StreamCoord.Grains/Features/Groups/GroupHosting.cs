@@ -1,5 +1,6 @@
 using System.Globalization;
 using Microsoft.Extensions.DependencyInjection;
+using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Coordinators;
 using StreamCoord.Grains.Startup;
 using StreamCoord.Grains.Topics;
@@ -41,8 +42,7 @@ public static class GroupHosting
         silo.Services.AddSingleton<ITopicNames>(services => services.GetRequiredService<TopicImages>());
         silo.Services.AddSingleton<OffsetTopics>();
         silo.Services.AddSingleton<GroupServices>();
-        silo.Services.AddSingleton<StreamsGroupSupport>();
-        silo.Services.AddSingleton<IGroupConfigRule>(services => services.GetRequiredService<StreamsGroupSupport>());
+        silo.Services.AddSingleton<ICapabilityUser, TopicCapabilities>().AddSingleton<ICapabilityUser, GroupCapabilities>();
         silo.Services.AddSingleton<CoordinatorCoverage>();
         silo.Services.AddParticipant<OffsetsPartitions>();
         silo.Services.AddParticipant<GroupMaintenance>();

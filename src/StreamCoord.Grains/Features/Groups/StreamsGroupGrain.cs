@@ -1,23 +1,38 @@
 using Orleans.Concurrency;
+using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Coordinators;
+using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Groups;
 
 namespace StreamCoord.Grains.Groups;
 
 /// <summary>Forwards a streams group's calls to its coordinator, unless that silo is too old to decode them. Stateless.</summary>
-[Reentrant, SiloLocalPlacement, GrainType("streams-group"), Capability(StreamsGroupSupport.Capability)]
-internal sealed class StreamsGroupGrain(CoordinatorLocator leaders, StreamsGroupSupport support) : Grain, IStreamsGroupGrain
+[Reentrant, SiloLocalPlacement, GrainType("streams-group")]
+internal sealed class StreamsGroupGrain(CoordinatorLocator leaders, CapabilityGate capabilities) : Grain, IStreamsGroupGrain
 {
+    private static readonly CapabilityUse Use = Capability.StreamsGroups.For("A streams group");
+
     private LedGrain<ILedConsumerGroupGrain> _led;
 
     private string GroupId => field ??= this.GetPrimaryKeyString();
 
-    public Task<StreamsHeartbeatReply> Heartbeat(StreamsHeartbeatRequest request) =>
-        request.Epoch == GroupEpoch.Joining && support.Check("A streams group") is { } problem
-            ? Task.FromResult(StreamsHeartbeatReply.Refused(ErrorCode.InvalidRequest, problem))
-            : CallAsync(led => led.StreamsHeartbeat(request), StreamsHeartbeatReply.Refused, ErrorCode.CoordinatorNotAvailable);
+    public async Task<StreamsHeartbeatReply> Heartbeat(StreamsHeartbeatRequest request)
+    {
+        if (request.Epoch == GroupEpoch.Joining)
+        {
+            if (capabilities.FindObstacle(Use) is { } obstacle)
+            {
+                return StreamsHeartbeatReply.Refused(ErrorCode.InvalidRequest, obstacle);
+            }
+            if (await Attempts.TryAsync(() => capabilities.RecordAsync(Use)) is { } failure)
+            {
+                return StreamsHeartbeatReply.Refused(ErrorCode.CoordinatorNotAvailable, failure);
+            }
+        }
+        return await CallAsync(led => led.StreamsHeartbeat(request), StreamsHeartbeatReply.Refused, ErrorCode.CoordinatorNotAvailable);
+    }
 
     public Task ReportFailure(string reason) =>
         CallAsync(led => led.ReportStreamsFailure(reason), (error, message) => new GroupReply(error, message), ErrorCode.GroupIdNotFound);
@@ -28,7 +43,7 @@ internal sealed class StreamsGroupGrain(CoordinatorLocator leaders, StreamsGroup
     private Task<T> CallAsync<T>(Func<ILedConsumerGroupGrain, Task<T>> call, Func<ErrorCode, string, T> refuse, ErrorCode ifOlder)
     {
         NodeId node = leaders.OfCoordinator(CoordinatorTopics.ConsumerOffsets, GroupId);
-        return support.OlderNodes.Contains(node)
+        return capabilities.IsOlder(node, Use.Capability)
             ? Task.FromResult(refuse(ifOlder, $"Node {node} coordinates group '{GroupId}', and has no streams groups. Upgrade it."))
             : CoordinatorCalls.RunAsync(() => call(_led.On(node, GroupId, GrainFactory)), refuse);
     }

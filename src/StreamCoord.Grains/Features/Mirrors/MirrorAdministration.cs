@@ -42,7 +42,8 @@ internal sealed class MirrorAdministration(MirrorServices services, MirrorCheck 
             ? throw new MirrorException(ErrorCode.InvalidRequest, "A mirror's name takes up to 249 letters, digits, '.', '_' and '-'.")
         : command.TimeoutMs is < 1 or > MirrorCommand.TimeoutMsMax
             ? throw new MirrorException(ErrorCode.InvalidRequest, "The timeout must be above zero, and at most an hour.")
-        : services.Remotes.FindObstacle(command.Source) is { } obstacle ? throw new MirrorException(ErrorCode.InvalidRequest, obstacle)
+        : services.Capabilities.FindObstacle(MirrorCapabilities.Of(command.Source)) is { } obstacle
+            ? throw new MirrorException(ErrorCode.InvalidRequest, obstacle)
         : StatusOf(await SendAsync(name, command));
 
     private static MirrorStatus StatusOf(MirrorReply reply) => reply.Status ?? throw new MirrorException(reply.Error, reply.Message!);

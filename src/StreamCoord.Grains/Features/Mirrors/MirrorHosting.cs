@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Startup;
 using StreamCoord.Mirrors;
@@ -15,6 +16,7 @@ internal static class MirrorHosting
     {
         silo.Services.AddSingleton(initiators).AddSingleton<RemoteClusters>();
         silo.Services.AddSingleton<SourceSecrets>();
+        silo.Services.AddSingleton<ICapabilityUser, MirrorCapabilities>();
         silo.Services.AddSingleton<MirrorMetrics>();
         silo.Services.AddSingleton<IZNodeMirrors, ZNodeMirrors>();
         silo.Services.AddSingleton<MirrorServices>();

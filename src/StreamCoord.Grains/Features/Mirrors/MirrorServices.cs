@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using StreamCoord.Events;
 using StreamCoord.Grains.Brokers;
+using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Topics;
@@ -17,6 +18,7 @@ namespace StreamCoord.Grains.Mirrors;
 internal sealed record MirrorServices(
     ServiceTree Tree,
     SourceSecrets Secrets,
+    CapabilityGate Capabilities,
     RemoteClusters Remotes,
     IClusterStore Cluster,
     IGrainFactory Grains,

@@ -1,4 +1,6 @@
+using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Groups;
+using StreamCoord.Grains.Jobs;
 using StreamCoord.Groups;
 using StreamCoord.Shares;
 
@@ -7,7 +9,7 @@ namespace StreamCoord.Grains.Shares;
 /// <summary>What a share partition's leader needs from its group: the settings, and a place for its state. Thread-safe.</summary>
 internal interface IShareStore
 {
-    /// <inheritdoc cref="ShareRoutes.AreAllUpgraded"/>
+    /// <summary>Whether all silos have <see cref="Capability.JobHandling"/>.</summary>
     bool AreAllUpgraded { get; }
 
     /// <inheritdoc cref="GroupConfigStore.SettingsOf"/>
@@ -27,9 +29,11 @@ internal interface IShareStore
 }
 
 /// <summary>Keeps the state at the group's coordinator.</summary>
-internal sealed class CoordinatorShareStore(ShareRoutes routes, GroupConfigStore configs) : IShareStore
+internal sealed class CoordinatorShareStore(ShareRoutes routes, GroupConfigStore configs, CapabilityGate capabilities) : IShareStore
 {
-    public bool AreAllUpgraded => routes.AreAllUpgraded;
+    private static readonly CapabilityUse Use = Capability.JobHandling.For("A queue");
+
+    public bool AreAllUpgraded => capabilities.FindObstacle(Use) is null;
 
     public ShareSettings SettingsOf(string groupId) => configs.SettingsOf(groupId);
 
@@ -41,6 +45,10 @@ internal sealed class CoordinatorShareStore(ShareRoutes routes, GroupConfigStore
         {
             // With the defaults, failed jobs would be dropped.
             return new(ErrorCode.CoordinatorNotAvailable, $"Group '{groupId}' waits until its settings are corrected: {stored.Problem}");
+        }
+        if (AreAllUpgraded && await Attempts.TryAsync(() => capabilities.RecordAsync(Use)) is { } failure)
+        {
+            return new(ErrorCode.CoordinatorNotAvailable, failure);
         }
         return await routes.ToCoordinatorAsync(
             groupId,

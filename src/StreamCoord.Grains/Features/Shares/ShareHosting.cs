@@ -3,7 +3,6 @@ using StreamCoord.Grains.Groups;
 using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Partitions;
 using StreamCoord.Grains.Startup;
-using StreamCoord.Grains.Topics;
 using StreamCoord.Shares;
 
 namespace StreamCoord.Grains.Shares;
@@ -20,7 +19,6 @@ public static class ShareHosting
             .AddSingleton<IShareJobs>(services => services.GetRequiredService<SharePartitions>());
         silo.Services.AddSingleton<QueueHolds>().AddSingleton<IRecordHolders>(services => services.GetRequiredService<QueueHolds>());
         silo.Services.AddSingleton<IProblemSource, HeldRecords>();
-        silo.Services.AddSingleton<IGroupConfigRule, QueueConfigCheck>().AddSingleton<ITopicRule, QueueConfigCheck>();
         silo.Services.AddSingleton<DeadLetterTopics>()
             .AddSingleton<IGroupConfigRule>(services => services.GetRequiredService<DeadLetterTopics>());
         silo.Services.AddSingleton<ShareServices>();

@@ -1,3 +1,4 @@
+using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Groups;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Groups;
@@ -13,6 +14,7 @@ namespace StreamCoord.Grains.Shares;
 /// </summary>
 internal sealed class SharePartitions(
     ShareRoutes routes,
+    CapabilityGate capabilities,
     TopicImages topics,
     GroupConfigStore configs,
     IGrainFactory grains,
@@ -101,9 +103,9 @@ internal sealed class SharePartitions(
         Func<ISharePartitionGrain, Task<T>> call,
         Func<ErrorCode, string, T> refuse
     ) =>
-        routes.AreAllUpgraded
-            ? routes.ToLeaderAsync(groupId, partition, call, refuse)
-            : Task.FromResult(refuse(ErrorCode.UnsupportedVersion, "Jobs can be listed and changed once all silos are upgraded."));
+        capabilities.FindObstacle(Capability.JobHandling.For("Listing or changing jobs")) is { } obstacle
+            ? Task.FromResult(refuse(ErrorCode.UnsupportedVersion, obstacle))
+            : routes.ToLeaderAsync(groupId, partition, call, refuse);
 
     private Task<TakenRecords> TakeFromAsync(string groupId, SharePartitionId partition, TakeRequest request) =>
         routes.ToLeaderAsync(

@@ -12,16 +12,10 @@ namespace StreamCoord.Grains.Shares;
 /// </summary>
 internal sealed class ShareRoutes(CoordinatorLocator leaders, IGrainFactory grains, IClusterNodes nodes, IClusterManifestProvider manifests)
 {
-    /// <summary>Older silos cannot list or change jobs, hold retention, read patches, or complete jobs in transactions.</summary>
-    public const string Capability = "streamcoord-job-handling";
-
     private const int ReferencesMax = 10_000;
 
     // Orleans makes a reference by reflection, which would take a tenth of a fetch's time.
     private readonly ConcurrentDictionary<(NodeId Node, string GroupId, SharePartitionId? Partition), IGrain> _references = new();
-
-    /// <summary>Whether all live silos have <see cref="Capability"/>.</summary>
-    public bool AreAllUpgraded => !nodes.Without(manifests, Capability).Any();
 
     public static (string GroupId, SharePartitionId Partition) ParseKey(string key)
     {

@@ -17,7 +17,7 @@ internal interface INodeTablesGrain : IGrainWithStringKey
 }
 
 /// <inheritdoc cref="INodeTablesGrain"/>
-[Reentrant, NodePlacement, GrainType("node-tables"), Capability(TableTopicRule.Capability)]
+[Reentrant, NodePlacement, GrainType("node-tables")]
 internal sealed class NodeTablesGrain(TableJob job, TableTopics topics) : Grain, INodeTablesGrain
 {
     public const string NoWriter = "Partition 0 has no leader, which would write the table.";

@@ -1,4 +1,3 @@
-using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Partitions;
 using StreamCoord.Tables;
@@ -7,20 +6,17 @@ using StreamCoord.Topics;
 namespace StreamCoord.Grains.Tables;
 
 /// <summary>Checks the changes to a topic that concern its table, and deletes the table with the topic. Stateless.</summary>
-/// <param name="upgrade">Says whether all silos know tables.</param>
 /// <param name="nodes">The tables' states.</param>
 /// <param name="stores">Null in a host without tables. Resolved lazily, because it reads topics.</param>
 /// <param name="tiers">The same.</param>
-internal sealed class TableTopicRule(UpgradeCheck upgrade, TableNodes nodes, Lazy<TableStores?> stores, Lazy<ITiers?> tiers) : ITopicRule
+internal sealed class TableTopicRule(TableNodes nodes, Lazy<TableStores?> stores, Lazy<ITiers?> tiers) : ITopicRule
 {
-    public const string Capability = UpgradeCheck.Tables;
-
     private static readonly string[] Names = [TopicConfigs.Table, TopicConfigs.TableRetentionMs];
 
     public async ValueTask<TopicReply?> CheckAsync(TopicChange change) =>
         change is TopicChange.Configure(var topic, var wanted, var effective, _)
-        && Array.Find(Names, name => wanted.TryGetValue(name, out string? value) && value != ValueIn(topic?.Configs, name)) is { } changed
-        && (await upgrade.FindObstacleAsync(Capability, changed) ?? await FindObstacleAsync(topic, effective)) is { } obstacle
+        && Array.Exists(Names, name => wanted.TryGetValue(name, out string? value) && value != ValueIn(topic?.Configs, name))
+        && await FindObstacleAsync(topic, effective) is { } obstacle
             ? TopicReply.Refused(ErrorCode.InvalidConfig, obstacle)
             : null;
 

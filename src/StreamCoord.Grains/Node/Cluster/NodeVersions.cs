@@ -13,17 +13,6 @@ internal static class NodeVersions
     public static IEnumerable<NodeId> WithInterface(this IClusterNodes nodes, IClusterManifestProvider manifests, string type) =>
         nodes.With(manifests, manifest => manifest.Interfaces.ContainsKey(GrainInterfaceType.Create(type)));
 
-    /// <summary>The live nodes that are known to lack a <see cref="CapabilityAttribute"/>.</summary>
-    public static IEnumerable<NodeId> Without(this IClusterNodes nodes, IClusterManifestProvider manifests, string capability) =>
-        nodes.With(manifests, manifest => !Has(manifest, capability)).Where(node => node != nodes.Self);
-
-    /// <summary>The live nodes that have a <see cref="CapabilityAttribute"/>.</summary>
-    public static IEnumerable<NodeId> WithCapability(this IClusterNodes nodes, IClusterManifestProvider manifests, string capability) =>
-        nodes.With(manifests, manifest => Has(manifest, capability));
-
-    private static bool Has(GrainManifest manifest, string capability) =>
-        manifest.Grains.Any(grain => grain.Value.Properties.ContainsKey(capability));
-
     private static IEnumerable<NodeId> With(this IClusterNodes nodes, IClusterManifestProvider manifests, Func<GrainManifest, bool> has) =>
         nodes
             .Alive.Select(replica => replica.Node)

@@ -1,5 +1,6 @@
 using StreamCoord.Gateway.ZooKeeper;
 using StreamCoord.Grains.Brokers;
+using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Tiering;
 using StreamCoord.Silo.Options;
 using StreamCoord.ZNodes;
@@ -119,9 +120,7 @@ internal sealed class SiloHost : IAsyncDisposable
         {
             if (await Services.GetRequiredService<Tiers>().FindMismatchAsync().WaitAsync(stopping) is { } mismatch)
             {
-                // The silo has joined already. It leaves, so that the others need not declare it dead.
-                await _application.StopAsync(CancellationToken.None);
-                throw new StartRefusedException(mismatch);
+                throw await LeaveAsync(mismatch);
             }
             await Services.RegisterBrokerAsync(broker).WaitAsync(stopping);
             await Services.PublishZooKeeperAsync().WaitAsync(stopping);
@@ -131,6 +130,10 @@ internal sealed class SiloHost : IAsyncDisposable
         {
             return false;
         }
+        catch (MissingCapabilityException missing)
+        {
+            throw await LeaveAsync(missing.Message);
+        }
         catch (CoordinationUnavailableException failure)
         {
             throw new StartRefusedException($"The znode tree, which stores the topic metadata, is unavailable: {failure.Message}")
@@ -138,5 +141,12 @@ internal sealed class SiloHost : IAsyncDisposable
                 MayHeal = !failure.IsLasting,
             };
         }
+    }
+
+    // The silo has joined already. It leaves, so that the others need not declare it dead.
+    private async Task<StartRefusedException> LeaveAsync(string reason)
+    {
+        await _application.StopAsync(CancellationToken.None);
+        return new StartRefusedException(reason);
     }
 }

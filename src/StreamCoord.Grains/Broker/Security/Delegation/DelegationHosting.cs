@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Startup;
 using StreamCoord.Security;
@@ -12,6 +13,7 @@ internal static class DelegationHosting
     {
         silo.Services.AddSingleton(options);
         silo.Services.AddParticipant<DelegationStore>();
+        silo.Services.AddSingleton<ICapabilityUser>(services => services.GetRequiredService<DelegationStore>());
         silo.Services.AddSingleton<DelegationTokens>();
         silo.Services.AddSingleton<IDelegationTokens>(services => services.GetRequiredService<DelegationTokens>());
         silo.Services.AddParticipant<DelegationSweep>();

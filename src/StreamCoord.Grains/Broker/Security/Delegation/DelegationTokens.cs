@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using StreamCoord.Clocks;
 using StreamCoord.Events;
-using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Security;
 using StreamCoord.ZNodes;
@@ -14,16 +14,14 @@ internal sealed class DelegationTokens(
     DelegationStore store,
     SecurityFollower users,
     DelegationOptions options,
-    IClusterNodes nodes,
-    IClusterManifestProvider manifests,
+    CapabilityGate capabilities,
     IEventLog events,
     TimeProvider time
 ) : IDelegationTokens, IDisposable
 {
-    /// <summary>Marks the silos that accept a login with a token.</summary>
-    public const string Capability = "delegation-tokens";
-
     private const int AttemptsMax = 20;
+
+    private static readonly CapabilityUse Use = Capability.DelegationTokens.For("A delegation token");
 
     private static readonly DelegationReply Contended = DelegationReply.Refused(
         ErrorCode.RequestTimedOut,
@@ -155,14 +153,8 @@ internal sealed class DelegationTokens(
                 + $"expires={DateTimeOffset.FromUnixTimeMilliseconds(token.ExpiresAtMs):u}"
         );
 
-    // Clients do not retry a login that an older silo has refused.
     private DelegationReply? CheckUpgrade() =>
-        nodes.Without(manifests, Capability).Any()
-            ? DelegationReply.Refused(
-                ErrorCode.DelegationTokenAuthDisabled,
-                "A silo runs a version without delegation tokens. Upgrade all silos first."
-            )
-            : null;
+        capabilities.FindObstacle(Use) is { } obstacle ? DelegationReply.Refused(ErrorCode.DelegationTokenAuthDisabled, obstacle) : null;
 
     private async Task<DelegationReply> StoreNewAsync(DelegationCaller caller, DelegationRequest request)
     {
@@ -179,6 +171,7 @@ internal sealed class DelegationTokens(
         {
             return reply;
         }
+        await capabilities.RecordAsync(Use);
         if (!await store.TryWriteAsync(token, DelegationStore.New))
         {
             return Contended;

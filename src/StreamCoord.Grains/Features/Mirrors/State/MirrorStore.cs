@@ -39,6 +39,10 @@ internal sealed class MirrorStore
         Require(await tree.RequestAsync(ZNodeCaller.Service, new CreateOperation($"{Root}/{name}", Encode(mirror), AclEntry.ReadOnly)));
     }
 
+    /// <summary>Reads a mirror without fencing its owner.</summary>
+    public static async Task<StoredMirror> ReadAsync(ServiceTree tree, string name) =>
+        Decode<StoredMirror>(await tree.RequestAsync(ZNodeCaller.Service, new GetDataOperation($"{Root}/{name}")));
+
     /// <summary>Returns null if there is no such mirror.</summary>
     public static async Task<MirrorStore?> OpenAsync(ServiceTree tree, string name, string[] directories)
     {

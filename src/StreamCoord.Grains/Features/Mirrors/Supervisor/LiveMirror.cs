@@ -124,7 +124,7 @@ internal sealed class LiveMirror : IAsyncDisposable
                 topic => $"Topic '{topic.Name}'",
                 topic => _steps.AdvanceAsync(topic, warnings[topic.Name])
             );
-            if (IsCopying && _services.Remotes.FindObstacle(_source) is { } obstacle)
+            if (IsCopying && _services.Capabilities.FindObstacle(MirrorCapabilities.Of(_source)) is { } obstacle)
             {
                 RoundProblems.Add(obstacle);
             }

@@ -89,6 +89,12 @@ internal sealed class MirrorGrain(MirrorServices services, MirrorCheck check, Me
             await live.RoundAsync().WaitAsync(stop);
         });
 
+    private async Task<byte[]> SealAsync(MirrorSource source)
+    {
+        await services.Capabilities.RecordAsync(MirrorCapabilities.Of(source));
+        return await services.Secrets.SealAsync(source);
+    }
+
     private async Task<LiveMirror?> OpenAsync()
     {
         await _opening.RunAsync(async () =>
@@ -133,7 +139,7 @@ internal sealed class MirrorGrain(MirrorServices services, MirrorCheck check, Me
         await MirrorStore.CreateAsync(
             services.Tree,
             Name,
-            new(source.Servers, await services.Secrets.SealAsync(source), metadata.ClusterId, settings) { SettledGroups = [] }
+            new(source.Servers, await SealAsync(source), metadata.ClusterId, settings) { SettledGroups = [] }
         );
     }
 
@@ -153,7 +159,7 @@ internal sealed class MirrorGrain(MirrorServices services, MirrorCheck check, Me
         {
             using KafkaCluster cluster = services.Remotes.Open(source, ClusterRole.Source);
             MirrorCheck.RequireSameCluster(live.Store.Mirror, await cluster.ReadMetadataAsync([], stop));
-            sealedSource = (source.Servers, await services.Secrets.SealAsync(source));
+            sealedSource = (source.Servers, await SealAsync(source));
         }
         await live.Turn.RunAsync(async () =>
         {

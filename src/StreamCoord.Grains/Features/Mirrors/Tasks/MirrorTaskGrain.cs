@@ -8,7 +8,7 @@ namespace StreamCoord.Grains.Mirrors;
 
 /// <inheritdoc cref="IMirrorTaskGrain"/>
 /// <remarks>Its steps and fetchers run on its scheduler between calls, so they share state without locks.</remarks>
-[NodePlacement, GrainType(TypeName), Capability(RemoteClusters.Capability)]
+[NodePlacement, GrainType(TypeName)]
 internal sealed partial class MirrorTaskGrain(MirrorServices services) : Grain, IMirrorTaskGrain, IDisposable
 {
     public const string TypeName = "mirror-task";

@@ -16,7 +16,7 @@ namespace StreamCoord.Grains.Shares;
 /// Hosts a share partition beside its log: loads it once per leader epoch, forwards calls and runs its timer. Reentrant, so that
 /// acknowledgements share a write.
 /// </summary>
-[Reentrant, NodePlacement, GrainType("share-partition"), Capability(ShareRoutes.Capability)]
+[Reentrant, NodePlacement, GrainType("share-partition")]
 internal sealed class SharePartitionGrain(ShareServices services) : Grain, ISharePartitionGrain, IDisposable
 {
     // For an operator, a partition that was added to the topic gets its state as it does for a worker.
