@@ -69,6 +69,7 @@ internal static partial class LogRecovery
         }
         log.Load(segments, start, end, state);
         log.Epochs.ForgetBelow(start);
+        EmptiedTransactions.End(log, log.Producers);
         return log;
     }
 

@@ -46,6 +46,18 @@ public sealed class TransactionTests
         // The empty batch keeps the producer's sequence number.
         Assert.Equal((5, BatchLayout.HeaderSizeBytes), (batches.Count, batches[0].Bytes.Length));
         Assert.Equal(leader.Log.EndOffset, copy.Log.LastStableOffset);
+
+        // An older version opened a transaction there, and kept it in its snapshots.
+        copy.Log.UnderLock(open =>
+        {
+            open.Producers.Producers[7].Open(Offset.Zero);
+            open.Producers.Undecided.Opened(7, Offset.Zero);
+        });
+        await copy.Log.RollAsync();
+        await copy.RestartAsync();
+        copy.Log.CommitLimit = copy.Log.EndOffset;
+        Assert.Equal(Offset.None, Assert.Single(await copy.Log.ReadProducersAsync()).OpenTransactionFrom);
+        Assert.Equal(leader.Log.EndOffset, copy.Log.LastStableOffset);
     }
 
     [Fact]

@@ -61,6 +61,15 @@ internal sealed class OpenTransactions
         }
     }
 
+    /// <summary>Removes a transaction that needs no marker.</summary>
+    public void Remove(Offset from)
+    {
+        lock (_gate)
+        {
+            _markers.Remove(from);
+        }
+    }
+
     /// <summary>Records a transaction's marker.</summary>
     public void Marked(long producerId, Offset from, Offset marker)
     {

@@ -34,6 +34,7 @@ internal static class LocalRanges
                 segment.Release();
             }
         }
+        EmptiedTransactions.End(log, producers);
         return Checked(log, offset, producers);
     }
 
