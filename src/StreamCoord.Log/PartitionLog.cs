@@ -826,8 +826,15 @@ public sealed partial class PartitionLog
     private async Task MaintainAsync(Action<LogMaintenance> run)
     {
         RecordHolds holds = await FindHoldsAsync();
-        await _context.Io.Maintenance.RunAsync(() => run(new LogMaintenance(_context, this, holds)));
-        _keys?.Indexer.Maintain();
+        try
+        {
+            await _context.Io.Maintenance.RunAsync(() => run(new LogMaintenance(_context, this, holds)));
+            _keys?.Indexer.Maintain();
+        }
+        catch (ObjectDisposedException) when (Volatile.Read(ref _removed))
+        {
+            // The topic was deleted meanwhile. The caller's other logs still need their turn.
+        }
     }
 
     private DeleteRecordsReply DeleteRecords(Offset before)

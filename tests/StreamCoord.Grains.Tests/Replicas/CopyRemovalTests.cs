@@ -57,6 +57,22 @@ public sealed class CopyRemovalTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task ADeletedTopicsReplica_DoesNotReturn_WhileItsRowIsStillInTheTable()
+    {
+        await PushAsync();
+        PartitionReplica replica = (await _silo.FindAsync(Before.TopicId, 0))!;
+
+        await _silo.DeleteAsync(Before.TopicId, 0);
+        _silo.See(Before);
+
+        Assert.Null(await PushAsync());
+        Assert.Null(await _silo.FindAsync(Before.TopicId, 0));
+        await Assert.ThrowsAsync<LeadershipRefusedException>(() => replica.LeadAsync(isNewTerm: false));
+        await replica.Log.MaintainAsync();
+        Assert.False(await _logs.ExistsAsync(Before.TopicId, 0));
+    }
+
+    [Fact]
     public async Task ReassignedReplica_IsDeleted_AndRecreatedWhenAssignedBack()
     {
         Assert.Equal(new Offset(1), (await PushAsync())!.AcknowledgedOffset);

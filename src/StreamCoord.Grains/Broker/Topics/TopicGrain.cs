@@ -200,6 +200,8 @@ internal sealed partial class TopicGrain(
     {
         return ChangeAsync(async () =>
         {
+            // The controller has seen the request, but this silo's tree may be behind.
+            await thisNode.SyncAsync();
             _stored = await store.ReadAsync(Name);
             if (_stored is null)
             {
@@ -357,7 +359,12 @@ internal sealed partial class TopicGrain(
             {
                 return refusal;
             }
-            TopicDescription moved = Refresh(_topic ?? topic);
+            // A move does not wait for other changes, so the topic may have been deleted meanwhile.
+            if (_topic?.TopicId != topic.TopicId)
+            {
+                return Unknown();
+            }
+            TopicDescription moved = Refresh(_topic);
             events?.PartitionChanged(action, partition, topic, moved);
             return TopicReply.Done(moved);
         }
@@ -608,6 +615,7 @@ internal sealed partial class TopicGrain(
     /// </summary>
     private async Task<bool> RereadAsync()
     {
+        await thisNode.SyncAsync();
         StoredTopic? stored = await store.ReadAsync(Name);
         if (stored is null or { IsBeingDeleted: true })
         {
@@ -688,7 +696,7 @@ internal sealed partial class TopicGrain(
             await places.DeleteAsync(stored.TopicId);
             await pins.ReleaseAsync(stored.TopicId);
             await store.DeleteAsync(Name);
-            _stored = null;
+            (_stored, _topic) = (null, null);
         }
     }
 

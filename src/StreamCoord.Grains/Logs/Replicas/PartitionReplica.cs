@@ -329,6 +329,12 @@ internal sealed partial class PartitionReplica : IDisposable
             }
             return (Log.Epoch, Log.EndOffset);
         }
+        catch (ObjectDisposedException) when (_isRemoved)
+        {
+            throw new LeadershipRefusedException(
+                $"Partition {Partition} was deleted or moved off node {Self}. Refresh metadata and retry."
+            );
+        }
         finally
         {
             _turn.Release();
@@ -441,6 +447,10 @@ internal sealed partial class PartitionReplica : IDisposable
             await (IsLeading || _isRemoved ? Task.CompletedTask : Impairment.HealAsync(Row, push));
             _context.Metrics.Received(data.Bytes.Length);
             return await CarryOutAsync(push, data);
+        }
+        catch (ObjectDisposedException) when (_isRemoved)
+        {
+            return null;
         }
         catch (Exception failure) when (failure is IOException or InvalidDataException or ObjectDisposedException)
         {
@@ -789,6 +799,7 @@ internal sealed partial class PartitionReplica : IDisposable
         Invariant.Holds(won.LeaderNode == Self.Node && won.InSync.Contains(Self));
         using (_gate.Enter())
         {
+            ObjectDisposedException.ThrowIf(_isRemoved, this);
             CommitMark committed = Committed;
             (_follower, _commits) = (null, default);
             var leader = new LeaderReplica(Self, won.LeaderEpoch, _view, won.InSync, won.Replicas, _options, _context.Clock.NowMs)

@@ -237,11 +237,16 @@ internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifec
     /// <summary>Deletes the local replica of a deleted topic's partition.</summary>
     public Task DeleteAsync(TopicId topicId, int partition)
     {
-        _context.Rows.Forget(topicId, partition);
-        _unused.Take(topicId, partition);
-        if (_replicas.TryRemove((topicId, partition), out PartitionReplica? replica))
+        lock (_creating)
         {
-            _ = replica.RemoveAsync();
+            // The call for another partition may be lost, and without its row nothing else would stop its replica.
+            IReadOnlyList<LeadershipRow> rows = _context.Rows.RowsOf(topicId);
+            _context.Rows.Delete(topicId);
+            foreach (int each in rows.Select(row => row.Partition).Append(partition))
+            {
+                _unused.Take(topicId, each);
+                _ = _replicas.TryRemove((topicId, each), out PartitionReplica? replica) ? replica.RemoveAsync() : null;
+            }
         }
         return _logs.Stalls.WaitUnlessAbandonedAsync(_logs.RemoveAsync(topicId, partition));
     }
@@ -307,14 +312,18 @@ internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifec
         else
         {
             // Another thread may be creating the replica from an older row.
-            Ensure(row).See(row);
+            Ensure(row)?.See(row);
         }
     }
 
-    private PartitionReplica Ensure(LeadershipRow row)
+    private PartitionReplica? Ensure(LeadershipRow row)
     {
         lock (_creating)
         {
+            if (_context.Rows.IsDeleted(row.TopicId))
+            {
+                return null;
+            }
             bool isNew = !_replicas.ContainsKey((row.TopicId, row.Partition));
             PartitionReplica replica = _replicas.GetOrAdd((row.TopicId, row.Partition), _ => Create(row));
             if (!row.HasOneCopy)
@@ -425,7 +434,7 @@ internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifec
     // needs its replica, so it keeps it and adds itself again.
     private void BeginRejoin(LeadershipRow row)
     {
-        Ensure(row).See(row);
+        Ensure(row)?.See(row);
         if (!_handingOver.IsCancellationRequested && !Interlocked.Exchange(ref _isRejoining, true))
         {
             LogRejoins(_logger, Self);

@@ -8,7 +8,14 @@ namespace StreamCoord.Grains.Leadership;
 /// </summary>
 internal sealed class LeadershipCache
 {
+    /// <summary>Far more topics than can be deleted while one message is in flight.</summary>
+    private const int DeletedMax = 10_000;
+
     private readonly ConcurrentDictionary<TopicId, TopicRows> _topics = new();
+
+    // The topics that were deleted last, as a set and in order. Guarded by a lock on the set, which is also held to add to _topics.
+    private readonly HashSet<TopicId> _deleted = [];
+    private readonly Queue<TopicId> _deletedOrder = [];
 
     // The value of Changes. Incremented atomically, after the change.
     private long _changes;
@@ -42,7 +49,15 @@ internal sealed class LeadershipCache
     /// <summary>Caches a row and returns true if it is newer than the cached version.</summary>
     public bool See(LeadershipRow row)
     {
-        TopicRows topic = _topics.GetOrAdd(row.TopicId, _ => new TopicRows());
+        TopicRows topic;
+        lock (_deleted)
+        {
+            if (_deleted.Contains(row.TopicId))
+            {
+                return false;
+            }
+            topic = _topics.GetOrAdd(row.TopicId, _ => new TopicRows());
+        }
         lock (topic)
         {
             if (topic.Rows.TryGetValue(row.Partition, out LeadershipRow? known) && known.InSync.Version >= row.InSync.Version)
@@ -57,21 +72,40 @@ internal sealed class LeadershipCache
         return true;
     }
 
-    /// <summary>Removes a deleted topic.</summary>
+    /// <summary>Removes a topic that the table lacks. Its rows may return.</summary>
     public void Forget(TopicId topicId)
     {
         _topics.TryRemove(topicId, out _);
         Interlocked.Increment(ref _changes);
     }
 
-    /// <summary>Removes a deleted partition.</summary>
-    public void Forget(TopicId topicId, int partition)
+    /// <summary>
+    /// Removes a deleted topic for good. Its rows leave the table only after its replicas are gone, and a read or a message that is in
+    /// flight would otherwise bring them back.
+    /// </summary>
+    public void Delete(TopicId topicId)
     {
-        if (_topics.TryGetValue(topicId, out TopicRows? topic) && topic.Rows.TryRemove(partition, out _) && topic.Rows.IsEmpty)
+        lock (_deleted)
         {
+            if (_deleted.Add(topicId))
+            {
+                _deletedOrder.Enqueue(topicId);
+            }
+            if (_deleted.Count > DeletedMax)
+            {
+                _deleted.Remove(_deletedOrder.Dequeue());
+            }
             Forget(topicId);
         }
-        Interlocked.Increment(ref _changes);
+    }
+
+    /// <summary>True after <see cref="Delete"/>.</summary>
+    public bool IsDeleted(TopicId topicId)
+    {
+        lock (_deleted)
+        {
+            return _deleted.Contains(topicId);
+        }
     }
 
     private sealed class TopicRows
