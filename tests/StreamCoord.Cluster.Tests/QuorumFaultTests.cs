@@ -13,9 +13,6 @@ public sealed class QuorumFaultTests(SharedCluster shared, ITestOutputHelper out
 {
     private static readonly TimeSpan FailOverLimit = TimeSpan.FromSeconds(15);
 
-    /// <summary>Across a bridge no silo is declared dead, so a follower leaves the in-sync replicas only after this lag.</summary>
-    private static readonly TimeSpan LagMax = TimeSpan.FromSeconds(10);
-
     [Fact]
     public Task CutsAtTheRaftLeader_StopWritesOnlyBriefly() => shared.RunAsync(StoreKind.Quorum, async cluster =>
         {
@@ -38,7 +35,7 @@ public sealed class QuorumFaultTests(SharedCluster shared, ITestOutputHelper out
                 output.WriteLine($"{TimeProvider.System.GetUtcNow():HH:mm:ss.fff} {cut.What}: {string.Join(' ', cut.Ways)}");
 
                 Func<Task> heal = await network.CutAsync(cut.Ways);
-                await AwaitWritesAsync(traffic, isBridge: around == cuts[^1]);
+                await AwaitWritesAsync(traffic);
                 await heal();
                 await cluster.AwaitWholeAsync();
             }
@@ -84,11 +81,10 @@ public sealed class QuorumFaultTests(SharedCluster shared, ITestOutputHelper out
             await traffic.CheckDisksAsync();
         });
 
-    private async Task AwaitWritesAsync(Traffic traffic, bool isBridge = false)
+    private async Task AwaitWritesAsync(Traffic traffic)
     {
-        // An HTTP append calls the topic's grain, which may be across the broken link.
-        TimeSpan down = await traffic.AwaitProgressAsync(includesHttpAppends: !isBridge);
+        TimeSpan down = await traffic.AwaitProgressAsync();
         output.WriteLine($"Znodes and every partition are written again after {down.TotalMilliseconds:0} ms.");
-        RealTime.AssertUnder(isBridge ? LagMax + FailOverLimit : FailOverLimit, down);
+        RealTime.AssertUnder(FailOverLimit, down);
     }
 }

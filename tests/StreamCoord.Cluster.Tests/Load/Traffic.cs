@@ -81,17 +81,15 @@ internal sealed class Traffic : IDisposable
     /// <summary>
     /// Waits for new acknowledgements of znode writes and of appends to every partition of both topics. Returns the elapsed time.
     /// </summary>
-    public async Task<TimeSpan> AwaitProgressAsync(bool includesHttpAppends = true)
+    public async Task<TimeSpan> AwaitProgressAsync()
     {
         long since = Stopwatch.GetTimestamp();
         await Poll.UntilAsync(
             () =>
                 Enumerable
                     .Range(0, Partitions)
-                    .All(partition =>
-                        (!includesHttpAppends || Http.FirstAfter(partition, since) is not null)
-                        && Kafka.FirstAfter(partition, since) is not null
-                    ) && ZNodes.WrittenAt.Any(at => at > since),
+                    .All(partition => Http.FirstAfter(partition, since) is not null && Kafka.FirstAfter(partition, since) is not null)
+                && ZNodes.WrittenAt.Any(at => at > since),
             "every client has a new acknowledgement",
             pauseMsMax: 20,
             TestCluster.WholeLimit,

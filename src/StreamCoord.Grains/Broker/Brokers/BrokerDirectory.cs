@@ -1,14 +1,16 @@
 using Microsoft.Extensions.Logging;
 using StreamCoord.Brokers;
 using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Startup;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Grains.Brokers;
 
 /// <summary>
-/// The registered brokers, kept current by a watch. Excludes brokers that cluster membership has declared dead, which happens before their
-/// sessions expire. One per silo; thread-safe.
+/// The live brokers. Their registrations, kept current by a watch, only supply the addresses: membership decides who is alive, as it does
+/// for leadership. So a dead silo is left out before its session expires, and one that has lost only its session stays listed. One per
+/// silo; thread-safe.
 /// </summary>
 /// <remarks>If this silo has a gateway that knows its listen address, the silo is listed even before it registers.</remarks>
 internal sealed partial class BrokerDirectory : IBrokers, ILifecycleParticipant<ISiloLifecycle>, IDisposable
@@ -20,6 +22,7 @@ internal sealed partial class BrokerDirectory : IBrokers, ILifecycleParticipant<
     private readonly ServiceTree _tree;
     private readonly ZNodeDamage _damage = new();
     private readonly IClusterNodes _nodes;
+    private readonly WorkingNodes _working;
     private readonly NodeId _self;
     private readonly Lazy<LiveBroker?> _own;
     private readonly ILogger<BrokerDirectory> _logger;
@@ -31,11 +34,15 @@ internal sealed partial class BrokerDirectory : IBrokers, ILifecycleParticipant<
     private Registered _registered = new([], null);
     private volatile View? _view;
 
+    // The last registration of each other node, and the process that it was seen with. Guarded by _gate.
+    private readonly Dictionary<NodeId, (LiveBroker Broker, SiloAddress Silo)> _known = [];
+
     public BrokerDirectory(
         MetadataWatch watch,
         MetadataStart start,
         ServiceTree tree,
         IClusterNodes nodes,
+        WorkingNodes working,
         Lazy<IEnumerable<IBroker>> own,
         TimeProvider time,
         ILogger<BrokerDirectory> logger
@@ -53,7 +60,8 @@ internal sealed partial class BrokerDirectory : IBrokers, ILifecycleParticipant<
         _changed = new WorkQueue<string>(_ => RefreshAsync(), time, logger);
         watch.Changed += OnChanged;
         watch.Interrupted += () => _changed.Add(Everything);
-        nodes.Changed += () => Show(null);
+        _working = working;
+        working.Changed += () => Show(null);
     }
 
     /// <inheritdoc/>
@@ -138,7 +146,18 @@ internal sealed partial class BrokerDirectory : IBrokers, ILifecycleParticipant<
         lock (_gate)
         {
             _registered = registered ?? _registered;
-            return _view = View.Of(_registered, [.. _nodes.Alive.Select(replica => replica.Node)], _self, _own.Value);
+            foreach (LiveBroker broker in _registered.Brokers.Where(broker => broker.NodeId != _self))
+            {
+                if (_nodes.Find(broker.NodeId) is { } silo)
+                {
+                    _known[broker.NodeId] = (broker, silo);
+                }
+            }
+            IEnumerable<LiveBroker> running = _known
+                .Values.Where(known => known.Silo.Equals(_working.Find(known.Broker.NodeId)))
+                .Select(known => known.Broker);
+            Registered all = _registered with { Brokers = [.. _registered.Brokers.UnionBy(running, broker => broker.NodeId)] };
+            return _view = View.Of(all, [.. _nodes.Alive.Select(replica => replica.Node)], _self, _own.Value);
         }
     }
 

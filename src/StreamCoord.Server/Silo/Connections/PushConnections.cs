@@ -1,10 +1,8 @@
-using System.Buffers;
 using System.IO.Pipelines;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
 using Microsoft.AspNetCore.Connections;
-using Orleans.Configuration;
 using Orleans.Serialization;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Logins;
@@ -22,12 +20,10 @@ namespace StreamCoord.Silo.Connections;
 /// The leader sends <see cref="Greeting"/>, the follower's key, and its own silo address after one byte for the length. It sends no frame
 /// until the follower has responded with one byte.
 /// </remarks>
-internal sealed class PushConnections(IServiceProvider services, SiloStreamSecurity? security, TimeSpan unacknowledgedMax)
-    : IPushConnections
+internal sealed class PushConnections(IServiceProvider services, SiloStreamSecurity? security) : IPushConnections
 {
     private const int KeyBytes = 16;
 
-    // Neither the start of TLS, nor a length with which Orleans begins.
     private static readonly byte[] Greeting = [.. "PUSH"u8];
 
     public Guid Key { get; } = new(RandomNumberGenerator.GetBytes(KeyBytes));
@@ -37,25 +33,16 @@ internal sealed class PushConnections(IServiceProvider services, SiloStreamSecur
     {
         silo.Services.AddSingleton(services => new PushConnections(
             services,
-            options.Orleans.HasTls
-                ? new SiloStreamSecurity(options.Orleans, certificates!, services.GetRequiredService<SiloProof>())
-                : null,
-            options.Cluster.FailureDetectionTime
+            options.Orleans.HasTls ? new SiloStreamSecurity(options.Orleans, certificates!, services.GetRequiredService<SiloProof>()) : null
         ));
         silo.Services.AddSingleton<IPushConnections>(services => services.GetRequiredService<PushConnections>());
-        silo.Configure<SiloConnectionOptions>(connections =>
-            connections.ConfigureSiloInboundConnection(builder =>
-                builder.Use(next =>
-                    connection => builder.ApplicationServices.GetRequiredService<PushConnections>().AcceptAsync(connection, next)
-                )
-            )
-        );
+        Greetings.Serve<PushConnections>(silo, Greeting, (pushes, connection, limit) => pushes.ServeAsync(connection, limit));
     }
 
     public async Task<FrameChannel> ConnectAsync(SiloAddress silo, Guid key)
     {
         using var limit = new CancellationTokenSource(PushLink.Timeout);
-        NetworkStream connection = (await SiloTransport.OpenAsync(silo.Endpoint, unacknowledgedMax, limit.Token)).Stream;
+        NetworkStream connection = (await services.GetRequiredService<SiloRoutes>().OpenAsync(silo.Endpoint, limit.Token)).Stream;
         try
         {
             Stream stream = security is null ? connection : await security.ConnectAsync(connection, limit.Token);
@@ -69,34 +56,6 @@ internal sealed class PushConnections(IServiceProvider services, SiloStreamSecur
             await connection.DisposeAsync();
             throw;
         }
-    }
-
-    private async Task AcceptAsync(ConnectionContext connection, ConnectionDelegate orleans)
-    {
-        try
-        {
-            using var limit = new CancellationTokenSource(PushLink.Timeout);
-            if (await TryReadGreetingAsync(connection.Transport.Input, limit.Token))
-            {
-                await ServeAsync(connection, limit.Token);
-                return;
-            }
-        }
-        catch (Exception failure) when (failure is IOException or OperationCanceledException)
-        {
-            // The peer has left or is silent. Orleans closes the connection.
-            return;
-        }
-        await orleans(connection);
-    }
-
-    // Consumes nothing of a connection that is for Orleans.
-    private static async Task<bool> TryReadGreetingAsync(PipeReader input, CancellationToken limit)
-    {
-        ReadOnlySequence<byte> start = (await input.ReadAtLeastAsync(Greeting.Length, limit)).Buffer;
-        bool isGreeting = new SequenceReader<byte>(start).IsNext(Greeting);
-        input.AdvanceTo(isGreeting ? start.GetPosition(Greeting.Length) : start.Start);
-        return isGreeting;
     }
 
     private async Task ServeAsync(ConnectionContext connection, CancellationToken limit)

@@ -23,6 +23,9 @@ internal sealed class SiloTransport(IPEndPoint siloEndpoint, ILoggerFactory logg
     /// <summary>How long data for another silo may stay unacknowledged before the connection is replaced; zero for TCP's default.</summary>
     public TimeSpan UnacknowledgedMax { get; init; }
 
+    /// <summary>Chooses the way to another silo. Without it, all connections are direct.</summary>
+    public SiloRoutes? Routes { get; init; }
+
     /// <summary>Replaces Orleans' transports. Call it after Orleans has registered its own.</summary>
     public static void Register(IServiceCollection services, IPEndPoint siloEndpoint, TimeSpan unacknowledgedMax)
     {
@@ -30,7 +33,11 @@ internal sealed class SiloTransport(IPEndPoint siloEndpoint, ILoggerFactory logg
         foreach (ServiceDescriptor service in services.Where(IsReplaced).ToArray())
         {
             services.AddKeyedSingleton(service.ServiceType, service.ServiceKey, (provider, _) =>
-                new SiloTransport(siloEndpoint, provider.GetRequiredService<ILoggerFactory>()) { UnacknowledgedMax = unacknowledgedMax }
+                new SiloTransport(siloEndpoint, provider.GetRequiredService<ILoggerFactory>())
+                {
+                    UnacknowledgedMax = unacknowledgedMax,
+                    Routes = provider.GetService<SiloRoutes>(),
+                }
             );
         }
     }
@@ -49,9 +56,9 @@ internal sealed class SiloTransport(IPEndPoint siloEndpoint, ILoggerFactory logg
             );
 
     public async ValueTask<ConnectionContext> ConnectAsync(EndPoint endpoint, CancellationToken cancellationToken = default) =>
-        await OpenAsync(endpoint, UnacknowledgedMax, cancellationToken);
+        await (Routes?.OpenAsync((IPEndPoint)endpoint, cancellationToken) ?? OpenAsync(endpoint, UnacknowledgedMax, cancellationToken));
 
-    /// <summary>Connects to another silo.</summary>
+    /// <summary>Connects directly to another silo.</summary>
     public static async Task<PolledConnection> OpenAsync(EndPoint endpoint, TimeSpan unacknowledgedMax, CancellationToken cancellationToken)
     {
         var socket = new Socket(endpoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);

@@ -280,6 +280,7 @@ internal static class SiloApplication
             listeners.GatewayListeningEndpoint = endpoints.Gateway;
         });
         SiloTransport.Register(silo.Services, endpoints.Silo, options.Cluster.FailureDetectionTime);
+        SiloRoutes.Register(silo, endpoints.Silo, options.Cluster.FailureDetectionTime);
         silo.AnswerOtherClusters();
         silo.AddSecureConnections(options.Orleans, certificates);
         PushConnections.Register(silo, options, certificates);
