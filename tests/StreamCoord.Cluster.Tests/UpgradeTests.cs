@@ -37,6 +37,10 @@ public sealed class UpgradeTests(SharedCluster shared, PostgreSqlServer server, 
         }
     }
 
+    // Tables are the newest capability, so a build that has them has all.
+    private static bool HasCapabilities(ClusterNode node) =>
+        node.Build is null || File.Exists(Path.Combine(Path.GetDirectoryName(node.Build)!, "StreamCoord.Tables.dll"));
+
     // Each silo chooses where a topic's grain runs, from what both builds say about it.
     private static async Task CheckTopicsAsync(TestCluster cluster, ClusterNode upgraded)
     {
@@ -53,7 +57,13 @@ public sealed class UpgradeTests(SharedCluster shared, PostgreSqlServer server, 
     }
 
     // What an older silo cannot do must be refused until the last one is upgraded, whichever build hosts the topic's grain.
-    private static async Task CheckNewTopicConfigAsync(TestCluster cluster, ClusterNode upgraded, string name, string value = "true")
+    private static async Task CheckNewTopicConfigAsync(
+        TestCluster cluster,
+        ClusterNode upgraded,
+        string name,
+        string value = "true",
+        bool needsTier = false
+    )
     {
         string topics = $"{await cluster.FindClusterPathAsync()}/topics";
         string body = $$"""
@@ -61,30 +71,31 @@ public sealed class UpgradeTests(SharedCluster shared, PostgreSqlServer server, 
             """;
         HttpAnswer answer = await cluster.SendUntilAsync(HttpMethod.Post, topics, body, HttpStatusCode.OK, HttpStatusCode.BadRequest);
         TestContext.Current.TestOutputHelper?.WriteLine(answer.Body);
-        Assert.Equal(cluster.Nodes.All(node => node.Build is null), answer.Status == HttpStatusCode.OK);
+        // The silos of the other build run without a tier.
+        Assert.Equal(cluster.Nodes.All(node => needsTier ? node.Build is null : HasCapabilities(node)), answer.Status == HttpStatusCode.OK);
     }
 
-    // The stopped silo may return with an older version, unless the cluster was created by this one.
-    private static async Task CheckKeyIndexAsync(TestCluster cluster, ClusterNode stopped, bool isUpgrade)
+    // The stopped silo may return with an older version, unless one with key indexes has created the cluster.
+    private static async Task CheckKeyIndexAsync(TestCluster cluster, ClusterNode stopped, bool gainsCapabilities)
     {
         string topics = $"{await cluster.FindClusterPathAsync()}/topics";
         string body = $$"""
             {"topic_name":"k{{stopped.Number}}","validate_only":true,"configs":[{"name":"streamcoord.key.index","value":"true"}]}
             """;
         HttpAnswer answer = await cluster.SendUntilAsync(HttpMethod.Post, topics, body, HttpStatusCode.OK, HttpStatusCode.BadRequest);
-        Assert.True(isUpgrade == (answer.Status == HttpStatusCode.BadRequest), answer.Body);
+        Assert.True(gainsCapabilities == (answer.Status == HttpStatusCode.BadRequest), answer.Body);
     }
 
-    // An older silo would ignore a queue's whole configuration, and drop its failed jobs.
-    private static async Task CheckQueuesAsync(TestCluster cluster, ClusterNode upgraded)
+    // An older silo would ignore a queue's whole configuration, and drop its failed jobs. So would one that is down now.
+    private static async Task CheckQueuesAsync(TestCluster cluster, ClusterNode upgraded, string name = "queue")
     {
-        string body = $$"""{"name":"queue-{{upgraded.Number}}","topic":"jobs-{{upgraded.Number}}","adopt":true}""";
+        string body = $$"""{"name":"{{name}}-{{upgraded.Number}}","topic":"jobs-{{upgraded.Number}}","adopt":true}""";
         HttpAnswer? answer = await Poll.ForAsync(
             () => TestCluster.SendAsync(upgraded, HttpMethod.Post, "/v1/queues", body),
             each => each is { Status: not HttpStatusCode.ServiceUnavailable }
         );
         Assert.True(
-            cluster.Nodes.All(node => node.Build is null)
+            cluster.Nodes.All(HasCapabilities)
                 ? answer!.Status == HttpStatusCode.OK
                 : answer!.Body.Contains("Finish the upgrade", StringComparison.Ordinal),
             answer.Body
@@ -103,7 +114,7 @@ public sealed class UpgradeTests(SharedCluster shared, PostgreSqlServer server, 
         // The cluster of one build has authorization, and gives an anonymous caller no token.
         Assert.Equal(
             !isUpgrade ? HttpStatusCode.Unauthorized
-                : cluster.Nodes.All(node => node.Build is null) ? HttpStatusCode.Created
+                : cluster.Nodes.All(HasCapabilities) ? HttpStatusCode.Created
                 : HttpStatusCode.BadRequest,
             await SendAsync(HttpMethod.Post, "/v1/tokens", """{"owner":"alice"}""")
         );
@@ -118,18 +129,15 @@ public sealed class UpgradeTests(SharedCluster shared, PostgreSqlServer server, 
     }
 
     // An upgraded cluster keeps Kafka's rule until its operator asks, which is refused until the last silo is upgraded.
-    private static async Task CheckCommitRuleAsync(TestCluster cluster, ClusterNode upgraded, bool isUpgrade)
+    private static async Task CheckCommitRuleAsync(TestCluster cluster, ClusterNode upgraded, bool gainsCapabilities)
     {
-        if (isUpgrade)
+        if (gainsCapabilities)
         {
             Assert.DoesNotContain(await cluster.ReadRowsAsync(), row => row.CommitsOnMajority);
             string path = $"{await cluster.FindClusterPathAsync()}/broker-configs/streamcoord.commit.rule";
             await KeepOtherDefaultsAsync(cluster, upgraded);
             HttpAnswer? answer = await TestCluster.SendAsync(upgraded, HttpMethod.Put, path, """{"value":"majority"}""");
-            Assert.Equal(
-                cluster.Nodes.All(node => node.Build is null) ? HttpStatusCode.NoContent : HttpStatusCode.BadRequest,
-                answer?.Status
-            );
+            Assert.Equal(cluster.Nodes.All(HasCapabilities) ? HttpStatusCode.NoContent : HttpStatusCode.BadRequest, answer?.Status);
         }
     }
 
@@ -152,13 +160,18 @@ public sealed class UpgradeTests(SharedCluster shared, PostgreSqlServer server, 
     private async Task ReplaceAsync(TestCluster cluster)
     {
         using Traffic traffic = await Traffic.BeginAsync(cluster, "upgraded", TestSeed.Next());
+        await cluster.CreateTopicAsync("committed", NewClients.Partitions);
         bool isUpgrade = cluster.Nodes[0].Build is not null;
+        bool gainsCapabilities = !HasCapabilities(cluster.Nodes[0]);
         foreach (ClusterNode node in cluster.Nodes)
         {
             long since = Stopwatch.GetTimestamp();
             await node.TerminateAsync();
             await traffic.AwaitProgressAsync();
-            await CheckKeyIndexAsync(cluster, node, isUpgrade);
+            await CheckKeyIndexAsync(cluster, node, gainsCapabilities);
+            await (
+                gainsCapabilities && node == cluster.Nodes[^1] ? CheckQueuesAsync(cluster, cluster.Nodes[0], "early") : Task.CompletedTask
+            );
             node.Options = node.Build is null ? node.Options : [.. node.Options, $"--StreamCoord:Tier:Location={cluster.TierDirectory}"];
             node.Build = null;
             node.Start();
@@ -171,13 +184,15 @@ public sealed class UpgradeTests(SharedCluster shared, PostgreSqlServer server, 
             );
             RealTime.AssertUnder(HandOverLimit, gap);
             await CheckTopicsAsync(cluster, node);
-            await CheckNewTopicConfigAsync(cluster, node, "remote.storage.enable");
+            await CheckNewTopicConfigAsync(cluster, node, "remote.storage.enable", needsTier: true);
             await CheckNewTopicConfigAsync(cluster, node, "streamcoord.delete.finished.jobs");
             await CheckNewTopicConfigAsync(cluster, node, "streamcoord.key.index");
-            await CheckNewTopicConfigAsync(cluster, node, "streamcoord.table", "append");
+            await CheckNewTopicConfigAsync(cluster, node, "streamcoord.table", "append", needsTier: true);
             await CheckQueuesAsync(cluster, node);
             await CheckTokensAndSubscriptionsAsync(cluster, node, isUpgrade);
-            await CheckCommitRuleAsync(cluster, node, isUpgrade);
+            await CheckCommitRuleAsync(cluster, node, gainsCapabilities);
+            // Each version reads the offsets that the other has stored, as the coordinators move.
+            await NewClients.UseEverythingAsync(node, "committed");
         }
         await cluster.AwaitCommitRuleAsync(isMajority: true, traffic.TopicId);
         await traffic.AwaitProgressAsync();
