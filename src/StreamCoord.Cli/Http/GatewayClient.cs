@@ -8,6 +8,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json.Nodes;
 using StreamCoord.Api;
+using StreamCoord.Logins;
 
 namespace StreamCoord.Cli.Http;
 
@@ -77,29 +78,20 @@ internal sealed class GatewayClient : ApiClient
     }
 
     /// <summary>Creates a handler that trusts the CAs in a PEM file, or those of the system.</summary>
-    public static SocketsHttpHandler HandlerFor(string? authorities)
-    {
-        var handler = new SocketsHttpHandler();
-        if (authorities is not null)
-        {
-            handler.SslOptions.CertificateChainPolicy = PolicyFor(authorities, "--cacert");
-        }
-        return handler;
-    }
+    public static SocketsHttpHandler HandlerFor(string? authorities) =>
+        new() { SslOptions = { CertificateChainPolicy = PolicyFor(authorities, "--cacert") } };
 
-    /// <summary>Creates a policy that trusts only the CAs in the PEM file that an option names.</summary>
-    public static X509ChainPolicy PolicyFor(string authorities, string option)
+    /// <summary>Creates a policy that trusts only the CAs in the PEM file that an option names, or those of the system.</summary>
+    public static X509ChainPolicy PolicyFor(string? authorities, string option)
     {
-        var policy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
         try
         {
-            policy.CustomTrustStore.ImportFromPemFile(authorities);
+            return CertificateTrust.LoadPolicy(authorities);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or CryptographicException)
         {
             throw new CliException(ExitCodes.Usage, $"The certificates of {option}, '{authorities}', cannot be read: {failure.Message}");
         }
-        return policy;
     }
 
     /// <inheritdoc/>

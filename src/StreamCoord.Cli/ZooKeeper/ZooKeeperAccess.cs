@@ -75,7 +75,7 @@ internal static class ZooKeeperAccess
         new()
         {
             TargetHost = host,
-            CertificateChainPolicy = call.Value(Authorities) is { } trusted ? GatewayClient.PolicyFor(trusted, Authorities.Name) : null,
+            CertificateChainPolicy = GatewayClient.PolicyFor(call.Value(Authorities), Authorities.Name),
             ClientCertificateContext = call.Value(Certificate) is { } own ? Load(own) : null,
         };
 

@@ -88,15 +88,7 @@ internal sealed class GatewayLogins(ClientSecurityOptions options, TimeProvider 
     {
         string name = options.ServerName ?? nameOf?.Invoke(silo) ?? (silo as IPEndPoint)?.Address.ToString() ?? "";
         tls.TargetHost = name;
-        if (options.CaPath is { } authorities)
-        {
-            tls.CertificateChainPolicy = new X509ChainPolicy
-            {
-                TrustMode = X509ChainTrustMode.CustomRootTrust,
-                RevocationMode = X509RevocationMode.NoCheck,
-            };
-            tls.CertificateChainPolicy.CustomTrustStore.ImportFromPemFile(authorities);
-        }
+        tls.CertificateChainPolicy = CertificateTrust.LoadPolicy(options.CaPath);
         if (options.CertificatePath is { } path)
         {
             X509Certificate2 own = TlsKeys.Prepare(X509Certificate2.CreateFromPemFile(path, options.KeyPath ?? path));

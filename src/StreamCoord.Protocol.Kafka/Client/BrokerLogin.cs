@@ -16,7 +16,7 @@ internal sealed class BrokerLogin
     private readonly ClusterRole _role;
     private readonly TimeProvider _time;
     private readonly ISaslLogin? _sasl;
-    private readonly X509ChainPolicy? _trust;
+    private readonly X509ChainPolicy _trust;
     private readonly SslStreamCertificateContext? _certificate;
 
     public BrokerLogin(MirrorSource source, ClusterRole role, TimeProvider time, KerberosInitiatorFactory? initiators)
@@ -25,7 +25,7 @@ internal sealed class BrokerLogin
         try
         {
             _sasl = SaslLogins.Choose(source, role, time, initiators);
-            _trust = source.Authority is { } authority ? PemCertificates.Trust(authority) : null;
+            _trust = PemCertificates.Trust(source.Authority);
             if ((source.Certificate ?? source.Key) is not null)
             {
                 // Windows cannot use a key that was read from PEM until it has been through PKCS #12.
@@ -48,14 +48,14 @@ internal sealed class BrokerLogin
     {
         await socket.ConnectAsync(broker, stop).ConfigureAwait(false);
         Stream stream = new NetworkStream(socket, ownsSocket: true);
-        SslStream? tls = _source.UsesTls || _trust is not null || _certificate is not null ? new SslStream(stream) : null;
+        SslStream? tls = _source.UsesTls || _source.Authority is not null || _certificate is not null ? new SslStream(stream) : null;
         var connection = new BrokerConnection(tls ?? stream, _role, _time);
         try
         {
             var options = new SslClientAuthenticationOptions
             {
                 TargetHost = broker.Host,
-                CertificateChainPolicy = _trust?.Clone(),
+                CertificateChainPolicy = _trust.Clone(),
                 ClientCertificateContext = _certificate,
             };
             await (tls?.AuthenticateAsClientAsync(options, stop) ?? Task.CompletedTask);

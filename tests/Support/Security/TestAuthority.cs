@@ -27,6 +27,9 @@ public sealed class TestAuthority : IDisposable
     /// <summary>The CA certificate, in PEM format.</summary>
     public string Pem => _own.ExportCertificatePem();
 
+    /// <summary>Where the issued certificates say that the CA's own can be downloaded; null for nowhere.</summary>
+    public string? Url { get; init; }
+
     /// <summary>Issues and returns a certificate for the loopback address, and writes it and its key as PEM files.</summary>
     /// <param name="subject">The certificate's subject.</param>
     /// <param name="certificatePath">The certificate file to write.</param>
@@ -41,6 +44,10 @@ public sealed class TestAuthority : IDisposable
         names.AddIpAddress(IPAddress.Loopback);
         names.AddDnsName("localhost");
         request.CertificateExtensions.Add(names.Build());
+        if (Url is not null)
+        {
+            request.CertificateExtensions.Add(new X509AuthorityInformationAccessExtension(ocspUris: null, [Url]));
+        }
         X509Certificate2 issued = request.Create(_own, From, until ?? To, BitConverter.GetBytes(serial));
         File.WriteAllText(keyPath, key.ExportPkcs8PrivateKeyPem());
         File.WriteAllText(certificatePath, issued.ExportCertificatePem());

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using StreamCoord.Logins;
 
 namespace StreamCoord.Protocol.Kafka.Client;
 
@@ -13,16 +14,6 @@ internal static class PemCertificates
         return certificates.Count > 0 ? certificates : throw new CryptographicException("The text has no certificate.");
     }
 
-    /// <summary>Returns a policy that trusts only these authorities.</summary>
-    public static X509ChainPolicy Trust(string pem)
-    {
-        var policy = new X509ChainPolicy
-        {
-            TrustMode = X509ChainTrustMode.CustomRootTrust,
-            RevocationMode = X509RevocationMode.NoCheck,
-            DisableCertificateDownloads = true,
-        };
-        policy.CustomTrustStore.AddRange(Read(pem));
-        return policy;
-    }
+    /// <summary>Returns a policy that trusts only these authorities, or those of the system for null.</summary>
+    public static X509ChainPolicy Trust(string? pem) => CertificateTrust.CreatePolicy(pem is null ? null : Read(pem));
 }

@@ -17,7 +17,7 @@ internal sealed class TokenEndpoint
 
     private readonly MirrorOAuth _settings;
     private readonly Uri _url;
-    private readonly X509ChainPolicy? _trust;
+    private readonly X509ChainPolicy _trust;
 
     /// <exception cref="FormatException">The settings are invalid.</exception>
     public TokenEndpoint(MirrorOAuth settings)
@@ -31,7 +31,7 @@ internal sealed class TokenEndpoint
                 : throw new FormatException("The token endpoint must be a URL that begins with https://, without a user.");
         try
         {
-            _trust = settings.Authority is { } authority ? PemCertificates.Trust(authority) : null;
+            _trust = PemCertificates.Trust(settings.Authority);
         }
         catch (CryptographicException failure)
         {
@@ -46,7 +46,7 @@ internal sealed class TokenEndpoint
     public async Task<AccessToken> RequestAsync()
     {
         // Requests are minutes apart, so no connection is kept.
-        using var handler = new SocketsHttpHandler { AllowAutoRedirect = false, SslOptions = { CertificateChainPolicy = _trust?.Clone() } };
+        using var handler = new SocketsHttpHandler { AllowAutoRedirect = false, SslOptions = { CertificateChainPolicy = _trust.Clone() } };
         using var http = new HttpClient(handler)
         {
             Timeout = SaslLogins.CredentialTimeout,

@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Https;
 using StreamCoord.Client.Security;
 using StreamCoord.Events;
 using StreamCoord.Grains.Jobs;
+using StreamCoord.Logins;
 using StreamCoord.Problems;
 using StreamCoord.Silo.Options;
 
@@ -121,12 +122,7 @@ internal sealed partial class TlsCertificates : IDisposable, IProblemSource
         {
             options.RemoteCertificateValidationCallback = (_, certificate, _, errors) =>
                 certificate is null ? clients == ClientCertificates.Requested : errors == SslPolicyErrors.None;
-            options.CertificateChainPolicy = new X509ChainPolicy
-            {
-                TrustMode = X509ChainTrustMode.CustomRootTrust,
-                RevocationMode = X509RevocationMode.NoCheck,
-            };
-            options.CertificateChainPolicy.CustomTrustStore.AddRange(material.ClientAuthorities);
+            options.CertificateChainPolicy = CertificateTrust.CreatePolicy(material.ClientAuthorities);
         }
         return material.Server.TargetCertificate;
     }
