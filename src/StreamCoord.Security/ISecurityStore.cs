@@ -18,6 +18,9 @@ public interface ISecurityStore
     /// <returns>One outcome per binding, in the same order.</returns>
     Task<IReadOnlyList<StoreOutcome>> CreateAclsAsync(IReadOnlyList<AclBinding> bindings);
 
+    /// <summary>Like <see cref="CreateAclsAsync"/>, but accepts what <see cref="AclBinding.CheckCopy"/> does.</summary>
+    Task<IReadOnlyList<StoreOutcome>> CopyAclsAsync(IReadOnlyList<AclBinding> bindings) => CreateAclsAsync(bindings);
+
     /// <summary>Deletes the rules that match a filter.</summary>
     /// <returns>The outcome, and the rules that were deleted.</returns>
     Task<(StoreOutcome Outcome, IReadOnlyList<AclBinding> Deleted)> DeleteAclsAsync(AclFilter filter);

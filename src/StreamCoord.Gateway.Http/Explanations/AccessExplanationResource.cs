@@ -22,7 +22,7 @@ internal sealed class AccessExplanationResource(
         AclResourceType type = Word(context, "resource_type", AclResourceType.Topic);
         var request = new AccessRequest(
             UserOf(Required(context, "user")),
-            RequestParameters.Query(context, "host") ?? AclRule.AnyHost,
+            HostOf(RequestParameters.Query(context, "host") ?? AclRule.AnyHost),
             Word(context, "operation", AclOperation.Read),
             type,
             type switch
@@ -45,7 +45,7 @@ internal sealed class AccessExplanationResource(
         }
         if (request.Host == AclRule.AnyHost && own.Any(acl => acl.Rule.Host != AclRule.AnyHost))
         {
-            evidence.Add("Some ACLs apply to one address only. Specify the client's address to include them.");
+            evidence.Add("Some ACLs apply to certain addresses only. Specify the client's address to include them.");
         }
 
         var explanation = new Explanation(ExplainInternal(request) ?? request.Explain(acls, options), evidence, []);
@@ -53,6 +53,14 @@ internal sealed class AccessExplanationResource(
             ? await events.CompleteAsync(explanation, SubjectKinds.User, request.Principal.Name)
             : explanation;
     }
+
+    private static string HostOf(string host) =>
+        host is AclRule.AnyHost or ""
+            ? AclRule.AnyHost
+            : AddressRange.TryParse(host)?.Address
+                ?? throw new RequestException(
+                    GatewayErrors.InvalidRequest($"'{host}' is not a valid host. Specify the client's IP address.")
+                );
 
     private static Principal UserOf(string name) =>
         Principal.User(name.StartsWith(UserPrefix, StringComparison.Ordinal) ? name[UserPrefix.Length..] : name);

@@ -6,7 +6,19 @@ namespace StreamCoord.Security;
 public sealed record AclBinding(AclPattern Pattern, AclRule Rule)
 {
     /// <summary>Returns an error message, or null if the binding is valid.</summary>
-    public string? Check()
+    public string? Check() =>
+        CheckCopy()
+        ?? (
+            Rule.HasValidHost
+                ? null
+                : $"The host '{Rule.Host}' matches no client. Use an IP address, a range such as 10.0.0.0/8, or * for all hosts."
+        );
+
+    /// <summary>
+    /// Like <see cref="Check"/>, for an ACL of another cluster. Its host need not match any client, because leaving out a resource's only
+    /// ACL could open the resource.
+    /// </summary>
+    public string? CheckCopy()
     {
         return !IsDefinite(Pattern.ResourceType)
                 ? "The ACL resource type must be topic, group, cluster, transactional id, delegation token, user or (over HTTP) subject."

@@ -25,6 +25,9 @@ public sealed class AclSet
     /// <summary>Every rule.</summary>
     public IEnumerable<AclBinding> All => _rules.SelectMany(one => one.Value.Select(rule => new AclBinding(one.Key, rule)));
 
+    /// <summary>The rules whose host no client can match.</summary>
+    public IReadOnlyList<AclBinding> WithInvalidHost => field ??= [.. All.Where(acl => !acl.Rule.HasValidHost)];
+
     /// <summary>Adds a user's assigned roles to those of its token.</summary>
     public Requester RequesterOf(string principal, string host, IReadOnlySet<string>? claimed = null) =>
         new(principal, host, Roles.GetValueOrDefault(principal), claimed);

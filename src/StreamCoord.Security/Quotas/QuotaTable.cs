@@ -4,6 +4,12 @@ namespace StreamCoord.Security;
 /// <param name="limits">The limits of each entity.</param>
 public sealed class QuotaTable(IReadOnlyDictionary<QuotaEntity, IReadOnlyDictionary<QuotaKind, double>> limits)
 {
+    // The entities of addresses, which can be stored in any notation, by the notation of the gateways.
+    private readonly Dictionary<string, QuotaEntity> _addresses = limits
+        .Keys.GroupBy(entity => AddressRange.TryParse(entity.Ip)?.Address)
+        .Where(same => same.Key is not null)
+        .ToDictionary(same => same.Key!, same => same.MinBy(entity => (entity.Ip != same.Key, entity.Ip))!);
+
     /// <summary>The empty table.</summary>
     public static QuotaTable Empty { get; } = new(new Dictionary<QuotaEntity, IReadOnlyDictionary<QuotaKind, double>>());
 
@@ -36,7 +42,8 @@ public sealed class QuotaTable(IReadOnlyDictionary<QuotaEntity, IReadOnlyDiction
 
     /// <summary>Finds the quota of an address, which is never shared; null if there is none.</summary>
     public (double Limit, QuotaEntity Sharing)? Find(QuotaKind kind, string ip) =>
-        Look(kind, new(null, null, ip), new(null, null, ip)) ?? Look(kind, new(null, null, QuotaEntity.Default), new(null, null, ip));
+        Look(kind, _addresses.GetValueOrDefault(ip) ?? new(null, null, ip), new(null, null, ip))
+        ?? Look(kind, new(null, null, QuotaEntity.Default), new(null, null, ip));
 
     private (double Limit, QuotaEntity Sharing)? Look(QuotaKind kind, QuotaEntity entity, QuotaEntity sharing) =>
         limits.TryGetValue(entity, out IReadOnlyDictionary<QuotaKind, double>? own) && own.TryGetValue(kind, out double limit)

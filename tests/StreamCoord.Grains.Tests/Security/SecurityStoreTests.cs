@@ -1,6 +1,8 @@
 using Microsoft.Extensions.DependencyInjection;
+using StreamCoord.Grains.Security;
 using StreamCoord.Grains.Tests.Storage;
 using StreamCoord.Grains.Tests.Topics;
+using StreamCoord.Problems;
 using StreamCoord.Security;
 using StreamCoord.TestSupport;
 using StreamCoord.ZNodes;
@@ -18,6 +20,8 @@ public sealed class SecurityStoreTests : IAsyncLifetime
     private TopicSilo _silo = null!;
 
     private ISecurityStore Store => _silo.Services.GetRequiredService<ISecurityStore>();
+
+    private IEnumerable<ClusterProblem> Problems => ActivatorUtilities.CreateInstance<AclProblems>(_silo.Services).Problems;
 
     public async ValueTask InitializeAsync()
     {
@@ -173,6 +177,7 @@ public sealed class SecurityStoreTests : IAsyncLifetime
         );
         Assert.Equal(ErrorCode.UnknownServerError, refused.Error);
         Assert.Contains("/config/users was not created by the service", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("ZNodes:ServiceRoot", refused.Message, StringComparison.Ordinal);
 
         Assert.True((await _silo.RunAsync(new DeleteOperation("/config/users/admin"), ZNodeCaller.Service)).IsOk);
         Assert.True((await _silo.RunAsync(new DeleteOperation("/config/users"), ZNodeCaller.Service)).IsOk);
@@ -186,6 +191,32 @@ public sealed class SecurityStoreTests : IAsyncLifetime
             ).Error
         );
         Assert.Equal(1, Store.Current.Quotas.Find(QuotaKind.ProducerByteRate, "u", "c")!.Value.Limit);
+    }
+
+    [Fact]
+    public async Task AHostName_IsRefused_AndIsAProblemWhileACopyIsStored()
+    {
+        AclBinding named = Binding with { Rule = Binding.Rule with { Host = "localhost" } };
+
+        Assert.Equal(ErrorCode.InvalidRequest, (await Store.CreateAclsAsync([named])).Single().Error);
+        Assert.Equal(StoreOutcome.Done, (await Store.CopyAclsAsync([named])).Single());
+        Assert.Contains("from localhost", Assert.Single(Problems).Message, StringComparison.Ordinal);
+
+        await Store.DeleteAclsAsync(new(AclResourceType.Any, null, AclPatternType.Any, null, "localhost", AclOperation.Any, AclEffect.Any));
+        Assert.Empty(Problems);
+    }
+
+    [Fact]
+    public async Task AUserThatCannotBeRead_IsNotErasedByAChange()
+    {
+        await Store.AlterRoleAsync("alice", "reader", isAssigned: true);
+        await _silo.RunAsync(new SetDataOperation("/config/users/alice", "{misspelt"u8.ToArray()), ZNodeCaller.Service);
+
+        Assert.Equal(ErrorCode.UnknownServerError, (await Store.AlterRoleAsync("alice", "writer", isAssigned: true)).Error);
+        Assert.Equal("{misspelt", await ReadAsync("/config/users/alice"));
+        await Poll.UntilAsync(() => Problems.Any(problem => problem.Message.Contains("/config/users/alice", StringComparison.Ordinal)));
+        await _silo.RunAsync(new DeleteOperation("/config/users/alice"), ZNodeCaller.Service);
+        await Poll.UntilAsync(() => !Problems.Any());
     }
 
     [Fact]

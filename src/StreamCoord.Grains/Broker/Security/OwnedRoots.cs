@@ -7,6 +7,11 @@ namespace StreamCoord.Grains.Security;
 /// <summary>Creates the root znodes for ACLs, credentials and quotas, and detects roots that a client created instead. Stateless.</summary>
 internal sealed class OwnedRoots(ServiceTree tree)
 {
+    /// <summary>What to do about a root that a client has created. It may hold an application's data.</summary>
+    public const string Remedy =
+        "If an application uses it, move the application to another path or a chroot, or to a new cluster whose "
+        + "StreamCoord:ZNodes:ServiceRoot keeps the service's znodes apart. Delete the znode only if nothing needs it.";
+
     private const string ConfigRoot = TopicPaths.ConfigRoot;
 
     /// <summary>Restricts all access to the service and the super user.</summary>
@@ -31,7 +36,7 @@ internal sealed class OwnedRoots(ServiceTree tree)
             if (!await TryEnsureAsync(root))
             {
                 throw new TreeRefusedException(
-                    $"The znode {root.Path} was not created by the service, so its contents are ignored. Delete it recursively and retry."
+                    $"The znode {root.Path} was not created by the service, so its contents are ignored. {Remedy}"
                 );
             }
         }

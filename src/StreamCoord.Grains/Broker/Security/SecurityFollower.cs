@@ -144,7 +144,7 @@ internal sealed partial class SecurityFollower : IDisposable
     [LoggerMessage(
         2801,
         LogLevel.Error,
-        "The znode {Path} was not created by the service, so its contents are ignored. Delete it recursively."
+        "The znode {Path} was not created by the service, so its contents are ignored. " + OwnedRoots.Remedy
     )]
     private static partial void LogForeign(ILogger logger, string path);
 }

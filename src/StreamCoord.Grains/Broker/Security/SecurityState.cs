@@ -16,6 +16,7 @@ internal sealed class SecurityState
     private readonly Dictionary<string, IReadOnlySet<string>> _roles = [];
     private readonly Dictionary<QuotaEntity, IReadOnlyDictionary<QuotaKind, double>> _quotas = [];
     private readonly HashSet<OwnedRoot> _foreignAcls = [];
+    private readonly HashSet<string> _unreadable = [];
     private SecuritySnapshot _current = SecuritySnapshot.Empty;
 
     public SecuritySnapshot Current => Volatile.Read(ref _current);
@@ -28,6 +29,18 @@ internal sealed class SecurityState
             lock (_gate)
             {
                 return [.. _read.Keys];
+            }
+        }
+    }
+
+    /// <summary>The paths whose data does not have the expected format.</summary>
+    public IReadOnlyList<string> Unreadable
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return [.. _unreadable];
             }
         }
     }
@@ -59,6 +72,7 @@ internal sealed class SecurityState
                 if (!_read.TryGetValue(path, out Zxid known) || known <= at)
                 {
                     _read[path] = at;
+                    _ = data is null || CanRead(path, data) ? _unreadable.Remove(path) : _unreadable.Add(path);
                     Apply(path, data);
                 }
             }

@@ -28,7 +28,14 @@ internal sealed class SecurityStore(
     public Task Loaded => follower.Loaded;
 
     /// <inheritdoc/>
-    public async Task<IReadOnlyList<StoreOutcome>> CreateAclsAsync(IReadOnlyList<AclBinding> bindings)
+    public Task<IReadOnlyList<StoreOutcome>> CreateAclsAsync(IReadOnlyList<AclBinding> bindings) =>
+        AddAclsAsync(bindings, binding => binding.Check());
+
+    /// <inheritdoc/>
+    public Task<IReadOnlyList<StoreOutcome>> CopyAclsAsync(IReadOnlyList<AclBinding> bindings) =>
+        AddAclsAsync(bindings, binding => binding.CheckCopy());
+
+    private async Task<IReadOnlyList<StoreOutcome>> AddAclsAsync(IReadOnlyList<AclBinding> bindings, Func<AclBinding, string?> check)
     {
         var outcomes = new StoreOutcome[bindings.Count];
         foreach (
@@ -44,7 +51,7 @@ internal sealed class SecurityStore(
 
         bool IsLegal(int i)
         {
-            outcomes[i] = bindings[i].Check() is { } problem ? StoreOutcome.Refused(ErrorCode.InvalidRequest, problem) : StoreOutcome.Done;
+            outcomes[i] = check(bindings[i]) is { } problem ? StoreOutcome.Refused(ErrorCode.InvalidRequest, problem) : StoreOutcome.Done;
             return outcomes[i] == StoreOutcome.Done;
         }
     }
@@ -219,10 +226,18 @@ internal sealed class SecurityStore(
         for (int attempt = 0; attempt < AttemptsMax; attempt++)
         {
             ZNodeReply found = await tree.RequestAsync(ZNodeCaller.Service, new GetDataOperation(path));
-            var config = new Dictionary<string, string>(
-                (found.IsOk ? EntityConfigNode.TryRead((found.Data ?? default).Span) : null) ?? new Dictionary<string, string>()
-            );
-            Dictionary<string, string> before = new(config);
+            IReadOnlyDictionary<string, string>? stored = found.Data is { IsEmpty: false } data
+                ? EntityConfigNode.TryRead(data.Span)
+                : new Dictionary<string, string>();
+            if (stored is null)
+            {
+                return StoreOutcome.Refused(
+                    ErrorCode.UnknownServerError,
+                    $"The znode {path} contains invalid data, which this change would erase. A znode super user can correct or delete it."
+                );
+            }
+            Dictionary<string, string> before = new(stored);
+            Dictionary<string, string> config = new(stored);
             StoreOutcome decided = change(config);
             if (decided.Error != ErrorCode.None)
             {

@@ -10,7 +10,7 @@ internal static class CopiedAcls
     /// source's producers for the move, which would stop them here too.
     /// </summary>
     public static bool IsCopied(AclBinding acl, TopicSelection selection, IEnumerable<string> topics) =>
-        acl.Check() is null
+        acl.CheckCopy() is null
         && !IsFence(acl)
         && acl.Pattern.ResourceType switch
         {

@@ -31,9 +31,7 @@ internal sealed class AclSync(MirrorStore store, ISecurityStore security)
         );
         // Saved first, because after a crash, an ACL that is not listed would never be deleted.
         await SaveAsync([.. copied.Intersect(theirs.Keys), .. obsolete, .. missing]);
-        IReadOnlyList<StoreOutcome> outcomes = missing is []
-            ? []
-            : await security.CreateAclsAsync([.. missing.Select(hash => theirs[hash])]);
+        IReadOnlyList<StoreOutcome> outcomes = missing is [] ? [] : await security.CopyAclsAsync([.. missing.Select(hash => theirs[hash])]);
         foreach (long hash in obsolete)
         {
             await DeleteAsync(ours[hash]);
