@@ -36,7 +36,7 @@ public sealed record DescribedConsumer
     [Id(7)]
     public string? TopicPattern { get; init; }
 
-    /// <summary>The current assignment.</summary>
+    /// <summary>The current assignment, including the partitions that the member has yet to release.</summary>
     [Id(8)]
     public required IReadOnlyList<TopicPartitions> Assignment { get; init; }
 

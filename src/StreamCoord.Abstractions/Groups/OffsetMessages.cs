@@ -45,6 +45,13 @@ public sealed record CommitOffsetsRequest(
     /// <summary>Whether an administrator makes this commit, so that it is always audited.</summary>
     [Id(6)]
     public bool IsReset { get; init; }
+
+    /// <summary>
+    /// True from OffsetCommit version 9. A member of an unknown group then gets <see cref="ErrorCode.GroupIdNotFound"/> instead of
+    /// <see cref="ErrorCode.IllegalGeneration"/>.
+    /// </summary>
+    [Id(7)]
+    public bool KnowsMissingGroups { get; init; }
 }
 
 /// <summary>The result for one partition.</summary>

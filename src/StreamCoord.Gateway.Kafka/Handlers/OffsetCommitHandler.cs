@@ -52,6 +52,7 @@ internal sealed class OffsetCommitHandler(IGrainFactory grains, TopicIdLookup to
                     )
                     {
                         KnowsMemberEpochs = context.Version >= FirstVersionWithMemberEpochs,
+                        KnowsMissingGroups = context.Version >= FirstVersionWithMemberEpochs,
                     }
                 );
         Dictionary<TopicPartition, ErrorCode> outcomes = reply

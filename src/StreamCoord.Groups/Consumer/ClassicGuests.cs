@@ -115,26 +115,17 @@ internal sealed class ClassicGuests(string groupId, GroupOptions options, Consum
         return _refusals.Rebalancing;
     }
 
-    public LeaveGroupReply Leave(IReadOnlyList<LeavingMember> leaving)
+    public LeftMember Leave(LeavingMember leaving)
     {
-        LeftMember[] left = [.. leaving.Select(Leave)];
-        if (left.Any(member => member.Error == ErrorCode.None))
-        {
-            members.Bump();
-        }
-        return new LeaveGroupReply(ErrorCode.None, null, left);
-    }
-
-    private LeftMember Leave(LeavingMember leaving)
-    {
-        // An administrator identifies a static member by instance id alone, regardless of its protocol.
+        // An administrator removes members of either protocol, and identifies a static one by instance id alone.
         string? removed = leaving.MemberId.Length == 0 ? members.Statics.Find(leaving.GroupInstanceId) : null;
         string memberId = removed ?? leaving.MemberId;
-        if (removed is null && CheckMember(memberId, leaving.GroupInstanceId) is { } refusal)
+        if (removed is null && CheckNames(memberId, leaving.GroupInstanceId) is { } refusal)
         {
             return new LeftMember(leaving.MemberId, leaving.GroupInstanceId, refusal.Error);
         }
-        members.AddReason(memberId, removed is null ? RebalanceReasons.Left : RebalanceReasons.Removed, leaving.Reason);
+        bool hasLeft = removed is null && members.Find(memberId)!.Classic is not null;
+        members.AddReason(memberId, hasLeft ? RebalanceReasons.Left : RebalanceReasons.Removed, leaving.Reason);
         members.Remove(memberId);
         return new LeftMember(leaving.MemberId, leaving.GroupInstanceId, ErrorCode.None);
     }
@@ -179,13 +170,16 @@ internal sealed class ClassicGuests(string groupId, GroupOptions options, Consum
         return isCommon ? null : _refusals.NoCommonProtocol(ConsumerProtocol.ProtocolType);
     }
 
-    private GroupReply? CheckMember(string memberId, string? instanceId)
+    private GroupReply? CheckMember(string memberId, string? instanceId) =>
+        CheckNames(memberId, instanceId) ?? (members.Find(memberId)!.Classic is null ? _refusals.UnknownMember(memberId) : null);
+
+    private GroupReply? CheckNames(string memberId, string? instanceId)
     {
         if (members.Statics.Find(instanceId) is { } named && named != memberId)
         {
             return _refusals.Fenced(instanceId!);
         }
-        return members.Find(memberId) is { Classic: not null } member && (instanceId is null || member.InstanceId == instanceId)
+        return members.Find(memberId) is { } member && (instanceId is null || member.InstanceId == instanceId)
             ? null
             : _refusals.UnknownMember(memberId);
     }
@@ -196,16 +190,15 @@ internal sealed class ClassicGuests(string groupId, GroupOptions options, Consum
         return generation == current ? null : _refusals.OldGeneration(generation, current);
     }
 
-    // The protocol may have been selected before the group was converted or reloaded, and no longer be listed. Return REBALANCE_IN_PROGRESS
-    // then, because clients treat a mismatch as fatal.
+    // Any of the member's protocols may have been selected before the group was upgraded.
     private GroupReply? CheckProtocol(SyncGroupRequest request)
     {
         ClassicTraits member = members.Find(request.MemberId)!.Classic!;
-        if ((request.ProtocolType ?? ConsumerProtocol.ProtocolType) != ConsumerProtocol.ProtocolType)
-        {
-            return _refusals.OtherProtocol(ConsumerProtocol.ProtocolType, member.Protocol);
-        }
-        return request.ProtocolName is null || member.Knows(request.ProtocolName) ? null : _refusals.Rebalancing;
+        return
+            request.ProtocolType is null or ConsumerProtocol.ProtocolType
+            && (request.ProtocolName is null || member.Knows(request.ProtocolName))
+            ? null
+            : _refusals.OtherProtocol(ConsumerProtocol.ProtocolType, member.Protocol);
     }
 
     private static PartitionSet Owned(EmbeddedSubscription said, TopicImage image) => image.IdsOf(said.Owned);

@@ -136,9 +136,20 @@ public sealed class ConsumerGroup : IGroup
     public GroupReply Heartbeat(HeartbeatRequest request, TopicImage image, long nowMs) =>
         _isDead ? _refusals.Gone : _guests.Heartbeat(request, image, nowMs);
 
-    /// <summary>Removes members of the classic protocol.</summary>
-    public LeaveGroupReply Leave(IReadOnlyList<LeavingMember> leaving) =>
-        _isDead ? new LeaveGroupReply(_refusals.Gone.Error, _refusals.Gone.Message, []) : _guests.Leave(leaving);
+    /// <summary>Handles LeaveGroup, with which classic members leave, and administrators remove any member.</summary>
+    public LeaveGroupReply Leave(IReadOnlyList<LeavingMember> leaving)
+    {
+        if (_isDead)
+        {
+            return new LeaveGroupReply(_refusals.Gone.Error, _refusals.Gone.Message, []);
+        }
+        LeftMember[] left = [.. leaving.Select(_guests.Leave)];
+        if (left.Any(member => member.Error == ErrorCode.None))
+        {
+            BumpUnlessClassic();
+        }
+        return new LeaveGroupReply(ErrorCode.None, null, left);
+    }
 
     /// <summary>Removes the members whose session or revocation timeout has expired.</summary>
     public void Advance(long nowMs)
@@ -411,7 +422,7 @@ public sealed class ConsumerGroup : IGroup
             ClientHost = subscription.ClientHost,
             TopicNames = subscription.TopicNames,
             TopicPattern = subscription.TopicPattern,
-            Assignment = progress.Assigned.ToTopics(),
+            Assignment = progress.Assigned.Union(progress.Revoking).ToTopics(),
             Target = _members.State.TargetOf(memberId).ToTopics(),
             IsClassic = subscription.Classic is not null,
         };

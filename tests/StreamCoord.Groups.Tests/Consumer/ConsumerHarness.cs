@@ -117,7 +117,7 @@ internal sealed class ConsumerHarness : IConsumerService
     public DescribedConsumer? FindMember(string memberId) =>
         Group.Describe(Image).Members.FirstOrDefault(member => member.MemberId == memberId);
 
-    public PartitionSet Assigned(string memberId) => PartitionSet.From(Member(memberId).Assignment);
+    public PartitionSet Assigned(string memberId) => Durable.ProgressOf(memberId).Assigned;
 
     public PartitionSet Target(string memberId) => PartitionSet.From(Member(memberId).Target);
 

@@ -28,6 +28,7 @@ public sealed class HeartbeatTests
         ConsumerHeartbeatReply told = group.Beat("a", new GroupEpoch(1), all);
         PartitionSet kept = ConsumerHarness.Given(told);
         Assert.Equal((1, 2), (told.Epoch.Value, kept.Count));
+        Assert.Equal((all, kept), (PartitionSet.From(group.Member("a").Assignment), PartitionSet.From(group.Member("a").Target)));
         Assert.Null(group.Beat("b", joined.Epoch).Assignment);
         // A member that omits its owned partitions may still own them.
         Assert.Equal(1, group.Beat("a", new GroupEpoch(1)).Epoch.Value);

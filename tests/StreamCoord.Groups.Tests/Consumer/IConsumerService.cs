@@ -1,3 +1,5 @@
+using StreamCoord.Groups.Consumer;
+
 namespace StreamCoord.Groups.Tests.Consumer;
 
 /// <summary>The group operations that a simulated KIP-848 consumer uses.</summary>
@@ -9,4 +11,7 @@ internal interface IConsumerService
 
     /// <summary>The group's view of the member, or null.</summary>
     DescribedConsumer? FindMember(string memberId);
+
+    /// <summary>The partitions that a member may consume. Its description also has those that it must release.</summary>
+    PartitionSet Assigned(string memberId);
 }

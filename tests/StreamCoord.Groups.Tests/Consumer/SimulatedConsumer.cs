@@ -81,7 +81,7 @@ internal sealed class SimulatedConsumer(int number, IConsumerService group, Rand
     public void Beat(bool answerIsLost)
     {
         bool isFull = _epoch == GroupEpoch.Joining || _hasNews || random.Next(5) == 0;
-        PartitionSet before = AssignedNow();
+        PartitionSet before = group.Assigned(Id);
         ConsumerHeartbeatReply reply = group.Send(
             new ConsumerHeartbeatRequest
             {
@@ -99,7 +99,7 @@ internal sealed class SimulatedConsumer(int number, IConsumerService group, Rand
         if (reply.Error == ErrorCode.None)
         {
             // An owned partition that is also in the target assignment is never revoked.
-            Assert.Equal(PartitionSet.Empty, before.Intersect(PartitionSet.From(group.FindMember(Id)!.Target)).Except(AssignedNow()));
+            Assert.Equal(PartitionSet.Empty, before.Intersect(PartitionSet.From(group.FindMember(Id)!.Target)).Except(group.Assigned(Id)));
         }
         if (answerIsLost)
         {
@@ -136,8 +136,6 @@ internal sealed class SimulatedConsumer(int number, IConsumerService group, Rand
         _toldMs = Owned.IsSubsetOf(Wanted) ? long.MaxValue : Math.Min(_toldMs, group.NowMs);
         Owned = Owned.Union(Wanted);
     }
-
-    private PartitionSet AssignedNow() => group.FindMember(Id) is { } member ? PartitionSet.From(member.Assignment) : PartitionSet.Empty;
 
     private void GiveUp()
     {

@@ -84,11 +84,33 @@ public sealed class GuestTests
     }
 
     [Fact]
-    public void Leaving_IsForTheMembersOfThatProtocol()
+    public void AnAdministrator_RemovesAMemberOfTheConsumerProtocol()
+    {
+        (MixedHarness group, ConsumerHeartbeatReply consumer) = New(1);
+
+        Assert.Equal(ErrorCode.None, group.Leave("c"));
+
+        Assert.Equal(GroupState.Empty, group.Group.State);
+        Assert.Equal(ErrorCode.UnknownMemberId, group.Beat("c", consumer.Epoch).Error);
+    }
+
+    [Fact]
+    public void RemovingTheLastConsumer_MakesTheClassicMembersRebalance()
     {
         (MixedHarness group, _) = New(1);
         JoinGroupReply joined = Must(group.Join());
-        Assert.Equal((ErrorCode.UnknownMemberId, ErrorCode.UnknownMemberId), (group.Leave("c"), group.Leave("nobody")));
+
+        Assert.Equal(ErrorCode.None, group.Leave("c"));
+
+        Assert.Equal((GroupType.Classic, ErrorCode.RebalanceInProgress), (group.Group.Type, group.Heartbeat(joined)));
+    }
+
+    [Fact]
+    public void Leaving_IsForKnownMembers()
+    {
+        (MixedHarness group, _) = New(1);
+        JoinGroupReply joined = Must(group.Join());
+        Assert.Equal((ErrorCode.UnknownMemberId, ErrorCode.UnknownMemberId), (group.Leave("c", "nobody"), group.Leave("nobody")));
         Assert.Equal(ErrorCode.UnknownMemberId, group.Leave("", "nobody"));
         GroupEpoch epoch = group.Consumers!.Epoch;
         Assert.Equal(ErrorCode.None, group.Leave(joined.MemberId));
@@ -108,7 +130,7 @@ public sealed class GuestTests
         Assert.Equal(ErrorCode.UnknownMemberId, group.Sync(joined with { MemberId = "c" }).Error);
         Assert.Equal(ErrorCode.IllegalGeneration, group.Heartbeat(joined.MemberId, joined.GenerationId + 1));
         Assert.Equal(ErrorCode.IllegalGeneration, group.Sync(joined with { GenerationId = joined.GenerationId - 1 }).Error);
-        Assert.Equal(ErrorCode.RebalanceInProgress, group.Sync(joined with { ProtocolName = "other" }).Error);
+        Assert.Equal(ErrorCode.InconsistentGroupProtocol, group.Sync(joined with { ProtocolName = "other" }).Error);
         Assert.Equal(ErrorCode.InconsistentGroupProtocol, group.Sync(joined with { ProtocolType = "connect" }).Error);
     }
 

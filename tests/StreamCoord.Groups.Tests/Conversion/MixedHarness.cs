@@ -182,7 +182,7 @@ internal sealed class MixedHarness : IConsumerService
     /// <summary>True if the silo restarted before responding.</summary>
     public bool IsCutOff(RequestToken token) => _answers[token].Answer is RestartedAnswer;
 
-    public PartitionSet Assigned(string memberId) => PartitionSet.From(FindMember(memberId)!.Assignment);
+    public PartitionSet Assigned(string memberId) => DurableConsumers.ProgressOf(memberId).Assigned;
 
     private Guid Fresh() => new(++_guids, 1, 1, new byte[8]);
 
