@@ -81,6 +81,7 @@ internal sealed class StreamsGroupDescribeHandler(IGrainFactory grains) : ApiHan
         {
             MemberId = each.MemberId,
             MemberEpoch = each.Epoch.Value,
+            InstanceId = each.Member.InstanceId,
             RackId = each.Member.RackId,
             ClientId = each.Member.ClientId,
             ClientHost = each.Member.ClientHost,

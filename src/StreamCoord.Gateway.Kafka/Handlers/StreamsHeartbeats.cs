@@ -12,7 +12,6 @@ internal static class StreamsHeartbeats
         request switch
         {
             { GroupId: "" } => "The group id must not be empty.",
-            { InstanceId: not null } => "Streams groups have no static members. Remove group.instance.id, or use group.protocol=classic.",
             { Topology: { } topology } when topology.Subtopologies.Any(part => part.SourceTopicRegex.Count > 0) =>
                 "Streams groups cannot read topics by a pattern. Name the topics, or use group.protocol=classic.",
             { WarmupTasks.Count: > 0 } or { TaskOffsets: not null } or { TaskEndOffsets: not null } =>
@@ -44,6 +43,7 @@ internal static class StreamsHeartbeats
                 : null,
             EndpointEpoch = request.EndpointInformationEpoch,
             RequestsShutdown = request.ShutdownApplication,
+            InstanceId = request.InstanceId,
         };
 
     public static Response Write(string memberId, StreamsHeartbeatReply reply) =>

@@ -128,8 +128,7 @@ internal static class StreamsGroupRecords
 
     private static void WriteMember(FlexibleBytesWriter writer, StreamsMember member)
     {
-        // The instance id of a static member.
-        writer.String(null);
+        writer.String(member.InstanceId);
         writer.String(member.RackId);
         writer.String(member.ClientId);
         writer.String(member.ClientHost);
@@ -149,7 +148,7 @@ internal static class StreamsGroupRecords
 
     private static StreamsMember ReadMember(ref FlexibleSpanReader reader)
     {
-        _ = reader.NullableString();
+        string? instanceId = reader.NullableString();
         (string? rackId, string clientId, string clientHost) = (reader.NullableString(), reader.String(), reader.String());
         (int rebalanceTimeoutMs, int topologyEpoch, string processId) = (reader.Int32(), reader.Int32(), reader.String());
         StreamsEndpoint? endpoint = null;
@@ -160,6 +159,7 @@ internal static class StreamsGroupRecords
         }
         return new StreamsMember(processId, rebalanceTimeoutMs, topologyEpoch)
         {
+            InstanceId = instanceId,
             RackId = rackId,
             ClientId = clientId,
             ClientHost = clientHost,

@@ -28,7 +28,7 @@ internal sealed class StreamsGroup(string groupId, StreamsGroupOptions options) 
     // Until then, the first members of an empty group get no tasks.
     private long _assignsAtMs = long.MinValue;
 
-    // The member that asked all to stop. Kept only in memory, until the group is empty.
+    // The member that asked all to stop. Kept only in memory, until all have stopped.
     private string? _shutdownBy;
 
     // Why the topics that this layout lacks could not be created.
@@ -97,10 +97,9 @@ internal sealed class StreamsGroup(string groupId, StreamsGroupOptions options) 
             _shutdownBy = request.MemberId;
             _members.Reasons.Add($"Member {request.MemberId} failed, and asked all instances to shut down.");
         }
-        if (request.Epoch == GroupEpoch.Leaving)
+        if (request.Epoch < GroupEpoch.Joining)
         {
-            _members.Remove(request.MemberId, RebalanceReasons.Left);
-            AfterRemoval();
+            Leave(request);
             return new StreamsHeartbeatReply { Epoch = request.Epoch };
         }
         if (request.Epoch == GroupEpoch.Joining)
@@ -134,7 +133,7 @@ internal sealed class StreamsGroup(string groupId, StreamsGroupOptions options) 
         {
             return _isDead ? _refusals.Gone : GroupReply.Done;
         }
-        if (!Stored.Members.ContainsKey(request.MemberId))
+        if (!Stored.Members.ContainsKey(request.MemberId) || Stored.ProgressOf(request.MemberId).IsAway)
         {
             return _refusals.UnknownMember(request.MemberId);
         }
@@ -215,17 +214,24 @@ internal sealed class StreamsGroup(string groupId, StreamsGroupOptions options) 
     private GroupReply? CheckMember(StreamsHeartbeatRequest request)
     {
         bool isKnown = Stored.Members.ContainsKey(request.MemberId);
+        string? named = _members.Statics.Find(request.InstanceId);
+        bool isTaken = named is not null && named != request.MemberId;
         if (request.Topology is { } topology)
         {
-            return !isKnown && Stored.Members.Count >= options.MembersMax
-                ? _refusals.Full(options.MembersMax, "StreamsGroups:MembersMax")
+            return isTaken && !Stored.ProgressOf(named!).IsAway ? _refusals.Unreleased(request.InstanceId!)
+                : !isKnown && !isTaken && Stored.Members.Count >= options.MembersMax
+                    ? _refusals.Full(options.MembersMax, "StreamsGroups:MembersMax")
                 : CheckTopology(topology);
         }
-        if (!isKnown)
+        if (isTaken)
+        {
+            return _refusals.Fenced(request.InstanceId!);
+        }
+        if (!isKnown || (request.InstanceId is not null && named is null))
         {
             return Stored.Exists ? _refusals.UnknownMember(request.MemberId) : _refusals.NotFound;
         }
-        return request.Epoch == GroupEpoch.Leaving ? null : CheckEpoch(request) ?? CheckOwned(request.Owned ?? []);
+        return request.Epoch < GroupEpoch.Joining ? null : CheckEpoch(request) ?? CheckOwned(request.Owned ?? []);
     }
 
     // Task ids mean something else in another topology, so all members must have the same.
@@ -268,8 +274,17 @@ internal sealed class StreamsGroup(string groupId, StreamsGroupOptions options) 
                 _members.Emit(new StreamsGroupChange.Topology(request.Topology));
             }
         }
+        if (_members.Statics.Find(request.InstanceId) is { } former && former != request.MemberId)
+        {
+            if (Stored.Members.ContainsKey(request.MemberId))
+            {
+                // It had joined without this instance id, and its own tasks need another owner.
+                _members.Bump(Stored.Mark.Standbys);
+            }
+            _members.Replace(former, request.MemberId);
+        }
         StreamsMember? known = Stored.Members.GetValueOrDefault(request.MemberId);
-        _members.Emit(new StreamsGroupChange.Member(request.MemberId, request.Member));
+        _members.Emit(new StreamsGroupChange.Member(request.MemberId, request.Member! with { InstanceId = request.InstanceId }));
         if (known is not null)
         {
             // A member that joins again has closed all its tasks. It keeps its target.
@@ -356,11 +371,29 @@ internal sealed class StreamsGroup(string groupId, StreamsGroupOptions options) 
         }
     }
 
+    private void Leave(StreamsHeartbeatRequest request)
+    {
+        if (request.Epoch == GroupEpoch.Leaving)
+        {
+            _members.Remove(request.MemberId, RebalanceReasons.Left);
+            AfterRemoval();
+            return;
+        }
+        // The session continues. If the member does not return before it expires, its tasks are reassigned.
+        _members.Emit(new StreamsGroupChange.Progress(request.MemberId, Stored.ProgressOf(request.MemberId).ToAway()));
+        _members.Timers.Await(request.MemberId, long.MaxValue);
+        EndCompletedShutdown();
+    }
+
     private void AfterRemoval()
     {
         _members.Bump(Stored.Mark.Standbys);
-        _shutdownBy = HasMembers ? _shutdownBy : null;
+        EndCompletedShutdown();
     }
+
+    // Static members that restart in time never leave the group empty, and would be asked to stop again and again.
+    private void EndCompletedShutdown() =>
+        _shutdownBy = Stored.Members.Keys.All(memberId => Stored.ProgressOf(memberId).IsAway) ? null : _shutdownBy;
 
     private void AwaitRevocation(string memberId, long nowMs) =>
         _members.Timers.Await(

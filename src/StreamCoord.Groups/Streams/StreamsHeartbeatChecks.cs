@@ -12,11 +12,15 @@ internal static class StreamsHeartbeatChecks
 
     public static GroupReply? Check(string groupId, StreamsHeartbeatRequest request)
     {
-        if (groupId.Length is 0 or > CharsMax || request.MemberId.Length is 0 or > CharsMax)
+        if (
+            groupId.Length is 0 or > CharsMax
+            || request.MemberId.Length is 0 or > CharsMax
+            || request.InstanceId?.Length is 0 or > CharsMax
+        )
         {
-            return ConsumerRefusals.Illegal($"The group id and the member id must have 1 to {CharsMax} characters.");
+            return ConsumerRefusals.Illegal($"The group id, the member id and an instance id must have 1 to {CharsMax} characters.");
         }
-        if (request.Epoch < GroupEpoch.Leaving)
+        if (request.Epoch < (request.InstanceId is null ? GroupEpoch.Leaving : GroupEpoch.LeavingForRestart))
         {
             return ConsumerRefusals.Illegal($"{request.Epoch} is not a valid member epoch.");
         }

@@ -24,6 +24,8 @@ internal sealed class StreamsMembers
 
     public StreamsGroupState State { get; } = new();
 
+    public StaticMembers Statics { get; } = new();
+
     public MemberTimers Timers { get; } = new();
 
     public RebalanceReasons Reasons { get; } = new();
@@ -100,9 +102,23 @@ internal sealed class StreamsMembers
     public void AddReason(string memberId, string what) =>
         Reasons.Add(memberId, State.Members[memberId].ClientId, State.Members[memberId].ClientHost, what, null);
 
+    /// <summary>Gives a static member's place and target to its new member id, which holds no task yet.</summary>
+    public void Replace(string former, string memberId)
+    {
+        (StreamsMember member, ImmutableSortedSet<StreamsTask> target) = (State.Members[former], State.TargetOf(former));
+        Remove(former);
+        Emit(new StreamsGroupChange.Member(memberId, member));
+        Emit(new StreamsGroupChange.Target(memberId, target));
+    }
+
     public void Remove(string memberId, string reason)
     {
         AddReason(memberId, reason);
+        Remove(memberId);
+    }
+
+    private void Remove(string memberId)
+    {
         Emit(new StreamsGroupChange.Progress(memberId, null));
         Emit(new StreamsGroupChange.Target(memberId, null));
         Emit(new StreamsGroupChange.Member(memberId, null));
@@ -121,6 +137,10 @@ internal sealed class StreamsMembers
         if (change is StreamsGroupChange.Progress progress)
         {
             Move(progress.MemberId, State.ProgressOf(progress.MemberId), progress.Value ?? TaskProgress.New);
+        }
+        if (change is StreamsGroupChange.Member member)
+        {
+            Statics.Move(member.MemberId, State.Members.GetValueOrDefault(member.MemberId)?.InstanceId, member.Value?.InstanceId);
         }
         State.Apply(change);
         switch (change)

@@ -26,6 +26,12 @@ internal sealed record TaskProgress(
     /// <summary>The tasks that the member may still be running.</summary>
     public IEnumerable<StreamsTask> Held => Assigned.Concat(Revoking);
 
+    /// <summary>Whether it is a static member that has closed its tasks for a restart.</summary>
+    public bool IsAway => Epoch == GroupEpoch.LeavingForRestart;
+
+    /// <summary>Returns the state during a restart, in which the assigned tasks stay reserved, and no earlier epoch is valid.</summary>
+    public TaskProgress ToAway() => New with { Epoch = GroupEpoch.LeavingForRestart, Assigned = Assigned, AssignedAt = AssignedAt };
+
     public bool IsReconciledTo(GroupEpoch targetEpoch) => State == MemberState.Stable && Epoch == targetEpoch;
 
     /// <summary>

@@ -156,11 +156,27 @@ public sealed class StreamsGroupTests(SiloFixture fixture) : TopicTests(fixture)
     }
 
     [Fact]
+    public async Task AStaticMember_StaysWhileItRestarts_AndReturnsUnderAnotherId()
+    {
+        (Beat join, Beat leave) = (StreamsRequests.Join(GroupId, TopicName), StreamsRequests.Beat(GroupId, -2));
+        join.InstanceId = leave.InstanceId = "static";
+        await Client.SendStreamsAsync(join);
+
+        Assert.Equal(-2, (await Client.SendStreamsAsync(leave)).MemberEpoch);
+        Assert.Equal(ErrorCode.NonEmptyGroup, await DeleteAsync());
+        join.MemberId = "restarted";
+        await Client.SendStreamsAsync(join);
+
+        StreamsGroupDescribeResponse.Member member = Assert.Single((await DescribeAsync(Client)).Members);
+        Assert.Equal(("restarted", "static"), (member.MemberId, member.InstanceId));
+    }
+
+    [Fact]
     public async Task WhatKafkaLacksToo_IsRefusedWithAdvice()
     {
         Action<Beat>[] changes =
         [
-            join => join.InstanceId = "static",
+            join => join.InstanceId = "",
             join => join.Topology!.Subtopologies[1].SourceTopicRegex = [".*"],
             join => join.TaskOffsets = [],
             join => join.StandbyTasks = null,

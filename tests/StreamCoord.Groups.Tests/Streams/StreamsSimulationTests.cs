@@ -4,7 +4,8 @@ using static StreamCoord.Groups.Tests.Streams.StreamsHarness;
 namespace StreamCoord.Groups.Tests.Streams;
 
 /// <summary>
-/// Simulated stream threads join, leave, stall and lose responses, while the coordinator fails over and the topics and settings change.
+/// Simulated stream threads join, leave, restart, stall and lose responses, while the coordinator fails over and the topics and settings
+/// change.
 /// </summary>
 public sealed class StreamsSimulationTests
 {
@@ -74,6 +75,9 @@ public sealed class StreamsSimulationTests
                 case < 20:
                     _app.Pass(random.Next(15_000));
                     break;
+                case < 23 when thread!.Instance is not null:
+                    Restart(thread);
+                    break;
                 case < 45:
                     thread!.CloseRevoked();
                     break;
@@ -83,11 +87,20 @@ public sealed class StreamsSimulationTests
             }
         }
 
-        private void Start() => _threads.Add(new StreamThread($"m{_started++}", $"p{random.Next(3)}"));
+        private void Start() => Start($"p{random.Next(3)}", random.Next(2) == 0 ? $"i{_started}" : null);
+
+        private void Start(string process, string? instance) => _threads.Add(new StreamThread($"m{_started++}", process, instance));
+
+        private void Restart(StreamThread thread)
+        {
+            _threads.Remove(thread);
+            _app.Send(new(thread.Id, GroupEpoch.LeavingForRestart) { InstanceId = thread.Instance });
+            Start(random.Next(4) == 0 ? $"p{random.Next(3)}" : thread.Process, thread.Instance);
+        }
 
         private void Beat(StreamThread thread, bool isLost)
         {
-            StreamsHeartbeatReply reply = _app.Send(thread.NextRequest());
+            StreamsHeartbeatReply reply = _app.Send(thread.NextRequest() with { InstanceId = thread.Instance });
             thread.Receive(isLost ? null : reply);
             foreach (StreamsTask task in reply.Error == ErrorCode.None ? thread.Running.Where(task => !task.IsStandby) : [])
             {
@@ -117,7 +130,7 @@ public sealed class StreamsSimulationTests
     }
 
     /// <summary>Behaves as Java's client does. It closes revoked tasks when it gets to it, and only then starts new ones.</summary>
-    private sealed class StreamThread(string id, string process)
+    private sealed class StreamThread(string id, string process, string? instance)
     {
         private IReadOnlyList<StreamsTask> _assigned = [];
         private bool _hasReported;
@@ -125,6 +138,8 @@ public sealed class StreamsSimulationTests
         public string Id => id;
 
         public string Process => process;
+
+        public string? Instance => instance;
 
         public GroupEpoch Epoch { get; private set; }
 

@@ -25,6 +25,10 @@ internal sealed record StreamsHeartbeatRequest([property: Id(0)] string MemberId
     /// <summary>Whether all instances should stop.</summary>
     [Id(6)]
     public bool RequestsShutdown { get; init; }
+
+    /// <summary>The <c>group.instance.id</c> of a static member; otherwise null.</summary>
+    [Id(7)]
+    public string? InstanceId { get; init; }
 }
 
 /// <summary>A member of a streams group, as it has joined.</summary>
@@ -54,6 +58,10 @@ internal sealed record StreamsMember(
     /// <summary>The client's <c>client.tag.*</c> settings.</summary>
     [Id(7)]
     public IReadOnlyList<KeyValuePair<string, string>> Tags { get; init; } = [];
+
+    /// <summary>The <see cref="StreamsHeartbeatRequest.InstanceId"/> of its join. The group sets it.</summary>
+    [Id(8)]
+    public string? InstanceId { get; init; }
 }
 
 /// <summary>An instance's <c>application.server</c>.</summary>
