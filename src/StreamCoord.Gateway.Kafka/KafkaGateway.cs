@@ -117,6 +117,7 @@ public static class KafkaGateway
         services.AddSingleton<IApiHandler, OffsetForLeaderEpochHandler>();
         services.AddSingleton<IApiHandler, DescribeProducersHandler>();
         services.AddSingleton<IApiHandler, DescribeLogDirsHandler>();
+        services.AddSingleton<IApiHandler, AlterReplicaLogDirsHandler>();
         services.AddSingleton<IApiHandler, DescribeTopicPartitionsHandler>();
         services.AddSingleton<IApiHandler, ElectLeadersHandler>();
         services.AddSingleton<IApiHandler, DescribeQuorumHandler>();

@@ -34,7 +34,7 @@ public sealed class SupportTableTests(SiloFixture fixture)
         - As in Kafka, only the first batch of a response may exceed `fetch.max.bytes` or `max.partition.fetch.bytes`. The bytes
           that are available count toward `fetch.min.bytes`, and a fetch from an older segment or the tier does not wait. A
           partition returns only whole batches, and at most 8 MiB of them, unless one is larger.
-        - Produce, ListOffsets, OffsetForLeaderEpoch, DeleteRecords and DescribeProducers need the leader, and Fetch needs a
+        - Produce, ListOffsets, OffsetForLeaderEpoch and DeleteRecords need the leader. Fetch and DescribeProducers need a
           replica. Other brokers return NOT_LEADER_OR_FOLLOWER, with the leader's address from Produce 10 and Fetch 16
           (KIP-951).
         - If an idempotent producer's first batch to a partition fails, the batches behind it on that connection get
@@ -72,7 +72,8 @@ public sealed class SupportTableTests(SiloFixture fixture)
           [use the tool](../operating/cluster.md#eligible-replicas-and-unclean-election).
         - DescribeQuorum describes the quorum, or `__znodes` if there is none. It reports no lag for live followers. With
           PostgreSQL, it has only the responding broker's directory id.
-        - UnregisterBroker accepts only stopped brokers. DescribeLogDirs reports no directory as cordoned.
+        - UnregisterBroker accepts only stopped brokers.
+        - A broker has one log directory, which is never cordoned. AlterReplicaLogDirs accepts only that one.
         - ACL APIs return SECURITY_DISABLED without `Authorization:Enabled`.
         - [Delegation tokens](../operating/security.md#delegation-tokens) need no secret key, and
           [client metrics](../operating/client-metrics.md) no plug-in.

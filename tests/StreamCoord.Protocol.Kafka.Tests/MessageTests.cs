@@ -13,7 +13,7 @@ public sealed class MessageTests
     public static TheoryData<string> Messages => new(KafkaMessages.Types.Select(type => type.Name));
 
     [Fact]
-    public void Messages_AreAllThatAreDescribed() => Assert.Equal(2 * 69, KafkaMessages.Types.Count);
+    public void Messages_AreAllThatAreDescribed() => Assert.Equal(2 * 70, KafkaMessages.Types.Count);
 
     [Theory]
     [MemberData(nameof(Messages))]

@@ -167,6 +167,9 @@ public enum ErrorCode : short
     /// <summary>The log's disk failed or is full; retriable once space is available.</summary>
     KafkaStorageError = 56,
 
+    /// <summary>The broker has no such log directory.</summary>
+    LogDirNotFound = 57,
+
     /// <summary>SASL authentication failed.</summary>
     SaslAuthenticationFailed = 58,
 

@@ -7,6 +7,10 @@ public interface ILocalReplicas
     /// <exception cref="IOException">The disk failed.</exception>
     ValueTask<ReplicaSize?> MeasureAsync(TopicId topicId, int partition);
 
+    /// <summary>The producers in a replica's log, which on a follower can be behind; null if this silo has no replica.</summary>
+    /// <exception cref="IOException">The disk failed.</exception>
+    ValueTask<IReadOnlyList<ProducerDescription>?> ReadProducersAsync(TopicId topicId, int partition) => default;
+
     /// <summary>Counts the local replicas known to be out of sync. Commits do not wait for them, and they cannot become leader.</summary>
     int CountBehind();
 

@@ -11,7 +11,9 @@ internal sealed class BrokerLoggers(ILogLevels levels)
         AskAsync(broker, async node => (ConfigReply.Done, await levels.DescribeAsync(node)));
 
     public async Task<ConfigReply> AlterAsync(string broker, IReadOnlyList<ConfigChange> changes, bool validateOnly) =>
-        (await AskAsync(broker, async node => (await levels.AlterAsync(node, changes, validateOnly), []))).Reply;
+        changes.Any(change => change is { Name: "root", Value: null })
+            ? new(ErrorCode.InvalidRequest, "The level of the root logger cannot be deleted. Set another level instead.")
+            : (await AskAsync(broker, async node => (await levels.AlterAsync(node, changes, validateOnly), []))).Reply;
 
     private static async Task<(ConfigReply Reply, IReadOnlyList<LoggerLevel> Loggers)> AskAsync(
         string broker,

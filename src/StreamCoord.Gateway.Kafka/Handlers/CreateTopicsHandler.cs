@@ -1,6 +1,7 @@
 using StreamCoord.Brokers;
 using StreamCoord.Gateway.Kafka.Clients;
 using StreamCoord.Gateway.Kafka.Dispatch;
+using StreamCoord.Groups;
 using StreamCoord.Protocol.Kafka.Messages;
 using StreamCoord.Security;
 using StreamCoord.Topics;
@@ -38,6 +39,11 @@ internal sealed class CreateTopicsHandler(IGrainFactory grains, IBrokerSettings 
         if (!context.Access.Quiet.AllowsCluster(AclOperation.Create) && !context.Access.AllowsTopic(AclOperation.Create, wanted.Name))
         {
             return Refuse(wanted.Name, ErrorCode.TopicAuthorizationFailed, Access.Refusal);
+        }
+        // Scripts for Kafka create these in advance. The other internal names are refused, since a client would mean a topic of its own.
+        if (wanted.Name is CoordinatorTopics.ConsumerOffsets or CoordinatorTopics.TransactionState)
+        {
+            return Refuse(wanted.Name, ErrorCode.TopicAlreadyExists, $"Topic '{wanted.Name}' already exists.");
         }
         if ((TopicName.Check(wanted.Name) ?? CheckInternal(wanted.Name)) is { } illegal)
         {

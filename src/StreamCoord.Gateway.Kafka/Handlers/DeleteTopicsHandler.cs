@@ -58,10 +58,10 @@ internal sealed class DeleteTopicsHandler(IGrainFactory grains) : ApiHandler<Del
                 ErrorCode = (short)ErrorCode.UnknownTopicId,
                 ErrorMessage = "There is no topic with this id.",
             }
-            : await DeleteAsync(topic.Name, context);
+            : await DeleteAsync(topic.Name, context, topic.TopicId);
     }
 
-    private async Task<TopicAnswer> DeleteAsync(string name, KafkaRequestContext context)
+    private async Task<TopicAnswer> DeleteAsync(string name, KafkaRequestContext context, TopicId? topicId = null)
     {
         if (!context.Access.AllowsTopic(AclOperation.Delete, name))
         {
@@ -77,12 +77,14 @@ internal sealed class DeleteTopicsHandler(IGrainFactory grains) : ApiHandler<Del
             TopicName.IsInternal(name)
                 ? TopicReply.Refused(ErrorCode.InvalidTopicException, $"'{name}' is an internal topic and cannot be deleted.")
             : found.Topic is not { } topic ? found
+            : topicId is not null && topicId != topic.TopicId
+                ? TopicReply.Refused(ErrorCode.UnknownTopicId, "There is no topic with this id.")
             : !context.Throttle.TryMutate(topic.Partitions.Count, context.Version >= FirstStrictVersion) ? Mutations.Exceeded
             : await grains.GetGrain<ITopicGrain>(name).Delete();
         return new TopicAnswer
         {
             Name = name,
-            TopicId = found.Topic?.TopicId.Value ?? default,
+            TopicId = (topicId ?? found.Topic?.TopicId)?.Value ?? default,
             ErrorCode = (short)reply.Error,
             ErrorMessage = reply.Message,
         };

@@ -9,8 +9,8 @@ using Producer = StreamCoord.Protocol.Kafka.Messages.DescribeProducersResponse.P
 
 namespace StreamCoord.Gateway.Kafka.Handlers;
 
-/// <summary>Returns each partition's idempotent producers and the start offsets of their open transactions.</summary>
-internal sealed class DescribeProducersHandler(IGrainFactory grains, PartitionLeaders leaders)
+/// <summary>Returns each local replica's idempotent producers and the start offsets of their open transactions.</summary>
+internal sealed class DescribeProducersHandler(IGrainFactory grains, PartitionLeaders leaders, ILocalReplicas replicas)
     : ApiHandler<DescribeProducersRequest, DescribeProducersResponse>
 {
     /// <inheritdoc/>
@@ -40,13 +40,34 @@ internal sealed class DescribeProducersHandler(IGrainFactory grains, PartitionLe
             ErrorMessage = message,
         };
 
+    private async Task<ProducersReply> ReadAsync(TopicPartition partition) =>
+        await leaders.EnsureLedAsync(partition) switch
+        {
+            ErrorCode.None => await grains.GetGrain<IPartitionGrain>(partition.ToString()).DescribeProducers(),
+            ErrorCode.NotLeaderOrFollower => await ReadFollowerAsync(partition),
+            var error => new(error, null, []),
+        };
+
+    // Not forwarded to the leader, because a transaction can hang on one replica only.
+    private async Task<ProducersReply> ReadFollowerAsync(TopicPartition partition)
+    {
+        try
+        {
+            return
+                (await TopicLookup.FindAsync(grains, partition.Topic)).Topic is { } topic
+                && await replicas.ReadProducersAsync(topic.TopicId, partition.Partition) is { } producers
+                ? new(ErrorCode.None, null, producers)
+                : new(ErrorCode.NotLeaderOrFollower, null, []);
+        }
+        catch (IOException)
+        {
+            return new(ErrorCode.KafkaStorageError, $"This broker cannot read its replica of {partition}. Check its disk.", []);
+        }
+    }
+
     private async Task<PartitionAnswer> DescribeAsync(string topic, int partition)
     {
-        if (await leaders.EnsureLedAsync(new TopicPartition(topic, partition)) is var unserved and not ErrorCode.None)
-        {
-            return Refuse(partition, unserved, null);
-        }
-        ProducersReply reply = await grains.GetGrain<IPartitionGrain>(new TopicPartition(topic, partition).ToString()).DescribeProducers();
+        ProducersReply reply = await ReadAsync(new TopicPartition(topic, partition));
         return new PartitionAnswer
         {
             PartitionIndex = partition,

@@ -68,6 +68,34 @@ public sealed class ReassignmentTests(ThreeSilosFixture cluster, ITestOutputHelp
     }
 
     [Fact]
+    public async Task EachReplica_DescribesItsProducers_AndNoOtherBrokerDoes()
+    {
+        int[] replicas = [1, 2];
+        await CreateAsync("producers", [replicas]);
+        using var builder = new Records.RecordBatchBuilder
+        {
+            ProducerId = 7,
+            ProducerEpoch = 0,
+            BaseSequence = 0,
+        };
+        builder.Append(TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds(), "key"u8, "value"u8);
+        using Partitions.RecordData batch = builder.Build();
+        await using KafkaClient leader = await cluster.ConnectAsync(1);
+        await Poll.ForAsync(() => DescribeAsync(1), answer => answer.ErrorCode == 0);
+        await leader.ProduceAsync(Requests.Produce("producers", batch.Bytes.ToArray()));
+
+        Assert.Equal(7, Assert.Single((await DescribeAsync(2)).ActiveProducers).ProducerId);
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, (ErrorCode)(await DescribeAsync(3)).ErrorCode);
+
+        async Task<DescribeProducersResponse.PartitionResponse> DescribeAsync(int node)
+        {
+            await using KafkaClient client = await cluster.ConnectAsync(node);
+            var request = new DescribeProducersRequest { Topics = [new() { Name = "producers", PartitionIndexes = [0] }] };
+            return (await client.AskAsync<DescribeProducersRequest, DescribeProducersResponse>(request, 0)).Topics[0].Partitions[0];
+        }
+    }
+
+    [Fact]
     public async Task Leadership_IsMovedToThePreferredReplica_WhenItIsElected()
     {
         await CreateAsync(

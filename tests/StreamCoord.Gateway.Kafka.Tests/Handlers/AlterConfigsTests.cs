@@ -107,6 +107,13 @@ public sealed class AlterConfigsTests(SiloFixture fixture) : TopicTests(fixture)
     }
 
     [Fact]
+    public async Task TheRootLoggersLevel_CannotBeDeleted() =>
+        Assert.Equal(
+            ErrorCode.InvalidRequest,
+            (ErrorCode)(await AlterAsync(BrokerLogger, "1", 1, ("root", DeleteOperation, null))).ErrorCode
+        );
+
+    [Fact]
     public async Task OfLoggers_IsOnlyIncremental_AndRefusesWhatIsNoLogger()
     {
         Answer replaced = await ReplaceAsync(BrokerLogger, "1", 2, false, (TopicConfigs.RetentionMs, "1"));

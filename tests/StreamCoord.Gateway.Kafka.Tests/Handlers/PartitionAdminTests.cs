@@ -147,6 +147,53 @@ public sealed class PartitionAdminTests(SiloFixture fixture) : TopicTests(fixtur
         Assert.Equal(ErrorCode.UnknownTopicOrPartition, (ErrorCode)(await FindEndAsync("nowhere", 0, version)).ErrorCode);
     }
 
+    [Theory]
+    [InlineData("__consumer_offsets", ErrorCode.TopicAlreadyExists)]
+    [InlineData("__transaction_state", ErrorCode.TopicAlreadyExists)]
+    [InlineData("__znodes", ErrorCode.InvalidTopicException)]
+    public async Task CreateTopics_SaysThatKafkasInternalTopicsExist(string name, ErrorCode expected)
+    {
+        var request = new CreateTopicsRequest
+        {
+            Topics =
+            [
+                new()
+                {
+                    Name = name,
+                    NumPartitions = 1,
+                    ReplicationFactor = 1,
+                },
+            ],
+        };
+
+        Assert.Equal(
+            expected,
+            (ErrorCode)(await Client.AskAsync<CreateTopicsRequest, CreateTopicsResponse>(request, 7)).Topics[0].ErrorCode
+        );
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task AlterReplicaLogDirs_AcceptsTheBrokersOwnDirectory_ForItsReplicas(short version)
+    {
+        string own = (await Client.AskAsync<DescribeLogDirsRequest, DescribeLogDirsResponse>(new() { Topics = [] }, 4)).Results[0].LogDir;
+
+        Assert.Equal([ErrorCode.None, ErrorCode.ReplicaNotAvailable], await MoveAsync(own, TopicName, 0, 1));
+        Assert.Equal([ErrorCode.ReplicaNotAvailable], await MoveAsync(own, "nowhere", 0));
+        Assert.Equal([ErrorCode.LogDirNotFound], await MoveAsync($"{own}-2", TopicName, 0));
+
+        async Task<IEnumerable<ErrorCode>> MoveAsync(string path, string topic, params int[] partitions)
+        {
+            var request = new AlterReplicaLogDirsRequest
+            {
+                Dirs = [new() { Path = path, Topics = [new() { Name = topic, Partitions = partitions }] }],
+            };
+            var response = await Client.AskAsync<AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse>(request, version);
+            return response.Results.Single().Partitions.Select(partition => (ErrorCode)partition.ErrorCode);
+        }
+    }
+
     [Fact]
     public async Task DescribeProducers_ListsTheProducers()
     {

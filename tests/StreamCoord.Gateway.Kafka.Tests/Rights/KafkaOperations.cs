@@ -228,6 +228,14 @@ internal sealed class KafkaOperations(SecureSiloFixture fixture)
             },
             Topic(AclOperation.AlterConfigs)
         );
+        yield return Of<AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse>(
+            2,
+            name => new AlterReplicaLogDirsRequest
+            {
+                Dirs = [new() { Path = "/other", Topics = [new() { Name = name, Partitions = [0] }] }],
+            },
+            Cluster(AclOperation.Alter)
+        );
         yield return Of<DescribeLogDirsRequest, DescribeLogDirsResponse>(
             4,
             _ => new DescribeLogDirsRequest { Topics = null },

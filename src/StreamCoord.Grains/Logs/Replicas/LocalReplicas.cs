@@ -29,6 +29,24 @@ internal sealed class LocalReplicas(ReplicaRegistry replicas, LeadershipCache ro
     }
 
     /// <inheritdoc/>
+    public async ValueTask<IReadOnlyList<ProducerDescription>?> ReadProducersAsync(TopicId topicId, int partition)
+    {
+        try
+        {
+            if (await replicas.FindAsync(topicId, partition) is not { } replica)
+            {
+                return null;
+            }
+            await replica.HasRecordsAsync();
+            return await replica.Log.ReadProducersAsync();
+        }
+        catch (ObjectDisposedException)
+        {
+            return null;
+        }
+    }
+
+    /// <inheritdoc/>
     public int CountBehind() =>
         // A journal that has lost its only replica must not stop a rolling restart.
         rows.All.Count(row =>
