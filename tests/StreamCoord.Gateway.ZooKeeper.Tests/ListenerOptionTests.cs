@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using StreamCoord.Gateway.ZooKeeper.Tests.Client;
@@ -35,6 +36,20 @@ public sealed class ListenerOptionTests : IDisposable
 
         Assert.Equal("ruok is not executed because it is not in the whitelist.\n", await AskWhenThereIsRoomAsync(silo, "ruok"));
         await second.PingAsync();
+    }
+
+    [Fact, RunsIn(TestTier.Soak)]
+    public async Task TheFirstClientOfASilo_GetsItsAnswer_AfterClosingItsSendingSide()
+    {
+        await using SiloProcess silo = await SiloProcess.StartAsync(_directory.Path);
+        using var client = new TcpClient();
+        // Synchronous, so that the half-close arrives while the silo still sets up the connection.
+        client.Connect(IPEndPoint.Parse(silo.ZooKeeper));
+        using var answer = new StreamReader(client.GetStream());
+        client.Client.Send("ruok"u8);
+        client.Client.Shutdown(SocketShutdown.Send);
+
+        Assert.Equal("imok", await answer.ReadToEndAsync(TestContext.Current.CancellationToken));
     }
 
     [Fact]

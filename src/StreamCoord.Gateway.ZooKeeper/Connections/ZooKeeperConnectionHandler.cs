@@ -19,9 +19,14 @@ internal sealed class ZooKeeperConnectionHandler(
     /// <inheritdoc/>
     public override async Task OnConnectedAsync(ConnectionContext connection)
     {
+        CancellationToken draining = connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested
+            ?? CancellationToken.None;
         // A race at startup may run the check twice, which is harmless.
         Task ready = _ready ??= services.Coordination.ReadyAsync(CancellationToken.None);
-        await ready.WaitAsync(connection.ConnectionClosed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        // ConnectionClosed cannot end this wait: it also signals a half-close, after which the client still expects its response.
+        await ready
+            .WaitAsync(TimeSpan.FromMilliseconds(services.Options.ConnectMs), services.Time, draining)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!ready.IsCompletedSuccessfully)
         {
             _ready = ready.IsCompleted ? null : ready;
@@ -30,8 +35,6 @@ internal sealed class ZooKeeperConnectionHandler(
         ITlsConnectionFeature? tls = connection.Features.Get<ITlsConnectionFeature>();
         var client = new ClientAddress(connection.RemoteEndPoint, tls?.ClientCertificate) { IsEncrypted = tls is not null };
         using var served = new ZooKeeperConnection(connection.Transport, client, services, logger);
-        CancellationToken draining = connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested
-            ?? CancellationToken.None;
         await served.RunAsync(draining);
         statistics.Ended(served.Statistics);
         if (served.IsCut)
