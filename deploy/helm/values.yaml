@@ -85,3 +85,7 @@ serviceMonitor:
 
 # Further silo options, such as "Balance:HealAfterMs": 600000. See docs/operating/configuration.md.
 options: {}
+
+# Further environment variables of the silos, as in a container's env. For an OpenTelemetry collector:
+#   - {name: OTEL_EXPORTER_OTLP_ENDPOINT, value: "http://collector:4317"}
+env: []

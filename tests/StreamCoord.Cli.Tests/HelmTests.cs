@@ -111,6 +111,20 @@ public sealed partial class HelmTests : IAsyncDisposable
         );
     }
 
+    [Fact]
+    public async Task Env_ReachesTheSilos()
+    {
+        const string Name = "OTEL_EXPORTER_OTLP_ENDPOINT";
+
+        HelmRelease release = await HelmRelease.RenderAsync(
+            _cluster.PathOf("chart"),
+            $"env[0].name={Name}",
+            "env[0].value=http://otel:4317"
+        );
+
+        Assert.Equal("http://otel:4317", release.EnvironmentOf(release.Silo, 0)[Name]);
+    }
+
     [Fact, RunsIn(TestTier.Soak)]
     public async Task WithIPv6_TheSilosFormACluster()
     {

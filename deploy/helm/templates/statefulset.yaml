@@ -70,6 +70,9 @@ spec:
             - name: StreamCoord__{{ replace ":" "__" $key }}
               value: {{ include "streamcoord.text" $value | quote }}
             {{- end }}
+            {{- with .Values.env }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
           ports:
             - {name: kafka, containerPort: 9092}
             - {name: zookeeper, containerPort: 2181}

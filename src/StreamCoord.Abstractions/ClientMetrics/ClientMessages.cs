@@ -22,6 +22,11 @@ public sealed record ClientInstance(
     /// <summary>The length to which a gateway cuts the names, because silos keep them for many clients.</summary>
     public const int NameCharsMax = 255;
 
+    /// <summary>Whether it is built on librdkafka. Some bindings say so only in their version.</summary>
+    internal bool UsesLibrdkafka() =>
+        $"{Software} {Version}".Contains("rdkafka", StringComparison.Ordinal)
+        || Software.StartsWith("confluent-kafka-", StringComparison.Ordinal);
+
     /// <summary>The id as Kafka's clients print it.</summary>
     public string FormatId() => System.Buffers.Text.Base64Url.EncodeToString(Id.ToByteArray(bigEndian: true));
 }

@@ -21,10 +21,12 @@ internal sealed class GetTelemetrySubscriptionsHandler(IClientMetrics metrics, C
     )
     {
         Guid id = request.ClientInstanceId == Guid.Empty ? new Guid(RandomNumberGenerator.GetBytes(IdBytes)) : request.ClientInstanceId;
-        return await metrics.SubscribeAsync(context.Client.AsInstance(id, context.ClientId)) is { } order
+        ClientInstance client = context.Client.AsInstance(id, context.ClientId);
+        return await metrics.SubscribeAsync(client) is { } order
             ? new GetTelemetrySubscriptionsResponse
             {
-                ClientInstanceId = order.Metrics.Count == 0 && IsLibrdkafka(context.Client.Software.Name) ? request.ClientInstanceId : id,
+                // librdkafka prints a line when it gets an id, so it gets one only with metrics to push. Java's client refuses an empty id.
+                ClientInstanceId = order.Metrics.Count == 0 && client.UsesLibrdkafka() ? request.ClientInstanceId : id,
                 SubscriptionId = order.SubscriptionId,
                 AcceptedCompressionTypes = Codecs,
                 PushIntervalMs = order.IntervalMs,
@@ -34,8 +36,4 @@ internal sealed class GetTelemetrySubscriptionsHandler(IClientMetrics metrics, C
             }
             : new GetTelemetrySubscriptionsResponse { ErrorCode = (short)ErrorCode.ThrottlingQuotaExceeded };
     }
-
-    // librdkafka prints a line when it gets an id, so it gets one only with metrics to push. Java's client refuses an empty id.
-    private static bool IsLibrdkafka(string software) =>
-        software.Contains("rdkafka", StringComparison.Ordinal) || software.StartsWith("confluent-kafka-", StringComparison.Ordinal);
 }

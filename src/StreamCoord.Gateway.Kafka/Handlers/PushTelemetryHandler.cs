@@ -12,7 +12,8 @@ internal sealed class PushTelemetryHandler(IClientMetrics metrics) : ApiHandler<
     {
         ErrorCode error = await metrics.PushAsync(
             context.Client.AsInstance(request.ClientInstanceId, context.ClientId),
-            new MetricsPush(request.SubscriptionId, request.Terminating, request.CompressionType, request.Metrics)
+            // The protocol has no null here, but librdkafka before 2.10.1 sends it if none of its metrics matches.
+            new MetricsPush(request.SubscriptionId, request.Terminating, request.CompressionType, request.Metrics ?? default)
         );
         return new PushTelemetryResponse { ErrorCode = (short)error };
     }

@@ -93,7 +93,7 @@ internal sealed partial class EmbeddedServer(
             FaultLogging.Register(builder.Services, new LevelOverrides());
             builder.Services.AddSingleton<IHostLifetime, InProcessLifetime>();
             builder.Services.AddSingleton(guard);
-            if (CollectorSettings.TryRead(app.GetRequiredService<IConfiguration>()) is { } collector)
+            if (CollectorSettings.TryRead(app.GetRequiredService<IConfiguration>(), CollectorSettings.Metrics) is { } collector)
             {
                 builder.Services.ForwardClientMetrics(collector);
             }

@@ -17,6 +17,7 @@ internal sealed class MockCollector : IAsyncDisposable
     private readonly WebApplication _web;
     private readonly string _protocol;
     private volatile bool _refuses;
+    private volatile bool _rejectsPoints;
 
     private MockCollector(string protocol)
     {
@@ -41,6 +42,13 @@ internal sealed class MockCollector : IAsyncDisposable
             ["OTEL_EXPORTER_OTLP_HEADERS"] = "api-key=open%20sesame",
         };
 
+    /// <summary>The same settings, for metrics only.</summary>
+    public Dictionary<string, string?> MetricsSettings =>
+        new(Settings.ToDictionary(each => each.Key.Replace("OTLP_", "OTLP_METRICS_", StringComparison.Ordinal), each => each.Value))
+        {
+            ["OTEL_EXPORTER_OTLP_METRICS_ENDPOINT"] = _web.Urls.Single() + (IsGrpc ? "" : "/v1/metrics"),
+        };
+
     private bool IsGrpc => _protocol == "grpc";
 
     /// <param name="protocol">grpc or http/protobuf.</param>
@@ -52,6 +60,9 @@ internal sealed class MockCollector : IAsyncDisposable
     }
 
     public void Refuse(bool refuses) => _refuses = refuses;
+
+    /// <summary>Makes it respond with a partial success.</summary>
+    public void RejectPoints() => _rejectsPoints = true;
 
     /// <summary>Whether one request had a metric whose name contains the text, and all these short string attributes.</summary>
     public bool Has(string metric, params (string Key, string Value)[] attributes) =>
@@ -75,14 +86,17 @@ internal sealed class MockCollector : IAsyncDisposable
         {
             _requests.Enqueue(request);
         }
+        byte[] response = _rejectsPoints ? [0x0a, 2, 0x08, 1] : [];
         if (!IsGrpc)
         {
             context.Response.StatusCode = accepts ? StatusCodes.Status200OK : StatusCodes.Status403Forbidden;
+            await context.Response.Body.WriteAsync(response, context.RequestAborted);
             return;
         }
         context.Response.ContentType = "application/grpc";
         context.Response.AppendTrailer("grpc-status", accepts ? "0" : "7");
-        // An empty message, with its flag and length.
-        await context.Response.Body.WriteAsync(new byte[accepts ? 5 : 0], context.RequestAborted);
+        // A message follows its flag and length.
+        byte[] framed = accepts ? [0, 0, 0, 0, (byte)response.Length, .. response] : [];
+        await context.Response.Body.WriteAsync(framed, context.RequestAborted);
     }
 }

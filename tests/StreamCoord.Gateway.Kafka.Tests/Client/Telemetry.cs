@@ -48,7 +48,7 @@ internal static class Telemetry
             SubscriptionId = order.SubscriptionId,
             Terminating = isLast,
             CompressionType = codec,
-            Metrics = payload,
+            Metrics = payload ?? [],
         };
         return (ErrorCode)(await client.AskAsync<PushTelemetryRequest, PushTelemetryResponse>(request, 0)).ErrorCode;
     }

@@ -71,6 +71,49 @@ public sealed class ClientMetricsTests(SiloFixture fixture) : IAsyncLifetime
         Assert.Equal(ErrorCode.None, await _client.PushAsync(order));
     }
 
+    [Theory]
+    [InlineData("librdkafka", "2.5.0", 0, 300_000)]
+    [InlineData("confluent-kafka-python", "2.5.3-rdkafka-2.5.0", 0, 300_000)]
+    [InlineData("confluent-kafka-python", "2.5.0-rdkafka-2.5.3", 1, 1_740_000)]
+    [InlineData("confluent-kafka-dotnet", "2.10.0", 1, 1_740_000)]
+    [InlineData("apache-kafka-java", "3.7.0", 0, 300_000)]
+    [InlineData("apache-kafka-java", "3.8.0", 0, 300_000)]
+    [InlineData("apache-kafka-java", "3.7.2", 1, 3_600_000)]
+    [InlineData("by-hand", "2.5.0", 1, 3_600_000)]
+    public async Task AClient_IsAskedOnlyForWhatItsLibraryCanDo(string software, string version, int prefixes, int intervalMs)
+    {
+        await _client.AskAsync<ApiVersionsRequest, ApiVersionsResponse>(
+            new() { ClientSoftwareName = software, ClientSoftwareVersion = version },
+            3
+        );
+
+        GetTelemetrySubscriptionsResponse order = await SubscribeAsync();
+
+        Assert.Equal((prefixes, intervalMs), (order.RequestedMetrics.Count, order.PushIntervalMs));
+    }
+
+    [Fact]
+    public async Task OverlappingPrefixes_AreRequestedOnce()
+    {
+        await _client.SubscribeAsync(_name, ("metrics", "a.b,b.,a.,a.c"), ("match", $"client_id={_name}"));
+
+        Assert.Equal(["a.", "b."], (await _client.GetOrderAsync()).RequestedMetrics);
+    }
+
+    [Fact]
+    public async Task ANullPayload_CountsAsEmpty()
+    {
+        GetTelemetrySubscriptionsResponse order = await SubscribeAsync();
+        var push = new PushTelemetryRequest
+        {
+            ClientInstanceId = order.ClientInstanceId,
+            SubscriptionId = order.SubscriptionId,
+            Metrics = null,
+        };
+
+        Assert.Equal(0, (await _client.AskAsync<PushTelemetryRequest, PushTelemetryResponse>(push, 0)).ErrorCode);
+    }
+
     [Fact]
     public async Task ABadPayload_IsRefused()
     {

@@ -6,7 +6,7 @@ internal interface IMetricsCollector
     /// <summary>Its host and port, for messages.</summary>
     string Address { get; }
 
-    /// <summary>Sends an encoded ExportMetricsServiceRequest, once and within a time limit.</summary>
+    /// <summary>Sends an encoded ExportMetricsServiceRequest, once and within a time limit. Returns the encoded response.</summary>
     /// <exception cref="IOException">The collector has not accepted it.</exception>
-    Task ExportAsync(ReadOnlyMemory<byte> request);
+    Task<byte[]> ExportAsync(ReadOnlyMemory<byte> request);
 }

@@ -49,7 +49,7 @@ internal sealed partial class MetricsForwarder(
                 Failing.Of(
                     self.NodeId,
                     $"Broker {self.NodeId} cannot send client metrics to the collector at {collector!.Address}. {failure.Reason} "
-                        + "Check the collector, and the settings OTEL_EXPORTER_OTLP_ENDPOINT and OTEL_EXPORTER_OTLP_PROTOCOL."
+                        + "Check the collector, and the endpoint and protocol in the settings OTEL_EXPORTER_OTLP_*."
                 ),
             ]
             : [];
@@ -65,7 +65,11 @@ internal sealed partial class MetricsForwarder(
                 Drop("It does not keep up.");
                 return;
             }
-            await collector!.ExportAsync(request);
+            if (ExportResponse.FindRejection(await collector!.ExportAsync(request)) is { } rejection)
+            {
+                Drop(rejection);
+                return;
+            }
             meters.CountExport(isSent: true);
             Volatile.Write(ref _failure, null);
         }

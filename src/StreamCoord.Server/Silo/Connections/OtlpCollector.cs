@@ -12,18 +12,18 @@ namespace StreamCoord.Silo.Connections;
 /// </summary>
 internal sealed class OtlpCollector(CollectorSettings settings, TimeProvider time) : IMetricsCollector, IDisposable
 {
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
+    private const int ResponseBytesMax = 64 * 1024;
 
     private readonly Lazy<Connection> _connection = new(() => new Connection(settings));
 
     public string Address => settings.Endpoint.Authority;
 
-    public async Task ExportAsync(ReadOnlyMemory<byte> request)
+    public async Task<byte[]> ExportAsync(ReadOnlyMemory<byte> request)
     {
-        using var timeout = new CancellationTokenSource(Timeout, time);
+        using var timeout = new CancellationTokenSource(TimeSpan.FromMilliseconds(settings.TimeoutMs), time);
         try
         {
-            await (
+            return await (
                 settings.UsesHttp
                     ? _connection.Value.PostAsync(request, timeout.Token)
                     : _connection.Value.CallAsync(request, timeout.Token)
@@ -36,7 +36,7 @@ internal sealed class OtlpCollector(CollectorSettings settings, TimeProvider tim
                 ? status.DebugException?.Message ?? $"It responds with {status.StatusCode}: {status.Detail}"
                 : failure.Message;
             throw new IOException(
-                timeout.IsCancellationRequested ? $"It has not responded within {Timeout.TotalSeconds} s." : $"{cause.TrimEnd('.')}.",
+                timeout.IsCancellationRequested ? $"It has not responded within {settings.TimeoutMs} ms." : $"{cause.TrimEnd('.')}.",
                 failure
             );
         }
@@ -70,32 +70,37 @@ internal sealed class OtlpCollector(CollectorSettings settings, TimeProvider tim
         public Connection(CollectorSettings settings)
         {
             _settings = settings;
-            _channel = settings.UsesHttp ? null : GrpcChannel.ForAddress(settings.Endpoint, new GrpcChannelOptions { HttpClient = _http });
+            (_http.Timeout, _http.MaxResponseContentBufferSize) = (Timeout.InfiniteTimeSpan, ResponseBytesMax);
+            _channel = settings.UsesHttp
+                ? null
+                : GrpcChannel.ForAddress(
+                    settings.Endpoint,
+                    new GrpcChannelOptions { HttpClient = _http, MaxReceiveMessageSize = ResponseBytesMax }
+                );
             foreach ((string name, string value) in settings.Headers)
             {
                 _http.DefaultRequestHeaders.TryAddWithoutValidation(name, value);
             }
         }
 
-        public async Task CallAsync(ReadOnlyMemory<byte> request, CancellationToken limit)
+        public async Task<byte[]> CallAsync(ReadOnlyMemory<byte> request, CancellationToken limit)
         {
             using AsyncUnaryCall<byte[]> call = _channel!
                 .CreateCallInvoker()
                 .AsyncUnaryCall(Export, null, new CallOptions(cancellationToken: limit), request.ToArray());
-            await call;
+            return await call;
         }
 
-        public async Task PostAsync(ReadOnlyMemory<byte> request, CancellationToken limit)
+        public async Task<byte[]> PostAsync(ReadOnlyMemory<byte> request, CancellationToken limit)
         {
-            using var message = new HttpRequestMessage(HttpMethod.Post, $"{_settings.Endpoint.AbsoluteUri.TrimEnd('/')}/v1/metrics")
+            using var message = new HttpRequestMessage(HttpMethod.Post, _settings.Endpoint)
             {
                 Content = new ReadOnlyMemoryContent(request) { Headers = { ContentType = new("application/x-protobuf") } },
             };
-            using HttpResponseMessage response = await _http.SendAsync(message, HttpCompletionOption.ResponseHeadersRead, limit);
-            if (!response.IsSuccessStatusCode)
-            {
-                throw new IOException($"It responds with status {(int)response.StatusCode}.");
-            }
+            using HttpResponseMessage response = await _http.SendAsync(message, limit);
+            return response.IsSuccessStatusCode
+                ? await response.Content.ReadAsByteArrayAsync(limit)
+                : throw new IOException($"It responds with status {(int)response.StatusCode}.");
         }
 
         public void Dispose()

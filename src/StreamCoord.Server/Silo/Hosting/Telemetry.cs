@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using OpenTelemetry;
+using OpenTelemetry.Exporter;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Resources;
 using OpenTelemetry.Trace;
@@ -40,8 +41,8 @@ internal static class Telemetry
     ];
 
     /// <summary>
-    /// Collects metrics for <c>GET /metrics</c>. If <c>OTEL_EXPORTER_OTLP_ENDPOINT</c> is set, also exports metrics, traces and the
-    /// metrics of Kafka clients to that collector. Otherwise tracing is off.
+    /// Collects metrics for <c>GET /metrics</c>. Also exports traces, and its own metrics and those of Kafka clients, if a collector is
+    /// configured for that signal. Without one, tracing is off.
     /// </summary>
     /// <exception cref="StartRefusedException">The collector address is not a URL.</exception>
     public static void AddTelemetry(this WebApplicationBuilder builder, IConfiguration configuration, ClusterIdentity identity)
@@ -51,14 +52,15 @@ internal static class Telemetry
             .Services.AddOpenTelemetry()
             .ConfigureResource(resource => resource.AddService("streamcoord", serviceInstanceId: identity.NodeId.ToString()))
             .WithMetrics(metrics => metrics.AddMeter(Meters).AddView(Bound).AddView(FamiliarMetrics.Rename).AddPrometheusExporter());
-        if (CollectorSettings.Read(configuration) is { } collector)
+        CollectorSettings? ofMetrics = CollectorSettings.Read(configuration, CollectorSettings.Metrics);
+        CollectorSettings? ofTraces = CollectorSettings.Read(configuration, CollectorSettings.Traces);
+        if ((ofMetrics ?? ofTraces) is not null)
         {
-            // The exporter reads its settings from the application's configuration, which is otherwise empty.
+            // The exporter reads its other settings from the application's configuration, which is otherwise empty.
             builder.Configuration.AddInMemoryCollection(
                 configuration.AsEnumerable().Where(setting => setting.Key.StartsWith("OTEL_", StringComparison.OrdinalIgnoreCase))
             );
-            SendToCollector(telemetry);
-            builder.Services.ForwardClientMetrics(collector);
+            SendToCollectors(telemetry, ofMetrics, ofTraces);
         }
     }
 
@@ -73,10 +75,26 @@ internal static class Telemetry
             : new MetricStreamConfiguration { CardinalityLimit = LabelCombinationsMax };
 
     /// <summary>A separate method, so that the exporter's assemblies are loaded only when needed.</summary>
-    private static void SendToCollector(OpenTelemetryBuilder telemetry)
+    private static void SendToCollectors(OpenTelemetryBuilder telemetry, CollectorSettings? ofMetrics, CollectorSettings? ofTraces)
     {
-        telemetry
-            .WithMetrics(metrics => metrics.AddOtlpExporter())
-            .WithTracing(traces => traces.AddSource(Sources).AddAspNetCoreInstrumentation().AddOtlpExporter());
+        if (ofMetrics is not null)
+        {
+            telemetry.WithMetrics(metrics => metrics.AddOtlpExporter(options => Configure(options, ofMetrics)));
+            telemetry.Services.ForwardClientMetrics(ofMetrics);
+        }
+        if (ofTraces is not null)
+        {
+            telemetry.WithTracing(traces =>
+                traces.AddSource(Sources).AddAspNetCoreInstrumentation().AddOtlpExporter(options => Configure(options, ofTraces))
+            );
+        }
+    }
+
+    // AddOtlpExporter ignores the settings of single signals. UseOtlpExporter reads them, but sends all signals, by default to localhost.
+    private static void Configure(OtlpExporterOptions options, CollectorSettings collector)
+    {
+        (options.Endpoint, options.Headers, options.TimeoutMilliseconds) = (collector.Endpoint, collector.HeaderList, collector.TimeoutMs);
+        options.Protocol = collector.UsesHttp ? OtlpExportProtocol.HttpProtobuf : OtlpExportProtocol.Grpc;
+        options.Compression = collector.UsesGzip ? OtlpExportCompression.GZip : OtlpExportCompression.None;
     }
 }

@@ -58,14 +58,20 @@ public sealed class ClientMetricsTests(SharedSilo shared)
     }
 
     [Theory, RunsIn(TestTier.Soak)]
-    [InlineData("grpc")]
-    [InlineData("http/protobuf")]
-    public async Task TheCollector_GetsLabelledMetrics_AndIsAProblemWhileItRefuses(string protocol)
+    [InlineData("grpc", false)]
+    [InlineData("http/protobuf", false)]
+    [InlineData("grpc", true)]
+    [InlineData("http/protobuf", true)]
+    public async Task TheCollector_GetsLabelledMetrics_AndIsAProblemWhileItRefuses(string protocol, bool isOnlyForMetrics)
     {
         await using MockCollector collector = await MockCollector.StartAsync(protocol);
         using var directory = new TemporaryDirectory();
         string settings = directory.Combine("silo.json");
-        await File.WriteAllTextAsync(settings, System.Text.Json.JsonSerializer.Serialize(collector.Settings), Stop);
+        await File.WriteAllTextAsync(
+            settings,
+            System.Text.Json.JsonSerializer.Serialize(isOnlyForMetrics ? collector.MetricsSettings : collector.Settings),
+            Stop
+        );
         await using SiloProcess silo = await SiloProcess.StartAsync(directory.Combine("data"), "--config", settings);
         await RunAsync(silo, "subscribe", "all", "--interval", "100ms");
         using IProducer<Null, int> producer = Producer(silo, "shop");
@@ -83,6 +89,8 @@ public sealed class ClientMetricsTests(SharedSilo shared)
         );
         collector.Refuse(false);
         await Poll.UntilAsync(async () => !await HasProblemAsync());
+        collector.RejectPoints();
+        await Poll.UntilAsync(HasProblemAsync);
 
         async Task<bool> HasProblemAsync()
         {

@@ -24,6 +24,10 @@ internal static class ProtobufFields
     public static IEnumerable<long> Longs(this ByteString message, int field) =>
         Read(message, WireFormat.MakeTag(field, WireFormat.WireType.Fixed64), input => input.ReadSFixed64());
 
+    /// <summary>Returns each value of an int64 field.</summary>
+    public static IEnumerable<long> Varints(this ByteString message, int field) =>
+        Read(message, WireFormat.MakeTag(field, WireFormat.WireType.Varint), input => input.ReadInt64());
+
     /// <summary>Builds a message whose fields are messages or strings.</summary>
     public static ByteString Message(params IEnumerable<(int Field, ByteString Value)> fields)
     {

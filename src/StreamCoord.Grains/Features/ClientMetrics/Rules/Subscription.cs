@@ -89,15 +89,32 @@ internal sealed class Subscription
     /// <summary>Joins the subscriptions that match a client: all their metrics, at the shortest interval.</summary>
     public static PushOrder OrderFor(ClientInstance client, IEnumerable<Subscription> subscriptions)
     {
-        Subscription[] matching = [.. subscriptions.Where(subscription => subscription.Matches(client))];
+        Subscription[] matching = ClientDefects.CanPush(client)
+            ? [.. subscriptions.Where(subscription => subscription.Matches(client))]
+            : [];
         string[] metrics = [.. matching.SelectMany(subscription => subscription._metrics).Distinct().Order(StringComparer.Ordinal)];
-        metrics = metrics.Contains(AllMetrics) ? [AllMetrics] : metrics;
+        metrics = metrics.Contains(AllMetrics) ? [AllMetrics] : [.. WithoutOverlaps(metrics)];
         int intervalMs =
-            matching.Length == 0 ? SubscriptionConfigs.IntervalMsDefault : matching.Min(subscription => subscription._intervalMs);
+            matching.Length == 0
+                ? SubscriptionConfigs.IntervalMsDefault
+                : ClientDefects.LimitIntervalMs(client, matching.Min(subscription => subscription._intervalMs));
         byte[] hash = SHA256.HashData(
             Encoding.UTF8.GetBytes(FormattableString.Invariant($"{client.Id},{intervalMs},{string.Join(',', metrics)}"))
         );
         return new PushOrder(BinaryPrimitives.ReadInt32BigEndian(hash), metrics, intervalMs);
+    }
+
+    // librdkafka before 2.10.1 sends a metric once for each prefix that matches it, so its sums would count twice.
+    private static IEnumerable<string> WithoutOverlaps(string[] sortedPrefixes)
+    {
+        string? kept = null;
+        foreach (string prefix in sortedPrefixes)
+        {
+            if (kept is null || !prefix.StartsWith(kept, StringComparison.Ordinal))
+            {
+                yield return kept = prefix;
+            }
+        }
     }
 
     private static ConfigReply TooLong(string name) =>
