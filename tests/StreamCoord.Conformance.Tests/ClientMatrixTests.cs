@@ -95,6 +95,9 @@ public sealed partial class ClientMatrixTests
             | Java's consumer | groups of both protocols, commits, rebalances, `read_committed` |
             | Java's share consumer | accept, release, reject, the delivery limit, two members on one partition |
             | Kafka Streams, `kafka-streams-groups.sh` | exact counts under both protocols, killed instances and silos, standbys, resets |
+            | Kafka Connect | two workers, an exactly-once source, a worker killed in a transaction |
+            | MirrorMaker 2 | records, topic configurations and group offsets, from and to a Kafka broker |
+            | `kafka-reassign-partitions.sh` | executing, rolling back, verifying |
             | `kafka-topics.sh`, `kafka-configs.sh`, `kafka-acls.sh` | creating, changing, listing and deleting |
             | `kafka-consumer-groups.sh`, `kafka-share-groups.sh` | listing, lag, resetting offsets, deleting |
             | `kafka-delegation-tokens.sh`, `kafka-client-metrics.sh` | every action, a login with a token, a consumer's metrics |

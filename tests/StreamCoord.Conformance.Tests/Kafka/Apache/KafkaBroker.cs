@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-using System.Diagnostics;
 using StreamCoord.TestSupport;
 using StreamCoord.TestSupport.Processes;
 
@@ -15,14 +13,9 @@ public sealed class KafkaBroker : IAsyncDisposable
     internal const string Password = "password-of-the-app";
     internal const int SessionMs = 6_000;
 
-    /// <summary>Runs a command until standard input closes, which happens whenever the test process exits.</summary>
-    private const string UntilInputEnds =
-        "exec 3<&0; env \"$@\" </dev/null 2>&1 & server=$!; (cat <&3; kill -9 $server) >/dev/null 2>&1 & wait $server 2>/dev/null";
-
     private readonly TemporaryDirectory _directory = new();
-    private readonly ConcurrentQueue<string> _log = new();
     private readonly Lazy<Task<string>> _started;
-    private Process? _process;
+    private KafkaService? _service;
 
     public KafkaBroker() => _started = new(StartAsync);
 
@@ -37,11 +30,9 @@ public sealed class KafkaBroker : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        if (_process is not null)
+        if (_service is not null)
         {
-            _process.StandardInput.Close();
-            await _process.WaitForExitAsync();
-            _process.Dispose();
+            await _service.DisposeAsync();
         }
         _directory.Dispose();
     }
@@ -59,18 +50,10 @@ public sealed class KafkaBroker : IAsyncDisposable
         string[] format = ["format", "--standalone", "--cluster-id", "StreamCoordWitness000A", "--config", config];
         await ClientProgram.RunAsync([], "env", kafka.Command(_directory.Path, "kafka-storage", format));
 
-        string[] arguments = ["-c", UntilInputEnds, "sh", .. kafka.Command(_directory.Path, "kafka-server-start", config)];
-        _process = Process.Start(new ProcessStartInfo("sh", arguments) { RedirectStandardInput = true, RedirectStandardOutput = true })!;
-        _process.OutputDataReceived += (_, line) => _log.Enqueue(line.Data ?? "");
-        _process.BeginOutputReadLine();
-        await Poll.UntilAsync(() => Serves() || _process.HasExited, pauseMsMax: 100, state: LastLines);
-        Assert.True(Serves(), $"Kafka's broker exited at startup:\n{LastLines()}");
+        _service = new KafkaService("kafka-server-start", config);
+        await _service.UntilLoggedAsync("Kafka Server started");
         return addresses[0];
     }
-
-    private bool Serves() => _log.Any(line => line.Contains("Kafka Server started", StringComparison.Ordinal));
-
-    private string LastLines() => string.Join('\n', _log.TakeLast(50));
 
     private string Configuration(string broker) =>
         $"""

@@ -29,6 +29,14 @@ internal sealed partial class KafkaDistribution
             ? throw new InvalidOperationException($"KAFKA_HOME is {home}, which {problem}. {Remedy}, or unset it to skip these tests.")
             : new KafkaDistribution(home);
 
+    /// <summary>Returns the path of a library, such as connect-file. Skips the calling test if the distribution lacks it.</summary>
+    public string Require(string library)
+    {
+        string? path = Directory.GetFiles(Path.Combine(_home, "libs"), $"{library}-?.*.jar").FirstOrDefault();
+        Assert.SkipWhen(path is null, $"KAFKA_HOME has no libs/{library}-VERSION.jar.");
+        return path!;
+    }
+
     /// <summary>
     /// The arguments with which <c>env</c> runs a script of bin/. Of the user's variables, only PATH reaches it. The script replaces itself
     /// with Java, so the process id stays the same.

@@ -30,6 +30,23 @@ public sealed class KafkaToolTests(SharedSilo shared, KafkaPrograms kafka) : Nee
     }
 
     [Fact]
+    public async Task ReassignPartitions_ExecutesItsOwnRollbackFile()
+    {
+        string topic = await shared.CreateTopicAsync();
+        using var directory = new TemporaryDirectory();
+        string path = directory.Combine("plan.json");
+        string tool = $"kafka-reassign-partitions --reassignment-json-file {path}";
+        string plan = $$"""{"version":1,"partitions":[{"topic":"{{topic}}","partition":0,"replicas":[1]}]}""";
+        await File.WriteAllTextAsync(path, plan, TestContext.Current.CancellationToken);
+
+        string rollback = (await RunAsync($"{tool} --execute")).Single(line => line.StartsWith('{'));
+        await File.WriteAllTextAsync(path, rollback, TestContext.Current.CancellationToken);
+        await RunAsync($"{tool} --execute");
+
+        Assert.Contains($"Reassignment of partition {topic}-0 is completed.", await RunAsync($"{tool} --verify"));
+    }
+
+    [Fact]
     public async Task Configs_AddsAndDeletesTheSettingsOfATopic()
     {
         string topic = await shared.CreateTopicAsync(configs: new() { ["retention.ms"] = "7200000" });
