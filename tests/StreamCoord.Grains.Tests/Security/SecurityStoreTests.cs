@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Security;
 using StreamCoord.Grains.Tests.Storage;
 using StreamCoord.Grains.Tests.Topics;
@@ -21,7 +22,7 @@ public sealed class SecurityStoreTests : IAsyncLifetime
 
     private ISecurityStore Store => _silo.Services.GetRequiredService<ISecurityStore>();
 
-    private IEnumerable<ClusterProblem> Problems => ActivatorUtilities.CreateInstance<AclProblems>(_silo.Services).Problems;
+    private IEnumerable<ClusterProblem> Problems => _silo.Services.GetServices<IProblemSource>().OfType<AclProblems>().Single().Problems;
 
     public async ValueTask InitializeAsync()
     {

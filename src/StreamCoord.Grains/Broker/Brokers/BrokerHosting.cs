@@ -73,6 +73,7 @@ public static class BrokerHosting
         services.AddSingleton<OwnedRoots>();
         services.AddSingleton<SecurityFollower>();
         services.AddSingleton<ISecurityStore, SecurityStore>();
+        services.AddSingleton<IProblemSource, AclProblems>();
         services.AddSingleton<Controller>();
         services.AddSingleton<ControllerElection>();
         services.AddSingleton<BrokerRegistration>();
