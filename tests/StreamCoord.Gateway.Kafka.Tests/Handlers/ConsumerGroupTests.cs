@@ -43,6 +43,24 @@ public sealed class ConsumerGroupTests(SiloFixture fixture) : TopicTests(fixture
         Assert.Equal("Empty", (await DescribeAsync(version)).GroupState);
     }
 
+    [Theory]
+    [InlineData(8, ErrorCode.IllegalGeneration)]
+    [InlineData(MemberVersion, ErrorCode.GroupIdNotFound)]
+    public async Task AMembersCommit_ToAnUnknownGroup_IsRefusedAsItsVersionExpects(short version, ErrorCode expected)
+    {
+        var request = new OffsetCommitRequest
+        {
+            GroupId = GroupId,
+            MemberId = "member",
+            GenerationIdOrMemberEpoch = 3,
+            Topics = [new() { Name = TopicName, Partitions = [new()] }],
+        };
+
+        OffsetCommitResponse response = await Client.AskAsync<OffsetCommitRequest, OffsetCommitResponse>(request, version);
+
+        Assert.Equal(expected, (ErrorCode)response.Topics[0].Partitions[0].ErrorCode);
+    }
+
     [Fact]
     public async Task MemberOfTheClassicProtocol_IsDescribedAsOne_AndCommitsByAnOldVersion()
     {

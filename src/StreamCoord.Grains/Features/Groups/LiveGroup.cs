@@ -267,7 +267,10 @@ internal sealed partial class LiveGroup
 
     public async Task<OffsetsReply> CommitAsync(CommitOffsetsRequest request, IReadOnlyDictionary<string, TopicId?> topicIds)
     {
-        GroupReply check = _group.CheckCommit(request, NowMs);
+        GroupReply check =
+            request is { KnowsMissingGroups: true, GenerationId: >= 0 } && !Exists
+                ? new(ErrorCode.GroupIdNotFound, $"There is no group '{_group.GroupId}'.")
+                : _group.CheckCommit(request, NowMs);
         if (check.Error != ErrorCode.None)
         {
             return OffsetsReply.Refused(check.Error, check.Message!);
