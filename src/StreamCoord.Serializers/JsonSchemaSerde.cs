@@ -2,21 +2,19 @@ using System.Buffers;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Schema;
-using StreamCoord.Processing.Serialization;
+using StreamCoord.Processing;
 
 namespace StreamCoord.Serializers;
 
 /// <summary>JSON text, which is read without the writer's schema.</summary>
-internal sealed class JsonSchemaSerde<T>(int? schemaId, JsonSerializerOptions options) : SchemaSerde<T>(schemaId)
+internal sealed class JsonSchemaSerde<T>(int? schemaId, ISerde<T> json) : SchemaSerde<T>(schemaId)
 {
-    private readonly JsonSerde<T> _json = new(options);
-
     public static string Describe(JsonSerializerOptions options) =>
         options.GetJsonSchemaAsNode(typeof(T), new JsonSchemaExporterOptions { TransformSchemaNode = Close }).ToJsonString();
 
-    private protected override void WritePayload(T value, IBufferWriter<byte> target) => _json.Write(value, target);
+    private protected override void WritePayload(T value, IBufferWriter<byte> target) => json.Write(value, target);
 
-    private protected override T ReadPayload(int id, ReadOnlySpan<byte> payload) => _json.Read(payload);
+    private protected override T ReadPayload(int id, ReadOnlySpan<byte> payload) => json.Read(payload);
 
     // Adding an optional property is backward compatible only for a closed object.
     private static JsonNode Close(JsonSchemaExporterContext context, JsonNode schema)

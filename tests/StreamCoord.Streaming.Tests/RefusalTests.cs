@@ -42,6 +42,12 @@ public sealed class RefusalTests(TopicsFixture topics)
 
         Assert.Contains("System.Type", type.Message);
         Assert.Contains("for stream shared/types cannot be written as JSON", type.Message);
+
+        ArgumentException lossy = await Assert.ThrowsAsync<ArgumentException>(() =>
+            topics.App.Stream<(int, object)>(TopicsFixture.Topic, "types").OnNextAsync((1, Guid.Empty))
+        );
+
+        Assert.Contains(".Item2 is a Guid, and would be read as a JsonElement", lossy.Message);
     }
 
     [Fact]

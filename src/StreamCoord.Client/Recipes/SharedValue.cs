@@ -1,19 +1,18 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json;
+using StreamCoord.Client.Objects;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Client.Recipes;
 
 /// <summary>
-/// One value that many processes read and change, as JSON in a znode (web defaults of System.Text.Json). Safe for concurrent use.
+/// One value that many processes read and change, as JSON in a znode with camel-case names. Safe for concurrent use.
 /// </summary>
 /// <typeparam name="T">The value's type. Null means that no value has been set.</typeparam>
 /// <param name="session">The session.</param>
 /// <param name="path">The value's path. Created by the first update.</param>
 public sealed class SharedValue<T>(ZNodeSession session, string path)
 {
-    private static readonly JsonSerializerOptions Format = new(JsonSerializerDefaults.Web);
-
     /// <summary>Reads the value.</summary>
     /// <exception cref="ZNodeException">The request was rejected, or the session has ended.</exception>
     /// <exception cref="FormatException">The znode's data is not valid JSON for the type.</exception>
@@ -28,6 +27,7 @@ public sealed class SharedValue<T>(ZNodeSession session, string path)
     /// The request was rejected, or its outcome is unknown (<see cref="ZNodeError.ConnectionLoss"/>).
     /// </exception>
     /// <exception cref="FormatException">The znode's data is not valid JSON for the type.</exception>
+    /// <exception cref="NotSupportedException">The new value would not come back from JSON as it is. It was not stored.</exception>
     public async Task<T> UpdateAsync(Func<T?, T> change, CancellationToken cancellationToken = default)
     {
         while (true)
@@ -41,9 +41,7 @@ public sealed class SharedValue<T>(ZNodeSession session, string path)
             T changed = change(value);
             try
             {
-                await session
-                    .SetAsync(path, JsonSerializer.SerializeToUtf8Bytes(changed, Format), version.Value, cancellationToken)
-                    .ConfigureAwait(false);
+                await session.SetAsync(path, ObjectJson.Web.Write(changed), version.Value, cancellationToken).ConfigureAwait(false);
                 return changed;
             }
             catch (ZNodeException failure) when (failure.Error is ZNodeError.BadVersion or ZNodeError.NoNode)
@@ -87,7 +85,7 @@ public sealed class SharedValue<T>(ZNodeSession session, string path)
         }
         try
         {
-            return (data.Data is { Length: > 0 } json ? JsonSerializer.Deserialize<T>(json.Span, Format) : default, data.Stat.Version);
+            return (data.Data is { Length: > 0 } json ? ObjectJson.Web.Read<T>(json.Span) : default, data.Stat.Version);
         }
         catch (JsonException failure)
         {

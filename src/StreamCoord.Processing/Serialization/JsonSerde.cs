@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace StreamCoord.Processing.Serialization;
 
-/// <summary>JSON in UTF-8. Safe for concurrent use.</summary>
+/// <summary>JSON in UTF-8 with the application's own options. Safe for concurrent use.</summary>
 internal sealed class JsonSerde<T>(JsonSerializerOptions options) : ISerde<T>
 {
     [ThreadStatic]

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using StreamCoord.Client.Objects;
 using StreamCoord.Processing.Serialization;
 
 namespace StreamCoord.Processing;
@@ -22,8 +23,12 @@ public static class Serdes
     public static ISerde<byte[]> Bytes { get; } = new BytesSerde();
 
     /// <summary>JSON in UTF-8. Use it for keys only if equal keys always serialize identically, including member order.</summary>
-    /// <param name="options">The serializer options; null for <see cref="JsonSerializerOptions.Web"/>.</param>
-    public static ISerde<T> Json<T>(JsonSerializerOptions? options = null) => new JsonSerde<T>(options ?? JsonSerializerOptions.Web);
+    /// <param name="options">
+    /// The format, which is used unchecked. The default has camel-case names and public fields, and throws
+    /// <see cref="NotSupportedException"/> for an object that would not come back as it is.
+    /// </param>
+    public static ISerde<T> Json<T>(JsonSerializerOptions? options = null) =>
+        options is null ? new ObjectSerde<T>(ObjectJson.Web) : new JsonSerde<T>(options);
 
     /// <summary>The key of a time window: the key, then the window's start, eight bytes (Kafka's <c>TimeWindowedSerializer</c>).</summary>
     /// <param name="key">The serde of the inner key.</param>

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using StreamCoord.Client.Objects;
 
 namespace StreamCoord.Streaming.Events;
 
@@ -23,14 +24,14 @@ internal static class EventFormat
                 string text => Utf8.GetBytes(text),
                 byte[] bytes => bytes,
                 ReadOnlyMemory<byte> memory => memory,
-                _ => JsonSerializer.SerializeToUtf8Bytes(item, JsonSerializerOptions.Web),
+                _ => ObjectJson.Web.Write(item),
             };
         }
         catch (Exception failure) when (failure is JsonException or NotSupportedException or ArgumentException or InvalidOperationException)
         {
             throw new ArgumentException(
                 $"An event of type {typeof(T)} for stream {stream} cannot be written as JSON: "
-                    + $"{failure.Message} Send text, bytes, or a type that System.Text.Json can write.",
+                    + $"{failure.Message} Send text, bytes, or a type that System.Text.Json can write and read.",
                 nameof(item),
                 failure
             );
@@ -50,7 +51,7 @@ internal static class EventFormat
             return typeof(T) == typeof(string) ? (T)(object)Utf8.GetString(bytes.Span)
                 : typeof(T) == typeof(byte[]) || typeof(T) == typeof(object) ? (T)(object)bytes.ToArray()
                 : typeof(T) == typeof(ReadOnlyMemory<byte>) ? (T)(object)bytes
-                : JsonSerializer.Deserialize<T>(bytes.Span, JsonSerializerOptions.Web)!;
+                : ObjectJson.Web.Read<T>(bytes.Span)!;
         }
         catch (Exception failure) when (failure is JsonException or NotSupportedException or ArgumentException or InvalidOperationException)
         {

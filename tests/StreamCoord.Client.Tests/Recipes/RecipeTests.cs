@@ -259,6 +259,18 @@ public sealed class RecipeTests(OutsideFixture outside)
     }
 
     [Fact]
+    public async Task SharedValue_ComesBackWhole_OrIsNotStored()
+    {
+        await using ZNodeSession session = await OpenAsync();
+        var value = new SharedValue<(int Count, object? Tag)>(session, $"{await RootAsync(session)}/value");
+
+        await value.UpdateAsync(_ => (1, null), Stop);
+        await Assert.ThrowsAsync<NotSupportedException>(() => value.UpdateAsync(_ => (2, Guid.Empty), Stop));
+
+        Assert.Equal((1, null), await value.GetAsync(Stop));
+    }
+
+    [Fact]
     public async Task CounterThatHoldsSomethingElse_SaysSo()
     {
         await using ZNodeSession session = await OpenAsync();

@@ -83,6 +83,21 @@ public sealed class SerdeTests
     }
 
     [Fact]
+    public async Task AJsonType_ComesBackWhole_AndOneWithoutFieldsHasThePlainSchema()
+    {
+        await using RegistryServer server = await RegistryServer.StartAsync();
+        using CachedSchemaRegistryClient registry = server.Connect();
+        var serdes = new SchemaSerdes(registry);
+        SchemaSerde<(int, string)> pairs = await serdes.JsonAsync<(int, string)>("pairs");
+        SchemaSerde<Basket> plain = await serdes.JsonAsync<Basket>("baskets", new() { RespectNullableAnnotations = true });
+        SchemaSerde<Basket> baskets = await serdes.JsonAsync<Basket>("baskets");
+
+        Assert.Equal((1, "a"), await pairs.DeserializeAsync(pairs.Serialize((1, "a")), Stop));
+        Assert.Equal(["pear"], (await baskets.DeserializeAsync(plain.Serialize(new() { Items = { "pear" } }), Stop))!.Items);
+        Assert.Equal(plain.SchemaId, baskets.SchemaId);
+    }
+
+    [Fact]
     public async Task ConfluentsSerializers_KeepGuidsInHeaders_AndTombstones()
     {
         await using RegistryServer server = await RegistryServer.StartAsync();
@@ -117,4 +132,9 @@ public sealed class SerdeTests
     private sealed record Sum(int Total);
 
     private sealed record NamedSum(int Total, string? Name = null);
+
+    private sealed class Basket
+    {
+        public List<string> Items { get; } = [];
+    }
 }
