@@ -48,6 +48,10 @@ public sealed record Acknowledgement(
     /// <summary>Whether a finished record is refused. Kafka's clients expect success if all records up to it are finished.</summary>
     [Id(6)]
     public bool IsStrict { get; init; }
+
+    /// <summary>The topic from which the records were taken, or null. <see cref="IQueueGrain"/> refuses an answer for another.</summary>
+    [Id(7)]
+    public TopicId? TopicId { get; init; }
 }
 
 /// <summary>The open transaction of a producer, in which a job is completed.</summary>

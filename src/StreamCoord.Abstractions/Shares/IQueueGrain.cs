@@ -6,7 +6,9 @@ namespace StreamCoord.Shares;
 [Alias("StreamCoord.IQueueGrain")]
 public interface IQueueGrain : IGrainWithStringKey
 {
-    /// <summary>Locks records of any partitions, waiting up to 20 seconds for some.</summary>
+    /// <summary>
+    /// Locks records of any partitions, waiting up to 20 seconds for some. It ends the wait of the member's earlier call.
+    /// </summary>
     [Alias("Take")]
     Task<TakeReply> Take(string topic, TakeRequest request);
 

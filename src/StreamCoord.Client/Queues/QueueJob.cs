@@ -11,9 +11,10 @@ namespace StreamCoord.Client;
 public sealed class QueueJob
 {
     private readonly QueueWorker _worker;
+    private readonly TopicId _topicId;
 
-    internal QueueJob(QueueWorker worker, ConsumedRecord record, int deliveryCount, CancellationToken lockLost) =>
-        (_worker, Record, DeliveryCount, LockLost) = (worker, record, deliveryCount, lockLost);
+    internal QueueJob(QueueWorker worker, TopicId topicId, ConsumedRecord record, int deliveryCount, CancellationToken lockLost) =>
+        (_worker, _topicId, Record, DeliveryCount, LockLost) = (worker, topicId, record, deliveryCount, lockLost);
 
     /// <summary>The key, value and headers.</summary>
     public ConsumedRecord Record { get; }
@@ -53,5 +54,5 @@ public sealed class QueueJob
     internal Task<bool> ReturnAsync(CancellationToken cancellationToken) =>
         _worker.AnswerAsync(this, Answer(AcknowledgeType.Return), cancellationToken);
 
-    internal Acknowledgement Answer(AcknowledgeType type) => new(Record.Offset.Value, Record.Offset.Value, type);
+    internal Acknowledgement Answer(AcknowledgeType type) => new(Record.Offset.Value, Record.Offset.Value, type) { TopicId = _topicId };
 }

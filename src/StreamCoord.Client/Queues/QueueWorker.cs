@@ -23,6 +23,9 @@ internal sealed class QueueWorker(string topic, string group, JobOptions options
     private readonly ConcurrentDictionary<QueueJob, HeldLock> _held = new();
     private Task? _membership;
 
+    // The take whose response is not handled yet, or null. It outlives a cancelled wait, because it may have locked jobs.
+    private Task<TakeReply?>? _taking;
+
     public async ValueTask<QueueJob> NextAsync(int prefetch, CancellationToken cancellationToken)
     {
         _membership ??= Background.Run(StayAsync);
@@ -77,6 +80,7 @@ internal sealed class QueueWorker(string topic, string group, JobOptions options
     public async ValueTask DisposeAsync()
     {
         await _stopping.CancelAsync().ConfigureAwait(false);
+        await EndTakeAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await Task.WhenAll(_prefetched.Select(job => TryAsync(() => SendAsync(job, job.Answer(AcknowledgeType.Return)))))
             .ConfigureAwait(false);
         foreach (QueueJob job in _held.Keys)
@@ -94,7 +98,28 @@ internal sealed class QueueWorker(string topic, string group, JobOptions options
     {
         calls.RequireServer();
         var request = new TakeRequest(_memberId, count, BytesMax, WaitMs) { StartsAtEarliest = true };
-        TakeReply? reply = await TryAsync(() => _queue.Take(topic, request), WaitMs, cancellationToken).ConfigureAwait(false);
+        Task<TakeReply?> taking = _taking ??= TryAsync(() => _queue.Take(topic, request), WaitMs);
+        await ((Task)taking).WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        cancellationToken.ThrowIfCancellationRequested();
+        _taking = null;
+        return TryHold(await taking.ConfigureAwait(false));
+    }
+
+    // Releasing counts as a failed delivery. So the jobs of the last take are received first, and returned with the other unseen ones.
+    private async Task EndTakeAsync()
+    {
+        if (_taking is { } taking)
+        {
+            var nothing = new TakeRequest(_memberId, RecordsMax: 0, BytesMax: 0, WaitMs: 0) { StartsAtEarliest = true };
+            if (taking.IsCompleted || await TryAsync(() => _queue.Take(topic, nothing)).ConfigureAwait(false) is not null)
+            {
+                TryHold(await taking.ConfigureAwait(false));
+            }
+        }
+    }
+
+    private bool TryHold(TakeReply? reply)
+    {
         if (reply is null || reply.Error.IsRetriable())
         {
             return false;
@@ -105,16 +130,16 @@ internal sealed class QueueWorker(string topic, string group, JobOptions options
         {
             foreach ((RecordSlice record, int deliveryCount) in taken.Read())
             {
-                Hold(new ConsumedRecord(taken.Partition.Named, record), deliveryCount, TimeSpan.FromMilliseconds(reply.LockMs));
+                Hold(taken.Partition, record, deliveryCount, TimeSpan.FromMilliseconds(reply.LockMs));
             }
         }
         return true;
     }
 
-    private void Hold(ConsumedRecord record, int deliveryCount, TimeSpan duration)
+    private void Hold(SharePartitionId partition, in RecordSlice record, int deliveryCount, TimeSpan duration)
     {
         var held = new HeldLock(duration, options.RenewFor, calls.Time);
-        var job = new QueueJob(this, record, deliveryCount, held.Lost);
+        var job = new QueueJob(this, partition.TopicId, new ConsumedRecord(partition.Named, record), deliveryCount, held.Lost);
         _held[job] = held;
         held.Lost.Register(() => _held.TryRemove(job, out _));
         held.Keep(() => TryAsync(() => SendAsync(job, job.Answer(AcknowledgeType.Renew))));
@@ -145,14 +170,14 @@ internal sealed class QueueWorker(string topic, string group, JobOptions options
         _queue.Acknowledge(job.Record.Partition, _memberId, [answer]);
 
     // Returns null if no silo responds.
-    private async Task<T?> TryAsync<T>(Func<Task<T>> call, int waitMs = 0, CancellationToken cancellationToken = default)
+    private async Task<T?> TryAsync<T>(Func<Task<T>> call, int waitMs = 0)
         where T : class
     {
         try
         {
             return calls.FindServerFailure() is not null
                 ? null
-                : await calls.AttemptAsync(call(), waitMs, cancellationToken).ConfigureAwait(false);
+                : await calls.AttemptAsync(call(), waitMs, CancellationToken.None).ConfigureAwait(false);
         }
         catch (Exception failure) when (GrainFailures.IsTransient(failure))
         {

@@ -27,7 +27,7 @@ internal sealed class JobResource(IGrainFactory grains)
         };
         Task<TakeReply> taking = queue.Take(topic, request);
         await using CancellationTokenRegistration left = context.RequestAborted.Register(() =>
-            queue.Release(topic, request.MemberId).Ignore()
+            queue.Take(topic, request with { RecordsMax = 0, WaitMs = 0 }).Ignore()
         );
         TakeReply reply = await taking;
         RequestException.ThrowIfFailed(reply.Error, reply.Message);
@@ -40,6 +40,15 @@ internal sealed class JobResource(IGrainFactory grains)
                 string receipt = $"{request.MemberId}:{new JobId(taken.Partition.Named, record.Offset.Value)}";
                 jobs.Add(new(receipt, deliveryCount, Previews.Of(taken.Partition.Named, record, int.MaxValue, decoder)));
             }
+        }
+        if (context.RequestAborted.IsCancellationRequested)
+        {
+            // No worker has seen the jobs, so this delivery does not count.
+            await Task.WhenAll(
+                from taken in reply.Partitions
+                let returns = taken.Acquired.Select(range => new Acknowledgement(range.First, range.Last, AcknowledgeType.Return))
+                select queue.Acknowledge(taken.Partition.Named, request.MemberId, [.. returns])
+            );
         }
         return new(jobs, reply.LockMs);
     }

@@ -22,6 +22,7 @@ internal sealed class QueueGrain(ISharePartitions partitions) : Grain, IQueueGra
         }
         using var stop = new CancellationTokenSource();
         Task<TakeReply> take = TakeAsync(topic, request, stop.Token);
+        _takes.GetValueOrDefault(request.MemberId).Stop?.CancelAsync().Ignore();
         _takes[request.MemberId] = (stop, take);
         try
         {
@@ -29,15 +30,20 @@ internal sealed class QueueGrain(ISharePartitions partitions) : Grain, IQueueGra
         }
         finally
         {
-            _takes.Remove(request.MemberId);
+            if (_takes.GetValueOrDefault(request.MemberId).Stop == stop)
+            {
+                _takes.Remove(request.MemberId);
+            }
         }
     }
 
     public async Task<GroupReply> Acknowledge(TopicPartition partition, string memberId, IReadOnlyList<Acknowledgement> acknowledgements) =>
         ShareIds.Check(GroupId, memberId) is { } problem ? new(ErrorCode.InvalidRequest, problem)
-        : (await partitions.FindTopicAsync(partition.Topic))?.Find(partition.Partition) is { } found
-            ? await partitions.AcknowledgeAsync(GroupId, found, memberId, acknowledgements)
-        : new(ErrorCode.UnknownTopicOrPartition, $"There is no partition {partition}.");
+        : (await partitions.FindTopicAsync(partition.Topic))?.Find(partition.Partition) is not { } found
+            ? new(ErrorCode.UnknownTopicOrPartition, $"There is no partition {partition}.")
+        : acknowledgements.Any(answer => answer.TopicId is { } taken && taken != found.TopicId)
+            ? new(ErrorCode.InvalidRecordState, $"Topic '{partition.Topic}' was deleted and created again after the job was taken.")
+        : await partitions.AcknowledgeAsync(GroupId, found, memberId, acknowledgements);
 
     public async Task<GroupReply> Release(string topic, string memberId)
     {
