@@ -70,12 +70,13 @@ public sealed class HttpDocumentTests
 
             A topic with `streamcoord.key.index=true` can be [read by key and written on a condition](../event-store.md):
 
-                curl -i -X PUT -H 'If-None-Match: *' -d 100 localhost:8080/v1/topics/accounts/keys/42   # 201, ETag: "0-0"
+                curl -i -X PUT -H 'If-None-Match: *' -d 100 localhost:8080/v1/topics/accounts/keys/42   # 201, ETag: "0-0-…"
                 curl -i -X PUT -H 'If-Match: "0-0"' -d 70 localhost:8080/v1/topics/accounts/keys/42     # 200, then 412
                 curl localhost:8080/v1/topics/accounts/keys/42/history
 
             The key is one percent-encoded path segment, so a slash is `%2F`. Give a key that is empty, `.` or `..`, or has a zero
-            byte, with `key_format=hex`, such as `0x` or `0x00ff`. The `ETag` is the partition and offset of the key's last record.
+            byte, with `key_format=hex`, such as `0x` or `0x00ff`. The `ETag` is the partition and offset of the key's last record,
+            and the topic's id. It does not match in a later topic of the same name, unless you leave out the id, as above.
 
             The parameter `partition` or the ETag in `If-Match` names the partition. Otherwise, all partitions are asked, because
             clients' partitioners differ. A new key goes where Java's default partitioner puts it. A write reports the choice as
@@ -86,7 +87,7 @@ public sealed class HttpDocumentTests
             | 201 | A `PUT` with `If-None-Match: *` has created the value |
             | 400 | The topic has no key index, or a precondition is malformed. A write takes one strong ETag or `*` |
             | 404 `KEY_NOT_FOUND` | The key has no value. For a tombstone, the problem has `partition`, `current_offset` and `etag` |
-            | 409 `AMBIGUOUS_KEY` | Several partitions have a value for the key. The problem lists them in `partitions`; name one |
+            | 409 `AMBIGUOUS_KEY` | Several partitions have a value for the key. They are in `partitions`; name one. Or several schemas do |
             | 412 `CONDITION_FAILED` | Nothing was written. If the key has a record, see `partition`, `current_offset` and `etag` |
             | 503 with `Retry-After` | Nothing was written. For 5 s, the index was not ready, or the key was in an open transaction |
             | 5xx without it | The record may have been written. Read the key before you repeat the request |

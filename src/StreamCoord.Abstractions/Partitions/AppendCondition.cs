@@ -114,4 +114,15 @@ public sealed record AppendConflict(
     [property: Id(1)] Offset Current,
     [property: Id(2)] bool IsWithinBatch,
     [property: Id(3)] string Message
-);
+)
+{
+    /// <summary>True if the condition's <see cref="ConditionOrigin"/> is another topic. The key was then not looked up.</summary>
+    [Id(4)]
+    public bool IsOfAnotherTopic { get; init; }
+}
+
+/// <summary>Binds a record's <see cref="AppendCondition"/> to a topic id. It holds in no later topic of the same name.</summary>
+/// <param name="RecordIndex">The record's position in the append, from 0.</param>
+/// <param name="TopicId">The topic from which the condition's offset was read.</param>
+[GenerateSerializer, Immutable, Alias("StreamCoord.ConditionOrigin")]
+public readonly record struct ConditionOrigin([property: Id(0)] int RecordIndex, [property: Id(1)] TopicId TopicId);

@@ -37,6 +37,10 @@ public sealed record AppendRequest(
     /// <summary>Whether the records' <see cref="AppendCondition"/> headers are checked.</summary>
     [Id(6)]
     public ConditionHandling Conditions { get; init; }
+
+    /// <summary>The topics from which the offsets in the conditions were read, in record order. Null if none is known.</summary>
+    [Id(7)]
+    public IReadOnlyList<ConditionOrigin>? Origins { get; init; }
 }
 
 /// <summary>The result of starting a coordinator's term.</summary>

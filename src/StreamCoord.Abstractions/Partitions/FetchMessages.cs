@@ -62,4 +62,8 @@ public sealed record FetchReply(
     /// <summary>Whether the partition has more than <see cref="Data"/>, which tells a waiting fetch if it can grow.</summary>
     [Id(9)]
     public FetchBacklog Backlog { get; init; }
+
+    /// <summary>The topic that was read, so that a reader notices when its name passes to another. Null if unknown.</summary>
+    [Id(10)]
+    public TopicId? TopicId { get; init; }
 }

@@ -47,7 +47,12 @@ public sealed record KeyQuery([property: Id(0)] ReadOnlyMemory<byte> Key)
 /// so it can be set although the result has fewer records than were requested, or none.
 /// </param>
 [GenerateSerializer, Immutable, Alias("StreamCoord.KeyResult")]
-public sealed record KeyResult([property: Id(0)] ReadOnlyMemory<byte> Batches, [property: Id(1)] Offset? Resume);
+public sealed record KeyResult([property: Id(0)] ReadOnlyMemory<byte> Batches, [property: Id(1)] Offset? Resume)
+{
+    /// <summary>The topic that was read; null from an older silo.</summary>
+    [Id(2)]
+    public TopicId? TopicId { get; init; }
+}
 
 /// <summary>A request for the records of some keys in one partition.</summary>
 /// <param name="Queries">At most <see cref="QueriesLimit"/> queries.</param>

@@ -1,4 +1,5 @@
 using System.Text;
+using StreamCoord.Partitions;
 using StreamCoord.Records;
 
 namespace StreamCoord.Client;
@@ -12,7 +13,14 @@ public readonly struct ConsumedRecord
 {
     private readonly RecordSlice _record;
 
-    internal ConsumedRecord(TopicPartition partition, in RecordSlice record) => (Partition, _record) = (partition, record);
+    // A reference is smaller than the topic id, which only reads by key have.
+    private readonly KeyResult? _source;
+
+    internal ConsumedRecord(TopicPartition partition, in RecordSlice record, KeyResult? source = null) =>
+        (Partition, _record, _source) = (partition, record, source);
+
+    /// <summary>The id of its topic if it was read by key, which binds a conditional write to that topic. Otherwise null.</summary>
+    public TopicId? TopicId => _source?.TopicId;
 
     /// <summary>The partition that the record was read from.</summary>
     public TopicPartition Partition { get; }

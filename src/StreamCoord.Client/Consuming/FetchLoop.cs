@@ -48,10 +48,17 @@ internal sealed class FetchLoop(ConsumerOptions options, GrainCalls calls)
         cursor.Begin(from);
         var backoff = new Backoff(FirstBackoffMs, BackoffMsMax);
         Offset resetTo = Offset.None;
+        TopicId? topicId = null;
         while (true)
         {
             await cursor.TakePlaceAsync().ConfigureAwait(false);
             FetchReply? reply = await TryFetchAsync(leader, from, cursor.Stopped).ConfigureAwait(false);
+            if (reply?.TopicId is { } read && read != (topicId ??= read))
+            {
+                // The position is of a deleted topic, although the new one may have that offset too.
+                reply.Data.Dispose();
+                (topicId, reply) = (read, reply with { Error = ErrorCode.OffsetOutOfRange });
+            }
             if (reply is { Error: ErrorCode.None })
             {
                 backoff = new Backoff(FirstBackoffMs, BackoffMsMax);

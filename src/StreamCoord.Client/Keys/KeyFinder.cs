@@ -126,11 +126,19 @@ public sealed class KeyFinder
         {
             yield break;
         }
+        TopicId? topicId = null;
         while (true)
         {
             KeyPage page = await ReadPageAsync(located, query, cancellationToken).ConfigureAwait(false);
             foreach (ConsumedRecord record in page.Records)
             {
+                if (record.TopicId is { } read && read != (topicId ??= read))
+                {
+                    throw new StreamCoordException(
+                        ErrorCode.InconsistentTopicId,
+                        $"Topic '{topic}' was deleted and created again while a key's records were read. Read them again."
+                    );
+                }
                 yield return record;
             }
             if (page.Resume is null || (query.RecordsMax > 0 && page.Records.Count >= query.RecordsMax))
@@ -154,7 +162,7 @@ public sealed class KeyFinder
         List<ConsumedRecord> records = [];
         for (ReadOnlyMemory<byte> rest = result.Batches; !rest.IsEmpty; )
         {
-            records.Add(Take(partition, ref rest));
+            records.Add(Take(partition, result, ref rest));
         }
         return new KeyPage(records, result.Resume);
     }
@@ -215,8 +223,9 @@ public sealed class KeyFinder
 
     private async Task<ConsumedRecord?> ReadFirstAsync(TopicPartition partition, KeyQuery query, CancellationToken cancellationToken)
     {
-        ReadOnlyMemory<byte> batches = (await ReadSomeAsync(partition, query, cancellationToken).ConfigureAwait(false)).Batches;
-        return batches.IsEmpty ? null : Take(partition, ref batches);
+        KeyResult result = await ReadSomeAsync(partition, query, cancellationToken).ConfigureAwait(false);
+        ReadOnlyMemory<byte> batches = result.Batches;
+        return batches.IsEmpty ? null : Take(partition, result, ref batches);
     }
 
     // The leader bounds the work of one call, so a result can be empty although records follow.
@@ -234,7 +243,7 @@ public sealed class KeyFinder
         }
     }
 
-    private static ConsumedRecord Take(TopicPartition partition, ref ReadOnlyMemory<byte> batches)
+    private static ConsumedRecord Take(TopicPartition partition, KeyResult source, ref ReadOnlyMemory<byte> batches)
     {
         // The batches are not compressed, so the record outlives the cursor.
         using var cursor = new RecordCursor(batches);
@@ -246,6 +255,6 @@ public sealed class KeyFinder
             );
         }
         batches = batches[cursor.Header.SizeBytes..];
-        return new ConsumedRecord(partition, record);
+        return new ConsumedRecord(partition, record, source);
     }
 }

@@ -115,7 +115,13 @@ internal sealed class BatchSender(TopicPartition partition, SenderContext contex
         ConditionHandling conditions = batch.ConditionalCalls.Count > 0 ? ConditionHandling.Required : ConditionHandling.IfIndexed;
         while (true)
         {
-            (BatchOutcome outcome, bool isUncertain, bool mayPass) = await TryAppendAsync(data, conditions, identity, given.Token)
+            (BatchOutcome outcome, bool isUncertain, bool mayPass) = await TryAppendAsync(
+                    data,
+                    conditions,
+                    batch.ListOrigins(),
+                    identity,
+                    given.Token
+                )
                 .ConfigureAwait(false);
             mayBeWritten |= isUncertain;
             if (outcome.Failure is not { } failure)
@@ -167,6 +173,7 @@ internal sealed class BatchSender(TopicPartition partition, SenderContext contex
     private async ValueTask<(BatchOutcome Outcome, bool IsUncertain, bool MayPass)> TryAppendAsync(
         RecordData data,
         ConditionHandling conditions,
+        ConditionOrigin[]? origins,
         ProducerIdentity identity,
         CancellationToken given
     )
@@ -178,7 +185,12 @@ internal sealed class BatchSender(TopicPartition partition, SenderContext contex
         try
         {
             Task<AppendReply> append = _leader.Append(
-                new AppendRequest(data, context.Options.Acks) { TransactionalId = identity.TransactionalId, Conditions = conditions }
+                new AppendRequest(data, context.Options.Acks)
+                {
+                    TransactionalId = identity.TransactionalId,
+                    Conditions = conditions,
+                    Origins = origins,
+                }
             );
             // A non-idempotent batch cannot be retried, so the attempt timeout does not apply.
             AppendReply reply = await (

@@ -14,9 +14,12 @@ namespace StreamCoord.Client.Producing;
 /// <param name="SizeBytes">An upper bound of the records' encoded size.</param>
 internal sealed record ConditionalWrite(OutgoingRecord[] Records, AppendCondition Condition, long SizeBytes)
 {
+    /// <summary>The topic from which the condition's offset was read, or null if that is unknown.</summary>
+    public TopicId? Origin { get; init; }
+
     /// <summary>Prepares a call's records. Takes ownership of the array.</summary>
     /// <exception cref="ArgumentException">The records do not suit the condition or each other.</exception>
-    public static ConditionalWrite Of(string topic, OutgoingRecord[] records, AppendCondition condition, long nowMs)
+    public static ConditionalWrite Of(string topic, OutgoingRecord[] records, AppendCondition condition, TopicId? origin, long nowMs)
     {
         if (FindProblem(records, condition) is { } problem)
         {
@@ -34,7 +37,7 @@ internal sealed record ConditionalWrite(OutgoingRecord[] Records, AppendConditio
             records[i] = records[i] with { Headers = headers, TimestampMs = records[i].TimestampMs ?? nowMs };
             sizeBytes += RecordSize.Max(records[i], headers.Span);
         }
-        return new(records, condition, sizeBytes);
+        return new(records, condition, sizeBytes) { Origin = origin };
     }
 
     /// <summary>Directs records to the partition of their key's last record, and returns the condition that it is still the last.</summary>

@@ -96,7 +96,7 @@ internal sealed class PartitionSender(TopicPartition partition, SenderContext co
                 return missingBytes;
             }
             ProducerBatch open = _open!;
-            open.ConditionalCalls.Add((open.RecordCount, write.Records.Length));
+            open.ConditionalCalls.Add(new(open.RecordCount, write.Records.Length, write.Origin));
             foreach (OutgoingRecord record in write.Records)
             {
                 delivery = open.Add(record, record.TimestampMs!.Value, record.Headers.Span);

@@ -116,7 +116,7 @@ public sealed class Producer : IAsyncDisposable
         OutgoingRecord record,
         AppendCondition condition,
         CancellationToken cancellationToken = default
-    ) => ProduceIfAsync(topic, [record], condition, cancellationToken);
+    ) => ProduceIfAsync(topic, [record], condition, origin: null, cancellationToken);
 
     /// <summary>Writes a record if its key's last record still has an offset.</summary>
     /// <param name="topic">The topic.</param>
@@ -165,7 +165,7 @@ public sealed class Producer : IAsyncDisposable
         IReadOnlyList<OutgoingRecord> records,
         AppendCondition condition,
         CancellationToken cancellationToken = default
-    ) => ProduceIfAsync(topic, [.. records], condition, cancellationToken);
+    ) => ProduceIfAsync(topic, [.. records], condition, origin: null, cancellationToken);
 
     /// <summary>Writes several records of a key atomically, if the last one that the caller saw is still the key's last.</summary>
     /// <param name="topic">The topic.</param>
@@ -182,7 +182,7 @@ public sealed class Producer : IAsyncDisposable
     )
     {
         OutgoingRecord[] own = [.. records];
-        return ProduceIfAsync(topic, own, ConditionalWrite.Follow(topic, own, lastSeen), cancellationToken);
+        return ProduceIfAsync(topic, own, ConditionalWrite.Follow(topic, own, lastSeen), lastSeen?.TopicId, cancellationToken);
     }
 
     /// <summary>
@@ -356,11 +356,13 @@ public sealed class Producer : IAsyncDisposable
         }
     }
 
+    /// <summary>Takes ownership of the records. With an origin, the condition holds only in the topic that has this id.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    private async ValueTask<DeliveryReport> ProduceIfAsync(
+    internal async ValueTask<DeliveryReport> ProduceIfAsync(
         string topic,
         OutgoingRecord[] records,
         AppendCondition condition,
+        TopicId? origin,
         CancellationToken cancellationToken
     )
     {
@@ -372,7 +374,7 @@ public sealed class Producer : IAsyncDisposable
                     + $"{nameof(ProducerOptions.Acks)} to {nameof(RequiredAcks.All)}."
             );
         }
-        var write = ConditionalWrite.Of(topic, records, condition, _calls.Time.GetUtcNow().ToUnixTimeMilliseconds());
+        var write = ConditionalWrite.Of(topic, records, condition, origin, _calls.Time.GetUtcNow().ToUnixTimeMilliseconds());
         RequireFit(write.SizeBytes, records.Length);
         Delivery delivery = await SendSlowlyAsync(topic, default, write, cancellationToken).ConfigureAwait(false);
         return await delivery.WaitAsync(cancellationToken).ConfigureAwait(false);

@@ -21,7 +21,7 @@ internal sealed class ProducerBatch(CompressionCodec codec, int? level) : IDispo
     public long Started { get; private set; }
 
     /// <summary>The records of each conditional call, in order.</summary>
-    public List<(int Start, int Count)> ConditionalCalls { get; } = [];
+    public List<ConditionalCall> ConditionalCalls { get; } = [];
 
     /// <summary>The number of records.</summary>
     public int RecordCount => _builder.RecordCount;
@@ -67,9 +67,18 @@ internal sealed class ProducerBatch(CompressionCodec codec, int? level) : IDispo
         return _builder.Build();
     }
 
+    /// <summary>Returns the value for <see cref="AppendRequest.Origins"/>.</summary>
+    public ConditionOrigin[]? ListOrigins() =>
+        ConditionalCalls.Exists(call => call.Origin is not null)
+            ? [.. from call in ConditionalCalls where call.Origin is not null select new ConditionOrigin(call.Start, call.Origin!.Value)]
+            : null;
+
     /// <summary>Discards the records.</summary>
     public void Reset() => _builder.Reset();
 
     /// <inheritdoc/>
     public void Dispose() => _builder.Dispose();
 }
+
+/// <summary>The records of a <see cref="ConditionalWrite"/> in a batch, and its origin.</summary>
+internal readonly record struct ConditionalCall(int Start, int Count, TopicId? Origin);

@@ -31,7 +31,7 @@ internal sealed class SplitBatch
     /// <param name="partition">The destination partition.</param>
     /// <param name="batch">The batch. It must not change.</param>
     /// <param name="conditionalCalls">The records of each conditional call, in order. Every other record is a call of its own.</param>
-    public SplitBatch(TopicPartition partition, ReadOnlyMemory<byte> batch, IReadOnlyList<(int Start, int Count)> conditionalCalls)
+    public SplitBatch(TopicPartition partition, ReadOnlyMemory<byte> batch, IReadOnlyList<ConditionalCall> conditionalCalls)
     {
         _partition = partition;
 #pragma warning disable CA2000 // Disposing the cursor would invalidate the records of a compressed batch.
@@ -45,7 +45,7 @@ internal sealed class SplitBatch
         for (int start = 0, next = 0; start < _records.Count; start += _calls[^1].Count)
         {
             bool isConditional = next < conditionalCalls.Count && conditionalCalls[next].Start == start;
-            _calls.Add(new Call(start, isConditional ? conditionalCalls[next++].Count : 1, isConditional));
+            _calls.Add(new Call(start, isConditional ? conditionalCalls[next++] : null));
         }
         _part = _calls;
     }
@@ -78,9 +78,9 @@ internal sealed class SplitBatch
         batch.ConditionalCalls.Clear();
         foreach (Call call in _part)
         {
-            if (call.IsConditional)
+            if (call.Conditional is { } conditional)
             {
-                batch.ConditionalCalls.Add((batch.RecordCount, call.Count));
+                batch.ConditionalCalls.Add(conditional with { Start = batch.RecordCount });
             }
             for (int i = call.Start; i < call.Start + call.Count; i++)
             {
@@ -147,7 +147,7 @@ internal sealed class SplitBatch
         return _doubted is not null && _doubted.TrueForAll(call => call.Outcome is not null) ? GiveUp(failure) : first;
     }
 
-    // Returns true if the part can never be accepted, because the log has passed an offset that it expects.
+    // Returns true if the part can never be accepted, because the log has passed an offset that it expects, or is another topic's.
     private bool Blame(BatchFailure failure, IReadOnlyList<AppendConflict>? conflicts)
     {
         bool isFinal = false;
@@ -156,7 +156,7 @@ internal sealed class SplitBatch
         foreach (Call call in _part)
         {
             call.IsDeferred = false;
-            if (conflicts is null && call.IsConditional)
+            if (conflicts is null && call.Conditional is not null)
             {
                 call.Outcome = BatchOutcome.Failed(failure with { MayBeWritten = false });
             }
@@ -169,8 +169,8 @@ internal sealed class SplitBatch
                     continue;
                 }
                 AppendCondition condition = ConditionOf(_records[call.Start]);
-                call.Outcome = BatchOutcome.Failed(Describe(condition, conflict.Current));
-                isFinal |= condition.Kind != ConditionKind.KeyAbsent && conflict.Current > condition.Offset;
+                call.Outcome = BatchOutcome.Failed(Describe(condition, conflict));
+                isFinal |= conflict.IsOfAnotherTopic || (condition.Kind != ConditionKind.KeyAbsent && conflict.Current > condition.Offset);
             }
             index += call.Count;
         }
@@ -219,10 +219,12 @@ internal sealed class SplitBatch
         return part;
     }
 
-    private BatchFailure Describe(AppendCondition condition, Offset current)
+    private BatchFailure Describe(AppendCondition condition, AppendConflict conflict)
     {
+        Offset current = conflict.Current;
         string found =
-            condition.Kind == ConditionKind.NextOffset ? $"its next offset is {current}"
+            conflict.IsOfAnotherTopic ? "the topic was deleted and created again after the key was read"
+            : condition.Kind == ConditionKind.NextOffset ? $"its next offset is {current}"
             : current == Offset.None ? "the key has no record there"
             : $"the key's last offset is {current}";
         return new BatchFailure(
@@ -252,13 +254,13 @@ internal sealed class SplitBatch
     }
 
     /// <summary>Consecutive records that are written together or not at all.</summary>
-    private sealed class Call(int start, int count, bool isConditional)
+    private sealed class Call(int start, ConditionalCall? conditional)
     {
         public int Start => start;
 
-        public int Count => count;
+        public int Count => conditional?.Count ?? 1;
 
-        public bool IsConditional => isConditional;
+        public ConditionalCall? Conditional => conditional;
 
         /// <summary>Whether it conflicted with an earlier call of the part in which it was last sent.</summary>
         public bool IsDeferred { get; set; }

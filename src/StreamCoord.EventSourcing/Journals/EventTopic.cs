@@ -22,16 +22,21 @@ internal sealed class EventTopic(StreamCoordClient client, EventSourcingOptions 
 
     // Guards the latest check and the timestamp of its start.
     private readonly Lock _gate = new();
-    private Task<int>? _check;
+    private Task<(TopicId, int)>? _check;
     private long _checkedAt;
 
-    /// <summary>Returns the size limit of a write, in bytes.</summary>
+    /// <summary>Returns the topic's id, and the size limit of a write in bytes.</summary>
+    /// <param name="refreshes">Whether to check again even if the last check is recent.</param>
     /// <exception cref="StreamCoordException">The topic is unsuitable, or cannot be created or described.</exception>
-    public Task<int> EnsureAsync()
+    public Task<(TopicId TopicId, int WriteBytesMax)> EnsureAsync(bool refreshes = false)
     {
         lock (_gate)
         {
-            if (_check is null or { IsFaulted: true } || (_check.IsCompleted && client.Time.GetElapsedTime(_checkedAt) > AgeMax))
+            if (
+                refreshes
+                || _check is null or { IsFaulted: true }
+                || (_check.IsCompleted && client.Time.GetElapsedTime(_checkedAt) > AgeMax)
+            )
             {
                 (_check, _checkedAt) = (Task.Run(CheckAsync), client.Time.GetTimestamp());
             }
@@ -39,7 +44,7 @@ internal sealed class EventTopic(StreamCoordClient client, EventSourcingOptions 
         }
     }
 
-    private async Task<int> CheckAsync()
+    private async Task<(TopicId, int)> CheckAsync()
     {
         if (await client.Topics.FindAsync(options.Topic) is null)
         {
@@ -56,7 +61,10 @@ internal sealed class EventTopic(StreamCoordClient client, EventSourcingOptions 
         IReadOnlyDictionary<string, string> configs = reply.EffectiveConfigs ?? reply.Topic!.Configs;
         return FindProblem(configs, reply.Topic!.Partitions.Count) is { } problem
             ? throw new StreamCoordException(ErrorCode.InvalidConfig, problem)
-            : (int)Math.Min(WriteBytesMax, TopicConfigs.Number(configs, TopicConfigs.MaxMessageBytes) - BatchLayout.HeaderSizeBytes);
+            : (
+                reply.Topic.TopicId,
+                (int)Math.Min(WriteBytesMax, TopicConfigs.Number(configs, TopicConfigs.MaxMessageBytes) - BatchLayout.HeaderSizeBytes)
+            );
     }
 
     private string? FindProblem(IReadOnlyDictionary<string, string> configs, int partitionCount)

@@ -199,7 +199,7 @@ internal sealed class JournalAdaptor<TState, TEvent>(
 
     private async Task WriteAsync()
     {
-        (int, Offset) before = _store.Position;
+        (TopicId, int, Offset) before = _store.Position;
         if (!await _store.TryWriteAsync())
         {
             await _store.ReadAsync();

@@ -21,8 +21,11 @@ internal sealed class JournalStore<TState, TEvent>(JournalProvider provider, Jou
     // The key's last record in _partition that the journal reflects, or None.
     private Offset _last = Offset.None;
 
-    // Tells that record from another at its offset, as after the topic was recreated or rolled back.
+    // Tells that record from another at its offset, as after the topic was rolled back.
     private string? _lastIdentity;
+
+    // The topic that has that record. In a later one of the same name, another record of the key can have its offset.
+    private TopicId _topicId;
 
     // No event of the current versions is before this offset.
     private Offset _start = Offset.Zero;
@@ -32,10 +35,10 @@ internal sealed class JournalStore<TState, TEvent>(JournalProvider provider, Jou
     private string Topic => provider.Options.Topic;
 
     /// <summary>The position of the last applied record.</summary>
-    public (int Partition, Offset Last) Position => (_partition, _last);
+    public (TopicId Topic, int Partition, Offset Last) Position => (_topicId, _partition, _last);
 
     /// <summary>Creates or checks the topic. Must complete before any other call.</summary>
-    public async Task OpenAsync() => _writeBytesMax = await provider.Topic.EnsureAsync();
+    public async Task OpenAsync() => (_topicId, _writeBytesMax) = await provider.Topic.EnsureAsync();
 
     /// <exception cref="ArgumentException">The events do not fit one write.</exception>
     public void RequireFit(PendingEvent<TEvent>[] events)
@@ -83,7 +86,13 @@ internal sealed class JournalStore<TState, TEvent>(JournalProvider provider, Jou
         AppendCondition condition = _last == Offset.None ? AppendCondition.KeyAbsent : AppendCondition.KeyOffset(_last);
         try
         {
-            DeliveryReport report = await provider.Producer.ProduceAsync(Topic, records[..wholeCount], condition);
+            DeliveryReport report = await provider.Producer.ProduceIfAsync(
+                Topic,
+                [.. records.Take(wholeCount)],
+                condition,
+                _topicId,
+                CancellationToken.None
+            );
             for (int i = 0; i < wholeCount; i++)
             {
                 MoveTo(report.Offset + (i + 1 - wholeCount), journal.ConfirmNext());
@@ -91,6 +100,11 @@ internal sealed class JournalStore<TState, TEvent>(JournalProvider provider, Jou
         }
         catch (AppendConflictException)
         {
+            // Without a record, only the topic's id can show whether the topic was replaced.
+            if (journal.Version == 0)
+            {
+                await FollowTopicAsync();
+            }
             return false;
         }
         journal.Publish();
@@ -107,6 +121,7 @@ internal sealed class JournalStore<TState, TEvent>(JournalProvider provider, Jou
             var query = new KeyQuery(_key) { From = _start };
             await foreach (ConsumedRecord record in provider.Client.Keys.ReadKeyAsync(Topic, query, _partition))
             {
+                RequireOwnTopic(record);
                 if (!IsCopy(record, version) && ++version > fromVersion)
                 {
                     events.Add(record.Value is null ? throw Missing() : provider.Format.Read<TEvent>(record));
@@ -141,6 +156,10 @@ internal sealed class JournalStore<TState, TEvent>(JournalProvider provider, Jou
     private async Task<bool> LocateAsync()
     {
         IReadOnlyList<ConsumedRecord> found = await provider.Client.Keys.FindAsync(Topic, _key);
+        if (found.Any(IsOfAnotherTopic))
+        {
+            await FollowTopicAsync();
+        }
         int[] live = [.. found.Where(last => last.Value is not null).Select(last => last.Partition.Partition)];
         if (live.Length > 1)
         {
@@ -161,6 +180,26 @@ internal sealed class JournalStore<TState, TEvent>(JournalProvider provider, Jou
         }
         // A cleared log is read too, because it may have a pending event whose response was lost.
         return found.Any(last => last.Partition.Partition == partition && last.Offset != _last);
+    }
+
+    // A journal at version 0 has no state to lose, so it continues in a topic that has replaced its own.
+    private async Task FollowTopicAsync()
+    {
+        TopicId current = (await provider.Topic.EnsureAsync(refreshes: true)).TopicId;
+        if (current != _topicId)
+        {
+            (_topicId, _last, _start, _isKnownAsNew) = (current, Offset.None, Offset.Zero, false);
+        }
+    }
+
+    private bool IsOfAnotherTopic(ConsumedRecord record) => record.TopicId is { } read && read != _topicId;
+
+    private void RequireOwnTopic(in ConsumedRecord record)
+    {
+        if (IsOfAnotherTopic(record))
+        {
+            throw Replaced();
+        }
     }
 
     private async Task RequireUncutAsync(int partition)
@@ -185,6 +224,7 @@ internal sealed class JournalStore<TState, TEvent>(JournalProvider provider, Jou
         var query = new KeyQuery(_key) { From = isConfirmed ? null : _last };
         await foreach (ConsumedRecord record in provider.Client.Keys.ReadKeyAsync(Topic, query, _partition))
         {
+            RequireOwnTopic(record);
             if (!isConfirmed)
             {
                 isConfirmed = record.Offset == _last && IdentityOf(record) == _lastIdentity ? true : throw Replaced();

@@ -113,5 +113,22 @@ public sealed class JournalTests : IAsyncLifetime
         Assert.Contains("before offset 5", (await Assert.ThrowsAsync<JournalException>(() => Notes("a#4").Read(false))).Message);
     }
 
+    [Fact]
+    public async Task AGrainOfADeletedTopic_WritesNothingToItsSuccessor()
+    {
+        Assert.Equal("", await Notes("b").Read(refreshes: false));
+        Assert.Equal("ab", await Notes("a#1").Note("a", "b"));
+        await _silo.Client.Topics.DeleteAsync("notes", Stop);
+        Dictionary<string, string> configs = new() { [TopicConfigs.KeyIndex] = "true", [TopicConfigs.RetentionMs] = "-1" };
+        await _silo.Client.Topics.CreateAsync("notes", 2, configs: configs, cancellationToken: Stop);
+        // The key's last record has the same offset in both topics.
+        Assert.Equal("xy", await Notes("a#2").Note("x", "y"));
+
+        Assert.Contains("is gone or has changed", (await Assert.ThrowsAsync<JournalException>(() => Notes("a#1").Note("c"))).Message);
+
+        Assert.Equal("xy", await Notes("a#1").Read(refreshes: true));
+        Assert.Equal("new", await Notes("b").Note("new"));
+    }
+
     private INotesGrain Notes(string key) => _silo.Grains.GetGrain<INotesGrain>(key);
 }

@@ -44,6 +44,32 @@ public sealed class ConditionalWriteTests(InsideSilo silo) : IClassFixture<Insid
         Assert.Equal(["1", "2", "3", "4"], await HistoryAsync("stale", "a"));
     }
 
+    [Fact]
+    public async Task ARecordOfADeletedTopic_IsNotTheLastInItsSuccessor_AndFailsOnlyItsCall()
+    {
+        await using Producer producer = silo.Client.CreateProducer();
+        ConsumedRecord? old = await CreateAsync("old");
+        await silo.Client.Topics.DeleteAsync("reborn", Stop);
+        ConsumedRecord? current = await CreateAsync("new");
+
+        silo.Gate.Close();
+        Task other = producer.ProduceAsync("reborn", Record("b", "other"), Absent, Stop).AsTask();
+        Task stale = producer.ProduceAsync("reborn", Record("a", "lost"), old, Stop).AsTask();
+        Task fresh = producer.ProduceAsync("reborn", Record("a", "next"), current, Stop).AsTask();
+        silo.Gate.Open();
+
+        Assert.Contains("deleted and created again", (await Assert.ThrowsAsync<AppendConflictException>(() => stale)).Message);
+        await Task.WhenAll(other, fresh);
+        Assert.Equal(["new", "other", "next"], await LogAsync("reborn"));
+
+        async Task<ConsumedRecord?> CreateAsync(string value)
+        {
+            await silo.CreateIndexedTopicAsync("reborn");
+            await producer.ProduceAsync("reborn", Record("a", value), Absent, Stop);
+            return await silo.Client.Keys.ReadLatestAsync("reborn", "a", cancellationToken: Stop);
+        }
+    }
+
     [Theory]
     [InlineData(CompressionCodec.None)]
     [InlineData(CompressionCodec.Lz4)]

@@ -10,6 +10,21 @@ public sealed class ConsumerStateTests
     private const int StepsCount = 20_000;
 
     [Fact]
+    public void A_position_belongs_to_the_topic_that_it_has_read_until_a_seek()
+    {
+        (var state, var partition, TopicId successor) = (new ConsumerState(), new TopicPartition("t", 0), TopicId.NewId());
+        state.Assign([partition]);
+        state.Begin(partition, new Offset(40), isCommitted: true);
+        FetchPlan plan = Assert.Single(state.PlanFetches());
+
+        Assert.True(state.TryBind(plan, TopicId.NewId()));
+        Assert.True(state.TryBind(plan, null));
+        Assert.False(state.TryBind(plan, successor));
+        state.Seek([(partition, plan.From)]);
+        Assert.True(state.TryBind(plan, successor));
+    }
+
+    [Fact]
     public void Positions_move_only_for_the_assignment_and_the_position_they_were_planned_for()
     {
         int seed = TestSeed.Next();

@@ -33,7 +33,8 @@ public sealed class KeyRouteTests(BrowsedServer server) : IClassFixture<BrowsedS
         await SendAsync("PUT", "k", 412, "early", IfMatch, "*");
 
         Reply first = await SendAsync("PUT", "k", 201, "one", IfNoneMatch, "*");
-        Assert.Equal(($"\"{partition}-0\"", "default_partitioner"), (first.ETag, first["partition_source"]));
+        Assert.Matches($"^\"{partition}-0-[0-9a-f]{{32}}\"$", first.ETag);
+        Assert.Equal("default_partitioner", first["partition_source"]);
         Assert.Equal(first.ETag, (await SendAsync("PUT", "k", 412, "again", IfNoneMatch, "*"))["etag"]);
         await SendAsync("GET", "k", 304, null, IfNoneMatch, $"\"x\", W/{first.ETag}");
 
@@ -48,6 +49,50 @@ public sealed class KeyRouteTests(BrowsedServer server) : IClassFixture<BrowsedS
         await SendAsync("PUT", "k", 412, "late", IfMatch, "*");
         await SendAsync("PUT", "k", 201, "", IfNoneMatch, "*");
         Assert.Equal("", (await SendAsync("GET", "k", 200))["value"]);
+    }
+
+    [Fact]
+    public async Task AnETag_BelongsToOneTopic_UnlessItHasNoId()
+    {
+        Reply old = await SendAsync("PUT", "k?partition=0", 200, "old");
+        await SendAsync("DELETE", $"/v3/clusters/{server.Server.ClusterId}/topics/{_topic}", 204);
+        await InitializeAsync();
+        await SendAsync("PUT", "k?partition=0", 200, "new");
+
+        Assert.Contains("another topic", (await SendAsync("PUT", "k", 412, "lost", IfMatch, old.ETag))["detail"]);
+        Assert.Equal("new", (await SendAsync("GET", "k", 200, null, IfNoneMatch, old.ETag))["value"]);
+        await SendAsync("GET", "k", 304, null, IfNoneMatch, "\"0-0\"");
+        await SendAsync("PUT", "k", 200, "next", IfMatch, "\"0-0\"");
+    }
+
+    [Theory]
+    [InlineData("""{"name":"id","type":"int","doc":"The id."}""", """{"id":7}""", """{"id":8}""")]
+    [InlineData("""{"name":"id","type":"long"}""", """{"id":7}""", """{"id":4294967303}""")]
+    [InlineData("""{"name":"id","type":"double"}""", """{"id":7}""", """{"id":7.5}""")]
+    [InlineData("""{"name":"id","type":"int"},{"name":"at","type":"int","default":0}""", """{"id":7,"at":0}""", """{"id":7,"at":1}""")]
+    public async Task AKey_IsFound_AfterItsSchemaGetsAVersion(string fields, string same, string other)
+    {
+        string first = await RegisterAsync("""{"name":"id","type":"int"}""");
+        await SendAsync("PUT", PathOf("""{"id":7}"""), 201, "one", IfNoneMatch, "*");
+        string second = await RegisterAsync(fields);
+
+        await SendAsync("PUT", PathOf(same), 412, "again", IfNoneMatch, "*");
+        await SendAsync("PUT", PathOf(same), 200, "two", IfMatch, (await SendAsync("GET", PathOf(same), 200)).ETag);
+        Assert.Equal("two", (await SendAsync("GET", PathOf("""{"id":7}""", first), 200))["value"]);
+        await SendAsync("GET", PathOf(other), 404);
+
+        await SendAsync("PUT", PathOf(same, second), 200, "twin");
+        Assert.Contains($"schemas {second} and {first}", (await SendAsync("GET", PathOf(same), 409))["detail"]);
+        await SendAsync("DELETE", PathOf(same, second), 200);
+        Assert.Equal("two", (await SendAsync("GET", PathOf(same), 200))["value"]);
+
+        static string PathOf(string key, string schema = "latest") => $"{Uri.EscapeDataString(key)}?key_schema={schema}";
+
+        async Task<string> RegisterAsync(string members)
+        {
+            string body = JsonSerializer.Serialize(new { schema = $$"""{"type":"record","name":"K","fields":[{{members}}]}""" });
+            return (await SendAsync("POST", $"/subjects/{_topic}-key/versions", 200, body))["id"]!;
+        }
     }
 
     [Fact]
@@ -172,6 +217,7 @@ public sealed class KeyRouteTests(BrowsedServer server) : IClassFixture<BrowsedS
     [InlineData("PUT", "k", IfMatch, "W/\"0-0\"", "with its quotes")]
     [InlineData("PUT", "k", IfMatch, "\"0--1\"", "with its quotes")]
     [InlineData("PUT", "k", IfMatch, "\"0-0\", \"0-1\"", "one ETag")]
+    [InlineData("PUT", "k", IfMatch, "\"0-0-x\"", "one ETag")]
     [InlineData("PUT", "k", IfMatch, "", "one ETag")]
     [InlineData("PUT", "k?partition=1", IfMatch, "\"0-0\"", "is of partition 0")]
     [InlineData("DELETE", "k", IfNoneMatch, "\"0-0\"", "takes only *")]

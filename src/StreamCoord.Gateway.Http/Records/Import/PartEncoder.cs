@@ -1,12 +1,16 @@
+using System.Buffers;
 using System.Text.Json;
 using StreamCoord.Gateway.Http.Schemas;
 using StreamCoord.Schemas.Formats;
+using StreamCoord.Schemas.Payloads;
 
 namespace StreamCoord.Gateway.Http.Records;
 
 /// <summary>Converts the text of an imported key or value to bytes. With a schema but no format, the text is standard JSON.</summary>
 internal sealed class PartEncoder(string part, ByteFormat? format, RecordEncoder? schema, string? messageName)
 {
+    public RecordEncoder? Schema => schema;
+
     /// <summary>Returns null if the request stores the part as it is.</summary>
     public static async Task<PartEncoder?> OfAsync(HttpContext context, string topic, bool isKey)
     {
@@ -20,6 +24,20 @@ internal sealed class PartEncoder(string part, ByteFormat? format, RecordEncoder
         return schema is null && format is null or ByteFormat.Text
             ? null
             : new(part, format, schema, RequestParameters.Query(context, $"{part}_message"));
+    }
+
+    public PartEncoder With(RecordEncoder other) => new(part, format, other, messageName);
+
+    /// <summary>Converts what another schema has encoded to this one.</summary>
+    /// <exception cref="LineException">It does not match this schema.</exception>
+    public byte[] Convert(RecordEncoder other, byte[] encoded)
+    {
+        var json = new ArrayBufferWriter<byte>();
+        using (var writer = new Utf8JsonWriter(json))
+        {
+            other.Schema.Decode(encoded.AsSpan(SchemaId.NumberBytes), writer, JsonStyle.Readable);
+        }
+        return new PartEncoder(part, ByteFormat.Schema, schema, messageName).Encode(json.WrittenMemory);
     }
 
     /// <exception cref="LineException">The text does not have the format, or does not match the schema.</exception>

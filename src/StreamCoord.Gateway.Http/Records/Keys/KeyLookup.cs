@@ -1,6 +1,7 @@
 using System.Text;
 using StreamCoord.Client;
 using StreamCoord.Partitions;
+using StreamCoord.Schemas.Payloads;
 
 namespace StreamCoord.Gateway.Http.Records;
 
@@ -13,27 +14,49 @@ internal sealed class KeyLookup(IGrainFactory grains, TimeProvider time)
     private readonly KeyFinder _finder = new(grains, new StreamCoordClientOptions { RetryTimeoutMs = PatienceMs }, time);
 
     /// <summary>Returns the key in the path, encoded as the request's parameters say.</summary>
-    public static Task<byte[]> KeyOfAsync(HttpContext context, string topic)
+    public Task<byte[]> KeyOfAsync(HttpContext context, string topic)
     {
         string text = (string)context.Request.RouteValues["key"]!;
         byte[] bytes = text.Contains('%', StringComparison.Ordinal)
             ? RequestTarget.SegmentBytes(context, "key")
             : Encoding.UTF8.GetBytes(text);
-        return EncodeAsync(context, topic, bytes, isKey: true);
+        return KeyOfAsync(context, topic, bytes);
     }
 
-    /// <summary>Converts a key or value with the format or schema that the request names, if any.</summary>
-    public static async Task<byte[]> EncodeAsync(HttpContext context, string topic, byte[] text, bool isKey)
+    /// <summary>
+    /// Converts a key with the format or schema that the request names, if any. A key's bytes include its schema's id. So unless the
+    /// request names an id, a key that the topic has under an earlier version keeps those bytes.
+    /// </summary>
+    public async Task<byte[]> KeyOfAsync(HttpContext context, string topic, byte[] text)
     {
-        try
+        PartEncoder? encoder = await PartEncoder.OfAsync(context, topic, isKey: true);
+        byte[] key = Encode(encoder, text);
+        if (encoder is null || EarlierKeys.Of(context, encoder, text, key) is not [_, ..] earlier)
         {
-            return (await PartEncoder.OfAsync(context, topic, isKey))?.Encode(text) ?? text;
+            return key;
         }
-        catch (LineException invalid)
+        int? partition = RequestParameters.OptionalPartition(context);
+        List<ConsumedRecord> found = [];
+        foreach (byte[] candidate in earlier.Prepend(key))
         {
-            throw new RequestException(invalid.Error);
+            found.AddRange(await ReadLatestAsync(topic, candidate, partition, context.RequestAborted) is { } last ? [last] : []);
         }
+        List<ConsumedRecord> live = found.FindAll(record => record.Value is not null);
+        if (live.Count > 1)
+        {
+            string ids = string.Join(" and ", live.Select(record => SchemaId.Read(record.Key!.Value.Span)));
+            RequestException.Throw(
+                Ambiguous(
+                    $"The key has values under the schemas {ids} in topic '{topic}'. Name one id in key_schema, and delete the others."
+                )
+            );
+        }
+        return found.Count == 0 ? key : found.MaxBy(record => (record.Value is not null, record.TimestampMs)).Key!.Value.ToArray();
     }
+
+    /// <summary>Converts a value with the format or schema that the request names, if any.</summary>
+    public static async Task<byte[]> EncodeValueAsync(HttpContext context, string topic, byte[] text) =>
+        Encode(await PartEncoder.OfAsync(context, topic, isKey: false), text);
 
     /// <summary>Returns a key's last record, which may be a tombstone. Without a partition, it asks all of them.</summary>
     public Task<ConsumedRecord?> ReadLatestAsync(string topic, byte[] key, int? partition, CancellationToken stop) =>
@@ -53,6 +76,21 @@ internal sealed class KeyLookup(IGrainFactory grains, TimeProvider time)
         return await TranslateAsync(_finder.ReadPageAsync(new TopicPartition(topic, partition.Value), query, stop));
     }
 
+    private static byte[] Encode(PartEncoder? encoder, byte[] text)
+    {
+        try
+        {
+            return encoder?.Encode(text) ?? text;
+        }
+        catch (LineException invalid)
+        {
+            throw new RequestException(invalid.Error);
+        }
+    }
+
+    private static GatewayError Ambiguous(string detail) =>
+        new(StatusCodes.Status409Conflict, "AMBIGUOUS_KEY", StatusCodes.Status409Conflict, detail);
+
     private static async Task<T> TranslateAsync<T>(Task<T> read)
     {
         try
@@ -61,12 +99,7 @@ internal sealed class KeyLookup(IGrainFactory grains, TimeProvider time)
         }
         catch (AmbiguousKeyException several)
         {
-            throw new RequestException(
-                new GatewayError(StatusCodes.Status409Conflict, "AMBIGUOUS_KEY", StatusCodes.Status409Conflict, DetailOf(several))
-                {
-                    Partitions = several.Partitions,
-                }
-            );
+            throw new RequestException(Ambiguous(DetailOf(several)) with { Partitions = several.Partitions });
         }
         catch (StreamCoordException failure)
         {

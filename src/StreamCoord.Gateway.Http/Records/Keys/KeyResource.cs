@@ -20,7 +20,7 @@ internal sealed class KeyResource(TopicAccess access, KeyLookup lookup, RequestM
         TopicDecoder? decoder = TopicDecoder.IfRequested(context, topic);
         long? atMs = RequestParameters.OptionalNumber(context, "at");
         int? partition = RequestParameters.OptionalPartition(context);
-        byte[] key = await KeyLookup.KeyOfAsync(context, topic);
+        byte[] key = await lookup.KeyOfAsync(context, topic);
         ConsumedRecord? found =
             atMs is null ? await lookup.ReadLatestAsync(topic, key, partition, context.RequestAborted)
             : (await lookup.ReadPageAsync(topic, KeyQuery.Latest(key, atMs), partition, context.RequestAborted)).Records is [var then]
@@ -30,7 +30,7 @@ internal sealed class KeyResource(TopicAccess access, KeyLookup lookup, RequestM
         {
             throw new RequestException(Missing(topic, partition, found, atMs is not null));
         }
-        var tag = new KeyTag(record.Partition.Partition, record.Offset);
+        var tag = KeyTag.Of(record);
         context.Response.Headers.ETag = tag.ToString();
         context.Response.Headers.CacheControl = "private, no-cache";
         if (tag.IsIn(known))
@@ -45,7 +45,7 @@ internal sealed class KeyResource(TopicAccess access, KeyLookup lookup, RequestM
     {
         string topic = access.Readable(context);
         TopicDecoder? decoder = TopicDecoder.IfRequested(context, topic);
-        KeyPage page = await ReadPageAsync(context, topic, await KeyLookup.KeyOfAsync(context, topic));
+        KeyPage page = await ReadPageAsync(context, topic, await lookup.KeyOfAsync(context, topic));
         await SendAsync(context, page.Records, decoder, page);
     }
 
@@ -56,11 +56,7 @@ internal sealed class KeyResource(TopicAccess access, KeyLookup lookup, RequestM
         var decoder = new RecordDecoder(context);
         string text = RequestParameters.Query(context, "key")
             ?? throw new RequestException(GatewayErrors.InvalidRequest("Specify the parameter key."));
-        KeyPage page = await ReadPageAsync(
-            context,
-            topic,
-            await KeyLookup.EncodeAsync(context, topic, Encoding.UTF8.GetBytes(text), isKey: true)
-        );
+        KeyPage page = await ReadPageAsync(context, topic, await lookup.KeyOfAsync(context, topic, Encoding.UTF8.GetBytes(text)));
         List<RecordPreview> previews = [];
         foreach (ConsumedRecord record in page.Records)
         {
@@ -76,12 +72,7 @@ internal sealed class KeyResource(TopicAccess access, KeyLookup lookup, RequestM
         string detail = $"The key has no value in {place}{(isAtTime ? " at that time" : "")}.";
         var error = new GatewayError(StatusCodes.Status404NotFound, "KEY_NOT_FOUND", StatusCodes.Status404NotFound, detail);
         return tombstone is { } last
-            ? new KeyTag(last.Partition.Partition, last.Offset).AddTo(
-                error with
-                {
-                    Detail = $"{detail} It was deleted at offset {last.Offset}.",
-                }
-            )
+            ? KeyTag.Of(last).AddTo(error with { Detail = $"{detail} It was deleted at offset {last.Offset}." })
             : error;
     }
 

@@ -1,20 +1,28 @@
 using System.Globalization;
 using Microsoft.Extensions.Primitives;
 using Microsoft.Net.Http.Headers;
+using StreamCoord.Client;
 
 namespace StreamCoord.Gateway.Http.Records;
 
-/// <summary>The entity tag of a key's record: <c>"partition-offset"</c>.</summary>
-internal readonly record struct KeyTag(int Partition, Offset Offset)
+/// <summary>The entity tag of a key's record: <c>"partition-offset-topic id"</c>. Without the id, it fits any topic of the name.</summary>
+internal readonly record struct KeyTag(int Partition, Offset Offset, TopicId? TopicId)
 {
+    public static KeyTag Of(in ConsumedRecord record) => new(record.Partition.Partition, record.Offset, record.TopicId);
+
     /// <summary>Reads the value of <c>If-Match</c>.</summary>
     /// <exception cref="RequestException">It is not exactly one strong tag.</exception>
     public static KeyTag Parse(string text) =>
         text is ['"', .. var inner, '"']
-        && inner.Split('-') is [var first, var second]
+        && inner.Split('-') is [var first, var second, .. var rest]
         && int.TryParse(first, NumberStyles.None, CultureInfo.InvariantCulture, out int partition)
         && long.TryParse(second, NumberStyles.None, CultureInfo.InvariantCulture, out long offset)
-            ? new(partition, new Offset(offset))
+            ? rest switch
+            {
+                [] => new(partition, new Offset(offset), null),
+                [var third] when Guid.TryParseExact(third, "N", out Guid id) => new(partition, new Offset(offset), new TopicId(id)),
+                _ => throw Malformed(HeaderNames.IfMatch, text),
+            }
             : throw Malformed(HeaderNames.IfMatch, text);
 
     /// <summary>Reads the value of <c>If-None-Match</c> of a read, which may list any tags.</summary>
@@ -26,8 +34,8 @@ internal readonly record struct KeyTag(int Partition, Offset Offset)
 
     public bool IsIn(IList<EntityTagHeaderValue> tags)
     {
-        string text = ToString();
-        return tags.Any(tag => tag.Tag == "*" || tag.Tag == text);
+        (string text, string withoutId) = (ToString(), (this with { TopicId = null }).ToString());
+        return tags.Any(tag => tag.Tag == "*" || tag.Tag == text || tag.Tag == withoutId);
     }
 
     /// <summary>Adds this record to an error that depends on it.</summary>
@@ -38,7 +46,8 @@ internal readonly record struct KeyTag(int Partition, Offset Offset)
             Extensions = [("partition", Partition), ("current_offset", Offset.Value)],
         };
 
-    public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"\"{Partition}-{Offset.Value}\"");
+    public override string ToString() =>
+        string.Create(CultureInfo.InvariantCulture, $"\"{Partition}-{Offset.Value}{(TopicId is null ? "" : "-")}{TopicId}\"");
 
     private static RequestException Malformed(string header, string text) =>
         new(

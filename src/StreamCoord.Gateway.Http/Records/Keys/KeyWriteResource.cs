@@ -26,7 +26,12 @@ internal sealed class KeyWriteResource(IGrainFactory grains, KeyLookup lookup, P
         {
             RequestException.Throw(GatewayErrors.InvalidRequest(TopicConfigs.DescribeMissingKeyIndex(name)));
         }
-        byte[] key = await KeyLookup.KeyOfAsync(context, name);
+        // The leader checks this too, but the ETag's partition may not exist.
+        if (condition.Last?.TopicId is { } origin && origin != topic.TopicId)
+        {
+            RequestException.Throw(WriteCondition.FailForTopic(name));
+        }
+        byte[] key = await lookup.KeyOfAsync(context, name);
         byte[]? value = HttpMethods.IsPut(context.Request.Method) ? await ReadValueAsync(context, name) : null;
         (int partition, string source) = await PlaceAsync(context, topic, key, condition);
         ProduceOutcome outcome = await AppendAsync(
@@ -35,7 +40,7 @@ internal sealed class KeyWriteResource(IGrainFactory grains, KeyLookup lookup, P
             new ProduceRecord(partition, 0, key, value, headers, null, null),
             condition
         );
-        string etag = new KeyTag(partition, outcome.Offset).ToString();
+        string etag = new KeyTag(partition, outcome.Offset, topic.TopicId).ToString();
         context.Response.Headers.ETag = etag;
         context.Response.StatusCode =
             condition.HasValue == false && value is not null ? StatusCodes.Status201Created : StatusCodes.Status200OK;
@@ -59,7 +64,7 @@ internal sealed class KeyWriteResource(IGrainFactory grains, KeyLookup lookup, P
     {
         using var body = new MemoryStream();
         await context.Request.Body.CopyToAsync(body, context.RequestAborted);
-        return await KeyLookup.EncodeAsync(context, topic, body.ToArray(), isKey: false);
+        return await KeyLookup.EncodeValueAsync(context, topic, body.ToArray());
     }
 
     private async Task<(int Partition, string Source)> PlaceAsync(
@@ -102,7 +107,7 @@ internal sealed class KeyWriteResource(IGrainFactory grains, KeyLookup lookup, P
         {
             AppendCondition? check =
                 condition.HasValue == true
-                    ? await RequireValueAsync(partition, record.Key!, condition, context.RequestAborted)
+                    ? await RequireValueAsync(partition, topic.TopicId, record.Key!, condition, context.RequestAborted)
                     : condition.ForAppend;
             ProduceOutcome outcome = await producer.ProduceAsync(
                 record with
@@ -110,6 +115,7 @@ internal sealed class KeyWriteResource(IGrainFactory grains, KeyLookup lookup, P
                     TimestampMs = time.GetUtcNow().ToUnixTimeMilliseconds(),
                     Headers = check is { } set ? [.. record.Headers, new(AppendCondition.HeaderName, set.ToHeaderValue())] : record.Headers,
                     NeedsKeyIndex = check is not null,
+                    Origin = condition.Last?.TopicId,
                 }
             );
             if (outcome.Error is not { } error)
@@ -118,7 +124,11 @@ internal sealed class KeyWriteResource(IGrainFactory grains, KeyLookup lookup, P
             }
             if (outcome.Conflicts is [var conflict, ..] && condition.HasValue != true)
             {
-                throw new RequestException(condition.Fail(partition, conflict.Current));
+                throw new RequestException(
+                    conflict.IsOfAnotherTopic
+                        ? WriteCondition.FailForTopic(topic.Name)
+                        : condition.Fail(partition, topic.TopicId, conflict.Current)
+                );
             }
             if (outcome is { Conflicts: null, IsUndecided: false })
             {
@@ -137,6 +147,7 @@ internal sealed class KeyWriteResource(IGrainFactory grains, KeyLookup lookup, P
     // The leader has no condition for "any value", so this one names the current value.
     private async Task<AppendCondition> RequireValueAsync(
         TopicPartition partition,
+        TopicId topicId,
         byte[] key,
         WriteCondition condition,
         CancellationToken stop
@@ -145,7 +156,7 @@ internal sealed class KeyWriteResource(IGrainFactory grains, KeyLookup lookup, P
         ConsumedRecord? last = await lookup.ReadLatestAsync(partition.Topic, key, partition.Partition, stop);
         return last is { Value: not null, Offset: var offset }
             ? AppendCondition.KeyOffset(offset)
-            : throw new RequestException(condition.Fail(partition, last?.Offset ?? Offset.None));
+            : throw new RequestException(condition.Fail(partition, topicId, last?.Offset ?? Offset.None));
     }
 
     // Without Retry-After, because a repeated request could conflict with this one's own record.

@@ -28,10 +28,17 @@ internal readonly record struct WriteCondition(KeyTag? Last, bool? HasValue)
         : HasValue == false ? AppendCondition.KeyAbsent
         : null;
 
+    /// <summary>Creates the 412 error for an ETag of another topic.</summary>
+    public static GatewayError FailForTopic(string topic) =>
+        GatewayErrors.ConditionFailed(
+            $"The ETag is of another topic, such as a deleted one named '{topic}', so nothing was written. Read the key again, and retry."
+        );
+
     /// <summary>Creates the 412 error.</summary>
     /// <param name="partition">The key's partition.</param>
+    /// <param name="topicId">The id of its topic.</param>
     /// <param name="current">The offset of the key's last record, or <see cref="Offset.None"/>.</param>
-    public GatewayError Fail(TopicPartition partition, Offset current)
+    public GatewayError Fail(TopicPartition partition, TopicId topicId, Offset current)
     {
         string place = $"partition {partition.Partition} of topic '{partition.Topic}'";
         if (current == Offset.None)
@@ -46,7 +53,7 @@ internal readonly record struct WriteCondition(KeyTag? Last, bool? HasValue)
             false => $"The key already has a value at offset {current} in {place}",
             null => $"The key's last offset in {place} is {current}, not {Last?.Offset}",
         };
-        return new KeyTag(partition.Partition, current).AddTo(
+        return new KeyTag(partition.Partition, current, topicId).AddTo(
             GatewayErrors.ConditionFailed($"{found}, so nothing was written. Read the key again, and retry.")
         );
     }

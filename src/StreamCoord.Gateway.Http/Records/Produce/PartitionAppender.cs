@@ -107,7 +107,7 @@ internal sealed partial class PartitionAppender(
             ConditionHandling conditions = batch.Exists(pending => pending.Record.NeedsKeyIndex)
                 ? ConditionHandling.Required
                 : ConditionHandling.IfIndexed;
-            reply = await leader.Append(new AppendRequest(data, RequiredAcks.All) { Conditions = conditions });
+            reply = await leader.Append(new AppendRequest(data, RequiredAcks.All) { Conditions = conditions, Origins = OriginsOf(batch) });
             data.Dispose();
         }
         catch (Exception exception)
@@ -131,6 +131,17 @@ internal sealed partial class PartitionAppender(
         }
         return null;
     }
+
+    private static ConditionOrigin[]? OriginsOf(List<PendingRecord> batch) =>
+        batch.Exists(pending => pending.Record.Origin is not null)
+            ?
+            [
+                .. from each in batch.Index()
+                let origin = each.Item.Record.Origin
+                where origin is not null
+                select new ConditionOrigin(each.Index, origin.Value),
+            ]
+            : null;
 
     private static RecordData Build(RecordBatchBuilder builder, List<PendingRecord> batch)
     {

@@ -34,6 +34,9 @@ internal sealed record ProduceRecord(
     /// <summary>True if a topic without a key index must refuse the record, instead of ignoring its condition.</summary>
     public bool NeedsKeyIndex { get; init; }
 
+    /// <summary>The topic from which its condition's offset was read, or null if that is unknown.</summary>
+    public TopicId? Origin { get; init; }
+
     public bool HasCondition => Array.Exists(Headers, header => header.Name == AppendCondition.HeaderName);
 
     public bool HasNextOffsetCondition =>

@@ -16,6 +16,7 @@ internal sealed class PartitionTail(IPartitionGrain leader, int partition, int m
     /// <summary>Tails from an offset. If the partition is deleted, notifies the client and returns.</summary>
     public async Task RunAsync(Offset from, CancellationToken stop)
     {
+        TopicId? topicId = null;
         while (true)
         {
             FetchReply? reply = await TryFetchAsync(from, stop);
@@ -23,6 +24,12 @@ internal sealed class PartitionTail(IPartitionGrain leader, int partition, int m
             {
                 await Task.Delay(RetryDelay, time, stop);
                 continue;
+            }
+            if (reply.TopicId is { } read && read != (topicId ??= read))
+            {
+                reply.Data.Dispose();
+                await output.CloseAsync("Stream closed: The topic was deleted and created again.", stop);
+                return;
             }
             Offset? next = NextOffset(from, reply);
             if (next is null)

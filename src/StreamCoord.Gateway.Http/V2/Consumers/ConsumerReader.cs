@@ -129,7 +129,7 @@ internal sealed class ConsumerReader(
 
     private async Task<bool> TakeAsync(ConsumedRecords records, FetchPlan plan, FetchReply reply, CancellationToken stop)
     {
-        switch (reply.Error)
+        switch (state.TryBind(plan, reply.TopicId) ? reply.Error : ErrorCode.OffsetOutOfRange)
         {
             case ErrorCode.None:
                 await records.PrepareAsync(plan, reply);

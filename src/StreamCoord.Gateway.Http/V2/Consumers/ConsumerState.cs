@@ -120,6 +120,19 @@ internal sealed class ConsumerState
             return 0;
         });
 
+    /// <summary>Notes the topic that a fetch has read. Returns false if the position is of another topic with that name.</summary>
+    public bool TryBind(FetchPlan plan, TopicId? read) =>
+        Locked(() =>
+        {
+            if (read is null || !IsValid(plan))
+            {
+                return true;
+            }
+            Progress progress = _partitions[plan.Partition];
+            _partitions[plan.Partition] = progress = progress with { TopicId = progress.TopicId ?? read };
+            return progress.TopicId == read;
+        });
+
     /// <summary>Clears the plan's out-of-range position so that it is looked up again.</summary>
     public void Forget(FetchPlan plan) =>
         Locked(() =>
@@ -144,7 +157,7 @@ internal sealed class ConsumerState
             }
             foreach ((TopicPartition partition, Offset position) in positions)
             {
-                _partitions[partition] = _partitions[partition] with { Position = position };
+                _partitions[partition] = _partitions[partition] with { Position = position, TopicId = null };
             }
             return null;
         });
@@ -247,5 +260,5 @@ internal sealed class ConsumerState
         }
     }
 
-    private readonly record struct Progress(Offset? Position, Offset? Committed);
+    private readonly record struct Progress(Offset? Position, Offset? Committed, TopicId? TopicId = null);
 }

@@ -41,14 +41,15 @@ internal static class KeyReads
             // The producers in a mirror's log belong to another cluster.
             if (skipped.Count == 0 || log.Config.Mirror is not null)
             {
-                return reply;
+                return Identify(reply, replica.TopicId);
             }
             if (await WaitForCommittingAsync(log, skipped, grains, timeout.Token) is { } refusal)
             {
                 return refusal;
             }
             // What a second read passes over is still running, or began after this call.
-            return skipped.Any(log.Keys.IsDecided) ? (await log.Keys.ReadAsync(request, timeout.Token)).Reply : reply;
+            reply = skipped.Any(log.Keys.IsDecided) ? (await log.Keys.ReadAsync(request, timeout.Token)).Reply : reply;
+            return Identify(reply, replica.TopicId);
         }
         catch (OperationCanceledException) when (timeout.IsCancellationRequested)
         {
@@ -64,6 +65,12 @@ internal static class KeyReads
         Check(partition, replica) is var (error, message)
             ? Task.FromResult(KeyIndexDescription.Refused(error, message))
             : replica.Log.Keys.DescribeAsync();
+
+    private static KeysReply Identify(KeysReply reply, TopicId topicId) =>
+        reply with
+        {
+            Results = [.. reply.Results.Select(result => result with { TopicId = topicId })],
+        };
 
     private static (ErrorCode Error, string Message)? Check(TopicPartition partition, PartitionReplica replica) =>
         replica.CheckConfigured()

@@ -24,6 +24,10 @@ internal sealed class AppendChecks(IServiceProvider services)
 
     public Task<AppendReply> AppendAsync(string topic, PartitionReplica replica, AppendRequest request)
     {
+        if (request.Origins is { } origins && ConditionOrigins.FindRefusal(topic, replica.TopicId, origins) is { } refusal)
+        {
+            return Task.FromResult(refusal);
+        }
         (PartitionLog log, TopicSettings config) = (replica.Log, replica.Settings);
         List<IAppendCheck>? checks = null;
         foreach (IAppendCheck check in _checks)
