@@ -45,6 +45,9 @@ public sealed record GroupFigures(string Name, GroupState State, int Members, IR
     /// <summary>The partitions that its members are assigned, but have committed no offset in. Each is given as if it were at 0.</summary>
     public IReadOnlyList<CommittedLag> Uncommitted { get; init; } = [];
 
+    /// <summary>What its lag consists of: <see cref="Lags"/> and <see cref="Uncommitted"/>.</summary>
+    public IReadOnlyList<CommittedLag> Positions => [.. Lags, .. Uncommitted];
+
     /// <summary>How long it has had members without any offset, as far as its coordinator knows; otherwise 0.</summary>
     public long UncommittedMs { get; init; }
 

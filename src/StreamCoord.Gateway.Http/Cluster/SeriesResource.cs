@@ -121,7 +121,7 @@ internal sealed class SeriesResource(IClusterFigures figures, IGaugeHistory gaug
                 RequireAllTopics(
                     context,
                     group,
-                    queue?.Starts ?? (await context.Create<GroupFiguresResource>().FindAsync(context, group)).Item2.Lags
+                    queue?.Starts ?? (await context.Create<GroupFiguresResource>().FindAsync(context, group)).Item2.Positions
                 );
                 return await ReadAsync(null, group, isWeek, queue is null ? OfGroups : OfQueues);
             default:

@@ -53,7 +53,7 @@ internal static class Findings
         {
             { Offline: [var offline, ..] } => offline,
             { Group.State: "NOT_READY" } => "The group has no tasks, because its topics do not fit its topology.",
-            _ when lag > 0 => $"The group is {Counted.Of(lag, "record")} behind{CauseOfLag(facts, worst!, lag)}.",
+            _ when lag > 0 => $"The group is {CountOf(facts.Lags)} behind{CauseOfLag(facts, worst!, lag)}.",
             { IsRebalancing: true } => "The group is rebalancing.",
             { Lags: [] } => "The group has committed no offsets, so its lag is unknown.",
             _ => "The group has no lag.",
@@ -64,11 +64,19 @@ internal static class Findings
                 ? []
                 :
                 [
-                    $"The largest lag is {Counted.Of(worst!.RecordCount, "record")} in {worst.Partition}, "
+                    $"The largest lag is {CountOf([worst!])} in {worst!.Partition}, "
                         + $"assigned to {worst.Reader?.MemberId ?? "no member"}.",
                 ];
-        return new Explanation(summary, [.. members, .. largest, .. Limit(facts.Offline.Skip(1))], []);
+        string[] uncommitted = facts.Lags.Count(IsUncommitted) is > 0 and var count
+            ? [$"It has committed no offset in {Counted.Of(count, "partition")}, whose records all count as unread."]
+            : [];
+        return new Explanation(summary, [.. members, .. largest, .. uncommitted, .. Limit(facts.Offline.Skip(1))], []);
     }
+
+    private static bool IsUncommitted(ConsumerLag lag) => lag.Committed == Offset.None && lag.RecordCount > 0;
+
+    private static string CountOf(IReadOnlyList<ConsumerLag> lags) =>
+        (lags.Any(IsUncommitted) ? "up to " : "") + Counted.Of(lags.Sum(lag => lag.RecordCount), "record");
 
     private static string CauseOfLag(GroupFacts facts, ConsumerLag worst, long lag) =>
         facts switch
@@ -77,11 +85,13 @@ internal static class Findings
             { Group.Members: [] } => ", and has no members",
             { Blocking: { } transaction } => $", because read_committed consumers wait for {transaction.Describe()}",
             _ when worst.Reader is null => $", because no member is assigned to {worst.Partition}",
+            _ when facts.Lags.All(each => each.Committed == Offset.None) => ", and has committed no offsets",
             { SinceCommitMs: >= NotCommittingMs } =>
                 $", and its members have not committed for {Counted.Of(facts.SinceCommitMs / 60_000, "minute")}",
             { Lags.Count: > 1 } when lag >= HotRecordsMin && worst.RecordCount >= HotShare * lag =>
                 $", mostly in one partition, {worst.Partition}, so more members would not help",
-            { LagSeconds: <= CommitSeconds } => ", which is normal: they are only seconds old, and consumers commit at intervals",
+            { LagSeconds: <= CommitSeconds } when !facts.Lags.Any(IsUncommitted) =>
+                ", which is normal: they are only seconds old, and consumers commit at intervals",
             { LagSeconds: not null, RecordsPerSecond: >= 1 } =>
                 $", because records have arrived faster than its members process them, and {facts.RecordsPerSecond:0} more arrive "
                     + (

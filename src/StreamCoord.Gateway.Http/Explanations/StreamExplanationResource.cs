@@ -85,7 +85,12 @@ internal sealed class StreamExplanationResource(
         ConsumerLag[] lags =
             offline.Count > 0
                 ? []
-                : [.. (await groups.ListLagsAsync(group)).Where(lag => context.AllowsTopic(AclOperation.Describe, lag.Partition.Topic))];
+                :
+                [
+                    .. (await groups.ListLagsAsync(group, includesUncommitted: true)).Where(lag =>
+                        context.AllowsTopic(AclOperation.Describe, lag.Partition.Topic)
+                    ),
+                ];
         var facts = new GroupFacts(group, lags, offline, await FindBlockingAsync(context, lags), committed.SinceCommitMs);
         return lags.Any(lag => lag.RecordCount > 0) ? WithFigures(facts, await FigureView.OfAsync(context)) : facts;
     }
@@ -95,7 +100,7 @@ internal sealed class StreamExplanationResource(
         GroupSummary? summary = view.Snapshot.Groups.GetValueOrDefault(facts.Group.GroupId) is { } group ? view.Summarize(group) : null;
         return facts with
         {
-            LagSeconds = summary?.LagSeconds,
+            LagSeconds = summary is { UncommittedRecords: > 0, LagSeconds: 0 } ? null : summary?.LagSeconds,
             RecordsPerSecond = summary?.Topics.Sum(topic => view.Snapshot.Topics.GetValueOrDefault(topic)?.Rates.RecordsIn) ?? 0,
         };
     }
@@ -112,7 +117,11 @@ internal sealed class StreamExplanationResource(
                 OffsetReply stable = await grains
                     .GetGrain<IPartitionGrain>(lag.Partition.ToString())
                     .FindOffset(OffsetTimestamps.Latest, IsolationLevel.ReadCommitted);
-                if (stable.Error == ErrorCode.None && stable.Offset < lag.End && stable.Offset - lag.Committed is 0 or 1)
+                if (
+                    stable.Error == ErrorCode.None
+                    && stable.Offset < lag.End
+                    && stable.Offset - Offset.Max(lag.Committed, lag.Start) is 0 or 1
+                )
                 {
                     return oldest;
                 }

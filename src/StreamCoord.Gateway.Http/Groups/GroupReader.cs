@@ -25,7 +25,9 @@ internal sealed class GroupReader(IGrainFactory grains, PartitionReads reads)
     /// <summary>
     /// Returns the lag of each partition with a committed offset, sorted by topic and partition. Omits deleted partitions.
     /// </summary>
-    public async Task<IReadOnlyList<ConsumerLag>> ListLagsAsync(GroupView group)
+    /// <param name="group">The group.</param>
+    /// <param name="includesUncommitted">Whether to add the assigned partitions without an offset, which the REST Proxy omits.</param>
+    public async Task<IReadOnlyList<ConsumerLag>> ListLagsAsync(GroupView group, bool includesUncommitted = false)
     {
         FetchOffsetsReply reply = await grains.GetGrain<IConsumerGroupGrain>(GroupKey.Of(group.GroupId)).FetchOffsets(null);
         RequestException.ThrowIfFailed(reply.Error, reply.Message);
@@ -37,8 +39,12 @@ internal sealed class GroupReader(IGrainFactory grains, PartitionReads reads)
                 readers[partition] = member;
             }
         }
+        Dictionary<TopicPartition, Offset> committed = reply
+            .Offsets.Where(each => each.Offset != Offset.None)
+            .ToDictionary(each => each.Partition, each => each.Offset);
         ConsumerLag?[] lags = await Task.WhenAll(
-            reply.Offsets.Select(offset => LagOfAsync(offset, readers.GetValueOrDefault(offset.Partition)))
+            from partition in includesUncommitted ? committed.Keys.Union(readers.Keys) : committed.Keys
+            select LagOfAsync(partition, committed.GetValueOrDefault(partition, Offset.None), readers.GetValueOrDefault(partition))
         );
         return
         [
@@ -48,15 +54,11 @@ internal sealed class GroupReader(IGrainFactory grains, PartitionReads reads)
         ];
     }
 
-    private async Task<ConsumerLag?> LagOfAsync(FetchedOffset committed, GroupMemberView? reader)
+    private async Task<ConsumerLag?> LagOfAsync(TopicPartition partition, Offset committed, GroupMemberView? reader)
     {
-        if (committed.Offset == Offset.None)
-        {
-            return null;
-        }
         OffsetReply[] bounds = await Task.WhenAll(
-            reads.FindOffsetAsync(committed.Partition, OffsetTimestamps.Earliest, CancellationToken.None),
-            reads.FindOffsetAsync(committed.Partition, OffsetTimestamps.Latest, CancellationToken.None)
+            reads.FindOffsetAsync(partition, OffsetTimestamps.Earliest, CancellationToken.None),
+            reads.FindOffsetAsync(partition, OffsetTimestamps.Latest, CancellationToken.None)
         );
         (OffsetReply start, OffsetReply end) = (bounds[0], bounds[1]);
         if (start.Error == ErrorCode.UnknownTopicOrPartition || end.Error == ErrorCode.UnknownTopicOrPartition)
@@ -65,7 +67,7 @@ internal sealed class GroupReader(IGrainFactory grains, PartitionReads reads)
         }
         RequestException.ThrowIfFailed(end.Error, end.Message);
         RequestException.ThrowIfFailed(start.Error, start.Message);
-        return new ConsumerLag(committed.Partition, committed.Offset, end.Offset, reader) { Start = start.Offset };
+        return new ConsumerLag(partition, committed, end.Offset, reader) { Start = start.Offset };
     }
 
     public async Task<GroupView?> FindAsync(string groupId)

@@ -91,6 +91,32 @@ public sealed class FigureTests(BrowsedServer server) : IClassFixture<BrowsedSer
     }
 
     [Fact]
+    public async Task AGroupThatHasCommittedInOnePartition_HasTheSameLagEverywhere()
+    {
+        await server.CreateAsync("partly", 3);
+        await server.ProduceAsync("partly", Enumerable.Range(0, 12).Select(i => new { value = "v", partition = i % 3 }));
+        await server.CommitAsync("partly", "partly", 1);
+        var config = new ConsumerConfig
+        {
+            BootstrapServers = server.Server.BootstrapServers,
+            GroupId = "partly",
+            GroupProtocol = GroupProtocol.Consumer,
+            EnableAutoCommit = false,
+        };
+        using IConsumer<Ignore, Ignore> consumer = new ConsumerBuilder<Ignore, Ignore>(config).Build();
+        consumer.Subscribe("partly");
+        Assert.NotNull(consumer.Consume(RealTime.Limit(seconds: 30)));
+
+        await server.AwaitAsync<GroupSummary>("/v1/groups/partly", group => group is { LagRecords: 3, UncommittedRecords: 8 });
+
+        Assert.StartsWith(
+            "The group is up to 11 records behind",
+            (await server.GetAsync<Explanation>("/v1/explain/groups/partly")).Summary
+        );
+        Assert.Equal(11, (await server.GetAsync<Series>("/v1/series?group=partly")).Values["lag_records"][^1]);
+    }
+
+    [Fact]
     public async Task User_SeesOnlyWhatAclsAllow()
     {
         await using var own = new BrowsedServer { Options = { Settings = { ["Kafka:SaslUsers"] = "alice:secret" } } };

@@ -41,7 +41,7 @@ internal sealed class ClusterFigures(ClusterSurvey survey, TopicImages images, S
 
     private static (Sample, bool IsPartial) OfGroup(ClusterSnapshot now, string group)
     {
-        IReadOnlyList<CommittedLag> lags = now.Groups.GetValueOrDefault(group)?.Lags ?? [];
+        IReadOnlyList<CommittedLag> lags = now.Groups.GetValueOrDefault(group)?.Positions ?? [];
         return now.Queues.TryGetValue(group, out QueueLevels? queue)
             ? (Sample.OfQueue(group, queue, before: null), queue.Depth is null)
             : (

@@ -106,7 +106,7 @@ internal sealed partial class FigureSampler(
             await store.AppendAsync(coarse, isCoarse: true);
         }
         (ClusterSnapshot now, bool isComplete) = await survey.TakeAsync(_used.Where(IsOfClients).Select(images.FindName).OfType<string>());
-        GroupFigures[] known = [.. now.Groups.Values.Where(group => group.Lags.All(lag => lag.Log is not null))];
+        GroupFigures[] known = [.. now.Groups.Values.Where(group => group.Positions.All(lag => lag.Log is not null))];
         Sample[] queues =
         [
             .. now
@@ -116,7 +116,7 @@ internal sealed partial class FigureSampler(
         _queues = now.Queues;
         Sample[] changes = ledger.FindChanges(
             [.. _used.Where(IsOfClients).Select(id => (Sample.KeyOf(id), SizeOf(id, now), rates.GetValueOrDefault(id)))],
-            known.Select(group => Sample.OfGroup(group.Name, group.Lags)).Concat(queues).Concat(ofGauges),
+            known.Select(group => Sample.OfGroup(group.Name, group.Positions)).Concat(queues).Concat(ofGauges),
             isComplete && known.Length == now.Groups.Count && queues.Length == now.Queues.Count
         );
         if (changes.Length > 0)
