@@ -49,8 +49,15 @@ internal sealed record TableState
     /// <summary>For each partition, its end when the table began it. Records that are missing below that were never the table's.</summary>
     public ImmutableArray<long> FirstEnds { get; init; } = [];
 
+    /// <summary>The schema ids that the keys of an upsert table have had.</summary>
+    public ImmutableArray<int> KeySchemas { get; init; } = [];
+
     /// <summary>The newest reasons why the table differs from what was written to the topic.</summary>
     public ImmutableArray<TableGap> Gaps { get; init; } = [];
+
+    /// <summary>The fields of a later version, which a change must keep.</summary>
+    [JsonExtensionData]
+    public Dictionary<string, JsonElement>? Unknown { get; init; }
 
     /// <summary>A partition that was added to the topic later begins at 0.</summary>
     public long OffsetOf(int partition) => partition < Offsets.Length ? Offsets[partition] : 0;

@@ -16,6 +16,16 @@ internal static class Tool
         return new ToolResult(code, Encoding.UTF8.GetString(bytes.ToArray()), errors.ToString()) { Bytes = bytes.ToArray() };
     }
 
+    /// <summary>Runs the tool in a terminal whose user answers every question with one key.</summary>
+    public static async Task<ToolResult> AnswerAsync(Uri silo, string line, char key)
+    {
+        using StringWriter output = new(),
+            errors = new();
+        var terminal = new Terminal(output, errors, () => Stream.Null, IsInteractive: false, TimeProvider.System) { ReadKey = () => key };
+        int code = await CommandLine.RunAsync([.. line.Split(' '), "--url", $"{silo}"], terminal, CancellationToken.None);
+        return new ToolResult(code, output.ToString(), errors.ToString());
+    }
+
     /// <summary>Runs another program, or a shell that runs the tool. Kills it on cancellation.</summary>
     public static async Task<ToolResult> RunProcessAsync(ProcessStartInfo start, CancellationToken stop)
     {

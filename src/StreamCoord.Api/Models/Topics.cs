@@ -56,10 +56,17 @@ public sealed record TopicUsage(
     string Policy
 )
 {
+    /// <summary>The rows and bad records in its table, which outlast its records. 0 without a table; null if unknown.</summary>
+    public long? TableRows { get; init; }
+
+    /// <summary>What adding partitions would break for its key index or upsert table, or null.</summary>
+    public string? GrowthWarning { get; init; }
+
     /// <summary>Says what deleting the topic destroys, and whom it affects.</summary>
     public IEnumerable<string> DescribeDeletion() =>
         [
             $"This permanently deletes {(Records is null ? "all records" : Counted.Of(Records, "record"))} ({DescribeSize()}).",
+            .. DescribeTableDeletion(),
             .. Readers.Select(reader => $"It is read by {reader.Description}."),
             .. Writers.Select(writer => $"It is written by {writer.Description}."),
         ];
@@ -68,6 +75,14 @@ public sealed record TopicUsage(
     public string DescribeSize() =>
         (LocalBytes is { } local ? $"{Amounts.Size(local)} on disk" : "size on disk unknown")
         + (RemoteBytes is { } remote ? $", {Amounts.Size(remote)} in the tier" : "");
+
+    private string[] DescribeTableDeletion() =>
+        TableRows switch
+        {
+            0 => [],
+            null => ["It also deletes the topic's table, if there is one."],
+            _ => [$"It also deletes the topic's table, with {Counted.Of(TableRows, "row")}."],
+        };
 }
 
 /// <summary>A writer or reader of a topic.</summary>

@@ -140,6 +140,13 @@ internal static class TopicCommands
         {
             throw CliException.Usage("Nothing to change: give --partitions, --config or --delete-config.");
         }
+        if (
+            call.Value(Partitions) is not null
+            && await TopicListCommands.FindUsageAsync(call, call.Value(Topic)) is { GrowthWarning: { } warning }
+        )
+        {
+            await LossConfirmation.RequireAsync(call, warning);
+        }
         if (changes.Length > 0)
         {
             var body = new JsonObject { ["data"] = new JsonArray([.. changes]) };
@@ -180,7 +187,7 @@ internal static class TopicCommands
         await TopicListCommands.FindUsageAsync(call, topic) switch
         {
             null => await ExistsAsync(call, topic) ? "This permanently deletes all records. The topic's usage is unknown." : null,
-            { Records: 0, Readers: [], Writers: [] } => null,
+            { Records: 0, TableRows: 0, Readers: [], Writers: [] } => null,
             var usage => string.Join(call.Out.NewLine, usage.DescribeDeletion().Select(ModelOutput.OneLine)),
         };
 

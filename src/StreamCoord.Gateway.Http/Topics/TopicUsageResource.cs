@@ -7,12 +7,13 @@ using StreamCoord.Partitions;
 using StreamCoord.Schemas;
 using StreamCoord.Security;
 using StreamCoord.Shares;
+using StreamCoord.Tables;
 using StreamCoord.Topics;
 
 namespace StreamCoord.Gateway.Http.Topics;
 
 /// <summary>Joins what the capabilities know about a topic into one picture.</summary>
-internal sealed class TopicUsageResource(IGrainFactory grains, TimeProvider time, ISchemaRegistry? registry = null)
+internal sealed class TopicUsageResource(IGrainFactory grains, TimeProvider time, ISchemaRegistry? registry = null, ITables? tables = null)
 {
     // The picture is still useful while a leader is down.
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(500);
@@ -25,6 +26,7 @@ internal sealed class TopicUsageResource(IGrainFactory grains, TimeProvider time
         FigureView view = await FigureView.OfAsync(context);
         TopicFigures? figures = view.Snapshot.Topics.GetValueOrDefault(name) is { } known && !known.Logs.Contains(null) ? known : null;
         TopicUser[] owners = [.. OwnersOf(context, topic)];
+        long? tableRows = await CountTableRowsAsync(name);
         return new(
             name,
             owners.Length > 0 || TopicName.IsInternal(name),
@@ -36,7 +38,13 @@ internal sealed class TopicUsageResource(IGrainFactory grains, TimeProvider time
             figures?.SizeBytes,
             TierConfigs.IsEnabled(topic.Configs) ? (await TierRoutes.ListAsync(context, topic)).Sum(each => each.RemoteBytes) : null,
             context.AllowsTopic(AclOperation.DescribeConfigs, name) ? PolicyOf(described.EffectiveConfigs ?? topic.Configs) : "Unknown."
-        );
+        )
+        {
+            TableRows = tableRows,
+            GrowthWarning = MovedKeys.Describe(topic.Configs) is { } effect
+                ? $"With more partitions, most keys move to another one. {effect}"
+                : null,
+        };
     }
 
     public async Task<TopicSummary> AddTraitsAsync(TopicSummary summary)
@@ -141,6 +149,18 @@ internal sealed class TopicUsageResource(IGrainFactory grains, TimeProvider time
         return rules.Any(rule => rule is not null)
             ? $"Records are deleted {string.Join(", or ", rules.OfType<string>())}."
             : "Records are kept forever.";
+    }
+
+    private async Task<long?> CountTableRowsAsync(string topic)
+    {
+        try
+        {
+            return tables is null ? 0 : await tables.CountRowsAsync(topic);
+        }
+        catch (IOException)
+        {
+            return null;
+        }
     }
 
     private IEnumerable<string> SubjectsOf(string topic) =>

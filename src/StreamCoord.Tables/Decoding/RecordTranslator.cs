@@ -32,6 +32,9 @@ internal sealed class RecordTranslator(Column schema, TopicSchemas schemas, KeyC
 
     public RowBuffer Errors { get; } = new(KafkaColumns.OfErrors) { IsUnbounded = true };
 
+    /// <summary>The schema ids in the keys of an upsert.</summary>
+    public HashSet<int> KeySchemas { get; } = [];
+
     public long SizeBytes => Rows.SizeBytes + Errors.SizeBytes + (keys?.SizeBytes ?? 0);
 
     /// <summary>
@@ -59,6 +62,10 @@ internal sealed class RecordTranslator(Column schema, TopicSchemas schemas, KeyC
 
     public void Add(int partition, in RecordSlice record)
     {
+        if (keys is not null && schemas.FindKeySchema(record.Key.GetValueOrDefault().Span) is { } keySchema)
+        {
+            KeySchemas.Add(keySchema);
+        }
         if (keys is not null && record is { Key: { } deleted, Value: null })
         {
             keys.Delete(partition, deleted.Span);

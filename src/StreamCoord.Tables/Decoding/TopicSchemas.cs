@@ -11,6 +11,12 @@ namespace StreamCoord.Tables.Decoding;
 internal sealed class TopicSchemas(RegistryState state, SchemaParser parser, string topic, SubjectStrategy strategy)
 {
     private readonly SubjectCheck _check = new(state, parser, topic, isKey: false, strategy);
+    private readonly HashSet<int> _keySchemas =
+    [
+        .. state
+            .VersionsOf(state.Locate(state.FollowAlias(SubjectStrategy.TopicName.SubjectOf(topic, isKey: true))))
+            .Select(version => version.Id),
+    ];
 
     /// <summary>Whether every value must have a schema.</summary>
     public bool AreExpected { get; } = strategy != SubjectStrategy.TopicName || FindLatestVersion(state, topic) is not null;
@@ -23,6 +29,10 @@ internal sealed class TopicSchemas(RegistryState state, SchemaParser parser, str
 
     /// <summary>Returns why a value, which begins with its schema id, has none of the topic's schemas; otherwise null.</summary>
     public string? FindProblem(ReadOnlySpan<byte> value) => _check.Check(value)?.Message;
+
+    /// <summary>Returns the id at the start of a key, if it is one of the topic's key subject.</summary>
+    public int? FindKeySchema(ReadOnlySpan<byte> key) =>
+        SchemaId.Read(key) is { Guid: null, Number: var id } && _keySchemas.Contains(id) ? id : null;
 
     /// <summary>Returns the schema of a value that has no problem.</summary>
     /// <exception cref="SchemaException">The registry's text cannot be parsed.</exception>

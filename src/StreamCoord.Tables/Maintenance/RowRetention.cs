@@ -11,12 +11,10 @@ internal static class RowRetention
     private const int FilesMax = 500;
 
     public static TableChange Plan(IcebergTable table, long retentionMs, ClockReading now) =>
-        retentionMs < 0
-            ? TableChange.None
-            : new()
-            {
-                Removed = [.. table.DataFiles.Where(file => NewestMsOf(file) is { } ms && now.AgeMs(ms) > retentionMs).Take(FilesMax)],
-            };
+        retentionMs < 0 ? TableChange.None : new() { Removed = [.. FindExpired(table, retentionMs, now).Take(FilesMax)] };
+
+    public static IEnumerable<DataFile> FindExpired(IcebergTable table, long retentionMs, ClockReading now) =>
+        table.DataFiles.Where(file => NewestMsOf(file) is { } ms && now.AgeMs(ms) > retentionMs);
 
     private static long? NewestMsOf(DataFile file) =>
         file.Metrics.FirstOrDefault(column => column.Id == KafkaColumns.Timestamp)?.Upper is { } micros

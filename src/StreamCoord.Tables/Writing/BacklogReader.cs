@@ -25,6 +25,7 @@ internal sealed class BacklogReader(TableContext context, TableState state, IRea
         .. Enumerable.Range(0, Math.Max(partitions.Count, state.Offsets.Length)).Select(each => state.FirstEnds.ElementAtOrDefault(each)),
     ];
     private readonly HashSet<int> _withHoles = [];
+    private readonly SortedSet<int> _keySchemas = [.. state.KeySchemas];
     private readonly List<string> _gaps = [];
     private readonly Queue<int> _pending = [];
     private long _readBytes;
@@ -44,6 +45,7 @@ internal sealed class BacklogReader(TableContext context, TableState state, IRea
             Offsets = [.. _offsets],
             Epochs = [.. _epochs],
             FirstEnds = [.. _firstEnds],
+            KeySchemas = [.. _keySchemas],
         };
 
     /// <summary>Finds where to continue in each partition.</summary>
@@ -84,6 +86,21 @@ internal sealed class BacklogReader(TableContext context, TableState state, IRea
                     }
                 }
             });
+        }
+        NoteKeySchemas(translator.KeySchemas);
+    }
+
+    // As for partitioners and compaction, a key is its bytes, which include the id.
+    private void NoteKeySchemas(HashSet<int> ids)
+    {
+        int known = _keySchemas.Count;
+        _keySchemas.UnionWith(ids);
+        if (_keySchemas.Count > Math.Max(known, 1))
+        {
+            _gaps.Add(
+                $"Its keys have the schemas {string.Join(", ", _keySchemas)}. A key that was written with several has a row for each. "
+                    + "Write a tombstone with the older schema for such a key."
+            );
         }
     }
 

@@ -2,12 +2,19 @@ using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Brokers;
 using StreamCoord.Partitions;
+using StreamCoord.Tables;
 using StreamCoord.Topics;
 
 namespace StreamCoord.Gateway.Http.Topics;
 
 /// <summary>Counts the records that a change of configuration would delete, without making it. Thread-safe.</summary>
-internal sealed class ConfigPreviewResource(IGrainFactory grains, IBrokerSettings settings, TimeProvider time, ITiers? tiers = null)
+internal sealed class ConfigPreviewResource(
+    IGrainFactory grains,
+    IBrokerSettings settings,
+    TimeProvider time,
+    ITiers? tiers = null,
+    ITables? tables = null
+)
 {
     private const int CallsMax = 64;
     private const int ReadsMax = 2_048;
@@ -24,7 +31,17 @@ internal sealed class ConfigPreviewResource(IGrainFactory grains, IBrokerSetting
         TopicDescription changed = TopicLookup.Unwrap(await grains.GetGrain<ITopicGrain>(name).AlterConfigs(changes, validateOnly: true));
         TopicDescription topic = await TopicLookup.DescribeAsync(grains, name);
         BrokerSettings current = settings.Current;
-        return await CountAsync([(topic, RetentionChange.Between(current.Complete(topic.Configs), current.Complete(changed.Configs)))]);
+        RecordLoss loss = await CountAsync([
+            (topic, RetentionChange.Between(current.Complete(topic.Configs), current.Complete(changed.Configs))),
+        ]);
+        return
+            RetentionChange.OfTable(topic.Configs, changed.Configs) is { } retentionMs
+            && await WarnOfRowsAsync(name, retentionMs, context.RequestAborted) is { } warning
+            ? loss with
+            {
+                Warning = $"{loss.Warning} {warning}".TrimStart(),
+            }
+            : loss;
     }
 
     /// <summary>A broker's configs are the defaults of all topics.</summary>
@@ -43,6 +60,25 @@ internal sealed class ConfigPreviewResource(IGrainFactory grains, IBrokerSetting
                 (topic, RetentionChange.Between(present.Complete(topic.Configs), wanted.Complete(topic.Configs)))
             )
         );
+    }
+
+    private async Task<string?> WarnOfRowsAsync(string topic, long retentionMs, CancellationToken stop)
+    {
+        long? rows;
+        try
+        {
+            rows = tables is null ? 0 : await tables.CountExpiredAsync(topic, retentionMs, stop);
+        }
+        catch (IOException)
+        {
+            rows = null;
+        }
+        return rows switch
+        {
+            0 => null,
+            null => $"This change may delete rows of table '{topic}' that could not be counted.",
+            _ => $"This change deletes {Counted.Of(rows, "row")} of table '{topic}'.",
+        };
     }
 
     private async Task<RecordLoss> CountAsync(IEnumerable<(TopicDescription Topic, RetentionChange Change)> topics)

@@ -1,3 +1,4 @@
+using StreamCoord.Tables;
 using StreamCoord.Topics;
 
 namespace StreamCoord.Gateway.Http.Topics;
@@ -23,6 +24,17 @@ internal sealed record RetentionChange(long? RetentionMs, long? RetentionBytes, 
 
         long? Stricter(string name) => LimitOf(wanted, name) is var limit && limit < LimitOf(present, name) ? limit : null;
     }
+
+    /// <summary>Returns the new age limit of the table's rows if it is stricter, or null.</summary>
+    public static long? OfTable(IReadOnlyDictionary<string, string> present, IReadOnlyDictionary<string, string> wanted) =>
+        TableLimitOf(wanted) is var limit && limit < TableLimitOf(present) ? limit : null;
+
+    // A table that is off removes nothing until it is turned on again.
+    private static long TableLimitOf(IReadOnlyDictionary<string, string> configs) =>
+        TopicConfigs.Value(configs, TopicConfigs.Table) != TableModes.Off
+        && TopicConfigs.Number(configs, TopicConfigs.TableRetentionMs) is >= 0 and var limit
+            ? limit
+            : long.MaxValue;
 
     // A mirrored topic follows its source's retention.
     private static long LimitOf(IReadOnlyDictionary<string, string> configs, string name) =>

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Startup;
 using StreamCoord.Problems;
 
@@ -11,6 +12,8 @@ internal static class ProblemHosting
     {
         silo.Services.AddParticipant<ClusterProblems>();
         silo.Services.AddSingleton<IClusterProblems>(services => services.GetRequiredService<ClusterProblems>());
+        silo.Services.AddParticipant<MovedKeyProblems>();
+        silo.Services.AddSingleton<IProblemSource>(services => services.GetRequiredService<MovedKeyProblems>());
         return silo;
     }
 }

@@ -1,3 +1,4 @@
+using StreamCoord.Clocks;
 using StreamCoord.Events;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Jobs;
@@ -67,6 +68,34 @@ internal sealed class TableCatalog(TableServices services, TableTopics topics, T
                     .Schema.Children.Select(column => (column.Name, SchemaJson.Describe(column))),
             ]
             : [];
+
+    // Asks no other silo, so that it also works while a leader is down.
+    public async Task<long> CountRowsAsync(string topic) =>
+        await FindAsync(topic) is (_, _, { } state) ? (state.Rows?.Rows ?? 0) + (state.Errors?.Rows ?? 0) : 0;
+
+    public async Task<long?> CountExpiredAsync(string topic, long retentionMs, CancellationToken cancellationToken)
+    {
+        await TrySyncAsync();
+        if (retentionMs < 0 || await FindAsync(topic) is not (_, _, { } state))
+        {
+            return 0;
+        }
+        if (TableLibraries.FindObstacle() is not null)
+        {
+            return null;
+        }
+        long rows = 0;
+        foreach (TablePart part in new[] { state.IsUpsert ? null : state.Rows, state.Errors }.OfType<TablePart>())
+        {
+            IcebergTable table = await IcebergTable.ReadAsync(
+                services.Stores.Open(state.Owner, state.Id),
+                part.Metadata,
+                cancellationToken
+            );
+            rows += RowRetention.FindExpired(table, retentionMs, services.Time.Read()).Sum(file => file.Rows);
+        }
+        return rows;
+    }
 
     public async Task<LoadedTable?> LoadAsync(string topic, bool isErrors, CancellationToken cancellationToken)
     {
