@@ -1,3 +1,6 @@
+using StreamCoord.Api.Models;
+using StreamCoord.Client;
+using StreamCoord.TestSupport;
 using StreamCoord.WebConsole.Tests.Browsing;
 
 namespace StreamCoord.WebConsole.Tests;
@@ -5,6 +8,24 @@ namespace StreamCoord.WebConsole.Tests;
 public sealed class KeyPageTests(SampleCluster sample)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task AnAbortedRecord_IsMarked()
+    {
+        await sample.Server.Client.Topics.CreateAsync("undone", 1, cancellationToken: Stop);
+        await using Producer producer = sample.Server.Client.CreateProducer(new() { TransactionalId = "undone" });
+        await using ProducerTransaction transaction = await producer.BeginTransactionAsync(Stop);
+        await producer.ProduceAsync("undone", OutgoingRecord.Of("a", "1"), Stop);
+        await transaction.AbortAsync(Stop);
+        await Poll.ForAsync(
+            () => sample.Api.GetAsync<RecordDetail>("/v1/topics/undone/partitions/0/records/0", Stop),
+            found => found.Record.Transaction == TransactionMarks.Aborted
+        );
+
+        await using Tab tab = await sample.OpenAsync("topic?name=undone");
+
+        await Expect(tab.Rows("Records")).ToContainTextAsync("Transaction aborted");
+    }
 
     [Fact]
     public async Task AKeysHistory_IsLookedUp_AndPaged()
@@ -32,5 +53,8 @@ public sealed class KeyPageTests(SampleCluster sample)
         await tab.ShowsAsync("The latest value is at offset");
         await tab.ClickAsync("Older records");
         await Expect(tab.Rows("Records")).ToHaveCountAsync(2);
+
+        await tab.ClickAsync("Add partitions");
+        await tab.ShowsAsync("an existing key can be created again");
     }
 }

@@ -46,7 +46,22 @@ public sealed record RecordPreview(
     BytesPreview? Key,
     BytesPreview? Value,
     IReadOnlyList<HeaderPreview> Headers
-);
+)
+{
+    /// <summary>One of <see cref="TransactionMarks"/>; null if the record is committed, or in no transaction.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Transaction { get; init; }
+}
+
+/// <summary>Why a <c>read_committed</c> consumer does not get a record of a transaction.</summary>
+public static class TransactionMarks
+{
+    /// <summary>Its transaction was aborted.</summary>
+    public const string Aborted = "aborted";
+
+    /// <summary>Its transaction, or an earlier one in its partition, is still open. It may turn out to be aborted.</summary>
+    public const string Pending = "pending";
+}
 
 /// <summary>Records of several partitions, merged by time.</summary>
 /// <param name="Next">The cursor of the next page; null after the last record.</param>

@@ -122,7 +122,8 @@ internal static class SearchCommands
     }
 
     private static string LineOf(RecordPreview hit) =>
-        $"{hit.Topic}\t{hit.Partition}\t{hit.Offset}\t{TextOf(hit.Key)}\t{TextOf(hit.Value)}";
+        $"{hit.Topic}\t{hit.Partition}\t{hit.Offset}\t{TextOf(hit.Key)}\t{TextOf(hit.Value)}"
+        + (hit.Transaction is { } mark ? $"\t{mark}" : "");
 
     private static string TextOf(BytesPreview? bytes) =>
         bytes is null

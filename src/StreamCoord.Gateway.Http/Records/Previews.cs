@@ -19,7 +19,13 @@ internal static class Previews
         RequestParameters.Number(context, "value_bytes", BytesDefault, 0, max);
 
     /// <summary>The limit applies to the key, to the value, and to the first 100 headers together.</summary>
-    public static RecordPreview Of(TopicPartition partition, in RecordSlice record, int bytesMax, RecordDecoder decoder)
+    public static RecordPreview Of(
+        TopicPartition partition,
+        in RecordSlice record,
+        int bytesMax,
+        RecordDecoder decoder,
+        string? transaction = null
+    )
     {
         List<HeaderPreview> headers = [];
         for (RecordHeaders all = record.Headers; headers.Count < HeadersMax && all.MoveNext(); )
@@ -37,7 +43,10 @@ internal static class Previews
             Of(partition.Topic, record, isKey: true, bytesMax, decoder),
             Of(partition.Topic, record, isKey: false, bytesMax, decoder),
             headers
-        );
+        )
+        {
+            Transaction = transaction,
+        };
     }
 
     public static BytesPreview Of(ReadOnlySpan<byte> bytes, int bytesMax)

@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json;
 using System.Text.Unicode;
 using StreamCoord.Records;
@@ -25,19 +26,25 @@ internal static class RecordJson
     /// <param name="sendAsync">Called after each chunk to flush the output.</param>
     /// <param name="topic">The topic to name in the record, if any.</param>
     /// <param name="decoder">Adds the decoded key and value, if set.</param>
+    /// <param name="transaction">One of <see cref="Api.Models.TransactionMarks"/>, if the record is not committed.</param>
     public static async ValueTask WriteAsync(
         Utf8JsonWriter writer,
         int partition,
         RecordSlice record,
         Func<ValueTask> sendAsync,
         string? topic = null,
-        TopicDecoder? decoder = null
+        TopicDecoder? decoder = null,
+        string? transaction = null
     )
     {
         WriteStart(writer, partition, record.Offset, record.TimestampMs);
         if (topic is not null)
         {
             writer.WriteString("topic", topic);
+        }
+        if (transaction is not null)
+        {
+            writer.WriteString("transaction", transaction);
         }
         await WriteBytesAsync(writer, "key", "key_base64", record.Key, sendAsync);
         await WriteBytesAsync(writer, "value", "value_base64", record.Value, sendAsync);
@@ -80,21 +87,31 @@ internal static class RecordJson
         writer.WriteEndObject();
     }
 
-    public static void WriteHeaders(Utf8JsonWriter writer, RecordHeaders headers)
+    /// <summary>Writes the headers. For a format with fixed columns, a transaction's mark can be added as the first.</summary>
+    public static void WriteHeaders(Utf8JsonWriter writer, RecordHeaders headers, string? transaction = null)
     {
         writer.WriteStartArray();
+        if (transaction is not null)
+        {
+            WriteHeader(writer, "streamcoord.transaction", Encoding.UTF8.GetBytes(transaction));
+        }
         foreach (RecordHeaderView header in headers)
         {
-            writer.WriteStartObject();
-            writer.WriteString("name", header.Name);
-            if (!header.Value.IsNull && Utf8.IsValid(header.Value.Span))
-            {
-                writer.WriteString("value", header.Value.Span);
-            }
-            WriteBase64(writer, "value_base64", header.Value);
-            writer.WriteEndObject();
+            WriteHeader(writer, header.Name, header.Value);
         }
         writer.WriteEndArray();
+    }
+
+    private static void WriteHeader(Utf8JsonWriter writer, string name, NullableBytes value)
+    {
+        writer.WriteStartObject();
+        writer.WriteString("name", name);
+        if (!value.IsNull && Utf8.IsValid(value.Span))
+        {
+            writer.WriteString("value", value.Span);
+        }
+        WriteBase64(writer, "value_base64", value);
+        writer.WriteEndObject();
     }
 
     private static async ValueTask WriteBytesAsync(

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Text;
 using System.Text.Json;
+using StreamCoord.Api.Models;
 using StreamCoord.Records;
 
 namespace StreamCoord.Gateway.Http.Records;
@@ -27,6 +28,9 @@ internal sealed class ImportRecord : IDisposable
     /// <summary>The partition that the line names, or null.</summary>
     public int? Partition { get; private set; }
 
+    /// <summary>Whether an export has marked the record as aborted.</summary>
+    public bool IsAborted { get; private set; }
+
     /// <summary>The key.</summary>
     public NullableBytes Key => Slice(_key);
 
@@ -51,7 +55,7 @@ internal sealed class ImportRecord : IDisposable
     {
         _bytes.Truncate(0);
         _headers.Clear();
-        (_key, _value, _timestampMs, Partition) = (null, null, null, null);
+        (_key, _value, _timestampMs, Partition, IsAborted) = (null, null, null, null, false);
         try
         {
             var reader = new Utf8JsonReader(line, new JsonReaderOptions { AllowTrailingCommas = true });
@@ -107,6 +111,14 @@ internal sealed class ImportRecord : IDisposable
         return (_bytes.WrittenBytes - encoded.Length, encoded.Length);
     }
 
+    private static bool ReadIsAborted(ref Utf8JsonReader reader) =>
+        (reader.Read() && reader.TokenType == JsonTokenType.String ? reader.GetString() : null) switch
+        {
+            TransactionMarks.Aborted => true,
+            TransactionMarks.Pending => false,
+            _ => throw new JsonException($"'transaction' must be '{TransactionMarks.Aborted}' or '{TransactionMarks.Pending}'."),
+        };
+
     private void ReadObject(ref Utf8JsonReader reader)
     {
         if (!reader.Read() || reader.TokenType != JsonTokenType.StartObject)
@@ -120,6 +132,10 @@ internal sealed class ImportRecord : IDisposable
             if (reader.ValueTextEquals("key"u8) || reader.ValueTextEquals("key_base64"u8))
             {
                 _key = ReadOnce(ref reader, _key, ref hasKey);
+            }
+            else if (reader.ValueTextEquals("transaction"u8))
+            {
+                IsAborted = ReadIsAborted(ref reader);
             }
             else if (reader.ValueTextEquals("value"u8) || reader.ValueTextEquals("value_base64"u8))
             {

@@ -4,7 +4,7 @@ namespace StreamCoord.Gateway.Http.Records;
 
 /// <summary>
 /// Imports lines of JSON record objects, in the format that reads return. The partition is the explicit one, else chosen by key, else any.
-/// Empty lines are skipped. Used by one import.
+/// Empty lines and aborted records are skipped. Used by one import.
 /// </summary>
 internal sealed class JsonLine(ImportTarget target, ImportBatches batches, ImportProgress progress) : IImportLine, IDisposable
 {
@@ -17,6 +17,10 @@ internal sealed class JsonLine(ImportTarget target, ImportBatches batches, Impor
             return;
         }
         _record.Read(line.Span);
+        if (_record.IsAborted)
+        {
+            return;
+        }
         _record.Encode(target.Encoders);
         long recordBytes = _record.SizeBytesMax;
         if (!target.Fits(recordBytes))

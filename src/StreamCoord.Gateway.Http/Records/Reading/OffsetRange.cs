@@ -17,6 +17,9 @@ internal sealed class OffsetRange(TopicPartition partition, Offset from, Offset 
     /// <summary>The timestamp of the first record that was read.</summary>
     public long? FirstTimestampMs { get; set; }
 
+    /// <summary>The <see cref="Api.Models.RecordPreview.Transaction"/> of the record that is being visited.</summary>
+    public string? Transaction { get; set; }
+
     public IsolationLevel Isolation { get; init; }
 
     /// <summary>Why the offsets could not be determined, or null.</summary>

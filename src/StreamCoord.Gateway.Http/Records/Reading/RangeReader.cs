@@ -50,7 +50,7 @@ internal sealed class RangeReader(PartitionReads reads, RequestMemory memory)
         async ValueTask<bool> AddAsync(RecordSlice record)
         {
             await decoder.PrepareAsync(range.Partition.Topic, record);
-            records.Add(Previews.Of(range.Partition, record, bytesMax, decoder));
+            records.Add(Previews.Of(range.Partition, record, bytesMax, decoder, range.Transaction));
             return records.Count < countMax;
         }
     }
@@ -61,11 +61,8 @@ internal sealed class RangeReader(PartitionReads reads, RequestMemory memory)
     /// </summary>
     public async Task<long> ReadAsync(OffsetRange range, RecordVisitor visit, CancellationToken stop, int expectedCount = FetchOffsetsMax)
     {
-        var request = new FetchRequest(range.From, (int)Math.Min(range.Count, expectedCount) * FetchBytesPerOffset, 0, range.Isolation);
-
         // Leaves the socket thread, which serves other connections too.
-        using MeteredFetch fetch = await _records
-            .FetchAsync(range.Partition, request, stop)
+        using MeteredFetch fetch = await FetchAsync(range, (int)Math.Min(range.Count, expectedCount) * FetchBytesPerOffset, stop)
             .ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         FetchReply reply = fetch.Reply;
         if (
@@ -102,7 +99,13 @@ internal sealed class RangeReader(PartitionReads reads, RequestMemory memory)
         while (range.Count > 0 && BatchHeader.TryRead(rest.Span, out BatchHeader header))
         {
             ReadOnlyMemory<byte> batch = rest[..header.SizeBytes];
-            if (!committed.IsDropped(header, batch.Span) && !header.IsControl && !await VisitAsync(range, batch, counting))
+            bool isAborted = committed.IsDropped(header, batch.Span);
+            range.Transaction =
+                isAborted ? TransactionMarks.Aborted
+                : header.IsTransactional && header.BaseOffset >= reply.LastStableOffset ? TransactionMarks.Pending
+                : null;
+            bool isHidden = header.IsControl || (isAborted && range.Isolation == IsolationLevel.ReadCommitted);
+            if (!isHidden && !await VisitAsync(range, batch, counting))
             {
                 break;
             }
@@ -110,6 +113,35 @@ internal sealed class RangeReader(PartitionReads reads, RequestMemory memory)
             rest = rest[header.SizeBytes..];
         }
         return Math.Max(reply.Data.Bytes.Length, visitedBytes);
+    }
+
+    // Only a committed fetch names the aborted transactions, so the other kind is used only from the last stable offset on.
+    private async Task<MeteredFetch> FetchAsync(OffsetRange range, int maxBytes, CancellationToken stop)
+    {
+        while (true)
+        {
+            MeteredFetch stable = await _records.FetchAsync(
+                range.Partition,
+                new(range.From, maxBytes, 0, IsolationLevel.ReadCommitted),
+                stop
+            );
+            if (
+                range.Isolation == IsolationLevel.ReadCommitted
+                || stable.Reply is not { Error: ErrorCode.None, Data.Bytes.IsEmpty: true } empty
+                || empty.LastStableOffset == empty.HighWatermark
+            )
+            {
+                return stable;
+            }
+            stable.Dispose();
+            MeteredFetch rest = await _records.FetchAsync(range.Partition, new(range.From, maxBytes, 0), stop);
+            if (rest.Reply.LastStableOffset <= Offset.Max(range.From, empty.LastStableOffset))
+            {
+                return rest;
+            }
+            // A transaction has ended in between.
+            rest.Dispose();
+        }
     }
 
     private static async ValueTask<bool> VisitAsync(OffsetRange range, ReadOnlyMemory<byte> bytes, RecordVisitor visit)

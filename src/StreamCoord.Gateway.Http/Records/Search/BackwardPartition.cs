@@ -74,7 +74,7 @@ internal sealed class BackwardPartition(RecordScan scan, OffsetRange range, Offs
                             record.Offset,
                             record.TimestampMs,
                             scan.Tally - new ScanTally(1, 0),
-                            Previews.Of(range.Partition, record, bytesMax, scan.Decoder)
+                            Previews.Of(range.Partition, record, bytesMax, scan.Decoder, window.Transaction)
                         )
                     );
                     if (stops.Count > hitsMax)

@@ -27,7 +27,7 @@ internal sealed class CsvExport(IBufferWriter<byte> output, Func<ValueTask> send
     /// <summary>Writes the header row of an export without records.</summary>
     public Task EndAsync() => _fields is null ? BeginAsync([]) : Task.CompletedTask;
 
-    public async ValueTask WriteAsync(TopicPartition partition, RecordSlice record)
+    public async ValueTask WriteAsync(TopicPartition partition, RecordSlice record, string? transaction)
     {
         using PartReader? key = Read(partition.Topic, record, isKey: true);
         using PartReader? value = Read(partition.Topic, record, isKey: false);
@@ -39,8 +39,9 @@ internal sealed class CsvExport(IBufferWriter<byte> output, Func<ValueTask> send
         Encoding.UTF8.GetBytes(FormattableString.Invariant($",{partition.Partition},{record.Offset},{record.TimestampMs},"), output);
         await WriteTextOrBase64Async(ReadableOf(record.Key, key));
         await WriteTextOrBase64Async(ReadableOf(record.Value, value));
-        await WriteCellAsync(HeadersOf(record), isText: true);
-        await EndRowAsync(IsForSpreadsheet ? [TimeOf(record.TimestampMs), value?.Problem ?? key?.Problem, .. FieldsOf(value)] : []);
+        await WriteCellAsync(HeadersOf(record, transaction), isText: true);
+        string? problem = transaction is null ? value?.Problem ?? key?.Problem : $"Its transaction is {transaction}.";
+        await EndRowAsync(IsForSpreadsheet ? [TimeOf(record.TimestampMs), problem, .. FieldsOf(value)] : []);
     }
 
     private static ReadOnlyMemory<byte>? ReadableOf(ReadOnlyMemory<byte>? bytes, PartReader? reader) =>
@@ -116,13 +117,13 @@ internal sealed class CsvExport(IBufferWriter<byte> output, Func<ValueTask> send
             || Rune.IsWhiteSpace(first);
     }
 
-    private ReadOnlyMemory<byte> HeadersOf(in RecordSlice record)
+    private ReadOnlyMemory<byte> HeadersOf(in RecordSlice record, string? transaction)
     {
         _headers.ResetWrittenCount();
-        if (record.HeaderCount > 0)
+        if (record.HeaderCount > 0 || transaction is not null)
         {
             using var writer = new Utf8JsonWriter(_headers, JsonReply.WriterOptions);
-            RecordJson.WriteHeaders(writer, record.Headers);
+            RecordJson.WriteHeaders(writer, record.Headers, transaction);
         }
         return _headers.WrittenMemory;
     }

@@ -22,5 +22,5 @@ internal sealed class ForwardSearch(RecordScan scan, int bytesMax) : ISearch
     public SearchProgress Progress => scan.Progress;
 
     public Task StepAsync(Func<RecordPreview, ValueTask<bool>> visit) =>
-        scan.StepAsync(record => visit(Previews.Of(scan.Partition, record, bytesMax, scan.Decoder)));
+        scan.StepAsync(record => visit(Previews.Of(scan.Partition, record, bytesMax, scan.Decoder, scan.Transaction)));
 }

@@ -26,7 +26,7 @@ internal sealed class RecordExportResource(RecordScans scans, StreamSlots slots,
         {
             await scan.StepAsync(async record =>
             {
-                await csv.WriteAsync(scan.Partition, record);
+                await csv.WriteAsync(scan.Partition, record, scan.Transaction);
                 return true;
             });
         }
@@ -53,7 +53,8 @@ internal sealed class RecordExportResource(RecordScans scans, StreamSlots slots,
                     record,
                     sendAsync,
                     topic,
-                    decoder is null ? null : new(decoder, topic)
+                    decoder is null ? null : new(decoder, topic),
+                    scan.Transaction
                 );
                 await sendAsync();
                 writer.Reset();

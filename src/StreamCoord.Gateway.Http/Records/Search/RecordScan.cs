@@ -30,6 +30,9 @@ internal sealed class RecordScan(
     /// <summary>The partition that is being read.</summary>
     public TopicPartition Partition => ranges[_index].Partition;
 
+    /// <inheritdoc cref="OffsetRange.Transaction"/>
+    public string? Transaction => ranges[_index].Transaction;
+
     public IReadOnlyList<OffsetRange> Ranges => ranges;
 
     /// <summary>Includes the record that is being visited.</summary>
