@@ -1,5 +1,7 @@
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
+using StreamCoord.Api;
+using StreamCoord.Api.Models;
 using StreamCoord.Server;
 using StreamCoord.TestSupport;
 using StreamCoord.TestSupport.Databases;
@@ -64,6 +66,45 @@ public sealed class QuorumClusterTests : IAsyncDisposable
         await AssertRefusedAsync("topics create wide --replication-factor 4", "there are 3 nodes");
         await _cluster.StartAsync(3);
         await AssertIntactAsync();
+    }
+
+    [Fact]
+    public async Task OneCommand_FinishesGrowingToThree_AndOneShrinksToTwo()
+    {
+        _cluster.Settings.Remove("Cluster:Nodes");
+        await _cluster.StartAsync(1);
+        await RunAsync("topics create orders --partitions 3", 1);
+        await Poll.UntilAsync(() => TryWriteAsync(1));
+        await _cluster.StopAsync(1);
+        _cluster.Settings["Cluster:Nodes"] = _cluster.Nodes;
+        await _cluster.StartAsync(1, 2, 3);
+        await _cluster.AwaitHealthyAsync(2);
+        await AwaitStatusAsync("1 topic has a single replica; healing and balancing are off; writes wait");
+        Assert.Contains("streamcoord cluster grow", (await _cluster.RunAsync(2, "problems")).Out);
+
+        Assert.Contains("is majority, and the balancing mode continuous", await RunUnderLoadAsync("cluster grow"));
+
+        await AwaitPartitionsAsync(all => all.DistinctBy(each => each.Leader).Count() == 3 && all.All(each => each.LaggingMax == 1));
+        await Poll.ForAsync(() => _cluster.RunAsync(2, "problems"), listed => !listed.Out.Contains("cluster grow"));
+
+        await AssertRefusedAsync("cluster remove 3", "3 of orders, ");
+        Assert.Contains("Nothing was changed", (await Tool.AnswerAsync(_cluster.Server(2).HttpAddress, "cluster remove 3", 'n')).Error);
+        await RunUnderLoadAsync("cluster remove 3 --lower-replication");
+        await _cluster.StopAsync(3);
+        Assert.Contains("Node 3 is removed", await RunAsync("cluster remove 3"));
+        await AwaitPartitionsAsync(all => all.All(each => each.Replicas.Count == 2));
+        await Poll.UntilAsync(() => TryWriteAsync(2));
+        await _cluster.AwaitHealthyAsync(2);
+        Assert.Empty(_acknowledged.Except((await RunAsync("consume orders --from-beginning --exit")).Split('\n')));
+
+        async Task AwaitPartitionsAsync(Func<IReadOnlyList<PartitionSummary>, bool> holds)
+        {
+            using var api = new ApiClient(_cluster.Server(2).HttpAddress, new SocketsHttpHandler());
+            await Poll.ForAsync(
+                () => api.GetAsync<Page<PartitionSummary>>("/v1/topics/orders/partitions", Cancelled),
+                page => holds(page.Items)
+            );
+        }
     }
 
     [Fact]

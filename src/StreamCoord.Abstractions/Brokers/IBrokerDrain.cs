@@ -9,6 +9,9 @@ public interface IBrokerDrain
     /// shutdown to remove that.
     /// </summary>
     Task<DrainReply> DrainAsync(NodeId broker);
+
+    /// <summary>Like <see cref="DrainAsync"/>, but a partition that already uses all live brokers loses its replica on this one.</summary>
+    Task<DrainReply> ShrinkAsync(NodeId broker) => DrainAsync(broker);
 }
 
 /// <summary>The progress of draining a broker. Immutable.</summary>

@@ -80,6 +80,10 @@ internal static class ClusterCommands
             : null;
         var status = new Status(brokers.FirstOrDefault()?.ClusterId, loads, partitions.Count, offline, underReplicated, quorum?.Summary);
         call.Print(status, () => Print(call.Out, status));
+        if (brokers.Length > 1 && partitions.Count(partition => !partition.Brokers.Skip(1).Any()) is > 0 and var single)
+        {
+            await call.Terminal.Error.WriteLineAsync($"Partitions with one replica, whose broker must not fail: {single}.");
+        }
         if (
             await TryReadAsync(call, "/v1/me?topic=*") is { } me
             && JsonSerializer.Deserialize(me, ApiJson.Default.Identity) is { IsAuthorizationEnabled: true } caller

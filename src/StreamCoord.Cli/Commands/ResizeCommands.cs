@@ -1,6 +1,8 @@
 using System.CommandLine;
+using System.Text.Json.Nodes;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
+using StreamCoord.Topics;
 
 namespace StreamCoord.Cli.Commands;
 
@@ -8,18 +10,27 @@ namespace StreamCoord.Cli.Commands;
 internal static class ResizeCommands
 {
     private const int SuccessorPollsMax = 7;
+    private const short GrownFactor = 3;
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
     private static readonly Argument<int> Node = new("node") { Description = "The node id." };
     private static readonly Argument<int> Successor = new("new") { Description = "The id of the running node that replaces it." };
     private static readonly Argument<short> Factor = new("factor") { Description = "The minimum number of replicas." };
+    private static readonly Option<bool> LowerReplication = new("--lower-replication")
+    {
+        Description = "Drop the replicas that no other silo can take, without asking.",
+    };
 
     public static IEnumerable<(Command, CommandLine.CommandAction)> All() =>
         [
             (new Command("add", "Make a running silo a voter of the quorum.") { Node }, AddAsync),
-            (new Command("remove", "Move all replicas off a running or dead silo, and take away its vote.") { Node }, RemoveAsync),
+            (
+                new Command("remove", "Move all replicas off a running or dead silo, and take away its vote.") { Node, LowerReplication },
+                RemoveAsync
+            ),
             (new Command("replace", "Give a silo's vote to another silo, and remove it.") { Node, Successor }, ReplaceAsync),
             (new Command("replicate", "Add replicas to all topics that have fewer, and wait for them.") { Factor }, ReplicateAsync),
+            (new Command("grow", "Finish growing from one silo: three replicas, majority commit, healing and balancing."), GrowAsync),
         ];
 
     private static async Task<int> AddAsync(Invocation call)
@@ -73,7 +84,7 @@ internal static class ResizeCommands
         while (true)
         {
             isRunning = await IsRunningAsync(call, node);
-            await ReassignAsync<DrainProgress>(call, $"/v1/brokers/{node}/drain", progress => progress.PartitionsLeft);
+            await DrainAsync(call, node);
             quorum = quorum is null ? null : await ChangeVoteAsync(call, HttpMethod.Delete, node);
             if (isRunning || quorum?.HasMember(node) != true)
             {
@@ -95,10 +106,72 @@ internal static class ResizeCommands
         return ExitCodes.Done;
     }
 
+    private static async Task DrainAsync(Invocation call, int node)
+    {
+        string path = $"/v1/brokers/{node}/drain";
+        try
+        {
+            await ReassignAsync<DrainProgress>(call, path, progress => progress.PartitionsLeft);
+        }
+        catch (CliException refusal)
+            when (refusal.Message.StartsWith(ErrorCode.InvalidReplicationFactor.WireName(), StringComparison.Ordinal)
+                && (call.Value(LowerReplication) || call.Terminal.ReadKey is not null)
+            )
+        {
+            const string Effect =
+                "These partitions lose a replica, so the failure of another silo can stop their writes. "
+                + "New topics may need a lower default.replication.factor.";
+            if (
+                !call.Value(LowerReplication)
+                && !await call.Terminal.ConfirmAsync($"{refusal.Message}{call.Out.NewLine}{Effect}", call.Stop)
+            )
+            {
+                throw new CliException(ExitCodes.Refused, "Nothing was changed.");
+            }
+            await ReassignAsync<DrainProgress>(call, $"{path}?lower_replication=true", progress => progress.PartitionsLeft);
+        }
+    }
+
+    // The settings come last, because the problem that names this command is listed until they are made.
+    private static async Task<int> GrowAsync(Invocation call)
+    {
+        const string RulePath = $"/broker-configs/{TopicConfigs.CommitRule}";
+        await RaiseFactorAsync(call, GrownFactor);
+        string? rule = (await call.Gateway.FindAsync<KafkaConfig>(await call.ClusterPathAsync(RulePath), call.Stop))?.Value;
+        if (rule is null)
+        {
+            rule = CommitRules.Majority;
+            await call.SendClusterAsync(HttpMethod.Put, RulePath, new JsonObject { ["value"] = rule });
+        }
+        BalanceSummary balance = await call.Gateway.GetAsync<BalanceSummary>("/v1/balance", call.Stop);
+        if (balance.Mode == "off")
+        {
+            balance = await call.Gateway.SendAsync<BalanceSummary>(
+                HttpMethod.Post,
+                "/v1/balance:configure?mode=continuous",
+                null,
+                call.Stop
+            );
+        }
+        call.Print(
+            new
+            {
+                Factor = GrownFactor,
+                CommitRule = rule,
+                BalanceMode = balance.Mode,
+            },
+            $"Every topic has at least {GrownFactor} replicas. The commit rule is {rule}, and the balancing mode {balance.Mode}."
+        );
+        return ExitCodes.Done;
+    }
+
+    private static Task RaiseFactorAsync(Invocation call, short factor) =>
+        ReassignAsync<ReplicationProgress>(call, $"/v1/topics:replicate?factor={factor}", progress => progress.PartitionsLeft);
+
     private static async Task<int> ReplicateAsync(Invocation call)
     {
         short factor = call.Value(Factor);
-        await ReassignAsync<ReplicationProgress>(call, $"/v1/topics:replicate?factor={factor}", progress => progress.PartitionsLeft);
+        await RaiseFactorAsync(call, factor);
         call.Print(new { factor }, $"Every topic has at least {Counted.Of(factor, "replica")}.");
         return ExitCodes.Done;
     }

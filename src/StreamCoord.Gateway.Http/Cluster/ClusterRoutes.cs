@@ -73,6 +73,7 @@ internal static class ClusterRoutes
             "Brokers",
             "Move all replicas off a broker; repeat to see progress",
             new ClusterNeeds(AclOperation.Alter),
+            new ApiParameter("lower_replication", "query", "true to drop the replicas that no other broker can take."),
             Drained
         );
         routes.MapModel(

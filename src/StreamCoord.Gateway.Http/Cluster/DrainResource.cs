@@ -9,7 +9,8 @@ internal sealed class DrainResource(IBrokerDrain drain)
     public async Task<DrainProgress> PostAsync(HttpContext context)
     {
         NodeId broker = RequestParameters.Broker(context);
-        DrainReply reply = await drain.DrainAsync(broker);
+        bool lowersFactor = RequestParameters.Choice(context, "lower_replication", "false", "true") == "true";
+        DrainReply reply = await (lowersFactor ? drain.ShrinkAsync(broker) : drain.DrainAsync(broker));
         if (reply.Error != ErrorCode.None)
         {
             throw new RequestException(GatewayErrors.Of(reply.Error, reply.Message));

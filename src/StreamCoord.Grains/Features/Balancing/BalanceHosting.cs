@@ -20,6 +20,8 @@ internal static class BalanceHosting
         silo.Services.AddSingleton<IBalancer, Balancer>();
         silo.Services.AddParticipant<BalanceJob>();
         silo.Services.AddSingleton<IProblemSource>(services => services.GetRequiredService<BalanceJob>());
+        silo.Services.AddParticipant<GrowthProblems>();
+        silo.Services.AddSingleton<IProblemSource>(services => services.GetRequiredService<GrowthProblems>());
         return silo;
     }
 }

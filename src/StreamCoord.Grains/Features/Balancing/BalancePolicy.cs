@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Json;
 using System.Text.Json.Serialization;
 using StreamCoord.Brokers;
 using StreamCoord.Grains.Brokers;
@@ -26,6 +27,10 @@ internal sealed record BalancePolicy
 
     /// <summary>Increases with every change, so that the controller knows when to plan again.</summary>
     public int Revision { get; init; }
+
+    /// <summary>The fields of a later version, which a change must keep.</summary>
+    [JsonExtensionData]
+    public Dictionary<string, JsonElement>? Unknown { get; init; }
 
     internal bool IsWorking => Mode != BalanceMode.Off && !IsPaused;
 
@@ -55,6 +60,10 @@ internal sealed class BalancePolicyStore(ServiceTree tree, ClusterIdentity ident
             BytesPerSecond = stored.BytesPerSecond ?? options.BytesPerSecond,
         };
     }
+
+    /// <summary>Whether the mode is off only because the cluster was not created as one, and no operator has chosen a mode.</summary>
+    public async Task<bool> IsOffByDefaultAsync() =>
+        options.Mode is null && !await IsNewClusterAsync() && (await Open().ReadAsync())?.Mode is null;
 
     /// <summary>Applies an idempotent change. Durable on completion.</summary>
     /// <exception cref="TreeRefusedException">The znode could not be written.</exception>

@@ -7,6 +7,7 @@ using StreamCoord.Grains.InternalLogs;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Placement;
 using StreamCoord.Grains.Topics;
+using StreamCoord.Topics;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Grains.Balancing;
@@ -20,12 +21,20 @@ internal sealed class BrokerDrain(
     ICoordination tree,
     InternalTopics internalTopics,
     IClusterManifestProvider manifests,
+    ITopicNames names,
     BalancePolicyStore? policies = null,
     IEventLog? events = null
 ) : IBrokerDrain
 {
+    private const int NamedMax = 10;
+
     /// <inheritdoc/>
-    public async Task<DrainReply> DrainAsync(NodeId broker)
+    public Task<DrainReply> DrainAsync(NodeId broker) => DrainAsync(broker, lowersFactor: false);
+
+    /// <inheritdoc/>
+    public Task<DrainReply> ShrinkAsync(NodeId broker) => DrainAsync(broker, lowersFactor: true);
+
+    private async Task<DrainReply> DrainAsync(NodeId broker, bool lowersFactor)
     {
         NodeId[] alive = [.. nodes.Alive.Select(replica => replica.Node)];
         NodeId[] withJournals = [.. nodes.WithGrain(manifests, NodeFiguresGrain.TypeName)];
@@ -41,8 +50,9 @@ internal sealed class BrokerDrain(
             {
                 return new DrainReply(
                     ErrorCode.InvalidReplicationFactor,
-                    $"Broker {broker} has partitions that already use all live brokers ({string.Join(", ", alive)}). "
-                        + $"Start another broker, or lower their replication factor first.",
+                    $"Broker {broker} has partitions that already use all live brokers ({string.Join(", ", alive)}): "
+                        + $"{Name(DrainPlan.FindCrowded(rows, broker, alive))}. "
+                        + $"Start another broker, or let 'streamcoord cluster remove {broker} --lower-replication' drop these replicas.",
                     0
                 );
             }
@@ -83,9 +93,25 @@ internal sealed class BrokerDrain(
             IReadOnlyList<LeadershipRow> rows,
             IEnumerable<NodeId> hosts
         ) =>
-            DrainPlan.Make(rows, broker, [.. hosts.Select(node => new PlacedNode(node, brokers.Find(node)?.Rack))], (node, topic) =>
-                withJournals.Contains(node) || !internalTopics.IsJournal(topic)
+            DrainPlan.Make(
+                rows,
+                broker,
+                [.. hosts.Select(node => new PlacedNode(node, brokers.Find(node)?.Rack))],
+                (node, topic) => withJournals.Contains(node) || !internalTopics.IsJournal(topic),
+                lowersFactor
             );
+    }
+
+    private string Name(IEnumerable<LeadershipRow> rows)
+    {
+        string[] topics =
+        [
+            .. from row in rows
+            group row by names.FindName(row.TopicId) ?? $"{row.TopicId}" into topic
+            orderby TopicName.IsInternal(topic.Key), topic.Key
+            select topic.Count() == 1 ? $"{topic.Key}-{topic.First().Partition}" : $"{topic.Count()} of {topic.Key}",
+        ];
+        return string.Join(", ", topics.Take(NamedMax)) + (topics.Length > NamedMax ? ", and those of further topics" : "");
     }
 
     // The mark keeps the balancer from filling the broker again. It goes with the broker, so that a later silo can reuse the id.

@@ -5,10 +5,11 @@ using StreamCoord.Grains.InternalLogs;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Placement;
 using StreamCoord.Grains.Topics;
+using StreamCoord.Topics;
 
 namespace StreamCoord.Grains.Balancing;
 
-/// <summary>Adds replicas by reassignment. Stateless and thread-safe.</summary>
+/// <summary>Adds replicas by reassignment, and then lets the preferred ones lead. Stateless and thread-safe.</summary>
 internal sealed class ReplicaIncrease(
     ILeadershipTable table,
     ReplicaMoves moves,
@@ -18,6 +19,9 @@ internal sealed class ReplicaIncrease(
     IEventLog? events = null
 ) : IReplicaIncrease
 {
+    // Keeps one call short. The caller repeats it.
+    private const int ElectionsMax = 32;
+
     public async Task<ReplicaIncreaseReply> RaiseToAsync(short factor)
     {
         PlacedNode[] live = places.LivePlaces;
@@ -43,7 +47,8 @@ internal sealed class ReplicaIncrease(
                     after: $"factor={factor}, reassigned partitions={plan.Count}"
                 );
             }
-            return new ReplicaIncreaseReply(ErrorCode.None, null, plan.Count + rows.Count(row => row.Assignment.IsMoving));
+            int left = plan.Count + rows.Count(row => row.Assignment.IsMoving);
+            return new ReplicaIncreaseReply(ErrorCode.None, null, left > 0 ? left : await SpreadLeadersAsync(rows));
         }
         catch (DbException failure)
         {
@@ -53,5 +58,15 @@ internal sealed class ReplicaIncrease(
                 0
             );
         }
+    }
+
+    // A reassignment keeps its leader. Returns how many partitions were not tried. If none moves, the periodic election takes over.
+    private async Task<int> SpreadLeadersAsync(LeadershipRow[] rows)
+    {
+        LeadershipRow[] due = Array.FindAll(rows, row => row.LeaderNode is { } leader && leader != row.Replicas[0]);
+        TopicReply?[] refusals = await Task.WhenAll(
+            due.Take(ElectionsMax).Select(row => moves.ElectPreferredAsync(row.TopicId, row.Partition))
+        );
+        return refusals.Contains(null) ? due.Length - refusals.Length : 0;
     }
 }

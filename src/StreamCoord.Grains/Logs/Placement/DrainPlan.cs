@@ -12,11 +12,13 @@ internal static class DrainPlan
     /// <param name="node">The node to drain.</param>
     /// <param name="alive">The live nodes.</param>
     /// <param name="canServe">False if the node runs a version that cannot serve the topic. Null if all nodes can.</param>
+    /// <param name="lowersFactor">Whether a partition without another node to go to keeps only its other replicas, if one is live.</param>
     public static IReadOnlyList<(LeadershipRow Row, IReadOnlyList<NodeId> Target)>? Make(
         IReadOnlyCollection<LeadershipRow> rows,
         NodeId node,
         IReadOnlyCollection<PlacedNode> alive,
-        Func<NodeId, TopicId, bool>? canServe = null
+        Func<NodeId, TopicId, bool>? canServe = null,
+        bool lowersFactor = false
     )
     {
         canServe ??= (_, _) => true;
@@ -38,7 +40,12 @@ internal static class DrainPlan
             }
             if (planner.Choose(kept, other => canServe(other, row.TopicId)) is not { } found)
             {
-                return null;
+                if (!lowersFactor || !live.Overlaps(kept))
+                {
+                    return null;
+                }
+                plan.Add((row, kept));
+                continue;
             }
             if (!canServe(found, row.TopicId) && live.Overlaps(kept))
             {
@@ -51,6 +58,10 @@ internal static class DrainPlan
         }
         return plan;
     }
+
+    /// <summary>Returns the partitions of the node that already use all other live nodes.</summary>
+    public static IEnumerable<LeadershipRow> FindCrowded(IEnumerable<LeadershipRow> rows, NodeId node, IReadOnlyCollection<NodeId> alive) =>
+        rows.Where(row => !IsOfTree(row) && row.Assignment.Target.Contains(node) && alive.All(row.Assignment.Target.Contains));
 
     /// <summary>Counts the partitions that still have to move off the node.</summary>
     public static int CountLeft(IEnumerable<LeadershipRow> rows, NodeId node, IReadOnlyCollection<NodeId> alive) =>
