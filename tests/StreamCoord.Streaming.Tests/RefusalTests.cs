@@ -44,7 +44,7 @@ public sealed class RefusalTests(TopicsFixture topics)
         Assert.Contains("for stream shared/types cannot be written as JSON", type.Message);
 
         ArgumentException lossy = await Assert.ThrowsAsync<ArgumentException>(() =>
-            topics.App.Stream<(int, object)>(TopicsFixture.Topic, "types").OnNextAsync((1, Guid.Empty))
+            topics.App.Stream<(int, object)>(TopicsFixture.Topic, "pairs").OnNextAsync((1, Guid.Empty))
         );
 
         Assert.Contains(".Item2 is a Guid, and would be read as a JsonElement", lossy.Message);

@@ -203,6 +203,8 @@ public sealed class ObjectJsonTests
     {
         private int _count;
 
+        public int Read() => _count;
+
         public Tally Add()
         {
             _count++;

@@ -80,12 +80,13 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain,
                         );
                     }
                 }
-                return await log.ReadAsync(
+                FetchReply reply = await log.ReadAsync(
                     request.From,
                     request.MaxBytes,
                     request.Isolation,
                     request.BatchBytesMax == 0 ? int.MaxValue : request.BatchBytesMax
                 );
+                return reply with { TopicId = replica.TopicId };
             },
             leader => leader.Fetch(request),
             PartitionFailures.RefuseFetch
