@@ -111,7 +111,7 @@ internal sealed class GroupReader(IGrainFactory grains, PartitionReads reads)
             [
                 .. group.Members.Select(each => new GroupMemberView(
                     each.MemberId,
-                    null,
+                    each.Member.InstanceId,
                     each.Member.ClientId,
                     [.. each.Tasks.SelectMany(task => group.Tasks.GetValueOrDefault(task, []))]
                 )
