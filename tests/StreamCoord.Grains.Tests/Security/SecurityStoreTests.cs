@@ -1,5 +1,4 @@
 using Microsoft.Extensions.DependencyInjection;
-using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Security;
 using StreamCoord.Grains.Tests.Storage;
 using StreamCoord.Grains.Tests.Topics;
@@ -22,7 +21,7 @@ public sealed class SecurityStoreTests : IAsyncLifetime
 
     private ISecurityStore Store => _silo.Services.GetRequiredService<ISecurityStore>();
 
-    private IEnumerable<ClusterProblem> Problems => _silo.Services.GetServices<IProblemSource>().OfType<AclProblems>().Single().Problems;
+    private IEnumerable<ClusterProblem> Problems => ActivatorUtilities.CreateInstance<AclProblems>(_silo.Services).Problems;
 
     public async ValueTask InitializeAsync()
     {
