@@ -190,14 +190,20 @@ internal sealed class ClassicGuests(string groupId, GroupOptions options, Consum
         return generation == current ? null : _refusals.OldGeneration(generation, current);
     }
 
-    // Any of the member's protocols may have been selected before the group was upgraded.
+    // A member that was upgraded during a rebalance may name a protocol that the classic group has not stored. It must rejoin, but
+    // clients treat a mismatch as fatal. Only an upgrade makes a member's two epochs equal.
     private GroupReply? CheckProtocol(SyncGroupRequest request)
     {
         ClassicTraits member = members.Find(request.MemberId)!.Classic!;
-        return
-            request.ProtocolType is null or ConsumerProtocol.ProtocolType
-            && (request.ProtocolName is null || member.Knows(request.ProtocolName))
-            ? null
+        bool isConsumer = request.ProtocolType is null or ConsumerProtocol.ProtocolType;
+        if (isConsumer && (request.ProtocolName is null || member.Knows(request.ProtocolName)))
+        {
+            return null;
+        }
+        MemberProgress progress = members.State.ProgressOf(request.MemberId);
+        bool wasRebalancing = progress.PreviousEpoch == progress.Epoch && progress.State != MemberState.Stable;
+        return isConsumer && wasRebalancing
+            ? _refusals.Rebalancing
             : _refusals.OtherProtocol(ConsumerProtocol.ProtocolType, member.Protocol);
     }
 

@@ -85,7 +85,10 @@ public static class GroupUpgrade
         {
             // The member may not yet have revoked partitions that it owned when it joined and was not assigned again.
             PartitionSet revoking = image.IdsOf(said.Owned).Where(held.Add);
-            MemberState state = revoking.Count > 0 ? MemberState.Unrevoked : MemberState.Stable;
+            MemberState state =
+                revoking.Count > 0 ? MemberState.Unrevoked
+                : group.State == GroupState.PreparingRebalance ? MemberState.Unreleased
+                : MemberState.Stable;
             made.Add(new SubscriptionChange(member.MemberId, Subscription(member, said)));
             made.Add(new TargetChange(member.MemberId, partitions));
             assigned.Add(new ProgressChange(member.MemberId, new MemberProgress(epoch, epoch, state, partitions, revoking)));

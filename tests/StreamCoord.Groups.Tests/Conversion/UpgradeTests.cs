@@ -129,6 +129,23 @@ public sealed class UpgradeTests
         Assert.Equal(ErrorCode.None, group.JoinConsumer().Error);
     }
 
+    [Theory]
+    [InlineData(false, ErrorCode.InconsistentGroupProtocol)]
+    [InlineData(true, ErrorCode.RebalanceInProgress)]
+    public void ASyncWithAnotherProtocol_IsFatal_UnlessTheGroupWasRebalancing(bool wasRebalancing, ErrorCode expected)
+    {
+        var group = new MixedHarness();
+        (JoinGroupReply first, JoinGroupReply second) = group.FormTwo();
+        if (wasRebalancing)
+        {
+            group.Leave(second.MemberId);
+        }
+        group.JoinConsumer();
+        group.Restart();
+
+        Assert.Equal(expected, group.Sync(first with { ProtocolName = "other" }).Error);
+    }
+
     [Fact]
     public void TooManyMembers_AreRefused()
     {
