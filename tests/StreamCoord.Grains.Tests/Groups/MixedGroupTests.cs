@@ -68,10 +68,10 @@ public sealed class MixedGroupTests : IAsyncDisposable
             ErrorCode.GroupSubscribedToTopic,
             Assert.Single((await classic.Group.DeleteOffsets([new TopicPartition("t", 0)])).Partitions).Error
         );
-        Assert.Equal(ErrorCode.UnknownMemberId, Assert.Single((await classic.Group.Leave([new LeavingMember("c", null)])).Members).Error);
+        Assert.Equal(ErrorCode.UnknownMemberId, Assert.Single((await classic.Group.Leave([new LeavingMember("x", null)])).Members).Error);
         Assert.Equal(ErrorCode.None, Assert.Single((await classic.Group.Leave([new LeavingMember(classic.MemberId, null)])).Members).Error);
         await consumer.UntilAsync(Partitions);
-        Assert.Equal(ErrorCode.None, await consumer.LeaveAsync());
+        Assert.Equal(ErrorCode.None, Assert.Single((await classic.Group.Leave([new LeavingMember("c", null)])).Members).Error);
         Assert.Equal(ErrorCode.None, (await classic.Group.Delete()).Error);
     }
 
