@@ -22,6 +22,29 @@ public sealed class TopicIdentityTests(SiloFixture fixture) : TopicTests(fixture
     }
 
     [Fact]
+    public async Task OffsetDelete_NamesTheTopicsAndPartitionsThatDoNotExist()
+    {
+        string group = $"group-of-{TopicName}";
+        await CommitAsync(group);
+        var request = new OffsetDeleteRequest
+        {
+            GroupId = group,
+            Topics =
+            [
+                new() { Name = TopicName, Partitions = [new(), new() { PartitionIndex = 7 }] },
+                new() { Name = $"no-{TopicName}", Partitions = [new()] },
+            ],
+        };
+
+        OffsetDeleteResponse response = await Client.AskAsync<OffsetDeleteRequest, OffsetDeleteResponse>(request, 0);
+
+        Assert.Equal(
+            [ErrorCode.None, ErrorCode.UnknownTopicOrPartition, ErrorCode.UnknownTopicOrPartition],
+            response.Topics.SelectMany(topic => topic.Partitions).Select(partition => (ErrorCode)partition.ErrorCode)
+        );
+    }
+
+    [Fact]
     public async Task Delete_NamesATopicOnce()
     {
         Guid topicId = (await FindAsync(TopicName, default, 12)).TopicId;

@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Brokers;
 using StreamCoord.Grains.Groups;
 using StreamCoord.Grains.Replicas;
+using StreamCoord.Grains.Shares;
 using StreamCoord.Grains.Tests.Groups;
 using StreamCoord.Grains.Tests.ZNodes;
 using StreamCoord.Groups;
@@ -40,6 +41,40 @@ public sealed class InvalidSettingsTests
         Assert.Empty(silo.FindProblems(Ignored));
 
         IGroupConfigGrain Config() => silo.Grains.GetGrain<IGroupConfigGrain>("q");
+    }
+
+    [Fact]
+    public async Task AClientsValidWrite_BecomesTheLastValidSettings()
+    {
+        await using TreeSilo silo = await GroupSilo.StartAsync();
+        IGroupConfigGrain config = silo.Grains.GetGrain<IGroupConfigGrain>("q");
+        await config.Alter([new(ShareConfigs.OffsetReset, "latest")], validateOnly: false);
+        ZNodeReply written = await silo.MustAsync(new SetDataOperation("/config/groups/q", Json((ShareConfigs.OffsetReset, "earliest"))));
+        await Poll.UntilAsync(async () =>
+            (await silo.MustAsync(new ExistsOperation("/streamcoord/config/groups/q"))).Stat?.Mzxid > written.Zxid
+        );
+
+        await silo.MustAsync(new SetDataOperation("/config/groups/q", "?"u8.ToArray()));
+
+        Assert.Equal("earliest", (await config.Describe()).Configs[ShareConfigs.OffsetReset]);
+    }
+
+    [Fact]
+    public async Task AQueueWithoutValidSettings_KeepsItsJobs_AndIsNotServed()
+    {
+        await using TreeSilo silo = await GroupSilo.StartAsync(builder => builder.AddShares());
+        TopicId topicId = await CreateWithOldRecordAsync(silo);
+        IShareStore store = silo.Services.GetRequiredService<IShareStore>();
+        Assert.Null((await OpenAsync()).Message);
+        await silo.MustAsync(new CreateOperation("/config/groups", null, AclEntry.ReadOnly), ZNodeCaller.Service);
+
+        await silo.MustAsync(new CreateOperation("/config/groups/q", "?"u8.ToArray(), AclEntry.Open), ZNodeCaller.Service);
+
+        Assert.StartsWith("Group 'q' waits until its settings are corrected", (await OpenAsync()).Message, StringComparison.Ordinal);
+        Assert.Equal(1, await CountAfterRetentionAsync(silo, topicId));
+        Assert.Equal("q", Assert.Single(silo.FindProblems(Unreadable)).Subject);
+
+        Task<OpenedShare> OpenAsync() => store.OpenAsync("q", new("t", topicId, 0), Guid.NewGuid(), start: 0);
     }
 
     [Fact]

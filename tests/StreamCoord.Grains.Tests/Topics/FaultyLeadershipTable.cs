@@ -5,6 +5,11 @@ namespace StreamCoord.Grains.Tests.Topics;
 /// <summary>A leadership table that applies a <see cref="FaultPlan"/> to creations and deletions.</summary>
 internal sealed class FaultyLeadershipTable(LeadershipTable table, FaultPlan faults) : ILeadershipTable
 {
+    private Func<Task>? _afterFind;
+
+    /// <summary>Runs a step between the next read of one row and its response.</summary>
+    public void AfterNextFind(Func<Task> step) => _afterFind = step;
+
     public Task CreateAsync(TopicId topicId, int firstPartition, IReadOnlyList<PartitionReplicas> partitions) =>
         topicId == TreePartition.TopicId
             ? table.CreateAsync(topicId, firstPartition, partitions)
@@ -14,7 +19,12 @@ internal sealed class FaultyLeadershipTable(LeadershipTable table, FaultPlan fau
 
     public Task<IReadOnlyList<LeadershipRow>> ReadAsync(TopicId topicId) => table.ReadAsync(topicId);
 
-    public Task<LeadershipRow?> FindAsync(TopicId topicId, int partition) => table.FindAsync(topicId, partition);
+    public async Task<LeadershipRow?> FindAsync(TopicId topicId, int partition)
+    {
+        LeadershipRow? row = await table.FindAsync(topicId, partition);
+        await (Interlocked.Exchange(ref _afterFind, null)?.Invoke() ?? Task.CompletedTask);
+        return row;
+    }
 
     public Task<IReadOnlyList<LeadershipRow>> ReadAllAsync() => table.ReadAllAsync();
 
