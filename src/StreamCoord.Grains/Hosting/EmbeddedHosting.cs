@@ -27,6 +27,7 @@ internal static class EmbeddedHosting
         services.AddSingleton<IPlacementStrategyResolver>(provider => provider.GetRequiredService<NodeGrains>());
         silo.AddGrainService<NodeClaimService>();
         services.AddPlacementDirector<NodePlacement, NodePlacementDirector>();
+        EmptyGrainDirectory.AddTo(services);
         ReadyPlacementResolver.Register(services);
         silo.AddGrainService<ReplicaService>();
         services.AddPlacementDirector<SiloLocalPlacement, SiloLocalPlacementDirector>();

@@ -30,6 +30,7 @@ internal static class ReplicaHosting
         });
         services.AddSingleton<IHostedService, EarlyHandOver>();
         services.AddPlacementDirector<NodePlacement, NodePlacementDirector>();
+        EmptyGrainDirectory.AddTo(services);
         ReadyPlacementResolver.Register(services);
         silo.AddGrainService<ReplicaService>();
         PooledPushCodec.Register(services);
