@@ -594,7 +594,7 @@ public sealed partial class PartitionLog
     /// <summary>Returns the topic and partition as Kafka writes them, or null if the topic's name is unknown.</summary>
     internal Func<string?>? FindName { get; init; }
 
-    /// <summary>True for an internal topic. Its writer decides from what it has read in one epoch, so every append must name that.</summary>
+    /// <summary>True for an internal topic. Its writer acts on what it has read in one epoch, so each append must name that.</summary>
     internal bool RequiresEpoch { get; init; }
 
     /// <inheritdoc cref="LogManager.FindHolds"/>

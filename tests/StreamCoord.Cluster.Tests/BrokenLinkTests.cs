@@ -54,7 +54,8 @@ public sealed class BrokenLinkTests(SharedCluster shared, ITestOutputHelper outp
         } while (cut.Elapsed < CutTime);
 
         output.WriteLine(
-            $"{topic}: the first clients took {rounds[0].TotalSeconds:0.0} s, and the slowest of {rounds.Count} rounds {rounds.Max().TotalSeconds:0.0} s."
+            $"{topic}: the first clients took {rounds[0].TotalSeconds:0.0} s, "
+                + $"and the slowest of {rounds.Count} rounds {rounds.Max().TotalSeconds:0.0} s."
         );
         await cluster.AwaitWholeAsync();
         await TestCluster.AwaitAnswerAsync(cluster.Node(from), "/health/problems", "cannot connect to broker");

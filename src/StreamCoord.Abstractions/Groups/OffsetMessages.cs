@@ -11,7 +11,12 @@ public sealed record OffsetToCommit(
     [property: Id(1)] Offset Offset,
     [property: Id(2)] LeaderEpoch LeaderEpoch,
     [property: Id(3)] string? Metadata
-);
+)
+{
+    /// <summary>The topic that was read, if known. Once it is deleted, the offset gets <see cref="ErrorCode.UnknownTopicId"/>.</summary>
+    [Id(4)]
+    public TopicId? TopicId { get; init; }
+}
 
 /// <summary>Commits offsets (Kafka's OffsetCommit).</summary>
 /// <param name="GenerationId">

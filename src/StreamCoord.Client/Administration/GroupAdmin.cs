@@ -68,12 +68,24 @@ public sealed class GroupAdmin
     }
 
     /// <summary>Commits offsets for an empty group. Its consumers will start at these offsets.</summary>
+    /// <remarks>The offsets may be from another topic of that name, such as the source of a mirror.</remarks>
     /// <exception cref="StreamCoordException">The group has members, or a partition does not exist.</exception>
     public Task SetOffsetsAsync(string groupId, IReadOnlyList<OffsetToCommit> offsets, CancellationToken cancellationToken = default) =>
         ChangeOffsetsAsync(
             groupId,
             group =>
-                group.CommitOffsets(new CommitOffsetsRequest(CommitOffsetsRequest.NoGeneration, "", null, -1, offsets) { IsReset = true }),
+                group.CommitOffsets(
+                    new CommitOffsetsRequest(
+                        CommitOffsetsRequest.NoGeneration,
+                        "",
+                        null,
+                        -1,
+                        [.. offsets.Select(offset => offset with { TopicId = null })]
+                    )
+                    {
+                        IsReset = true,
+                    }
+                ),
             cancellationToken
         );
 

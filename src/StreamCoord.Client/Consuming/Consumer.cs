@@ -53,11 +53,7 @@ public sealed class Consumer : IAsyncDisposable
     /// store offsets externally.
     /// </summary>
     public IReadOnlyList<OffsetToCommit> Positions =>
-        [
-            .. _cursors
-                .All.Where(cursor => cursor.Next != Offset.None)
-                .Select(cursor => new OffsetToCommit(cursor.Partition, cursor.Next, cursor.Epoch, null)),
-        ];
+        [.. _cursors.All.Where(cursor => cursor.Next != Offset.None).Select(cursor => cursor.ToCommit(onlyProcessed: false))];
 
     /// <summary>The consumer's identity in its group.</summary>
     /// <exception cref="InvalidOperationException">The consumer has no group.</exception>

@@ -101,7 +101,7 @@ internal sealed class ConsumerCursors(FetchLoop loop, long prefetchBytes) : IDis
         [
             .. cursors
                 .Where(cursor => cursor.Processed != Offset.None && cursor.Processed != cursor.Committed)
-                .Select(cursor => new OffsetToCommit(cursor.Partition, cursor.Processed, cursor.Epoch, null)),
+                .Select(cursor => cursor.ToCommit(onlyProcessed: true)),
         ];
 
     /// <summary>Records a successful commit.</summary>

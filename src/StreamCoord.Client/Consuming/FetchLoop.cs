@@ -112,7 +112,7 @@ internal sealed class FetchLoop(ConsumerOptions options, GrainCalls calls)
         }
         else
         {
-            cursor.Add(new Prefetched(reply.Data, reply.Aborted) { ResetTo = resetTo });
+            cursor.Add(new Prefetched(reply.Data, reply.Aborted) { ResetTo = resetTo, TopicId = reply.TopicId });
         }
         return end;
     }

@@ -102,7 +102,8 @@ internal sealed class GroupOffsets(string groupId, GrainCalls calls, IsolationLe
                 continue;
             }
             GrainCalls.Require(reply.Error, $"Group '{groupId}' rejected the offset commit. {reply.Message}");
-            foreach (PartitionOutcome outcome in reply.Partitions)
+            // The position in a deleted topic is gone with that topic.
+            foreach (PartitionOutcome outcome in reply.Partitions.Where(outcome => outcome.Error != ErrorCode.UnknownTopicId))
             {
                 GrainCalls.Require(outcome.Error, $"Group '{groupId}' rejected the offset commit for {outcome.Partition}.");
             }

@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using StreamCoord.Groups;
 
 namespace StreamCoord.Client.Consuming;
 
@@ -16,7 +17,7 @@ internal sealed class PartitionCursor(TopicPartition partition, Offset start, Pr
     /// <summary>The maximum number of buffered fetches, so that one partition cannot use all prefetch memory.</summary>
     private const int ReadyMax = 2;
 
-    // Guards _fetched, _resumed and _owed, and writes to _isPaused and _isStopped.
+    // Guards _fetched, _resumed, _owed and _topicId, and writes to _isPaused and _isStopped.
     private readonly Lock _gate = new();
 
     // Fetches waiting for the reader, oldest first. Empty once the cursor is stopped.
@@ -31,6 +32,9 @@ internal sealed class PartitionCursor(TopicPartition partition, Offset start, Pr
 
     // The number of ready tokens deferred until Resume.
     private int _owed;
+
+    // The topic that the position is in; null until the reader has taken a fetch.
+    private TopicId? _topicId;
 
     // The four offsets are accessed with Volatile, without the lock.
     private long _next = start.Value;
@@ -86,6 +90,15 @@ internal sealed class PartitionCursor(TopicPartition partition, Offset start, Pr
     /// <summary>Whether records may be returned to the reader.</summary>
     public bool MayGive => !Volatile.Read(ref _isPaused) && !Volatile.Read(ref _isStopped);
 
+    /// <summary>Returns <see cref="Processed"/> or <see cref="Next"/>, together with the topic that it belongs to.</summary>
+    public OffsetToCommit ToCommit(bool onlyProcessed)
+    {
+        lock (_gate)
+        {
+            return new(partition, onlyProcessed ? Processed : Next, Epoch, null) { TopicId = _topicId };
+        }
+    }
+
     /// <summary>Sets the initial position chosen by the reset policy.</summary>
     public void Begin(Offset at)
     {
@@ -140,6 +153,10 @@ internal sealed class PartitionCursor(TopicPartition partition, Offset start, Pr
                 return null;
             }
             _fetched.RemoveFirst();
+            if (first.Value.TopicId is { } read && read != (_topicId ??= read))
+            {
+                (_topicId, Committed) = (read, Offset.None);
+            }
             if (first.Value.ResetTo == Offset.None)
             {
                 return first.Value;

@@ -11,6 +11,9 @@ internal sealed record Prefetched(RecordData Data, IReadOnlyList<AbortedTransact
     /// <summary>The offset that the position was reset to before this fetch; <see cref="Offset.None"/> if there was no reset.</summary>
     public Offset ResetTo { get; init; } = Offset.None;
 
+    /// <summary>The topic that the batches are from; null from an older silo.</summary>
+    public TopicId? TopicId { get; init; }
+
     /// <summary>The prefetch memory used, in bytes.</summary>
     public int SizeBytes { get; } = Data.Bytes.Length;
 }

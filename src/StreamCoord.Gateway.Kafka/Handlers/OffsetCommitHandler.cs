@@ -34,7 +34,10 @@ internal sealed class OffsetCommitHandler(IGrainFactory grains, TopicIdLookup to
                 new Offset(partition.CommittedOffset),
                 new LeaderEpoch(partition.CommittedLeaderEpoch),
                 partition.CommittedMetadata
-            ),
+            )
+            {
+                TopicId = isById ? new TopicId(topic.TopicId) : null,
+            },
         ];
         Dictionary<TopicPartition, ErrorCode> missing = await partitions.FindMissingAsync(wanted.Select(offset => offset.Partition));
         OffsetToCommit[] offsets = Array.FindAll(wanted, offset => !missing.ContainsKey(offset.Partition));

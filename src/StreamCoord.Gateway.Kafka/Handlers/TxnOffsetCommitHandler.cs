@@ -93,7 +93,10 @@ internal sealed class TxnOffsetCommitHandler(IGrainFactory grains, TopicIdLookup
                 new Offset(partition.CommittedOffset),
                 new LeaderEpoch(partition.CommittedLeaderEpoch),
                 partition.CommittedMetadata
-            ))
+            )
+            {
+                TopicId = topic.TopicId == Guid.Empty ? null : new TopicId(topic.TopicId),
+            })
         );
 
     private Task<OffsetsReply> CommitAsync(TxnOffsetCommitRequest request, OffsetToCommit[] offsets, bool enters) =>

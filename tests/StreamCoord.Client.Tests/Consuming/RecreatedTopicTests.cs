@@ -1,4 +1,5 @@
 using StreamCoord.Client.Tests.Clusters;
+using StreamCoord.Groups;
 using StreamCoord.Partitions;
 
 namespace StreamCoord.Client.Tests.Consuming;
@@ -19,6 +20,10 @@ public sealed class RecreatedTopicTests
 
         await silo.Client.Topics.DeleteAsync("orders", Stop);
         await CreateAsync("first", "second");
+        OffsetsReply stale = await silo
+            .Grains.GetGrain<IConsumerGroupGrain>("g")
+            .CommitOffsets(new(CommitOffsetsRequest.NoGeneration, "", null, -1, consumer.Positions));
+        Assert.Equal(ErrorCode.UnknownTopicId, Assert.Single(stale.Partitions).Error);
         recreated.SetResult();
 
         Assert.Equal("first", (await consumer.TakeAsync(1))[0].ValueText);

@@ -56,7 +56,10 @@ internal sealed class ConsumerState
             [
                 .. _order
                     .Where(partition => _partitions[partition] is { Position: { } position } progress && progress.Committed != position)
-                    .Select(partition => new OffsetToCommit(partition, _partitions[partition].Position!.Value, LeaderEpoch.Unknown, null)),
+                    .Select(partition => new OffsetToCommit(partition, _partitions[partition].Position!.Value, LeaderEpoch.Unknown, null)
+                    {
+                        TopicId = _partitions[partition].TopicId,
+                    }),
             ]
         );
 

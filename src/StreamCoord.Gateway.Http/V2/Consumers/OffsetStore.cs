@@ -23,7 +23,8 @@ internal sealed class OffsetStore(IConsumerGroupGrain group, ConsumerState state
         GroupMember member = Member;
         OffsetsReply reply = await group.CommitOffsets(new CommitOffsetsRequest(member.GenerationId, member.MemberId, null, -1, offsets));
         ThrowIfFailed(reply.Error, reply.Message);
-        foreach (PartitionOutcome outcome in reply.Partitions)
+        // The position in a deleted topic is gone with that topic.
+        foreach (PartitionOutcome outcome in reply.Partitions.Where(outcome => outcome.Error != ErrorCode.UnknownTopicId))
         {
             ThrowIfFailed(
                 outcome.Error,

@@ -29,10 +29,11 @@ internal sealed class ConfigProblems(ZNodeOptions options) : IProblemSource
             return;
         }
         string reason = problem.Split(" Valid names:")[0];
+        reason = reason.Length > ReasonCharsMax ? $"{reason[..ReasonCharsMax]}..." : reason;
         string znode = options.ServiceRoot.ToAbsolute(path);
         _byPath[path] = (KindOf(subject.Kind, isIncomplete) with { HasNames = subject.Kind == SubjectKinds.Cluster }).Of(
             subject.Name,
-            $"The settings in the znode {znode} are invalid: {(reason.Length > ReasonCharsMax ? $"{reason[..ReasonCharsMax]}..." : reason)} "
+            $"The settings in the znode {znode} are invalid: {reason} "
                 + (isIncomplete ? "Remove that setting, or run the version that wrote it." : "Correct the znode."),
             $"znodes get {ProblemKind.Escape(znode)}"
         );

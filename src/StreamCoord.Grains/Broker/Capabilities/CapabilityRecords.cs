@@ -26,7 +26,8 @@ internal sealed record CapabilityRecords
             ImmutableHashSet<string>? running = findRunning(node);
             if (running?.Contains(name) == false)
             {
-                return $"{use.What} needs all silos to be upgraded, but broker {node} runs an older version. Finish the upgrade, and try again.";
+                return $"{use.What} needs all silos to be upgraded, but broker {node} runs an older version. "
+                    + "Finish the upgrade, and try again.";
             }
             // Once it is in use, another use makes nothing worse for a silo that is down.
             if (running is null && !InUse.ContainsKey(name) && !Silos.GetValueOrDefault(node, Common).Contains(name))
@@ -42,6 +43,7 @@ internal sealed record CapabilityRecords
     public string? FindRefusal(ImmutableHashSet<string> own) =>
         InUse.RemoveRange(own).OrderBy(use => use.Key, StringComparer.Ordinal).ToArray() is [_, ..] lacking
             ? $"This version of StreamCoord lacks capabilities that the cluster uses: {string.Join(", ", lacking.Select(use => use.Key))}. "
-                + $"Start the newer version. To go back, end their use there, and wait a minute: {string.Join(' ', lacking.Select(use => use.Value))}"
+                + "Start the newer version. To go back, end their use there, and wait a minute: "
+                + string.Join(' ', lacking.Select(use => use.Value))
             : null;
 }

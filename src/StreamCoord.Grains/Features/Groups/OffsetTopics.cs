@@ -30,12 +30,12 @@ internal sealed class OffsetTopics(TopicImages images, TopicStore store, Leaders
         foreach (OffsetToCommit offset in request.Offsets)
         {
             string name = offset.Partition.Topic;
-            if (found.ContainsKey(name))
+            if (found.TryGetValue(name, out TopicId? known) && known == (offset.TopicId ?? known))
             {
                 continue;
             }
             TopicId? topicId =
-                images.FindId(name) is { } cached && IsCurrent((name, cached))
+                images.FindId(name) is { } cached && cached == (offset.TopicId ?? cached) && IsCurrent((name, cached))
                     ? cached
                     : await ReadAsync(name, syncing ??= store.SyncAsync());
             // An operator may prepare the offsets of a topic that is yet to be created. A consumer's are from one that was deleted.

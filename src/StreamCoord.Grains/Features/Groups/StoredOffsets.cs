@@ -91,7 +91,12 @@ internal sealed class StoredOffsets(string groupId, StoredGroup stored, GroupOpt
     {
         PartitionOutcome[] outcomes =
         [
-            .. request.Offsets.Select(commit => new PartitionOutcome(commit.Partition, CommitRules.Check(commit, options))),
+            .. request.Offsets.Select(commit => new PartitionOutcome(
+                commit.Partition,
+                commit.TopicId is { } read && read != (topicIds[commit.Partition.Topic] ?? read)
+                    ? ErrorCode.UnknownTopicId
+                    : CommitRules.Check(commit, options)
+            )),
         ];
         return (
             outcomes,

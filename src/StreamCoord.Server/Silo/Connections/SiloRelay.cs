@@ -9,8 +9,8 @@ namespace StreamCoord.Silo.Connections;
 /// <summary>Carries the connections of two silos that cannot reach each other (ADR 0054). Thread-safe.</summary>
 /// <remarks>
 /// The caller sends <see cref="Greeting"/>, and the target's endpoint after one byte for the length. The relay connects, repeats the
-/// greeting, and then copies bytes in both directions. TLS and authentication run between the two ends. So the relay cannot authenticate the
-/// caller, and connects only a silo's address to a live silo's port.
+/// greeting, and then copies bytes in both directions. TLS and authentication run between the two ends. So the relay cannot authenticate
+/// the caller, and connects only a silo's address to a live silo's port.
 /// </remarks>
 internal sealed class SiloRelay(SiloNetwork network)
 {

@@ -36,7 +36,8 @@ internal sealed partial class SiloRoutes(SiloNetwork network, SiloRelay relay, I
                     .. _detours.Keys.Select(target =>
                         Broken.Of(
                             NameOf(network.Self),
-                            $"Broker {NameOf(network.Self)} cannot connect to broker {NameOf(target)}. Check the network and the firewalls between them.",
+                            $"Broker {NameOf(network.Self)} cannot connect to broker {NameOf(target)}. "
+                                + "Check the network and the firewalls between them.",
                             "cluster status"
                         )
                     ),
