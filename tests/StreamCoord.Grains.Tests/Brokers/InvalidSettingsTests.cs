@@ -74,6 +74,11 @@ public sealed class InvalidSettingsTests
         Assert.Equal(1, await CountAfterRetentionAsync(silo, topicId));
         Assert.Equal("q", Assert.Single(silo.FindProblems(Unreadable)).Subject);
 
+        GroupConfigReply changed = await silo
+            .Grains.GetGrain<IGroupConfigGrain>("q")
+            .Alter([new(ShareConfigs.OffsetReset, "latest")], validateOnly: false);
+        Assert.Equal(ErrorCode.InvalidConfig, changed.Error);
+
         Task<OpenedShare> OpenAsync() => store.OpenAsync("q", new("t", topicId, 0), Guid.NewGuid(), start: 0);
     }
 
@@ -109,6 +114,22 @@ public sealed class InvalidSettingsTests
         Assert.Null(await AlterAsync(silo, "log.retension.ms", null));
         await Poll.UntilAsync(async () => await CountAfterRetentionAsync(silo, topicId) == 0);
         Assert.Empty(silo.FindProblems(Unreadable));
+    }
+
+    [Fact]
+    public async Task CorrectingAnUnquotedNumber_KeepsTheOtherSettings()
+    {
+        await using TreeSilo silo = await GroupSilo.StartAsync();
+        TopicId topicId = await CreateWithOldRecordAsync(silo);
+        byte[] written = [.. """{"version":1,"config":{"log.retention.ms":"-1","num.partitions":2}}"""u8];
+        await silo.MustAsync(new CreateOperation("/config/brokers", null, AclEntry.ReadOnly), ZNodeCaller.Service);
+        await silo.MustAsync(new CreateOperation(Defaults, written, AclEntry.ReadOnly), ZNodeCaller.Service);
+        await Poll.UntilAsync(() => silo.FindProblems(Unreadable) is [_]);
+
+        Assert.Null(await AlterAsync(silo, "num.partitions", "2"));
+
+        Assert.Empty(silo.FindProblems(Unreadable));
+        Assert.Equal(1, await CountAfterRetentionAsync(silo, topicId));
     }
 
     [Fact]

@@ -208,6 +208,10 @@ internal sealed class BrokerSettingsStore : IBrokerSettings, ILifecycleParticipa
             }
             return new ConfigReply(ErrorCode.RequestTimedOut, "The broker configuration is being changed concurrently. Try again.");
         }
+        catch (OpaqueConfigException opaque)
+        {
+            return new ConfigReply(ErrorCode.InvalidConfig, opaque.Message);
+        }
         catch (TreeRefusedException failure)
         {
             return new ConfigReply(

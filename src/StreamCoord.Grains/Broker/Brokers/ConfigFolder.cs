@@ -113,10 +113,11 @@ internal sealed partial class ConfigFolder : IDisposable
     }
 
     /// <summary>Reads what a change starts from, and the znode's version, which is -1 if the znode does not exist.</summary>
+    /// <exception cref="OpaqueConfigException">The present settings are unknown. Only with <see cref="KeepsLastValid"/>.</exception>
     public async Task<(IReadOnlyDictionary<string, string> Configs, int Version)> ReadAsync(string name)
     {
         Reading read = await ReadZNodesAsync(name);
-        return (read.Config.Basis, read.Version);
+        return read.Config.IsOpaque ? throw new OpaqueConfigException(PathOf(name)) : (read.Config.Basis, read.Version);
     }
 
     /// <summary>Reads the effective configuration, without the cache.</summary>
@@ -250,7 +251,7 @@ internal sealed partial class ConfigFolder : IDisposable
     private void Apply(string name, StoredConfig config)
     {
         string subject = SubjectKind == SubjectKinds.Cluster ? "" : Uri.UnescapeDataString(name);
-        _problems.Report(PathOf(name), (SubjectKind, subject), config.Problem, config.IsIncomplete);
+        _problems.Report(PathOf(name), (SubjectKind, subject), config);
         if (config is { InForce.Count: 0, IsIncomplete: false })
         {
             _inForce.TryRemove(name, out _);

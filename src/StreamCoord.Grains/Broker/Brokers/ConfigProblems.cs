@@ -19,25 +19,23 @@ internal sealed class ConfigProblems(ZNodeOptions options) : IProblemSource
     /// <summary>Records the result of reading a znode.</summary>
     /// <param name="path">The znode.</param>
     /// <param name="subject">What it configures, with one of <see cref="SubjectKinds"/>.</param>
-    /// <param name="problem">Why it is invalid; null if it is valid or absent.</param>
-    /// <param name="isIncomplete">See <see cref="StoredConfig.IsIncomplete"/>.</param>
-    public void Report(string path, (string Kind, string Name) subject, string? problem, bool isIncomplete)
+    /// <param name="config">What was read; <see cref="StoredConfig.None"/> if the znode is absent.</param>
+    public void Report(string path, (string Kind, string Name) subject, StoredConfig config)
     {
-        if (problem is null)
+        if (config.Problem is not { } problem)
         {
             _byPath.TryRemove(path, out _);
             return;
         }
-        string reason = problem.Split(" Valid names:")[0];
-        reason = reason.Length > ReasonCharsMax ? $"{reason[..ReasonCharsMax]}..." : reason;
         string znode = options.ServiceRoot.ToAbsolute(path);
-        _byPath[path] = (KindOf(subject.Kind, isIncomplete) with { HasNames = subject.Kind == SubjectKinds.Cluster }).Of(
+        _byPath[path] = (KindOf(subject.Kind, config.IsIncomplete) with { HasNames = subject.Kind == SubjectKinds.Cluster }).Of(
             subject.Name,
-            $"The settings in the znode {znode} are invalid: {reason} "
-                + (isIncomplete ? "Remove that setting, or run the version that wrote it." : "Correct the znode."),
+            $"The settings in the znode {znode} are invalid: {Shorten(problem.Split(" Valid names:")[0])} {Shorten(config.Remedy)}",
             $"znodes get {ProblemKind.Escape(znode)}"
         );
     }
+
+    private static string Shorten(string text) => text.Length > ReasonCharsMax ? $"{text[..ReasonCharsMax]}..." : text;
 
     private static ProblemKind KindOf(string subjectKind, bool isIncomplete) =>
         isIncomplete

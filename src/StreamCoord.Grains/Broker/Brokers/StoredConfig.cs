@@ -16,12 +16,22 @@ internal sealed record StoredConfig(IReadOnlyDictionary<string, string> InForce)
     public string? Problem { get; init; }
 
     /// <summary>True if defaults stand in for some settings. Nothing may be deleted by them.</summary>
-    public bool IsIncomplete { get; private init; }
+    public bool IsIncomplete { get; init; }
+
+    /// <summary>True if not even the names can be read. A change would then drop every other setting.</summary>
+    public bool IsOpaque { get; private init; }
+
+    /// <summary>What an operator must do about <see cref="Problem"/>.</summary>
+    public string Remedy =>
+        IsOpaque ? "Write the whole znode again."
+        : Basis.Keys.Except(InForce.Keys).ToArray() is [_, ..] names
+            ? $"Run the version that wrote them, or correct or remove these settings in one change: {string.Join(", ", names)}."
+        : "Correct the znode.";
 
     /// <summary>Reads the data of a config znode.</summary>
     public static StoredConfig Read(ReadOnlySpan<byte> json, Func<IReadOnlyDictionary<string, string>, string?> check) =>
         TopicConfigNode.TryReadForm(json, out IReadOnlyDictionary<string, string> configs) is { } problem
-            ? None with
+            ? (TopicConfigNode.TrySalvage(json) is { } salvaged ? Of(salvaged, check) : None with { IsOpaque = true }) with
             {
                 Problem = problem,
                 IsIncomplete = true,

@@ -33,7 +33,8 @@ internal sealed record Capability(string Name, string Remedy)
     public static Capability JobHandling { get; } =
         new(
             "streamcoord-job-handling",
-            $"Stop all workers. Remove share.retention.wait.* from all groups, and {TopicConfigs.DeletesFinished} from all topics."
+            "Stop all workers. Remove share.retention.wait.* from all groups in /config/groups, including deleted queues, "
+                + $"and {TopicConfigs.DeletesFinished} from all topics."
         )
         {
             TopicSettings = [TopicConfigs.DeletesFinished],

@@ -50,6 +50,10 @@ internal sealed class InternalTopicConfigs : ILifecycleParticipant<ISiloLifecycl
         {
             return await WriteAsync(topic, changes, validateOnly);
         }
+        catch (OpaqueConfigException opaque)
+        {
+            return TopicReply.Refused(ErrorCode.InvalidConfig, opaque.Message);
+        }
         catch (TreeRefusedException failure)
         {
             return TopicReply.Refused(

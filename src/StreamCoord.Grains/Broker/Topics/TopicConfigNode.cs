@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Topics;
 
@@ -22,6 +23,25 @@ internal sealed record TopicConfigNode
         string? problem = TryReadForm(json, out configs) ?? TopicConfigs.Check(configs);
         configs = problem is null ? TopicConfigs.Clean(configs) : configs;
         return problem;
+    }
+
+    /// <summary>Reads a node whose values are not all strings, and takes those as their JSON. Null if it has another form.</summary>
+    public static IReadOnlyDictionary<string, string>? TrySalvage(ReadOnlySpan<byte> json)
+    {
+        try
+        {
+            return
+                JsonNode.Parse(json, documentOptions: new() { AllowTrailingCommas = true, AllowDuplicateProperties = false })
+                    is JsonObject node
+                && $"{node["version"] ?? NewestVersion}" == $"{NewestVersion}"
+                && node["config"] is JsonObject config
+                ? config.ToDictionary(setting => setting.Key, setting => setting.Value?.ToString() ?? "null")
+                : null;
+        }
+        catch (Exception failure) when (failure is JsonException or InvalidOperationException)
+        {
+            return null;
+        }
     }
 
     /// <summary>

@@ -186,11 +186,10 @@ internal sealed partial class TopicImages : ITopicNames, ILifecycleParticipant<I
         try
         {
             StoredTopic? stored = await _store.ReadAsync(topic);
-            Report(topic, stored is { IsBeingDeleted: false } ? (TopicRules.CheckStored(stored.Configs), stored.Written.Problem) : default);
+            StoredTopic? live = stored is { IsBeingDeleted: false } ? stored : null;
+            Report(topic, live is null ? StoredConfig.None : StoredConfig.Of(live.Configs, TopicRules.CheckStored), live?.Written.Problem);
             ImageTopic? known = _current.Find(topic);
-            ImageTopic? present = stored is null or { IsBeingDeleted: true }
-                ? null
-                : new ImageTopic(topic, stored.TopicId, stored.PartitionCount);
+            ImageTopic? present = live is null ? null : new ImageTopic(topic, live.TopicId, live.PartitionCount);
             _current = _current.With(topic, present);
             Refreshed?.Invoke(topic, stored);
             if (known is not null && known.TopicId != present?.TopicId)
@@ -204,7 +203,7 @@ internal sealed partial class TopicImages : ITopicNames, ILifecycleParticipant<I
         }
         catch (TopicZNodeException damaged)
         {
-            Report(topic, (damaged.Message, null));
+            Report(topic, StoredConfig.None with { Problem = damaged.Message, IsIncomplete = true }, writtenProblem: null);
             throw;
         }
         finally
@@ -213,14 +212,18 @@ internal sealed partial class TopicImages : ITopicNames, ILifecycleParticipant<I
         }
     }
 
-    private void Report(string topic, (string? Effective, string? Written) problem)
+    private void Report(string topic, StoredConfig effective, string? writtenProblem)
     {
         string record = TopicPaths.Record(topic);
         // A topic whose name collides with this one may have the record.
-        if (problem != default ? _invalid.GetOrAdd(record, topic) == topic : _invalid.TryRemove(KeyValuePair.Create(record, topic)))
+        if (
+            (effective.Problem ?? writtenProblem) is not null
+                ? _invalid.GetOrAdd(record, topic) == topic
+                : _invalid.TryRemove(KeyValuePair.Create(record, topic))
+        )
         {
-            _problems.Report(record, (SubjectKinds.Topic, topic), problem.Effective, isIncomplete: true);
-            _problems.Report(TopicPaths.Config(topic), (SubjectKinds.Topic, topic), problem.Written, isIncomplete: false);
+            _problems.Report(record, (SubjectKinds.Topic, topic), effective);
+            _problems.Report(TopicPaths.Config(topic), (SubjectKinds.Topic, topic), StoredConfig.None with { Problem = writtenProblem });
         }
     }
 

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using StreamCoord.Events;
+using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Topics;
@@ -108,6 +109,10 @@ internal sealed partial class GroupConfigGrain(
         try
         {
             return await action();
+        }
+        catch (OpaqueConfigException opaque)
+        {
+            return GroupConfigReply.Refused(ErrorCode.InvalidConfig, opaque.Message);
         }
         catch (TreeRefusedException failure)
         {

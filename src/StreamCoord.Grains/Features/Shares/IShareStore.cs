@@ -41,10 +41,13 @@ internal sealed class CoordinatorShareStore(ShareRoutes routes, GroupConfigStore
     {
         // Just after startup, the cache has only the default settings.
         await configs.RefreshAsync(groupId);
-        if (configs.Find(groupId) is { IsIncomplete: true } stored)
+        if (configs.Find(groupId).IsIncomplete)
         {
             // With the defaults, failed jobs would be dropped.
-            return new(ErrorCode.CoordinatorNotAvailable, $"Group '{groupId}' waits until its settings are corrected: {stored.Problem}");
+            return new(
+                ErrorCode.CoordinatorNotAvailable,
+                $"Group '{groupId}' waits until its settings are corrected. See 'streamcoord problems'."
+            );
         }
         if (AreAllUpgraded && await Attempts.TryAsync(() => capabilities.RecordAsync(Use)) is { } failure)
         {
