@@ -31,7 +31,7 @@ internal static class ObjectContract
             JsonObjectCreationHandling? creation = property.ObjectCreationHandling ?? contract.PreferredPropertyObjectCreationHandling;
             if (property is { Get: not null, Set: null, AssociatedParameter: null } && creation != JsonObjectCreationHandling.Populate)
             {
-                property.Set = FindSetter(property.AttributeProvider);
+                property.Set = FindSetter(property.AttributeProvider, contract.Options);
             }
         }
     }
@@ -56,6 +56,16 @@ internal static class ObjectContract
         JsonPropertyInfo property = contract.CreateJsonPropertyInfo(field.FieldType, name);
         property.AttributeProvider = field;
         property.Get = field.GetValue;
+        property.NumberHandling = field.GetCustomAttribute<JsonNumberHandlingAttribute>()?.Handling;
+        if (
+            field.GetCustomAttribute<JsonIgnoreAttribute>()?.Condition
+            is JsonIgnoreCondition.WhenWritingNull
+                or JsonIgnoreCondition.WhenWritingDefault
+        )
+        {
+            object? omitted = Array.CreateInstance(field.FieldType, 1).GetValue(0);
+            property.ShouldSerialize = (_, value) => !Equals(value, omitted);
+        }
         if (field.GetCustomAttribute<JsonConverterAttribute>() is { } attribute)
         {
             property.CustomConverter = attribute.ConverterType is { } converter
@@ -65,14 +75,15 @@ internal static class ObjectContract
         return property;
     }
 
-    private static Action<object, object?>? FindSetter(ICustomAttributeProvider? member) =>
+    private static Action<object, object?>? FindSetter(ICustomAttributeProvider? member, JsonSerializerOptions options) =>
         member switch
         {
+            FieldInfo { IsInitOnly: true } field => GetOnlyMembers.SetterOf(field, options),
             FieldInfo field => field.SetValue,
             // What the constructor has set is better than a JsonElement.
             PropertyInfo property when property.PropertyType == typeof(object) => null,
             PropertyInfo { CanWrite: true } property => property.SetValue,
-            PropertyInfo property => FindSetter(ObjectShape.FindBackingField(property)),
+            PropertyInfo property => FindSetter(ObjectShape.FindBackingField(property), options),
             _ => null,
         };
 }

@@ -56,7 +56,10 @@ internal sealed class ObjectShape
 
     /// <summary>Whether the field is named after a property or parameter.</summary>
     public static bool Stores(FieldInfo field, string? name) =>
-        NameOf(field).TrimStart('_').Equals(name?.TrimStart('_'), StringComparison.OrdinalIgnoreCase);
+        field.Name == name
+        || (NameOf(field) is ['m', '_', .. var rest] ? rest : NameOf(field))
+            .TrimStart('_')
+            .Equals(name?.TrimStart('_'), StringComparison.OrdinalIgnoreCase);
 
     public static FieldInfo? FindBackingField(PropertyInfo property) =>
         property.DeclaringType!.GetField($"<{property.Name}>k__BackingField", Declared);
@@ -81,13 +84,17 @@ internal sealed class ObjectShape
         && !(field.IsPublic && field.IsDefined(typeof(JsonConverterAttribute)))
         && !PropertiesOf(field).Any(property => IsIgnored(property) || property.IsDefined(typeof(JsonConverterAttribute)));
 
-    // A collection's private fields hold its items, its capacity and its version.
+    // A collection's private fields hold its items, its capacity and its version, unless its base class does that.
     private static bool IsBesideItems(FieldInfo field) =>
         field.DeclaringType!.Namespace?.Split('.')[0] != nameof(System)
         && !field.DeclaringType.IsDefined(typeof(CompilerGeneratedAttribute))
         && (
             field.IsPublic
-            || PropertiesOf(field).Any(property => property.Name != nameof(ICollection.Count) && FindBackingField(property) == field)
+            || PropertiesOf(field)
+                .Any(property =>
+                    field.DeclaringType.BaseType!.IsAssignableTo(typeof(IEnumerable))
+                    || (property.Name != nameof(ICollection.Count) && FindBackingField(property) == field)
+                )
         );
 
     private static IEnumerable<PropertyInfo> PropertiesOf(FieldInfo field) =>

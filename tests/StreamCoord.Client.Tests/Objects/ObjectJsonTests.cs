@@ -50,6 +50,18 @@ public sealed class ObjectJsonTests
     }
 
     [Fact]
+    public void WhatTheConstructorHasMade_KeepsItsIdentity_ItsComparerAndItsViews()
+    {
+        Basket read = Copy(new Basket { All = { 1 }, Headers = { ["Key"] = 2 } });
+        read.All.Add(3);
+
+        Assert.Same(Basket.Round, read.Shape);
+        Assert.Equal([1, 3], read.View);
+        Assert.Equal(2, read.Headers["KEY"]);
+        Assert.Empty(((Basket)Events.Deserialize("""{"all":null}"""u8, typeof(Basket))).All);
+    }
+
+    [Fact]
     public void WhatPlainJsonKeptWhole_KeepsItsBytes()
     {
         AssertSameBytes(new Key("ä<") { _region = 4 });
@@ -89,6 +101,7 @@ public sealed class ObjectJsonTests
         AssertRefused(new Box<IComparable>(1), "It cannot be read");
         AssertRefused(new Tally().Add(), "Tally._count would have another value");
         AssertRefused(new Page { Total = 3 }, "Page.Total would have another value");
+        AssertRefused(new Window().Slide(), "Window._start would have another value");
         AssertRefused(new BigInteger(5), "would have another value");
         AssertRefused(new Stack<int>([1, 2]), "[0] would have another value");
         AssertRefused(new HashSet<string>(StringComparer.OrdinalIgnoreCase), "would lose its comparer");
@@ -197,6 +210,34 @@ public sealed class ObjectJsonTests
     {
         [JsonObjectCreationHandling(JsonObjectCreationHandling.Populate)]
         public HashSet<string> All { get; } = new(StringComparer.OrdinalIgnoreCase);
+    }
+
+    private sealed class Basket
+    {
+        public Basket() => View = All.AsReadOnly();
+
+        public static Circle Round { get; } = new(1);
+
+        public Circle Shape { get; } = Round;
+
+        public IReadOnlyList<int> View { get; }
+
+        public List<int> All { get; } = [];
+
+        public Dictionary<string, int> Headers { get; } = new(StringComparer.OrdinalIgnoreCase);
+    }
+
+    private sealed class Window : List<int>
+    {
+        private int _start;
+
+        public int Start => _start;
+
+        public Window Slide()
+        {
+            _start++;
+            return this;
+        }
     }
 
     private sealed class Tally
