@@ -9,11 +9,18 @@ namespace StreamCoord.Tables.Maintenance;
 /// </summary>
 internal sealed class TableSweep(ITableDeletions deletions, ITableStores stores, TableOptions options, TimeProvider time)
 {
+    /// <summary>Selects the deletions to carry out. The others stay recorded for another silo's sweep.</summary>
+    public Func<TableDeletion, bool> IsResponsibleFor { get; init; } = _ => true;
+
     /// <summary>Runs one round. It makes no request to a store while nothing is due.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
         await foreach ((string name, long zxid, TableDeletion deletion) in deletions.ListAsync())
         {
+            if (!IsResponsibleFor(deletion))
+            {
+                continue;
+            }
             DeletionVerdict verdict =
                 time.Read().AgeMs(deletion.SinceMs) < options.DeleteDelayMs
                     ? DeletionVerdict.Wait

@@ -29,10 +29,13 @@ public sealed class TableGrowthTests : IAsyncDisposable
         await Poll.ForAsync(() => _cluster.RunAsync(2, "problems"), listed => listed.Out.Contains("tables need a tier"));
         await RunAsync(2, "cluster replicate 3");
         await RunAsync(2, "produce orders", "c");
-        await _cluster.StopAsync(1, 2, 3);
+        await _cluster.StopAsync(1);
+        await _cluster.StopAsync(2, 3);
 
         _cluster.Settings["Tier:Location"] = _cluster.PathOf("tier");
-        await _cluster.StartAsync(1, 2, 3);
+        // The silo that has the files must delete them even if another is the controller.
+        await _cluster.StartAsync(2, 3);
+        await _cluster.StartAsync(1);
         await Poll.UntilAsync(() => Directory.GetFiles(Path.Combine(_cluster.PathOf(1), "tables"), "*", SearchOption.AllDirectories) is []);
         await _cluster.AwaitHealthyAsync(2);
         await _cluster.StopAsync(1);

@@ -9,7 +9,8 @@ namespace StreamCoord.Grains.Tables;
 /// <summary>A silo's place for tables without a tier. Immutable.</summary>
 /// <param name="Store">A directory in the data directory.</param>
 /// <param name="IsStandalone">Whether new tables may use it. In a cluster, the other silos could not read them.</param>
-internal sealed record LocalTables(IObjectStore Store, bool IsStandalone);
+/// <param name="WasUsed">Whether the directory existed when the silo started.</param>
+internal sealed record LocalTables(IObjectStore Store, bool IsStandalone, bool WasUsed);
 
 /// <summary>
 /// Puts tables into the cluster's folder of the tier, under the tier's rules for ownership and backups. A standalone silo without a tier
@@ -43,6 +44,8 @@ internal sealed class TableStores(
 
     public bool IsAvailable => HasTier || local.IsStandalone;
 
+    public bool MayHaveLocalFiles => local.WasUsed;
+
     /// <summary>Returns the owner that this cluster writes as, without a check that it may.</summary>
     public async Task<string> FindOwnerAsync() => folder is null ? _localOwner : await folder.FindAsync();
 
@@ -61,11 +64,13 @@ internal sealed class TableStores(
 
     public bool IsOnThisSilo(string owner) => owner == _localOwner;
 
+    public bool IsOnOtherSilo(string owner) => IsLocal(owner) && !IsOnThisSilo(owner) && !local.IsStandalone;
+
     public TableFolder Open(string owner, string table) =>
         !IsLocal(owner)
             ? new(tier?.Store ?? throw new TableException(InTier), $"{owner}/tables/{table}/")
             // A standalone silo that was restored finds nothing in another owner's folder, and builds the table again.
-            : new(IsOnThisSilo(owner) || local.IsStandalone ? local.Store : throw new TableException(OnOtherSilo), $"{table}.{owner}/");
+            : new(IsOnOtherSilo(owner) ? throw new TableException(OnOtherSilo) : local.Store, $"{table}.{owner}/");
 
     public async Task<DeletionVerdict> JudgeAsync(string owner, long zxid)
     {

@@ -140,6 +140,7 @@ internal static class SiloApplication
                 ConfigureSilo(silo, options, identity, resources.Store, endpoints, resources.Certificates, setup.Time)
             );
         }
+        string tables = Path.Combine(directory.Path, "tables");
         new NodeBuilder(builder.Services, builder.Configuration)
             .AddTopicServices(resources.Store, options.Topics)
             .AddBrokers()
@@ -150,7 +151,7 @@ internal static class SiloApplication
             .AddShares()
             .AddMirrors((keys, principal) => new GssInitiator(keys, principal))
             .AddTiering(resources.Tier, new(new PhysicalDisk().FindBirthTime(directory.Path), options.Cluster.IsStandalone))
-            .AddTables(options.Tables, new(new DirectoryStore(Path.Combine(directory.Path, "tables")), options.Cluster.IsStandalone))
+            .AddTables(options.Tables, new(new DirectoryStore(tables), options.Cluster.IsStandalone, Directory.Exists(tables)))
             .AddFigures(new FigureOptions(options.KeepsFigures))
             .AddProblems()
             .AddLogLevels()
