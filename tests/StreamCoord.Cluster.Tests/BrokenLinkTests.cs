@@ -59,6 +59,8 @@ public sealed class BrokenLinkTests(SharedCluster shared, ITestOutputHelper outp
         );
         await cluster.AwaitWholeAsync();
         await TestCluster.AwaitAnswerAsync(cluster.Node(from), "/health/problems", "cannot connect to broker");
+        ClusterNode relay = cluster.Nodes.Single(node => node.Number != from && node.Number != to);
+        await TestCluster.AwaitAnswerAsync(relay, $"/v1/brokers/{relay.Number}/safe-to-stop", "only through this one");
         await heal();
         await TestCluster.AwaitAnswerAsync(cluster.Node(from), "/health/problems", "^(?![\\s\\S]*cannot connect to broker)");
         await UseAsync();

@@ -3,8 +3,10 @@ using StreamCoord.Brokers;
 using StreamCoord.Grains.InternalLogs;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Placement;
+using StreamCoord.Grains.Problems;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Topics;
+using StreamCoord.Problems;
 using StreamCoord.Replication;
 
 namespace StreamCoord.Grains.Balancing;
@@ -18,7 +20,8 @@ internal sealed class StopCheck(
     TopicImages images,
     ReplicaConfigs configs,
     InternalTopics internalTopics,
-    IQuorum? quorum = null
+    IQuorum? quorum = null,
+    IClusterProblems? problems = null
 ) : IStopCheck
 {
     public async Task<StopVerdict?> CheckAsync(NodeId broker)
@@ -53,7 +56,18 @@ internal sealed class StopCheck(
                     partitions.Add((row, options.InSyncMin, options.InSyncMax));
                 }
             }
-            return StopRules.Check(broker, partitions, nodes.Alive, quorum is null ? [] : (await quorum.DescribeAsync()).Members);
+            StopVerdict verdict = StopRules.Check(
+                broker,
+                partitions,
+                nodes.Alive,
+                quorum is null ? [] : (await quorum.DescribeAsync()).Members
+            );
+            return verdict.Obstacles is [] && await FindRelayedLinkAsync(broker) is { } link
+                ? verdict with
+                {
+                    Obstacles = [link],
+                }
+                : verdict;
         }
         catch (DbException failure)
         {
@@ -62,5 +76,14 @@ internal sealed class StopCheck(
                 []
             );
         }
+    }
+
+    // A relay keeps all replicas in sync, so the rules cannot see the fault. With more silos, another one would take over the relaying.
+    private async Task<string?> FindRelayedLinkAsync(NodeId broker)
+    {
+        NodeId[] others = [.. nodes.Alive.Select(each => each.Node).Where(node => node != broker).OrderBy(node => node.Value)];
+        return others is [var one, var other] && problems is not null && BrokenLinks.IsListed(await problems.ListAsync(), one, other)
+            ? $"Brokers {one} and {other} reach each other only through this one. Repair the network between them first."
+            : null;
     }
 }

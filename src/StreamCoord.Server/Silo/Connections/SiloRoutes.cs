@@ -1,7 +1,7 @@
 using System.Net;
 using Microsoft.AspNetCore.Connections;
-using StreamCoord.Events;
 using StreamCoord.Grains.Jobs;
+using StreamCoord.Grains.Problems;
 using StreamCoord.Problems;
 using StreamCoord.Sockets;
 
@@ -16,12 +16,6 @@ internal sealed partial class SiloRoutes(SiloNetwork network, SiloRelay relay, I
     /// <summary>Each relay that is tried delays the error for a silo that is really down.</summary>
     private const int RelaysMax = 2;
 
-    private static readonly ProblemKind Broken = new(
-        "link-broken",
-        SubjectKinds.Broker,
-        "Their traffic passes through a third silo, which is slower and fails with that silo."
-    );
-
     // The relayed connections, by target. Each entry has one running WatchAsync, which removes it. Guarded by a lock on itself.
     private readonly Dictionary<IPEndPoint, List<PolledConnection>> _detours = [];
 
@@ -31,17 +25,7 @@ internal sealed partial class SiloRoutes(SiloNetwork network, SiloRelay relay, I
         {
             lock (_detours)
             {
-                return
-                [
-                    .. _detours.Keys.Select(target =>
-                        Broken.Of(
-                            NameOf(network.Self),
-                            $"Broker {NameOf(network.Self)} cannot connect to broker {NameOf(target)}. "
-                                + "Check the network and the firewalls between them.",
-                            "cluster status"
-                        )
-                    ),
-                ];
+                return [.. _detours.Keys.Select(target => BrokenLinks.Describe(NameOf(network.Self), NameOf(target)))];
             }
         }
     }
