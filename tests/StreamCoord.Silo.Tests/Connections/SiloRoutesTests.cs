@@ -37,8 +37,10 @@ public sealed class SiloRoutesTests : IAsyncLifetime
         var network = new SiloNetwork(
             AnyPort,
             () => _members,
-            (endpoint, limit) =>
-                _isBroken && endpoint.Equals(Target) ? throw new SocketConnectionException("No route.") : ConnectAsync(endpoint, limit),
+            (endpoint, source, limit) =>
+                _isBroken && endpoint.Equals(Target)
+                    ? throw new SocketConnectionException("No route.")
+                    : ConnectAsync(endpoint, source, limit),
             TimeSpan.FromSeconds(1),
             _time
         );
@@ -89,8 +91,8 @@ public sealed class SiloRoutesTests : IAsyncLifetime
         await relaying;
     }
 
-    private static Task<PolledConnection> ConnectAsync(IPEndPoint endpoint, CancellationToken limit) =>
-        SiloTransport.OpenAsync(endpoint, TimeSpan.Zero, limit);
+    private static Task<PolledConnection> ConnectAsync(IPEndPoint endpoint, IPAddress? source, CancellationToken limit) =>
+        SiloTransport.OpenAsync(endpoint, source, TimeSpan.Zero, limit);
 
     private static async Task AssertCarriesAsync(PolledConnection from, PolledConnection to)
     {

@@ -25,7 +25,8 @@ internal sealed class SiloRelay(SiloNetwork network)
     /// <summary>Connects to a silo through another. Returns null if the other cannot do that in time.</summary>
     public async Task<PolledConnection?> TryOpenAsync(IPEndPoint target, IPEndPoint through)
     {
-        if (await network.TryConnectAsync(through) is not { } connection)
+        // The relay checks the address, and a machine that has several might choose another.
+        if (await network.TryConnectAsync(through, network.Self.Address) is not { } connection)
         {
             return null;
         }

@@ -37,7 +37,7 @@ internal sealed partial class SiloRoutes(SiloNetwork network, SiloRelay relay, I
         silo.Services.AddSingleton(services => new SiloNetwork(
             self,
             () => services.GetRequiredService<IClusterMembershipService>().CurrentSnapshot.Members.Values,
-            (endpoint, limit) => SiloTransport.OpenAsync(endpoint, failureDetectionTime, limit),
+            (endpoint, source, limit) => SiloTransport.OpenAsync(endpoint, source, failureDetectionTime, limit),
             Patience: failureDetectionTime / 6,
             TimeProvider.System
         ));
@@ -50,7 +50,7 @@ internal sealed partial class SiloRoutes(SiloNetwork network, SiloRelay relay, I
     public async Task<PolledConnection> OpenAsync(IPEndPoint target, CancellationToken cancellationToken) =>
         (HasDetour(target) ? null : await network.TryConnectAsync(target))
         ?? await TryRelayAsync(target, cancellationToken)
-        ?? await network.Connect(target, cancellationToken);
+        ?? await network.Connect(target, null, cancellationToken);
 
     private string NameOf(IPEndPoint endpoint) => network.FindLive(endpoint)?.Name ?? $"{endpoint}";
 

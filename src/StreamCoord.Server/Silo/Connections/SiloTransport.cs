@@ -56,15 +56,27 @@ internal sealed class SiloTransport(IPEndPoint siloEndpoint, ILoggerFactory logg
             );
 
     public async ValueTask<ConnectionContext> ConnectAsync(EndPoint endpoint, CancellationToken cancellationToken = default) =>
-        await (Routes?.OpenAsync((IPEndPoint)endpoint, cancellationToken) ?? OpenAsync(endpoint, UnacknowledgedMax, cancellationToken));
+        await (
+            Routes?.OpenAsync((IPEndPoint)endpoint, cancellationToken)
+            ?? OpenAsync(endpoint, source: null, UnacknowledgedMax, cancellationToken)
+        );
 
-    /// <summary>Connects directly to another silo.</summary>
-    public static async Task<PolledConnection> OpenAsync(EndPoint endpoint, TimeSpan unacknowledgedMax, CancellationToken cancellationToken)
+    /// <summary>Connects directly to another silo, from <paramref name="source"/> if that is an address of this machine.</summary>
+    public static async Task<PolledConnection> OpenAsync(
+        EndPoint endpoint,
+        IPAddress? source,
+        TimeSpan unacknowledgedMax,
+        CancellationToken cancellationToken
+    )
     {
         var socket = new Socket(endpoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try
         {
             ApplyOrleansDefaults(socket.LimitUnacknowledged(unacknowledgedMax));
+            if (source?.AddressFamily == endpoint.AddressFamily)
+            {
+                BindIfLocal(socket, source);
+            }
             // An asynchronous connect would register the socket with .NET's polling thread, which every later packet would wake.
             await Task
                 .Factory.StartNew(() => socket.Connect(endpoint), cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default)
@@ -80,6 +92,18 @@ internal sealed class SiloTransport(IPEndPoint siloEndpoint, ILoggerFactory logg
                 throw new SocketConnectionException($"Could not connect to the silo at {endpoint}: {refused.SocketErrorCode}.", refused);
             }
             throw;
+        }
+    }
+
+    private static void BindIfLocal(Socket socket, IPAddress address)
+    {
+        try
+        {
+            socket.Bind(new IPEndPoint(address, 0));
+        }
+        catch (SocketException failure) when (failure.SocketErrorCode == SocketError.AddressNotAvailable)
+        {
+            // Behind NAT, a silo advertises an address that its machine does not have.
         }
     }
 
