@@ -119,12 +119,13 @@ internal static class ResizeCommands
             )
         {
             const string Effect =
-                "These partitions lose a replica, so the failure of another silo can stop their writes. "
-                + "New topics may need a lower default.replication.factor.";
-            if (
-                !call.Value(LowerReplication)
-                && !await call.Terminal.ConfirmAsync($"{refusal.Message}{call.Out.NewLine}{Effect}", call.Stop)
-            )
+                "Partitions that no other silo can take lose a replica, so one more failure can stop their writes. "
+                + "New topics may need a lower default.replication.factor. After you add a silo, run 'streamcoord cluster grow'.";
+            if (call.Value(LowerReplication))
+            {
+                await call.Terminal.Error.WriteLineAsync(Effect);
+            }
+            else if (!await call.Terminal.ConfirmAsync($"{refusal.Message}{call.Out.NewLine}{Effect}", call.Stop))
             {
                 throw new CliException(ExitCodes.Refused, "Nothing was changed.");
             }
