@@ -151,8 +151,10 @@ public sealed class SourceTests(TwoSites sites) : MirrorTest(sites)
         Assert.Contains(message, status);
         Assert.Contains("is stopped", await Target.RefusalOfAsync($"mirror promote {Name} {Patient}"));
         Assert.Equal(("0:a 1:b 2:c", "0:other"), (await Target.ReadAsync(Name), await Target.ReadAsync($"{Name}-2")));
+        await Target.RunAsync($"consume {Name} -g {Name} --from-beginning --max-messages 3");
         await MoveAsync("resync");
         await MoveAsync("sync");
+        Assert.Equal("x", (await Target.RunAsync($"consume {Name} -g {Name} --max-messages 1")).Trim());
         Assert.Equal(
             (await Source.ReadAsync(Name), "0:a 1:b 2:c"),
             (await Target.ReadAsync(Name), await Target.ReadAsync($"{Name}.unmirrored"))

@@ -69,6 +69,40 @@ internal sealed class GroupSync(MirrorStore store, MirrorTasks tasks, MirrorServ
         return [.. problems, .. await NoteAsync(setBack.ToLookup(each => each.Topic, each => each.Group), isComplete: problems is [])];
     }
 
+    /// <summary>
+    /// Moves the offsets beyond the ends of a truncated topic back to those ends, or their groups would skip the records that are copied
+    /// next. Offsets that follow the source are left to <see cref="CopyAsync"/>. Returns a warning for each group that it cannot move.
+    /// </summary>
+    public async Task<List<string>> RewindAsync(IReadOnlyDictionary<TopicPartition, Offset> ends)
+    {
+        // Otherwise the change would count as a client's commit.
+        Forget(_ => false);
+        ListGroupsReply listed = await services.Grains.GetGrain<IGroupCatalogueGrain>(0).List();
+        MirrorException.ThrowIfFailed(listed.Error, listed.Message);
+        HashSet<(string, TopicPartition)> followed =
+        [
+            .. Known
+                .ExceptBy(store.Mirror.MovedGroups, group => group.Id)
+                .SelectMany(group => group.Offsets.Select(each => (group.Id, each.Partition))),
+        ];
+        return await Attempts.TryEachAsync(
+            listed.Groups,
+            group => $"Group '{group.GroupId}' may skip records until you reset its offsets",
+            async listing =>
+            {
+                var local = new LocalGroup(listing.GroupId, listing.Type == GroupType.Share, services.Grains);
+                OffsetToCommit[] moves =
+                [
+                    .. from each in await local.ReadAsync()
+                    where
+                        ends.ContainsKey(each.Key) && each.Value.Offset > ends[each.Key] && !followed.Contains((listing.GroupId, each.Key))
+                    select new OffsetToCommit(each.Key, ends[each.Key], LeaderEpoch.Unknown, Metadata: null),
+                ];
+                await (moves is [] ? Task.CompletedTask : local.WriteAsync(moves));
+            }
+        );
+    }
+
     private RemoteGroup Followed(RemoteGroup group) =>
         group with
         {
@@ -104,7 +138,7 @@ internal sealed class GroupSync(MirrorStore store, MirrorTasks tasks, MirrorServ
     // Returns false if the group has moved here.
     private async Task<bool> TryCopyAsync(RemoteGroup group, List<(string Topic, string Group)> setBack)
     {
-        var local = new LocalGroup(group, services.Grains);
+        var local = new LocalGroup(group.Id, group.IsShare, services.Grains);
         var offsets = new CopiedOffsets(group, await local.ReadAsync(), Describe);
         Copy? copy = _copies.GetValueOrDefault(group.Id);
         if (offsets.HasMoved(copy?.Offsets, hasFingerprints: store.Mirror.SettledGroups is not null))

@@ -36,11 +36,8 @@ internal sealed class LiveMirror : IAsyncDisposable
         _cluster = source is null ? null : services.Remotes.Open(source, ClusterRole.Source);
         Selection = services.SelectionOf(store.Mirror.Settings);
         Tasks = new MirrorTasks(store, services);
-        (Topics, Groups, _steps) = (
-            new TopicSync(store, services),
-            new GroupSync(store, Tasks, services),
-            new TopicSteps(store, Tasks, services)
-        );
+        (Topics, Groups) = (new TopicSync(store, services), new GroupSync(store, Tasks, services));
+        _steps = new TopicSteps(store, Tasks, Groups, services);
     }
 
     public Turns Turn { get; } = new();

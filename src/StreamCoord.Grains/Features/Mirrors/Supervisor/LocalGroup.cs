@@ -1,24 +1,23 @@
 using StreamCoord.Groups;
 using StreamCoord.Mirrors;
 using StreamCoord.Partitions;
-using StreamCoord.Protocol.Kafka.Client;
 using StreamCoord.Shares;
 
 namespace StreamCoord.Grains.Mirrors;
 
-/// <summary>Reads and writes the offsets that a source's group has in this cluster. Calls throw <see cref="MirrorException"/>.</summary>
-internal sealed class LocalGroup(RemoteGroup group, IGrainFactory grains)
+/// <summary>Reads and writes the offsets that a group has in this cluster. Calls throw <see cref="MirrorException"/>.</summary>
+internal sealed class LocalGroup(string groupId, bool isShare, IGrainFactory grains)
 {
     public async Task<Dictionary<TopicPartition, LocalOffset>> ReadAsync()
     {
-        if (group.IsShare)
+        if (isShare)
         {
-            ShareProgressReply progress = await grains.GetGrain<IShareGroupGrain>(group.Id).DescribeProgress();
+            ShareProgressReply progress = await grains.GetGrain<IShareGroupGrain>(groupId).DescribeProgress();
             MirrorException.ThrowIfFailed(progress.Error == ErrorCode.GroupIdNotFound ? ErrorCode.None : progress.Error, progress.Message);
             progress.Partitions.ToList().ForEach(each => MirrorException.ThrowIfFailed(each.Error, each.Problem));
             return (await Task.WhenAll(progress.Partitions.Where(each => each.Start >= 0).Select(LocateAsync))).ToDictionary();
         }
-        FetchOffsetsReply reply = await grains.GetGrain<IConsumerGroupGrain>(group.Id).FetchOffsets(null);
+        FetchOffsetsReply reply = await grains.GetGrain<IConsumerGroupGrain>(groupId).FetchOffsets(null);
         MirrorException.ThrowIfFailed(reply.Error, reply.Message);
         return reply.Offsets.ToDictionary(each => each.Partition, each => new LocalOffset(each.Offset, each.Metadata));
     }
@@ -26,10 +25,10 @@ internal sealed class LocalGroup(RemoteGroup group, IGrainFactory grains)
     /// <summary>The coordinator refuses this if the group has members.</summary>
     public async Task WriteAsync(IReadOnlyList<OffsetToCommit> offsets)
     {
-        OffsetsReply reply = group.IsShare
-            ? await grains.GetGrain<IShareGroupGrain>(group.Id).Reset(offsets)
+        OffsetsReply reply = isShare
+            ? await grains.GetGrain<IShareGroupGrain>(groupId).Reset(offsets)
             : await grains
-                .GetGrain<IConsumerGroupGrain>(group.Id)
+                .GetGrain<IConsumerGroupGrain>(groupId)
                 .CommitOffsets(new(CommitOffsetsRequest.NoGeneration, "", null, -1, offsets));
         MirrorException.ThrowIfFailed(
             reply.Partitions.Select(each => each.Error).FirstOrDefault(error => error != ErrorCode.None, reply.Error),

@@ -12,7 +12,7 @@ namespace StreamCoord.Grains.Mirrors;
 /// Moves a topic to its next step once all of its partitions have done the present one. Each step is stored before it is ordered, and can
 /// be repeated, so a promotion continues after a crash. Requires the mirror's turn.
 /// </summary>
-internal sealed class TopicSteps(MirrorStore store, MirrorTasks tasks, MirrorServices services)
+internal sealed class TopicSteps(MirrorStore store, MirrorTasks tasks, GroupSync groups, MirrorServices services)
 {
     public async Task AdvanceAsync(MirroredTopic topic, IEnumerable<MirrorWarning> warnings)
     {
@@ -21,6 +21,10 @@ internal sealed class TopicSteps(MirrorStore store, MirrorTasks tasks, MirrorSer
             : topic.Step == MirrorStep.Sealing ? await ReleaseAsync(topic)
             : services.Names.FindId(topic.Name)?.Value == topic.TopicId ? Next(topic)
             : await ResolveAsync(topic);
+        if (topic.Step == MirrorStep.Truncating && next?.Step == MirrorStep.Copying)
+        {
+            next = next.Warn(await groups.RewindAsync(topic.ListPartitions().ToDictionary(each => each, each => tasks.Find(each)!.End)));
+        }
         if (next is null || topic.Step is MirrorStep.Truncating or MirrorStep.Stopped)
         {
             tasks.ForgetEnds(topic);
