@@ -98,6 +98,18 @@ public sealed class InvalidSettingsTests
     }
 
     [Fact]
+    public async Task AnInvalidZNodeWithAnotherRetention_SuspendsTheLastValidOne()
+    {
+        await using TreeSilo silo = await GroupSilo.StartAsync();
+        await AlterAsync(silo, "log.retention.ms", "3600000");
+
+        await silo.MustAsync(new SetDataOperation(Defaults, Json(("log.retention.ms", "-1"), ("log.retension", "1"))), ZNodeCaller.Service);
+        await Poll.UntilAsync(() => silo.FindProblems(Unreadable) is [_]);
+
+        Assert.Equal(1, await CountAfterRetentionAsync(silo, await CreateWithOldRecordAsync(silo)));
+    }
+
+    [Fact]
     public async Task WithoutValidSettings_NothingIsDeletedOrOverwritten_UntilTheyAreCorrected()
     {
         await using TreeSilo silo = await GroupSilo.StartAsync();
