@@ -50,7 +50,8 @@ internal sealed class GatewayClient : ApiClient
             throw new CliException(
                 ExitCodes.Unreachable,
                 $"{Address} has a certificate that cannot be trusted: "
-                    + $"{CliException.SentenceOf(untrusted)} Specify its CA file with --cacert or STREAMCOORD_CACERT."
+                    + $"{CliException.SentenceOf(untrusted)} Specify its CA file with --cacert or STREAMCOORD_CACERT. "
+                    + "If the silo does not send its intermediate certificates, that file must have them too."
             );
         }
         catch (HttpRequestException failure)
@@ -86,7 +87,10 @@ internal sealed class GatewayClient : ApiClient
     {
         try
         {
-            return CertificateTrust.LoadPolicy(authorities);
+            X509ChainPolicy policy = CertificateTrust.LoadPolicy(authorities);
+            return authorities is null || policy.CustomTrustStore.Count > 0
+                ? policy
+                : throw new CryptographicException("The file has no certificate in PEM format.");
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or CryptographicException)
         {

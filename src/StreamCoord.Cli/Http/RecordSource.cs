@@ -67,6 +67,12 @@ internal static class RecordSource
         {
             yield return Named(JsonNode.Parse(item.Data)!, topic);
         }
+        stop.ThrowIfCancellationRequested();
+        throw new CliException(
+            ExitCodes.Refused,
+            $"The silo has ended the stream of topic '{topic}', because the topic was deleted or the silo is stopping. "
+                + "Run the command again, or use --group to continue through such changes."
+        );
     }
 
     private static async Task<string> PositionOfAsync(Invocation call, string topic, string from)
