@@ -63,7 +63,7 @@ internal static partial class LogRecovery
             log.Epochs.Restore(state?.Epochs ?? []);
             log.Epochs.TruncateTo(start);
             // A replica that starts after the tier's records was given their producer state.
-            log.ReadSnapshot(start, log.Producers);
+            log.TryReadSnapshot(start, log.Producers);
             log.SnapshotOffset = start;
             end = start;
         }

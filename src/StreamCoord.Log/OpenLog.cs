@@ -118,8 +118,8 @@ internal sealed class OpenLog
     }
 
     /// <summary>Loads the producer snapshot at an offset. Leaves the producers empty if there is none.</summary>
-    public void ReadSnapshot(Offset offset, ProducerStates producers) =>
-        ProducerSnapshot.TryRead(_context.Disk, PathOf(SegmentFileName.Snapshot(offset)), producers);
+    public bool TryReadSnapshot(Offset offset, ProducerStates producers) =>
+        ProducerSnapshot.TryRead(_context.Disk, PathOf(SegmentFileName.Snapshot(offset)), producers) is not null;
 
     /// <summary>Records a corrupt offset, keeping the lowest.</summary>
     public void NoteDamage(Offset from) => DamagedFrom = DamagedFrom is { } before ? Offset.Min(before, from) : from;

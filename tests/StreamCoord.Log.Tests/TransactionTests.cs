@@ -224,6 +224,26 @@ public sealed class TransactionTests
     }
 
     [Fact]
+    public async Task Aborted_IsKnown_WhereTheIndexAndTheSnapshotAreDamaged()
+    {
+        await using LogHarness harness = await LogHarness.StartAsync();
+        Admit(harness, 7, 0);
+        await AppendAsync(harness, 7, 0, 0);
+        await harness.Log.RollAsync();
+        await MarkAsync(harness, 7, 0, isCommit: false);
+        await harness.Log.RollAsync();
+        await harness.Log.CloseAsync();
+        string index = Assert.Single(harness.Simulated.Find(".txnindex"));
+
+        harness.Simulated.Overwrite(index, [0]);
+        harness.Simulated.Overwrite(Path.ChangeExtension(index, Segments.SegmentFileName.SnapshotSuffix), [0]);
+        await harness.OpenAsync();
+
+        FetchReply reply = await harness.Log.ReadAsync(Offset.Zero, 1, IsolationLevel.ReadCommitted);
+        Assert.Equal([new AbortedTransaction(7, Offset.Zero)], reply.Aborted);
+    }
+
+    [Fact]
     public async Task Aborted_IsKnown_WhereACheckpointSavesTheScan()
     {
         await using LogHarness harness = await LogHarness.StartAsync();

@@ -66,11 +66,9 @@ internal static class AbortedSearch
         return found;
     }
 
-    // The snapshot at the segment's base offset lists the transactions that were open at that point.
     private static List<AbortedRange> Scan(OpenLog log, Segment segment)
     {
-        var producers = new ProducerStates();
-        log.ReadSnapshot(segment.BaseOffset, producers);
+        ProducerStates producers = ProducerReplay.To(log, segment.BaseOffset);
         List<AbortedRange> ranges = [];
         using BatchScanner scanner = segment.Scan(0, segment.BaseOffset);
         ScanResult result;

@@ -9,31 +9,10 @@ namespace StreamCoord.Log.Tiering;
 /// </summary>
 internal static class LocalRanges
 {
-    /// <summary>Replays the batches before an offset, from the snapshot at the start of its segment.</summary>
+    /// <summary>Returns the producers' state before an offset.</summary>
     public static ProducerStates ProducersAt(OpenLog log, Offset offset)
     {
-        var producers = new ProducerStates();
-        Segment? segment = log.SegmentsFrom(offset).FirstOrDefault();
-        log.ReadSnapshot(segment?.BaseOffset ?? offset, producers);
-        if (segment?.TryAcquire() == true)
-        {
-            try
-            {
-                using BatchScanner scanner = segment.Scan(0, segment.BaseOffset);
-                for (
-                    ScanResult result;
-                    (result = scanner.Next()) is ScanResult.Batch or ScanResult.Damage && scanner.NextOffset <= offset;
-
-                )
-                {
-                    _ = result == ScanResult.Batch ? producers.Appended(scanner.Header, scanner.Bytes.Span) : null;
-                }
-            }
-            finally
-            {
-                segment.Release();
-            }
-        }
+        ProducerStates producers = ProducerReplay.To(log, offset);
         EmptiedTransactions.End(log, producers);
         return Checked(log, offset, producers);
     }
