@@ -34,6 +34,7 @@ public sealed class PrivateAuthorityTests : IDisposable
         ToolResult untrusted = await Tool.RunAsync(list);
         ToolResult trusted = await Tool.RunAsync([.. list, "--cacert", PathOf("ca.pem")]);
         ToolResult unread = await Tool.RunAsync([.. list, "--cacert", PathOf("none.pem")]);
+        ToolResult keyOnly = await Tool.RunAsync([.. list, "--cacert", PathOf("silo.key")]);
 
         Assert.Equal(ExitCodes.Unreachable, untrusted.Code);
         Assert.Contains("a certificate that cannot be trusted: ", untrusted.Error, StringComparison.Ordinal);
@@ -42,6 +43,7 @@ public sealed class PrivateAuthorityTests : IDisposable
         trusted.Done();
         Assert.Equal(ExitCodes.Usage, unread.Code);
         Assert.Contains("none.pem", unread.Error, StringComparison.Ordinal);
+        Assert.Contains("no certificate in PEM format", keyOnly.Error, StringComparison.Ordinal);
     }
 
     private string PathOf(string name) => Path.Combine(_directory.Path, name);

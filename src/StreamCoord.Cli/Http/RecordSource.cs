@@ -109,9 +109,11 @@ internal static class RecordSource
     )
     {
         long from = await FindStartAsync(call, topic, partition, options.From);
+        string? topicId = null;
         while (true)
         {
-            JsonNode page = await ReadPageAsync(call, options, topic, partition, from, PageWaitMs, stop);
+            JsonNode page = await ReadPageAsync(call, options, (topic, topicId), partition, from, PageWaitMs, stop);
+            topicId ??= (string?)page["topic_id"];
             foreach (JsonNode? record in page["records"]!.AsArray())
             {
                 yield return Named(record!, topic);
@@ -128,12 +130,14 @@ internal static class RecordSource
     {
         foreach (string topic in options.Topics)
         {
+            string? topicId = null;
             foreach (int partition in options.Partition is { } one ? [one] : await TopicCommands.ListPartitionsAsync(call, topic))
             {
                 long end = await TopicCommands.FindOffsetAsync(call, topic, partition, "latest");
                 for (long from = await FindStartAsync(call, topic, partition, options.From); from < end; )
                 {
-                    JsonNode page = await ReadPageAsync(call, options, topic, partition, from, 0, stop);
+                    JsonNode page = await ReadPageAsync(call, options, (topic, topicId), partition, from, 0, stop);
+                    topicId ??= (string?)page["topic_id"];
                     foreach (JsonNode? record in page["records"]!.AsArray().Where(record => (long)record!["offset"]! < end))
                     {
                         yield return Named(record!, topic);
@@ -147,7 +151,7 @@ internal static class RecordSource
     private static Task<JsonNode> ReadPageAsync(
         Invocation call,
         RecordSourceOptions options,
-        string topic,
+        (string Name, string? Id) topic,
         int partition,
         long from,
         int waitMs,
@@ -156,8 +160,8 @@ internal static class RecordSource
         call.Gateway.GetAsync(
             string.Create(
                 CultureInfo.InvariantCulture,
-                $"/v1/topics/{GatewayClient.Escape(topic)}/partitions/{partition}/records?offset={from}&max_wait_ms={waitMs}"
-                    + $"&{options.DecodeParameter}"
+                $"/v1/topics/{GatewayClient.Escape(topic.Name)}/partitions/{partition}/records?offset={from}&max_wait_ms={waitMs}"
+                    + $"&{options.DecodeParameter}{(topic.Id is null ? "" : "&topic_id=")}{topic.Id}"
             ),
             stop
         );

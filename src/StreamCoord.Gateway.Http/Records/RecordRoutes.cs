@@ -59,10 +59,11 @@ internal static class RecordRoutes
             new ApiParameter("offset", "query", "Start offset: a number, 'earliest' (default) or 'latest'."),
             new ApiParameter("max_bytes", "query", "Approximate limit: 1 to 16777216, default 1048576. At least one batch is read."),
             new ApiParameter("max_wait_ms", "query", "Time to wait for records: 0 (default) to 30000."),
+            ExpectedTopicId.Parameter,
             RecordDecoder.Parameter,
             RecordFormats.KeyParameter,
             RecordFormats.ValueParameter,
-            new ApiAnswer(StatusCodes.Status200OK, Json, "records, next_offset, high_watermark.")
+            new ApiAnswer(StatusCodes.Status200OK, Json, "records, next_offset, high_watermark, topic_id.")
         );
         routes.MapModel(
             "DELETE",
@@ -90,6 +91,7 @@ internal static class RecordRoutes
             RecordDecoder.Parameter,
             RecordFormats.KeyParameter,
             RecordFormats.ValueParameter,
+            ExpectedTopicId.Parameter,
             new ApiParameter("Last-Event-ID", "header", "The event id to resume after."),
             events
         );
@@ -104,6 +106,7 @@ internal static class RecordRoutes
             RecordDecoder.Parameter,
             RecordFormats.KeyParameter,
             RecordFormats.ValueParameter,
+            ExpectedTopicId.Parameter,
             new ApiBody(["text/plain"], "The event id to resume after."),
             events
         );

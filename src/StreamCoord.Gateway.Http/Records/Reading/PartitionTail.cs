@@ -14,9 +14,8 @@ internal sealed class PartitionTail(IPartitionGrain leader, int partition, int m
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Tails from an offset. If the partition is deleted, notifies the client and returns.</summary>
-    public async Task RunAsync(Offset from, CancellationToken stop)
+    public async Task RunAsync(TopicId topicId, Offset from, CancellationToken stop)
     {
-        TopicId? topicId = null;
         while (true)
         {
             FetchReply? reply = await TryFetchAsync(from, stop);
@@ -25,7 +24,7 @@ internal sealed class PartitionTail(IPartitionGrain leader, int partition, int m
                 await Task.Delay(RetryDelay, time, stop);
                 continue;
             }
-            if (reply.TopicId is { } read && read != (topicId ??= read))
+            if (reply.TopicId is { } read && read != topicId)
             {
                 reply.Data.Dispose();
                 await output.CloseAsync("Stream closed: The topic was deleted and created again.", stop);

@@ -64,6 +64,10 @@ internal sealed class RecordPage(
         _writer.WriteEndArray();
         _writer.WriteNumber("next_offset", _next.Value);
         _writer.WriteNumber("high_watermark", reply.HighWatermark.Value);
+        if (reply.TopicId is { } topicId)
+        {
+            _writer.WriteString(ExpectedTopicId.Name, topicId.ToString());
+        }
         _writer.WriteEndObject();
         await SendAsync(stop);
     }

@@ -33,6 +33,7 @@ internal sealed class RecordPageResource(PartitionReads reads, RequestMemory mem
             fetch = await FetchAsync(wanted, from, maxBytes, maxWaitMs, context.RequestAborted);
         }
         using MeteredFetch found = fetch;
+        ExpectedTopicId.Require(context, topic, found.Reply.TopicId);
         ThrowIfFailed(found.Reply);
         if (RecordPage.CheckBatches(found.Reply.Data.Bytes.Span) is { } damage)
         {

@@ -11,6 +11,7 @@ namespace StreamCoord.Gateway.Http.Records;
 internal sealed class RecordStream(
     IGrainFactory grains,
     string topic,
+    TopicId topicId,
     PipeWriter output,
     RequestMemory memory,
     TimeProvider time,
@@ -67,7 +68,7 @@ internal sealed class RecordStream(
     // The stream ends as soon as any tail ends, for any reason.
     private async Task FollowAsync(PartitionTail tail, Offset from, CancellationToken stop)
     {
-        Task following = tail.RunAsync(from, stop);
+        Task following = tail.RunAsync(topicId, from, stop);
         await following.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _ended.TrySetFromTask(following);
     }

@@ -28,6 +28,7 @@ internal sealed class RecordStreamResource(
             : ResumePosition(context.Request);
         using IDisposable slot = slots.Take();
         TopicDescription description = await TopicLookup.DescribeAsync(grains, topic);
+        ExpectedTopicId.Require(context, topic, description.TopicId);
         StreamPosition position = resumeAt ?? await FindStartAsync(description, start, context.RequestAborted);
         await StreamAsync(context, description, position);
     }
@@ -40,6 +41,7 @@ internal sealed class RecordStreamResource(
         var stream = new RecordStream(
             grains,
             topic.Name,
+            topic.TopicId,
             context.Response.BodyWriter,
             slots.Memory,
             time,

@@ -1,0 +1,29 @@
+namespace StreamCoord.Gateway.Http.Records;
+
+/// <summary>Keeps a reader from using its offsets in another topic of the same name.</summary>
+internal static class ExpectedTopicId
+{
+    public const string Name = "topic_id";
+
+    public static ApiParameter Parameter { get; } =
+        new(Name, "query", "The topic_id of an earlier page. 404 if the topic was deleted and created again.");
+
+    /// <summary>Refuses the request if it names another id. An older silo reports none.</summary>
+    public static void Require(HttpContext context, string topic, TopicId? actual)
+    {
+        if (RequestParameters.Query(context, Name) is not { } text)
+        {
+            return;
+        }
+        if (!Guid.TryParse(text, out Guid expected))
+        {
+            RequestException.Throw(GatewayErrors.InvalidRequest($"The parameter {Name} is '{text}': expected 32 hexadecimal digits."));
+        }
+        if (actual is { } id && id.Value != expected)
+        {
+            RequestException.Throw(
+                GatewayErrors.Of(ErrorCode.UnknownTopicId, $"Topic '{topic}' was deleted and created again. Read it from the beginning.")
+            );
+        }
+    }
+}
