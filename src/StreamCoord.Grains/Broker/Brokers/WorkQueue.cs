@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Topics;
 
 namespace StreamCoord.Grains.Brokers;
@@ -74,6 +75,10 @@ internal sealed partial class WorkQueue<T>(Func<T, Task> handle, TimeProvider ti
             {
                 // Another attempt reads the same data. The watch adds the item again when the znode is repaired.
                 LogDamaged(logger, item, damaged.Message);
+            }
+            catch (MissingCapabilityException)
+            {
+                // The silo reports this once, and stops.
             }
 #pragma warning disable CA1031 // One failure must not stop the other items.
             catch (Exception failure)
