@@ -56,6 +56,16 @@ public sealed class TopicConfigResourceTests
     }
 
     [Fact]
+    public async Task An_unknown_name_can_be_deleted_only_where_it_is_stored()
+    {
+        await using GatewayHost host = await GatewayHost.StartAsync();
+        host.Cluster.Create("t", 1, ("legal.hold", "true"));
+        Assert.Equal(204, (await host.SendAsync(HttpMethod.Delete, $"{Configs}/legal.hold", null)).Status);
+        Assert.Empty(host.Cluster.Topic("t").Configs);
+        Assert.Equal(404, (await host.SendAsync(HttpMethod.Delete, $"{Configs}/legal.hold", null)).Status);
+    }
+
+    [Fact]
     public async Task Several_are_changed_at_once_or_none()
     {
         await using GatewayHost host = await GatewayHost.StartAsync();

@@ -34,16 +34,22 @@ internal sealed class BrokerConfigResource(
         return new V3Links(context.Request, cluster).BrokerConfigOf(node, config);
     }
 
-    public async Task PutAsync(HttpContext context) =>
-        await AlterAsync(context, (await FindAsync(context)).Node, [await ConfigChanges.ReadValueAsync(context, Require(NameIn(context)))]);
+    public async Task PutAsync(HttpContext context)
+    {
+        (NodeId node, _) = await FindAsync(context);
+        await AlterAsync(context, node, [await ConfigChanges.ReadValueAsync(context, Require(node, NameIn(context)))]);
+    }
 
-    public async Task DeleteAsync(HttpContext context) =>
-        await AlterAsync(context, (await FindAsync(context)).Node, [new ConfigChange(Require(NameIn(context)), null)]);
+    public async Task DeleteAsync(HttpContext context)
+    {
+        (NodeId node, _) = await FindAsync(context);
+        await AlterAsync(context, node, [new ConfigChange(Require(node, NameIn(context)), null)]);
+    }
 
     public async Task AlterAsync(HttpContext context)
     {
         (NodeId node, _) = await FindAsync(context);
-        (IReadOnlyList<ConfigChange> changes, bool validateOnly) = await ConfigChanges.ReadListAsync(context, Require);
+        (IReadOnlyList<ConfigChange> changes, bool validateOnly) = await ConfigChanges.ReadListAsync(context, name => Require(node, name));
         await AlterAsync(context, node, changes, validateOnly);
     }
 
@@ -69,19 +75,19 @@ internal sealed class BrokerConfigResource(
     public async Task PutClusterWideAsync(HttpContext context)
     {
         RequestParameters.RequireCluster(context, cluster);
-        await AlterAsync(context, null, [await ConfigChanges.ReadValueAsync(context, Require(NameIn(context)))]);
+        await AlterAsync(context, null, [await ConfigChanges.ReadValueAsync(context, Require(null, NameIn(context)))]);
     }
 
     public Task DeleteClusterWideAsync(HttpContext context)
     {
         RequestParameters.RequireCluster(context, cluster);
-        return AlterAsync(context, null, [new ConfigChange(Require(NameIn(context)), null)]);
+        return AlterAsync(context, null, [new ConfigChange(Require(null, NameIn(context)), null)]);
     }
 
     public async Task AlterClusterWideAsync(HttpContext context)
     {
         RequestParameters.RequireCluster(context, cluster);
-        (IReadOnlyList<ConfigChange> changes, bool validateOnly) = await ConfigChanges.ReadListAsync(context, Require);
+        (IReadOnlyList<ConfigChange> changes, bool validateOnly) = await ConfigChanges.ReadListAsync(context, name => Require(null, name));
         await AlterAsync(context, null, changes, validateOnly);
     }
 
@@ -119,7 +125,9 @@ internal sealed class BrokerConfigResource(
 
     private static string NameIn(HttpContext context) => RequestParameters.Route(context, "config");
 
-    private static string Require(string name) => BrokerConfigTable.Find(name)?.Name ?? throw Unknown(name);
+    // An unknown name that is stored suspends retention, so an operator must be able to delete it.
+    private string Require(NodeId? node, string name) =>
+        BrokerConfigTable.Find(name)?.Name ?? (settings.IsStored(node, name) ? name : throw Unknown(name));
 
     private static RequestException Unknown(string name) =>
         new(GatewayErrors.NotFound($"Config {name} cannot be found among the broker configs."));

@@ -123,6 +123,7 @@ public sealed class InvalidSettingsTests
         await Poll.UntilAsync(() => silo.FindProblems(Unreadable) is [_]);
         Assert.Contains("log.retension.ms", await AlterAsync(silo, "num.partitions", "2"), StringComparison.Ordinal);
         Assert.Equal(1, await CountAfterRetentionAsync(silo, topicId));
+        Assert.True(silo.Services.GetRequiredService<IBrokerSettings>().IsStored(null, "log.retension.ms"));
         Assert.Null(await AlterAsync(silo, "log.retension.ms", null));
         await Poll.UntilAsync(async () => await CountAfterRetentionAsync(silo, topicId) == 0);
         Assert.Empty(silo.FindProblems(Unreadable));

@@ -24,10 +24,9 @@ internal sealed class ConfigPreviewResource(
 
     public async Task<RecordLoss> OfTopicAsync(HttpContext context)
     {
-        (IReadOnlyList<ConfigChange> changes, _) = await ConfigChanges.ReadListAsync(context, name =>
-            TopicConfigResource.RequireConfig(name).Name
-        );
+        (IReadOnlyList<ConfigChange> changes, _) = await ConfigChanges.ReadListAsync(context, name => name);
         string name = RequestParameters.WritableTopic(context);
+        await TopicConfigResource.RequireNamesAsync(grains, name, changes);
         TopicDescription changed = TopicLookup.Unwrap(await grains.GetGrain<ITopicGrain>(name).AlterConfigs(changes, validateOnly: true));
         TopicDescription topic = await TopicLookup.DescribeAsync(grains, name);
         BrokerSettings current = settings.Current;

@@ -45,21 +45,19 @@ internal sealed class TopicConfigResource(IGrainFactory grains, ClusterIdentity 
     public async Task DeleteAsync(HttpContext context)
     {
         RequestParameters.RequireCluster(context, cluster);
-        string name = RequireConfig(RequestParameters.Route(context, "config")).Name;
-        await AlterAsync(context, [new ConfigChange(name, null)], validateOnly: false);
+        await AlterAsync(context, [new ConfigChange(RequestParameters.Route(context, "config"), null)], validateOnly: false);
     }
 
     public async Task AlterAsync(HttpContext context)
     {
         RequestParameters.RequireCluster(context, cluster);
-        (IReadOnlyList<ConfigChange> changes, bool validateOnly) = await ConfigChanges.ReadListAsync(context, name =>
-            RequireConfig(name).Name
-        );
+        (IReadOnlyList<ConfigChange> changes, bool validateOnly) = await ConfigChanges.ReadListAsync(context, name => name);
         await AlterAsync(context, changes, validateOnly);
     }
 
     private async Task AlterAsync(HttpContext context, IReadOnlyList<ConfigChange> changes, bool validateOnly)
     {
+        await RequireNamesAsync(grains, RequestParameters.WritableTopic(context), changes);
         TopicReply reply = await grains.GetGrain<ITopicGrain>(RequestParameters.WritableTopic(context)).AlterConfigs(changes, validateOnly);
         RequestException.ThrowIfFailed(reply.Error, reply.Message);
         context.Response.StatusCode = StatusCodes.Status204NoContent;
@@ -71,9 +69,22 @@ internal sealed class TopicConfigResource(IGrainFactory grains, ClusterIdentity 
         return TopicLookup.DescribeAsync(grains, RequestParameters.Topic(context));
     }
 
-    internal static TopicConfigDefinition RequireConfig(string name) =>
-        TopicConfigs.Find(name)
-        ?? throw new RequestException(
+    /// <summary>Refuses unknown names, unless the topic has them: those suspend retention until an operator deletes them.</summary>
+    internal static async Task RequireNamesAsync(IGrainFactory grains, string topic, IReadOnlyList<ConfigChange> changes)
+    {
+        foreach (ConfigChange change in changes.DistinctBy(change => change.Name).Where(change => TopicConfigs.Find(change.Name) is null))
+        {
+            if (!(await TopicLookup.DescribeAsync(grains, topic)).Configs.ContainsKey(change.Name))
+            {
+                throw Unknown(change.Name);
+            }
+        }
+    }
+
+    private static TopicConfigDefinition RequireConfig(string name) => TopicConfigs.Find(name) ?? throw Unknown(name);
+
+    private static RequestException Unknown(string name) =>
+        new(
             GatewayErrors.NotFound(
                 $"Config {name} cannot be found. Valid topic configs: "
                     + $"{string.Join(", ", TopicConfigs.All.Select(definition => definition.Name))}."

@@ -71,6 +71,9 @@ internal sealed class BrokerSettingsStore : IBrokerSettings, ILifecycleParticipa
     public IReadOnlyList<BrokerConfig> OfLogs { get; }
 
     /// <inheritdoc/>
+    public bool IsStored(NodeId? broker, string name) => _folder.FindStored(broker?.ToString() ?? All).Basis.ContainsKey(name);
+
+    /// <inheritdoc/>
     public async Task<ConfigReply> AlterAsync(NodeId? broker, IReadOnlyList<ConfigChange> changes, bool validateOnly)
     {
         ILookup<bool, ConfigChange> isRule = changes.ToLookup(change => change.Name == TopicConfigs.CommitRule);
