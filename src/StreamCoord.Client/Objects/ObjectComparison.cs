@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Collections.Concurrent;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
@@ -15,6 +16,8 @@ internal sealed class ObjectComparison(JsonSerializerOptions options)
     private const int UntrackedDepthMax = 4;
     private const string Changed =
         " would have another value. Make it a public property, or mark it with [JsonInclude]. If it need not be kept, use [JsonIgnore].";
+
+    private static readonly ConcurrentDictionary<Type, object?> DefaultComparers = new();
 
     // The copies that were reached. Private fields can form a cycle, but most objects are too flat to need this.
     private HashSet<object>? _visited;
@@ -69,8 +72,16 @@ internal sealed class ObjectComparison(JsonSerializerOptions options)
         ObjectShape.Of(items.GetType()).Comparer is { } property
         && property.GetValue(items) is { } comparer
         && !(comparer == StringComparer.Ordinal && property.PropertyType == typeof(IEqualityComparer<string>))
-        && comparer.GetType().Namespace != typeof(EqualityComparer<>).Namespace
+        && !comparer.Equals(DefaultComparers.GetOrAdd(property.PropertyType, FindDefault))
             ? comparer
+            : null;
+
+    private static object? FindDefault(Type comparer) =>
+        comparer.GenericTypeArguments is [var item]
+            ? (comparer.GetGenericTypeDefinition() == typeof(IComparer<>) ? typeof(Comparer<>) : typeof(EqualityComparer<>))
+                .MakeGenericType(item)
+                .GetProperty(nameof(Comparer<>.Default))!
+                .GetValue(null)
             : null;
 
     private ReadOnlySpan<byte> JsonOf(object value) => value as byte[] ?? JsonSerializer.SerializeToUtf8Bytes(value, options);
@@ -79,8 +90,7 @@ internal sealed class ObjectComparison(JsonSerializerOptions options)
     {
         if (ObjectShape.Of(read.GetType()).Comparer is not null && ComparerOf(written)?.GetType() != ComparerOf(read)?.GetType())
         {
-            return " would lose its comparer. Use the default one, or set it in the property's initializer and add "
-                + "[JsonObjectCreationHandling(JsonObjectCreationHandling.Populate)].";
+            return " would lose its comparer. Use the default one, or create the collection in a get-only property's initializer.";
         }
         return written is IDictionary entries && read is IDictionary readEntries
             ? CompareEntries(entries, readEntries, depth)

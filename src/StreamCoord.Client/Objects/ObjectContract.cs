@@ -1,6 +1,5 @@
 using System.Collections;
 using System.Reflection;
-using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 
@@ -32,7 +31,7 @@ internal static class ObjectContract
             JsonObjectCreationHandling? creation = property.ObjectCreationHandling ?? contract.PreferredPropertyObjectCreationHandling;
             if (property is { Get: not null, Set: null, AssociatedParameter: null } && creation != JsonObjectCreationHandling.Populate)
             {
-                property.Set = FindSetter(property.AttributeProvider, contract.Options);
+                property.Set = FindSetter(property.AttributeProvider, contract);
             }
         }
     }
@@ -76,15 +75,15 @@ internal static class ObjectContract
         return property;
     }
 
-    private static Action<object, object?>? FindSetter(ICustomAttributeProvider? member, JsonSerializerOptions options) =>
+    private static Action<object, object?>? FindSetter(ICustomAttributeProvider? member, JsonTypeInfo contract) =>
         member switch
         {
-            FieldInfo { IsInitOnly: true } field => GetOnlyMembers.SetterOf(field, options),
+            FieldInfo { IsInitOnly: true } field => GetOnlyMember.SetterOf(field, contract),
             FieldInfo field => field.SetValue,
             // What the constructor has set is better than a JsonElement.
             PropertyInfo property when property.PropertyType == typeof(object) => null,
             PropertyInfo { CanWrite: true } property => property.SetValue,
-            PropertyInfo property => FindSetter(ObjectShape.FindBackingField(property), options),
+            PropertyInfo property => FindSetter(ObjectShape.FindBackingField(property), contract),
             _ => null,
         };
 }

@@ -35,6 +35,21 @@ public sealed class ObjectJsonTests
     }
 
     [Fact]
+    public void OnlyAnObjectsOwnCollections_AreFilled()
+    {
+        var document = new Document("d", ["alice"]) { Notes = { ["a"] = 1 }, Pages = { [2] = "two" } };
+
+        Document copy = Copy(document);
+        copy.Pages[3] = "three";
+
+        Assert.Equal(["alice"], copy.Readers);
+        Assert.Empty(new Document("other").Readers);
+        Assert.Equal(1, (int?)copy.Notes["a"]);
+        Assert.Equal([3, 2, 1], copy.Numbers);
+        Assert.Throws<NotSupportedException>(() => Copy(new Box<SortedDictionary<int, string>>(document.Pages)));
+    }
+
+    [Fact]
     public void PropertiesWithoutAPublicSetter_ComeBack_AlsoFromPlainJson()
     {
         var cart = new Cart();
@@ -256,5 +271,26 @@ public sealed class ObjectJsonTests
     private sealed class Page : List<int>
     {
         public int Total { get; set; }
+    }
+
+    private sealed class Document
+    {
+        private static readonly List<string> Nobody = [];
+
+        [JsonConstructor]
+        public Document(string name) => (Name, Numbers) = (name, Pages.Keys);
+
+        public Document(string name, List<string> readers)
+            : this(name) => Readers = readers;
+
+        public string Name { get; }
+
+        public List<string> Readers { get; } = Nobody;
+
+        public JsonObject Notes { get; } = [];
+
+        public IEnumerable<int> Numbers { get; }
+
+        public SortedDictionary<int, string> Pages { get; } = new(Comparer<int>.Create((one, other) => other - one)) { [1] = "one" };
     }
 }
