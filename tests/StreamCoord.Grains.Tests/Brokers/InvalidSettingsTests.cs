@@ -98,14 +98,16 @@ public sealed class InvalidSettingsTests
     }
 
     [Fact]
-    public async Task AnInvalidZNodeWithAnotherRetention_SuspendsTheLastValidOne()
+    public async Task ACopyThatHasMissedAWrite_IsNotUsed()
     {
         await using TreeSilo silo = await GroupSilo.StartAsync();
         await AlterAsync(silo, "log.retention.ms", "3600000");
 
-        await silo.MustAsync(new SetDataOperation(Defaults, Json(("log.retention.ms", "-1"), ("log.retension", "1"))), ZNodeCaller.Service);
+        var missed = new SetDataOperation(Defaults, Json(("log.retention.ms", "-1")));
+        await silo.MustAsync(new MultiOperation([missed, new SetDataOperation(Defaults, Json(("typo", "1")))]), ZNodeCaller.Service);
         await Poll.UntilAsync(() => silo.FindProblems(Unreadable) is [_]);
 
+        Assert.Contains("typo", await AlterAsync(silo, "num.partitions", "2"), StringComparison.Ordinal);
         Assert.Equal(1, await CountAfterRetentionAsync(silo, await CreateWithOldRecordAsync(silo)));
     }
 

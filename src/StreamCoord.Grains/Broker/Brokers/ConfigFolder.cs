@@ -133,7 +133,9 @@ internal sealed partial class ConfigFolder : IDisposable
             : configs.Count == 0 ? new DeleteOperation(path, version)
             : new SetDataOperation(path, TopicConfigNode.Write(configs), version);
         bool isWritten = await TryAsync(
-            KeepsLastValid ? new MultiOperation([write, .. LastValidConfigs.Write(path, write is DeleteOperation ? null : configs)]) : write
+            KeepsLastValid
+                ? new MultiOperation([write, .. LastValidConfigs.Write(path, write is DeleteOperation ? null : configs, version + 1)])
+                : write
         );
         await RefreshAsync(name);
         return isWritten;
@@ -171,10 +173,10 @@ internal sealed partial class ConfigFolder : IDisposable
             : throw Refused(reply);
     }
 
-    private async Task<(StoredConfig Config, ZNodeStat Stat)?> FindZNodeAsync(string path)
+    private async Task<(ReadOnlyMemory<byte> Data, ZNodeStat Stat)?> FindZNodeAsync(string path)
     {
         ZNodeReply reply = await _tree.RequestAsync(ZNodeCaller.Service, new GetDataOperation(path));
-        return reply.IsOk ? (StoredConfig.Read(reply.Data.GetValueOrDefault().Span, _check), reply.Stat!.Value)
+        return reply.IsOk ? (reply.Data.GetValueOrDefault(), reply.Stat!.Value)
             : reply.Error == ZNodeError.NoNode ? null
             : throw Refused(reply);
     }
@@ -183,21 +185,25 @@ internal sealed partial class ConfigFolder : IDisposable
     {
         await _start.Done;
         string path = PathOf(name);
-        (StoredConfig Config, ZNodeStat Stat)? found = await FindZNodeAsync(path);
-        (StoredConfig Config, ZNodeStat Stat)? kept = KeepsLastValid ? await FindZNodeAsync(LastValidConfigs.PathOf(path)) : null;
-        if (found is not var (written, stat))
+        (ReadOnlyMemory<byte> Data, ZNodeStat Stat)? found = await FindZNodeAsync(path);
+        (ReadOnlyMemory<byte> Data, ZNodeStat Stat)? kept = KeepsLastValid ? await FindZNodeAsync(LastValidConfigs.PathOf(path)) : null;
+        if (found is not var (data, stat))
         {
             return new(StoredConfig.None, -1, IsUnrecorded: kept is not null);
         }
+        var written = StoredConfig.Read(data.Span, _check);
         if (written.Problem is { } problem && _damage.IsNew(path, stat.Mzxid))
         {
             LogIllegal(_logger, path, problem);
         }
-        // An older copy is that of a znode that was deleted.
-        StoredConfig? lastValid = kept?.Stat.Mzxid >= stat.Czxid ? kept?.Config : null;
-        return KeepsLastValid
-            ? new(written.Or(lastValid), stat.Version, IsUnrecorded: written.Problem is null && !written.HasSameSettings(lastValid))
-            : new(written.Or(StoredConfig.None), stat.Version, IsUnrecorded: false);
+        if (!KeepsLastValid)
+        {
+            return new(written.Or(StoredConfig.None), stat.Version, IsUnrecorded: false);
+        }
+        // An older copy is that of a znode that was deleted. One that has missed a write may be outdated, because that may have been valid.
+        int keptVersion = kept?.Stat.Mzxid >= stat.Czxid ? LastValidConfigs.ReadVersion(kept.Value.Data.Span) : int.MinValue;
+        StoredConfig config = written.Or(keptVersion >= stat.Version - 1 ? StoredConfig.Read(kept!.Value.Data.Span, _check) : null);
+        return new(config, stat.Version, IsUnrecorded: !config.IsIncomplete && keptVersion < stat.Version);
     }
 
     // For the changes of clients and older silos. If the znode has changed again, the watch reports it.
@@ -208,7 +214,10 @@ internal sealed partial class ConfigFolder : IDisposable
             string path = PathOf(name);
             WriteOperation isUnchanged = read.Version < 0 ? new CheckMissingOperation(path) : new CheckOperation(path, read.Version);
             await TryAsync(
-                new MultiOperation([isUnchanged, .. LastValidConfigs.Write(path, read.Version < 0 ? null : read.Config.InForce)])
+                new MultiOperation([
+                    isUnchanged,
+                    .. LastValidConfigs.Write(path, read.Version < 0 ? null : read.Config.InForce, read.Version),
+                ])
             );
         }
     }

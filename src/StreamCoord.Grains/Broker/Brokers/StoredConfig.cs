@@ -64,17 +64,5 @@ internal sealed record StoredConfig(IReadOnlyDictionary<string, string> InForce)
 
     /// <summary>Returns the earlier configuration in place of an invalid one, if there is one.</summary>
     public StoredConfig Or(StoredConfig? lastValid) =>
-        Problem is null || lastValid is null
-            ? this
-            : lastValid with
-            {
-                Problem = lastValid.Problem ?? Problem,
-                IsIncomplete = lastValid.IsIncomplete || ChangesRetentionOf(lastValid),
-            };
-
-    public bool HasSameSettings(StoredConfig? other) => other?.Basis.Count == Basis.Count && !Basis.Except(other.Basis).Any();
-
-    // An older silo does not update the last valid content, so the retention in it may have been replaced long ago.
-    private bool ChangesRetentionOf(StoredConfig earlier) =>
-        InForce.Except(earlier.InForce).Any(setting => setting.Key is "log.retention.ms" or "log.retention.bytes" or "log.cleanup.policy");
+        Problem is null || lastValid is null ? this : lastValid with { Problem = lastValid.Problem ?? Problem };
 }

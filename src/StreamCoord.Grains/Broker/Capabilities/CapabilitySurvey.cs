@@ -52,7 +52,13 @@ internal sealed partial class CapabilitySurvey(
     }
 
     // A round fails whenever a coordinator or the tree changes its leader, and the records then stay as they are.
-    protected override void LogFailure(Exception failure, TimeSpan retryDelay) => LogPostponed(logger, failure.Message);
+    protected override void LogFailure(Exception failure, TimeSpan retryDelay)
+    {
+        if (failure is not MissingCapabilityException)
+        {
+            LogPostponed(logger, failure.Message);
+        }
+    }
 
     private async Task RecordSilosAsync()
     {
