@@ -90,6 +90,7 @@ public sealed class QuorumClusterTests : IAsyncDisposable
         await AssertRefusedAsync("cluster remove 3", "3 of orders, ");
         Assert.Contains("Nothing was changed", (await Tool.AnswerAsync(_cluster.Server(2).HttpAddress, "cluster remove 3", 'n')).Error);
         await RunUnderLoadAsync("cluster remove 3 --lower-replication");
+        await AssertRefusedAsync("cluster grow", "Broker 3 is drained");
         await _cluster.StopAsync(3);
         Assert.Contains("Node 3 is removed", await RunAsync("cluster remove 3"));
         await AwaitPartitionsAsync(all => all.All(each => each.Replicas.Count == 2));

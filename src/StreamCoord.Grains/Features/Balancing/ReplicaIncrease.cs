@@ -16,6 +16,7 @@ internal sealed class ReplicaIncrease(
     TopicPlaces places,
     InternalTopics internalTopics,
     ClusterIdentity identity,
+    BalancePolicyStore? policies = null,
     IEventLog? events = null
 ) : IReplicaIncrease
 {
@@ -24,10 +25,16 @@ internal sealed class ReplicaIncrease(
 
     public async Task<ReplicaIncreaseReply> RaiseToAsync(short factor)
     {
-        PlacedNode[] live = places.LivePlaces;
+        IReadOnlyList<int> drained = policies is null ? [] : (await policies.ReadAsync()).Drained;
+        ILookup<bool, PlacedNode> isDrained = places.LivePlaces.ToLookup(place => drained.Contains(place.Node.Value));
+        PlacedNode[] live = [.. isDrained[false]];
         if (TopicRules.CheckNodes(factor, live.Length) is { } invalid)
         {
-            return new ReplicaIncreaseReply(invalid.Error, invalid.Message, 0);
+            IEnumerable<string> advice = isDrained[true]
+                .Select(place =>
+                    $" Broker {place.Node} is drained. To use it, run 'streamcoord cluster balance maintenance {place.Node} off'."
+                );
+            return new ReplicaIncreaseReply(invalid.Error, invalid.Message + string.Concat(advice), 0);
         }
         try
         {
