@@ -53,23 +53,11 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
         Action? fellIdle = null,
         TopicId? ungated = null
     )
-        : this(LogIo.StartPool, disk, dataDirectory, options, time, logger, fellIdle, ungated) { }
-
-    internal LogManager(
-        Func<string, int, IoThreads> startThreads,
-        ILogDisk disk,
-        string dataDirectory,
-        LogOptions options,
-        TimeProvider time,
-        ILogger<LogManager> logger,
-        Action? fellIdle = null,
-        TopicId? ungated = null
-    )
     {
         (_fellIdle, _ungated) = (fellIdle, ungated);
         _dataDirectory = dataDirectory;
         Path = System.IO.Path.Combine(dataDirectory, LogLayout.Root);
-        var io = new LogIo(options.AppendThreads, options.ReadThreads, time, startThreads);
+        var io = new LogIo(options.AppendThreads, options.ReadThreads, time, options.StartThreads);
         var space = new DiskSpace(disk, dataDirectory, options, logger);
         var stalls = new DiskStalls(dataDirectory, options.StallTimeoutMs, logger);
         Failures = new DiskFailures(dataDirectory, time);

@@ -1,3 +1,5 @@
+using StreamCoord.Log.Storage;
+
 namespace StreamCoord.Log;
 
 /// <summary>Options for all logs of a silo. Section <c>StreamCoord:Log</c>. Changes require a restart.</summary>
@@ -97,4 +99,7 @@ public sealed class LogOptions
     /// <summary>Idle time before an idempotent producer expires. Milliseconds.</summary>
     /// <value>86,400,000, Kafka's <c>producer.id.expiration.ms</c>. 1 or more.</value>
     public long ProducerIdExpirationMs { get; set; } = 86_400_000;
+
+    /// <summary>Starts a named pool of disk threads. The simulator runs them one step at a time.</summary>
+    internal Func<string, int, IoThreads> StartThreads { get; init; } = LogIo.StartPool;
 }

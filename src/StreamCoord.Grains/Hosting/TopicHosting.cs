@@ -48,6 +48,7 @@ public static class TopicHosting
             silo.Services.AddHostedService(provider => provider.GetRequiredService<QuorumHealth>());
         }
         silo.Services.AddSingleton(options);
+        silo.Services.AddSingleton<IdSource>(Guid.NewGuid);
         silo.Services.AddSingleton<BrokerSettingsInForce>();
         silo.Services.AddSingleton<ILeadershipTable>(provider =>
         {

@@ -37,6 +37,7 @@ internal sealed partial class TopicGrain(
     RemoteReplicaConfigs otherNodes,
     IEnumerable<ITopicRule> rules,
     MetadataStart start,
+    IdSource newId,
     ILogger<TopicGrain> logger,
     IEventLog? events = null
 ) : Grain, ITopicGrain, ITopicKeeperGrain, IMirroredTopicGrain
@@ -452,7 +453,7 @@ internal sealed partial class TopicGrain(
         {
             return refused;
         }
-        var topicId = TopicId.NewId();
+        var topicId = new TopicId(newId());
         IReadOnlyList<IReadOnlyList<NodeId>> assignment = request.Assignments
             ?? places.Assign(topicId, 0, partitionCount, replicationFactor);
         if (request.ValidateOnly)

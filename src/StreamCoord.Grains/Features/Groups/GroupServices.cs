@@ -1,4 +1,5 @@
 using StreamCoord.Events;
+using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Topics;
 
 namespace StreamCoord.Grains.Groups;
@@ -7,5 +8,12 @@ namespace StreamCoord.Grains.Groups;
 /// <param name="Topics">The topics.</param>
 /// <param name="OffsetTopics">The topics that offsets belong to.</param>
 /// <param name="Configs">The group configurations.</param>
+/// <param name="NewId">Makes member ids.</param>
 /// <param name="Events">The audit, if the silo has one.</param>
-internal sealed record GroupServices(TopicImages Topics, OffsetTopics OffsetTopics, GroupConfigStore Configs, IEventLog? Events = null);
+internal sealed record GroupServices(
+    TopicImages Topics,
+    OffsetTopics OffsetTopics,
+    GroupConfigStore Configs,
+    IdSource NewId,
+    IEventLog? Events = null
+);

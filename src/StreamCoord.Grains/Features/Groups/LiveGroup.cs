@@ -139,13 +139,13 @@ internal sealed partial class LiveGroup
         }
         if (_consumers is { } consumers && !TryBecomeClassic())
         {
-            JoinGroupReply reply = consumers.Group.Join(request, Guid.NewGuid(), _around.Topics.Current, NowMs);
+            JoinGroupReply reply = consumers.Group.Join(request, _around.NewId(), _around.Topics.Current, NowMs);
             return AnswerAsync(consumers, reply, (error, message) => JoinGroupReply.Refused(error, message, request.MemberId));
         }
         var token = new RequestToken(++_lastToken);
         var answer = new TaskCompletionSource<JoinGroupReply>(TaskCreationOptions.RunContinuationsAsynchronously);
         _joins.Add(token, answer);
-        _classic.Join(token, request, Guid.NewGuid(), NowMs);
+        _classic.Join(token, request, _around.NewId(), NowMs);
         Carry();
         return answer.Task;
     }
@@ -480,7 +480,7 @@ internal sealed partial class LiveGroup
     }
 
     private ConsumerHeartbeatReply Heartbeat(ConsumerGroup group, ConsumerHeartbeatRequest request) =>
-        group.Heartbeat(request, Guid.NewGuid(), _around.Topics.Current, _around.Configs.TimesOf(_group.GroupId), NowMs);
+        group.Heartbeat(request, _around.NewId(), _around.Topics.Current, _around.Configs.TimesOf(_group.GroupId), NowMs);
 
     private async Task<ConsumerHeartbeatReply> UpgradeAsync(ConsumerHeartbeatRequest request)
     {

@@ -38,7 +38,7 @@ internal sealed class OffsetsPartitions(
     }
 
     /// <inheritdoc/>
-    protected override async Task<OffsetsTerm> LoadAsync(CoordinatorLog log, Offset end)
+    public override async Task<OffsetsTerm> LoadAsync(CoordinatorLog log, Offset end)
     {
         var loader = new OffsetsLoader();
         return new(log, await loader.LoadAsync(log, end)) { Shares = loader.ListShares() };

@@ -20,7 +20,7 @@ internal sealed class TransactionPartitions(
 ) : CoordinatorPartitions<TransactionsTerm>(CoordinatorTopics.TransactionState, topics, replicas, grains, time, logger)
 {
     /// <inheritdoc/>
-    protected override async Task<TransactionsTerm> LoadAsync(CoordinatorLog log, Offset end)
+    public override async Task<TransactionsTerm> LoadAsync(CoordinatorLog log, Offset end)
     {
         var images = new ConcurrentDictionary<string, TransactionImage>();
         await log.LoadAsync(end, (in _, in record) => Take(images, record));

@@ -69,8 +69,8 @@ internal abstract class CoordinatorPartitions<TTerm>(
     public void Participate(ISiloLifecycle lifecycle) =>
         lifecycle.Subscribe(topicName, StartupStage.Leadership, _ => Task.CompletedTask, _ => StopAsync());
 
-    /// <summary>Builds a term by reading the log up to an offset.</summary>
-    protected abstract Task<TTerm> LoadAsync(CoordinatorLog log, Offset end);
+    /// <summary>Builds a term by reading the log up to an offset. It writes nothing.</summary>
+    public abstract Task<TTerm> LoadAsync(CoordinatorLog log, Offset end);
 
     private Task StopAsync()
     {

@@ -8,30 +8,16 @@ using StreamCoord.Gateway.Http.Schemas;
 using StreamCoord.Gateway.Kafka;
 using StreamCoord.Gateway.Kafka.Clients;
 using StreamCoord.Gateway.ZooKeeper;
-using StreamCoord.Grains.Backups;
-using StreamCoord.Grains.Balancing;
-using StreamCoord.Grains.Brokers;
-using StreamCoord.Grains.ClientMetrics;
 using StreamCoord.Grains.Clocks;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Embedding;
-using StreamCoord.Grains.Events;
 using StreamCoord.Grains.Figures;
-using StreamCoord.Grains.Groups;
-using StreamCoord.Grains.Health;
+using StreamCoord.Grains.Hosting;
 using StreamCoord.Grains.Jobs;
-using StreamCoord.Grains.Logging;
-using StreamCoord.Grains.Mirrors;
 using StreamCoord.Grains.Partitions;
-using StreamCoord.Grains.Problems;
-using StreamCoord.Grains.SchemaStore;
-using StreamCoord.Grains.Security;
-using StreamCoord.Grains.Shares;
 using StreamCoord.Grains.Startup;
 using StreamCoord.Grains.Tables;
 using StreamCoord.Grains.Tiering;
-using StreamCoord.Grains.Topics;
-using StreamCoord.Grains.Transactions;
 using StreamCoord.Grains.ZNodes;
 using StreamCoord.Log.Storage;
 using StreamCoord.Security;
@@ -140,36 +126,10 @@ internal static class SiloApplication
                 ConfigureSilo(silo, options, identity, resources.Store, endpoints, resources.Certificates, setup.Time)
             );
         }
-        string tables = Path.Combine(directory.Path, "tables");
-        new NodeBuilder(builder.Services, builder.Configuration)
-            .AddTopicServices(resources.Store, options.Topics)
-            .AddBrokers()
-            .AddEvents()
-            .AddDelegationTokens(options.Delegation)
-            .AddSchemas(options.Schemas)
-            .AddGroups(options.Groups)
-            .AddShares()
-            .AddMirrors((keys, principal) => new GssInitiator(keys, principal))
-            .AddTiering(resources.Tier, new(new PhysicalDisk().FindBirthTime(directory.Path), options.Cluster.IsStandalone))
-            .AddTables(options.Tables, new(new DirectoryStore(tables), options.Cluster.IsStandalone, Directory.Exists(tables)))
-            .AddFigures(new FigureOptions(options.KeepsFigures))
-            .AddProblems()
-            .AddLogLevels()
-            .AddClientMetrics(options.ClientMetrics)
-            .AddBalancing(options.Balance)
-            .AddTransactions(options.Transactions);
-        if (resources.Store.IsShared)
-        {
-            builder.Services.AddParticipant<ClusterContact>();
-            builder.Services.AddSingleton<IReadinessCheck>(services => services.GetRequiredService<ClusterContact>());
-        }
+        builder.Services.AddBrokerFeatures(builder.Configuration, DescribeBroker(resources));
         if (resources.Certificates is not null)
         {
             builder.Services.AddSingleton<IProblemSource>(resources.Certificates);
-        }
-        if (resources.Tier is not null)
-        {
-            builder.Services.AddSingleton<TierBackups>();
         }
         builder.Services.AddBackupJobs(options.Backup, directory.Path);
         setup.Configure(builder);
@@ -191,6 +151,30 @@ internal static class SiloApplication
             application.MapPrometheusScrapingEndpoint("/metrics");
         }
         return application;
+    }
+
+    private static BrokerSetup DescribeBroker(SiloResources resources)
+    {
+        (SiloOptionsSet options, string directory) = (resources.Options, resources.Directory.Path);
+        string tables = Path.Combine(directory, "tables");
+        return new BrokerSetup(
+            resources.Store,
+            new DirectoryBirth(new PhysicalDisk().FindBirthTime(directory), options.Cluster.IsStandalone),
+            new LocalTables(new DirectoryStore(tables), options.Cluster.IsStandalone, Directory.Exists(tables)),
+            (keys, principal) => new GssInitiator(keys, principal)
+        )
+        {
+            Tier = resources.Tier,
+            Topics = options.Topics,
+            Delegation = options.Delegation,
+            Schemas = options.Schemas,
+            Groups = options.Groups,
+            Tables = options.Tables,
+            Figures = new FigureOptions(options.KeepsFigures),
+            ClientMetrics = options.ClientMetrics,
+            Balance = options.Balance,
+            Transactions = options.Transactions,
+        };
     }
 
     private static void AddConsole(WebApplicationBuilder builder)
@@ -288,6 +272,4 @@ internal static class SiloApplication
         silo.FailLostCalls();
         silo.AddZNodes();
     }
-
-    private sealed record NodeBuilder(IServiceCollection Services, IConfiguration Configuration) : ISiloBuilder;
 }
