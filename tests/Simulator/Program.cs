@@ -8,6 +8,7 @@ var count = new Option<int?>("--count") { Description = "How many schedules to r
 var failures = new Option<int>("--failures") { Description = "Stop after this many failed schedules.", DefaultValueFactory = _ => 1 };
 var trace = new Option<bool>("--trace") { Description = "Print the faults, the leadership table's changes and the silos' logs." };
 var keys = new Option<bool>("--keys") { Description = "Give the topic a key index, and let writers compete for its keys." };
+var brokers = new Option<bool>("--brokers") { Description = "Run whole silos, and Kafka clients with transactions, groups and topics." };
 var command = new RootCommand("Runs StreamCoord's production code on simulated machines. A seed repeats a schedule exactly.")
 {
     seed,
@@ -15,14 +16,23 @@ var command = new RootCommand("Runs StreamCoord's production code on simulated m
     failures,
     trace,
     keys,
+    brokers,
 };
+command.Validators.Add(given =>
+{
+    if (given.GetValue(keys) && given.GetValue(brokers))
+    {
+        given.AddError("Give only one of --keys and --brokers.");
+    }
+});
 command.SetAction(given =>
     new Simulation(
         given.GetValue(seed) ?? System.Security.Cryptography.RandomNumberGenerator.GetInt32(int.MaxValue),
         given.GetValue(count) ?? (given.GetValue(seed) is null ? 100 : 1),
         given.GetValue(failures),
         given.GetValue(trace),
-        given.GetValue(keys)
+        given.GetValue(keys),
+        given.GetValue(brokers)
     ).Run()
 );
 return command.Parse(args).Invoke();

@@ -5,7 +5,7 @@ using StreamCoord.Simulator.Schedules;
 namespace StreamCoord.Simulator;
 
 /// <summary>Runs the schedules of consecutive seeds, and prints their results.</summary>
-internal sealed class Simulation(int firstSeed, int count, int failuresMax, bool isTraced, bool hasKeys)
+internal sealed class Simulation(int firstSeed, int count, int failuresMax, bool isTraced, bool hasKeys, bool hasBrokers)
 {
     private readonly Dictionary<string, long> _activity = [];
     private readonly HashSet<Meter> _meters = [];
@@ -40,7 +40,7 @@ internal sealed class Simulation(int firstSeed, int count, int failuresMax, bool
         {
             _seed = unchecked(firstSeed + _runCount);
             var world = new World(_seed, isTraced ? Console.Out : null);
-            var schedule = new Schedule(world, hasKeys);
+            ISchedule schedule = hasBrokers ? new BrokerSchedule(world) : new Schedule(world, hasKeys);
             world.After(0, () => world.Spawn(schedule.RunAsync));
             yield return (world, () => schedule.IsOver);
 
@@ -78,6 +78,10 @@ internal sealed class Simulation(int firstSeed, int count, int failuresMax, bool
     {
         _failureCount++;
         Console.WriteLine($"Seed {_seed} fails: {failure}");
-        Console.WriteLine($"  To repeat it: tests/simulate.sh --seed {_seed}{(hasKeys ? " --keys" : "")} --trace");
+        string kind =
+            hasBrokers ? " --brokers"
+            : hasKeys ? " --keys"
+            : "";
+        Console.WriteLine($"  To repeat it: tests/simulate.sh --seed {_seed}{kind} --trace");
     }
 }

@@ -18,6 +18,8 @@ internal sealed class Bucket(Cluster cluster)
 
     public int UploadCount { get; private set; }
 
+    public IObjectStore Open(SimulatedProcess silo) => new Link(this, silo);
+
     public Tier Connect(SimulatedProcess silo)
     {
         var link = new Link(this, silo);

@@ -4,6 +4,7 @@ using StreamCoord.Quorum.State;
 using StreamCoord.Quorum.Storage;
 using StreamCoord.Simulator.Checks;
 using StreamCoord.Simulator.Features;
+using StreamCoord.Simulator.GrainRuntime;
 using StreamCoord.Simulator.Networks;
 
 namespace StreamCoord.Simulator.Machines;
@@ -32,7 +33,7 @@ internal sealed class Cluster
         Topic =
         [
             .. Enumerable
-                .Range(0, PartitionCount)
+                .Range(0, setup.HasBrokers ? 0 : PartitionCount)
                 .Select(index => new PartitionCheck(
                     this,
                     $"partition {index}",
@@ -53,6 +54,10 @@ internal sealed class Cluster
     public SimulatedProcess Outside => field ??= new SimulatedProcess(World, machine: -1);
 
     public Bucket Bucket => field ??= new Bucket(this);
+
+    public MembershipTable Members => field ??= new MembershipTable(this);
+
+    public GrainDirectory Directory => field ??= new GrainDirectory(this);
 
     public Setup Setup { get; }
 
@@ -104,7 +109,7 @@ internal sealed class Cluster
         World.Note($"the commit rule becomes {(CommitsOnMajority ? "majority" : "in-sync")}");
         foreach (Machine machine in Machines)
         {
-            machine.Silo?.ConfigureLater();
+            (machine.Silo as ReplicaSilo)?.ConfigureLater();
         }
     }
 
@@ -114,11 +119,12 @@ internal sealed class Cluster
 
     public SimulatedSilo? FindLastMember(NodeId node) => _silos.FindLast(silo => silo.Replica.Node == node && silo.IsMember);
 
-    public PartitionCheck Find(TopicId topicId, int partition) => topicId == Tree.TopicId ? Tree : Topic[partition];
+    /// <summary>Null for a topic that a client has created.</summary>
+    public PartitionCheck? Find(TopicId topicId, int partition) => topicId == Tree.TopicId ? Tree : Topic.ElementAtOrDefault(partition);
 
     /// <summary>Calls a grain that is placed on a node.</summary>
-    public Task<T> CallAsync<T>(SimulatedSilo from, NodeId node, Func<SimulatedSilo, Task<T>> method) =>
-        from.Get<Grains.Cluster.IClusterNodes>().Find(node) is { } address && Find(address) is var to
+    public Task<T> CallAsync<T>(SimulatedSilo from, NodeId node, Func<ReplicaSilo, Task<T>> method) =>
+        from.Get<Grains.Cluster.IClusterNodes>().Find(node) is { } address && Find(address) is ReplicaSilo to
             ? Network.CallAsync(from.Process, to.Process, CallTimeoutMs, () => method(to))
             : Task.FromException<T>(new TimeoutException($"Node {node} is offline."));
 

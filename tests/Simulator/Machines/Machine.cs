@@ -1,6 +1,8 @@
 using System.Data.Common;
+using StreamCoord.Grains.QuorumStore;
 using StreamCoord.Simulator.Disks;
 using StreamCoord.TestSupport.Disk;
+using StreamCoord.ZNodes;
 
 namespace StreamCoord.Simulator.Machines;
 
@@ -99,12 +101,16 @@ internal sealed class Machine(Cluster cluster, int number)
             Quorum.QuorumMember member = await Store.JoinAsync(disk);
             if (number != DatabaseNumber && process.IsAlive)
             {
-                Silo = new SimulatedSilo(cluster, this, process, disk, member);
+                var store = new QuorumClusterStore(member);
+                Silo = cluster.Setup.HasBrokers
+                    ? new BrokerSilo(cluster, this, process, disk, store)
+                    : new ReplicaSilo(cluster, this, process, disk, store);
                 await Silo.StartAsync();
                 process.HasStarted = true;
             }
         }
-        catch (Exception failure) when (failure is IOException or DbException or OperationCanceledException)
+        catch (Exception failure)
+            when (failure is IOException or DbException or OperationCanceledException or CoordinationUnavailableException)
         {
             if (process == Process && Silo?.IsStopping != true)
             {

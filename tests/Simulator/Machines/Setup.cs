@@ -1,4 +1,5 @@
 using StreamCoord.Log;
+using StreamCoord.Simulator.Disks;
 using StreamCoord.Simulator.Features;
 
 namespace StreamCoord.Simulator.Machines;
@@ -37,6 +38,9 @@ internal sealed record Setup
     /// <summary>Null unless the topic has a key index.</summary>
     public KeySetup? Keys { get; init; }
 
+    /// <summary>True if the silos have all their grains and the Kafka gateway. Clients then create the topics.</summary>
+    public bool HasBrokers { get; init; }
+
     public bool HasDatabase => VoterCount == 1;
 
     public LogConfig TopicConfig =>
@@ -55,14 +59,17 @@ internal sealed record Setup
             Compacts = Keys is { Compacts: true },
         };
 
-    public LogOptions LogOptions =>
+    public LogOptions LogOptionsOn(DiskThread thread) =>
         new()
         {
+            StartThreads = (_, _) => thread,
             WalBytes = HasWriteAheadLog ? 256 * 1024 : 0,
             WalFirstBytes = 128 * 1024,
             WalFlushesMin = 30,
             FreeBytesMin = 8 * 1024,
             ReserveBytes = 0,
+            MaintenanceIntervalMs = HasBrokers ? 3_000 : 300_000,
+            CompactionIntervalMs = HasBrokers ? 3_000 : 15_000,
             IdleCloseMs = 4_000,
             ScrubIntervalMs = ScrubIntervalMs,
             // The limit blocks its thread on a timer.
@@ -103,6 +110,21 @@ internal sealed record Setup
         {
             Feature = isTiered ? FeatureKind.Tier : FeatureKind.None,
             Keys = new(world.Pick(4, 16, 64), world.Pick(0x3ul, 0xF000_0000_0000_0000, ulong.MaxValue), !isTiered && world.Chance(50)),
+        };
+    }
+
+    // Only the checks of single partitions know when a disk may be lost.
+    public static Setup DrawWithBrokers(World world)
+    {
+        Setup setup = Draw(world);
+        return setup with
+        {
+            HasBrokers = true,
+            FragileNode = 0,
+            RestartWaitMs = Math.Min(setup.RestartWaitMs, 10_000),
+            ReplicationFactor = 3,
+            Flushes = true,
+            Feature = FeatureKind.None,
         };
     }
 

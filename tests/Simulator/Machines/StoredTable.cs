@@ -34,7 +34,7 @@ internal sealed class StoredTable(ILeadershipTable table, Cluster cluster, DiskT
     {
         foreach (MemberChange change in changes)
         {
-            cluster.Find(change.TopicId, change.Partition).Proposed(change.Change);
+            cluster.Find(change.TopicId, change.Partition)?.Proposed(change.Change);
         }
         return StoreAsync(table.ChangeInSyncAsync(changes));
     }

@@ -14,6 +14,8 @@ internal sealed class Network(World world)
 
     public bool IsCut(int from, int to) => _cuts.Contains((from, to));
 
+    public bool Connects(Machine one, Machine other) => !IsCut(one.Number, other.Number) && !IsCut(other.Number, one.Number);
+
     public void Cut(int from, int to) => _ = from != to && _cuts.Add((from, to));
 
     /// <summary>Cuts a machine from others in both directions.</summary>

@@ -21,7 +21,15 @@ internal sealed class ReplicaCalls(Network network, SimulatedSilo caller, Simula
     public Task Announce(IReadOnlyList<LeadershipNews> rows) =>
         TellAsync(replicas => rows.ToList().ForEach(row => replicas.See(row.ToRow())));
 
-    public Task Delete(TopicId topicId, int partition) => TellAsync(replicas => _ = replicas.DeleteAsync(topicId, partition));
+    public Task Delete(TopicId topicId, int partition) =>
+        CallAsync(
+            async replicas =>
+            {
+                await replicas.DeleteAsync(topicId, partition);
+                return true;
+            },
+            timeoutMs: 30_000
+        );
 
     public Task Release(IReadOnlyList<ReleasedTerm> terms) => TellAsync(replicas => terms.ToList().ForEach(replicas.Released));
 

@@ -30,6 +30,9 @@ internal sealed class RandomFaults(Cluster cluster)
 
     public void Start()
     {
+        // With whole silos, an operator makes these changes through the gateway.
+        Action[] changes = cluster.Setup.HasBrokers ? [] : [Reassign, MoveLeader, cluster.ChangeCommitRule];
+        Action[] losses = cluster.Setup.HasBrokers ? [] : [LoseDisk, RollBack, RollBack, RollBack, Rot];
         Action[] kinds =
         [
             Crash,
@@ -43,15 +46,9 @@ internal sealed class RandomFaults(Cluster cluster)
             FillDisk,
             FailFlush,
             MakeReadOnly,
-            Reassign,
-            MoveLeader,
-            cluster.ChangeCommitRule,
+            .. changes,
             Stutter,
-            LoseDisk,
-            RollBack,
-            RollBack,
-            RollBack,
-            Rot,
+            .. losses,
         ];
         Action[] chosen = [.. kinds.Where(_ => _world.Chance(45)).DefaultIfEmpty(Crash)];
         (_isOn, cluster.Network.FaultPercent, cluster.NoticePercent) = (true, _world.Pick(0, 0.3, 2), _world.Pick(3, 15, 60));

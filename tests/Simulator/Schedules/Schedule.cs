@@ -7,7 +7,7 @@ namespace StreamCoord.Simulator.Schedules;
 /// <summary>
 /// One seed's story: random faults, a recovery that one machine may miss, a full recovery, and one of the <see cref="Endings"/>.
 /// </summary>
-internal sealed class Schedule
+internal sealed class Schedule : ISchedule
 {
     private const int FaultyMs = 30_000;
     private const int RecoveryMsMax = 120_000;
@@ -37,7 +37,6 @@ internal sealed class Schedule
 
     public bool IsOver { get; private set; }
 
-    /// <summary>How often each thing happened that the checks depend on.</summary>
     public IEnumerable<(string Name, int Count)> Activity =>
         [
             ("acknowledgements", Cluster.Partitions.Sum(partition => partition.AcknowledgedCount)),

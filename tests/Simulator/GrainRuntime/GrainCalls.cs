@@ -1,0 +1,126 @@
+using Microsoft.Extensions.DependencyInjection;
+using Orleans.CodeGeneration;
+using Orleans.Runtime.Placement;
+using Orleans.Serialization.Invocation;
+
+namespace StreamCoord.Simulator.GrainRuntime;
+
+/// <summary>
+/// Carries a silo's grain calls. The production directors place the grains, and Orleans' serializer encodes what crosses the network. No
+/// call is retried, and one that has timed out or failed may still run.
+/// </summary>
+internal sealed class GrainCalls(BrokerSilo silo) : IGrainReferenceRuntime, IPlacementContext
+{
+    /// <summary>Orleans' default.</summary>
+    private const int ForwardsMax = 2;
+
+    // The calls that wait for a response, with the silo that they were sent to.
+    private readonly List<(BrokerSilo To, TaskCompletionSource<Response> Reply)> _pending = [];
+
+    public SiloAddress LocalSilo => silo.Address;
+
+    public SiloStatus LocalSiloStatus => silo.View.CurrentSnapshot.GetSiloStatus(silo.Address);
+
+    public async ValueTask<T?> InvokeMethodAsync<T>(GrainReference reference, IInvokable request, InvokeMethodOptions options) =>
+        (await CallAsync(reference.GrainId, request)).GetResult<T>();
+
+    public async ValueTask InvokeMethodAsync(GrainReference reference, IInvokable request, InvokeMethodOptions options) =>
+        _ = (await CallAsync(reference.GrainId, request)).Result;
+
+    public void InvokeMethod(GrainReference reference, IInvokable request, InvokeMethodOptions options) => throw NotSimulated.Member();
+
+    public object Cast(IAddressable grain, Type interfaceType) =>
+        GrainClasses.CreateProxy(interfaceType, grain.GetGrainId().Type, grain.GetGrainId().Key, this);
+
+    public SiloAddress[] GetCompatibleSilos(PlacementTarget target) =>
+        [.. silo.View.CurrentSnapshot.Members.Where(member => member.Value.Status == SiloStatus.Active).Select(member => member.Key)];
+
+    public IReadOnlyDictionary<ushort, SiloAddress[]> GetCompatibleSilosWithVersions(PlacementTarget target) => throw NotSimulated.Member();
+
+    public void Forward(GrainCall call)
+    {
+        if (call.ForwardCount < ForwardsMax)
+        {
+            Send(call with { ForwardCount = call.ForwardCount + 1 });
+        }
+        else
+        {
+            call.Respond(silo, Unavailable($"No silo accepts a call of {call.Target}."));
+        }
+    }
+
+    public void FailCallsToDeadSilos()
+    {
+        foreach ((BrokerSilo to, TaskCompletionSource<Response> reply) in _pending.Where(call => silo.View.IsDead(call.To)))
+        {
+            reply.TrySetResult(Unavailable($"The silo of {to.Machine} is dead."));
+        }
+    }
+
+    private static Response Unavailable(string reason) => Response.FromException(new SiloUnavailableException(reason));
+
+    private static T Encode<T>(T message) => GrainClasses.Serializer.Deserialize<T>(GrainClasses.Serializer.SerializeToArray(message))!;
+
+    private async Task<Response> CallAsync(GrainId target, IInvokable request)
+    {
+        var reply = new TaskCompletionSource<Response>(TaskCreationOptions.RunContinuationsAsynchronously);
+        using ITimer timeout = silo.Process.CreateTimer(
+            _ => reply.TrySetResult(Response.FromException(new TimeoutException($"{target} has not answered {request.GetMethodName()}."))),
+            null,
+            request.GetDefaultResponseTimeout() ?? TimeSpan.FromMilliseconds(Cluster.CallTimeoutMs),
+            Timeout.InfiniteTimeSpan
+        );
+        BrokerSilo to = Send(new GrainCall(target, request, Respond));
+        _pending.Add((to, reply));
+        Response result = await reply.Task.ConfigureAwait(false);
+        _pending.Remove((to, reply));
+        return result;
+
+        void Respond(BrokerSilo from, Response response)
+        {
+            Response copy =
+                response.Exception is not null ? response
+                : from == silo ? GrainClasses.Copier.Copy(response)!
+                : Encode(response);
+            silo.Cluster.Network.Send(
+                from.Process,
+                silo.Process,
+                () => reply.TrySetResult(copy),
+                () => silo.Process.Run(() => reply.TrySetResult(Unavailable("The connection was reset.")))
+            );
+        }
+    }
+
+    // Returns the silo that will respond.
+    private BrokerSilo Send(GrainCall call)
+    {
+        Task<SiloAddress> placed = PlaceAsync(call.Target);
+        Invariant.Holds(placed.IsCompleted);
+        if (placed.Exception?.InnerException is { } failure)
+        {
+            call.Respond(silo, Response.FromException(failure));
+            return silo;
+        }
+        var to = (BrokerSilo)silo.Cluster.Find(placed.Result);
+        GrainCall sent = to == silo ? call : call with { Request = Encode(call.Request) };
+        silo.Cluster.Network.Send(
+            silo.Process,
+            to.Process,
+            () => to.Grains.Receive(sent),
+            () => call.Respond(silo, Unavailable("The connection was reset."))
+        );
+        return to;
+    }
+
+    private Task<SiloAddress> PlaceAsync(GrainId grain)
+    {
+        if ((silo.Grains.Find(grain) is null ? silo.Cluster.Directory.Find(grain, silo) : silo) is { } host)
+        {
+            return Task.FromResult(host.Address);
+        }
+        PlacementStrategy strategy = GrainClasses.Of(grain).Placement;
+        IPlacementDirector director = silo.Services.GetKeyedService<IPlacementDirector>(strategy.GetType())
+            ?? throw NotSimulated.Member(strategy.GetType().Name);
+        return director.OnAddActivation(strategy, new PlacementTarget(grain, [], default, 0), this);
+    }
+}

@@ -1,0 +1,32 @@
+using System.Reflection;
+
+namespace StreamCoord.Simulator.GrainRuntime;
+
+/// <summary>Provides the overloads of <c>GetGrain</c> that the production code uses.</summary>
+#pragma warning disable CA1852 // DispatchProxy derives from it.
+internal class GrainFactory : DispatchProxy
+#pragma warning restore CA1852
+{
+    private readonly Dictionary<(Type Contract, IdSpan Key), object> _proxies = [];
+    private GrainCalls _calls = null!;
+
+    public static IGrainFactory Create(GrainCalls calls)
+    {
+        IGrainFactory factory = Create<IGrainFactory, GrainFactory>();
+        ((GrainFactory)factory)._calls = calls;
+        return factory;
+    }
+
+    protected override object Invoke(MethodInfo? targetMethod, object?[]? args)
+    {
+        (Type contract, IdSpan key) = args switch
+        {
+            [string text, null] => (targetMethod!.ReturnType, IdSpan.Create(text)),
+            [long number, null] => (targetMethod!.ReturnType, GrainIdKeyExtensions.CreateIntegerKey(number)),
+            [GrainId grain, GrainInterfaceType type] => (GrainClasses.ContractOf(type), grain.Key),
+            _ => throw NotSimulated.Member($"{targetMethod}"),
+        };
+        return _proxies.GetValueOrDefault((contract, key))
+            ?? (_proxies[(contract, key)] = GrainClasses.CreateProxy(contract, null, key, _calls));
+    }
+}

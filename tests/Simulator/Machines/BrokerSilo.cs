@@ -1,0 +1,124 @@
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Orleans.Timers;
+using StreamCoord.Gateway.Kafka;
+using StreamCoord.Gateway.Kafka.Connections;
+using StreamCoord.Grains.Brokers;
+using StreamCoord.Grains.Clocks;
+using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.Hosting;
+using StreamCoord.Grains.Partitions;
+using StreamCoord.Grains.QuorumStore;
+using StreamCoord.Grains.Startup;
+using StreamCoord.Grains.ZNodes;
+using StreamCoord.Log;
+using StreamCoord.Security;
+using StreamCoord.Simulator.Disks;
+using StreamCoord.Simulator.GrainRuntime;
+using StreamCoord.ZNodes;
+
+namespace StreamCoord.Simulator.Machines;
+
+/// <summary>A whole silo, from the Kafka gateway to the logs. It starts from the same list of features as a real one.</summary>
+internal sealed class BrokerSilo : SimulatedSilo
+{
+    /// <summary>Few, so that most moves and elections concern a coordinator that is in use.</summary>
+    public const int CoordinatorPartitions = 2;
+
+    private const int KafkaPort = 9092;
+
+    public BrokerSilo(Cluster cluster, Machine machine, SimulatedProcess process, ProcessDisk disk, QuorumClusterStore store)
+        : base(cluster, machine, process)
+    {
+        (View, Grains, Calls) = (new MembershipView(this), new GrainHost(this), new GrainCalls(this));
+        IServiceCollection services = new ServiceCollection()
+            .AddClocks(process)
+            .AddPartitions(Machine.DataDirectory, collectsWhenIdle: false)
+            .AddZNodes(Machine.DataDirectory, new ZNodeOptions { CheckpointBytes = 8 * 1024 })
+            .AddKafkaGateway(new(), new KafkaListener(machine.Node, View.DnsHostName, KafkaPort, Rack: null), new(1, 3, AutoCreate: false))
+            .AddSingleton<KafkaConnectionHandler>()
+            .AddSingleton(_ => new UserDirectory(new Dictionary<string, string>(), Get<ISecurityStore>(), secret: [0]));
+        AddGrainRuntime(services);
+        services.AddBrokerFeatures(new ConfigurationBuilder().Build(), Describe(store));
+        Services = Build(services.AddSingleton<IdSource>(cluster.World.NewGuid), disk, store);
+    }
+
+    public override IServiceProvider Services { get; }
+
+    public MembershipView View { get; }
+
+    public GrainHost Grains { get; }
+
+    public GrainCalls Calls { get; }
+
+    /// <summary>True while the Kafka gateway accepts connections.</summary>
+    public bool IsListening { get; private set; }
+
+    protected override async Task StartServicesAsync()
+    {
+        await Get<IClusterStore>().EnterAsync(Cluster.Store.ClusterId, Replica);
+        View.Become(SiloStatus.Joining);
+        View.KeepReading();
+        Grains.KeepCollecting();
+        Lifecycle.Subscribe(nameof(BrokerSilo), StartupStage.Grains, _ => Act(() => View.Become(SiloStatus.Active)), _ => LeaveAsync());
+        foreach (IHostedService service in Services.GetServices<IHostedService>())
+        {
+            await service.StartAsync(CancellationToken.None);
+        }
+        IsListening = true;
+        await Services.RegisterBrokerAsync(new(View.DnsHostName, [new("PLAINTEXT", "PLAINTEXT", $"{View.DnsHostName}:{KafkaPort}")], null));
+    }
+
+    protected override async Task StopServicesAsync()
+    {
+        IHostedService[] services = [.. Services.GetServices<IHostedService>().Reverse()];
+        foreach (IHostedLifecycleService service in services.OfType<IHostedLifecycleService>())
+        {
+            await service.StoppingAsync(CancellationToken.None);
+        }
+        IsListening = false;
+        foreach (IHostedService service in services)
+        {
+            await service.StopAsync(CancellationToken.None);
+        }
+        View.Become(SiloStatus.Dead);
+        await Get<LogManager>().DisposeAsync();
+    }
+
+    private Task LeaveAsync()
+    {
+        View.Become(SiloStatus.ShuttingDown);
+        return Grains.StopAsync();
+    }
+
+    private void AddGrainRuntime(IServiceCollection services) =>
+        services
+            .AddSingleton(GrainFactory.Create(Calls))
+            .AddSingleton<IGrainRuntime>(Grains)
+            .AddSingleton<ITimerRegistry>(Grains)
+            .AddSingleton<IClusterMembershipService>(View)
+            .AddSingleton<IClusterManifestProvider>(View)
+            .AddSingleton<ILocalSiloDetails>(View)
+            .AddSingleton<IHostedService>(new Stages(Lifecycle))
+            .AddPlacementDirector<SiloLocalPlacement, SiloLocalPlacementDirector>();
+
+    private BrokerSetup Describe(QuorumClusterStore store) =>
+        new(store, new(Time: null, IsStandalone: false), new(Cluster.Bucket.Open(Process), IsStandalone: false, WasUsed: false), (_, _) =>
+            throw NotSimulated.Member("Kerberos")
+        )
+        {
+            Topics = new() { DefaultReplicationFactor = 3, AutoCreate = false },
+            Groups = new() { OffsetsPartitions = CoordinatorPartitions },
+            Transactions = new() { StatePartitions = CoordinatorPartitions },
+            // The samples include the real process's CPU time and memory.
+            Figures = new(KeepsHistory: false),
+        };
+
+    private sealed class Stages(SiloLifecycleSubject lifecycle) : IHostedService
+    {
+        public Task StartAsync(CancellationToken cancellationToken) => lifecycle.OnStart(cancellationToken);
+
+        public Task StopAsync(CancellationToken cancellationToken) => lifecycle.OnStop(cancellationToken);
+    }
+}
