@@ -77,7 +77,7 @@ internal sealed class TopicResource(IGrainFactory grains, ClusterIdentity cluste
         RequestParameters.RequireCluster(context, cluster);
         string name = RequestParameters.WritableTopic(context);
         await TakeMutationsAsync(context, name, present => present);
-        TopicReply reply = await grains.GetGrain<ITopicGrain>(name).Delete();
+        TopicReply reply = await TopicDeletion.DeleteAsync(grains, await TopicLookup.DescribeAsync(grains, name));
         RequestException.ThrowIfFailed(reply.Error, reply.Message);
         context.Response.StatusCode = StatusCodes.Status204NoContent;
     }

@@ -80,12 +80,14 @@ internal sealed class DeleteTopicsHandler(IGrainFactory grains) : ApiHandler<Del
             : topicId is not null && topicId != topic.TopicId
                 ? TopicReply.Refused(ErrorCode.UnknownTopicId, "There is no topic with this id.")
             : !context.Throttle.TryMutate(topic.Partitions.Count, context.Version >= FirstStrictVersion) ? Mutations.Exceeded
-            : await grains.GetGrain<ITopicGrain>(name).Delete();
+            : await TopicDeletion.DeleteAsync(grains, topic);
         return new TopicAnswer
         {
             Name = name,
             TopicId = (topicId ?? found.Topic?.TopicId)?.Value ?? default,
-            ErrorCode = (short)reply.Error,
+            ErrorCode = (short)(
+                topicId is not null && reply.Error == ErrorCode.UnknownTopicOrPartition ? ErrorCode.UnknownTopicId : reply.Error
+            ),
             ErrorMessage = reply.Message,
         };
     }

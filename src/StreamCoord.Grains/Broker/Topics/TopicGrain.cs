@@ -183,7 +183,11 @@ internal sealed partial class TopicGrain(
         });
 
     public Task<TopicReply> Delete() =>
-        ChangeExistingAsync(async topic => await CheckRulesAsync(new TopicChange.Delete(topic)) ?? await DeleteAsync(topic));
+        ChangeExistingAsync(async topic =>
+            TopicDeletion.Meant is { } meant && meant != topic.TopicId
+                ? Unknown()
+                : await CheckRulesAsync(new TopicChange.Delete(topic)) ?? await DeleteAsync(topic)
+        );
 
     public Task<TopicReply> FollowConfig(Zxid written)
     {
