@@ -20,6 +20,8 @@ public sealed class SiloFixture : IAsyncLifetime
             _directory.Path,
             "--StreamCoord:Kafka:RequestBytesMax=2000000",
             "--StreamCoord:Transactions:CheckIntervalMs=100",
+            // The tests' batches have an old timestamp, so a round of retention would delete them.
+            "--StreamCoord:Log:MaintenanceIntervalMs=86400000",
             "--StreamCoord:Log:CompactionIntervalMs=100"
         );
 
