@@ -184,6 +184,8 @@ internal sealed class QueueFeature(Cluster cluster, TopicClients clients) : Feat
     {
         public bool AreAllUpgraded => true;
 
+        public bool IsSuspended(string groupId) => false;
+
         public ShareSettings SettingsOf(string groupId) => Settings;
 
         public Task<GroupReply> AddCompletionAsync(

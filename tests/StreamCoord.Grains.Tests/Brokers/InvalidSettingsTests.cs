@@ -65,7 +65,7 @@ public sealed class InvalidSettingsTests
         await using TreeSilo silo = await GroupSilo.StartAsync(builder => builder.AddShares());
         TopicId topicId = await CreateWithOldRecordAsync(silo);
         IShareStore store = silo.Services.GetRequiredService<IShareStore>();
-        Assert.Null((await OpenAsync()).Message);
+        Assert.Equal(ErrorCode.None, (await QueueSetup.StartAsync(silo.Grains, "q", "t")).Error);
         await silo.MustAsync(new CreateOperation("/config/groups", null, AclEntry.ReadOnly), ZNodeCaller.Service);
 
         await silo.MustAsync(new CreateOperation("/config/groups/q", "?"u8.ToArray(), AclEntry.Open), ZNodeCaller.Service);
@@ -73,6 +73,7 @@ public sealed class InvalidSettingsTests
         Assert.StartsWith("Group 'q' waits until its settings are corrected", (await OpenAsync()).Message, StringComparison.Ordinal);
         Assert.Equal(1, await CountAfterRetentionAsync(silo, topicId));
         Assert.Equal("q", Assert.Single(silo.FindProblems(Unreadable)).Subject);
+        Assert.Contains("settings are corrected", (await QueueSetup.StartAsync(silo.Grains, "q", "t")).Message, StringComparison.Ordinal);
 
         GroupConfigReply changed = await silo
             .Grains.GetGrain<IGroupConfigGrain>("q")

@@ -15,6 +15,12 @@ internal interface IShareStore
     /// <inheritdoc cref="GroupConfigStore.SettingsOf"/>
     ShareSettings SettingsOf(string groupId);
 
+    /// <summary>True while some of the group's settings are not understood. With the defaults, failed jobs would be dropped.</summary>
+    bool IsSuspended(string groupId);
+
+    static string DescribeSuspension(string groupId) =>
+        $"Group '{groupId}' waits until its settings are corrected. See 'streamcoord problems'.";
+
     /// <inheritdoc cref="ILedShareGroupGrain.Open"/>
     Task<OpenedShare> OpenAsync(string groupId, SharePartitionId partition, Guid writer, long? start);
 
@@ -37,17 +43,15 @@ internal sealed class CoordinatorShareStore(ShareRoutes routes, GroupConfigStore
 
     public ShareSettings SettingsOf(string groupId) => configs.SettingsOf(groupId);
 
+    public bool IsSuspended(string groupId) => configs.Find(groupId).IsIncomplete;
+
     public async Task<OpenedShare> OpenAsync(string groupId, SharePartitionId partition, Guid writer, long? start)
     {
         // Just after startup, the cache has only the default settings.
         await configs.RefreshAsync(groupId);
-        if (configs.Find(groupId).IsIncomplete)
+        if (IsSuspended(groupId))
         {
-            // With the defaults, failed jobs would be dropped.
-            return new(
-                ErrorCode.CoordinatorNotAvailable,
-                $"Group '{groupId}' waits until its settings are corrected. See 'streamcoord problems'."
-            );
+            return new(ErrorCode.CoordinatorNotAvailable, IShareStore.DescribeSuspension(groupId));
         }
         if (AreAllUpgraded && await Attempts.TryAsync(() => capabilities.RecordAsync(Use)) is { } failure)
         {

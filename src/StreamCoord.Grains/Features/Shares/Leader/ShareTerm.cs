@@ -28,7 +28,8 @@ internal sealed class ShareTerm(string groupId, SharePartitionId partition, Lead
 
     public PartitionLog Log => leader.Log;
 
-    public bool HasEnded => _hasEnded |= leader.HasEnded || services.Replicas.HandingOver.IsCancellationRequested;
+    public bool HasEnded =>
+        _hasEnded |= leader.HasEnded || services.Replicas.HandingOver.IsCancellationRequested || services.Store.IsSuspended(groupId);
 
     /// <summary>A failed record of the dead letter topic is already there, and writing it again would never end.</summary>
     public ShareSettings Settings =>
@@ -41,6 +42,10 @@ internal sealed class ShareTerm(string groupId, SharePartitionId partition, Lead
 
     public void RequireLease()
     {
+        if (services.Store.IsSuspended(groupId))
+        {
+            throw new ShareException(ErrorCode.NotLeaderOrFollower, IShareStore.DescribeSuspension(groupId));
+        }
         if (HasEnded || !leader.HoldsLease)
         {
             throw NotLeader(partition);
