@@ -71,7 +71,7 @@ internal sealed class GroupSync(MirrorStore store, MirrorTasks tasks, MirrorServ
 
     /// <summary>
     /// Moves the offsets beyond the ends of a truncated topic back to those ends, or their groups would skip the records that are copied
-    /// next. Offsets that follow the source are left to <see cref="CopyAsync"/>. Returns a warning for each group that it cannot move.
+    /// next. Returns a warning for each group that it cannot move.
     /// </summary>
     public async Task<List<string>> RewindAsync(IReadOnlyDictionary<TopicPartition, Offset> ends)
     {
@@ -79,12 +79,6 @@ internal sealed class GroupSync(MirrorStore store, MirrorTasks tasks, MirrorServ
         Forget(_ => false);
         ListGroupsReply listed = await services.Grains.GetGrain<IGroupCatalogueGrain>(0).List();
         MirrorException.ThrowIfFailed(listed.Error, listed.Message);
-        HashSet<(string, TopicPartition)> followed =
-        [
-            .. Known
-                .ExceptBy(store.Mirror.MovedGroups, group => group.Id)
-                .SelectMany(group => group.Offsets.Select(each => (group.Id, each.Partition))),
-        ];
         return await Attempts.TryEachAsync(
             listed.Groups,
             group => $"Group '{group.GroupId}' may skip records until you reset its offsets",
@@ -94,8 +88,7 @@ internal sealed class GroupSync(MirrorStore store, MirrorTasks tasks, MirrorServ
                 OffsetToCommit[] moves =
                 [
                     .. from each in await local.ReadAsync()
-                    where
-                        ends.ContainsKey(each.Key) && each.Value.Offset > ends[each.Key] && !followed.Contains((listing.GroupId, each.Key))
+                    where ends.ContainsKey(each.Key) && each.Value.Offset > ends[each.Key]
                     select new OffsetToCommit(each.Key, ends[each.Key], LeaderEpoch.Unknown, Metadata: null),
                 ];
                 await (moves is [] ? Task.CompletedTask : local.WriteAsync(moves));

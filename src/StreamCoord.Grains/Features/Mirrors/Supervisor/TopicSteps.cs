@@ -21,6 +21,12 @@ internal sealed class TopicSteps(MirrorStore store, MirrorTasks tasks, GroupSync
             : topic.Step == MirrorStep.Sealing ? await ReleaseAsync(topic)
             : services.Names.FindId(topic.Name)?.Value == topic.TopicId ? Next(topic)
             : await ResolveAsync(topic);
+        if (topic.Step == MirrorStep.Truncating && next?.Step == MirrorStep.Finishing)
+        {
+            next = next.Warn(
+                "The failover has interrupted a resync. Reset the groups that are beyond the topic's end, or they skip records."
+            );
+        }
         if (topic.Step == MirrorStep.Truncating && next?.Step == MirrorStep.Copying)
         {
             next = next.Warn(await groups.RewindAsync(topic.ListPartitions().ToDictionary(each => each, each => tasks.Find(each)!.End)));
