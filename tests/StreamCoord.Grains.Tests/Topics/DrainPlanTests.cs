@@ -41,6 +41,13 @@ public sealed class DrainPlanTests
     }
 
     [Fact]
+    public void Factor_IsNotLowered_WhileANodeThatIsDownCouldTakeTheReplica()
+    {
+        Assert.Null(DrainPlan.Make([Row(0, 3, 1)], new NodeId(3), Placed(Nodes(1, 3)), lowersFactor: true, away: Nodes(2)));
+        Assert.Single(DrainPlan.Make([Row(0, 3, 1, 2)], new NodeId(3), Placed(Nodes(1, 3)), lowersFactor: true, away: Nodes(2))!);
+    }
+
+    [Fact]
     public void Node_WithoutAReplacement_IsNotDrained()
     {
         Assert.Null(DrainPlan.Make([Row(0, 1, 2, 3)], new NodeId(1), Placed(Nodes(1, 2, 3))));

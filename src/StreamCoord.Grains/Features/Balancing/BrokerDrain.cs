@@ -52,7 +52,12 @@ internal sealed class BrokerDrain(
                     ErrorCode.InvalidReplicationFactor,
                     $"Broker {broker} has partitions that already use all live brokers ({string.Join(", ", alive)}): "
                         + $"{Name(DrainPlan.FindCrowded(rows, broker, alive))}. "
-                        + $"Start another broker, or let 'streamcoord cluster remove {broker} --lower-replication' drop these replicas.",
+                        + (
+                            lowersFactor
+                                ? "Start or remove the brokers that are down."
+                                : $"Start another broker, or let 'streamcoord cluster remove {broker} --lower-replication' drop "
+                                    + "these replicas."
+                        ),
                     0
                 );
             }
@@ -89,6 +94,12 @@ internal sealed class BrokerDrain(
             );
         }
 
+        // Every silo has a replica of the tree until it is removed. One that is down itself cannot wait for others.
+        NodeId[] AwayIn(IReadOnlyList<LeadershipRow> rows) =>
+            alive.Contains(broker)
+                ? [.. rows.Where(row => row.TopicId == TreePartition.TopicId).SelectMany(row => row.Replicas).Except(alive)]
+                : [];
+
         IReadOnlyList<(LeadershipRow Row, IReadOnlyList<NodeId> Target)>? PlanFor(
             IReadOnlyList<LeadershipRow> rows,
             IEnumerable<NodeId> hosts
@@ -98,7 +109,8 @@ internal sealed class BrokerDrain(
                 broker,
                 [.. hosts.Select(node => new PlacedNode(node, brokers.Find(node)?.Rack))],
                 (node, topic) => withJournals.Contains(node) || !internalTopics.IsJournal(topic),
-                lowersFactor
+                lowersFactor,
+                AwayIn(rows)
             );
     }
 

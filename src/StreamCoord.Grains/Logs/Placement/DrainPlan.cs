@@ -13,12 +13,14 @@ internal static class DrainPlan
     /// <param name="alive">The live nodes.</param>
     /// <param name="canServe">False if the node runs a version that cannot serve the topic. Null if all nodes can.</param>
     /// <param name="lowersFactor">Whether a partition without another node to go to keeps only its other replicas, if one is live.</param>
+    /// <param name="away">The nodes that are down but may return. A partition that one of them could take is not lowered.</param>
     public static IReadOnlyList<(LeadershipRow Row, IReadOnlyList<NodeId> Target)>? Make(
         IReadOnlyCollection<LeadershipRow> rows,
         NodeId node,
         IReadOnlyCollection<PlacedNode> alive,
         Func<NodeId, TopicId, bool>? canServe = null,
-        bool lowersFactor = false
+        bool lowersFactor = false,
+        IReadOnlyCollection<NodeId>? away = null
     )
     {
         canServe ??= (_, _) => true;
@@ -40,7 +42,7 @@ internal static class DrainPlan
             }
             if (planner.Choose(kept, other => canServe(other, row.TopicId)) is not { } found)
             {
-                if (!lowersFactor || !live.Overlaps(kept))
+                if (!lowersFactor || !live.Overlaps(kept) || away?.Except(target).Any() == true)
                 {
                     return null;
                 }
