@@ -26,7 +26,8 @@ internal sealed record StoredConfig(IReadOnlyDictionary<string, string> InForce)
         IsOpaque ? "Write the whole znode again."
         : Basis.Keys.Except(InForce.Keys).ToArray() is [_, ..] names
             ? $"Run the version that wrote them, or correct or remove these settings in one change: {string.Join(", ", names)}."
-        : "Correct the znode.";
+        : IsIncomplete ? "Correct the znode."
+        : "Correct the znode and write it again, or change any setting to return to the last valid ones.";
 
     /// <summary>Reads the data of a config znode.</summary>
     public static StoredConfig Read(ReadOnlySpan<byte> json, Func<IReadOnlyDictionary<string, string>, string?> check) =>
