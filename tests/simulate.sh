@@ -5,6 +5,7 @@
 #   tests/simulate.sh --count 10000        more of them
 #   tests/simulate.sh --seed 17 --trace    one schedule, with its faults and the silos' logs
 #   tests/simulate.sh --keys               with a key index, and writers that compete for its keys
+#   tests/simulate.sh --brokers            whole silos, and Kafka clients with transactions, groups, queues and topics
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 

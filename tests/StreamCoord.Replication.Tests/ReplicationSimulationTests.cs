@@ -1,12 +1,11 @@
-using System.Diagnostics;
 using System.Globalization;
-using System.Text.RegularExpressions;
 using StreamCoord.TestSupport;
+using static StreamCoord.TestSupport.Simulation.SimulatorProcess;
 
 namespace StreamCoord.Replication.Tests;
 
-/// <summary>Runs the simulator (docs/internals/simulator.md). It needs a process of its own, whose thread pool has one worker.</summary>
-public sealed partial class ReplicationSimulationTests(ITestOutputHelper output)
+/// <summary>Simulates silos that have only their logs, replicas and tree.</summary>
+public sealed class ReplicationSimulationTests
 {
     [Fact, RunsIn(TestTier.Gate)]
     public async Task AnySchedule_LosesNothingAndComesBack()
@@ -57,50 +56,4 @@ public sealed partial class ReplicationSimulationTests(ITestOutputHelper output)
 
     [Fact, RunsIn(TestTier.Soak)]
     public Task ASeed_RepeatsItsSchedule_InAHundredProcessesThatCompeteForTheCores() => AssertRepeatsAsync(processCount: 100);
-
-    private static Dictionary<string, long> ActivityIn(string printed) =>
-        Activity()
-            .Matches(printed.Split('\n', StringSplitOptions.RemoveEmptyEntries)[^2])
-            .ToDictionary(match => match.Groups[2].Value, match => long.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture));
-
-    [GeneratedRegex(@"(\d+) ([a-z ]+)")]
-    private static partial Regex Activity();
-
-    private async Task AssertRepeatsAsync(int processCount)
-    {
-        int seed = TestSeed.Next();
-        List<string> fingerprints = [];
-        foreach (int[] together in Enumerable.Range(0, processCount).Chunk(2 * Environment.ProcessorCount))
-        {
-            string[] printed = await Task.WhenAll(together.Select(_ => SimulateAsync(seed, count: 2)));
-            fingerprints.AddRange(printed.Select(text => text[text.LastIndexOf("fingerprint", StringComparison.Ordinal)..]));
-        }
-
-        Assert.Single(fingerprints.Distinct());
-    }
-
-    private async Task<string> SimulateAsync(int seed, int count, params string[] options)
-    {
-        string program = Path.Combine(AppContext.BaseDirectory, "StreamCoord.Simulator.dll");
-        var start = new ProcessStartInfo("dotnet", [program, FormattableString.Invariant($"--seed={seed}"), $"--count={count}", .. options])
-        {
-            RedirectStandardOutput = true,
-        };
-        // The test scripts postpone optimization, which suits short-lived processes. This one computes throughout.
-        start.Environment.Remove("DOTNET_TC_CallCountingDelayMs");
-        start.Environment.Remove("DOTNET_TC_CallCountThreshold");
-        using Process process = Process.Start(start)!;
-        try
-        {
-            string printed = await process.StandardOutput.ReadToEndAsync(TestContext.Current.CancellationToken);
-            await process.WaitForExitAsync(TestContext.Current.CancellationToken);
-            Assert.True(process.ExitCode == 0, printed);
-            output.WriteLine(printed);
-            return printed;
-        }
-        finally
-        {
-            process.Kill();
-        }
-    }
 }

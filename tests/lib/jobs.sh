@@ -11,7 +11,7 @@
 # shellcheck shell=bash
 
 readonly failed_seeds=tests/failed-seeds.txt
-readonly computing_projects=' Abstractions Architecture Coordination Groups Log Packaging Protocol.Kafka Protocol.ZooKeeper Quorum
+readonly computing_projects=' Abstractions Architecture Broker Coordination Groups Log Packaging Protocol.Kafka Protocol.ZooKeeper Quorum
     Records Replication Security Sockets '
 readonly stop_limit=60 # seconds in which an interrupted job can stop its servers and delete its files
 
