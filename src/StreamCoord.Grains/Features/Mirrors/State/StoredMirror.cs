@@ -80,6 +80,10 @@ internal sealed record MirroredTopic(string Name, Guid SourceId, MirrorStep Step
     /// <summary>Whether group offsets were copied since the topic began to follow.</summary>
     public bool HasOffsets { get; init; }
 
+    /// <summary>True if a failover has interrupted a resync, so that groups may still be beyond the topic's end.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool WasTruncating { get; init; }
+
     /// <summary>A time at which no partition lagged. Kept up to date only for compacted topics.</summary>
     public long CaughtUpMs { get; init; }
 
@@ -94,6 +98,8 @@ internal sealed record MirroredTopic(string Name, Guid SourceId, MirrorStep Step
     /// <inheritdoc cref="StoredMirror.Unknown"/>
     [JsonExtensionData]
     public Dictionary<string, JsonElement>? Unknown { get; set; }
+
+    public MirroredTopic Finish() => this with { Step = MirrorStep.Finishing, WasTruncating = Step == MirrorStep.Truncating };
 
     public MirroredTopic Warn(params IEnumerable<string> warnings) =>
         this with

@@ -194,7 +194,7 @@ internal sealed class MirrorMove(LiveMirror mirror, string[]? names, TimeProvide
             List<string> problems = await Attempts.TryEachAsync(
                 Topics.Where(topic => topic.Step < MirrorStep.Finishing),
                 topic => $"Topic '{topic.Name}'",
-                topic => mirror.Store.SaveAsync((warning is null ? topic : topic.Warn(warning(topic))) with { Step = MirrorStep.Finishing })
+                topic => mirror.Store.SaveAsync((warning is null ? topic : topic.Warn(warning(topic))).Finish())
             );
             MirrorException.ThrowIfFailed(problems.Count == 0 ? ErrorCode.None : ErrorCode.RequestTimedOut, problems.FirstOrDefault());
         });

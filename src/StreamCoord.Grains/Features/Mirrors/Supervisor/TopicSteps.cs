@@ -21,13 +21,10 @@ internal sealed class TopicSteps(MirrorStore store, MirrorTasks tasks, GroupSync
             : topic.Step == MirrorStep.Sealing ? await ReleaseAsync(topic)
             : services.Names.FindId(topic.Name)?.Value == topic.TopicId ? Next(topic)
             : await ResolveAsync(topic);
-        if (topic.Step == MirrorStep.Truncating && next?.Step == MirrorStep.Finishing)
-        {
-            next = next.Warn(
-                "The failover has interrupted a resync. Reset the groups that are beyond the topic's end, or they skip records."
-            );
-        }
-        if (topic.Step == MirrorStep.Truncating && next?.Step == MirrorStep.Copying)
+        if (
+            (topic.Step == MirrorStep.Truncating && next?.Step == MirrorStep.Copying)
+            || (topic is { Step: MirrorStep.Finishing, WasTruncating: true } && next?.Step == MirrorStep.Sealing)
+        )
         {
             next = next.Warn(await groups.RewindAsync(topic.ListPartitions().ToDictionary(each => each, each => tasks.Find(each)!.End)));
         }
@@ -49,7 +46,7 @@ internal sealed class TopicSteps(MirrorStore store, MirrorTasks tasks, GroupSync
         bool isDone = reports.Count(report => report.IsDone) == topic.Partitions;
         return topic.Step switch
         {
-            < MirrorStep.Finishing when store.Mirror.IsPromoted => topic with { Step = MirrorStep.Finishing },
+            < MirrorStep.Finishing when store.Mirror.IsPromoted => topic.Finish(),
             MirrorStep.Truncating when isDone => topic with { Step = MirrorStep.Copying },
             MirrorStep.Copying when Array.Find(reports, report => report.HasDiverged) is { } diverged => topic with
             {
