@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json.Nodes;
 using Apache.Arrow;
@@ -132,7 +133,12 @@ internal sealed class TableScan
 
     private List<JsonObject> ReadParquet(string path)
     {
-        using var file = new ParquetSharp.Arrow.FileReader(new MemoryStream(_cluster.Objects[KeyOf(path)]));
+        // With a managed stream, Arrow's own threads would call back into .NET, through delegates that live only as long as the reader.
+        byte[] content = _cluster.Objects[KeyOf(path)];
+        using var pinned = new PinnedGCHandle<byte[]>(content);
+        using var buffer = new ParquetSharp.IO.Buffer(Marshal.UnsafeAddrOfPinnedArrayElement(content, 0), content.Length);
+        using var input = new ParquetSharp.IO.BufferReader(buffer);
+        using var file = new ParquetSharp.Arrow.FileReader(input);
         using Apache.Arrow.Ipc.IArrowArrayStream batches = file.GetRecordBatchReader();
         List<JsonObject> rows = [];
         // The stream is in memory, so each read is complete at once.
