@@ -17,20 +17,20 @@ public abstract class CommitRuleTests
     [Fact]
     public Task AFollowerThatCannotWrite_DelaysOnlyATopicWithKafkasRule() => _shared.RunAsync(_kind, async cluster =>
         {
-            string topicId = await cluster.CreateTopicAsync("majority", 1);
+            string topicId = await cluster.CreateTopicAsync("tolerant", 1);
             string strictId = await cluster.CreateTopicAsync("strict", 1, ("streamcoord.commit.rule", "in-sync"));
             await cluster.SendUntilAsync(HttpMethod.Post, "/v1/topics/strict/records:import", "record", HttpStatusCode.OK);
             await cluster.AwaitCommitRuleAsync(isMajority: true, topicId);
             ClusterNode[] leaders = [await cluster.FindLeaderAsync(topicId, 0), await cluster.FindLeaderAsync(strictId, 0)];
-            await TestCluster.AwaitAnswerAsync(leaders[0], "/v1/topics/majority/partitions", "\"lagging_max\":1");
+            await TestCluster.AwaitAnswerAsync(leaders[0], "/v1/topics/tolerant/partitions", "\"lagging_max\":1");
             await TestCluster.AwaitAnswerAsync(leaders[0], "/v1/topics/strict/partitions", "\"lagging_max\":0");
             ClusterNode slow = cluster.Nodes.Except(leaders).First();
-            await AppendAsync(leaders[0], "majority");
+            await AppendAsync(leaders[0], "tolerant");
             await AppendAsync(leaders[1], "strict");
 
             slow.DelayWrites(TimeSpan.FromMinutes(1));
             Task strict = AppendAsync(leaders[1], "strict");
-            await AppendAsync(leaders[0], "majority");
+            await AppendAsync(leaders[0], "tolerant");
             bool hasWaited = !strict.IsCompleted;
             int inSyncCount = (await cluster.ReadRowsAsync()).Single(row => row.TopicId == topicId).InSyncCount;
             slow.DelayWrites(TimeSpan.Zero);
