@@ -30,12 +30,8 @@ internal sealed class ReplyComparison
     /// <summary>Recognizes intentional differences.</summary>
     private static bool IsKnownDifference(TreeOperation operation, TreeReply reference, TreeReply ours)
     {
-        // The gateway rejects an invalid path at once. ZooKeeper first checks the new ACL, and looks up the znode or its parent.
-        bool isBadPath =
-            operation.Kind != "multi"
-            && reference.Error is "NoNode" or "InvalidAcl"
-            && ours.Error == "BadArguments"
-            && operation.HasBadPath;
+        // The gateway rejects an invalid path before looking up the znode or its parent. ZooKeeper does the lookup first.
+        bool isBadPath = operation.Kind != "multi" && reference.Error == "NoNode" && ours.Error == "BadArguments" && operation.HasBadPath;
 
         // Since 3.8.4 and 3.9.2, exists requires read permission.
         bool isHidden = operation.Kind == "exists" && reference.IsOk && ours.Error == "NoAuth";
