@@ -18,6 +18,7 @@ using StreamCoord.Gateway.Http.Topics;
 using StreamCoord.Gateway.Http.V2;
 using StreamCoord.Gateway.Http.ZNodes;
 using StreamCoord.Memory;
+using StreamCoord.Partitions;
 using StreamCoord.Security;
 using StreamCoord.Topics;
 using StreamCoord.ZNodes;

@@ -8,8 +8,8 @@ using StreamCoord.Topics;
 
 namespace StreamCoord.Gateway.Http.Groups;
 
-/// <summary><c>GET /v1/groups/{group}/reset-plan</c>: where a reset would move a group. Uses no cached offsets.</summary>
-internal sealed class ResetPlanResource(IGrainFactory grains, RangeReader reader)
+/// <summary><c>GET /v1/groups/{group}/reset-plan</c>: where a reset would move a group.</summary>
+internal sealed class ResetPlanResource(IGrainFactory grains, IResetPlanner planner, RangeReader reader)
 {
     private const int PreviewBytes = 256;
 
@@ -43,17 +43,15 @@ internal sealed class ResetPlanResource(IGrainFactory grains, RangeReader reader
             .SelectMany(topic => TopicLookup.Partitions(topic, RequestParameters.OptionalPartition(context)))
             .SelectAsync(async partition =>
             {
-                OffsetRange range = await reader.FindRangeAsync(partition, timestampMs, stop);
-                long offset = Math.Clamp(wanted ?? 0, range.From.Value, range.To.Value);
-                range.From = new Offset(offset);
+                (Offset offset, Offset end) = await planner.PlanAsync(partition, new(timestampMs, wanted ?? 0), stop);
                 List<RecordPreview> next = readable.Contains(partition.Topic)
-                    ? await reader.PreviewAsync(range, 1, PreviewBytes, decoder, stop)
+                    ? await reader.PreviewAsync(new(partition, offset, end), 1, PreviewBytes, decoder, stop)
                     : [];
                 return new PlannedOffset(
                     partition.Topic,
                     partition.Partition,
                     committed.GetValueOrDefault(partition),
-                    offset,
+                    offset.Value,
                     next.FirstOrDefault()
                 );
             });

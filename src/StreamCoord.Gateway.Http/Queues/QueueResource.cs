@@ -1,7 +1,5 @@
-using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
-using StreamCoord.Gateway.Http.Records;
 using StreamCoord.Groups;
 using StreamCoord.Partitions;
 using StreamCoord.Security;
@@ -11,7 +9,7 @@ using StreamCoord.Topics;
 namespace StreamCoord.Gateway.Http.Queues;
 
 /// <summary>Creates, describes, configures, resets and deletes share groups.</summary>
-internal sealed class QueueResource(IGrainFactory grains, ISharePartitions shares, GroupConfigs definitions)
+internal sealed class QueueResource(IGrainFactory grains, ISharePartitions shares, IQueueOperations operations, GroupConfigs definitions)
 {
     public async Task<Page<QueueSummary>> ListAsync(HttpContext context)
     {
@@ -57,15 +55,13 @@ internal sealed class QueueResource(IGrainFactory grains, ISharePartitions share
 
     public async Task DeleteAsync(HttpContext context)
     {
-        (string name, string reader) = (RequestParameters.Group(context), ShareIds.LetterReaderOf(RequestParameters.Group(context)));
-        GroupReply reply = await grains.GetGrain<IShareGroupGrain>(name).Delete();
+        string name = RequestParameters.Group(context);
+        GroupReply reply = await operations.DeleteAsync(name);
         if (reply.Error == ErrorCode.GroupIdNotFound)
         {
             throw NotFound(name);
         }
         RequestException.ThrowIfFailed(reply.Error, reply.Message);
-        // If this fails, the reader is listed as a queue, and can be deleted as one.
-        await grains.GetGrain<IShareGroupGrain>(reader).Delete();
         context.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 
@@ -141,16 +137,12 @@ internal sealed class QueueResource(IGrainFactory grains, ISharePartitions share
             _ => RequestParameters.OptionalNumber(context, "to")
                 ?? throw new RequestException(GatewayErrors.InvalidRequest("Specify 'to': earliest, latest or milliseconds since 1970.")),
         };
-        RangeReader reader = context.RequestServices.GetRequiredService<RangeReader>();
-        OffsetRange[] ranges = await TopicLookup
-            .Partitions(await TopicLookup.DescribeAsync(grains, RequestParameters.WritableTopic(context)), null)
-            .SelectAsync(partition => reader.FindRangeAsync(partition, timestampMs, context.RequestAborted));
-        OffsetsReply reply = await grains
-            .GetGrain<IShareGroupGrain>(RequestParameters.Group(context))
-            .Reset([.. ranges.Select(range => new OffsetToCommit(range.Partition, range.From, LeaderEpoch.Unknown, null))]);
-        RequestException.ThrowIfFailed(
-            reply.Partitions.Select(each => each.Error).FirstOrDefault(error => error != ErrorCode.None, reply.Error),
-            reply.Message
+        TopicDescription topic = await TopicLookup.DescribeAsync(grains, RequestParameters.WritableTopic(context));
+        await operations.ResetAsync(
+            RequestParameters.Group(context),
+            TopicLookup.Partitions(topic, null),
+            new(timestampMs),
+            context.RequestAborted
         );
         context.Response.StatusCode = StatusCodes.Status204NoContent;
     }

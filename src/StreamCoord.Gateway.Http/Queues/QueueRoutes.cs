@@ -162,7 +162,7 @@ internal static class QueueRoutes
         routes.MapModel(
             "POST",
             Queue + "/dead/redrive",
-            async context => await Letters(context).RedriveAsync(context, await JobTally.ReadSelectionAsync(context, hasReasons: true)),
+            async context => await Letters(context).RedriveAsync(context, await JobBodies.ReadSelectionAsync(context, hasReasons: true)),
             Tag,
             "Put selected dead letters back",
             Reads,

@@ -1,13 +1,11 @@
-using StreamCoord.Api;
 using StreamCoord.Api.Models;
-using StreamCoord.Events;
 using StreamCoord.Security;
 using StreamCoord.Shares;
 
 namespace StreamCoord.Gateway.Http.Queues;
 
 /// <summary>Lets an operator list, run and purge the unfinished jobs of a queue.</summary>
-internal sealed class UnfinishedJobsResource(IGrainFactory grains, IShareJobs jobs, IEventLog? events = null)
+internal sealed class UnfinishedJobsResource(IGrainFactory grains, IQueueOperations operations)
 {
     public async Task<QueuedJobs> ListAsync(HttpContext context)
     {
@@ -25,29 +23,9 @@ internal sealed class UnfinishedJobsResource(IGrainFactory grains, IShareJobs jo
 
     public async Task<JobOutcome> ChangeAsync(HttpContext context, JobAction action)
     {
-        (string group, var tally) = (RequestParameters.Group(context), new JobTally());
-        JobSelection selection = await JobTally.ReadSelectionAsync(context, hasReasons: false);
+        JobSelection selection = await JobBodies.ReadSelectionAsync(context, hasReasons: false);
         SharePartitionId[] partitions = await FindPartitionsAsync(context);
-        ILookup<SharePartitionId, long>? selected = selection.Ids is { } ids ? tally.Resolve(ids, partitions) : null;
-        foreach (SharePartitionId partition in partitions.Where(each => selected?.Contains(each) != false))
-        {
-            JobChangeReply reply = await jobs.ChangeAsync(group, partition, new(action, selected?[partition].ToArray()));
-            tally.Changed += reply.Count;
-            tally.Refuse(partition, reply);
-            if (reply.Error != ErrorCode.None)
-            {
-                tally.Refuse(partition.Named, reply.Message);
-            }
-        }
-        if (tally.Changed > 0)
-        {
-            events?.Changed(
-                $"{(action == JobAction.Purge ? "Purged" : "Ran")} {Counted.Of(tally.Changed, "job")} of",
-                SubjectKinds.Group,
-                group
-            );
-        }
-        return tally.Outcome;
+        return JobBodies.OutcomeOf(await operations.ChangeJobsAsync(RequestParameters.Group(context), partitions, action, selection.Ids));
     }
 
     private async Task<SharePartitionId[]> FindPartitionsAsync(HttpContext context)

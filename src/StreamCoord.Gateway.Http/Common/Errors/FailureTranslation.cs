@@ -13,6 +13,7 @@ internal static class FailureTranslation
         exception switch
         {
             RequestException request => request.Error,
+            OperationRefusedException refusal => GatewayErrors.Of(refusal.Error, refusal.Detail),
             RegistryException refusal => new GatewayError(refusal.Status, refusal.Error.ToString(), (int)refusal.Error, refusal.Message),
             JsonException json => InvalidJson(json),
             BadHttpRequestException { StatusCode: StatusCodes.Status413PayloadTooLarge } tooLarge => GatewayErrors.TooLarge(

@@ -20,9 +20,8 @@ internal sealed class RangeReader(PartitionReads reads, RequestMemory memory)
     /// <summary>The range from the first record at or after a time, or from the log start offset, to the high watermark.</summary>
     public async Task<OffsetRange> FindRangeAsync(TopicPartition partition, long? fromMs, CancellationToken stop)
     {
-        Offset end = await reads.RequireOffsetAsync(partition, OffsetTimestamps.Latest, stop);
-        Offset from = end == Offset.Zero ? end : await reads.RequireOffsetAsync(partition, fromMs ?? OffsetTimestamps.Earliest, stop);
-        return new OffsetRange(partition, from == Offset.None ? end : Offset.Min(from, end), end);
+        (Offset from, Offset end) = await reads.FindRangeAsync(partition, fromMs ?? OffsetTimestamps.Earliest, stop);
+        return new OffsetRange(partition, from, end);
     }
 
     /// <summary>The offset of the first record at, or else after, a time.</summary>

@@ -64,11 +64,12 @@ internal sealed class RecordScans(
                 OffsetRange found = await reader.FindRangeAsync(partition, filter.FromMs, context.RequestAborted);
                 return new OffsetRange(partition, Offset.Max(found.From, first), Offset.Min(found.To, to)) { Isolation = isolation };
             }
-            catch (RequestException failure)
+            catch (OperationRefusedException refusal)
             {
+                GatewayError error = GatewayErrors.Of(refusal.Error, refusal.Detail);
                 return new OffsetRange(partition, first, first)
                 {
-                    Failure = failure.Error with { Detail = $"{partition} could not be read: {failure.Message}" },
+                    Failure = error with { Detail = $"{partition} could not be read: {error.Detail}" },
                 };
             }
         }

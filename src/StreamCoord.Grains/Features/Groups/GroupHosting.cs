@@ -42,6 +42,7 @@ public static class GroupHosting
         silo.Services.AddSingleton<ITopicNames>(services => services.GetRequiredService<TopicImages>());
         silo.Services.AddSingleton<OffsetTopics>();
         silo.Services.AddSingleton<GroupServices>();
+        silo.Services.AddSingleton<IResetPlanner, ResetPlanner>();
         silo.Services.AddSingleton<ICapabilityUser, TopicCapabilities>().AddSingleton<ICapabilityUser, GroupCapabilities>();
         silo.Services.AddSingleton<CoordinatorCoverage>();
         silo.Services.AddParticipant<OffsetsPartitions>();

@@ -22,6 +22,7 @@ public static class ShareHosting
         silo.Services.AddSingleton<DeadLetterTopics>()
             .AddSingleton<IGroupConfigRule>(services => services.GetRequiredService<DeadLetterTopics>());
         silo.Services.AddSingleton<ShareServices>();
+        silo.Services.AddSingleton<IQueueOperations, QueueOperations>();
         silo.Services.AddSingleton<ShareMetrics>();
         silo.Services.AddParticipant<ShareSurvey>();
         silo.Services.AddSingleton<IProblemSource>(services => services.GetRequiredService<ShareSurvey>());

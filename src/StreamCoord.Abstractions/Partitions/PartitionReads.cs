@@ -1,9 +1,7 @@
-using StreamCoord.Partitions;
-
-namespace StreamCoord.Gateway.Http;
+namespace StreamCoord.Partitions;
 
 /// <summary>
-/// Reads partitions, retrying briefly during a leader change, because an HTTP client cannot find the new leader itself. Not for appends: an
+/// Reads partitions, retrying briefly during a leader change, for callers that do not follow leaders themselves. Not for appends: an
 /// append without a response may have succeeded. Thread-safe.
 /// </summary>
 internal sealed class PartitionReads(IGrainFactory grains, TimeProvider time)
@@ -15,20 +13,31 @@ internal sealed class PartitionReads(IGrainFactory grains, TimeProvider time)
 
     /// <summary>Looks up the offset for a timestamp or one of <see cref="OffsetTimestamps"/>. Errors are returned in the reply.</summary>
     public Task<OffsetReply> FindOffsetAsync(TopicPartition partition, long timestamp, CancellationToken stop) =>
-        RunAsync(() => TopicLookup.Leader(grains, partition.Topic, partition.Partition).FindOffset(timestamp), reply => reply.Error, stop);
+        RunAsync(() => LeaderOf(partition).FindOffset(timestamp), reply => reply.Error, stop);
 
     /// <summary>Looks up an offset and throws on error.</summary>
-    /// <exception cref="RequestException">The lookup failed.</exception>
+    /// <exception cref="OperationRefusedException">The lookup failed.</exception>
     public async Task<Offset> RequireOffsetAsync(TopicPartition partition, long timestamp, CancellationToken stop)
     {
         OffsetReply reply = await FindOffsetAsync(partition, timestamp, stop);
-        RequestException.ThrowIfFailed(reply.Error, reply.Message);
+        OperationRefusedException.ThrowIfFailed(reply.Error, reply.Message);
         return reply.Offset;
+    }
+
+    /// <summary>Returns the range from the first record at or after a timestamp to the high watermark.</summary>
+    /// <exception cref="OperationRefusedException">A lookup failed.</exception>
+    public async Task<(Offset From, Offset End)> FindRangeAsync(TopicPartition partition, long timestamp, CancellationToken stop)
+    {
+        Offset end = await RequireOffsetAsync(partition, OffsetTimestamps.Latest, stop);
+        Offset from = end == Offset.Zero ? end : await RequireOffsetAsync(partition, timestamp, stop);
+        return (from == Offset.None ? end : Offset.Min(from, end), end);
     }
 
     /// <summary>Fetches records.</summary>
     public Task<FetchReply> FetchAsync(TopicPartition partition, FetchRequest request, CancellationToken stop) =>
-        RunAsync(() => TopicLookup.Leader(grains, partition.Topic, partition.Partition).Fetch(request), reply => reply.Error, stop);
+        RunAsync(() => LeaderOf(partition).Fetch(request), reply => reply.Error, stop);
+
+    private IPartitionGrain LeaderOf(TopicPartition partition) => grains.GetGrain<IPartitionGrain>(partition.ToString());
 
     private async Task<T> RunAsync<T>(Func<Task<T>> read, Func<T, ErrorCode> errorOf, CancellationToken stop)
     {

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace StreamCoord.Gateway.Http.Queues;
+namespace StreamCoord.Records;
 
 /// <summary>Names a job or a dead letter, or a place in their list: jobs:0:17.</summary>
 internal readonly record struct JobId(TopicPartition Partition, long Offset)

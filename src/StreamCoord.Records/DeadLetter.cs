@@ -1,13 +1,15 @@
 using System.Globalization;
 using System.Text;
-using StreamCoord.Records;
 using StreamCoord.Shares;
 
-namespace StreamCoord.Gateway.Http.Queues;
+namespace StreamCoord.Records;
 
 /// <summary>A record of a dead letter topic. Anyone who can write to that topic can forge its headers.</summary>
 internal readonly record struct DeadLetter(RecordSlice Record)
 {
+    /// <summary>The states of a letter that was neither put back nor purged.</summary>
+    public static JobState[] States => [JobState.Ready, JobState.Waiting, JobState.Held];
+
     public string? Group => Fact("group");
 
     public string Reason => Fact("message") ?? "";

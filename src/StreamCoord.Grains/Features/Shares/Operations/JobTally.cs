@@ -1,12 +1,11 @@
-using StreamCoord.Api.Models;
+using StreamCoord.Records;
 using StreamCoord.Shares;
 
-namespace StreamCoord.Gateway.Http.Queues;
+namespace StreamCoord.Grains.Shares;
 
 /// <summary>Collects the outcome of a request that changes many jobs. One that is refused stops no other. Not thread-safe.</summary>
 internal sealed class JobTally
 {
-    private const int IdsMax = 10_000;
     private const int ProblemsMax = 100;
 
     private readonly List<string> _problems = [];
@@ -14,21 +13,7 @@ internal sealed class JobTally
 
     public long Changed { get; set; }
 
-    public JobOutcome Outcome => new(Changed, _refused, _problems);
-
-    /// <summary>Reads a selection, which must say what it selects, so that a forgotten field does not purge everything.</summary>
-    public static async Task<JobSelection> ReadSelectionAsync(HttpContext context, bool hasReasons)
-    {
-        JobSelection selection = await JsonBody.ReadAsync(context, Api.ApiJson.Default.JobSelection);
-        return selection switch
-        {
-            { Ids: { Count: > 0 and <= IdsMax }, Reason: null, All: false } or { Ids: null, Reason: null, All: true } => selection,
-            { Ids: null, Reason.Length: > 0, All: false } when hasReasons => selection,
-            _ => throw new RequestException(
-                GatewayErrors.InvalidRequest($"Specify exactly one of 'ids' (1 to {IdsMax}){(hasReasons ? ", 'reason'" : "")} and 'all'.")
-            ),
-        };
-    }
+    public JobReport Report => new(Changed, _refused, _problems);
 
     /// <summary>Sorts ids by partition, and refuses those that are malformed or belong elsewhere.</summary>
     public ILookup<SharePartitionId, long> Resolve(IEnumerable<string> ids, IEnumerable<SharePartitionId> partitions)

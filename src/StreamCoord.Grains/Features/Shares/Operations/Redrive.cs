@@ -1,24 +1,19 @@
 using System.Text;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
-using StreamCoord.Security;
 using StreamCoord.Shares;
 using StreamCoord.Topics;
 
-namespace StreamCoord.Gateway.Http.Queues;
+namespace StreamCoord.Grains.Shares;
 
 /// <summary>Turns dead letters into jobs again, for their own group alone. For one request.</summary>
-internal sealed class Redrive(IGrainFactory grains, IShareJobs jobs, TimeProvider time)
+internal sealed class Redrive(IGrainFactory grains, IShareJobs jobs, TimeProvider time, string group, Func<string, bool> mayWrite)
 {
     private readonly Dictionary<string, TopicReply> _topics = [];
 
-    /// <summary>A topic that the caller may not write, or null.</summary>
-    public string? DeniedTopic { get; private set; }
-
     /// <summary>Returns why this letter cannot be put back, or null. An outage ends the request instead.</summary>
-    public async Task<string?> PutBackAsync(HttpContext context, DeadLetter letter)
+    public async Task<string?> PutBackAsync(DeadLetter letter)
     {
-        string group = RequestParameters.Group(context);
         if (
             letter.Group != group
             || letter.Original is not { } job
@@ -28,10 +23,9 @@ internal sealed class Redrive(IGrainFactory grains, IShareJobs jobs, TimeProvide
         {
             return "Its headers do not name a job of this queue.";
         }
-        if (!context.AllowsTopic(AclOperation.Write, job.Partition.Topic))
+        if (!mayWrite(job.Partition.Topic))
         {
-            DeniedTopic = job.Partition.Topic;
-            return $"You may not write to '{DeniedTopic}'.";
+            return $"You may not write to '{job.Partition.Topic}'.";
         }
         TopicReply described = await DescribeAsync(job.Partition.Topic);
         if (described.Topic is not { } topic || job.Partition.Partition >= topic.Partitions.Count)
@@ -44,21 +38,24 @@ internal sealed class Redrive(IGrainFactory grains, IShareJobs jobs, TimeProvide
                 .Contains("compact", StringComparison.Ordinal)
         )
         {
-            return await ReviveAsync(group, new(topic.Name, topic.TopicId, job.Partition.Partition), job, letter);
+            return await ReviveAsync(new(topic.Name, topic.TopicId, job.Partition.Partition), job, letter);
         }
         return (letter.HasCopy ? letter.Record : await FindOriginalAsync(job, letter)) is { } record
-            ? await AppendAsync(group, job.Partition, record)
+            ? await AppendAsync(job.Partition, record)
             : $"It has no copy, and its job {job} was deleted.";
     }
 
     private async Task<TopicReply> DescribeAsync(string name)
     {
         TopicReply reply = _topics[name] = _topics.GetValueOrDefault(name) ?? await grains.GetGrain<ITopicGrain>(name).Describe();
-        RequestException.ThrowIfFailed(reply.Error == ErrorCode.UnknownTopicOrPartition ? ErrorCode.None : reply.Error, reply.Message);
+        OperationRefusedException.ThrowIfFailed(
+            reply.Error == ErrorCode.UnknownTopicOrPartition ? ErrorCode.None : reply.Error,
+            reply.Message
+        );
         return reply;
     }
 
-    private async Task<string?> AppendAsync(string group, TopicPartition partition, RecordSlice record)
+    private async Task<string?> AppendAsync(TopicPartition partition, RecordSlice record)
     {
         RecordHeader[] headers =
         [
@@ -66,30 +63,30 @@ internal sealed class Redrive(IGrainFactory grains, IShareJobs jobs, TimeProvide
             new(QueueHeaders.Redriven, Encoding.UTF8.GetBytes(DeadLetterBatch.MarkOf(partition.Topic, record))),
         ];
         AppendReply reply = await DeadLetterBatch.AppendAsync(
-            TopicLookup.Leader(grains, partition.Topic, partition.Partition),
+            grains.GetGrain<IPartitionGrain>(partition.ToString()),
             DeadLetterBatch.Of(record, headers, time.GetUtcNow().ToUnixTimeMilliseconds())
         );
-        RequestException.ThrowIfFailed(reply.Error.IsRetriable() ? reply.Error : ErrorCode.None, reply.Message);
+        OperationRefusedException.ThrowIfFailed(reply.Error.IsRetriable() ? reply.Error : ErrorCode.None, reply.Message);
         return reply.Error == ErrorCode.None ? null : $"Topic '{partition.Topic}' refuses it: {reply.Message}";
     }
 
     // In a compacted topic, a new record would replace its key's later value or tombstone. So the original is delivered again.
-    private async Task<string?> ReviveAsync(string group, SharePartitionId partition, JobId job, DeadLetter letter)
+    private async Task<string?> ReviveAsync(SharePartitionId partition, JobId job, DeadLetter letter)
     {
         if (await FindOriginalAsync(job, letter) is null)
         {
             return $"Its job {job} is gone from the compacted topic. Putting it back would overwrite the later state of its key.";
         }
         JobChangeReply reply = await jobs.ChangeAsync(group, partition, new(JobAction.Revive, [job.Offset]));
-        RequestException.ThrowIfFailed(reply.Error, reply.Message);
+        OperationRefusedException.ThrowIfFailed(reply.Error, reply.Message);
         return reply.Refusals.TryGetValue(job.Offset, out string? refusal) ? $"Its job {job} cannot return. {refusal}" : null;
     }
 
     private async Task<RecordSlice?> FindOriginalAsync(JobId job, DeadLetter letter)
     {
         var offset = new Offset(job.Offset);
-        FetchReply reply = await TopicLookup.Leader(grains, job.Partition.Topic, job.Partition.Partition).Fetch(new(offset, 1, 0));
-        RequestException.ThrowIfFailed(reply.Error == ErrorCode.OffsetOutOfRange ? ErrorCode.None : reply.Error, reply.Message);
+        FetchReply reply = await grains.GetGrain<IPartitionGrain>(job.Partition.ToString()).Fetch(new(offset, 1, 0));
+        OperationRefusedException.ThrowIfFailed(reply.Error == ErrorCode.OffsetOutOfRange ? ErrorCode.None : reply.Error, reply.Message);
         for (var records = new RecordCursor(reply.Data.Bytes); records.MoveNext(out RecordSlice record); )
         {
             if (record.Offset == offset && letter.IsOf(record))
