@@ -89,10 +89,18 @@ internal sealed class ZNodeRequests(ICoordination coordination, ZNodeOptions opt
     }
 
     /// <summary>Runs an operation and throws if it fails.</summary>
-    public async Task<ZNodeReply> SendAsync(HttpContext context, ZNodeCaller caller, ZNodeOperation operation)
+    /// <remarks>
+    /// ZooKeeper checks the ACLs of a create or delete before its path. To keep that order, pass the path as
+    /// <paramref name="uncheckedPath"/>: if it is invalid, the error then says so, instead of calling the znode missing.
+    /// </remarks>
+    public async Task<ZNodeReply> SendAsync(HttpContext context, ZNodeCaller caller, ZNodeOperation operation, string? uncheckedPath = null)
     {
         ZNodeCaller user = WithUser(context, caller, operation);
         ZNodeReply reply = await AskAsync(user, operation);
+        if (reply.Error is ZNodeError.NoNode or ZNodeError.BadArguments && uncheckedPath is not null)
+        {
+            RequireValid(uncheckedPath);
+        }
         await RequireLoginAsync(context, user, operation, reply);
         Note(context, reply);
         return reply;
@@ -134,23 +142,13 @@ internal sealed class ZNodeRequests(ICoordination coordination, ZNodeOptions opt
         AskAsync(() => coordination.RequestAsync(caller, operation));
 
     /// <summary>Returns the validated znode path in the URL.</summary>
-    public string Path(HttpContext context)
-    {
-        string path = ZNodeAddress.PathOf(context);
-        if (coordination.CheckPath(path) is { } problem)
-        {
-            RequestException.Throw(ZNodeErrors.BadArguments(problem));
-        }
-        return path;
-    }
+    public string Path(HttpContext context) => RequireValid(ZNodeAddress.PathOf(context));
 
     /// <summary>Returns the caller, and the znode in the query parameter <c>path</c>.</summary>
     public async Task<(ZNodeCaller Caller, string Path)> QueryAsync(HttpContext context)
     {
-        string path = ZNodeParameters.Query(context, "path") ?? "/";
-        return coordination.CheckPath(path) is { } problem
-            ? throw new RequestException(ZNodeErrors.BadArguments(problem))
-            : (await CallerAsync(context), path);
+        string path = RequireValid(ZNodeParameters.Query(context, "path") ?? "/");
+        return (await CallerAsync(context), path);
     }
 
     public async Task RequireReadableOrMissingAsync(ZNodeCaller caller, string path)
@@ -179,6 +177,9 @@ internal sealed class ZNodeRequests(ICoordination coordination, ZNodeOptions opt
         }
         ZNodeErrors.ThrowIfFailed(reply);
     }
+
+    private string RequireValid(string path) =>
+        coordination.CheckPath(path) is { } problem ? throw new RequestException(ZNodeErrors.BadArguments(problem)) : path;
 
     private async Task SyncAsync(CancellationToken stop)
     {
