@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using StreamCoord.Cli.Backups;
+using StreamCoord.Grains.Backups;
 using StreamCoord.Log.Storage;
 using StreamCoord.Silo.Backups;
 

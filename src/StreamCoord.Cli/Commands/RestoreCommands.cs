@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using StreamCoord.Cli.Backups;
 using StreamCoord.Cli.Output;
+using StreamCoord.Grains.Backups;
 using StreamCoord.Silo;
 using StreamCoord.Silo.Backups;
 using StreamCoord.Silo.Options;
@@ -173,7 +174,7 @@ internal static class RestoreCommands
     {
         try
         {
-            IBackupStore store = IBackupStore.Of(location, S3Settings.Read(ReadSettings(call)));
+            IBackupStore store = StoreLocation.Open(location, S3Settings.Read(ReadSettings(call)));
             return store is DirectoryStore && !Directory.Exists(location)
                 ? throw new CliException(ExitCodes.Refused, $"'{location}' does not exist.")
                 : store;

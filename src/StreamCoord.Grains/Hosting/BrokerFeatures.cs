@@ -55,6 +55,7 @@ internal static class BrokerFeatures
         {
             services.AddSingleton<TierBackups>();
         }
+        services.AddBackupJobs(setup.Backups, setup.Restored);
     }
 
     private sealed record NodeBuilder(IServiceCollection Services, IConfiguration Configuration) : ISiloBuilder;

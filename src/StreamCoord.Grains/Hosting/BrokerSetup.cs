@@ -1,4 +1,5 @@
 using StreamCoord.ClientMetrics;
+using StreamCoord.Grains.Backups;
 using StreamCoord.Grains.Balancing;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Figures;
@@ -23,6 +24,12 @@ internal sealed record BrokerSetup(
 {
     /// <summary>Null without tiered storage.</summary>
     public TierSetup? Tier { get; init; }
+
+    /// <summary>Null unless backups are scheduled.</summary>
+    public BackupSettings? Backups { get; init; }
+
+    /// <summary>The backup that the data directory was restored from, or null.</summary>
+    public BackupManifest? Restored { get; init; }
 
     public TopicOptions Topics { get; init; } = new();
 

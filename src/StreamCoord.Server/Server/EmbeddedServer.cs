@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Options;
+using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Embedding;
 using StreamCoord.Grains.Logging;
 using StreamCoord.Silo;

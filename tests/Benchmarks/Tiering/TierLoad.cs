@@ -45,7 +45,7 @@ internal sealed class TierLoad(SiloProcess silo, IObjectStore bare)
             directory.Combine("data"),
             [.. settings.Select(pair => $"--StreamCoord:{pair.Key}={pair.Value}")]
         );
-        var load = new TierLoad(silo, IBackupStore.Of(settings["Tier:Location"], s3));
+        var load = new TierLoad(silo, StoreLocation.Open(settings["Tier:Location"], s3));
         for (int round = 0; round < Rounds; round++)
         {
             await load.MeasureBacklogAsync();

@@ -1,5 +1,6 @@
 using System.Formats.Tar;
 using System.Text;
+using StreamCoord.Grains.Backups;
 using StreamCoord.Silo.Backups;
 using StreamCoord.TestSupport;
 

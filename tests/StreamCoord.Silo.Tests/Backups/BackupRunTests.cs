@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Microsoft.Extensions.Configuration;
 using StreamCoord.Backups;
+using StreamCoord.Grains.Backups;
 using StreamCoord.Log.Storage;
 using StreamCoord.Log.Tiering;
 using StreamCoord.Silo.Backups;

@@ -14,7 +14,7 @@ namespace StreamCoord.Grains.Backups;
 
 /// <summary>Spreads restored partitions over the silos that join. Runs on the restored silo, and resumes after a restart.</summary>
 internal sealed partial class RestoreSpread(
-    string manifestPath,
+    RestorePlan plan,
     ServiceTree tree,
     ClusterIdentity identity,
     MetadataStart start,
@@ -31,7 +31,6 @@ internal sealed partial class RestoreSpread(
     private static readonly TimeSpan JoinWindow = TimeSpan.FromHours(1);
 
     private readonly ProgressNode<Progress> _node = new(tree, "/streamcoord/restore", identity.ClusterId);
-    private RestorePlan? _plan;
     private long _changedAt = time.GetTimestamp();
 
     private enum Stage
@@ -44,8 +43,7 @@ internal sealed partial class RestoreSpread(
 
     protected override async Task RunRoundAsync(CancellationToken stopping)
     {
-        _plan ??= new RestorePlan(BackupManifest.Read(await File.ReadAllBytesAsync(manifestPath, stopping)));
-        if (start.Done.IsCompletedSuccessfully && await StepAsync(_plan, stopping) == Stage.Done)
+        if (start.Done.IsCompletedSuccessfully && await StepAsync(stopping) == Stage.Done)
         {
             Finish();
         }
@@ -53,7 +51,7 @@ internal sealed partial class RestoreSpread(
 
     protected override void LogFailure(Exception failure, TimeSpan retryDelay) => LogDelayed(logger, failure.Message);
 
-    private async Task<Stage> StepAsync(RestorePlan plan, CancellationToken stop)
+    private async Task<Stage> StepAsync(CancellationToken stop)
     {
         Progress progress = await _node.ReadAsync()
             ?? new Progress(
@@ -74,8 +72,8 @@ internal sealed partial class RestoreSpread(
         Progress next = progress.Stage switch
         {
             not Stage.Done when hasJoined => new Progress(Stage.Reassigning, [.. progress.Layouts, live]),
-            Stage.Reassigning => await ReassignAsync(plan, progress),
-            Stage.Electing => await ElectAsync(plan, progress, stop),
+            Stage.Reassigning => await ReassignAsync(progress),
+            Stage.Electing => await ElectAsync(progress, stop),
             Stage.Waiting when placed.Length >= plan.NodesNeeded && Time.GetElapsedTime(_changedAt) > JoinWindow => progress with
             {
                 Stage = Stage.Done,
@@ -90,19 +88,19 @@ internal sealed partial class RestoreSpread(
         return next.Stage;
     }
 
-    private async Task<Progress> ReassignAsync(RestorePlan plan, Progress progress)
+    private async Task<Progress> ReassignAsync(Progress progress)
     {
-        var targets = await FindTargetsAsync(plan, progress);
+        var targets = await FindTargetsAsync(progress);
         return await moves.MoveAllAsync([.. targets.Where(move => !move.Target.SequenceEqual(move.Row.Assignment.Target))]) is { } refusal
             ? throw new InvalidOperationException(refusal.Message)
             : new Progress(Stage.Electing, [progress.Layouts[^1]]);
     }
 
-    private async Task<Progress> ElectAsync(RestorePlan plan, Progress progress, CancellationToken stop)
+    private async Task<Progress> ElectAsync(Progress progress, CancellationToken stop)
     {
         LeadershipRow[] left =
         [
-            .. (await FindTargetsAsync(plan, progress))
+            .. (await FindTargetsAsync(progress))
                 .Select(move => move.Row)
                 .Where(row => row.Assignment.IsMoving || PartitionAssignments.Of(row).Leader != row.Replicas[0]),
         ];
@@ -117,7 +115,7 @@ internal sealed partial class RestoreSpread(
         return progress;
     }
 
-    private async Task<IEnumerable<(LeadershipRow Row, IReadOnlyList<NodeId> Target)>> FindTargetsAsync(RestorePlan plan, Progress progress)
+    private async Task<IEnumerable<(LeadershipRow Row, IReadOnlyList<NodeId> Target)>> FindTargetsAsync(Progress progress)
     {
         IReadOnlyList<LeadershipRow> rows = await table.ReadAllAsync();
         return plan.FindTargets(rows, progress.ToNodes())

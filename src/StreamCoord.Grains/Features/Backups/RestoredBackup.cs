@@ -13,7 +13,7 @@ namespace StreamCoord.Grains.Backups;
 public sealed class RestoredBackup
 {
     /// <summary>The manifest's file name after the restore completes.</summary>
-    internal const string DoneName = "restored.json";
+    private const string DoneName = "restored.json";
 
     private readonly string _path;
     private readonly BackupManifest _manifest;
@@ -59,18 +59,25 @@ public sealed class RestoredBackup
         }
     }
 
-    /// <summary>Returns the last transaction of the backup that a data directory was or is being restored from, or 0.</summary>
-    internal static long FindZxid(string dataDirectory) =>
-        Find(dataDirectory)?.Manifest.Zxid
-        ?? (Path.Combine(dataDirectory, DoneName) is var done && File.Exists(done) ? BackupManifest.Read(File.ReadAllBytes(done)).Zxid : 0);
+    /// <summary>Returns the manifest of the backup that a data directory was or is being restored from, or null.</summary>
+    internal static BackupManifest? FindManifest(string dataDirectory) =>
+        Find(dataDirectory)?.Manifest
+        ?? (Path.Combine(dataDirectory, DoneName) is var done && File.Exists(done) ? BackupManifest.Read(File.ReadAllBytes(done)) : null);
 
     /// <summary>
     /// Adds every partition to the leadership table, with this silo as its only replica and last leader. Durable on completion.
     /// </summary>
     public async Task EnterAsync(Database database, ReplicaId self)
     {
-        var table = new LeadershipTable(database);
-        foreach (BackupManifest.Topic topic in _manifest.Topics)
+        await AddRowsAsync(_manifest, new LeadershipTable(database), self);
+        var disk = new PhysicalDisk();
+        disk.Rename(_path, Path.Combine(Path.GetDirectoryName(_path)!, DoneName));
+        disk.FlushDirectory(Path.GetDirectoryName(_path)!);
+    }
+
+    internal static async Task AddRowsAsync(BackupManifest manifest, ILeadershipTable table, ReplicaId self)
+    {
+        foreach (BackupManifest.Topic topic in manifest.Topics)
         {
             var topicId = new TopicId(topic.TopicId);
             await table.CreateAsync(topicId, 0, [.. topic.Partitions.Select(_ => new PartitionReplicas([self.Node], [self]))]);
@@ -85,8 +92,5 @@ public sealed class RestoredBackup
                 self
             );
         }
-        var disk = new PhysicalDisk();
-        disk.Rename(_path, Path.Combine(Path.GetDirectoryName(_path)!, DoneName));
-        disk.FlushDirectory(Path.GetDirectoryName(_path)!);
     }
 }

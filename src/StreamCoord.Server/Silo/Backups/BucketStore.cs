@@ -8,6 +8,7 @@ using System.Xml;
 using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
+using StreamCoord.Grains.Backups;
 using StreamCoord.Log.Tiering;
 using StreamCoord.Silo.Options;
 

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using StreamCoord.Grains.Backups;
 using StreamCoord.Log.Storage;
 using StreamCoord.Log.Tiering;
 

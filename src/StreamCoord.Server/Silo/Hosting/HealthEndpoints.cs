@@ -2,6 +2,7 @@ using StreamCoord.Api.Models;
 using StreamCoord.Brokers;
 using StreamCoord.Gateway.Http;
 using StreamCoord.Gateway.Http.Cluster;
+using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Partitions;
 using StreamCoord.Partitions;
 using StreamCoord.Problems;

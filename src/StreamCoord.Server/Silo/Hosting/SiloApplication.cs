@@ -8,6 +8,7 @@ using StreamCoord.Gateway.Http.Schemas;
 using StreamCoord.Gateway.Kafka;
 using StreamCoord.Gateway.Kafka.Clients;
 using StreamCoord.Gateway.ZooKeeper;
+using StreamCoord.Grains.Backups;
 using StreamCoord.Grains.Clocks;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Embedding;
@@ -131,7 +132,6 @@ internal static class SiloApplication
         {
             builder.Services.AddSingleton<IProblemSource>(resources.Certificates);
         }
-        builder.Services.AddBackupJobs(options.Backup, directory.Path);
         setup.Configure(builder);
 
         WebApplication application = builder.Build();
@@ -165,6 +165,8 @@ internal static class SiloApplication
         )
         {
             Tier = resources.Tier,
+            Backups = options.Backup,
+            Restored = RestoredBackup.FindManifest(directory),
             Topics = options.Topics,
             Delegation = options.Delegation,
             Schemas = options.Schemas,

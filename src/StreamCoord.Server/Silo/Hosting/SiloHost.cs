@@ -1,6 +1,7 @@
 using StreamCoord.Gateway.ZooKeeper;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Capabilities;
+using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Tiering;
 using StreamCoord.Silo.Options;
 using StreamCoord.ZNodes;

@@ -42,7 +42,7 @@ internal static class TierEntry
             settings.Location,
             settings.Store,
             settings.Options,
-            used is null ? RestoredBackup.FindZxid(dataDirectory) : 0,
+            used is null ? RestoredBackup.FindManifest(dataDirectory)?.Zxid ?? 0 : 0,
             RememberAsync
         )
         {

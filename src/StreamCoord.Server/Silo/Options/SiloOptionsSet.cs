@@ -4,6 +4,7 @@ using StreamCoord.ClientMetrics;
 using StreamCoord.Gateway.Http;
 using StreamCoord.Gateway.Kafka;
 using StreamCoord.Gateway.ZooKeeper;
+using StreamCoord.Grains.Backups;
 using StreamCoord.Grains.Balancing;
 using StreamCoord.Grains.Partitions;
 using StreamCoord.Grains.Topics;
@@ -132,7 +133,7 @@ internal sealed class SiloOptionsSet
             Memory = MemoryOptions.Read(settings),
             Tier = TierSettings.Read(settings),
             Tables = TableSettings.Read(settings),
-            Backup = BackupSettings.Read(settings),
+            Backup = BackupSettingsReader.Read(settings),
             Tls = tls,
             OAuth = oauth,
             Kerberos = kerberos,

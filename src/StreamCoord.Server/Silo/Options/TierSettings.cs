@@ -36,7 +36,7 @@ internal sealed class TierSettings
             ? new TierSettings
             {
                 Location = location,
-                Store = IBackupStore.Of(location, S3Settings.Read(settings), "tier"),
+                Store = StoreLocation.Open(location, S3Settings.Read(settings), "tier"),
                 Options = options,
             }
             : null;

@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Formats.Tar;
 using System.IO.Pipelines;
 
-namespace StreamCoord.Silo.Backups;
+namespace StreamCoord.Grains.Backups;
 
 /// <summary>Bounds the extended headers of a tar entry, because <see cref="TarReader"/> allocates whatever size they declare.</summary>
 internal static class TarHeaders

@@ -2,11 +2,10 @@ using System.Formats.Tar;
 using System.IO.Pipelines;
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using StreamCoord.Grains.Backups;
 using StreamCoord.Log;
 using StreamCoord.Records;
 
-namespace StreamCoord.Silo.Backups;
+namespace StreamCoord.Grains.Backups;
 
 /// <summary>
 /// Reads and checks a stored archive, one file at a time. Verification and restore share it, so that an archive that passes one passes the

@@ -1,24 +1,13 @@
+using StreamCoord.Grains.Backups;
 using StreamCoord.Silo.Backups;
 
 namespace StreamCoord.Silo.Options;
 
-/// <summary>The options of scheduled backups. Immutable.</summary>
-internal sealed class BackupSettings
+/// <summary>Reads the options of scheduled backups, whose target may be the tier.</summary>
+internal static class BackupSettingsReader
 {
     private const string ScheduleKey = "Backup:Schedule";
     private const string TargetKey = "Backup:Target";
-
-    /// <summary><c>Backup:Schedule</c>: when to take backups, in UTC.</summary>
-    public required BackupSchedule Schedule { get; init; }
-
-    /// <summary><c>Backup:Target</c>: where scheduled backups are stored; by default, in the tier.</summary>
-    public required IBackupStore Target { get; init; }
-
-    /// <summary><c>Backup:Keep</c>: how many of this cluster's backups to keep; 0 keeps all.</summary>
-    public required int Keep { get; init; }
-
-    /// <summary>Names the target in messages.</summary>
-    public string Location { get; init; } = "";
 
     /// <summary>Returns null if no backups are scheduled.</summary>
     /// <exception cref="StartRefusedException">A value is wrong.</exception>
@@ -43,7 +32,7 @@ internal sealed class BackupSettings
                     schedule,
                     "expected a cron expression for a date that exists, such as '30 2 * * *' or @daily"
                 ),
-            Target = IBackupStore.Of(
+            Target = StoreLocation.Open(
                 location ?? throw SettingsReader.Refuse(ScheduleKey, schedule, $"it needs StreamCoord:{TargetKey}"),
                 s3
             ),

@@ -1,9 +1,8 @@
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Tiering;
 using StreamCoord.Log.Tiering;
-using StreamCoord.Silo.Options;
 
-namespace StreamCoord.Silo.Backups;
+namespace StreamCoord.Grains.Backups;
 
 /// <summary>What the schedule and the operator's commands share about the target of the backups. Thread-safe.</summary>
 internal sealed class BackupTarget

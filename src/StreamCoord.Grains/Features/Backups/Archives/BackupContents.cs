@@ -1,4 +1,4 @@
-namespace StreamCoord.Silo.Backups;
+namespace StreamCoord.Grains.Backups;
 
 /// <summary>What reading a complete archive found. Immutable.</summary>
 /// <param name="Manifest">The manifest's bytes.</param>

@@ -1,6 +1,6 @@
 using Cronos;
 
-namespace StreamCoord.Silo.Backups;
+namespace StreamCoord.Grains.Backups;
 
 /// <summary>Decides when a backup is due. Immutable.</summary>
 internal sealed class BackupSchedule(CronExpression cron)

@@ -1,10 +1,8 @@
 using System.IO.Pipelines;
 using StreamCoord.Backups;
-using StreamCoord.Grains.Backups;
 using StreamCoord.Log.Tiering;
-using StreamCoord.Silo.Options;
 
-namespace StreamCoord.Silo.Backups;
+namespace StreamCoord.Grains.Backups;
 
 /// <summary>
 /// One attempt to store the backup that is due, read it back, and only then delete the old ones. It can be interrupted anywhere, and the

@@ -1,15 +1,15 @@
 using System.Diagnostics.Metrics;
+using Microsoft.Extensions.Logging;
 using StreamCoord.Backups;
 using StreamCoord.Events;
-using StreamCoord.Grains.Backups;
 using StreamCoord.Grains.Brokers;
+using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Tiering;
 using StreamCoord.Log.Tiering;
 using StreamCoord.Problems;
-using StreamCoord.Silo.Hosting;
 
-namespace StreamCoord.Silo.Backups;
+namespace StreamCoord.Grains.Backups;
 
 /// <summary>Reports the state of the scheduled backups on every silo, and takes them on the controller.</summary>
 internal sealed partial class ScheduledBackups(

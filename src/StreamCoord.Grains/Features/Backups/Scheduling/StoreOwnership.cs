@@ -4,7 +4,7 @@ using StreamCoord.Grains.Tiering;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Log.Tiering;
 
-namespace StreamCoord.Silo.Backups;
+namespace StreamCoord.Grains.Backups;
 
 /// <inheritdoc cref="IStoreOwnership"/>
 internal sealed class StoreOwnership(TierPins pins, TierFolder? folder = null, BackupTarget? target = null) : IStoreOwnership

@@ -1,7 +1,6 @@
-using StreamCoord.Grains.Cluster;
 using StreamCoord.Partitions;
 
-namespace StreamCoord.Silo.Hosting;
+namespace StreamCoord.Grains.Cluster;
 
 /// <summary>
 /// Tracks readiness: the silo is ready from when all listeners are serving until shutdown begins, except while a check has a problem.

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 
-namespace StreamCoord.Silo.Backups;
+namespace StreamCoord.Grains.Backups;
 
 /// <summary>What all silos know about the scheduled backups. Immutable.</summary>
 /// <param name="LastSuccess">When the last backup completed.</param>

@@ -1,8 +1,7 @@
-using StreamCoord.Grains.Backups;
 using StreamCoord.Grains.Tiering;
 using StreamCoord.Log.Tiering;
 
-namespace StreamCoord.Silo.Backups;
+namespace StreamCoord.Grains.Backups;
 
 /// <summary>Checks archives, and the objects in the tier that they refer to. It reads each object once. Not thread-safe.</summary>
 /// <param name="store">Where the archives are.</param>

@@ -1,29 +1,27 @@
+using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Backups;
-using StreamCoord.Grains.Backups;
 using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Startup;
-using StreamCoord.Silo.Options;
 
-namespace StreamCoord.Silo.Backups;
+namespace StreamCoord.Grains.Backups;
 
 /// <summary>Registers the background jobs of backup and restore.</summary>
 internal static class BackupHosting
 {
     /// <summary>Adds no job unless backups are scheduled or the data directory was restored.</summary>
-    public static void AddBackupJobs(this IServiceCollection services, BackupSettings? settings, string dataDirectory)
+    public static void AddBackupJobs(this IServiceCollection services, BackupSettings? settings, BackupManifest? restored)
     {
         services.AddSingleton<IStoreOwnership, StoreOwnership>();
         if (settings is not null)
         {
-            long restoredZxid = RestoredBackup.FindZxid(dataDirectory);
+            long restoredZxid = restored?.Zxid ?? 0;
             services.AddSingleton(provider => ActivatorUtilities.CreateInstance<BackupTarget>(provider, settings, restoredZxid));
             services.AddParticipant<ScheduledBackups>();
             services.AddSingleton<IProblemSource>(provider => provider.GetRequiredService<ScheduledBackups>());
         }
-        string manifest = Path.Combine(dataDirectory, RestoredBackup.DoneName);
-        if (File.Exists(manifest) || File.Exists(Path.Combine(dataDirectory, RestoredBackup.FileName)))
+        if (restored is not null)
         {
-            services.AddSingleton(provider => ActivatorUtilities.CreateInstance<RestoreSpread>(provider, manifest));
+            services.AddSingleton(provider => ActivatorUtilities.CreateInstance<RestoreSpread>(provider, new RestorePlan(restored)));
             services.AddParticipant<RestoreSpread>();
         }
     }

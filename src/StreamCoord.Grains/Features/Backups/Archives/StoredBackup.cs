@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 
-namespace StreamCoord.Silo.Backups;
+namespace StreamCoord.Grains.Backups;
 
 /// <summary>An archive of a scheduled backup. A cluster's archives are ordered by number, because clocks can jump. Immutable.</summary>
 internal sealed partial record StoredBackup(string ClusterId, long Number, DateTimeOffset TakenAt, long SizeBytes = 0)
