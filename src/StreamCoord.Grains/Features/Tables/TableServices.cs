@@ -1,3 +1,4 @@
+using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Schemas;
 using StreamCoord.Tables;
@@ -13,6 +14,7 @@ internal sealed record TableServices(
     TopicImages Images,
     ISchemaRegistry Schemas,
     IGrainFactory Grains,
+    IdSource Ids,
     TimeProvider Time
 )
 {
@@ -32,7 +34,7 @@ internal sealed record TableServices(
         new(topic.Name, partitions, Nodes.LedgerOf(topic), Stores, Options)
         {
             Time = Time,
-            NewId = Guid.NewGuid,
+            NewId = Ids.Invoke,
             Compute = Threads.RunAsync,
             IsUpsert = topic.Mode == TableModes.Upsert,
             RetentionMs = topic.RetentionMs,

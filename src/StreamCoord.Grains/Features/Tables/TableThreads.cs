@@ -7,12 +7,13 @@ namespace StreamCoord.Grains.Tables;
 /// Runs the decoding and encoding of tables off the pool. A thread starts when none is idle, so a silo without tables has none, and the
 /// slots of <see cref="TableServices"/> bound their number. They stay, because pooled arrays are cached by thread. Thread-safe.
 /// </summary>
-internal sealed class TableThreads : IDisposable
+/// <remarks>The simulator derives from it, to run the work one step at a time.</remarks>
+internal class TableThreads : IDisposable
 {
     private readonly ConcurrentStack<BlockingThread> _idle = [];
     private volatile bool _isDisposed;
 
-    public async Task RunAsync(Action work)
+    public virtual async Task RunAsync(Action work)
     {
 #pragma warning disable CA2000 // It goes to the stack.
         BlockingThread thread = _idle.TryPop(out BlockingThread? idle) ? idle : new BlockingThread("tables");

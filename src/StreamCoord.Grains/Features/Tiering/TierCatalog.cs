@@ -1,3 +1,4 @@
+using StreamCoord.Grains.Cluster;
 using StreamCoord.Log.Tiering;
 using StreamCoord.ZNodes;
 
@@ -7,7 +8,7 @@ namespace StreamCoord.Grains.Tiering;
 /// Stores each manifest in a znode, whose version fences writers, and each deletion in another. Backups therefore include the manifests.
 /// Thread-safe.
 /// </summary>
-internal sealed class TierCatalog(TierTree tree, TierFolder folder, TierPins pins) : ITierCatalog
+internal sealed class TierCatalog(TierTree tree, TierFolder folder, TierPins pins, IdSource newId) : ITierCatalog
 {
     // The folder that was found to have all objects. That stays true: a cluster adds objects only to its own folder.
     private volatile string? _hasAll;
@@ -70,7 +71,7 @@ internal sealed class TierCatalog(TierTree tree, TierFolder folder, TierPins pin
 
     private static string PathOf(TierPartition partition) => $"{TierTree.Partitions}/{partition}";
 
-    private static string NewName() => Guid.NewGuid().ToString("n");
+    private string NewName() => newId().ToString("n");
 
     // A znode's version counts the writes after the first.
     private static WriteOperation Store(TierPartition partition, TierManifest manifest) =>
