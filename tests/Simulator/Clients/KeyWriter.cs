@@ -89,7 +89,7 @@ internal sealed class KeyWriter(Cluster cluster, KeyCheck check, long producerId
         (byte[] batch, Offset seenEnd) = (Build(write), check.SeenEnd);
         while (true)
         {
-            AppendReply? reply = await TryCallAsync(calls => calls.ProduceAsync(batch));
+            AppendReply? reply = await TryCallAsync(calls => calls.AppendAsync(batch));
             _world.Trace($"{check.Partition}: {write}: {reply?.Error} {reply?.BaseOffset} {reply?.Message}");
             if (reply is { Error: ErrorCode.None })
             {
@@ -137,7 +137,7 @@ internal sealed class KeyWriter(Cluster cluster, KeyCheck check, long producerId
     }
 
     // Returns null if there is no response.
-    private async Task<T?> TryCallAsync<T>(Func<PartitionCalls, Task<T>> call)
+    private async Task<T?> TryCallAsync<T>(Func<PartitionClient, Task<T>> call)
         where T : class
     {
         if (cluster.Serving is not [_, ..] silos)
@@ -148,7 +148,7 @@ internal sealed class KeyWriter(Cluster cluster, KeyCheck check, long producerId
         try
         {
             return await cluster.Network.CallAsync(cluster.Outside, silo.Process, _world.Pick(500, 3_000), () =>
-                call(new PartitionCalls(cluster, silo, check.Partition))
+                call(new PartitionClient(silo, check.Partition))
             );
         }
         catch (TimeoutException)

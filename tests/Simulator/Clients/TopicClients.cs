@@ -63,8 +63,8 @@ internal sealed class TopicClients(Cluster cluster)
         for (int burst = _world.Pick(1, 1, 1, 3); burst > 0; burst--)
         {
             using RecordData batch = BuildBatch(silo.Process.GetUtcNow().ToUnixTimeMilliseconds());
-            var request = new AppendRequest(batch, _world.Chance(85) ? RequiredAcks.All : RequiredAcks.Leader);
-            _world.Spawn(() => new PartitionCalls(cluster, silo, partition).AppendAsync(request));
+            RequiredAcks acks = _world.Chance(85) ? RequiredAcks.All : RequiredAcks.Leader;
+            _world.Spawn(() => new PartitionClient(silo, partition).AppendAsync(batch.Bytes.Span, acks));
         }
     }
 
@@ -85,9 +85,7 @@ internal sealed class TopicClients(Cluster cluster)
             partition.Read(silo, local.Bytes.Span);
             return;
         }
-        using RecordData data = (
-            await new PartitionCalls(cluster, silo, partition).FetchAsync(new FetchRequest(from, 1_000, MaxWaitMs: 0))
-        ).Data;
+        using RecordData data = (await new PartitionClient(silo, partition).FetchAsync(new FetchRequest(from, 1_000, MaxWaitMs: 0))).Data;
     }
 
     private async Task TrimAsync(SimulatedSilo silo, PartitionCheck partition)

@@ -78,7 +78,13 @@ internal sealed class TreeClients(Cluster cluster)
             await feed.WaitAppliedAsync(await silo.Get<ZNodeGrains>().Sequencer.Sync());
         }
         catch (Exception failure)
-            when (failure is CoordinationUnavailableException or TimeoutException or OperationCanceledException or IOException)
+            when (failure
+                    is CoordinationUnavailableException
+                        or TimeoutException
+                        or OrleansException
+                        or OperationCanceledException
+                        or IOException
+            )
         {
             return;
         }

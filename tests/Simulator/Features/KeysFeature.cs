@@ -89,7 +89,7 @@ internal sealed class KeysFeature : Feature
     {
         if (_cluster.Serving is [_, ..] silos)
         {
-            var calls = new PartitionCalls(_cluster, _world.Pick(silos), check.Partition);
+            var calls = new PartitionClient(_world.Pick(silos), check.Partition);
             using RecordData data = (await calls.FetchAsync(new FetchRequest(check.End, 64 * 1024, MaxWaitMs: 0))).Data;
             check.Consume(data.Bytes.Span);
         }

@@ -36,7 +36,7 @@ internal sealed class TierFeature(Cluster cluster, TopicClients clients) : Featu
         foreach (PartitionCheck partition in cluster.Topic)
         {
             await partition.CheckReadableAsync(from =>
-                new PartitionCalls(cluster, _world.Pick(cluster.Serving), partition).FetchAsync(new FetchRequest(from, 4_000, MaxWaitMs: 0))
+                new PartitionClient(_world.Pick(cluster.Serving), partition).FetchAsync(new FetchRequest(from, 4_000, MaxWaitMs: 0))
             );
         }
     }

@@ -6,7 +6,7 @@ namespace StreamCoord.Simulator.GrainRuntime;
 /// <summary>One instance of a grain. Calls wait while it activates or deactivates, and running calls delay its end.</summary>
 internal sealed class Activation : IGrainContext
 {
-    private readonly BrokerSilo _silo;
+    private readonly SimulatedSilo _silo;
     private readonly GrainClass _class;
     private readonly TurnScheduler _turns;
     private readonly AsyncServiceScope _scope;
@@ -16,7 +16,7 @@ internal sealed class Activation : IGrainContext
     private bool _isActive;
     private int _runningCount;
 
-    public Activation(BrokerSilo silo, GrainId id)
+    public Activation(SimulatedSilo silo, GrainId id)
     {
         (_silo, GrainId, _class) = (silo, id, GrainClasses.Of(id));
         (_turns, _scope) = (new TurnScheduler(this, silo.Process), silo.Services.CreateAsyncScope());
@@ -102,7 +102,7 @@ internal sealed class Activation : IGrainContext
             Run(async () =>
             {
                 Array.ForEach(call.Context, entry => RequestContext.Set(entry.Key, entry.Value));
-                call.Respond(_silo, await call.Request.Invoke());
+                call.Respond(_silo, await _silo.InvokeAsync(call));
             });
         }
         if (_ending is { } reason && _runningCount == 0 && !Deactivated.IsCompleted)

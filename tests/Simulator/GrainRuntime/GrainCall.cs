@@ -7,7 +7,7 @@ namespace StreamCoord.Simulator.GrainRuntime;
 /// <param name="Request">The method and its arguments.</param>
 /// <param name="Respond">Sends the result from a silo to the caller.</param>
 /// <param name="ForwardCount">How many silos or ending activations have passed it on.</param>
-internal sealed record GrainCall(GrainId Target, IInvokable Request, Action<BrokerSilo, Response> Respond, int ForwardCount = 0)
+internal sealed record GrainCall(GrainId Target, IInvokable Request, Action<SimulatedSilo, Response> Respond, int ForwardCount = 0)
 {
     /// <summary>The caller's request context.</summary>
     public KeyValuePair<string, object>[] Context { get; } = [.. RequestContext.Entries];

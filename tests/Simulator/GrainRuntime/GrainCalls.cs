@@ -9,17 +9,17 @@ namespace StreamCoord.Simulator.GrainRuntime;
 /// Carries a silo's grain calls. The production directors place the grains, and Orleans' serializer encodes what crosses the network. No
 /// call is retried, and one that has timed out or failed may still run.
 /// </summary>
-internal sealed class GrainCalls(BrokerSilo silo) : IGrainReferenceRuntime, IPlacementContext
+internal sealed class GrainCalls(SimulatedSilo silo) : IGrainReferenceRuntime, IPlacementContext
 {
     /// <summary>Orleans' default.</summary>
     private const int ForwardsMax = 2;
 
     // The calls that wait for a response, with the silo that they were sent to.
-    private readonly List<(BrokerSilo To, TaskCompletionSource<Response> Reply)> _pending = [];
+    private readonly List<(SimulatedSilo To, TaskCompletionSource<Response> Reply)> _pending = [];
 
     public SiloAddress LocalSilo => silo.Address;
 
-    public SiloStatus LocalSiloStatus => silo.View.CurrentSnapshot.GetSiloStatus(silo.Address);
+    public SiloStatus LocalSiloStatus => silo.Membership.GetSiloStatus(silo.Address);
 
     public async ValueTask<T?> InvokeMethodAsync<T>(GrainReference reference, IInvokable request, InvokeMethodOptions options) =>
         (await CallAsync(reference.GrainId, request)).GetResult<T>();
@@ -33,7 +33,7 @@ internal sealed class GrainCalls(BrokerSilo silo) : IGrainReferenceRuntime, IPla
         GrainClasses.CreateProxy(interfaceType, grain.GetGrainId().Type, grain.GetGrainId().Key, this);
 
     public SiloAddress[] GetCompatibleSilos(PlacementTarget target) =>
-        [.. silo.View.CurrentSnapshot.Members.Where(member => member.Value.Status == SiloStatus.Active).Select(member => member.Key)];
+        [.. silo.Membership.Members.Where(member => member.Value.Status == SiloStatus.Active).Select(member => member.Key)];
 
     public IReadOnlyDictionary<ushort, SiloAddress[]> GetCompatibleSilosWithVersions(PlacementTarget target) => throw NotSimulated.Member();
 
@@ -51,15 +51,13 @@ internal sealed class GrainCalls(BrokerSilo silo) : IGrainReferenceRuntime, IPla
 
     public void FailCallsToDeadSilos()
     {
-        foreach ((BrokerSilo to, TaskCompletionSource<Response> reply) in _pending.Where(call => silo.View.IsDead(call.To)))
+        foreach ((SimulatedSilo to, TaskCompletionSource<Response> reply) in _pending.Where(call => silo.SeesDead(call.To)))
         {
             reply.TrySetResult(Unavailable($"The silo of {to.Machine} is dead."));
         }
     }
 
     private static Response Unavailable(string reason) => Response.FromException(new SiloUnavailableException(reason));
-
-    private static T Encode<T>(T message) => GrainClasses.Serializer.Deserialize<T>(GrainClasses.Serializer.SerializeToArray(message))!;
 
     private async Task<Response> CallAsync(GrainId target, IInvokable request)
     {
@@ -70,18 +68,18 @@ internal sealed class GrainCalls(BrokerSilo silo) : IGrainReferenceRuntime, IPla
             request.GetDefaultResponseTimeout() ?? TimeSpan.FromMilliseconds(Cluster.CallTimeoutMs),
             Timeout.InfiniteTimeSpan
         );
-        BrokerSilo to = Send(new GrainCall(target, request, Respond));
+        SimulatedSilo to = Send(new GrainCall(target, request, Respond));
         _pending.Add((to, reply));
         Response result = await reply.Task.ConfigureAwait(false);
         _pending.Remove((to, reply));
         return result;
 
-        void Respond(BrokerSilo from, Response response)
+        void Respond(SimulatedSilo from, Response response)
         {
             Response copy =
                 response.Exception is not null ? response
                 : from == silo ? GrainClasses.Copier.Copy(response)!
-                : Encode(response);
+                : GrainClasses.Transmit(response);
             silo.Cluster.Network.Send(
                 from.Process,
                 silo.Process,
@@ -92,7 +90,7 @@ internal sealed class GrainCalls(BrokerSilo silo) : IGrainReferenceRuntime, IPla
     }
 
     // Returns the silo that will respond.
-    private BrokerSilo Send(GrainCall call)
+    private SimulatedSilo Send(GrainCall call)
     {
         Task<SiloAddress> placed = PlaceAsync(call.Target);
         Invariant.Holds(placed.IsCompleted);
@@ -101,8 +99,8 @@ internal sealed class GrainCalls(BrokerSilo silo) : IGrainReferenceRuntime, IPla
             call.Respond(silo, Response.FromException(failure));
             return silo;
         }
-        var to = (BrokerSilo)silo.Cluster.Find(placed.Result);
-        GrainCall sent = to == silo ? call : call with { Request = Encode(call.Request) };
+        SimulatedSilo to = silo.Cluster.Find(placed.Result);
+        GrainCall sent = to == silo ? call : call with { Request = GrainClasses.Transmit(call.Request) };
         silo.Cluster.Network.Send(
             silo.Process,
             to.Process,

@@ -19,7 +19,9 @@ namespace StreamCoord.Simulator.GrainRuntime;
 internal static class GrainClasses
 {
     private static readonly ServiceProvider Generated = new ServiceCollection()
-        .AddSerializer(types => types.AddAssembly(typeof(NodeKey).Assembly).AddAssembly(typeof(IPartitionGrain).Assembly))
+        .AddSerializer(types =>
+            types.AddAssembly(typeof(NodeKey).Assembly).AddAssembly(typeof(IPartitionGrain).Assembly).AddAssembly(typeof(Push).Assembly)
+        )
         .BuildServiceProvider();
 
     private static readonly TypeManifestOptions Types = Generated.GetRequiredService<IOptions<TypeManifestOptions>>().Value;
@@ -37,7 +39,7 @@ internal static class GrainClasses
     // By grain interface.
     private static readonly Dictionary<Type, (GrainType Grain, GrainInterfaceType Interface, ConstructorInvoker Proxy)> Contracts = [];
 
-    public static Serializer Serializer { get; } = Generated.GetRequiredService<Serializer>();
+    private static readonly Serializer Serializer = Generated.GetRequiredService<Serializer>();
 
     public static DeepCopier Copier { get; } = Generated.GetRequiredService<DeepCopier>();
 
@@ -49,6 +51,9 @@ internal static class GrainClasses
             ))
         );
 
+    /// <summary>Returns what another silo would receive.</summary>
+    public static T Transmit<T>(T message) => Serializer.Deserialize<T>(Serializer.SerializeToArray(message))!;
+
     public static GrainClass Of(GrainId grain) => Classes[grain.Type];
 
     public static Type ContractOf(GrainInterfaceType type) => Contracts.First(each => each.Value.Interface == type).Key;
@@ -59,10 +64,13 @@ internal static class GrainClasses
         if (!Contracts.TryGetValue(contract, out var found))
         {
             // The class and the proxy of a derived interface implement this one too.
-            GrainType grain = Classes
-                .Where(each => each.Value.Type.IsAssignableTo(contract))
-                .MinBy(each => each.Value.Type.GetInterfaces().Length)
-                .Key;
+            GrainType grain =
+                contract == typeof(IReplicaService)
+                    ? default
+                    : Classes
+                        .Where(each => each.Value.Type.IsAssignableTo(contract))
+                        .MinBy(each => each.Value.Type.GetInterfaces().Length)
+                        .Key;
             Type proxy = Types.InterfaceProxies.Where(contract.IsAssignableFrom).MinBy(each => each.GetInterfaces().Length)!;
             Contracts[contract] = found = (
                 grain,

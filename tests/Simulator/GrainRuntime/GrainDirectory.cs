@@ -6,14 +6,14 @@ namespace StreamCoord.Simulator.GrainRuntime;
 /// </summary>
 internal sealed class GrainDirectory(Cluster cluster)
 {
-    private readonly Dictionary<GrainId, BrokerSilo> _hosts = [];
+    private readonly Dictionary<GrainId, SimulatedSilo> _hosts = [];
 
     public int DuplicateCount { get; private set; }
 
-    public BrokerSilo? Find(GrainId grain, BrokerSilo asking) =>
-        _hosts.GetValueOrDefault(grain) is { } host && !asking.View.IsDead(host) ? host : null;
+    public SimulatedSilo? Find(GrainId grain, SimulatedSilo asking) =>
+        _hosts.GetValueOrDefault(grain) is { } host && !asking.SeesDead(host) ? host : null;
 
-    public bool TryRegister(GrainId grain, BrokerSilo silo)
+    public bool TryRegister(GrainId grain, SimulatedSilo silo)
     {
         if (!GrainClasses.Of(grain).Placement.IsUsingGrainDirectory)
         {
@@ -23,17 +23,17 @@ internal sealed class GrainDirectory(Cluster cluster)
         {
             return false;
         }
-        DuplicateCount += cluster.Machines.Count(machine => (machine.Silo as BrokerSilo)?.Grains.Find(grain) is not null);
+        DuplicateCount += cluster.Machines.Count(machine => machine.Silo?.Grains.Find(grain) is not null);
         _hosts[grain] = silo;
         return true;
     }
 
-    public void Unregister(GrainId grain, BrokerSilo silo) => _ = _hosts.GetValueOrDefault(grain) == silo && _hosts.Remove(grain);
+    public void Unregister(GrainId grain, SimulatedSilo silo) => _ = _hosts.GetValueOrDefault(grain) == silo && _hosts.Remove(grain);
 
     /// <summary>Forgets a dead silo's share of the entries. Their activations end when their own silos hear of it.</summary>
     public void LoseShare()
     {
-        foreach ((GrainId grain, BrokerSilo host) in _hosts.Where(_ => cluster.World.Chance(100.0 / cluster.Machines.Count)).ToArray())
+        foreach ((GrainId grain, SimulatedSilo host) in _hosts.Where(_ => cluster.World.Chance(100.0 / cluster.Machines.Count)).ToArray())
         {
             _hosts.Remove(grain);
             Activation? orphan = host.Grains.Find(grain);

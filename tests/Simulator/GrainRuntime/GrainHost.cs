@@ -4,7 +4,7 @@ using Orleans.Timers;
 namespace StreamCoord.Simulator.GrainRuntime;
 
 /// <summary>A silo's activations. It collects idle ones at random, because no grain may rely on staying in memory unasked.</summary>
-internal sealed class GrainHost(BrokerSilo silo) : IGrainRuntime, ITimerRegistry
+internal sealed class GrainHost(SimulatedSilo silo) : IGrainRuntime, ITimerRegistry
 {
     private readonly Dictionary<GrainId, Activation> _activations = [];
     private readonly World _world = silo.Process.World;

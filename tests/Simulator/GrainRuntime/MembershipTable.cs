@@ -20,7 +20,7 @@ internal sealed class MembershipTable
 
     public ClusterMembershipSnapshot Current { get; private set; } = new(ImmutableDictionary<SiloAddress, ClusterMember>.Empty, default);
 
-    public bool IsDead(BrokerSilo silo) => Current.GetSiloStatus(silo.Address) == SiloStatus.Dead;
+    public bool IsDead(SimulatedSilo silo) => Current.GetSiloStatus(silo.Address) == SiloStatus.Dead;
 
     /// <summary>A silo that starts declares its predecessor on the same machine dead.</summary>
     public void Set(BrokerSilo silo, SiloStatus status)

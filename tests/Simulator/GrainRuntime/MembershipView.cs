@@ -30,8 +30,6 @@ internal sealed class MembershipView(BrokerSilo silo) : IClusterMembershipServic
 
     public SiloAddress GatewayAddress => silo.Address;
 
-    public bool IsDead(BrokerSilo other) => CurrentSnapshot.GetSiloStatus(other.Address) == SiloStatus.Dead;
-
     public void Become(SiloStatus status)
     {
         if (silo.Process.IsAlive)

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Orleans.Timers;
 using StreamCoord.Gateway.Kafka;
 using StreamCoord.Gateway.Kafka.Connections;
 using StreamCoord.Grains.Brokers;
@@ -31,7 +30,7 @@ internal sealed class BrokerSilo : SimulatedSilo
     public BrokerSilo(Cluster cluster, Machine machine, SimulatedProcess process, ProcessDisk disk, QuorumClusterStore store)
         : base(cluster, machine, process)
     {
-        (View, Grains, Calls) = (new MembershipView(this), new GrainHost(this), new GrainCalls(this));
+        View = new MembershipView(this);
         IServiceCollection services = new ServiceCollection()
             .AddClocks(process)
             .AddPartitions(Machine.DataDirectory, collectsWhenIdle: false)
@@ -48,9 +47,7 @@ internal sealed class BrokerSilo : SimulatedSilo
 
     public MembershipView View { get; }
 
-    public GrainHost Grains { get; }
-
-    public GrainCalls Calls { get; }
+    public override ClusterMembershipSnapshot Membership => View.CurrentSnapshot;
 
     /// <summary>True while the Kafka gateway accepts connections.</summary>
     public bool IsListening { get; private set; }
@@ -94,14 +91,10 @@ internal sealed class BrokerSilo : SimulatedSilo
 
     private void AddGrainRuntime(IServiceCollection services) =>
         services
-            .AddSingleton(GrainFactory.Create(Calls))
-            .AddSingleton<IGrainRuntime>(Grains)
-            .AddSingleton<ITimerRegistry>(Grains)
             .AddSingleton<IClusterMembershipService>(View)
             .AddSingleton<IClusterManifestProvider>(View)
             .AddSingleton<ILocalSiloDetails>(View)
-            .AddSingleton<IHostedService>(new Stages(Lifecycle))
-            .AddPlacementDirector<SiloLocalPlacement, SiloLocalPlacementDirector>();
+            .AddSingleton<IHostedService>(new Stages(Lifecycle));
 
     private BrokerSetup Describe(QuorumClusterStore store) =>
         new(store, new(Time: null, IsStandalone: false), new(Cluster.Bucket.Open(Process), IsStandalone: false, WasUsed: false), (_, _) =>

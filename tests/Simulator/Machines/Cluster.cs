@@ -109,7 +109,7 @@ internal sealed class Cluster
         World.Note($"the commit rule becomes {(CommitsOnMajority ? "majority" : "in-sync")}");
         foreach (Machine machine in Machines)
         {
-            (machine.Silo as ReplicaSilo)?.ConfigureLater();
+            machine.Silo?.Get<FixedTopic>().ConfigureLater();
         }
     }
 
@@ -122,11 +122,7 @@ internal sealed class Cluster
     /// <summary>Null for a topic that a client has created.</summary>
     public PartitionCheck? Find(TopicId topicId, int partition) => topicId == Tree.TopicId ? Tree : Topic.ElementAtOrDefault(partition);
 
-    /// <summary>Calls a grain that is placed on a node.</summary>
-    public Task<T> CallAsync<T>(SimulatedSilo from, NodeId node, Func<ReplicaSilo, Task<T>> method) =>
-        from.Get<Grains.Cluster.IClusterNodes>().Find(node) is { } address && Find(address) is ReplicaSilo to
-            ? Network.CallAsync(from.Process, to.Process, CallTimeoutMs, () => method(to))
-            : Task.FromException<T>(new TimeoutException($"Node {node} is offline."));
+    public PartitionCheck Find(TopicPartition partition) => partition.Topic == FixedTopic.Name ? Topic[partition.Partition] : Tree;
 
     private static LeadershipRow NewRow(TopicId topicId, int partition, Machine[] replicas, int inSyncCount) =>
         new(

@@ -6,11 +6,15 @@ using Microsoft.Extensions.Hosting.Internal;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
+using Orleans.Serialization.Invocation;
+using Orleans.Timers;
+using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.QuorumStore;
 using StreamCoord.Grains.Startup;
 using StreamCoord.Log.Storage;
 using StreamCoord.Simulator.Checks;
 using StreamCoord.Simulator.Disks;
+using StreamCoord.Simulator.GrainRuntime;
 using StreamCoord.Simulator.Networks;
 
 namespace StreamCoord.Simulator.Machines;
@@ -18,13 +22,14 @@ namespace StreamCoord.Simulator.Machines;
 /// <summary>The production services of one silo process, on a simulated clock, disk, network and store.</summary>
 internal abstract class SimulatedSilo
 {
+    private readonly Dictionary<SiloAddress, IReplicaService> _peers = [];
     private ReplicaRegistry? _replicas;
 
     protected SimulatedSilo(Cluster cluster, Machine machine, SimulatedProcess process)
     {
         (Cluster, Machine, Replica, Process) = (cluster, machine, machine.Replica, process);
         Address = SiloAddress.New(IPAddress.Loopback, machine.Number, cluster.Register(this));
-        Links = new PushLinks(cluster, this);
+        (Links, Grains, Calls) = (new PushLinks(cluster, this), new GrainHost(this), new GrainCalls(this));
     }
 
     public Cluster Cluster { get; }
@@ -41,6 +46,13 @@ internal abstract class SimulatedSilo
 
     public PushLinks Links { get; }
 
+    public GrainHost Grains { get; }
+
+    public GrainCalls Calls { get; }
+
+    /// <summary>Only the grains in Orleans' directory need it.</summary>
+    public virtual ClusterMembershipSnapshot Membership => throw NotSimulated.Member();
+
     public ReplicaRegistry Replicas => _replicas ??= Get<ReplicaRegistry>();
 
     /// <summary>True while other silos may see this one as alive, and clients may call it.</summary>
@@ -55,7 +67,18 @@ internal abstract class SimulatedSilo
 
     /// <summary>True for the ways in which a call fails while a disk, the store or another silo is unavailable.</summary>
     public static bool IsOutage(Exception failure) =>
-        failure is IOException or DbException or LeadershipRefusedException or TimeoutException or ObjectDisposedException;
+        failure
+            is IOException
+                or DbException
+                or LeadershipRefusedException
+                or TimeoutException
+                or OrleansException
+                or ObjectDisposedException;
+
+    public bool SeesDead(SimulatedSilo other) => Membership.GetSiloStatus(other.Address) == SiloStatus.Dead;
+
+    /// <summary>Runs a call that has reached its activation.</summary>
+    public virtual ValueTask<Response> InvokeAsync(GrainCall call) => call.Request.Invoke();
 
     public PartitionReplica? FindConfigured(PartitionCheck partition) =>
         Replicas.TryFind(partition.TopicId, partition.Partition) is { IsConfigured: true } replica ? replica : null;
@@ -115,8 +138,14 @@ internal abstract class SimulatedSilo
             .AddSingleton(new ClusterIdentity(Cluster.Store.ClusterId, Replica.Node, Replica.Incarnation))
             .AddSingleton(Options.Create(Cluster.Setup.LogOptionsOn(new DiskThread(Process, Machine.Drive))))
             .AddSingleton<ILogDisk>(disk)
-            .AddSingleton<Func<SiloAddress, IReplicaService>>(address => new ReplicaCalls(Cluster.Network, this, Cluster.Find(address)))
+            .AddSingleton<Func<SiloAddress, IReplicaService>>(address =>
+                _peers.GetValueOrDefault(address) ?? (_peers[address] = ServiceCalls.Connect(this, Cluster.Find(address)))
+            )
+            .AddSingleton(GrainFactory.Create(Calls))
+            .AddSingleton<IGrainRuntime>(Grains)
+            .AddSingleton<ITimerRegistry>(Grains)
             .AddSingleton<ILeadershipTable>(new StoredTable(store.Leadership, Cluster, new DiskThread(Process, Machine.Drive), disk));
+        services.AddPlacementDirector<SiloLocalPlacement, SiloLocalPlacementDirector>();
         return (Cluster.Setup.HasPushLinks ? services.AddSingleton<IPushConnections>(Links) : services).BuildServiceProvider();
     }
 }

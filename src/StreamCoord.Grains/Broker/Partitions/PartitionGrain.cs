@@ -274,46 +274,12 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain,
     {
         (_topicId, _replica) = (null, null);
 
-        // The topic's grain may be on a silo of a version that does not have this internal topic.
-        Task<TopicReply> asked = parts.InternalTopics.Describe(_partition.Topic) is { } own
-            ? Task.FromResult(TopicReply.Done(own))
-            : parts.Lookups.CallAsync(_partition.Topic, GrainFactory.GetGrain<ITopicGrain>(_partition.Topic).Describe);
-        if (await FindCachedAsync(asked) is { } heard)
+        if (await parts.Topics.FindAsync(_partition) is not var (topicId, isTreeUp))
         {
-            await AdoptAsync(heard, isTreeUp: false);
             return;
         }
-        TopicReply reply = await asked;
-        parts.Locals.Learn(_partition.Topic, reply.Topic?.TopicId);
-        if (reply.Topic is { } topic && _partition.Partition >= 0 && _partition.Partition < topic.Partitions.Count)
-        {
-            await AdoptAsync(topic.TopicId, isTreeUp: true);
-        }
-    }
-
-    // Falls back to the cached topic id if the topic grain is unreachable (its silo failed, or the tree has no leader), so that leadership
-    // does not depend on the tree. This is safe: the replica picks up its config separately, and a deleted topic has no row.
-    private async Task<TopicId?> FindCachedAsync(Task<TopicReply> asked)
-    {
-        try
-        {
-            await asked.WaitAsync(HeardTopics.Patience, parts.Time);
-            return null;
-        }
-        catch (Exception failure) when (failure is OrleansException or TimeoutException)
-        {
-            return
-                parts.Names.Value?.FindId(_partition.Topic) is { } topicId
-                && await parts.Replicas.FindRowAsync(topicId, _partition.Partition) is not null
-                ? topicId
-                : null;
-        }
-    }
-
-    private async Task AdoptAsync(TopicId topicId, bool isTreeUp)
-    {
         PartitionReplica? replica = await FindReplicaAsync(topicId);
-        await (replica is null ? Task.CompletedTask : parts.Configs.EnsureAsync(_partition.Topic, replica, isTreeUp));
+        await (replica is null ? Task.CompletedTask : parts.Topics.ConfigureAsync(_partition.Topic, replica, isTreeUp));
         _replica = replica;
         _topicId = topicId;
         // Keep existing partitions active. Activations for unknown partitions are collected when idle.

@@ -59,6 +59,7 @@ public static class PartitionHosting
         services.AddSingleton<LeaderAppends>();
         services.AddSingleton<LocalPartitions>();
         services.AddSingleton<TopicLookups<TopicReply>>();
+        services.AddSingleton<IPartitionTopics, PartitionTopics>();
         services.AddSingleton<PartitionServices>();
         services.AddSingleton<ILocalPartitions>(provider => provider.GetRequiredService<LocalPartitions>());
         services.AddSingleton<ICopyProgress>(provider => provider.GetRequiredService<LocalPartitions>());
