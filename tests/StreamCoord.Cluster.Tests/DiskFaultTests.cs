@@ -116,6 +116,8 @@ public sealed class DiskFaultTests(SharedCluster shared, ITestOutputHelper outpu
             await TestCluster.AwaitAnswerAsync(node, "/health/problems", problem);
             await TestCluster.AwaitAnswerAsync(cluster.Node(2), "/v1/overview", problem);
             await ManageTopicsAsync(cluster, "read-only");
+            await Task.WhenAll(cluster.Nodes.Select(each => TestCluster.AwaitAnswerAsync(each, "/health/problems", problem)));
+            await WriteUnreplicatedTopicAsync(cluster);
 
             await node.KillAsync();
             await disk.RemountAsync();
@@ -180,6 +182,21 @@ public sealed class DiskFaultTests(SharedCluster shared, ITestOutputHelper outpu
             HttpStatusCode.NoContent
         );
         await cluster.SendUntilAsync(HttpMethod.Delete, $"{topics}/while-{existing}", null, HttpStatusCode.NoContent);
+    }
+
+    // With a partition for each silo, one would be on the failing disk unless that is avoided.
+    private static async Task WriteUnreplicatedTopicAsync(TestCluster cluster)
+    {
+        const string Topic = """{"topic_name":"unreplicated","partitions_count":3,"replication_factor":1}""";
+        string topics = $"{await cluster.FindClusterPathAsync()}/topics";
+        await cluster.SendUntilAsync(HttpMethod.Post, topics, Topic, HttpStatusCode.Created, HttpStatusCode.BadRequest);
+        for (int partition = 0; partition < TestCluster.NodeCount; partition++)
+        {
+            string record = $$"""{"partition_id":{{partition}}}""";
+            HttpAnswer written = await cluster.SendUntilAsync(HttpMethod.Post, $"{topics}/unreplicated/records", record, HttpStatusCode.OK);
+            Assert.True(written.Json.TryGetProperty("offset", out _), written.Body);
+        }
+        await cluster.SendUntilAsync(HttpMethod.Delete, $"{topics}/unreplicated", null, HttpStatusCode.NoContent);
     }
 
     private static IAdminClient Connect(TestCluster cluster) =>

@@ -17,6 +17,7 @@ internal sealed class TopicPlaces(
     LeadershipCache rows,
     ReplicaRegistry replicas,
     WorkingNodes nodes,
+    DiskWatch disks,
     IBrokers brokers,
     IClusterStore store
 )
@@ -107,7 +108,11 @@ internal sealed class TopicPlaces(
     public IReadOnlyList<IReadOnlyList<NodeId>> Assign(TopicId topicId, int present, int count, int factor)
     {
         PlacedNode[] staying = [.. LivePlaces.ExceptBy(Avoided, place => place.Node.Value)];
-        PlacedNode[] live = staying.Length >= factor ? staying : LivePlaces;
+        PlacedNode[] writable = [.. staying.Where(place => !disks.IsRefusing(place.Node))];
+        PlacedNode[] live =
+            writable.Length >= factor ? writable
+            : staying.Length >= factor ? staying
+            : LivePlaces;
         // A drained node that has not been removed yet comes last.
         NodeId[] offline =
         [

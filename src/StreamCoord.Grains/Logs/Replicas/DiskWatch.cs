@@ -23,8 +23,8 @@ internal sealed class DiskWatch(LogManager logs, ILogDisk disk, ReplicaContext c
         DelaysShutdown = true,
     };
 
-    // When the next report is due while the disk is full. Only the rounds use it.
-    private long _reportDueMs;
+    // When the next report is due; null while the disk accepts records. Only the rounds use it.
+    private long? _reportDueMs;
 
     // The latest measurement of the free space. The rounds do not wait for it, because it hangs with the disk.
     private Task _measuring = Task.CompletedTask;
@@ -55,6 +55,11 @@ internal sealed class DiskWatch(LogManager logs, ILogDisk disk, ReplicaContext c
     /// <summary>Describes this silo's disk if its writes fail; otherwise null.</summary>
     public string? Failure => logs.Failures.Problem is { } problem ? $"Node {context.Self}: {problem}" : null;
 
+    private string? Obstacle => Refusal ?? Failure;
+
+    /// <summary>True if a node's disk is full or fails writes, as far as this silo knows.</summary>
+    public bool IsRefusing(NodeId node) => node == context.Self.Node ? Obstacle is not null : context.FullDisks.Contains(node);
+
     protected override async Task StartAsync()
     {
         logs.Space.Changed += OnChanged;
@@ -73,9 +78,10 @@ internal sealed class DiskWatch(LogManager logs, ILogDisk disk, ReplicaContext c
         CheckForStall();
         context.Nodes.Expire();
         _measuring = _measuring.IsCompleted ? CheckAsync() : _measuring;
-        if (logs.Space.Level >= DiskLevel.Full && context.Clock.NowMs >= _reportDueMs)
+        bool isRefusing = Obstacle is not null;
+        if (isRefusing ? _reportDueMs is not { } dueMs || context.Clock.NowMs >= dueMs : _reportDueMs is not null)
         {
-            _reportDueMs = context.Clock.NowMs + FullDisks.ReportIntervalMs;
+            _reportDueMs = isRefusing ? context.Clock.NowMs + FullDisks.ReportIntervalMs : null;
             Report();
         }
         return Task.CompletedTask;
@@ -121,5 +127,5 @@ internal sealed class DiskWatch(LogManager logs, ILogDisk disk, ReplicaContext c
         context.Callbacks.Queue(static self => self.Report(), this);
     }
 
-    private void Report() => _ = context.Peers.ReportDiskAsync(logs.Space.Level >= DiskLevel.Full ? Describe() : null);
+    private void Report() => _ = context.Peers.ReportDiskAsync(Obstacle);
 }

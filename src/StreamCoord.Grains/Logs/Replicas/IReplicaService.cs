@@ -45,7 +45,7 @@ internal interface IReplicaService : IGrainService
     [Alias("ReadCommitted"), ResponseTimeout("00:00:30")]
     Task<byte[]?> ReadCommitted(TopicId topicId, int partition, Offset from, int maxBytes);
 
-    /// <summary>Reports that a node's disk is full or, with null, that it is not. Older silos do not have this method.</summary>
+    /// <summary>Reports that a node's disk is full or failing or, with null, that it is not. Older silos lack this method.</summary>
     [Alias("ReportDisk"), ResponseTimeout("00:00:05")]
     Task ReportDisk(NodeId node, string? problem);
 
