@@ -34,6 +34,8 @@ public sealed class SharedCluster(PostgreSqlServer server) : IAsyncLifetime
         _cluster ??= await TestCluster.StartWithNetworkAsync(
             server,
             kind,
+            // As on a quorum. Later tests wipe disks, which would lose the topics that earlier ones have created with one replica.
+            "--StreamCoord:Topics:DefaultReplicationFactor=3",
             "--StreamCoord:Authorization:Enabled=true",
             "--StreamCoord:Orleans:TrustNetwork=true"
         );
