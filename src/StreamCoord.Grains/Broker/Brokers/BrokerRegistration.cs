@@ -64,10 +64,16 @@ internal sealed partial class BrokerRegistration : IAsyncDisposable
     /// Registers the silo and keeps it registered until disposal. Completes when it is registered, or when the first attempts
     /// have failed. Later rounds then retry.
     /// </summary>
-    public async Task StartAsync(BrokerEndpoints endpoints)
+    public Task StartAsync(BrokerEndpoints endpoints)
     {
-        await TryAsync(() => _start.RetryAsync(() => RunRoundAsync(endpoints), StartLimit, _stopping.Token));
-        _running = Task.Run(() => RunAsync(endpoints));
+        Task first = TryAsync(() => _start.RetryAsync(() => RunRoundAsync(endpoints), StartLimit, _stopping.Token));
+        // A silo may stop while it starts. Disposal then waits for the first round too, so that it can close that round's session.
+        _running = Task.Run(async () =>
+        {
+            await first;
+            await RunAsync(endpoints);
+        });
+        return first;
     }
 
     /// <inheritdoc/>
