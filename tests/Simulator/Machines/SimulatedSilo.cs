@@ -11,6 +11,7 @@ using Orleans.Timers;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.QuorumStore;
 using StreamCoord.Grains.Startup;
+using StreamCoord.Log;
 using StreamCoord.Log.Storage;
 using StreamCoord.Simulator.Checks;
 using StreamCoord.Simulator.Disks;
@@ -131,6 +132,7 @@ internal abstract class SimulatedSilo
     /// <summary>Replaces what lies below the production services. The last registration of a type wins.</summary>
     protected ServiceProvider Build(IServiceCollection services, ProcessDisk disk, QuorumClusterStore store)
     {
+        var known = new KnownRows(new DiskThread(Process, Machine.Drive), disk);
         services
             .AddSingleton<ILoggerFactory>(new LoggerFactory([Process], new LoggerFilterOptions { MinLevel = LogLevel.Debug }))
             .AddSingleton(typeof(ILogger<>), typeof(Logger<>))
@@ -144,7 +146,13 @@ internal abstract class SimulatedSilo
             .AddSingleton(GrainFactory.Create(Calls))
             .AddSingleton<IGrainRuntime>(Grains)
             .AddSingleton<ITimerRegistry>(Grains)
-            .AddSingleton<ILeadershipTable>(new StoredTable(store.Leadership, Cluster, new DiskThread(Process, Machine.Drive), disk));
+            .AddSingleton<ILeadershipTable>(
+                new GuardedLeadershipTable(new WatchedTable(store.Leadership, Cluster), known)
+                {
+                    Self = Replica.Node,
+                    Stalled = () => Get<LogManager>().Stalls.Abandoned,
+                }
+            );
         services.AddPlacementDirector<SiloLocalPlacement, SiloLocalPlacementDirector>();
         return (Cluster.Setup.HasPushLinks ? services.AddSingleton<IPushConnections>(Links) : services).BuildServiceProvider();
     }

@@ -8,7 +8,7 @@ namespace StreamCoord.Grains.Leadership;
 /// Wraps the shared leadership table and rejects it if it was rolled back to a state older than this silo has seen. Stores every row in the
 /// data directory before returning it. Thread-safe.
 /// </summary>
-internal sealed class GuardedLeadershipTable(ILeadershipTable table, KnownLeadership known) : ILeadershipTable
+internal sealed class GuardedLeadershipTable(ILeadershipTable table, IKnownRows known) : ILeadershipTable
 {
     /// <summary>
     /// Returns a token that is cancelled while the disk has stalled. Reads then return rows that are not stored, so that the silo can still

@@ -9,7 +9,7 @@ namespace StreamCoord.Grains.Leadership;
 /// durable.
 /// </summary>
 /// <remarks>A leader stores a row before acting on it, so at least one replica that may lead the partition has the newest row.</remarks>
-public sealed class KnownLeadership : IAsyncDisposable
+public sealed class KnownLeadership : IKnownRows, IAsyncDisposable
 {
     /// <summary>The file's name in the data directory.</summary>
     public const string FileName = "leadership.db";
@@ -184,7 +184,7 @@ public sealed class KnownLeadership : IAsyncDisposable
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => _database.DisposeAsync();
 
-    internal bool Has(LeadershipRow row)
+    bool IKnownRows.Has(LeadershipRow row)
     {
         lock (_lock)
         {
