@@ -61,11 +61,7 @@ internal sealed class Simulation(int firstSeed, int count, int failuresMax, bool
 
     private void CleanUp(Cluster cluster)
     {
-        foreach (Machine machine in cluster.AllMachines)
-        {
-            machine.IsAway = true;
-            machine.Kill();
-        }
+        cluster.ShutDown();
         Coroutine.FinishAll();
         foreach (Meter meter in _meters.Where(meter => meter.Name.StartsWith("StreamCoord", StringComparison.Ordinal)).ToArray())
         {

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using StreamCoord.Grains.Backups;
 using StreamCoord.Log.Tiering;
 using StreamCoord.Simulator.Checks;
 
@@ -12,30 +13,35 @@ internal sealed class Bucket(Cluster cluster)
     private readonly Dictionary<string, byte[]> _objects = [];
     private readonly Dictionary<TierPartition, TierManifest> _manifests = [];
     private readonly Dictionary<string, TierDeletion> _deletions = [];
+
+    // The archives that are being uploaded.
+    private readonly HashSet<string> _begun = [];
     private long _point;
+
+    /// <summary>Small and quick, so that objects are uploaded and deleted within a schedule.</summary>
+    public static TierOptions Options { get; } =
+        new()
+        {
+            ObjectBytes = 2 * 1024,
+            UploadIntervalMs = 2_000,
+            DeleteDelayMs = 3_000,
+            CacheBytes = 64 * 1024,
+            PageEntries = 3,
+        };
 
     public bool IsDown { get; set; }
 
     public int UploadCount { get; private set; }
 
-    public IObjectStore Open(SimulatedProcess silo) => new Link(this, silo);
+    public IReadOnlyList<StoredBackup> Archives =>
+        [.. _objects.Select(each => StoredBackup.TryParse(each.Key, each.Value.Length)).OfType<StoredBackup>()];
+
+    public IBackupStore Open(SimulatedProcess silo) => new Link(this, silo);
 
     public Tier Connect(SimulatedProcess silo)
     {
         var link = new Link(this, silo);
-        return new Tier(
-            link,
-            link,
-            new TierOptions
-            {
-                ObjectBytes = 2 * 1024,
-                UploadIntervalMs = 2_000,
-                DeleteDelayMs = 3_000,
-                CacheBytes = 64 * 1024,
-                PageEntries = 3,
-            },
-            silo
-        );
+        return new Tier(link, link, Options, silo);
     }
 
     private async Task<T> CallAsync<T>(SimulatedProcess silo, Func<T> effect)
@@ -72,7 +78,7 @@ internal sealed class Bucket(Cluster cluster)
         return $"{_point}";
     }
 
-    private sealed class Link(Bucket bucket, SimulatedProcess silo) : IObjectStore, ITierCatalog
+    private sealed class Link(Bucket bucket, SimulatedProcess silo) : IBackupStore, ITierCatalog
     {
         public Task PutAsync(string key, ArraySegment<byte> content, CancellationToken stop)
         {
@@ -81,9 +87,7 @@ internal sealed class Bucket(Cluster cluster)
         }
 
         public async Task GetAsync(string key, long position, Memory<byte> target, CancellationToken stop) =>
-            (await bucket.CallAsync(silo, () => bucket._objects.GetValueOrDefault(key) ?? throw new FileNotFoundException(key)))
-                .AsMemory((int)position, target.Length)
-                .CopyTo(target);
+            (await DownloadAsync(key)).AsMemory((int)position, target.Length).CopyTo(target);
 
         public async IAsyncEnumerable<(string Key, long SizeBytes)> ListFolderAsync(
             string folder,
@@ -101,6 +105,24 @@ internal sealed class Bucket(Cluster cluster)
         }
 
         public Task DeleteAsync(string key, CancellationToken stop) => bucket.CallAsync(silo, () => bucket._objects.Remove(key));
+
+        public Task<IReadOnlyList<StoredBackup>> ListAsync(CancellationToken stop) => bucket.CallAsync(silo, () => bucket.Archives);
+
+        public async Task WriteAsync(string name, Stream content, long expectedBytes, CancellationToken stop)
+        {
+            await bucket.CallAsync(silo, () => bucket._begun.Add(name));
+            using var copy = new MemoryStream();
+            await content.CopyToAsync(copy, stop);
+            byte[] bytes = copy.ToArray();
+            await bucket.CallAsync(silo, () =>
+                bucket._objects[name] = bucket._begun.Remove(name) ? bytes : throw new IOException("The upload was aborted.")
+            );
+        }
+
+        public Task AbortAsync(string name, CancellationToken stop) => bucket.CallAsync(silo, () => bucket._begun.Remove(name));
+
+        public async Task ReadAsync(string name, Stream output, Action<long, long> progress, CancellationToken stop) =>
+            await output.WriteAsync(await DownloadAsync(name), stop);
 
         public Task<string> FindOwnerAsync() => Task.FromResult("simulated-1");
 
@@ -126,5 +148,8 @@ internal sealed class Bucket(Cluster cluster)
         public Task ForgetAsync(string name) => bucket.CallAsync(silo, () => bucket._deletions.Remove(name));
 
         public Task<long> FindOldestPinAsync() => Task.FromResult(long.MaxValue);
+
+        private Task<byte[]> DownloadAsync(string key) =>
+            bucket.CallAsync(silo, () => bucket._objects.GetValueOrDefault(key) ?? throw new FileNotFoundException(key));
     }
 }

@@ -51,6 +51,16 @@ internal static class GrainClasses
             ))
         );
 
+    /// <summary>That of a version without the key index.</summary>
+    public static GrainManifest OlderManifest { get; } =
+        new(
+            Manifest.Grains.ToImmutableDictionary(
+                each => each.Key,
+                each => new GrainProperties(each.Value.Properties.Remove("streamcoord-key-index"))
+            ),
+            Manifest.Interfaces
+        );
+
     /// <summary>Returns what another silo would receive.</summary>
     public static T Transmit<T>(T message) => Serializer.Deserialize<T>(Serializer.SerializeToArray(message))!;
 

@@ -14,11 +14,11 @@ internal sealed class MembershipView(BrokerSilo silo) : IClusterMembershipServic
 
     public IAsyncEnumerable<ClusterMembershipSnapshot> MembershipUpdates => FollowAsync();
 
-    public ClusterManifest Current { get; private set; } = ManifestOf(silo.Cluster.Members.Current);
+    public ClusterManifest Current { get; private set; } = ManifestOf(silo.Cluster);
 
     public IAsyncEnumerable<ClusterManifest> Updates => throw NotSimulated.Member();
 
-    public GrainManifest LocalGrainManifest => GrainClasses.Manifest;
+    public GrainManifest LocalGrainManifest { get; } = silo.Machine.IsOlder ? GrainClasses.OlderManifest : GrainClasses.Manifest;
 
     public string Name => $"{silo.Replica.Node}";
 
@@ -56,12 +56,15 @@ internal sealed class MembershipView(BrokerSilo silo) : IClusterMembershipServic
 
     public Task<bool> TryKill(SiloAddress siloAddress) => throw NotSimulated.Member();
 
-    private static ClusterManifest ManifestOf(ClusterMembershipSnapshot snapshot) =>
+    private static ClusterManifest ManifestOf(Cluster cluster) =>
         new(
-            new MajorMinorVersion(snapshot.Version.Value, 0),
-            snapshot
-                .Members.Values.Where(member => member.Status == SiloStatus.Active)
-                .ToImmutableDictionary(member => member.SiloAddress, _ => GrainClasses.Manifest)
+            new MajorMinorVersion(cluster.Members.Current.Version.Value, 0),
+            cluster
+                .Members.Current.Members.Values.Where(member => member.Status == SiloStatus.Active)
+                .ToImmutableDictionary(
+                    member => member.SiloAddress,
+                    member => ((BrokerSilo)cluster.Find(member.SiloAddress)).View.LocalGrainManifest
+                )
         );
 
     private void Read()
@@ -73,7 +76,7 @@ internal sealed class MembershipView(BrokerSilo silo) : IClusterMembershipServic
         }
         else if (CurrentSnapshot != _cluster.Members.Current)
         {
-            (CurrentSnapshot, Current) = (_cluster.Members.Current, ManifestOf(_cluster.Members.Current));
+            (CurrentSnapshot, Current) = (_cluster.Members.Current, ManifestOf(_cluster));
             _changed.SetResult();
             _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
             silo.Calls.FailCallsToDeadSilos();

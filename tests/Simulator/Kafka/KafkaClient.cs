@@ -17,7 +17,7 @@ internal sealed class KafkaClient(Cluster cluster, string name)
     public int FailureCount { get; private set; }
 
     /// <summary>The last attempt and its result, for a failure's message.</summary>
-    public string LastAttempt { get; private set; } = "nothing";
+    public string LastAttempt { get; set; } = "nothing";
 
     /// <summary>The chance that a request which has succeeded arrives once more, up to seconds later.</summary>
     public double RepeatPercent { get; set; }

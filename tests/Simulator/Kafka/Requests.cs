@@ -1,4 +1,5 @@
 using StreamCoord.Protocol.Kafka.Messages;
+using StreamCoord.Simulator.Features;
 using StreamCoord.Topics;
 
 namespace StreamCoord.Simulator.Kafka;
@@ -6,6 +7,9 @@ namespace StreamCoord.Simulator.Kafka;
 /// <summary>The requests that several workloads make.</summary>
 internal static class Requests
 {
+    public const sbyte TopicResource = 2;
+    public const sbyte GroupResource = 32;
+
     /// <summary>The errors of a producer whose transaction has timed out, or whose earlier InitProducerId has arrived late.</summary>
     public static ErrorCode[] Fenced { get; } =
     [ErrorCode.ProducerFenced, ErrorCode.InvalidProducerEpoch, ErrorCode.InvalidTxnState, ErrorCode.TransactionAbortable];
@@ -41,6 +45,12 @@ internal static class Requests
             ErrorCode.TopicAlreadyExists
         );
     }
+
+    /// <summary>In a cluster with a tier, mostly returns the settings that move a topic's records there within seconds.</summary>
+    public static (string Name, string Value)[] DrawTiering(this KafkaClient client) =>
+        client.Cluster.Setup.Feature == FeatureKind.Tier && client.World.Chance(70)
+            ? [(TopicConfigs.RemoteStorageEnable, "true"), (TopicConfigs.LocalRetentionMs, "2000"), (TopicConfigs.SegmentMs, "3000")]
+            : [];
 
     public static async Task<MetadataResponse.MetadataResponseTopic> DescribeAsync(this KafkaClient client, string topic)
     {
@@ -93,6 +103,56 @@ internal static class Requests
         );
         return response.Responses[0].PartitionResponses[0].BaseOffset;
     }
+
+    /// <summary>Returns the high watermark.</summary>
+    public static async Task<long> FindEndAsync(this KafkaClient client, Route.Leader partition)
+    {
+        var request = new ListOffsetsRequest
+        {
+            ReplicaId = -1,
+            Topics = [new() { Name = partition.Topic, Partitions = [new() { PartitionIndex = partition.Partition, Timestamp = -1 }] }],
+        };
+        (ListOffsetsResponse response, _) = await client.AskAsync<ListOffsetsResponse>(partition, request, 7, each =>
+            each.Topics[0].Partitions[0].ErrorCode
+        );
+        return response.Topics[0].Partitions[0].Offset;
+    }
+
+    /// <summary>Commits or aborts in the flow of Kafka 4. Returns one of <see cref="Fenced"/> if the outcome is unknown.</summary>
+    public static async Task<ErrorCode> EndTransactionAsync(this KafkaClient client, string id, ProducerSession session, bool commits)
+    {
+        var end = new EndTxnRequest
+        {
+            TransactionalId = id,
+            ProducerId = session.Id,
+            ProducerEpoch = session.Epoch,
+            Committed = commits,
+        };
+        return (await client.AskAsync<EndTxnResponse>(Route.Transaction(id), end, 5, each => each.ErrorCode, Fenced)).Error;
+    }
+
+    /// <summary>Builds the request that sets a topic's or group's setting or, with null, removes it.</summary>
+    public static IncrementalAlterConfigsRequest Configure(sbyte resource, string name, string setting, string? value) =>
+        new()
+        {
+            Resources =
+            [
+                new()
+                {
+                    ResourceType = resource,
+                    ResourceName = name,
+                    Configs =
+                    [
+                        new()
+                        {
+                            Name = setting,
+                            Value = value,
+                            ConfigOperation = (sbyte)(value is null ? 1 : 0),
+                        },
+                    ],
+                },
+            ],
+        };
 
     /// <summary>Lets a request also retry these errors.</summary>
     public static short Retrying(short error, params ErrorCode[] transient) =>

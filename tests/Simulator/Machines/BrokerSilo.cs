@@ -1,8 +1,11 @@
+using Cronos;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using StreamCoord.Brokers;
 using StreamCoord.Gateway.Kafka;
 using StreamCoord.Gateway.Kafka.Connections;
+using StreamCoord.Grains.Backups;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Clocks;
 using StreamCoord.Grains.Cluster;
@@ -10,10 +13,12 @@ using StreamCoord.Grains.Hosting;
 using StreamCoord.Grains.Partitions;
 using StreamCoord.Grains.QuorumStore;
 using StreamCoord.Grains.Startup;
+using StreamCoord.Grains.Tables;
 using StreamCoord.Grains.ZNodes;
 using StreamCoord.Log;
 using StreamCoord.Security;
 using StreamCoord.Simulator.Disks;
+using StreamCoord.Simulator.Features;
 using StreamCoord.Simulator.GrainRuntime;
 using StreamCoord.ZNodes;
 
@@ -27,12 +32,15 @@ internal sealed class BrokerSilo : SimulatedSilo
 
     private const int KafkaPort = 9092;
 
+    private static readonly BackupSchedule EveryTenSeconds = new(CronExpression.Parse("*/10 * * * * *", CronFormat.IncludeSeconds));
+
     public BrokerSilo(Cluster cluster, Machine machine, SimulatedProcess process, ProcessDisk disk, QuorumClusterStore store)
         : base(cluster, machine, process)
     {
         View = new MembershipView(this);
         IServiceCollection services = new ServiceCollection()
             .AddClocks(process)
+            .AddSingleton<Readiness>()
             .AddPartitions(Machine.DataDirectory, collectsWhenIdle: false)
             .AddZNodes(Machine.DataDirectory, new ZNodeOptions { CheckpointBytes = 8 * 1024 })
             .AddKafkaGateway(new(), new KafkaListener(machine.Node, View.DnsHostName, KafkaPort, Rack: null), new(1, 3, AutoCreate: false))
@@ -40,6 +48,7 @@ internal sealed class BrokerSilo : SimulatedSilo
             .AddSingleton(_ => new UserDirectory(new Dictionary<string, string>(), Get<ISecurityStore>(), secret: [0]));
         AddGrainRuntime(services);
         services.AddBrokerFeatures(new ConfigurationBuilder().Build(), Describe(store));
+        services.AddSingleton<TableThreads>(_ => new TableTurns(new DiskThread(process, machine.Drive)));
         Services = Build(services.AddSingleton<IdSource>(cluster.World.NewGuid), disk, store);
     }
 
@@ -52,9 +61,12 @@ internal sealed class BrokerSilo : SimulatedSilo
     /// <summary>True while the Kafka gateway accepts connections.</summary>
     public bool IsListening { get; private set; }
 
+    private BackupManifest? Restored => Machine.Number == 1 ? Cluster.Setup.Restored : null;
+
     protected override async Task StartServicesAsync()
     {
         await Get<IClusterStore>().EnterAsync(Cluster.Store.ClusterId, Replica);
+        await (Restored is null ? Task.CompletedTask : RestoredBackup.AddRowsAsync(Restored, Get<IClusterStore>().Leadership, Replica));
         View.Become(SiloStatus.Joining);
         View.KeepReading();
         Grains.KeepCollecting();
@@ -65,10 +77,12 @@ internal sealed class BrokerSilo : SimulatedSilo
         }
         IsListening = true;
         await Services.RegisterBrokerAsync(new(View.DnsHostName, [new("PLAINTEXT", "PLAINTEXT", $"{View.DnsHostName}:{KafkaPort}")], null));
+        Get<Readiness>().Set(isServing: true);
     }
 
     protected override async Task StopServicesAsync()
     {
+        Get<Readiness>().Set(isServing: false);
         IHostedService[] services = [.. Services.GetServices<IHostedService>().Reverse()];
         foreach (IHostedLifecycleService service in services.OfType<IHostedLifecycleService>())
         {
@@ -101,12 +115,37 @@ internal sealed class BrokerSilo : SimulatedSilo
             throw NotSimulated.Member("Kerberos")
         )
         {
+            Tier =
+                Cluster.Setup.Feature == FeatureKind.Tier
+                    ? new("the bucket", Cluster.Bucket.Open(Process), Bucket.Options, Restored?.Zxid ?? 0, _ => Task.CompletedTask)
+                    : null,
+            Backups = Cluster.Setup.HasBackups
+                ? new()
+                {
+                    Schedule = EveryTenSeconds,
+                    Target = Cluster.Bucket.Open(Process),
+                    Keep = 3,
+                }
+                : null,
+            Restored = Restored,
+            Tables = new() { CommitIntervalMs = 4_000, SnapshotsKept = 3 },
+            Balance = new()
+            {
+                Mode = BalanceMode.Continuous,
+                IntervalMs = 5_000,
+                HealAfterMs = 12_000,
+            },
             Topics = new() { DefaultReplicationFactor = 3, AutoCreate = false },
             Groups = new() { OffsetsPartitions = CoordinatorPartitions },
             Transactions = new() { StatePartitions = CoordinatorPartitions },
             // The samples include the real process's CPU time and memory.
             Figures = new(KeepsHistory: false),
         };
+
+    private sealed class TableTurns(DiskThread thread) : TableThreads
+    {
+        public override Task RunAsync(Action work) => thread.RunAsync(work);
+    }
 
     private sealed class Stages(SiloLifecycleSubject lifecycle) : IHostedService
     {

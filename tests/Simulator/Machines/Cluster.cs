@@ -20,12 +20,13 @@ internal sealed class Cluster
     // Every silo that has run, by the generation in its address.
     private readonly List<SimulatedSilo> _silos = [];
     private long _storeIndex;
+    private Cluster? _successor;
 
     public Cluster(World world, Setup setup)
     {
         (World, Setup, Network) = (world, setup, new Network(world));
         CommitsOnMajority = setup.CommitsOnMajority;
-        Store = new StoreIdentity("simulated", world.NewGuid(), Generation: 0);
+        Store = new StoreIdentity(setup.Restored is null ? "simulated" : "restored", world.NewGuid(), Generation: 0);
         Machines = [.. Enumerable.Range(1, setup.NodeCount).Select(number => new Machine(this, number))];
         AllMachines = setup.HasDatabase ? [new Machine(this, Machine.DatabaseNumber), .. Machines] : Machines;
         var topic = new TopicId(world.NewGuid());
@@ -40,7 +41,7 @@ internal sealed class Cluster
                     NewRow(topic, index, [.. Machines.Skip(index).Concat(Machines).Take(setup.ReplicationFactor)], setup.ReplicationFactor)
                 )),
         ];
-        Partitions = [Tree, .. Topic];
+        Partitions = setup.Restored is null ? [Tree, .. Topic] : [];
         CreateStore();
         world.BetweenEvents = Check;
     }
@@ -53,7 +54,11 @@ internal sealed class Cluster
     /// <summary>Runs what features call outside the cluster. It never ends, and no cut affects it.</summary>
     public SimulatedProcess Outside => field ??= new SimulatedProcess(World, machine: -1);
 
-    public Bucket Bucket => field ??= new Bucket(this);
+    public Bucket Bucket
+    {
+        get => field ??= new Bucket(this);
+        private init;
+    }
 
     public MembershipTable Members => field ??= new MembershipTable(this);
 
@@ -112,6 +117,20 @@ internal sealed class Cluster
             machine.Silo?.Get<FixedTopic>().ConfigureLater();
         }
     }
+
+    /// <summary>Ends all processes for good.</summary>
+    public void ShutDown()
+    {
+        _successor?.ShutDown();
+        foreach (Machine machine in AllMachines)
+        {
+            machine.IsAway = true;
+            machine.Kill();
+        }
+    }
+
+    /// <summary>Creates new machines that use the same bucket.</summary>
+    public Cluster CreateSuccessor(Setup setup) => _successor = new Cluster(World, setup) { Bucket = Bucket };
 
     public void Started(SimulatedSilo silo) => SiloStarted?.Invoke(silo);
 

@@ -1,4 +1,5 @@
 using System.Data.Common;
+using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.QuorumStore;
 using StreamCoord.Simulator.Disks;
 using StreamCoord.TestSupport.Disk;
@@ -37,6 +38,9 @@ internal sealed class Machine(Cluster cluster, int number)
 
     /// <summary>While true, nothing starts the machine's process.</summary>
     public bool IsAway { get; set; }
+
+    /// <summary>While true, the machine starts a version that lacks a capability. A refusal to start ends that.</summary>
+    public bool IsOlder { get; set; }
 
     public override string ToString() => number == DatabaseNumber ? "the database" : $"node {number}";
 
@@ -109,8 +113,21 @@ internal sealed class Machine(Cluster cluster, int number)
                 process.HasStarted = true;
             }
         }
+        catch (MissingCapabilityException) when (process == Process)
+        {
+            _world.Note($"{this} is too old to start, and is upgraded");
+            IsOlder = false;
+            await StopAsync();
+            Start();
+        }
         catch (Exception failure)
-            when (failure is IOException or DbException or OperationCanceledException or CoordinationUnavailableException)
+            when (failure
+                    is IOException
+                        or DbException
+                        or OperationCanceledException
+                        or CoordinationUnavailableException
+                        or MissingCapabilityException
+            )
         {
             if (process == Process && Silo?.IsStopping != true)
             {

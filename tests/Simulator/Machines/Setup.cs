@@ -1,3 +1,4 @@
+using StreamCoord.Grains.Backups;
 using StreamCoord.Log;
 using StreamCoord.Simulator.Disks;
 using StreamCoord.Simulator.Features;
@@ -40,6 +41,12 @@ internal sealed record Setup
 
     /// <summary>True if the silos have all their grains and the Kafka gateway. Clients then create the topics.</summary>
     public bool HasBrokers { get; init; }
+
+    /// <summary>True if whole silos take scheduled backups, one of which is restored in the end.</summary>
+    public bool HasBackups { get; init; }
+
+    /// <summary>The backup that the first node's disk holds; null in a new cluster.</summary>
+    public BackupManifest? Restored { get; init; }
 
     public bool HasDatabase => VoterCount == 1;
 
@@ -124,14 +131,15 @@ internal sealed record Setup
             RestartWaitMs = Math.Min(setup.RestartWaitMs, 10_000),
             ReplicationFactor = 3,
             Flushes = true,
-            Feature = FeatureKind.None,
+            Feature = world.Chance(30) ? FeatureKind.Tier : FeatureKind.None,
+            HasBackups = world.Chance(20),
         };
     }
 
     public override string ToString() =>
         $"{NodeCount} nodes, {(HasDatabase ? "a database" : $"{VoterCount} voters")}, {ReplicationFactor} replicas, {InSyncMin} in sync, "
         + $"majority {CommitsOnMajority}, flushes {Flushes}, links {HasPushLinks}, write-ahead log {HasWriteAheadLog}, "
-        + $"fragile node {FragileNode}, feature {Feature}{(Keys is null ? "" : $", {Keys}")}";
+        + $"fragile node {FragileNode}, feature {Feature}{(Keys is null ? "" : $", {Keys}")}{(HasBackups ? ", backups" : "")}";
 }
 
 /// <summary>A key index whose tables are small, so that runs are written and merged, and whose hashes may collide.</summary>

@@ -8,10 +8,12 @@ namespace StreamCoord.Simulator.Runtime;
 /// </summary>
 internal sealed class SimulatedProcess(World world, int machine) : TimeProvider, ILoggerProvider, ILogger
 {
+    public const double RateMax = 1.01;
+
     public static readonly DateTimeOffset Origin = new(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     // Up to 2% between two machines. Leases allow for 2.5%.
-    private readonly double _rate = world.Between(0.99, 1.01);
+    private readonly double _rate = world.Between(0.99, RateMax);
     private readonly List<Action> _held = [];
 
     /// <summary>Raised once, when the process ends.</summary>

@@ -40,17 +40,7 @@ internal sealed class Endings(Schedule schedule)
 
     private async Task OneMachineFailsAsync(Machine machine)
     {
-        (string Name, Action Cause) fault = _world.Pick<(string, Action)>(
-            ("loses power", machine.CutPower),
-            ("is paused", () => machine.Process!.Pause()),
-            ("is isolated", () => _cluster.Network.Isolate(machine.Number, _cluster.AllMachines)),
-            ("has a disk that hangs", machine.Drive.Hang),
-            ("has a full disk", () => machine.Drive.Fill(freeBytes: 0)),
-            ("has a read-only disk", () => machine.Drive.IsReadOnly = true)
-        );
-        _world.Note($"ending: {machine} {fault.Name} for good");
-        machine.IsAway = true;
-        fault.Cause();
+        LastingHarm.Cause(_cluster, machine);
         foreach (PartitionCheck partition in _cluster.Topic.Where(_ => machine.Drive.IsReadOnly && !_cluster.Setup.Flushes))
         {
             partition.Damaged.Add(machine.Node);

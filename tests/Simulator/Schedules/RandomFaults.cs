@@ -32,7 +32,7 @@ internal sealed class RandomFaults(Cluster cluster)
     {
         // With whole silos, an operator makes these changes through the gateway.
         Action[] changes = cluster.Setup.HasBrokers ? [] : [Reassign, MoveLeader, cluster.ChangeCommitRule];
-        Action[] losses = cluster.Setup.HasBrokers ? [] : [LoseDisk, RollBack, RollBack, RollBack, Rot];
+        Action[] losses = cluster.Setup.HasBrokers ? [StopBucket] : [LoseDisk, RollBack, RollBack, RollBack, Rot];
         Action[] kinds =
         [
             Crash,
@@ -67,6 +67,7 @@ internal sealed class RandomFaults(Cluster cluster)
     {
         (cluster.Network.FaultPercent, cluster.NoticePercent) = (0, 30);
         cluster.Network.Heal();
+        cluster.Bucket.IsDown = false;
         foreach (Machine machine in cluster.AllMachines)
         {
             machine.Drive.Repair();
@@ -156,6 +157,13 @@ internal sealed class RandomFaults(Cluster cluster)
         _world.Note($"{machine} is cut from {(losesStore ? "all machines" : "the other silos")}");
         cluster.Network.Isolate(machine.Number, losesStore ? cluster.AllMachines : cluster.Machines);
         Later(cluster.Network.Heal);
+    }
+
+    private void StopBucket()
+    {
+        _world.Note("the bucket is down");
+        cluster.Bucket.IsDown = true;
+        Later(() => cluster.Bucket.IsDown = false);
     }
 
     private void HangDisk() => HarmDisk("hangs", machine => machine.Drive.Hang());

@@ -46,14 +46,7 @@ internal sealed class CompactedTopic(Cluster cluster) : Workload(cluster, "compa
             Requests.Fenced
         );
         commits &= error == ErrorCode.None;
-        var end = new EndTxnRequest
-        {
-            TransactionalId = id,
-            ProducerId = session.Id,
-            ProducerEpoch = session.Epoch,
-            Committed = commits,
-        };
-        (_, error) = await Client.AskAsync<EndTxnResponse>(Route.Transaction(id), end, 5, each => each.ErrorCode, Requests.Fenced);
+        error = await Client.EndTransactionAsync(id, session, commits);
         Client.Note($"value {value} of producer {session.Id} {(commits ? "commits" : "aborts")}: {error}");
         if (commits)
         {

@@ -8,8 +8,6 @@ namespace StreamCoord.Simulator.Workloads;
 /// <summary>Moves replicas, elects leaders and changes settings, also for the coordinators' topics. Any attempt may be refused.</summary>
 internal sealed class Operator(Cluster cluster) : Workload(cluster, "operator", cluster.World.Pick(200, 1_000, 3_000))
 {
-    private const sbyte TopicResource = 2;
-
     private int _moveCount;
     private int _electionCount;
     private int _changeCount;
@@ -64,18 +62,7 @@ internal sealed class Operator(Cluster cluster) : Workload(cluster, "operator", 
     {
         string rule = World.Pick(Topics.CommitRules.Majority, Topics.CommitRules.InSync);
         Client.Note($"{topic} is to commit by {rule}");
-        var change = new IncrementalAlterConfigsRequest
-        {
-            Resources =
-            [
-                new()
-                {
-                    ResourceType = TopicResource,
-                    ResourceName = topic,
-                    Configs = [new() { Name = TopicConfigs.CommitRule, Value = rule }],
-                },
-            ],
-        };
+        IncrementalAlterConfigsRequest change = Requests.Configure(Requests.TopicResource, topic, TopicConfigs.CommitRule, rule);
         var changed = await Client.TryAskAsync<IncrementalAlterConfigsResponse>(Route.AnyBroker, change, 1);
         _changeCount += changed is { Responses: [{ ErrorCode: 0 }] } ? 1 : 0;
     }

@@ -11,7 +11,6 @@ namespace StreamCoord.Simulator.Workloads;
 /// </summary>
 internal sealed class QueueWorker(Cluster cluster) : Workload(cluster, "queue", pauseMs: 100)
 {
-    private const sbyte GroupResource = 32;
     private const sbyte Accept = 1;
 
     // Offsets in the present topic.
@@ -21,6 +20,8 @@ internal sealed class QueueWorker(Cluster cluster) : Workload(cluster, "queue", 
 
     public override IEnumerable<(string Name, int Count)> Activity => [("completed jobs", _completedCount)];
 
+    public override bool CreatesTopics => true;
+
     private ReusedTopicName Topic => field ??= new(Client, Name, (TopicConfigs.RetentionMs, "2000"));
 
     private Route.Leader Partition => new(Name, 0);
@@ -29,11 +30,11 @@ internal sealed class QueueWorker(Cluster cluster) : Workload(cluster, "queue", 
     protected override async Task PrepareAsync()
     {
         await Topic.CreateAsync();
-        await ConfigureAsync(ShareConfigs.OffsetReset, "earliest");
-        await ConfigureAsync(ShareConfigs.DeliveryLimit, "10");
-        await ConfigureAsync(ShareConfigs.RetentionWaits, "true");
+        await Client.ConfigureQueueAsync(Name, ShareConfigs.OffsetReset, "earliest");
+        await Client.ConfigureQueueAsync(Name, ShareConfigs.DeliveryLimit, "10");
+        await Client.ConfigureQueueAsync(Name, ShareConfigs.RetentionWaits, "true");
         await WorkAsync();
-        await ConfigureAsync(ShareConfigs.RetentionWaits, "true");
+        await Client.ConfigureQueueAsync(Name, ShareConfigs.RetentionWaits, "true");
     }
 
     protected override async Task RunRoundAsync()
@@ -55,47 +56,9 @@ internal sealed class QueueWorker(Cluster cluster) : Workload(cluster, "queue", 
         }
     }
 
-    private async Task ConfigureAsync(string setting, string value)
-    {
-        var request = new IncrementalAlterConfigsRequest
-        {
-            Resources =
-            [
-                new()
-                {
-                    ResourceType = GroupResource,
-                    ResourceName = Name,
-                    Configs = [new() { Name = setting, Value = value }],
-                },
-            ],
-        };
-        // The first use waits for the capabilities of all silos.
-        await Client.AskAsync<IncrementalAlterConfigsResponse>(Route.AnyBroker, request, 1, each =>
-            Requests.Retrying(each.Responses[0].ErrorCode, ErrorCode.InvalidConfig)
-        );
-    }
-
     private async Task WorkAsync()
     {
-        var fetch = new ShareFetchRequest
-        {
-            GroupId = Name,
-            MemberId = Name,
-            MaxWaitMs = 500,
-            MinBytes = 1,
-            MaxRecords = 2,
-            BatchSize = 2,
-            Topics = [new() { TopicId = Topic.Id, Partitions = [new()] }],
-        };
-        (ShareFetchResponse fetched, _) = await Client.AskAsync<ShareFetchResponse>(Partition, fetch, 1, each =>
-            Requests.Retrying(each.Responses is [{ Partitions: [var data] }] ? data.ErrorCode : each.ErrorCode, ErrorCode.UnknownTopicId)
-        );
-        long[] jobs =
-        [
-            .. fetched
-                .Responses.SelectMany(topic => topic.Partitions[0].AcquiredRecords)
-                .SelectMany(range => Enumerable.Sequence(range.FirstOffset, range.LastOffset, 1)),
-        ];
+        long[] jobs = await Client.TakeJobsAsync(Name, Topic.Id);
         Client.Note($"gets the jobs [{string.Join(' ', jobs)}], and waits for [{string.Join(' ', _undelivered)}]");
         Client.Require(!_completed.Overlaps(jobs), "A job is delivered after its completion was confirmed.");
         _undelivered.ExceptWith(jobs);

@@ -8,6 +8,8 @@ internal sealed class RecreatedTopic(Cluster cluster) : Workload(cluster, "recre
 {
     public override IEnumerable<(string Name, int Count)> Activity => [("deleted topics", RoundCount)];
 
+    public override bool CreatesTopics => true;
+
     private ReusedTopicName Topic => field ??= new(Client, Name);
 
     protected override async Task RunRoundAsync()

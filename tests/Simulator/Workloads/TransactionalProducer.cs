@@ -16,6 +16,7 @@ namespace StreamCoord.Simulator.Workloads;
 internal sealed class TransactionalProducer(Cluster cluster, string name, bool raisesEpochs) : Workload(cluster, name, pauseMs: 200)
 {
     private readonly List<long> _committed = [];
+    private readonly List<double> _committedMs = [];
     private readonly long[] _offsets = [-1, -1];
     private Task<List<long>>[] _followers = [];
     private ProducerSession _session = null!;
@@ -29,9 +30,23 @@ internal sealed class TransactionalProducer(Cluster cluster, string name, bool r
 
     private Route.Leader[] Partitions => [new(Name, 0), new(Name, 1)];
 
+    public override async Task CheckRestoredAsync(KafkaClient restored, double beganMs)
+    {
+        int countMin = _committedMs.Count(ms => ms < beganMs);
+        if (countMin == 0)
+        {
+            return;
+        }
+        List<long> read = await new PartitionReader(restored, Partitions[0]).ReadAllAsync();
+        RequireRecords([.. _committed.Take(Math.Max(countMin, read.Count))], read);
+        RequireRecords(read, await new PartitionReader(restored, Partitions[1]).ReadAllAsync());
+        long offset = Math.Max(await restored.FetchOffsetAsync(Name, Name, 0), await restored.FetchOffsetAsync(Name, Name, 1));
+        Client.Require(offset == read[^1], $"The backup has the records up to transaction {read[^1]}, but the offset of {offset}.");
+    }
+
     protected override async Task PrepareAsync()
     {
-        await Client.CreateTopicAsync(Name, Partitions.Length);
+        await Client.CreateTopicAsync(Name, Partitions.Length, Client.DrawTiering());
         _followers = [.. Partitions.Select(FollowAsync)];
         _session = await Client.InitProducerAsync(Name);
     }
@@ -55,6 +70,7 @@ internal sealed class TransactionalProducer(Cluster cluster, string name, bool r
         if (commits && (hasEnded || await Client.FetchOffsetAsync(Name, Name, input) == _number))
         {
             _committed.Add(_offsets[input] = _number);
+            _committedMs.Add(World.NowMs);
         }
         await (World.Chance(50) ? CheckOffsetsAsync() : Task.CompletedTask);
     }

@@ -20,6 +20,9 @@ internal abstract class Workload(Cluster cluster, string name, int pauseMs)
     /// <summary>What the workload does, and how often it has.</summary>
     public abstract IEnumerable<(string Name, int Count)> Activity { get; }
 
+    /// <summary>True if its rounds create topics, which needs as many silos as those have replicas.</summary>
+    public virtual bool CreatesTopics => false;
+
     protected string Name => name;
 
     protected World World => Client.World;
@@ -35,6 +38,9 @@ internal abstract class Workload(Cluster cluster, string name, int pauseMs)
         await CheckAsync();
         HasEnded = true;
     }
+
+    /// <summary>Checks a cluster that was restored from a backup, which began after this time.</summary>
+    public virtual Task CheckRestoredAsync(KafkaClient restored, double beganMs) => Task.CompletedTask;
 
     protected virtual Task PrepareAsync() => Task.CompletedTask;
 

@@ -36,9 +36,8 @@ internal sealed class CapabilityGate(
 
     /// <summary>Returns those of <see cref="Own"/> that a node has. Null if it is offline, or its manifest has not arrived.</summary>
     public ImmutableHashSet<string>? FindRunning(NodeId node) =>
-        node == nodes.Self ? Own
-        : nodes.Find(node) is { } silo && manifests.Current.Silos.GetValueOrDefault(silo) is { } manifest
-            ? _advertised.GetValue(manifest, static found => Own.Intersect(found.Grains.SelectMany(grain => grain.Value.Properties.Keys)))
+        node == nodes.Self ? Read(manifests.LocalGrainManifest)
+        : nodes.Find(node) is { } silo && manifests.Current.Silos.GetValueOrDefault(silo) is { } manifest ? Read(manifest)
         : null;
 
     /// <summary>Records that capabilities are in use, so that no silo without them starts.</summary>
@@ -56,11 +55,14 @@ internal sealed class CapabilityGate(
     public async Task RequireAllInUseAsync()
     {
         await store.RefreshAsync();
-        if (store.Current.FindRefusal(Own) is { } refusal)
+        if (store.Current.FindRefusal(Read(manifests.LocalGrainManifest)) is { } refusal)
         {
             throw new MissingCapabilityException(refusal);
         }
     }
+
+    private ImmutableHashSet<string> Read(GrainManifest manifest) =>
+        _advertised.GetValue(manifest, static found => Own.Intersect(found.Grains.SelectMany(grain => grain.Value.Properties.Keys)));
 }
 
 /// <summary>This silo's version is too old for the cluster's data, so it must not serve.</summary>

@@ -1,0 +1,41 @@
+using StreamCoord.Problems;
+using StreamCoord.Simulator.Workloads;
+
+namespace StreamCoord.Simulator.Checks;
+
+/// <summary>The list of problems must explain every client that is stuck, and must end with the faults. This needs no model.</summary>
+internal sealed class ProblemCheck(Cluster cluster)
+{
+    public int ExplainedCount { get; private set; }
+
+    /// <summary>Describes a silo that has not started, or lists something critical or a missing replica. Null if there is none.</summary>
+    public string? FindUnhealthy() =>
+        cluster
+            .Machines.Where(machine => !machine.IsAway)
+            .Select(machine =>
+                machine.Silo is not { IsStopping: false, Process.HasStarted: true } silo ? $"{machine} has not started."
+                : silo.Get<IClusterProblems>().ListOwn().FirstOrDefault(IsSerious) is { } problem ? $"{machine} lists: {problem.Message}"
+                : null
+            )
+            .FirstOrDefault(found => found is not null);
+
+    /// <summary>An operator may ask any silo that runs, and is called only for a critical problem.</summary>
+    public async Task RequireExplainedAsync(Workload stuck)
+    {
+        foreach (SimulatedSilo silo in cluster.Serving)
+        {
+            Task<IReadOnlyList<ClusterProblem>> listing = silo.Get<IClusterProblems>().ListAsync();
+            await Task.WhenAny(listing, cluster.World.DelayAsync(5_000));
+            IReadOnlyList<ClusterProblem> listed = listing.IsCompleted ? await listing : [];
+            stuck.Client.Require(
+                listed.Any(problem => problem.Kind.IsCritical) || !silo.Process.IsAlive,
+                $"It is stuck at {stuck.Client.LastAttempt}, but {silo.Machine} lists nothing critical: "
+                    + $"[{string.Join(", ", listed.Select(problem => problem.Kind.Name).Distinct())}]."
+            );
+            ExplainedCount++;
+        }
+    }
+
+    private static bool IsSerious(ClusterProblem problem) =>
+        problem.Kind is { IsCritical: true } or { Name: "broker-down" or "topic-under-replicated" };
+}

@@ -1,0 +1,67 @@
+using StreamCoord.Grains.Backups;
+using StreamCoord.Log.Storage;
+using StreamCoord.Simulator.Kafka;
+using StreamCoord.Simulator.Workloads;
+using StreamCoord.TestSupport.Disk;
+
+namespace StreamCoord.Simulator.Schedules;
+
+/// <summary>Ends a cluster, and restores one of its scheduled backups to three new machines.</summary>
+internal sealed class Restore(Cluster original, Workload[] clients)
+{
+    private readonly World _world = original.World;
+
+    public async Task RunAsync()
+    {
+        await _world.UntilAsync(() => original.Bucket.Archives is [] ? "no backup is stored." : null);
+        original.ShutDown();
+        // A deletion may be in flight.
+        await _world.DelayAsync(100);
+        var disk = new SimulatedDisk();
+        BackupManifest manifest = await UnpackAsync(_world.Pick(original.Bucket.Archives).Name, disk);
+        Cluster restored = original.CreateSuccessor(
+            original.Setup with
+            {
+                NodeCount = 3,
+                VoterCount = 1,
+                RestartWaitMs = 0,
+                HasBackups = false,
+                Restored = manifest,
+            }
+        );
+        restored.Machines[0].Drive.Replace(disk);
+        foreach (Machine machine in restored.AllMachines)
+        {
+            machine.Start();
+            await _world.UntilAsync(() =>
+                machine.Number == Machine.DatabaseNumber || machine.Process is { HasStarted: true }
+                    ? null
+                    : $"the restored {machine} has not started."
+            );
+        }
+        double beganMs = (manifest.TakenAt - SimulatedProcess.Origin).TotalMilliseconds / SimulatedProcess.RateMax;
+        foreach (Workload workload in clients)
+        {
+            var client = new KafkaClient(restored, $"{workload.Client} after the restore");
+            Task check = workload.CheckRestoredAsync(client, beganMs);
+            await _world.UntilAsync(() => check.IsCompleted ? null : $"{client} cannot finish. Last: {client.LastAttempt}");
+            await check;
+        }
+    }
+
+    private async Task<BackupManifest> UnpackAsync(string name, SimulatedDisk disk)
+    {
+        _world.Note($"{name} is restored");
+        var reader = new BackupReader(original.Bucket.Open(original.Outside), name)
+        {
+            Extract = (path, content) =>
+            {
+                disk.CreateDirectory($"{Machine.DataDirectory}/{path[..path.LastIndexOf('/')]}");
+                using ILogFile file = disk.Open($"{Machine.DataDirectory}/{path}");
+                file.Write(content.Span, position: 0);
+            },
+        };
+        BackupContents contents = await reader.ReadAsync(CancellationToken.None);
+        return contents.Damage is { } damage ? throw new InvalidDataException(damage) : BackupManifest.Read(contents.Manifest.Span);
+    }
+}
