@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Http.Json;
@@ -8,7 +7,6 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using StreamCoord.Api.Models;
 
 namespace StreamCoord.Api;
 
@@ -26,7 +24,7 @@ public class ApiClient(Uri address, HttpMessageHandler handler) : IDisposable
 
     // No timeout: streams and imports can run indefinitely. Callers cancel them.
     private readonly HttpClient _http = new(handler) { BaseAddress = address, Timeout = Timeout.InfiniteTimeSpan };
-    private string? _cluster;
+    private V3Api? _cluster;
 
     /// <summary>The base address.</summary>
     public Uri Address => _http.BaseAddress!;
@@ -35,21 +33,8 @@ public class ApiClient(Uri address, HttpMessageHandler handler) : IDisposable
     public HttpRequestHeaders Headers => _http.DefaultRequestHeaders;
 
     /// <summary>Appends query parameters, leaving out those that are null or empty.</summary>
-    public static string Query(string path, params IEnumerable<(string Name, object? Value)> parameters)
-    {
-        var url = new StringBuilder(path);
-        char separator = path.Contains('?') ? '&' : '?';
-        foreach ((string name, object? value) in parameters)
-        {
-            if (value is not (null or ""))
-            {
-                url.Append(separator).Append(Escape(name)).Append('=');
-                url.Append(Escape(Convert.ToString(value, CultureInfo.InvariantCulture)!));
-                separator = '&';
-            }
-        }
-        return url.ToString();
-    }
+    public static string Query(string path, params IEnumerable<(string Name, object? Value)> parameters) =>
+        QueryParameter.Append(path, parameters.Select(each => QueryParameter.OfText(each.Name, each.Value)));
 
     /// <summary>Gets a resource as one of the models.</summary>
     public Task<T> GetAsync<T>(string path, CancellationToken stop) => SendAsync<T>(HttpMethod.Get, path, null, stop);
@@ -73,11 +58,10 @@ public class ApiClient(Uri address, HttpMessageHandler handler) : IDisposable
         new StringContent(body.ToJsonString(), Encoding.UTF8, mediaType);
 
     /// <summary>Returns the cluster's base path in the v3 API.</summary>
-    public async Task<string> ClusterPathAsync(CancellationToken stop)
-    {
-        _cluster ??= (await GetAsync<V3List<KafkaCluster>>("/v3/clusters", stop)).Data.First().ClusterId;
-        return $"/v3/clusters/{Escape(_cluster)}";
-    }
+    public async Task<string> ClusterPathAsync(CancellationToken stop) => (await FindClusterAsync(stop)).Root.ToString();
+
+    internal async Task<V3Api> FindClusterAsync(CancellationToken stop) =>
+        _cluster ??= new((await this.SendAsync(ClusterApi.List(), stop)).Data.First().ClusterId);
 
     /// <summary>Gets a resource as JSON.</summary>
     public async Task<JsonNode> GetAsync(string path, CancellationToken stop) =>

@@ -11,10 +11,12 @@ public sealed class SchemaSubject(ApiClient api, string name, CancellationToken 
     /// <summary>The value of a setting that removes the subject's own.</summary>
     public const string Inherited = "default";
 
-    private readonly string _escaped = ApiClient.Escape(name);
+    private static readonly RegistryApi Registry = RegistryApi.OfSilo;
 
     /// <summary>The route of a <see cref="SchemaDetail"/>, by default of the latest version.</summary>
-    public string PathOf(long? version = null) => ApiClient.Query("/v1/schemas/version", ("subject", name), ("version", version));
+    public string PathOf(long? version = null) => Describe(version).Url;
+
+    internal ApiRoute<SchemaDetail> Describe(long? version = null) => SchemaApi.Describe(name, version);
 
     /// <summary>Reads a reference of the form name=subject:version. Without a version, it is to the latest.</summary>
     /// <exception cref="FormatException">The text has no name.</exception>
@@ -28,19 +30,19 @@ public sealed class SchemaSubject(ApiClient api, string name, CancellationToken 
     /// <summary>Lists in plain words why a schema cannot be registered. Empty if it is compatible.</summary>
     public async Task<IReadOnlyList<string>> CheckAsync(string type, string text, IReadOnlyList<SchemaLink> references)
     {
-        JsonNode verdict = await PostAsync($"/compatibility/subjects/{_escaped}/versions?verbose=true&plain=true", type, text, references);
+        JsonNode verdict = await PostAsync(Registry.Check(name, verbose: true, plain: true), type, text, references);
         return [.. verdict["messages"]!.AsArray().GetValues<string>()];
     }
 
     /// <summary>Registers a schema unless the subject has it, and returns its id.</summary>
     public async Task<int> RegisterAsync(string type, string text, IReadOnlyList<SchemaLink> references) =>
-        (int)(await PostAsync($"/subjects/{_escaped}/versions", type, text, references))["id"]!;
+        (int)(await PostAsync(Registry.Register(name), type, text, references))["id"]!;
 
     /// <summary>Returns the compatibility level and the mode that are in force.</summary>
     public async Task<(string Level, string Mode)> ReadSettingsAsync() =>
         (
-            (string)(await api.GetAsync($"/config/{_escaped}?defaultToGlobal=true", stop))["compatibilityLevel"]!,
-            (string)(await api.GetAsync($"/mode/{_escaped}?defaultToGlobal=true", stop))["mode"]!
+            (string)(await api.SendAsync(Registry.Config(name, defaultToGlobal: true), stop))["compatibilityLevel"]!,
+            (string)(await api.SendAsync(Registry.Mode(name, defaultToGlobal: true), stop))["mode"]!
         );
 
     /// <summary>Changes those of the two settings that are not null.</summary>
@@ -52,34 +54,31 @@ public sealed class SchemaSubject(ApiClient api, string name, CancellationToken 
         if (level is not null)
         {
             var config = new JsonObject { ["compatibility"] = level == Inherited ? null : level };
-            await api.SendAsync(HttpMethod.Put, $"/config/{_escaped}", ApiClient.Json(config), stop);
+            await api.SendAsync(Registry.SetConfig(name), ApiClient.Json(config), stop);
         }
         await (isLocking ? SetModeAsync(mode!) : Task.CompletedTask);
     }
 
     private async Task SetModeAsync(string mode)
     {
-        string path = $"/mode/{_escaped}";
         if (mode != Inherited)
         {
-            await api.SendAsync(HttpMethod.Put, path, ApiClient.Json(new JsonObject { ["mode"] = mode }), stop);
+            await api.SendAsync(Registry.SetMode(name), ApiClient.Json(new JsonObject { ["mode"] = mode }), stop);
         }
-        else if (await api.FindAsync(path, stop) is not null)
+        else if (await api.FindAsync(Registry.Mode(name), stop) is not null)
         {
-            await api.SendAsync(HttpMethod.Delete, path, null, stop);
+            await api.SendAsync(Registry.ResetMode(name), stop);
         }
     }
 
     /// <summary>Deletes a version, or all. Only what is soft-deleted can be deleted permanently.</summary>
     public Task DeleteAsync(int? version, bool isPermanent) =>
         api.SendAsync(
-            HttpMethod.Delete,
-            $"/subjects/{_escaped}{(version is null ? "" : $"/versions/{version}")}?permanent={isPermanent}",
-            null,
+            version is { } number ? Registry.RemoveVersion(name, number, isPermanent) : Registry.RemoveSubject(name, isPermanent),
             stop
         );
 
-    private async Task<JsonNode> PostAsync(string path, string type, string text, IReadOnlyList<SchemaLink> references)
+    private async Task<JsonNode> PostAsync(ApiRoute route, string type, string text, IReadOnlyList<SchemaLink> references)
     {
         var body = new JsonObject
         {
@@ -87,6 +86,6 @@ public sealed class SchemaSubject(ApiClient api, string name, CancellationToken 
             ["schema"] = text,
             ["references"] = JsonSerializer.SerializeToNode(references, ApiJson.Of<IReadOnlyList<SchemaLink>>()),
         };
-        return (await api.SendAsync(HttpMethod.Post, path, ApiClient.Json(body), stop))!;
+        return await api.SendAsync(route, ApiClient.Json(body), stop);
     }
 }

@@ -4,11 +4,11 @@ namespace StreamCoord.Api;
 public static class ZNodeCalls
 {
     /// <summary>The route of a znode, given its absolute path.</summary>
-    public static string RouteOf(string path) => $"/v1/znodes{string.Join('/', path.Split('/').Select(ApiClient.Escape))}";
+    public static string RouteOf(string path) => ZNodeApi.Read(path).Url;
 
     /// <summary>Lists the names of a znode's children.</summary>
     public static async Task<IReadOnlyList<string>> ListChildrenAsync(this ApiClient api, string path, CancellationToken stop) =>
-        [.. (await api.GetAsync($"{RouteOf(path)}?view=children", stop))["children"]!.AsArray().GetValues<string>()];
+        [.. (await api.SendAsync(ZNodeApi.ChildNames(path), stop))["children"]!.AsArray().GetValues<string>()];
 
     /// <summary>Lists a path and all below it, parents first.</summary>
     public static async Task<IReadOnlyList<string>> ListSubtreeAsync(this ApiClient api, string path, CancellationToken stop)
@@ -27,7 +27,7 @@ public static class ZNodeCalls
         IReadOnlyList<string> paths = await api.ListSubtreeAsync(path, stop);
         foreach (string each in paths.Reverse())
         {
-            await api.SendAsync(HttpMethod.Delete, RouteOf(each), null, stop);
+            await api.SendAsync(ZNodeApi.Remove(each), stop);
         }
         return paths.Count;
     }

@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using StreamCoord.Api.Models;
 using StreamCoord.Cli.Http;
 using StreamCoord.Cli.Output;
 
@@ -35,32 +34,6 @@ internal sealed record Invocation(ParseResult Arguments, GatewayClient Gateway, 
 
     /// <summary>Formats JSON on one line, without escaping non-ASCII text.</summary>
     public static string Write(JsonNode json) => json.ToJsonString(Short);
-
-    /// <summary>Resolves a path relative to the cluster's.</summary>
-    public async Task<string> ClusterPathAsync(string path) => await Gateway.ClusterPathAsync(Stop) + path;
-
-    /// <summary>Gets a resource relative to the cluster's path.</summary>
-    public async Task<T> GetClusterAsync<T>(string path) => await Gateway.GetAsync<T>(await ClusterPathAsync(path), Stop);
-
-    /// <summary>Gets the elements of a list relative to the cluster's path.</summary>
-    public async Task<T[]> ListClusterAsync<T>(string path) => [.. (await GetClusterAsync<V3List<T>>(path)).Data];
-
-    /// <summary>Gets all pages of a list.</summary>
-    public async Task<List<T>> ListAllAsync<T>(string path)
-    {
-        List<T> all = [];
-        Page<T> page;
-        do
-        {
-            page = await Gateway.GetAsync<Page<T>>(GatewayClient.Query(path, ("offset", all.Count), ("limit", 1_000)), Stop);
-            all.AddRange(page.Items);
-        } while (page.Items.Count > 0 && all.Count < page.Total);
-        return all;
-    }
-
-    /// <summary>Sends a request relative to the cluster's path.</summary>
-    public async Task SendClusterAsync(HttpMethod method, string path, JsonNode? body) =>
-        await Gateway.SendAsync(method, await ClusterPathAsync(path), body is null ? null : GatewayClient.Json(body), Stop);
 
     /// <summary>Prints the result as JSON with snake_case names, or calls <paramref name="asText"/> for text output.</summary>
     public void Print(object result, Action asText)

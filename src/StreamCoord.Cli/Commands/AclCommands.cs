@@ -3,7 +3,6 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
-using StreamCoord.Cli.Http;
 using StreamCoord.Cli.Output;
 
 namespace StreamCoord.Cli.Commands;
@@ -98,16 +97,11 @@ internal static class AclCommands
 
     private static async Task<int> ListAsync(Invocation call)
     {
-        var query = new List<string>();
-        if (ResourcesOf(call) is [var resource, ..])
-        {
-            query.Add($"resource_type={resource.Type}&resource_name={GatewayClient.Escape(resource.Name)}&pattern_type=MATCH");
-        }
-        if (call.Value(Principal) is { } user)
-        {
-            query.Add($"principal={GatewayClient.Escape(NameOf(user))}");
-        }
-        Print(call, await call.ListClusterAsync<KafkaAcl>($"/acls?{string.Join('&', query)}"));
+        string? principal = call.Value(Principal) is { } user ? NameOf(user) : null;
+        Func<V3Api, ApiRoute<V3List<KafkaAcl>>> route = ResourcesOf(call) is [var resource, ..]
+            ? v3 => v3.Acls(resource.Type, resource.Name, "MATCH", principal)
+            : v3 => v3.Acls(principal: principal);
+        Print(call, await call.ListAsync(route));
         return ExitCodes.Done;
     }
 
@@ -115,7 +109,7 @@ internal static class AclCommands
     {
         KafkaAcl[] rules = RulesOf(call);
         var body = new JsonObject { ["data"] = JsonSerializer.SerializeToNode(rules, ApiJson.Of<IEnumerable<KafkaAcl>>()) };
-        await call.SendClusterAsync(HttpMethod.Post, "/acls:batch", body);
+        await call.SendAsync(v3 => v3.CreateAcls(), ApiClient.Json(body));
         Print(call, rules);
         return ExitCodes.Done;
     }
@@ -125,8 +119,7 @@ internal static class AclCommands
         List<KafkaAcl> removed = [];
         foreach (KafkaAcl rule in RulesOf(call))
         {
-            string path = await call.ClusterPathAsync($"/acls?{rule.ToFilter()}");
-            removed.AddRange((await call.Gateway.SendAsync<DeletedAcls>(HttpMethod.Delete, path, null, call.Stop)).Data);
+            removed.AddRange((await call.SendAsync(v3 => v3.RemoveAcl(rule))).Data);
         }
         Print(call, removed);
         return removed.Count > 0 ? ExitCodes.Done : throw new CliException(ExitCodes.Refused, "No ACL matches.");

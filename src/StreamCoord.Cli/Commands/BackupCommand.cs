@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Net.Sockets;
 using System.Text.Json.Nodes;
+using StreamCoord.Api;
 using StreamCoord.Cli.Backups;
 using StreamCoord.Grains.Backups;
 using StreamCoord.Log.Storage;
@@ -18,7 +19,7 @@ internal static class BackupCommand
     public static async Task<int> RunAsync(Invocation call)
     {
         FileInfo file = call.Value(File);
-        using HttpResponseMessage response = await call.Gateway.OpenAsync(HttpMethod.Post, "/v1/backups", call.Stop);
+        using HttpResponseMessage response = await call.Gateway.OpenAsync(ClusterApi.Backup(), call.Stop);
         FileStream target = PrivateFile.Create(file.FullName);
         try
         {

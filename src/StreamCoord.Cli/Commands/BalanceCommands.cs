@@ -21,41 +21,44 @@ internal static class BalanceCommands
             "Healing and balancing.",
             [
                 (new Command("status", "Show the settings, the running moves and the goals that cannot be met."), call =>
-                    SendAsync(call, HttpMethod.Get, "/v1/balance")
+                    SendAsync(call, BalanceApi.Status())
                 ),
                 (new Command("plan", "Show what continuous balancing would move now, without moving it."), PlanAsync),
-                (new Command("pause", "Let the running moves finish, and start no others."), call => PostAsync(call, "pause")),
-                (new Command("resume", "End a pause."), call => PostAsync(call, "resume")),
-                (new Command("cancel", "Undo the running moves, and pause."), call => PostAsync(call, "cancel")),
-                (new Command("mode", "Choose when replicas move.") { Mode }, call => PostAsync(call, $"configure?mode={call.Value(Mode)}")),
+                (new Command("pause", "Let the running moves finish, and start no others."), call => SendAsync(call, BalanceApi.Pause())),
+                (new Command("resume", "End a pause."), call => SendAsync(call, BalanceApi.Resume())),
+                (new Command("cancel", "Undo the running moves, and pause."), call => SendAsync(call, BalanceApi.Cancel())),
+                (new Command("mode", "Choose when replicas move.") { Mode }, call =>
+                    SendAsync(call, BalanceApi.Configure(call.Value(Mode)))
+                ),
                 (new Command("throttle", "Limit the rate of moves.") { Rate }, call =>
-                    PostAsync(call, $"configure?bytes_per_second={call.Value(Rate)}")
+                    SendAsync(call, BalanceApi.Configure(bytesPerSecond: call.Value(Rate)))
                 ),
                 (
                     new Command("maintenance", "Keep a broker's replicas where they are. 'off' also ends a drain.") { Broker, Switch },
                     SetMaintenanceAsync
                 ),
                 (new Command("release", "Let the balancer move a topic's explicitly assigned partitions.") { Topic }, call =>
-                    SendAsync(call, HttpMethod.Delete, $"/v1/balance/pins/{ApiClient.Escape(call.Value(Topic))}")
+                    SendAsync(call, BalanceApi.Release(call.Value(Topic)))
                 ),
             ]
         );
 
-    private static Task<int> PostAsync(Invocation call, string action) => SendAsync(call, HttpMethod.Post, $"/v1/balance:{action}");
-
     private static Task<int> SetMaintenanceAsync(Invocation call) =>
-        SendAsync(call, call.Value(Switch) == "on" ? HttpMethod.Put : HttpMethod.Delete, $"/v1/brokers/{call.Value(Broker)}/maintenance");
+        SendAsync(
+            call,
+            call.Value(Switch) == "on" ? BalanceApi.BeginMaintenance(call.Value(Broker)) : BalanceApi.EndMaintenance(call.Value(Broker))
+        );
 
-    private static async Task<int> SendAsync(Invocation call, HttpMethod method, string path)
+    private static async Task<int> SendAsync(Invocation call, ApiRoute<BalanceSummary> route)
     {
-        BalanceSummary status = await call.Gateway.SendAsync<BalanceSummary>(method, path, null, call.Stop);
+        BalanceSummary status = await call.SendAsync(route);
         call.Print(status, () => Print(call.Out, status));
         return ExitCodes.Done;
     }
 
     private static async Task<int> PlanAsync(Invocation call)
     {
-        BalanceWork plan = await call.Gateway.GetAsync<BalanceWork>("/v1/balance/plan", call.Stop);
+        BalanceWork plan = await call.SendAsync(BalanceApi.Plan());
         call.Print(plan, () => Print(call.Out, plan, secondsLeft: null));
         return ExitCodes.Done;
     }

@@ -41,12 +41,7 @@ internal static class BenchCommands
         using var content = new RepeatedLineContent(records, sizeBytes);
         content.Headers.ContentType = new MediaTypeHeaderValue("text/plain");
         long started = call.Terminal.Time.GetTimestamp();
-        await call.Gateway.SendAsync(
-            HttpMethod.Post,
-            $"/v1/topics/{GatewayClient.Escape(call.Value(Topic))}/records:import",
-            content,
-            call.Stop
-        );
+        await call.SendAsync(RecordApi.Import(call.Value(Topic)), content);
         Report(call, records, records * sizeBytes, call.Terminal.Time.GetElapsedTime(started));
         return ExitCodes.Done;
     }
@@ -62,13 +57,7 @@ internal static class BenchCommands
             long from = await TopicCommands.FindOffsetAsync(call, topic, partition, "earliest");
             while (from < end && records < call.Value(Records))
             {
-                JsonNode page = await call.Gateway.GetAsync(
-                    string.Create(
-                        CultureInfo.InvariantCulture,
-                        $"/v1/topics/{GatewayClient.Escape(topic)}/partitions/{partition}/records?offset={from}&max_bytes=16777216"
-                    ),
-                    call.Stop
-                );
+                JsonNode page = await call.SendAsync(RecordApi.Fetch(topic, partition, from, maxBytes: 16 * 1024 * 1024));
                 foreach (JsonNode? record in page["records"]!.AsArray())
                 {
                     records++;

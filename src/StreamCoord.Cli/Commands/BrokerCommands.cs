@@ -31,25 +31,27 @@ internal static class BrokerCommands
 
     private static async Task<int> ConfigureAsync(Invocation call, int? broker)
     {
-        string path = broker is null ? "/broker-configs" : $"/brokers/{broker}/configs";
         KeyValuePair<string, string>[] pairs = [.. Pairs.Parse(call.Value(Set), Set.Name)];
         if (pairs.Length > 0)
         {
             JsonArray changes = [.. pairs.Select(pair => LossConfirmation.Change(pair.Key, pair.Value is "" ? null : pair.Value))];
-            await LossConfirmation.RequireAsync(call, "/v1/broker-configs:preview", new() { ["data"] = changes });
+            await LossConfirmation.RequireAsync(call, BrokerApi.PreviewConfigs(), new() { ["data"] = changes });
         }
+        V3Api v3 = await call.FindClusterAsync();
+        V3ConfigApi configs = broker is null ? v3.BrokerDefaults() : v3.BrokerConfigs($"{broker}");
         foreach ((string name, string value) in pairs)
         {
-            JsonObject? body = value is "" ? null : new() { ["value"] = value };
-            await call.SendClusterAsync(body is null ? HttpMethod.Delete : HttpMethod.Put, $"{path}/{ApiClient.Escape(name)}", body);
+            await (
+                value is ""
+                    ? call.SendAsync(configs.Reset(name))
+                    : call.SendAsync(configs.Set(name), ApiClient.Json(new JsonObject { ["value"] = value }))
+            );
         }
-        return await call.ShowAsync<V3List<KafkaConfig>>(await call.ClusterPathAsync(path), list =>
-            list.Data.Select(config => $"{config.Name}={config.Value}")
-        );
+        return await call.ShowAsync(configs.List(), list => list.Data.Select(config => $"{config.Name}={config.Value}"));
     }
 
     private static async Task<int> ListMovesAsync(Invocation call) =>
-        await call.ShowAsync<V3List<KafkaReassignment>>(await call.ClusterPathAsync("/topics/-/partitions/-/reassignment"), list =>
+        await call.ShowAsync((await call.FindClusterAsync()).Reassignments(), list =>
             list.Data.Select(Describe).DefaultIfEmpty("No replica is being moved.")
         );
 

@@ -11,8 +11,6 @@ namespace StreamCoord.Cli.Commands;
 /// <summary>The equivalent of kafka-client-metrics, and what the clients report.</summary>
 internal static class ClientCommands
 {
-    private const string Subscriptions = "/v1/client-subscriptions";
-
     private static readonly Argument<string> Name = new("name") { Description = "The subscription's name." };
     private static readonly Option<string[]> Metrics = new("--metrics")
     {
@@ -41,7 +39,7 @@ internal static class ClientCommands
 
     private static async Task<int> ListAsync(Invocation call)
     {
-        List<ClientSummary> clients = await call.ListAllAsync<ClientSummary>("/v1/clients");
+        List<ClientSummary> clients = await call.ListAllAsync(ClientApi.List());
         var columns = new Columns([
             "CLIENT-ID",
             "USER",
@@ -75,12 +73,7 @@ internal static class ClientCommands
             call.Value(Interval),
             call.Value(Match)
         );
-        await call.Gateway.SendAsync(
-            HttpMethod.Put,
-            PathOf(call),
-            JsonContent.Create(subscription, ApiJson.Default.MetricsSubscription),
-            call.Stop
-        );
+        await call.SendAsync(ClientApi.Subscribe(call.Value(Name)), JsonContent.Create(subscription, ApiJson.Default.MetricsSubscription));
         call.Print(
             subscription,
             $"Stored the subscription {subscription.Name}. Running clients without another one follow within 5 minutes."
@@ -90,7 +83,7 @@ internal static class ClientCommands
 
     private static async Task<int> ListSubscriptionsAsync(Invocation call)
     {
-        IReadOnlyList<MetricsSubscription> all = (await call.Gateway.GetAsync<Page<MetricsSubscription>>(Subscriptions, call.Stop)).Items;
+        IReadOnlyList<MetricsSubscription> all = (await call.SendAsync(ClientApi.Subscriptions())).Items;
         var columns = new Columns("NAME", "INTERVAL-MS", "MATCH", "METRICS");
         foreach (MetricsSubscription each in all)
         {
@@ -104,10 +97,8 @@ internal static class ClientCommands
 
     private static async Task<int> UnsubscribeAsync(Invocation call)
     {
-        await call.Gateway.SendAsync(HttpMethod.Delete, PathOf(call), null, call.Stop);
+        await call.SendAsync(ClientApi.Unsubscribe(call.Value(Name)));
         call.Print(new JsonObject { ["deleted"] = call.Value(Name) }, $"Deleted the subscription {call.Value(Name)}.");
         return ExitCodes.Done;
     }
-
-    private static string PathOf(Invocation call) => $"{Subscriptions}/{ApiClient.Escape(call.Value(Name))}";
 }

@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.Text.Json;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
-using StreamCoord.Cli.Http;
 using StreamCoord.Cli.Output;
 
 namespace StreamCoord.Cli.Commands;
@@ -43,19 +42,19 @@ internal static class ClusterCommands
     private static async Task<int> ShowStatusAsync(Invocation call)
     {
         // Check health first: a silo that is waiting for other silos serves no other request.
-        if (await TryReadAsync(call, "/health/problems?scope=silo") is { Length: > 0 } problems)
+        if (await TryReadAsync(call, HealthApi.Problems(scope: "silo")) is { Length: > 0 } problems)
         {
             await call.Terminal.Error.WriteLineAsync(problems);
-            if (await TryReadAsync(call, "/health/ready") is null)
+            if (await TryReadAsync(call, HealthApi.Ready()) is null)
             {
                 return ExitCodes.Refused;
             }
         }
-        KafkaBroker[] brokers = await call.ListClusterAsync<KafkaBroker>("/brokers");
+        KafkaBroker[] brokers = await call.ListAsync(v3 => v3.Brokers());
         HashSet<int> alive = [.. brokers.Select(broker => broker.BrokerId)];
         List<PartitionPlacement> partitions = await ListPartitionsAsync(call);
         // The console's figures. A caller who may not describe the cluster gets those of the topics that it can see.
-        IReadOnlyList<BrokerSummary> figures = await TryReadAsync(call, "/v1/brokers?limit=1000") is { } listed
+        IReadOnlyList<BrokerSummary> figures = await TryReadAsync(call, BrokerApi.List().With(limit: 1000)) is { } listed
             ? JsonSerializer.Deserialize(listed, ApiJson.Of<Page<BrokerSummary>>())!.Items
             : [];
         BrokerLoad[] loads =
@@ -75,7 +74,7 @@ internal static class ClusterCommands
         string[] offline = NamesOf(partitions.Where(partition => !alive.Contains(partition.Leader)));
         string[] underReplicated = NamesOf(partitions.Where(partition => partition.IsUnderReplicated(alive)));
         // Without a majority, the problems above say so, and the brokers are still worth showing.
-        QuorumView? quorum = await TryReadAsync(call, "/v1/quorum") is { } json
+        QuorumView? quorum = await TryReadAsync(call, ClusterApi.Quorum()) is { } json
             ? new QuorumView(JsonSerializer.Deserialize(json, ApiJson.Default.QuorumSummary)!)
             : null;
         var status = new Status(brokers.FirstOrDefault()?.ClusterId, loads, partitions.Count, offline, underReplicated, quorum?.Summary);
@@ -85,7 +84,7 @@ internal static class ClusterCommands
             await call.Terminal.Error.WriteLineAsync($"Partitions with one replica, whose broker must not fail: {single}.");
         }
         if (
-            await TryReadAsync(call, "/v1/me?topic=*") is { } me
+            await TryReadAsync(call, AccessApi.Me(topic: "*")) is { } me
             && JsonSerializer.Deserialize(me, ApiJson.Default.Identity) is { IsAuthorizationEnabled: true } caller
             && !caller.Operations.Contains("DESCRIBE")
         )
@@ -95,11 +94,11 @@ internal static class ClusterCommands
         return offline.Length + underReplicated.Length == 0 && quorum?.HasVoterDown != true ? ExitCodes.Done : ExitCodes.Refused;
     }
 
-    private static async Task<string?> TryReadAsync(Invocation call, string path)
+    private static async Task<string?> TryReadAsync(Invocation call, ApiRoute route)
     {
         try
         {
-            using HttpResponseMessage response = await call.Gateway.OpenAsync(HttpMethod.Get, path, call.Stop);
+            using HttpResponseMessage response = await call.Gateway.OpenAsync(route, call.Stop);
             return await response.Content.ReadAsStringAsync(call.Stop);
         }
         catch (CliException refusal) when (refusal.ExitCode == ExitCodes.Refused)
@@ -112,9 +111,9 @@ internal static class ClusterCommands
     private static async Task<List<PartitionPlacement>> ListPartitionsAsync(Invocation call)
     {
         var partitions = new List<PartitionPlacement>();
-        foreach (string name in await call.Gateway.GetAsync<IReadOnlyList<string>>("/topics", call.Stop))
+        foreach (string name in await call.SendAsync(V2Api.TopicNames()))
         {
-            if (await call.Gateway.FindAsync<V2Topic>($"/topics/{GatewayClient.Escape(name)}", call.Stop) is { } topic)
+            if (await call.FindAsync(V2Api.Topic(name)) is { } topic)
             {
                 partitions.AddRange(topic.Partitions.Select(partition => PartitionPlacement.Of(name, partition)));
             }
@@ -153,12 +152,7 @@ internal static class ClusterCommands
 
     private static async Task<int> DrainAsync(Invocation call)
     {
-        DrainProgress reply = await call.Gateway.SendAsync<DrainProgress>(
-            HttpMethod.Post,
-            $"/v1/brokers/{call.Value(Broker)}/drain",
-            null,
-            call.Stop
-        );
+        DrainProgress reply = await call.SendAsync(BrokerApi.Drain(call.Value(Broker)));
         call.Print(reply, $"Broker {reply.BrokerId} still hosts {Counted.Of(reply.PartitionsLeft, "partition")}.");
         return ExitCodes.Done;
     }

@@ -28,31 +28,23 @@ internal static class ConditionalProduce
     /// <param name="topic">The topic.</param>
     /// <param name="input">The input.</param>
     /// <param name="lines">Its format.</param>
-    /// <param name="parameters">The query parameters that encode and place the record.</param>
-    public static async Task<int> RunAsync(
-        Invocation call,
-        string topic,
-        Stream input,
-        LineOptions lines,
-        Dictionary<string, object?> parameters
-    )
+    /// <param name="options">How to encode and place the record.</param>
+    public static async Task<int> RunAsync(Invocation call, string topic, Stream input, LineOptions lines, ImportOptions options)
     {
-        Check(call, lines, parameters);
+        Check(call, lines, options);
         (string key, string value) = Split(await ReadLineAsync(input, lines, call.Stop), lines);
-        parameters.Remove("key_format", out object? keyFormat);
-        (string, object?)[] query = [.. parameters.Select(each => (each.Key, each.Value))];
-        string path = ApiClient.Query(
-            KeyPath.Of(topic, key, (string?)keyFormat),
-            [.. query, .. lines.Headers.Select(header => ("header", (object?)$"{header.Key}={header.Value}"))]
-        );
+        (key, string? format) = KeyPath.Of(key, options.Key.Format);
+        PartEncoding ofKey = options.Key with { Format = format };
+        string[] headers = [.. lines.Headers.Select(header => $"{header.Key}={header.Value}")];
         using HttpRequestMessage request =
             value == lines.NullMarker
-                ? new(HttpMethod.Delete, path)
-                : new(HttpMethod.Put, path) { Content = new ByteArrayContent(Encoding.UTF8.GetBytes(value)) };
+                ? KeyApi.Remove(topic, key, ofKey, headers, options.Partition).ToRequest()
+                : KeyApi
+                    .Write(topic, key, ofKey, options.Value, headers, options.Partition)
+                    .ToRequest(new ByteArrayContent(Encoding.UTF8.GetBytes(value)));
         if (call.Value(IfOffset) is { } offset)
         {
-            object partition = parameters["partition"]
-                ?? await FindPartitionAsync(call, ApiClient.Query(KeyPath.Of(topic, key, (string?)keyFormat, "/history"), query));
+            object partition = options.Partition ?? await FindPartitionAsync(call, topic, key, ofKey);
             request.Headers.TryAddWithoutValidation("If-Match", $"\"{partition}-{offset}\"");
         }
         else
@@ -66,12 +58,12 @@ internal static class ConditionalProduce
         return ExitCodes.Done;
     }
 
-    private static void Check(Invocation call, LineOptions lines, Dictionary<string, object?> parameters)
+    private static void Check(Invocation call, LineOptions lines, ImportOptions options)
     {
         string? problem =
             call.Value(IfOffset) is not null && call.Value(IfAbsent) ? "--if-offset and --if-absent cannot be combined."
             : call.Value(IfOffset) < 0 ? "--if-offset cannot be negative. For a key without a value, use --if-absent."
-            : lines.IsJson || lines.IsCsv || (parameters["resume"] ?? parameters["key"]) is not null
+            : lines.IsJson || lines.IsCsv || (options.Resume ?? options.KeyColumn) is not null
                 ? "A condition cannot be combined with --json, --csv, --key-column or --resume."
             : (lines.Key ?? lines.KeySeparator) is null ? "A condition needs a key. Specify --key or --key-separator."
             : null;
@@ -111,9 +103,11 @@ internal static class ConditionalProduce
         : line.Split(separator, 2) is [var key, var value] ? (key, value)
         : throw CliException.Usage($"Missing key separator '{separator}' in '{line}'.");
 
-    private static async Task<object> FindPartitionAsync(Invocation call, string history)
+    private static async Task<object> FindPartitionAsync(Invocation call, string topic, string key, PartEncoding ofKey)
     {
-        JsonNode page = await call.Gateway.GetAsync(ApiClient.Query(history, ("order", "newest"), ("limit", 1)), call.Stop);
+        JsonNode page = await call.SendAsync(
+            KeyApi.History(topic, key, new(Mode: null, ofKey.Format), new(Limit: 1, "newest"), ofKey.Schema)
+        );
         return page["records"]!.AsArray() is [{ } last]
             ? (int)last["partition"]!
             : throw new CliException(

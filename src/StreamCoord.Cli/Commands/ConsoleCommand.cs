@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using StreamCoord.Api;
 using StreamCoord.Cli.Http;
 using StreamCoord.WebConsole.Hosting;
 
@@ -25,7 +26,7 @@ internal static class ConsoleCommand
     public static async Task<int> RunAsync(Invocation run)
     {
         // Reports a wrong address or certificate here rather than in the browser.
-        await run.Gateway.GetAsync("/v1/me", run.Stop);
+        await run.SendAsync(AccessApi.Me());
         string? authorities = run.Value(CommandLine.Authorities);
 
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());

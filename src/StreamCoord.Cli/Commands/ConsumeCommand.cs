@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Text.Json.Nodes;
+using StreamCoord.Api;
 using StreamCoord.Cli.Arguments;
 using StreamCoord.Cli.Http;
 using StreamCoord.Cli.Output;
@@ -103,11 +104,14 @@ internal static class ConsumeCommand
         return ExitCodes.Done;
     }
 
-    /// <summary>The value of the parameter decode.</summary>
-    public static string DecodingOf(Invocation call) =>
-        FormatOptions.IsReadable(call) ? "readable"
-        : call.Value(Decode) ? "true"
-        : "false";
+    public static Decoding DecodingOf(Invocation call) =>
+        new(
+            FormatOptions.IsReadable(call) ? Decoding.Readable
+                : call.Value(Decode) ? "true"
+                : "false",
+            call.Value(FormatOptions.Key),
+            call.Value(FormatOptions.Value)
+        );
 
     private static RecordSourceOptions SourceOf(Invocation call)
     {
@@ -136,7 +140,7 @@ internal static class ConsumeCommand
             call.Value(Partition),
             offset ?? (call.Value(FromBeginning) || call.Value(ToEnd) ? "earliest" : "latest"),
             call.Value(ToEnd),
-            GatewayClient.Query("", [("decode", DecodingOf(call)), .. FormatOptions.ParametersOf(call)]).TrimStart('?')
+            DecodingOf(call)
         );
     }
 

@@ -28,21 +28,25 @@ internal static class DebugCommands
     };
 
     // None of them returns records, znodes' data or credentials.
-    private static readonly (string File, string Path)[] OfCluster =
+    private static readonly (string File, ApiRoute Route)[] OfCluster =
     [
-        ("overview.json", "/v1/overview"),
-        ("brokers.json", "/v1/brokers?limit=1000"),
-        ("quorum.json", "/v1/quorum"),
-        ("balance.json", "/v1/balance"),
-        ("topics.json", "/v1/topics?limit=1000&internal=true"),
-        ("groups.json", "/v1/groups?limit=1000"),
-        ("queues.json", "/v1/queues?limit=1000"),
-        ("mirrors.json", "/v1/mirrors"),
-        ("tables.json", "/v1/tables"),
-        ("tier.json", "/v1/tier"),
-        ("decisions.json", "/v1/decisions?limit=1000"),
+        ("overview.json", ClusterApi.Overview()),
+        ("brokers.json", BrokerApi.List().With(limit: 1000)),
+        ("quorum.json", ClusterApi.Quorum()),
+        ("balance.json", BalanceApi.Status()),
+        ("topics.json", TopicApi.List(withInternal: "true").With(limit: 1000)),
+        ("groups.json", GroupApi.List().With(limit: 1000)),
+        ("queues.json", QueueApi.List().With(limit: 1000)),
+        ("mirrors.json", MirrorApi.List()),
+        ("tables.json", TableApi.List()),
+        ("tier.json", TierApi.Status()),
+        ("decisions.json", ClusterApi.Decisions().With(limit: 1000)),
     ];
-    private static readonly (string File, string Path)[] OfSilo = [("problems.txt", "/health/problems"), ("metrics.txt", "/metrics")];
+    private static readonly (string File, ApiRoute Route)[] OfSilo =
+    [
+        ("problems.txt", HealthApi.Problems()),
+        ("metrics.txt", HealthApi.Metrics()),
+    ];
 
     public static CommandGroup All() =>
         new(
@@ -64,7 +68,7 @@ internal static class DebugCommands
             throw new CliException(ExitCodes.Refused, $"'{file}' exists. Delete it, or name another file.");
         }
         // Without any silo, that is the error, and there is nothing to write.
-        (await call.Gateway.OpenAsync(HttpMethod.Get, "/health/live", call.Stop)).Dispose();
+        (await call.Gateway.OpenAsync(HealthApi.Live(), call.Stop)).Dispose();
         var bundle = new Bundle(call);
         await bundle.AddAllAsync(call.Gateway, "", OfCluster);
         foreach (Uri url in (call.Value(Silos) ?? []).Prepend(call.Gateway.Address).Distinct())
@@ -87,11 +91,11 @@ internal static class DebugCommands
 
         public List<string> Missing { get; } = [];
 
-        public async Task AddAllAsync(GatewayClient silo, string folder, (string File, string Path)[] parts)
+        public async Task AddAllAsync(GatewayClient silo, string folder, (string File, ApiRoute Route)[] parts)
         {
-            foreach ((string file, string path) in parts)
+            foreach ((string file, ApiRoute route) in parts)
             {
-                if (await TryReadAsync(silo, folder + file, path) is { } text)
+                if (await TryReadAsync(silo, folder + file, route) is { } text)
                 {
                     _files[folder + file] = text;
                 }
@@ -101,7 +105,7 @@ internal static class DebugCommands
         public async Task AddSiloAsync(GatewayClient silo, string folder)
         {
             await AddAllAsync(silo, folder, OfSilo);
-            if (await TryReadAsync(silo, $"{folder}options.txt and log.txt", "/v1/diagnostics") is { } json)
+            if (await TryReadAsync(silo, $"{folder}options.txt and log.txt", BrokerApi.Diagnostics()) is { } json)
             {
                 SiloDiagnostics found = JsonSerializer.Deserialize(json, ApiJson.Default.SiloDiagnostics)!;
                 _files[$"{folder}version.txt"] = $"Node {found.BrokerId}: {found.Version}, {found.Platform}";
@@ -121,13 +125,13 @@ internal static class DebugCommands
             }
         }
 
-        private async Task<string?> TryReadAsync(GatewayClient silo, string name, string path)
+        private async Task<string?> TryReadAsync(GatewayClient silo, string name, ApiRoute route)
         {
             using var limit = new CancellationTokenSource(Patience, call.Terminal.Time);
             using var stop = CancellationTokenSource.CreateLinkedTokenSource(call.Stop, limit.Token);
             try
             {
-                using HttpResponseMessage response = await silo.OpenAsync(HttpMethod.Get, path, stop.Token);
+                using HttpResponseMessage response = await silo.OpenAsync(route, stop.Token);
                 return await response.Content.ReadAsStringAsync(stop.Token);
             }
             catch (Exception failure)

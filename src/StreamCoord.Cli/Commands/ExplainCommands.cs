@@ -28,9 +28,11 @@ internal static class ExplainCommands
             "explain",
             "Explain why something is in its current state.",
             [
-                (new Command("group", "Explain a group's lag and rebalances.") { Name }, call => ExplainAsync(call, "groups")),
-                (new Command("topic", "Explain unavailable replicas and local bytes.") { Name }, call => ExplainAsync(call, "topics")),
-                (new Command("session", "Explain why a session ended.") { Name }, call => ExplainAsync(call, "sessions")),
+                (new Command("group", "Explain a group's lag and rebalances.") { Name }, call => ExplainAsync(call, GroupApi.Explain)),
+                (new Command("topic", "Explain unavailable replicas and local bytes.") { Name }, call =>
+                    ExplainAsync(call, TopicApi.Explain)
+                ),
+                (new Command("session", "Explain why a session ended.") { Name }, call => ExplainAsync(call, SessionApi.Explain)),
                 (
                     new Command("access", "Show the ACL or role that decides a request.") { User, Operation, Type, Resource, Host, Roles },
                     AccessAsync
@@ -38,19 +40,18 @@ internal static class ExplainCommands
             ]
         );
 
-    private static Task<int> ExplainAsync(Invocation call, string kind) =>
-        call.ShowAsync<Explanation>($"/v1/explain/{kind}/{ApiClient.Escape(call.Value(Name))}", Lines);
+    private static Task<int> ExplainAsync(Invocation call, Func<string, ApiRoute<Explanation>> route) =>
+        call.ShowAsync(route(call.Value(Name)), Lines);
 
     private static Task<int> AccessAsync(Invocation call) =>
-        call.ShowAsync<Explanation>(
-            ApiClient.Query(
-                "/v1/explain/access",
-                ("user", call.Value(User)),
-                ("operation", call.Value(Operation)),
-                ("resource_type", call.Value(Type)),
-                ("resource_name", call.Value(Resource)),
-                ("host", call.Value(Host)),
-                ("roles", call.Value(Roles))
+        call.ShowAsync(
+            AccessApi.Explain(
+                call.Value(User),
+                call.Value(Operation),
+                resourceType: call.Value(Type),
+                resourceName: call.Value(Resource),
+                host: call.Value(Host),
+                roles: call.Value(Roles)
             ),
             Lines
         );

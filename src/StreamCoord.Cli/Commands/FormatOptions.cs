@@ -15,9 +15,6 @@ internal static class FormatOptions
 
     public static bool IsReadable(Invocation call) => call.Value(Readable) || (call.Value(Key) ?? call.Value(Value)) is not null;
 
-    public static (string, object?)[] ParametersOf(Invocation call) =>
-        [("key_format", call.Value(Key)), ("value_format", call.Value(Value))];
-
     private static Option<string?> Create(string part) =>
         new Option<string?>($"--{part}-format") { Description = $"The format of readable {part}s." }.AcceptOnlyFromAmong([
             .. ReadablePreview.Formats,

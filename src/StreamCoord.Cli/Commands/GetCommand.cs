@@ -46,19 +46,16 @@ internal static class GetCommand
         Action<JsonNode> print = call.IsJson
             ? record => call.Out.WriteLine(Invocation.Write(record))
             : ConsumeCommand.PrinterOf(call, call.Value(ConsumeCommand.Format) ?? (isHistory ? @"%o\t%s\n" : @"%s\n"));
-        string path = ApiClient.Query(
-            KeyPath.Of(call.Value(Topic), call.Value(Key), call.Value(FormatOptions.Key), isHistory ? "/history" : ""),
-            ("at", TimeOf(call)),
-            ("decode", ConsumeCommand.DecodingOf(call)),
-            ("value_format", call.Value(FormatOptions.Value))
-        );
+        (string key, string? format) = KeyPath.Of(call.Value(Key), call.Value(FormatOptions.Key));
+        Decoding decoding = ConsumeCommand.DecodingOf(call) with { KeyFormat = format };
+        string? at = TimeOf(call);
         if (isHistory)
         {
-            await PrintHistoryAsync(call, path, print);
+            await PrintHistoryAsync(call, window => KeyApi.History(call.Value(Topic), key, decoding, window with { At = at }), print);
         }
         else
         {
-            print(await call.Gateway.GetAsync(ApiClient.Query(path, ("partition", call.Value(Partition))), call.Stop));
+            print(await call.SendAsync(KeyApi.Read(call.Value(Topic), key, decoding, call.Value(Partition), at)));
         }
         await call.Out.FlushAsync();
         return ExitCodes.Done;
@@ -72,14 +69,13 @@ internal static class GetCommand
             var time => time,
         };
 
-    private static async Task PrintHistoryAsync(Invocation call, string path, Action<JsonNode> print)
+    private static async Task PrintHistoryAsync(Invocation call, Func<RecordWindow, ApiRoute> route, Action<JsonNode> print)
     {
         (int? partition, long? offset, long count, long limit) = (call.Value(Partition), null, 0, call.Value(Limit) ?? long.MaxValue);
         do
         {
-            JsonNode page = await call.Gateway.GetAsync(
-                ApiClient.Query(path, ("partition", partition), ("offset", offset), ("limit", Math.Clamp(limit - count, 1, PageRecords))),
-                call.Stop
+            JsonNode page = await call.SendAsync(
+                route(new(Math.Clamp(limit - count, 1, PageRecords), Partition: $"{partition}", Offset: $"{offset}"))
             );
             foreach (JsonNode? record in page["records"]!.AsArray())
             {

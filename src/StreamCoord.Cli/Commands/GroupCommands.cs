@@ -4,7 +4,6 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
-using StreamCoord.Cli.Http;
 using StreamCoord.Cli.Output;
 
 namespace StreamCoord.Cli.Commands;
@@ -57,11 +56,9 @@ internal static class GroupCommands
             ]
         );
 
-    private static string PathOf(string group) => $"/consumer-groups/{GatewayClient.Escape(group)}";
-
     private static async Task<int> ListAsync(Invocation call)
     {
-        KafkaConsumerGroup[] groups = await call.ListClusterAsync<KafkaConsumerGroup>("/consumer-groups");
+        KafkaConsumerGroup[] groups = await call.ListAsync(v3 => v3.Groups());
         var picked = groups.Select(group => new
         {
             group.ConsumerGroupId,
@@ -127,11 +124,11 @@ internal static class GroupCommands
     {
         try
         {
-            return await call.GetClusterAsync<KafkaConsumerGroup>(PathOf(group));
+            return await call.SendAsync(v3 => v3.Group(group));
         }
         catch (CliException refusal) when (refusal.Status == HttpStatusCode.NotFound)
         {
-            if (await call.Gateway.FindAsync($"/v1/queues/{GatewayClient.Escape(group)}", call.Stop) is null)
+            if (await call.FindAsync(QueueApi.Describe(group)) is null)
             {
                 throw;
             }
@@ -145,7 +142,7 @@ internal static class GroupCommands
     /// <summary>Lists the partitions that have a committed offset or are assigned to a member, as kafka-consumer-groups does.</summary>
     private static async Task<PartitionRow[]> ListPartitionsAsync(Invocation call, string group)
     {
-        KafkaConsumerLag[] lags = await call.ListClusterAsync<KafkaConsumerLag>($"{PathOf(group)}/lags");
+        KafkaConsumerLag[] lags = await call.ListAsync(v3 => v3.Lags(group));
         List<PartitionRow> rows =
         [
             .. from lag in lags
@@ -160,7 +157,7 @@ internal static class GroupCommands
             ),
         ];
         HashSet<(string, int)> committed = [.. lags.Select(lag => (lag.TopicName, lag.PartitionId))];
-        foreach (KafkaConsumer member in await call.ListClusterAsync<KafkaConsumer>($"{PathOf(group)}/consumers"))
+        foreach (KafkaConsumer member in await call.ListAsync(v3 => v3.Consumers(group)))
         {
             foreach (KafkaConsumerAssignment assigned in await ListAssignmentsAsync(call, group, member))
             {
@@ -176,13 +173,13 @@ internal static class GroupCommands
     }
 
     private static Task<KafkaConsumerAssignment[]> ListAssignmentsAsync(Invocation call, string group, KafkaConsumer member) =>
-        call.ListClusterAsync<KafkaConsumerAssignment>($"{PathOf(group)}/consumers/{GatewayClient.Escape(member.ConsumerId)}/assignments");
+        call.ListAsync(v3 => v3.Assignments(group, member.ConsumerId));
 
     private static async Task DescribeMembersAsync(Invocation call, string group)
     {
         List<MemberRow> rows = [];
         var columns = new Columns("GROUP", "CONSUMER-ID", "INSTANCE-ID", "CLIENT-ID", "#PARTITIONS");
-        foreach (KafkaConsumer member in await call.ListClusterAsync<KafkaConsumer>($"{PathOf(group)}/consumers"))
+        foreach (KafkaConsumer member in await call.ListAsync(v3 => v3.Consumers(group)))
         {
             int count = (await ListAssignmentsAsync(call, group, member)).Length;
             rows.Add(new MemberRow(member.ConsumerId, member.InstanceId, member.ClientId, count));
@@ -196,8 +193,7 @@ internal static class GroupCommands
         RequireOneTarget(call);
         string group = call.Value(Group);
         var committed = new Dictionary<(string Topic, int Partition), long>();
-        string lags = await call.ClusterPathAsync($"{PathOf(group)}/lags");
-        foreach (KafkaConsumerLag lag in (await call.Gateway.FindAsync<V3List<KafkaConsumerLag>>(lags, call.Stop))?.Data ?? [])
+        foreach (KafkaConsumerLag lag in (await call.FindAsync(v3 => v3.Lags(group)))?.Data ?? [])
         {
             committed[(lag.TopicName, lag.PartitionId)] = lag.CurrentOffset;
         }
@@ -219,12 +215,7 @@ internal static class GroupCommands
         if (call.Value(Execute))
         {
             JsonArray targets = [.. offsets.Select(offset => JsonSerializer.SerializeToNode(offset, ApiJson.Default.PartitionOffset))];
-            await call.Gateway.SendAsync(
-                HttpMethod.Post,
-                $"/v1/groups/{GatewayClient.Escape(group)}/offsets",
-                GatewayClient.Json(new JsonObject { ["offsets"] = targets }),
-                call.Stop
-            );
+            await call.SendAsync(GroupApi.SetOffsets(group), ApiClient.Json(new JsonObject { ["offsets"] = targets }));
         }
         call.Print(offsets, () => PrintTargets(call, group, offsets));
         return ExitCodes.Done;
@@ -313,7 +304,7 @@ internal static class GroupCommands
     private static async Task<int> DeleteAsync(Invocation call)
     {
         string group = call.Value(Group);
-        await call.Gateway.SendAsync(HttpMethod.Delete, $"/v1/groups/{GatewayClient.Escape(group)}", null, call.Stop);
+        await call.SendAsync(GroupApi.Remove(group));
         call.Print(new JsonObject { ["deleted"] = group }, $"Deleted group {group}.");
         return ExitCodes.Done;
     }

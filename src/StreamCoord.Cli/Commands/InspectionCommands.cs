@@ -27,15 +27,13 @@ internal static class InspectionCommands
             "",
             [
                 (new Command("changes", "List who changed what, newest first.") { Filter, Kind, Limit, Skip }, call =>
-                    ListAsync<Change>(call, ApiClient.Query("/v1/changes", ("kind", call.Value(Kind))), Lines)
+                    ListAsync(call, ClusterApi.Changes(call.Value(Kind)), Lines)
                 ),
                 (new Command("locks", "List locks with their holders and waiters.") { Filter, Limit, Skip }, call =>
-                    ListAsync<LockSummary>(call, "/v1/locks", Lines)
+                    ListAsync(call, SessionApi.Locks(), Lines)
                 ),
                 (new Command("find", "Find topics, groups, subjects, sessions and znodes by name.") { Text, Limit, Skip }, call =>
-                    ListAsync<Subject>(call, ApiClient.Query("/v1/names", ("filter", call.Value(Text))), found =>
-                        [$"{found.Kind} {found.Name}"]
-                    )
+                    ListAsync(call, ClusterApi.Names().With(filter: call.Value(Text)), found => [$"{found.Kind} {found.Name}"])
                 ),
                 (
                     new Command("decisions", "List rebalances, elections and ended sessions with their reasons.")
@@ -46,12 +44,12 @@ internal static class InspectionCommands
                         Skip,
                     },
                     call =>
-                        ListAsync<Decision>(call, ApiClient.Query("/v1/decisions", ("kind", call.Value(Kind))), made =>
+                        ListAsync(call, ClusterApi.Decisions(call.Value(Kind)), made =>
                             [$"{ModelOutput.Time(made.Timestamp)} {made.Subject.Kind} {made.Subject.Name}: {made.Message}"]
                         )
                 ),
                 (new Command("problems", "List what needs attention."), call =>
-                    call.ShowAsync<Overview>("/v1/overview", overview =>
+                    call.ShowAsync(ClusterApi.Overview(), overview =>
                         overview.Problems.Select(problem => problem.Describe()).DefaultIfEmpty("All is well.")
                     )
                 ),
@@ -65,32 +63,25 @@ internal static class InspectionCommands
     public static (Command, CommandLine.CommandAction)[] OfZNodes(Argument<string> path) =>
         [
             (new Command("find", "Find paths below a znode.") { path, Filter, Limit, Skip }, call =>
-                ListAsync<ZNodeSummary>(call, ApiClient.Query("/v1/tree/search", ("path", call.Value(path))), znode => [znode.Path])
+                ListAsync(call, ZNodeApi.Search(call.Value(path)), znode => [znode.Path])
             ),
             (new Command("watchers", "List the sessions that watch a znode.") { path, Filter, Limit, Skip }, call =>
-                ListAsync<Watcher>(call, ApiClient.Query("/v1/tree/watchers", ("path", call.Value(path))), each =>
-                    [$"{each.Session} {each.Address} {each.Kind}"]
-                )
+                ListAsync(call, ZNodeApi.Watchers(call.Value(path)), each => [$"{each.Session} {each.Address} {each.Kind}"])
             ),
         ];
 
     private static async Task<int> FiguresAsync(Invocation call)
     {
-        (string Name, object? Value)[] subjects =
-        [
-            ("topic", call.Value(Topic)),
-            ("group", call.Value(Group)),
-            ("mirror", call.Value(Mirror)),
-            ("tier", call.Value(Tier) ? "true" : null),
-        ];
-        if (subjects.Count(subject => subject.Value is not null) > 1)
+        (string? topic, string? group, string? mirror) = (call.Value(Topic), call.Value(Group), call.Value(Mirror));
+        bool[] subjects = [topic is not null, group is not null, mirror is not null, call.Value(Tier)];
+        if (subjects.Count(isGiven => isGiven) > 1)
         {
             throw CliException.Usage("Specify only one of --topic, --group, --mirror and --tier.");
         }
-        return await call.ShowAsync<Series>(ApiClient.Query("/v1/series", [.. subjects, ("range", call.Value(Range))]), series =>
+        return await call.ShowAsync(ClusterApi.Series(topic, group, mirror, call.Value(Tier), call.Value(Range)), series =>
             // An older silo ignores these parameters, and responds with the cluster's figures.
             (
-                call.Value(Mirror) is not null || call.Value(Tier)
+                mirror is not null || call.Value(Tier)
             ) && series.Values.ContainsKey("size_bytes")
                 ? throw new CliException(ExitCodes.Refused, "This silo has no figures of mirrors or the tier. Upgrade it.")
                 : Lines(series));
@@ -110,11 +101,9 @@ internal static class InspectionCommands
             )
             .Prepend(string.Join(',', ["time", .. series.Values.Keys]));
 
-    private static Task<int> ListAsync<T>(Invocation call, string path, Func<T, IEnumerable<string>> lines) =>
-        call.ShowAsync<Page<T>>(
-            ApiClient.Query(path, ("filter", call.Value(Filter)), ("limit", call.Value(Limit)), ("offset", call.Value(Skip))),
-            page =>
-                page.Items.SelectMany(lines).Concat(page.Items.Count < page.Total ? [$"{page.Items.Count} of {page.Total} are shown."] : [])
+    private static Task<int> ListAsync<T>(Invocation call, PagedRoute<T> route, Func<T, IEnumerable<string>> lines) =>
+        call.ShowAsync(route.With(call.Value(Filter), offset: call.Value(Skip), limit: call.Value(Limit)), page =>
+            page.Items.SelectMany(lines).Concat(page.Items.Count < page.Total ? [$"{page.Items.Count} of {page.Total} are shown."] : [])
         );
 
     private static IEnumerable<string> Lines(Change change) =>

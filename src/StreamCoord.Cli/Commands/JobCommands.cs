@@ -56,19 +56,24 @@ internal static class JobCommands
         };
 
     private static Task<int> ListJobsAsync(Invocation call) =>
-        ListAsync(call, "jobs", ("state", call.Value(State)), ["ID", "STATE", "DELIVERIES", "UNTIL", "WORKER"], job =>
-            [job.Id, job.State, job.Deliveries, job.Due is { } due ? ModelOutput.Time(due) : null, job.Worker]
+        ListAsync(
+            call,
+            window => QueueApi.Jobs(call.Value(Group), window, call.Value(State)),
+            ["ID", "STATE", "DELIVERIES", "UNTIL", "WORKER"],
+            job => [job.Id, job.State, job.Deliveries, job.Due is { } due ? ModelOutput.Time(due) : null, job.Worker]
         );
 
     private static Task<int> ListDeadAsync(Invocation call) =>
-        ListAsync(call, "dead", ("reason", call.Value(Reason)), ["ID", "FAILED", "DELIVERIES", "REASON"], job =>
-            [job.Id, ModelOutput.Time(job.Record!.Timestamp), job.Deliveries, ModelOutput.OneLine(job.Reason ?? "")]
+        ListAsync(
+            call,
+            window => QueueApi.Letters(call.Value(Group), window, call.Value(Reason)),
+            ["ID", "FAILED", "DELIVERIES", "REASON"],
+            job => [job.Id, ModelOutput.Time(job.Record!.Timestamp), job.Deliveries, ModelOutput.OneLine(job.Reason ?? "")]
         );
 
     private static async Task<int> ListAsync(
         Invocation call,
-        string kind,
-        (string, object?) filter,
+        Func<JobWindow, ApiRoute<QueuedJobs>> route,
         string[] titles,
         Func<QueuedJob, object?[]> cells
     )
@@ -76,13 +81,8 @@ internal static class JobCommands
         (List<QueuedJob> jobs, string? cursor, int countMax) = ([], null, call.Value(Count) ?? ShownDefault);
         do
         {
-            string path = ApiClient.Query(
-                $"{PathOf(call)}/{kind}?decode=readable&value_bytes={PreviewBytes}",
-                filter,
-                ("limit", Math.Min(1_000, countMax - jobs.Count)),
-                ("cursor", cursor)
-            );
-            QueuedJobs page = await call.Gateway.GetAsync<QueuedJobs>(path, call.Stop);
+            var window = new JobWindow(new(Decoding.Readable), PreviewBytes, cursor, Math.Min(1_000, countMax - jobs.Count));
+            QueuedJobs page = await call.SendAsync(route(window));
             jobs.AddRange(page.Jobs);
             cursor = page.Next;
         } while (cursor is not null && jobs.Count < countMax);
@@ -98,13 +98,13 @@ internal static class JobCommands
 
     private static Task<int> RunAsync(Invocation call) =>
         (IdsOf(call) is []) == call.Value(Every)
-            ? ChangeAsync(call, "jobs/run", count => $"Ended the delay of {Counted.Of(count, "job")}.")
+            ? ChangeAsync(call, QueueApi.RunJobs, count => $"Ended the delay of {Counted.Of(count, "job")}.")
             : throw new CliException(ExitCodes.Usage, "Give either the ids of the jobs or --all.");
 
     private static Task<int> CancelAsync(Invocation call) =>
         IdsOf(call) is []
             ? throw new CliException(ExitCodes.Usage, "Give the ids of the jobs. 'streamcoord queues purge' removes all.")
-            : ChangeAsync(call, "jobs/purge", count => $"Cancelled {Counted.Of(count, "job")}.");
+            : ChangeAsync(call, QueueApi.PurgeJobs, count => $"Cancelled {Counted.Of(count, "job")}.");
 
     private static async Task<int> PurgeAsync(Invocation call)
     {
@@ -112,9 +112,11 @@ internal static class JobCommands
         {
             throw new CliException(ExitCodes.Usage, "Only dead letters have a reason. Add --dead.");
         }
-        (string route, string noun) = call.Value(Dead) ? ("dead/purge", "dead letter") : ("jobs/purge", "job");
+        string noun = call.Value(Dead) ? "dead letter" : "job";
         return await ConfirmAsync(call, call.Value(Dead), count => $"This removes {Counted.Of(count, noun)} for good.")
-            ? await ChangeAsync(call, route, count => $"Purged {Counted.Of(count, noun)}.")
+            ? await ChangeAsync(call, call.Value(Dead) ? QueueApi.PurgeLetters : QueueApi.PurgeJobs, count =>
+                $"Purged {Counted.Of(count, noun)}."
+            )
             : ExitCodes.Done;
     }
 
@@ -124,7 +126,7 @@ internal static class JobCommands
         {
             return ExitCodes.Done;
         }
-        RedriveResult result = await SendAsync<RedriveResult>(call, "dead/redrive");
+        RedriveResult result = await SendAsync(call, QueueApi.Redrive(call.Value(Group)));
         call.Print(result, result.Describe());
         return Report(call, result.Missing, result.Problems ?? []);
     }
@@ -149,26 +151,21 @@ internal static class JobCommands
 
     private static async Task<long> CountAsync(Invocation call, bool isDead) =>
         isDead
-            ? (
-                await call.Gateway.GetAsync<JobCount>(
-                    ApiClient.Query($"{PathOf(call)}/dead/count", ("reason", call.Value(Reason))),
-                    call.Stop
-                )
-            ).Count
-            : (await call.Gateway.GetAsync<QueueDetail>(PathOf(call), call.Stop)).Queue.Figures?.CountPurgeable()
+            ? (await call.SendAsync(QueueApi.CountLetters(call.Value(Group), call.Value(Reason)))).Count
+            : (await call.SendAsync(QueueApi.Describe(call.Value(Group)))).Queue.Figures?.CountPurgeable()
                 ?? throw new CliException(ExitCodes.Refused, "The jobs cannot be counted, because a partition is unavailable. Try again.");
 
-    private static async Task<int> ChangeAsync(Invocation call, string route, Func<long, string> done)
+    private static async Task<int> ChangeAsync(Invocation call, Func<string, ApiRoute<JobOutcome>> route, Func<long, string> done)
     {
-        JobOutcome outcome = await SendAsync<JobOutcome>(call, route);
+        JobOutcome outcome = await SendAsync(call, route(call.Value(Group)));
         call.Print(outcome, done(outcome.Changed));
         return Report(call, outcome.Refused, outcome.Problems);
     }
 
-    private static async Task<T> SendAsync<T>(Invocation call, string route)
+    private static async Task<T> SendAsync<T>(Invocation call, ApiRoute<T> route)
     {
         using var body = JsonContent.Create(SelectionOf(call), ApiJson.Default.JobSelection);
-        return await call.Gateway.SendAsync<T>(HttpMethod.Post, $"{PathOf(call)}/{route}", body, call.Stop);
+        return await call.SendAsync(route, body);
     }
 
     private static int Report(Invocation call, long refused, IReadOnlyList<string> problems)

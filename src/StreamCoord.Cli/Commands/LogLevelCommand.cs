@@ -24,7 +24,7 @@ internal static class LogLevelCommand
 
     public static async Task<int> RunAsync(Invocation call)
     {
-        string path = $"/v1/brokers/{call.Value(Broker)}/loggers";
+        string broker = $"{call.Value(Broker)}";
         JsonObject levels = [];
         foreach (string logger in call.Value(Reset) ?? [])
         {
@@ -39,11 +39,11 @@ internal static class LogLevelCommand
         }
         if (levels.Count > 0)
         {
-            await call.Gateway.SendAsync(HttpMethod.Patch, path, ApiClient.Json(new JsonObject { ["levels"] = levels }), call.Stop);
+            await call.SendAsync(BrokerApi.SetLogLevels(broker), ApiClient.Json(new JsonObject { ["levels"] = levels }));
         }
         LoggerSummary[] shown =
         [
-            .. (await call.ListAllAsync<LoggerSummary>(path)).Where(each => levels.Count == 0 || levels.ContainsKey(each.Name)),
+            .. (await call.ListAllAsync(BrokerApi.Loggers(broker))).Where(each => levels.Count == 0 || levels.ContainsKey(each.Name)),
         ];
         call.Print(shown, () =>
         {

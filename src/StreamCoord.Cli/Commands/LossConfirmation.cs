@@ -1,8 +1,8 @@
 using System.CommandLine;
 using System.Net;
 using System.Text.Json.Nodes;
+using StreamCoord.Api;
 using StreamCoord.Api.Models;
-using StreamCoord.Cli.Http;
 
 namespace StreamCoord.Cli.Commands;
 
@@ -17,12 +17,12 @@ internal static class LossConfirmation
 
     /// <summary>Without a terminal, it only prints the warning, so that scripts keep working.</summary>
     /// <exception cref="CliException">The user has declined.</exception>
-    public static async Task RequireAsync(Invocation call, string previewPath, JsonObject changes)
+    public static async Task RequireAsync(Invocation call, ApiRoute<RecordLoss> preview, JsonObject changes)
     {
         RecordLoss loss;
         try
         {
-            loss = await call.Gateway.SendAsync<RecordLoss>(HttpMethod.Post, previewPath, GatewayClient.Json(changes), call.Stop);
+            loss = await call.SendAsync(preview, ApiClient.Json(changes));
         }
         catch (CliException refusal) when (refusal.Status is >= HttpStatusCode.BadRequest and < HttpStatusCode.InternalServerError)
         {
@@ -32,7 +32,7 @@ internal static class LossConfirmation
         await (loss.Warning is { } warning ? RequireAsync(call, warning) : Task.CompletedTask);
     }
 
-    /// <inheritdoc cref="RequireAsync(Invocation, string, JsonObject)"/>
+    /// <inheritdoc cref="RequireAsync(Invocation, ApiRoute{RecordLoss}, JsonObject)"/>
     public static async Task RequireAsync(Invocation call, string warning)
     {
         if (!await (call.Terminal with { ReadKey = call.Value(Yes) ? null : call.Terminal.ReadKey }).ConfirmAsync(warning, call.Stop))

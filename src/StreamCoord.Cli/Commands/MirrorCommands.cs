@@ -26,7 +26,7 @@ internal static class MirrorCommands
             [
                 (MirrorOptions.AddTo(new("check", "List what would and would not be copied. Changes nothing.")), CheckAsync),
                 (MirrorOptions.AddTo(new("create", "Start to copy a cluster.") { Name }), async call =>
-                    await SendAsync(call, HttpMethod.Put, PathOf(call), await MirrorOptions.ReadAsync(call, needsSource: true))
+                    await SendAsync(call, MirrorApi.Create(call.Value(Name)), await MirrorOptions.ReadAsync(call, needsSource: true))
                 ),
                 (
                     new Command("status", "Show the lag, and what blocks a move. Exits with 1 if a source is unreachable.")
@@ -40,8 +40,8 @@ internal static class MirrorCommands
                 ),
                 (new Command("pause", "Stop copying. The topics stay read-only.") { Name }, call => AlterAsync(call, new(Paused: true))),
                 (new Command("resume", "End a pause.") { Name }, call => AlterAsync(call, new(Paused: false))),
-                Move("sync", "Wait until the records and offsets that the source has now are here."),
-                Move("promote", "Wait for the source's end, and make the copy writable."),
+                Move("sync", MirrorApi.Sync, "Wait until the records and offsets that the source has now are here."),
+                Move("promote", MirrorApi.Promote, "Wait for the source's end, and make the copy writable."),
                 (
                     new Command("failover", "Make the copy writable without the source. What was not copied is missing.")
                     {
@@ -52,13 +52,16 @@ internal static class MirrorCommands
                     },
                     FailOverAsync
                 ),
-                Move("resync", "Save and truncate what the source lacks, and follow it."),
+                Move("resync", MirrorApi.Resync, "Save and truncate what the source lacks, and follow it."),
                 (new Command("delete", "Delete a promoted mirror. Its data stays.") { Name }, DeleteAsync),
             ]
         );
 
-    private static (Command, CommandLine.CommandAction) Move(string verb, string description) =>
-        (new Command(verb, description) { Name, Topics, Timeout }, call => MoveAsync(call, verb));
+    private static (Command, CommandLine.CommandAction) Move(
+        string verb,
+        Func<string, MirrorScope, ApiRoute<MirrorDetail>> route,
+        string description
+    ) => (new Command(verb, description) { Name, Topics, Timeout }, call => MoveAsync(call, route));
 
     private static async Task<int> FailOverAsync(Invocation call)
     {
@@ -70,29 +73,21 @@ internal static class MirrorCommands
                 $"Mirror '{call.Value(Name)}' will stop copying {what} for good. What is not copied yet will be missing."
             );
         }
-        return await MoveAsync(call, "failover");
+        return await MoveAsync(call, MirrorApi.FailOver);
     }
 
-    private static Task<int> MoveAsync(Invocation call, string verb) =>
-        SendAsync(
-            call,
-            HttpMethod.Post,
-            $"{PathOf(call)}:{verb}?timeout_ms={call.Value(Timeout) ?? 30_000}"
-                + string.Concat((call.Value(Topics) ?? []).Select(topic => $"&topic={ApiClient.Escape(topic)}")),
-            null
-        );
-
-    private static string PathOf(Invocation call) => $"/v1/mirrors/{ApiClient.Escape(call.Value(Name))}";
+    private static Task<int> MoveAsync(Invocation call, Func<string, MirrorScope, ApiRoute<MirrorDetail>> route) =>
+        SendAsync(call, route(call.Value(Name), new(call.Value(Topics) ?? [], call.Value(Timeout) ?? 30_000)), null);
 
     private static JsonContent? BodyOf(MirrorDefinition? definition) =>
         definition is null ? null : JsonContent.Create(definition, ApiJson.Default.MirrorDefinition);
 
     private static Task<int> AlterAsync(Invocation call, MirrorDefinition change) =>
-        SendAsync(call, HttpMethod.Patch, PathOf(call), change);
+        SendAsync(call, MirrorApi.Alter(call.Value(Name)), change);
 
-    private static async Task<int> SendAsync(Invocation call, HttpMethod method, string path, MirrorDefinition? definition)
+    private static async Task<int> SendAsync(Invocation call, ApiRoute<MirrorDetail> route, MirrorDefinition? definition)
     {
-        MirrorDetail mirror = await call.Gateway.SendAsync<MirrorDetail>(method, path, BodyOf(definition), call.Stop);
+        MirrorDetail mirror = await call.SendAsync(route, BodyOf(definition));
         call.Print(mirror, () => MirrorText.Write(call.Out, mirror));
         return ExitCodes.Done;
     }
@@ -100,7 +95,7 @@ internal static class MirrorCommands
     private static async Task<int> CheckAsync(Invocation call)
     {
         MirrorDefinition definition = await MirrorOptions.ReadAsync(call, needsSource: true);
-        var found = await call.Gateway.SendAsync<MirrorCheckResult>(HttpMethod.Post, "/v1/mirrors:check", BodyOf(definition), call.Stop);
+        MirrorCheckResult found = await call.SendAsync(MirrorApi.Check(), BodyOf(definition));
         call.Print(found, () => MirrorText.Write(call.Out, found));
         return found.Problems.Count == 0 ? ExitCodes.Done : ExitCodes.Refused;
     }
@@ -109,11 +104,11 @@ internal static class MirrorCommands
     {
         if (call.Value(OptionalName) is { } name)
         {
-            MirrorDetail one = await call.Gateway.GetAsync<MirrorDetail>($"/v1/mirrors/{ApiClient.Escape(name)}", call.Stop);
+            MirrorDetail one = await call.SendAsync(MirrorApi.Describe(name));
             call.Print(one, () => MirrorText.Write(call.Out, one));
             return ExitCodeOf([one]);
         }
-        IReadOnlyList<MirrorDetail> all = (await call.Gateway.GetAsync<Page<MirrorDetail>>("/v1/mirrors", call.Stop)).Items;
+        IReadOnlyList<MirrorDetail> all = (await call.SendAsync(MirrorApi.List())).Items;
         call.Print(all, () =>
         {
             call.Out.Write(all.Count == 0 ? $"There are no mirrors.{call.Out.NewLine}" : "");
@@ -131,7 +126,7 @@ internal static class MirrorCommands
 
     private static async Task<int> DeleteAsync(Invocation call)
     {
-        MirrorDetail mirror = await call.Gateway.SendAsync<MirrorDetail>(HttpMethod.Delete, PathOf(call), null, call.Stop);
+        MirrorDetail mirror = await call.SendAsync(MirrorApi.Remove(call.Value(Name)));
         call.Print(mirror, $"Deleted mirror '{mirror.Name}'.");
         return ExitCodes.Done;
     }

@@ -60,18 +60,6 @@ internal static class ProduceCommand
     private static readonly Option<string?> Partition = new("--partition", "-p") { Description = "The partition of all records." };
     private static readonly Option<string?> Key = new("--key", "-k") { Description = "The key of all records, without --key-separator." };
 
-    private static readonly (string Name, Option<string?> Option)[] Parameters =
-    [
-        ("key", KeyColumn),
-        ("resume", Resume),
-        ("key_schema", KeySchema),
-        ("value_schema", ValueSchema),
-        ("value_message", Message),
-        ("key_format", FormatOptions.Key),
-        ("value_format", FormatOptions.Value),
-        ("partition", Partition),
-    ];
-
     public static Command Create() =>
         new("produce", "Produce one record per input line and wait until all are durable.")
         {
@@ -124,8 +112,7 @@ internal static class ProduceCommand
         await using Stream input = file?.OpenRead() ?? call.Terminal.OpenInput();
         if (ConditionalProduce.IsRequested(call))
         {
-            Dictionary<string, object?> values = Parameters.ToDictionary(each => each.Name, each => (object?)call.Value(each.Option));
-            return await ConditionalProduce.RunAsync(call, call.Value(Topic), input, lines, values);
+            return await ConditionalProduce.RunAsync(call, call.Value(Topic), input, lines, OptionsOf(call));
         }
         JsonNode reply = await WithProgressAsync(call, file, progress => SendAsync(call, new LineContent(input, lines, progress)));
         call.Print(reply, () =>
@@ -139,13 +126,13 @@ internal static class ProduceCommand
     {
         if (
             !ConditionalProduce.IsRequested(call)
-            && await call.Gateway.FindAsync(await call.ClusterPathAsync(TopicCommands.PathOf(topic)), call.Stop) is null
+            && await call.FindAsync(v3 => v3.Topic(topic)) is null
             && !await call.Terminal.ConfirmAsync($"There is no topic '{topic}', so it will be created.", call.Stop)
         )
         {
             throw new CliException(ExitCodes.Refused, "Nothing was produced.");
         }
-        var subjects = await call.Gateway.FindAsync<Page<SubjectSummary>>(ApiClient.Query("/v1/schemas", ("topic", topic)), call.Stop);
+        Page<SubjectSummary>? subjects = await call.FindAsync(SchemaApi.List(topic));
         if (
             (call.Value(ValueSchema) ?? call.Value(FormatOptions.Value)) is null
             && !call.Value(JsonLines)
@@ -160,25 +147,20 @@ internal static class ProduceCommand
         }
     }
 
+    private static ImportOptions OptionsOf(Invocation call) =>
+        new(
+            Key: new(call.Value(FormatOptions.Key), call.Value(KeySchema)),
+            Value: new(call.Value(FormatOptions.Value), call.Value(ValueSchema), call.Value(Message)),
+            call.Value(Partition),
+            call.Value(KeyColumn),
+            call.Value(Resume)
+        );
+
     private static async Task<JsonNode> SendAsync(Invocation call, LineContent lines)
     {
-        string query = string.Join(
-            '&',
-            from parameter in Parameters
-            let text = call.Value(parameter.Option)
-            where text is not null
-            select $"{parameter.Name}={GatewayClient.Escape(text)}"
-        );
         try
         {
-            return (
-                await call.Gateway.SendAsync(
-                    HttpMethod.Post,
-                    $"/v1/topics/{GatewayClient.Escape(call.Value(Topic))}/records:import?{query}",
-                    lines,
-                    call.Stop
-                )
-            )!;
+            return await call.SendAsync(RecordApi.Import(call.Value(Topic), OptionsOf(call)), lines);
         }
         catch (CliException refusal) when (refusal.Imported is { } imported)
         {

@@ -92,9 +92,8 @@ internal static class PushCommand
         await using CancellationTokenRegistration interrupted = call.Stop.Register(() => abandon.CancelAfter(Grace));
         try
         {
-            return await call.Gateway.SendAsync<TopicPushResult>(
-                HttpMethod.Post,
-                $"/v1/topics/{ApiClient.Escape(call.Value(Topic))}/records:push",
+            return await call.Gateway.SendAsync(
+                RecordApi.Push(call.Value(Topic)),
                 JsonContent.Create(push, ApiJson.Default.TopicPush),
                 abandon.Token
             );
@@ -122,7 +121,7 @@ internal static class PushCommand
         {
             throw CliException.Usage($"Give either {From.Name} or {Mirror.Name}.");
         }
-        MirrorDetail mirror = await call.Gateway.GetAsync<MirrorDetail>($"/v1/mirrors/{ApiClient.Escape(name)}", call.Stop);
+        MirrorDetail mirror = await call.SendAsync(MirrorApi.Describe(name));
         return mirror.Topics.FirstOrDefault(topic => topic.Name == call.Value(Topic)) is { PromotedAt: [_, ..] offsets }
             ? offsets
             : throw new CliException(

@@ -56,22 +56,24 @@ internal static class QueueCommands
                     },
                     TakeAsync
                 ),
-                (new Command("complete", "Finish a job.") { Group, Receipt }, call => AnswerAsync(call, "Completed the job.")),
-                (new Command("retry", "Let a job be delivered again.") { Group, Receipt, Delay, Reason }, call =>
-                    AnswerAsync(call, "Released the job.")
+                (new Command("complete", "Finish a job.") { Group, Receipt }, call =>
+                    AnswerAsync(call, QueueApi.Complete, "Completed the job.")
                 ),
-                (new Command("reject", "Give up on a job.") { Group, Receipt, Reason }, call => AnswerAsync(call, "Rejected the job.")),
-                (new Command("renew", "Extend a job's lock.") { Group, Receipt }, call => AnswerAsync(call, "Renewed the lock.")),
+                (new Command("retry", "Let a job be delivered again.") { Group, Receipt, Delay, Reason }, call =>
+                    AnswerAsync(call, QueueApi.Retry, "Released the job.")
+                ),
+                (new Command("reject", "Give up on a job.") { Group, Receipt, Reason }, call =>
+                    AnswerAsync(call, QueueApi.Reject, "Rejected the job.")
+                ),
+                (new Command("renew", "Extend a job's lock.") { Group, Receipt }, call =>
+                    AnswerAsync(call, QueueApi.Renew, "Renewed the lock.")
+                ),
                 (new Command("workers", "List a group's members.") { Group }, ListWorkersAsync),
                 .. JobCommands.All(),
                 (new Command("reset", "Reset a group without members.") { Group, Topic, To, LossConfirmation.Yes }, ResetAsync),
                 (new Command("delete", "Delete a group without members.") { Group, LossConfirmation.Yes }, DeleteAsync),
             ]
         );
-
-    public static string PathOf(Invocation call) => $"/v1/queues/{ApiClient.Escape(call.Value(Group))}";
-
-    private static string TopicPathOf(Invocation call) => $"{PathOf(call)}/topics/{ApiClient.Escape(call.Value(Topic))}";
 
     public static string Text(BytesPreview? bytes) => ModelOutput.OneLine(bytes?.Readable?.Text ?? "null");
 
@@ -89,14 +91,14 @@ internal static class QueueCommands
             call.Value(Adopt)
         );
         using var body = JsonContent.Create(wanted, ApiJson.Default.QueueCreation);
-        QueueDetail queue = await call.Gateway.SendAsync<QueueDetail>(HttpMethod.Post, "/v1/queues", body, call.Stop);
+        QueueDetail queue = await call.SendAsync(QueueApi.Create(), body);
         call.Print(queue, $"Created queue '{wanted.Name}' on topic '{wanted.Topic}'. Jobs that fail go to '{queue.DeadLetterTopic}'.");
         return ExitCodes.Done;
     }
 
     private static async Task<int> ListWorkersAsync(Invocation call)
     {
-        List<MemberSummary> workers = await call.ListAllAsync<MemberSummary>($"{PathOf(call)}/workers");
+        List<MemberSummary> workers = await call.ListAllAsync(QueueApi.Workers(call.Value(Group)));
         var columns = new Columns(["MEMBER-ID", "CLIENT-ID", "HOST", "PARTITIONS"]);
         workers.ForEach(worker => columns.Add(worker.Id, worker.ClientId, worker.Address, worker.Partitions));
         call.Print(workers, () => columns.WriteTo(call.Out));
@@ -108,7 +110,7 @@ internal static class QueueCommands
     {
         try
         {
-            await call.Gateway.GetAsync($"{PathOf(call)}/workers", call.Stop);
+            await call.SendAsync(QueueApi.Workers(call.Value(Group)));
             return false;
         }
         catch (CliException refusal) when (refusal.Status is not null)
@@ -119,7 +121,7 @@ internal static class QueueCommands
 
     private static async Task<int> ListAsync(Invocation call)
     {
-        List<QueueSummary> queues = await call.ListAllAsync<QueueSummary>("/v1/queues");
+        List<QueueSummary> queues = await call.ListAllAsync(QueueApi.List());
         var columns = new Columns(["GROUP", "TOPICS", "MEMBERS", .. Titles, "DEAD"]);
         queues.ForEach(queue =>
             columns.Add([queue.Name, string.Join(',', queue.Topics), queue.Members, .. Cells(queue.Figures), queue.Dead])
@@ -130,7 +132,7 @@ internal static class QueueCommands
 
     private static async Task<int> DescribeAsync(Invocation call)
     {
-        QueueDetail queue = await call.Gateway.GetAsync<QueueDetail>(PathOf(call), call.Stop);
+        QueueDetail queue = await call.SendAsync(QueueApi.Describe(call.Value(Group)));
         var columns = new Columns(["TOPIC", "PARTITION", "START-OFFSET", .. Titles, "PROBLEM"]);
         foreach (QueuePartition each in queue.Partitions)
         {
@@ -154,26 +156,25 @@ internal static class QueueCommands
         return changes.Configs!.Count > 0
             ? await ChangeAsync(
                 call,
-                HttpMethod.Patch,
-                $"{PathOf(call)}/configs",
+                QueueApi.Configure(call.Value(Group)),
                 "Changed the configuration.",
                 JsonContent.Create(changes, ApiJson.Default.QueueChanges)
             )
-            : await call.ShowAsync<Page<QueueSetting>>($"{PathOf(call)}/configs", all =>
-                all.Items.Select(each => $"{each.Name}={each.Value}")
-            );
+            : await call.ShowAsync(QueueApi.Configs(call.Value(Group)), all => all.Items.Select(each => $"{each.Name}={each.Value}"));
     }
 
     private static async Task<int> TakeAsync(Invocation call)
     {
-        string path = ApiClient.Query(
-            $"{TopicPathOf(call)}/take?decode=readable",
-            ("limit", call.Value(Count)),
-            ("wait_ms", call.Value(Wait) ?? 0)
+        ApiRoute<TakenJobs> route = QueueApi.Take(
+            call.Value(Group),
+            call.Value(Topic),
+            Decoding.Readable,
+            call.Value(Count),
+            call.Value(Wait) ?? 0
         );
         IReadOnlyList<string>? topics = (await TryDescribeAsync(call))?.Topics;
         bool isNew = topics is null && await IsMissingAsync(call);
-        TakenJobs taken = await call.Gateway.SendAsync<TakenJobs>(HttpMethod.Post, path, null, call.Stop);
+        TakenJobs taken = await call.SendAsync(route);
         if (isNew)
         {
             await call.Terminal.Error.WriteLineAsync(
@@ -193,16 +194,10 @@ internal static class QueueCommands
         return ExitCodes.Done;
     }
 
-    private static Task<int> AnswerAsync(Invocation call, string done)
+    private static Task<int> AnswerAsync(Invocation call, Func<string, ApiRoute> route, string done)
     {
         var answer = new JobAnswer(call.Value(Receipt), call.Value(Delay), call.Value(Reason));
-        return ChangeAsync(
-            call,
-            HttpMethod.Post,
-            $"{PathOf(call)}/{call.Arguments.CommandResult.Command.Name}",
-            done,
-            JsonContent.Create(answer, ApiJson.Default.JobAnswer)
-        );
+        return ChangeAsync(call, route(call.Value(Group)), done, JsonContent.Create(answer, ApiJson.Default.JobAnswer));
     }
 
     private static async Task<int> ResetAsync(Invocation call)
@@ -215,7 +210,7 @@ internal static class QueueCommands
                 $"The group has {Counted.Of(depth, "unfinished job")}. It will skip those before the new start."
             );
         }
-        return await ChangeAsync(call, HttpMethod.Post, $"{TopicPathOf(call)}/reset?to={to}", "Reset the group.");
+        return await ChangeAsync(call, QueueApi.Reset(call.Value(Group), call.Value(Topic), to), "Reset the group.");
     }
 
     private static async Task<int> DeleteAsync(Invocation call)
@@ -227,7 +222,7 @@ internal static class QueueCommands
                 $"This forgets {Counted.Of(depth, "unfinished job")} and {Counted.Of(queue.Dead ?? 0, "dead letter")}."
             );
         }
-        return await ChangeAsync(call, HttpMethod.Delete, PathOf(call), "Deleted the group.");
+        return await ChangeAsync(call, QueueApi.Remove(call.Value(Group)), "Deleted the group.");
     }
 
     // The summary is used only for a warning. If the request is refused, the command continues without the warning.
@@ -235,7 +230,7 @@ internal static class QueueCommands
     {
         try
         {
-            return (await call.Gateway.GetAsync<QueueDetail>(PathOf(call), call.Stop)).Queue;
+            return (await call.SendAsync(QueueApi.Describe(call.Value(Group)))).Queue;
         }
         catch (CliException refusal) when (refusal.ExitCode == ExitCodes.Refused)
         {
@@ -243,9 +238,9 @@ internal static class QueueCommands
         }
     }
 
-    private static async Task<int> ChangeAsync(Invocation call, HttpMethod method, string path, string done, HttpContent? body = null)
+    private static async Task<int> ChangeAsync(Invocation call, ApiRoute route, string done, HttpContent? body = null)
     {
-        await call.Gateway.SendAsync(method, path, body, call.Stop);
+        await call.SendAsync(route, body);
         call.Print(new { Group = call.Value(Group) }, done);
         return ExitCodes.Done;
     }

@@ -1,3 +1,4 @@
+using StreamCoord.Api;
 using StreamCoord.Api.Models;
 
 namespace StreamCoord.Cli.Commands;
@@ -11,7 +12,7 @@ internal sealed record QuorumView(QuorumSummary Summary)
 
     /// <summary>Returns null for a standalone silo or a cluster on PostgreSQL.</summary>
     public static async Task<QuorumView?> FindAsync(Invocation call) =>
-        await call.Gateway.FindAsync<QuorumSummary>("/v1/quorum", call.Stop) is { } summary ? new QuorumView(summary) : null;
+        await call.FindAsync(ClusterApi.Quorum()) is { } summary ? new QuorumView(summary) : null;
 
     public bool HasMember(int node) => Summary.Members.Any(member => member.BrokerId == node);
 

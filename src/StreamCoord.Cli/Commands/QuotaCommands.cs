@@ -33,7 +33,7 @@ internal static class QuotaCommands
 
     private static async Task<int> ListAsync(Invocation call)
     {
-        List<Quota> quotas = await call.ListAllAsync<Quota>("/v1/quotas");
+        List<Quota> quotas = await call.ListAllAsync(AccessApi.Quotas());
         var columns = new Columns("USER", "CLIENT-ID", "IP", "LIMITS");
         foreach (Quota quota in quotas)
         {
@@ -55,7 +55,7 @@ internal static class QuotaCommands
                 : throw CliException.Usage($"The limit '{text}' of {name} is not a number.");
         }
         var quota = new Quota(NameOf(Principal), NameOf(ClientId), NameOf(Address), limits);
-        await call.Gateway.SendAsync(HttpMethod.Patch, "/v1/quotas", JsonContent.Create(quota, ApiJson.Default.Quota), call.Stop);
+        await call.SendAsync(AccessApi.SetQuota(), JsonContent.Create(quota, ApiJson.Default.Quota));
         call.Print(quota, "Changed the quota.");
         return ExitCodes.Done;
 

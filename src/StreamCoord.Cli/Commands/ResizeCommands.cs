@@ -35,7 +35,7 @@ internal static class ResizeCommands
 
     private static async Task<int> AddAsync(Invocation call)
     {
-        QuorumView quorum = await ChangeVoteAsync(call, HttpMethod.Put, call.Value(Node));
+        QuorumView quorum = await ChangeVoteAsync(call, ClusterApi.AddVoter(call.Value(Node)));
         call.Print(quorum.Summary, quorum.ToString());
         return ExitCodes.Done;
     }
@@ -58,7 +58,7 @@ internal static class ResizeCommands
         }
         if ((await QuorumView.FindAsync(call))?.HasVoter(node) == true)
         {
-            await ChangeVoteAsync(call, HttpMethod.Put, successor);
+            await ChangeVoteAsync(call, ClusterApi.AddVoter(successor));
         }
         return await RemoveAsync(call);
     }
@@ -71,7 +71,7 @@ internal static class ResizeCommands
         {
             throw new CliException(ExitCodes.Refused, $"Node {node} is not a member. {quorum} If it has replicas, use 'cluster drain'.");
         }
-        foreach (BrokerSummary other in (await call.Gateway.GetAsync<Page<BrokerSummary>>("/v1/brokers", call.Stop)).Items)
+        foreach (BrokerSummary other in (await call.SendAsync(BrokerApi.List())).Items)
         {
             if (!other.IsAlive && other.Id != node)
             {
@@ -85,7 +85,7 @@ internal static class ResizeCommands
         {
             isRunning = await IsRunningAsync(call, node);
             await DrainAsync(call, node);
-            quorum = quorum is null ? null : await ChangeVoteAsync(call, HttpMethod.Delete, node);
+            quorum = quorum is null ? null : await ChangeVoteAsync(call, ClusterApi.RemoveVoter(node));
             if (isRunning || quorum?.HasMember(node) != true)
             {
                 break;
@@ -108,10 +108,9 @@ internal static class ResizeCommands
 
     private static async Task DrainAsync(Invocation call, int node)
     {
-        string path = $"/v1/brokers/{node}/drain";
         try
         {
-            await ReassignAsync<DrainProgress>(call, path, progress => progress.PartitionsLeft);
+            await ReassignAsync(call, BrokerApi.Drain(node), progress => progress.PartitionsLeft);
         }
         catch (CliException refusal)
             when (refusal.Message.StartsWith(ErrorCode.InvalidReplicationFactor.WireName(), StringComparison.Ordinal)
@@ -129,30 +128,27 @@ internal static class ResizeCommands
             {
                 throw new CliException(ExitCodes.Refused, "Nothing was changed.");
             }
-            await ReassignAsync<DrainProgress>(call, $"{path}?lower_replication=true", progress => progress.PartitionsLeft);
+            await ReassignAsync(call, BrokerApi.Drain(node, lowerReplication: true), progress => progress.PartitionsLeft);
         }
     }
 
     // The settings come last, because the problem that names this command is listed until they are made.
     private static async Task<int> GrowAsync(Invocation call)
     {
-        const string RulePath = $"/broker-configs/{TopicConfigs.CommitRule}";
         await RaiseFactorAsync(call, GrownFactor);
-        string? rule = (await call.Gateway.FindAsync<KafkaConfig>(await call.ClusterPathAsync(RulePath), call.Stop))?.Value;
+        string? rule = (await call.FindAsync(v3 => v3.BrokerDefaults().Describe(TopicConfigs.CommitRule)))?.Value;
         if (rule is null)
         {
             rule = CommitRules.Majority;
-            await call.SendClusterAsync(HttpMethod.Put, RulePath, new JsonObject { ["value"] = rule });
+            await call.SendAsync(
+                v3 => v3.BrokerDefaults().Set(TopicConfigs.CommitRule),
+                ApiClient.Json(new JsonObject { ["value"] = rule })
+            );
         }
-        BalanceSummary balance = await call.Gateway.GetAsync<BalanceSummary>("/v1/balance", call.Stop);
+        BalanceSummary balance = await call.SendAsync(BalanceApi.Status());
         if (balance.Mode == "off")
         {
-            balance = await call.Gateway.SendAsync<BalanceSummary>(
-                HttpMethod.Post,
-                "/v1/balance:configure?mode=continuous",
-                null,
-                call.Stop
-            );
+            balance = await call.SendAsync(BalanceApi.Configure(mode: "continuous"));
         }
         call.Print(
             new
@@ -167,7 +163,7 @@ internal static class ResizeCommands
     }
 
     private static Task RaiseFactorAsync(Invocation call, short factor) =>
-        ReassignAsync<ReplicationProgress>(call, $"/v1/topics:replicate?factor={factor}", progress => progress.PartitionsLeft);
+        ReassignAsync(call, TopicApi.Replicate(factor), progress => progress.PartitionsLeft);
 
     private static async Task<int> ReplicateAsync(Invocation call)
     {
@@ -177,10 +173,10 @@ internal static class ResizeCommands
         return ExitCodes.Done;
     }
 
-    private static async Task ReassignAsync<T>(Invocation call, string path, Func<T, int> partitionsLeft)
+    private static async Task ReassignAsync<T>(Invocation call, ApiRoute<T> route, Func<T, int> partitionsLeft)
     {
         int printed = 0;
-        while (partitionsLeft(await call.Gateway.SendAsync<T>(HttpMethod.Post, path, null, call.Stop)) is > 0 and var left)
+        while (partitionsLeft(await call.SendAsync(route)) is > 0 and var left)
         {
             if (left != printed)
             {
@@ -192,8 +188,8 @@ internal static class ResizeCommands
     }
 
     private static async Task<bool> IsRunningAsync(Invocation call, int node) =>
-        (await call.ListClusterAsync<KafkaBroker>("/brokers")).Any(broker => broker.BrokerId == node);
+        (await call.ListAsync(v3 => v3.Brokers())).Any(broker => broker.BrokerId == node);
 
-    private static async Task<QuorumView> ChangeVoteAsync(Invocation call, HttpMethod method, int node) =>
-        new(await call.Gateway.SendAsync<QuorumSummary>(method, $"/v1/quorum/voters/{node}", null, call.Stop));
+    private static async Task<QuorumView> ChangeVoteAsync(Invocation call, ApiRoute<QuorumSummary> route) =>
+        new(await call.SendAsync(route));
 }

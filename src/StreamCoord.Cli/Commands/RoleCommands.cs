@@ -18,16 +18,16 @@ internal static class RoleCommands
             "Sets of permissions. An ACL names one as Role:NAME.",
             [
                 (new Command("list", "List the roles, and the users who are assigned them."), ListAsync),
-                (new Command("assign", "Give a user a role.") { Role, User }, call => AlterAsync(call, HttpMethod.Put, "has")),
+                (new Command("assign", "Give a user a role.") { Role, User }, call => AlterAsync(call, isAssigned: true, "has")),
                 (new Command("revoke", "Take a role from a user.") { Role, User }, call =>
-                    AlterAsync(call, HttpMethod.Delete, "is no longer assigned")
+                    AlterAsync(call, isAssigned: false, "is no longer assigned")
                 ),
             ]
         );
 
     private static async Task<int> ListAsync(Invocation call)
     {
-        IReadOnlyList<RoleSummary> roles = (await call.Gateway.GetAsync<Page<RoleSummary>>("/v1/roles", call.Stop)).Items;
+        IReadOnlyList<RoleSummary> roles = (await call.SendAsync(AccessApi.Roles())).Items;
         call.Print(roles, () =>
         {
             var columns = new Columns("ROLE", "ACLS", "USERS", "ALLOWS");
@@ -40,16 +40,16 @@ internal static class RoleCommands
         return ExitCodes.Done;
     }
 
-    private static async Task<int> AlterAsync(Invocation call, HttpMethod method, string result)
+    private static async Task<int> AlterAsync(Invocation call, bool isAssigned, string result)
     {
         (string role, string user) = (Without("Role:", call.Value(Role)), Without("User:", call.Value(User)));
-        await call.Gateway.SendAsync(method, $"/v1/roles/{ApiClient.Escape(role)}/users/{ApiClient.Escape(user)}", null, call.Stop);
+        await call.SendAsync(isAssigned ? AccessApi.AssignRole(role, user) : AccessApi.RevokeRole(role, user));
         call.Print(
             new JsonObject
             {
                 ["role"] = role,
                 ["user"] = user,
-                ["assigned"] = method == HttpMethod.Put,
+                ["assigned"] = isAssigned,
             },
             $"User {user} {result} the role {role}."
         );

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using StreamCoord.Api;
 using StreamCoord.Api.Models;
 
 namespace StreamCoord.Cli.Commands;
@@ -21,10 +22,7 @@ internal static class SafeToStopCommand
     {
         string? printed = null;
         StopSafety safety;
-        while (
-            (safety = await call.Gateway.GetAsync<StopSafety>($"/v1/brokers/{broker}/safe-to-stop", call.Stop)) is { IsSafe: false }
-            && call.Value(Wait)
-        )
+        while ((safety = await call.SendAsync(BrokerApi.SafeToStop($"{broker}"))) is { IsSafe: false } && call.Value(Wait))
         {
             if (printed != (printed = string.Join(' ', safety.Obstacles)))
             {

@@ -18,8 +18,8 @@ internal static class ScaleCommand
     public static async Task<int> RunAsync(Invocation call)
     {
         int count = call.Value(Count);
-        BalanceSummary status = await call.Gateway.GetAsync<BalanceSummary>("/v1/balance", call.Stop);
-        IReadOnlyList<BrokerSummary> brokers = (await call.Gateway.GetAsync<Page<BrokerSummary>>("/v1/brokers", call.Stop)).Items;
+        BalanceSummary status = await call.SendAsync(BalanceApi.Status());
+        IReadOnlyList<BrokerSummary> brokers = (await call.SendAsync(BrokerApi.List())).Items;
         int[] leaving = [.. brokers.Where(broker => broker.Id >= count).Select(broker => broker.Id)];
         int[] staying = [.. brokers.Where(broker => broker.Id < count && broker.IsAlive).Select(broker => broker.Id)];
         if (leaving.Length > 0)
@@ -27,7 +27,7 @@ internal static class ScaleCommand
             Require(status is { Mode: not "off", IsPaused: false }, "The balancer is off or paused, so silos cannot leave. Turn it on.");
             int hosts = staying.Except(status.Drained).Except(status.Maintenance).Count();
             Require(hosts >= 3, $"Fewer than three silos with ids below {count} are in service. Start them, or keep more silos.");
-            KafkaTopic? wide = Array.Find(await call.ListClusterAsync<KafkaTopic>("/topics"), topic =>
+            KafkaTopic? wide = Array.Find(await call.ListAsync(v3 => v3.Topics()), topic =>
                 !topic.IsInternal && topic.ReplicationFactor > hosts
             );
             Require(wide is null, $"Topic '{wide?.TopicName}' has more replicas than there would be silos. Reassign it first.");
@@ -37,7 +37,7 @@ internal static class ScaleCommand
         // These have left recently, and are about to return.
         foreach (int broker in status.Drained.Where(broker => broker < count).Except(staying))
         {
-            await call.Gateway.SendAsync(HttpMethod.Delete, $"/v1/brokers/{broker}/maintenance", null, call.Stop);
+            await call.SendAsync(BalanceApi.EndMaintenance(broker));
         }
         call.Print(new { leaving }, leaving is [] ? "No silo has to leave." : $"These silos can be stopped: {string.Join(", ", leaving)}.");
         return ExitCodes.Done;
@@ -65,8 +65,7 @@ internal static class ScaleCommand
         int left = 0;
         foreach (int broker in leaving)
         {
-            string path = $"/v1/brokers/{broker}/drain";
-            left += (await call.Gateway.SendAsync<DrainProgress>(HttpMethod.Post, path, null, call.Stop)).PartitionsLeft;
+            left += (await call.SendAsync(BrokerApi.Drain(broker))).PartitionsLeft;
         }
         return left;
     }
@@ -74,8 +73,8 @@ internal static class ScaleCommand
     // Otherwise the next request would overrule an operator who has decided to keep a silo.
     private static async Task RequireDrainedAsync(Invocation call, int[] leaving)
     {
-        BalanceSummary status = await call.Gateway.GetAsync<BalanceSummary>("/v1/balance", call.Stop);
-        Page<BrokerSummary> brokers = await call.Gateway.GetAsync<Page<BrokerSummary>>("/v1/brokers", call.Stop);
+        BalanceSummary status = await call.SendAsync(BalanceApi.Status());
+        Page<BrokerSummary> brokers = await call.SendAsync(BrokerApi.List());
         int[] ended =
         [
             .. brokers.Items.Where(broker => broker.IsAlive).Select(broker => broker.Id).Intersect(leaving).Except(status.Drained),
@@ -89,7 +88,7 @@ internal static class ScaleCommand
     // A drain leaves the tree to the balancer. If two of its replicas stopped together, it would take no writes.
     private static async Task<string?> FindTreeWaitAsync(Invocation call)
     {
-        BalanceWork plan = await call.Gateway.GetAsync<BalanceWork>("/v1/balance/plan", call.Stop);
+        BalanceWork plan = await call.SendAsync(BalanceApi.Plan());
         return plan.Moves.Any(move => move.Topic == IZNodeTreeGrain.TreeName) ? "Waiting for the znode tree to move." : plan.Waiting;
     }
 
@@ -104,11 +103,11 @@ internal static class ScaleCommand
                 member is { IsVoter: false, IsAlive: true } && member.BrokerId < count
             );
             // With an even number, the successor has already been added.
-            (HttpMethod method, int node) =
+            ApiRoute change =
                 successor is not null && members.Count(member => member.IsVoter) % 2 == 1
-                    ? (HttpMethod.Put, successor.BrokerId)
-                    : (HttpMethod.Delete, leaving.BrokerId);
-            await call.Gateway.SendAsync(method, $"/v1/quorum/voters/{node}", null, call.Stop);
+                    ? ClusterApi.AddVoter(successor.BrokerId)
+                    : ClusterApi.RemoveVoter(leaving.BrokerId);
+            await call.SendAsync(change);
         }
     }
 

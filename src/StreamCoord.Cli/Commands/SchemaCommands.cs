@@ -60,11 +60,10 @@ internal static class SchemaCommands
 
     private static SchemaSubject SubjectOf(Invocation call) => new(call.Gateway, call.Value(Name), call.Stop);
 
-    private static Task<SchemaDetail> GetAsync(Invocation call, int? version) =>
-        call.Gateway.GetAsync<SchemaDetail>(SubjectOf(call).PathOf(version), call.Stop);
+    private static Task<SchemaDetail> GetAsync(Invocation call, int? version) => call.SendAsync(SubjectOf(call).Describe(version));
 
     private static Task<int> ShowAsync(Invocation call, Func<SchemaDetail, IEnumerable<string>> lines) =>
-        call.ShowAsync(SubjectOf(call).PathOf(call.Value(Version)), lines);
+        call.ShowAsync(SubjectOf(call).Describe(call.Value(Version)), lines);
 
     private static IEnumerable<string> Lines(SchemaDetail detail) =>
         [
@@ -78,9 +77,7 @@ internal static class SchemaCommands
 
     private static async Task<int> ListAsync(Invocation call)
     {
-        List<SubjectSummary> subjects = await call.ListAllAsync<SubjectSummary>(
-            ApiClient.Query("/v1/schemas", ("topic", call.Value(Topic)))
-        );
+        List<SubjectSummary> subjects = await call.ListAllAsync(SchemaApi.List(call.Value(Topic)));
         var columns = new Columns("SUBJECT", "TYPE", "VERSION", "ID", "COMPATIBILITY", "TOPIC");
         foreach (SubjectSummary each in subjects)
         {

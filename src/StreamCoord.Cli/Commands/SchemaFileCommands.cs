@@ -63,7 +63,7 @@ internal static class SchemaFileCommands
             "AVRO" or ".AVSC" => "AVRO",
             "PROTOBUF" or ".PROTO" => "PROTOBUF",
             "JSON" => "JSON",
-            _ => (await call.Gateway.FindAsync<SchemaDetail>(subject.PathOf(), call.Stop))?.Subject.Type
+            _ => (await call.FindAsync(subject.Describe()))?.Subject.Type
                 ?? throw CliException.Usage("The subject is new, so it needs --type avro, protobuf or json."),
         };
 

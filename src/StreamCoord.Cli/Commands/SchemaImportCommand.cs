@@ -36,7 +36,7 @@ internal static class SchemaImportCommand
         var import = new RegistryImport(call.Gateway, source, present, call.Stop);
         int imported = await import.RunAsync();
         int kept = source.Versions.Count - imported - import.RefusedCount;
-        string? mode = (string?)(await call.Gateway.GetAsync("mode", call.Stop))["mode"];
+        string? mode = (string?)(await call.SendAsync(RegistryApi.Relative.Mode("")))["mode"];
         call.Print(
             new JsonObject
             {

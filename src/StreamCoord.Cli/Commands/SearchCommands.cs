@@ -26,21 +26,24 @@ internal static class SearchCommands
     };
     private static readonly Option<bool> Newest = new("--newest") { Description = "Search one topic from its newest record." };
 
-    // By the name of their query parameter.
-    private static readonly Dictionary<string, Option<string?>> Conditions = new()
+    private static readonly Option<string?> Text = new("--text")
     {
-        ["text"] = new("--text") { Description = "Text in the key, the value or a header value, ignoring case." },
-        ["key"] = new("--key") { Description = "The exact key." },
-        ["header"] = new("--header") { Description = "A header's name, or name=value." },
-        ["json"] = new("--json-path", "--where") { Description = "A condition on fields, such as '$.id == 7 and not $.paid == true'." },
-        ["from"] = new("--from") { Description = "The earliest time: milliseconds since 1970, or such as 1h or 2026-01-31T12:00:00Z." },
-        ["to"] = new("--to") { Description = "Only records before this time." },
-        ["partition"] = new("--partition", "-p") { Description = "One partition only." },
-        ["from_offset"] = new("--from-offset") { Description = "The first offset." },
-        ["to_offset"] = new("--to-offset") { Description = "Only records before this offset." },
-        ["key_format"] = FormatOptions.Key,
-        ["value_format"] = FormatOptions.Value,
+        Description = "Text in the key, the value or a header value, ignoring case.",
     };
+    private static readonly Option<string?> Key = new("--key") { Description = "The exact key." };
+    private static readonly Option<string?> Header = new("--header") { Description = "A header's name, or name=value." };
+    private static readonly Option<string?> Where = new("--json-path", "--where")
+    {
+        Description = "A condition on fields, such as '$.id == 7 and not $.paid == true'.",
+    };
+    private static readonly Option<string?> From = new("--from")
+    {
+        Description = "The earliest time: milliseconds since 1970, or such as 1h or 2026-01-31T12:00:00Z.",
+    };
+    private static readonly Option<string?> To = new("--to") { Description = "Only records before this time." };
+    private static readonly Option<string?> Partition = new("--partition", "-p") { Description = "One partition only." };
+    private static readonly Option<string?> FromOffset = new("--from-offset") { Description = "The first offset." };
+    private static readonly Option<string?> ToOffset = new("--to-offset") { Description = "Only records before this offset." };
 
     public static (Command, CommandLine.CommandAction) Search() =>
         (
@@ -69,35 +72,39 @@ internal static class SearchCommands
 
     private static Command WithConditions(Command command)
     {
-        foreach (Option<string?> option in Conditions.Values)
+        Option[] conditions = [Text, Key, Header, Where, From, To, Partition, FromOffset, ToOffset, FormatOptions.Key, FormatOptions.Value];
+        foreach (Option option in conditions)
         {
             command.Add(option);
         }
         return command;
     }
 
-    // An empty value is sent too: --key '' must not select every record.
-    private static string PathOf(Invocation call, string verb, string[] topics, params (string, object?)[] parameters) =>
-        ApiClient.Query($"/v1/records:{verb}", parameters)
-        + string.Concat(topics.Select(topic => $"&topic={ApiClient.Escape(topic)}"))
-        + string.Concat(
-            from condition in Conditions
-            let text = call.Value(condition.Value)
-            where text is not null
-            select $"&{condition.Key}={ApiClient.Escape(condition.Key is "from" or "to" ? call.TimeOf(text) : text)}"
+    private static RecordSelection SelectionOf(Invocation call, params string[] topics) =>
+        new(
+            topics,
+            call.Value(Text),
+            call.Value(Key),
+            call.Value(Header),
+            call.Value(Where),
+            call.Value(From) is { } start ? call.TimeOf(start) : null,
+            call.Value(To) is { } end ? call.TimeOf(end) : null,
+            call.Value(Partition),
+            call.Value(FromOffset),
+            call.Value(ToOffset),
+            call.Value(FormatOptions.Key),
+            call.Value(FormatOptions.Value)
         );
 
     private static async Task<int> SearchAsync(Invocation call)
     {
-        string path = PathOf(
-            call,
-            "search",
-            call.Value(Topics),
-            ("limit", call.Value(MaxMessages) ?? int.MaxValue),
-            ("order", call.Value(Newest) ? "newest" : null),
-            ("decode", !call.IsJson || FormatOptions.IsReadable(call) ? "readable" : null)
+        ApiRoute route = RecordApi.Search(
+            SelectionOf(call, call.Value(Topics)),
+            limit: call.Value(MaxMessages) ?? int.MaxValue,
+            order: call.Value(Newest) ? "newest" : null,
+            decode: !call.IsJson || FormatOptions.IsReadable(call) ? Decoding.Readable : null
         );
-        using var request = new HttpRequestMessage(HttpMethod.Get, path);
+        using HttpRequestMessage request = route.ToRequest();
         (long found, SearchProgress? progress) = (0, null);
         await foreach (SseItem<string> item in call.Gateway.StreamAsync(request, call.Stop))
         {
@@ -141,14 +148,12 @@ internal static class SearchCommands
 
     private static async Task<int> ExportAsync(Invocation call)
     {
-        string path = PathOf(
-            call,
-            "export",
-            [call.Value(Source)],
-            ("format", call.Value(Format) ?? "ndjson"),
-            ("decode", FormatOptions.IsReadable(call) ? "readable" : null)
+        ApiRoute route = RecordApi.Export(
+            SelectionOf(call, call.Value(Source)),
+            call.Value(Format) ?? "ndjson",
+            FormatOptions.IsReadable(call) ? Decoding.Readable : null
         );
-        using HttpResponseMessage response = await call.Gateway.OpenAsync(HttpMethod.Get, path, call.Stop);
+        using HttpResponseMessage response = await call.Gateway.OpenAsync(route, call.Stop);
         await using Stream body = await response.Content.ReadAsStreamAsync(call.Stop);
         await body.CopyToAsync(call.Terminal.Bytes, call.Stop);
         return ExitCodes.Done;
@@ -156,8 +161,7 @@ internal static class SearchCommands
 
     private static async Task<int> CopyAsync(Invocation call)
     {
-        string path = PathOf(call, "copy", [call.Value(Source)], ("target", call.Value(Target)));
-        CopyResult result = await call.Gateway.SendAsync<CopyResult>(HttpMethod.Post, path, null, call.Stop);
+        CopyResult result = await call.SendAsync(RecordApi.Copy(SelectionOf(call, call.Value(Source)), call.Value(Target)));
         call.Print(result, $"Records copied to '{call.Value(Target)}': {result.Copied}.");
         Warn(call, result.Warnings);
         return ExitCodes.Done;

@@ -23,14 +23,14 @@ internal static class SessionCommands
     private static async Task<int> ExpireAsync(Invocation call)
     {
         string id = call.Value(Id);
-        await call.Gateway.SendAsync(HttpMethod.Post, $"/v1/sessions/{ApiClient.Escape(id)}/expire", null, call.Stop);
+        await call.SendAsync(SessionApi.Expire(id));
         call.Print(new JsonObject { ["expired"] = id }, $"Expired session {id}.");
         return ExitCodes.Done;
     }
 
     private static async Task<int> ListAsync(Invocation call)
     {
-        JsonNode dump = await call.Gateway.GetAsync("/commands/dump", call.Stop);
+        JsonNode dump = await call.SendAsync(ZNodeApi.Command("dump"));
         JsonNode sessions = dump["session_id_to_ephemeral_paths"]!;
         call.Print(sessions.DeepClone(), () =>
         {

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Silo.Data;
 
@@ -19,7 +20,7 @@ internal static class StorageCommands
             [
                 (new Command("take-over", "Make this cluster the owner. Stop the other cluster first."), TakeOverAsync),
                 (new Command("branch-off", "Leave them to the other cluster, and continue in new ones."), call =>
-                    SendAsync(call, "branch-off")
+                    SendAsync(call, TierApi.BranchOff())
                 ),
                 (
                     new Command("print", "Print a file's records as JSON lines, which 'produce --json' reads. Needs no silo.") { File },
@@ -52,12 +53,12 @@ internal static class StorageCommands
                 + "That begins at once, with the topics and records that were deleted here.",
             call.Stop
         )
-            ? await SendAsync(call, "take-over")
+            ? await SendAsync(call, TierApi.TakeOver())
             : ExitCodes.Refused;
 
-    private static async Task<int> SendAsync(Invocation call, string action)
+    private static async Task<int> SendAsync(Invocation call, ApiRoute<OwnershipChange> route)
     {
-        OwnershipChange done = await call.Gateway.SendAsync<OwnershipChange>(HttpMethod.Post, $"/v1/storage:{action}", null, call.Stop);
+        OwnershipChange done = await call.SendAsync(route);
         call.Print(done, string.Join(call.Out.NewLine, done.Changes.DefaultIfEmpty("No other cluster has a claim. Nothing was changed.")));
         return ExitCodes.Done;
     }

@@ -1,5 +1,5 @@
+using StreamCoord.Api;
 using StreamCoord.Api.Models;
-using StreamCoord.Cli.Http;
 using StreamCoord.Cli.Output;
 
 namespace StreamCoord.Cli.Commands;
@@ -9,9 +9,8 @@ internal static class StreamsTasks
 {
     public static async Task DescribeAsync(Invocation call, string group)
     {
-        string path = $"/v1/groups/{GatewayClient.Escape(group)}";
-        TopologySummary topology = await call.Gateway.GetAsync<TopologySummary>($"{path}/topology", call.Stop);
-        List<TaskSummary> tasks = await call.ListAllAsync<TaskSummary>($"{path}/tasks");
+        TopologySummary topology = await call.SendAsync(GroupApi.Topology(group));
+        List<TaskSummary> tasks = await call.ListAllAsync(GroupApi.Tasks(group));
         var result = new
         {
             group,

@@ -40,20 +40,16 @@ internal static class TableCommands
             ]
         );
 
-    private static string PathOf(Invocation call) => PathOf(call.Value(Topic));
-
-    private static string PathOf(string topic) => $"/v1/topics/{ApiClient.Escape(topic)}/table";
-
     private static async Task<int> ListAsync(Invocation call)
     {
-        IReadOnlyList<TableSummary> all = (await call.Gateway.GetAsync<Page<TableSummary>>("/v1/tables", call.Stop)).Items;
+        IReadOnlyList<TableSummary> all = (await call.SendAsync(TableApi.List())).Items;
         call.Print(all, () => Print(call, all));
         return ExitCodes.Done;
     }
 
     private static async Task<int> DescribeAsync(Invocation call)
     {
-        TableDetail detail = await call.Gateway.GetAsync<TableDetail>(PathOf(call), call.Stop);
+        TableDetail detail = await call.SendAsync(TableApi.Describe(call.Value(Topic)));
         call.Print(detail, () =>
         {
             Print(call, [detail.Table]);
@@ -71,7 +67,7 @@ internal static class TableCommands
 
     private static async Task<int> AttachAsync(Invocation call)
     {
-        TableDetail detail = await call.Gateway.GetAsync<TableDetail>(PathOf(call), call.Stop);
+        TableDetail detail = await call.SendAsync(TableApi.Describe(call.Value(Topic)));
         IReadOnlyList<(string Engine, string Lines)> readers = TableReaders.For(call.Gateway.Address, detail.Table.Topic);
         call.Print(
             new JsonObject(readers.Select(each => KeyValuePair.Create(each.Engine, (JsonNode?)each.Lines))),
@@ -84,11 +80,11 @@ internal static class TableCommands
     {
         IEnumerable<string> topics = call.Value(AnyTopic) is { } one
             ? [one]
-            : (await call.Gateway.GetAsync<Page<TableSummary>>("/v1/tables", call.Stop)).Items.Select(table => table.Topic);
+            : (await call.SendAsync(TableApi.List())).Items.Select(table => table.Topic);
         List<TableVerification> all = [];
         foreach (string topic in topics)
         {
-            all.Add(await call.Gateway.SendAsync<TableVerification>(HttpMethod.Post, $"{PathOf(topic)}:verify", null, call.Stop));
+            all.Add(await call.SendAsync(TableApi.Verify(topic)));
         }
         string[] problems = [.. all.SelectMany(each => each.Problems.Select(problem => $"{each.Topic}: {problem}"))];
         string intact = $"Intact: {Counted.Of(all.Sum(each => each.Files), "file")}, {Amounts.Size(all.Sum(each => each.SizeBytes))}.";
@@ -101,12 +97,12 @@ internal static class TableCommands
 
     private static async Task<int> DeleteAsync(Invocation call)
     {
-        TableSummary table = (await call.Gateway.GetAsync<TableDetail>(PathOf(call), call.Stop)).Table;
+        TableSummary table = (await call.SendAsync(TableApi.Describe(call.Value(Topic)))).Table;
         await LossConfirmation.RequireAsync(
             call,
             $"This deletes {Counted.Of(table.Rows, "row")}. Those whose records the topic no longer has are lost."
         );
-        await call.Gateway.SendAsync(HttpMethod.Delete, PathOf(call), null, call.Stop);
+        await call.SendAsync(TableApi.Remove(call.Value(Topic)));
         call.Print(
             table,
             $"Deleted the table of '{table.Topic}'.{(table.Mode == "off" ? "" : " It is being built again from the topic.")}"

@@ -46,15 +46,13 @@ internal static class TierCommands
             ]
         );
 
-    private static string PathOf(string topic) => $"/v1/topics/{ApiClient.Escape(topic)}/tier";
-
     private static async Task<int> StatusAsync(Invocation call)
     {
         if (call.Value(Topic) is not { } topic)
         {
-            return Print(call, await call.Gateway.GetAsync<TierSummary>("/v1/tier", call.Stop));
+            return Print(call, await call.SendAsync(TierApi.Status()));
         }
-        IReadOnlyList<TierPartitionDetail> all = (await call.Gateway.GetAsync<Page<TierPartitionDetail>>(PathOf(topic), call.Stop)).Items;
+        IReadOnlyList<TierPartitionDetail> all = (await call.SendAsync(TierApi.Partitions(topic))).Items;
         var columns = new Columns("PARTITION", "START", "LOCAL START", "REMOTE END", "LOCAL", "REMOTE", "TO UPLOAD", "WHY LOCAL");
         foreach (TierPartitionDetail each in all)
         {
@@ -115,11 +113,11 @@ internal static class TierCommands
         // All topics are asked, because the status leaves out those without a leader.
         IEnumerable<string> topics = call.Value(Topic) is { } one
             ? [one]
-            : (await call.ListAllAsync<TopicSummary>("/v1/topics")).Select(each => each.Name);
+            : (await call.ListAllAsync(TopicApi.List())).Select(each => each.Name);
         List<TierVerification> all = [];
         foreach (string topic in topics)
         {
-            all.Add(await call.Gateway.SendAsync<TierVerification>(HttpMethod.Post, $"{PathOf(topic)}:verify", null, call.Stop));
+            all.Add(await call.SendAsync(TierApi.Verify(topic)));
         }
         string[] problems = [.. all.SelectMany(each => each.Problems.Select(problem => $"{each.Topic}: {problem}"))];
         string intact = $"Intact: {Counted.Of(all.Sum(each => each.Objects), "object")}, {Amounts.Size(all.Sum(each => each.SizeBytes))}.";
@@ -129,8 +127,8 @@ internal static class TierCommands
 
     private static async Task<int> DiscardAsync(Invocation call)
     {
-        string path = PathOf(call.Value(DamagedTopic));
-        TierVerification found = await call.Gateway.SendAsync<TierVerification>(HttpMethod.Post, $"{path}:verify", null, call.Stop);
+        string topic = call.Value(DamagedTopic);
+        TierVerification found = await call.SendAsync(TierApi.Verify(topic));
         if (found.Problems.Count > 0)
         {
             string warning = "The damaged records that no disk has will be lost. In a compacted topic, older values may take their place.";
@@ -138,7 +136,7 @@ internal static class TierCommands
             {
                 return ExitCodes.Refused;
             }
-            found = await call.Gateway.SendAsync<TierVerification>(HttpMethod.Post, $"{path}:discard-damaged", null, call.Stop);
+            found = await call.SendAsync(TierApi.DiscardDamaged(topic));
         }
         call.Print(found, string.Join(call.Out.NewLine, found.Problems.DefaultIfEmpty("No object is damaged.")));
         return found.Unresolved == 0 ? ExitCodes.Done : ExitCodes.Damaged;
@@ -146,8 +144,7 @@ internal static class TierCommands
 
     private static async Task<int> ListUnexplainedAsync(Invocation call)
     {
-        const string Path = "/v1/tier/unexplained";
-        UnexplainedObjects found = await call.Gateway.SendAsync<UnexplainedObjects>(HttpMethod.Get, Path, null, call.Stop);
+        UnexplainedObjects found = await call.SendAsync(TierApi.FindUnexplained());
         if (!call.Value(Delete) || found.Objects == 0)
         {
             call.Print(found, string.Join(call.Out.NewLine, [.. found.Keys, $"Unexplained: {Describe(found)}."]));
@@ -157,7 +154,7 @@ internal static class TierCommands
         {
             return ExitCodes.Refused;
         }
-        found = await call.Gateway.SendAsync<UnexplainedObjects>(HttpMethod.Delete, Path, null, call.Stop);
+        found = await call.SendAsync(TierApi.RemoveUnexplained());
         call.Print(found, $"Deleting {Describe(found)}, once no existing backup keeps them.");
         return ExitCodes.Done;
 
@@ -170,14 +167,6 @@ internal static class TierCommands
                 + "will lose the records that retention or compaction removes.",
             call.Stop
         )
-            ? Print(
-                call,
-                await call.Gateway.SendAsync<TierSummary>(
-                    HttpMethod.Delete,
-                    $"/v1/tier/backups{(call.Value(Missing) ? "/missing" : "")}",
-                    null,
-                    call.Stop
-                )
-            )
+            ? Print(call, await call.SendAsync(call.Value(Missing) ? TierApi.ReleaseMissingBackups() : TierApi.ReleaseBackups()))
             : ExitCodes.Refused;
 }

@@ -12,8 +12,6 @@ namespace StreamCoord.Cli.Commands;
 /// <summary>The equivalent of kafka-delegation-tokens.</summary>
 internal static class TokenCommands
 {
-    private const string Path = "/v1/tokens";
-
     private static readonly Argument<string> Id = new("id") { Description = "The token's id." };
     private static readonly Option<string?> Owner = new("--owner") { Description = "The user that it logs in as. Default: you." };
     private static readonly Option<string[]> Renewers = new("--renewer") { Description = "Another user who may renew it. Repeatable." };
@@ -36,7 +34,7 @@ internal static class TokenCommands
 
     private static async Task<int> ListAsync(Invocation call)
     {
-        List<TokenSummary> tokens = await call.ListAllAsync<TokenSummary>(Path);
+        List<TokenSummary> tokens = await call.ListAllAsync(AccessApi.Tokens());
         var columns = new Columns("ID", "OWNER", "REQUESTER", "RENEWERS", "EXPIRES", "RENEWABLE-UNTIL", "ROLES");
         foreach (TokenSummary token in tokens)
         {
@@ -56,7 +54,7 @@ internal static class TokenCommands
             call.Value(Lifetime)
         );
         using HttpContent body = JsonContent.Create(creation, ApiJson.Default.TokenCreation);
-        CreatedToken created = await call.Gateway.SendAsync<CreatedToken>(HttpMethod.Post, Path, body, call.Stop);
+        CreatedToken created = await call.SendAsync(AccessApi.CreateToken(), body);
         call.Print(
             created,
             $"""
@@ -69,19 +67,17 @@ internal static class TokenCommands
 
     private static async Task<int> RenewAsync(Invocation call)
     {
-        TokenSummary token = await call.Gateway.SendAsync<TokenSummary>(HttpMethod.Post, $"{PathOf(call)}/renew", null, call.Stop);
+        TokenSummary token = await call.SendAsync(AccessApi.RenewToken(call.Value(Id)));
         call.Print(token, $"Token {token.Id} now expires at {Time(token.ExpiresAt)}.");
         return ExitCodes.Done;
     }
 
     private static async Task<int> RevokeAsync(Invocation call)
     {
-        await call.Gateway.SendAsync(HttpMethod.Delete, PathOf(call), null, call.Stop);
+        await call.SendAsync(AccessApi.RevokeToken(call.Value(Id)));
         call.Print(new JsonObject { ["revoked"] = call.Value(Id) }, $"Revoked token {call.Value(Id)}.");
         return ExitCodes.Done;
     }
-
-    private static string PathOf(Invocation call) => $"{Path}/{ApiClient.Escape(call.Value(Id))}";
 
     private static string NameOf(string user) => user.Split(':', 2) is ["User", var name] ? name : user;
 

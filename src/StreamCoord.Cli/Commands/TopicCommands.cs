@@ -3,7 +3,6 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
-using StreamCoord.Cli.Http;
 using StreamCoord.Cli.Output;
 
 namespace StreamCoord.Cli.Commands;
@@ -87,16 +86,13 @@ internal static class TopicCommands
             ]
         );
 
-    /// <summary>A topic's URL path, relative to the cluster's.</summary>
-    public static string PathOf(string topic) => $"/topics/{GatewayClient.Escape(topic)}";
-
     /// <summary>The numbers of a topic's partitions.</summary>
     public static async Task<IReadOnlyList<int>> ListPartitionsAsync(Invocation call, string topic) =>
-        [.. (await call.ListClusterAsync<KafkaPartition>($"{PathOf(topic)}/partitions")).Select(partition => partition.PartitionId)];
+        [.. (await call.ListAsync(v3 => v3.Partitions(topic))).Select(partition => partition.PartitionId)];
 
     /// <summary>Finds a partition's offset for a time.</summary>
     public static async Task<long> FindOffsetAsync(Invocation call, string topic, int partition, string at) =>
-        (await call.Gateway.GetAsync<PartitionOffset>($"{PartitionPath(topic, partition)}/offset?at={at}", call.Stop)).Offset;
+        (await call.SendAsync(TopicApi.FindOffset(topic, partition, at))).Offset;
 
     private static async Task<int> DescribeAsync(Invocation call) => await TopicListCommands.DescribeAsync(call, await TopicsOfAsync(call));
 
@@ -122,15 +118,13 @@ internal static class TopicCommands
         {
             body["replication_factor"] = factor;
         }
-        string path = await call.ClusterPathAsync("/topics");
-        KafkaTopic created = await call.Gateway.SendAsync<KafkaTopic>(HttpMethod.Post, path, GatewayClient.Json(body), call.Stop);
+        KafkaTopic created = await call.SendAsync(v3 => v3.CreateTopic(), ApiClient.Json(body));
         call.Print(created, $"Created topic {topic}.");
         return ExitCodes.Done;
     }
 
     private static async Task<int> AlterAsync(Invocation call)
     {
-        string path = PathOf(call.Value(Topic));
         JsonObject[] changes =
         [
             .. ConfigsOf(call).Select(config => LossConfirmation.Change(config.Key, config.Value)),
@@ -150,12 +144,15 @@ internal static class TopicCommands
         if (changes.Length > 0)
         {
             var body = new JsonObject { ["data"] = new JsonArray([.. changes]) };
-            await LossConfirmation.RequireAsync(call, $"/v1{path}/configs:preview", body);
-            await call.SendClusterAsync(HttpMethod.Post, $"{path}/configs:alter", body);
+            await LossConfirmation.RequireAsync(call, TopicApi.PreviewConfigs(call.Value(Topic)), body);
+            await call.SendAsync(v3 => v3.AlterTopicConfigs(call.Value(Topic)), ApiClient.Json(body));
         }
         if (call.Value(Partitions) is { } partitions)
         {
-            await call.SendClusterAsync(HttpMethod.Patch, path, new JsonObject { ["partitions_count"] = partitions });
+            await call.SendAsync(
+                v3 => v3.GrowTopic(call.Value(Topic)),
+                ApiClient.Json(new JsonObject { ["partitions_count"] = partitions })
+            );
         }
         call.Print(await TopicListCommands.DescribeAsync(call, call.Value(Topic)), $"Altered topic {call.Value(Topic)}.");
         return ExitCodes.Done;
@@ -177,7 +174,7 @@ internal static class TopicCommands
         {
             throw new CliException(ExitCodes.Refused, "Nothing was deleted.");
         }
-        await call.SendClusterAsync(HttpMethod.Delete, PathOf(topic), null);
+        await call.SendAsync(v3 => v3.RemoveTopic(topic));
         call.Print(new JsonObject { ["deleted"] = topic }, $"Deleted topic {topic}.");
         return ExitCodes.Done;
     }
@@ -218,8 +215,7 @@ internal static class TopicCommands
         foreach (int partition in call.Value(Partition) is { } one ? [one] : await ListPartitionsAsync(call, topic))
         {
             long end = isOffset ? offset : await FindOffsetAsync(call, topic, partition, call.TimeOf(before));
-            string path = $"{PartitionPath(topic, partition)}/records?before={end}";
-            starts.Add(await call.Gateway.SendAsync<PartitionStart>(HttpMethod.Delete, path, null, call.Stop));
+            starts.Add(await call.SendAsync(RecordApi.Trim(topic, partition, before: end)));
         }
         call.Print(starts, () =>
             starts.ForEach(start => call.Out.WriteLine($"{topic}-{start.Partition} begins at offset {start.LogStartOffset}."))
@@ -247,18 +243,14 @@ internal static class TopicCommands
         {
             foreach (int partition in await ListPartitionsAsync(call, topic))
             {
-                string path = $"{PartitionPath(topic, partition)}/verification";
-                VerificationResult result = await call.Gateway.GetAsync<VerificationResult>(path, call.Stop);
+                VerificationResult result = await call.SendAsync(TopicApi.Verify(topic, partition));
                 checks.Add(new Check(result.Batches, result.SizeBytes, result.Damage, topic, partition));
             }
         }
         call.Print(checks, () => checks.ForEach(check => PrintCheck(call.Out, check)));
         foreach (string topic in checks.Select(check => check.Topic).Distinct())
         {
-            if (
-                await call.Gateway.FindAsync($"/v1{PathOf(topic)}/tier", call.Stop) is { } tier
-                && tier["items"] is JsonArray { Count: > 0 }
-            )
+            if (await call.FindAsync(TierApi.Partitions(topic)) is { Items.Count: > 0 })
             {
                 await call.Terminal.Error.WriteLineAsync(
                     $"Only the disk was checked. Check the records in the tier with 'streamcoord tier verify {topic}'."
@@ -289,14 +281,11 @@ internal static class TopicCommands
 
     /// <summary>The names of all topics but the internal ones.</summary>
     public static async Task<string[]> ListNamesAsync(Invocation call) =>
-        [.. (await call.ListClusterAsync<KafkaTopic>("/topics")).Select(topic => topic.TopicName).Order(StringComparer.Ordinal)];
+        [.. (await call.ListAsync(v3 => v3.Topics())).Select(topic => topic.TopicName).Order(StringComparer.Ordinal)];
 
-    private static async Task<bool> ExistsAsync(Invocation call, string topic) =>
-        await call.Gateway.FindAsync(await call.ClusterPathAsync(PathOf(topic)), call.Stop) is not null;
+    private static async Task<bool> ExistsAsync(Invocation call, string topic) => await call.FindAsync(v3 => v3.Topic(topic)) is not null;
 
     private static IEnumerable<KeyValuePair<string, string>> ConfigsOf(Invocation call) => Pairs.Parse(call.Value(Configs), "--config");
-
-    private static string PartitionPath(string topic, int partition) => $"/v1/topics/{GatewayClient.Escape(topic)}/partitions/{partition}";
 
     private sealed record Check(long Batches, long SizeBytes, IReadOnlyList<DamagedOffsets> Damage, string Topic, int Partition);
 }

@@ -33,19 +33,18 @@ internal static class TopicListCommands
     /// <summary>The offsets, the sizes and the usage are null where a leader is down, or the silo is too old to tell.</summary>
     public static async Task<DescribedTopic> DescribeAsync(Invocation call, string topic)
     {
-        string path = TopicCommands.PathOf(topic);
-        KafkaTopic described = await call.GetClusterAsync<KafkaTopic>(path);
-        Dictionary<string, string> configs = (await call.ListClusterAsync<KafkaConfig>($"{path}/configs"))
+        KafkaTopic described = await call.SendAsync(v3 => v3.Topic(topic));
+        Dictionary<string, string> configs = (await call.ListAsync(v3 => v3.TopicConfigs(topic).List()))
             .Where(config => config.Source == "DYNAMIC_TOPIC_CONFIG")
             .ToDictionary(config => config.Name, config => config.Value);
         TopicUsage? usage = await FindUsageAsync(call, topic);
         Dictionary<int, PartitionSummary> figures = usage is null
             ? []
-            : (await call.ListAllAsync<PartitionSummary>($"/v1{path}/partitions")).ToDictionary(each => each.Partition);
+            : (await call.ListAllAsync(TopicApi.Partitions(topic))).ToDictionary(each => each.Partition);
         List<DescribedPartition> partitions = [];
         foreach (int partition in await TopicCommands.ListPartitionsAsync(call, topic))
         {
-            KafkaReplica[] replicas = await call.ListClusterAsync<KafkaReplica>($"{path}/partitions/{partition}/replicas");
+            KafkaReplica[] replicas = await call.ListAsync(v3 => v3.Replicas(topic, partition));
             PartitionSummary? log = figures.GetValueOrDefault(partition);
             partitions.Add(
                 new DescribedPartition(
@@ -61,9 +60,7 @@ internal static class TopicListCommands
         }
         return new(topic, described.IsInternal, described.PartitionsCount, described.ReplicationFactor, configs, partitions, usage)
         {
-            KeyIndex = TopicConfigs.HasKeyIndex(configs)
-                ? await call.Gateway.FindAsync<KeyIndexSummary>($"/v1{path}/key-index", call.Stop)
-                : null,
+            KeyIndex = TopicConfigs.HasKeyIndex(configs) ? await call.FindAsync(KeyApi.Index(topic)) : null,
         };
     }
 
@@ -72,7 +69,7 @@ internal static class TopicListCommands
     {
         try
         {
-            return await call.Gateway.GetAsync<TopicUsage>($"/v1{TopicCommands.PathOf(topic)}/usage", call.Stop);
+            return await call.SendAsync(TopicApi.Usage(topic));
         }
         catch (CliException refusal) when (refusal.ExitCode == ExitCodes.Refused)
         {
@@ -88,7 +85,7 @@ internal static class TopicListCommands
             call.Print(names, () => Array.ForEach(names, call.Out.WriteLine));
             return ExitCodes.Done;
         }
-        List<TopicSummary> topics = await call.ListAllAsync<TopicSummary>("/v1/topics?sort=name");
+        List<TopicSummary> topics = await call.ListAllAsync(TopicApi.List().With(sort: "name"));
         var columns = new Columns("TOPIC", "PARTITIONS", "REPLICAS", "RECORDS", "GROUPS", "QUEUES", "LAG", "SIZE", "TRAITS");
         foreach (TopicSummary topic in topics)
         {

@@ -1,6 +1,6 @@
 using System.CommandLine;
+using StreamCoord.Api;
 using StreamCoord.Api.Models;
-using StreamCoord.Cli.Http;
 
 namespace StreamCoord.Cli.Commands;
 
@@ -34,24 +34,21 @@ internal static class UncleanElectionCommand
     public static Task<int> RunAsync(Invocation call) =>
         (call.Value(Topic), call.Value(Partition), call.Value(All)) switch
         {
-            ({ } topic, { } partition, false) => ElectAsync(call, $"/v1/topics/{GatewayClient.Escape(topic)}/partitions/{partition}"),
+            ({ } topic, { } partition, false) => ElectAsync(call, topic, partition),
             (null, null, true) => ElectAllAsync(call),
             _ => throw new CliException(ExitCodes.Usage, "Give either a topic and a partition, or --all."),
         };
 
-    private static Task<T> PostAsync<T>(Invocation call, string path) =>
-        call.Gateway.SendAsync<T>(HttpMethod.Post, path + (call.Value(AcceptLoss) ? "?accept_loss=true" : ""), null, call.Stop);
-
-    private static async Task<int> ElectAsync(Invocation call, string partitionPath)
+    private static async Task<int> ElectAsync(Invocation call, string topic, int partition)
     {
-        UncleanElectionResult reply = await PostAsync<UncleanElectionResult>(call, $"{partitionPath}/unclean-election");
+        UncleanElectionResult reply = await call.SendAsync(TopicApi.ElectUnclean(topic, partition, call.Value(AcceptLoss)));
         call.Print(reply, call.Value(AcceptLoss) ? reply.Message : $"{reply.Message} {Proceed}");
         return ExitCodes.Done;
     }
 
     private static async Task<int> ElectAllAsync(Invocation call)
     {
-        IReadOnlyList<PartitionElection> all = (await PostAsync<Page<PartitionElection>>(call, "/v1/unclean-elections")).Items;
+        IReadOnlyList<PartitionElection> all = (await call.SendAsync(TopicApi.ElectAllUnclean(call.Value(AcceptLoss)))).Items;
         string[] last =
             all is [] ? ["No partition needs an unclean election."]
             : call.Value(AcceptLoss) ? []

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using StreamCoord.Api;
 using StreamCoord.Api.Models;
-using StreamCoord.Cli.Http;
 using StreamCoord.Cli.Output;
 
 namespace StreamCoord.Cli.Commands;
@@ -24,7 +24,7 @@ internal static class UserCommands
 
     private static async Task<int> ListAsync(Invocation call)
     {
-        IReadOnlyList<StoredUser> users = (await call.Gateway.GetAsync<StoredUsers>("/v1/users", call.Stop)).Users;
+        IReadOnlyList<StoredUser> users = (await call.SendAsync(AccessApi.Users())).Users;
         call.Print(users, () =>
         {
             var columns = new Columns("USER", "MECHANISMS");
@@ -41,22 +41,15 @@ internal static class UserCommands
     {
         string password = await call.Terminal.ReadPasswordAsync(call.Stop)
             ?? throw CliException.Usage("There is no password on standard input.");
-        await call.Gateway.SendAsync(
-            HttpMethod.Put,
-            PathOf(call),
-            GatewayClient.Json(new JsonObject { ["password"] = password }),
-            call.Stop
-        );
+        await call.SendAsync(AccessApi.SetUser(call.Value(User)), ApiClient.Json(new JsonObject { ["password"] = password }));
         call.Print(new JsonObject { ["user"] = call.Value(User) }, $"User {call.Value(User)} can log in.");
         return ExitCodes.Done;
     }
 
     private static async Task<int> DeleteAsync(Invocation call)
     {
-        await call.Gateway.SendAsync(HttpMethod.Delete, PathOf(call), null, call.Stop);
+        await call.SendAsync(AccessApi.RemoveUser(call.Value(User)));
         call.Print(new JsonObject { ["deleted"] = call.Value(User) }, $"Deleted user {call.Value(User)}.");
         return ExitCodes.Done;
     }
-
-    private static string PathOf(Invocation call) => $"/v1/users/{GatewayClient.Escape(call.Value(User))}";
 }

@@ -5,7 +5,6 @@ using System.Text;
 using System.Text.Json.Nodes;
 using StreamCoord.Api;
 using StreamCoord.Cli.Arguments;
-using StreamCoord.Cli.Http;
 using StreamCoord.Cli.Output;
 
 namespace StreamCoord.Cli.Commands;
@@ -79,11 +78,7 @@ internal static class ZNodeCommands
             ]
         );
 
-    /// <summary>The URL path of a znode.</summary>
-    public static string AddressOf(string path, string query = "") =>
-        $"{ZNodeCalls.RouteOf(RequireAbsolute(path))}{(query.Length > 0 ? $"?{query}" : "")}";
-
-    private static string RequireAbsolute(string path) =>
+    public static string RequireAbsolute(string path) =>
         path is ['/', ..] ? path : throw CliException.Usage($"'{path}' is not a valid path: it must start with a slash.");
 
     /// <summary>Appends a child name to a path.</summary>
@@ -98,9 +93,9 @@ internal static class ZNodeCommands
     {
         for (int at = path.IndexOf('/', 1); at > 0; at = path.IndexOf('/', at + 1))
         {
-            if (await call.Gateway.FindAsync(AddressOf(path[..at], "view=stat"), call.Stop) is null)
+            if (await call.FindAsync(ZNodeApi.Stat(RequireAbsolute(path[..at]))) is null)
             {
-                await call.Gateway.SendAsync(HttpMethod.Post, AddressOf(path[..at]), null, call.Stop);
+                await call.SendAsync(ZNodeApi.Create(path[..at]));
             }
         }
     }
@@ -114,7 +109,7 @@ internal static class ZNodeCommands
             call.Print(new JsonArray([.. paths.Select(name => JsonValue.Create(name))]), () => paths.ForEach(call.Out.WriteLine));
             return ExitCodes.Done;
         }
-        JsonNode reply = await call.Gateway.GetAsync(AddressOf(path, "view=children"), call.Stop);
+        JsonNode reply = await call.SendAsync(ZNodeApi.ChildNames(RequireAbsolute(path)));
         call.Print(call.Value(WithStat) ? reply : reply["children"]!.DeepClone(), () =>
         {
             call.Out.WriteLine($"[{string.Join(", ", reply["children"]!.AsArray())}]");
@@ -128,7 +123,7 @@ internal static class ZNodeCommands
 
     private static async Task<int> GetAsync(Invocation call)
     {
-        JsonNode znode = await call.Gateway.GetAsync(AddressOf(call.Value(Path)), call.Stop);
+        JsonNode znode = await call.SendAsync(ZNodeApi.Read(PathOf(call)));
         call.Print(znode, () =>
         {
             call.Terminal.WriteBytes(
@@ -145,14 +140,14 @@ internal static class ZNodeCommands
 
     private static async Task<int> StatAsync(Invocation call)
     {
-        JsonNode reply = await call.Gateway.GetAsync(AddressOf(call.Value(Path), "view=stat"), call.Stop);
+        JsonNode reply = await call.SendAsync(ZNodeApi.Stat(PathOf(call)));
         call.Print(reply["stat"]!.DeepClone(), () => StatText.Write(call.Out, reply["stat"]!));
         return ExitCodes.Done;
     }
 
     private static async Task<int> SetAsync(Invocation call)
     {
-        JsonNode reply = (await SendAsync(call, HttpMethod.Put, AddressOf(call.Value(Path)), await DataOfAsync(call)))!;
+        JsonNode reply = (await SendAsync(call, ZNodeApi.SetData(PathOf(call)), await DataOfAsync(call)))!;
         call.Print(reply, () =>
         {
             if (call.Value(WithStat))
@@ -165,7 +160,7 @@ internal static class ZNodeCommands
 
     private static async Task<int> DeleteAsync(Invocation call)
     {
-        await SendAsync(call, HttpMethod.Delete, AddressOf(call.Value(Path)), null);
+        await SendAsync(call, ZNodeApi.Remove(PathOf(call)), null);
         return ExitCodes.Done;
     }
 
@@ -178,21 +173,14 @@ internal static class ZNodeCommands
 
     private static async Task<int> GetAclAsync(Invocation call)
     {
-        JsonNode reply = await call.Gateway.GetAsync(AddressOf(call.Value(Path), "view=acl"), call.Stop);
+        JsonNode reply = await call.SendAsync(ZNodeApi.Acl(PathOf(call)));
         call.Print(reply["acl"]!.DeepClone(), () => reply["acl"]!.AsArray().ToList().ForEach(entry => call.Out.WriteLine(entry)));
         return ExitCodes.Done;
     }
 
     private static async Task<int> SetAclAsync(Invocation call)
     {
-        JsonNode reply = (
-            await call.Gateway.SendAsync(
-                HttpMethod.Put,
-                AddressOf(call.Value(Path), $"view=acl&acl={GatewayClient.Escape(call.Value(Acl))}"),
-                null,
-                call.Stop
-            )
-        )!;
+        JsonNode reply = await call.SendAsync(ZNodeApi.SetAcl(PathOf(call), call.Value(Acl)));
         call.Print(reply, () => { });
         return ExitCodes.Done;
     }
@@ -200,10 +188,7 @@ internal static class ZNodeCommands
     private static async Task<int> WatchAsync(Invocation call)
     {
         await foreach (
-            SseItem<string> item in call.Gateway.StreamAsync(
-                new HttpRequestMessage(HttpMethod.Get, AddressOf(call.Value(Path), $"view=watch&mode={call.Value(Mode)}")),
-                call.Stop
-            )
+            SseItem<string> item in call.Gateway.StreamAsync(ZNodeApi.Watch(PathOf(call), call.Value(Mode)).ToRequest(), call.Stop)
         )
         {
             JsonNode change = JsonNode.Parse(item.Data)!;
@@ -217,10 +202,8 @@ internal static class ZNodeCommands
     private static async Task<int> CreateAsync(Invocation call)
     {
         string path = call.Value(Path);
-        string query =
-            $"mode={ModeOf(call)}"
-            + (call.Value(TtlMs) is { } ttlMs ? string.Create(CultureInfo.InvariantCulture, $"&ttl_ms={ttlMs}") : "")
-            + (call.Value(WithAcl) is { } acl ? $"&acl={GatewayClient.Escape(acl)}" : "");
+        string mode = ModeOf(call);
+        ApiRoute Creation(string? owner) => ZNodeApi.Create(PathOf(call), mode, call.Value(TtlMs), call.Value(WithAcl), owner);
         if (call.Value(Parents))
         {
             await CreateParentsAsync(call, path);
@@ -228,30 +211,20 @@ internal static class ZNodeCommands
         HttpContent? data = await DataOfAsync(call);
         if (!call.Value(Ephemeral))
         {
-            PrintCreated(call, (await call.Gateway.SendAsync(HttpMethod.Post, AddressOf(path, query), data, call.Stop))!);
+            PrintCreated(call, await call.SendAsync(Creation(owner: null), data));
             return ExitCodes.Done;
         }
-        JsonNode session = (
-            await call.Gateway.SendAsync(
-                HttpMethod.Post,
-                "/v1/sessions",
-                GatewayClient.Json(new JsonObject { ["timeout_ms"] = SessionTimeoutMs }),
-                call.Stop
-            )
-        )!;
+        JsonNode session = await call.SendAsync(SessionApi.Open(), ApiClient.Json(new JsonObject { ["timeout_ms"] = SessionTimeoutMs }));
         try
         {
-            PrintCreated(
-                call,
-                (await SendForAsync(call, session, HttpMethod.Post, AddressOf(path, $"{query}&session={session["id"]}"), data, call.Stop))!
-            );
+            PrintCreated(call, (await SendForAsync(call, session, Creation(IdOf(session)), data, call.Stop))!);
             await call.Out.FlushAsync(call.Stop);
             await KeepAliveAsync(call, session);
             return ExitCodes.Done;
         }
         finally
         {
-            await SendForAsync(call, session, HttpMethod.Delete, $"/v1/sessions/{session["id"]}", null, CancellationToken.None);
+            await SendForAsync(call, session, SessionApi.Close(IdOf(session)), null, CancellationToken.None);
         }
     }
 
@@ -264,7 +237,7 @@ internal static class ZNodeCommands
         {
             while (await timer.WaitForNextTickAsync(call.Stop))
             {
-                await SendForAsync(call, session, HttpMethod.Put, $"/v1/sessions/{session["id"]}", null, call.Stop);
+                await SendForAsync(call, session, SessionApi.KeepAlive(IdOf(session)), null, call.Stop);
             }
         }
         catch (OperationCanceledException) when (call.Stop.IsCancellationRequested)
@@ -273,23 +246,26 @@ internal static class ZNodeCommands
         }
     }
 
+    private static string PathOf(Invocation call) => RequireAbsolute(call.Value(Path));
+
+    private static string IdOf(JsonNode session) => $"{session["id"]}";
+
     private static Task<JsonNode?> SendForAsync(
         Invocation call,
         JsonNode session,
-        HttpMethod method,
-        string path,
+        ApiRoute route,
         HttpContent? body,
         CancellationToken stop
     )
     {
-        var request = new HttpRequestMessage(method, path) { Content = body };
+        HttpRequestMessage request = route.ToRequest(body);
         request.Headers.Add("X-Session-Password", (string)session["password"]!);
         return call.Gateway.SendAsync(request, stop);
     }
 
-    private static Task<JsonNode?> SendAsync(Invocation call, HttpMethod method, string path, HttpContent? body)
+    private static Task<JsonNode?> SendAsync(Invocation call, ApiRoute route, HttpContent? body)
     {
-        var request = new HttpRequestMessage(method, path) { Content = body };
+        HttpRequestMessage request = route.ToRequest(body);
         if (call.Value(Version) is { } version)
         {
             request.Headers.TryAddWithoutValidation("If-Match", string.Create(CultureInfo.InvariantCulture, $"\"{version}\""));

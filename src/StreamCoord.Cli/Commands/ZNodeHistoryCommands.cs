@@ -21,11 +21,10 @@ internal static class ZNodeHistoryCommands
         ];
 
     private static Task<int> HistoryAsync(Invocation call) =>
-        call.ShowAsync<ZNodeHistory>(
-            ApiClient.Query(
-                "/v1/tree/history",
-                ("path", call.Value(Path)),
-                ("since", call.Value(Since) is { } since ? call.TimeOf(since).Replace("earliest", "0", StringComparison.Ordinal) : null)
+        call.ShowAsync(
+            ZNodeApi.History(
+                call.Value(Path),
+                call.Value(Since) is { } since ? call.TimeOf(since).Replace("earliest", "0", StringComparison.Ordinal) : null
             ),
             history => history.Versions.SelectMany(Lines).Concat(history.IsComplete ? [] : ["Some versions of this period are not listed."])
         );
@@ -46,14 +45,9 @@ internal static class ZNodeHistoryCommands
     private static async Task<int> RestoreAsync(Invocation call)
     {
         (string path, string zxid) = (call.Value(Path), call.Value(Transaction));
-        ZNodeDetail? current = await call.Gateway.FindAsync<ZNodeDetail>(ApiClient.Query("/v1/tree/znode", ("path", path)), call.Stop);
+        ZNodeDetail? current = await call.FindAsync(ZNodeApi.Describe(path));
         int? version = call.Value(Version) ?? current?.Summary.Version;
-        await call.Gateway.SendAsync(
-            HttpMethod.Post,
-            ApiClient.Query("/v1/tree/restore", ("path", path), ("zxid", zxid), ("version", version)),
-            null,
-            call.Stop
-        );
+        await call.SendAsync(ZNodeApi.Restore(path, zxid, version));
         call.Print(new JsonObject { ["path"] = path, ["restored"] = zxid }, $"Restored {path} to its data at {zxid}.");
         return ExitCodes.Done;
     }

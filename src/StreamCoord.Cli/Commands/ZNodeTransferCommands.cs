@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using StreamCoord.Api;
 using StreamCoord.Cli.ZNodes;
 
 namespace StreamCoord.Cli.Commands;
@@ -53,7 +54,7 @@ internal static class ZNodeTransferCommands
 
     private static async Task<JsonObject?> ReadAsync(Invocation call, string path)
     {
-        JsonNode znode = await call.Gateway.GetAsync(ZNodeCommands.AddressOf(path), call.Stop);
+        JsonNode znode = await call.SendAsync(ZNodeApi.Read(ZNodeCommands.RequireAbsolute(path)));
         if (Convert.ToInt64(((string)znode["stat"]!["ephemeral_owner"]!)[2..], 16) != 0)
         {
             return null;
@@ -74,7 +75,7 @@ internal static class ZNodeTransferCommands
         return new JsonObject
         {
             ["data_base64"] = znode["data_base64"]?.DeepClone(),
-            ["acl"] = (await call.Gateway.GetAsync(ZNodeCommands.AddressOf(path, "view=acl"), call.Stop))["acl"]!.DeepClone(),
+            ["acl"] = (await call.SendAsync(ZNodeApi.Acl(path)))["acl"]!.DeepClone(),
             ["children_created"] = StatArithmetic.ChildrenCreated((int)znode["stat"]!["cversion"]!, (int)znode["stat"]!["num_children"]!),
             ["children"] = children,
         };

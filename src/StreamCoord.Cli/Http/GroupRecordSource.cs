@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.Unicode;
+using StreamCoord.Api;
 
 namespace StreamCoord.Cli.Http;
 
@@ -26,8 +27,7 @@ internal static class GroupRecordSource
     {
         JsonNode instance = await SendAsync(
             call,
-            HttpMethod.Post,
-            $"/consumers/{GatewayClient.Escape(group)}",
+            V2Api.CreateConsumer(group),
             new JsonObject
             {
                 ["format"] = "binary",
@@ -36,19 +36,18 @@ internal static class GroupRecordSource
             },
             stop
         );
-        string consumer = (string)instance["base_uri"]!;
+        var consumer = new V2ConsumerApi((string)instance["base_uri"]!);
         try
         {
             await SendAsync(
                 call,
-                HttpMethod.Post,
-                $"{consumer}/subscription",
+                consumer.Subscribe(),
                 new JsonObject { ["topics"] = new JsonArray([.. options.Topics.Select(topic => JsonValue.Create(topic))]) },
                 stop
             );
             while (left > 0)
             {
-                var request = new HttpRequestMessage(HttpMethod.Get, $"{consumer}/records?{options.DecodeParameter}");
+                HttpRequestMessage request = consumer.Records(options.Decoding).ToRequest();
                 request.Headers.Accept.Add(new MediaTypeWithQualityHeaderValue(BinaryRecords));
                 // Records beyond the limit are left for the next consumer.
                 JsonNode[] batch = [.. (await call.Gateway.SendAsync(request, stop))!.AsArray().Take(int.CreateSaturating(left))!];
@@ -62,12 +61,12 @@ internal static class GroupRecordSource
         }
         finally
         {
-            await SendAsync(call, HttpMethod.Delete, consumer, null, CancellationToken.None);
+            await SendAsync(call, consumer.Close(), null, CancellationToken.None);
         }
     }
 
     // Ctrl-C does not cancel it, because the records have been printed.
-    private static async Task CommitAsync(Invocation call, string consumer, JsonNode[] batch)
+    private static async Task CommitAsync(Invocation call, V2ConsumerApi consumer, JsonNode[] batch)
     {
         JsonNode[] partitions =
         [
@@ -83,7 +82,7 @@ internal static class GroupRecordSource
         if (partitions.Length > 0)
         {
             var body = new JsonObject { ["offsets"] = new JsonArray(partitions) };
-            await SendAsync(call, HttpMethod.Post, $"{consumer}/offsets", body, CancellationToken.None);
+            await SendAsync(call, consumer.Commit(), body, CancellationToken.None);
         }
     }
 
@@ -111,11 +110,6 @@ internal static class GroupRecordSource
         return result;
     }
 
-    private static async Task<JsonNode> SendAsync(
-        Invocation call,
-        HttpMethod method,
-        string path,
-        JsonNode? body,
-        CancellationToken stop
-    ) => await call.Gateway.SendAsync(method, path, body is null ? null : GatewayClient.Json(body, Version2), stop) ?? new JsonObject();
+    private static Task<JsonNode> SendAsync(Invocation call, ApiRoute route, JsonNode? body, CancellationToken stop) =>
+        call.Gateway.SendAsync(route, body is null ? null : ApiClient.Json(body, Version2), stop);
 }

@@ -4,6 +4,7 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json.Nodes;
 using System.Threading.Channels;
+using StreamCoord.Api;
 using StreamCoord.Cli.Commands;
 
 namespace StreamCoord.Cli.Http;
@@ -54,15 +55,12 @@ internal static class RecordSource
         [EnumeratorCancellation] CancellationToken stop
     )
     {
-        string path = $"/v1/topics/{GatewayClient.Escape(topic)}/records:stream";
-        using var request = new HttpRequestMessage(HttpMethod.Get, $"{path}?from={options.From}&{options.DecodeParameter}");
-        if (options.From is not ("earliest" or "latest"))
-        {
-            // Use a request body, because the position may be too long for a URL or header.
-            request.Method = HttpMethod.Post;
-            request.RequestUri = new Uri($"{path}?{options.DecodeParameter}", UriKind.Relative);
-            request.Content = new StringContent(await PositionOfAsync(call, topic, options.From), Encoding.ASCII, "text/plain");
-        }
+        // A position is sent as the body, because it may be too long for a URL or header.
+        using HttpRequestMessage request = options.From is "earliest" or "latest"
+            ? RecordApi.Stream(topic, options.From, options.Decoding).ToRequest()
+            : RecordApi
+                .StreamFromPosition(topic, options.Decoding)
+                .ToRequest(new StringContent(await PositionOfAsync(call, topic, options.From), Encoding.ASCII, "text/plain"));
         await foreach (SseItem<string> item in call.Gateway.StreamAsync(request, stop))
         {
             yield return Named(JsonNode.Parse(item.Data)!, topic);
@@ -157,12 +155,8 @@ internal static class RecordSource
         int waitMs,
         CancellationToken stop
     ) =>
-        call.Gateway.GetAsync(
-            string.Create(
-                CultureInfo.InvariantCulture,
-                $"/v1/topics/{GatewayClient.Escape(topic.Name)}/partitions/{partition}/records?offset={from}&max_wait_ms={waitMs}"
-                    + $"&{options.DecodeParameter}{(topic.Id is null ? "" : "&topic_id=")}{topic.Id}"
-            ),
+        call.Gateway.SendAsync(
+            RecordApi.Fetch(topic.Name, partition, from, maxWaitMs: waitMs, topicId: topic.Id, decoding: options.Decoding),
             stop
         );
 

@@ -1,3 +1,5 @@
+using StreamCoord.Api;
+
 namespace StreamCoord.Cli.Http;
 
 /// <summary>Selects the records to read.</summary>
@@ -9,12 +11,12 @@ namespace StreamCoord.Cli.Http;
 /// precedence.
 /// </param>
 /// <param name="ToEnd">Whether to stop at the end offset that each partition has when reading of it starts.</param>
-/// <param name="DecodeParameter">The part of the query that says how to decode keys and values.</param>
+/// <param name="Decoding">How to decode keys and values.</param>
 internal sealed record RecordSourceOptions(
     IReadOnlyList<string> Topics,
     string? Group,
     int? Partition,
     string From,
     bool ToEnd,
-    string DecodeParameter
+    Decoding Decoding
 );

@@ -9,9 +9,9 @@ namespace StreamCoord.Cli.Output;
 internal static class ModelOutput
 {
     /// <summary>Requests a model and prints it as JSON, or as lines without control characters.</summary>
-    public static async Task<int> ShowAsync<T>(this Invocation call, string path, Func<T, IEnumerable<string>> lines)
+    public static async Task<int> ShowAsync<T>(this Invocation call, ApiRoute<T> route, Func<T, IEnumerable<string>> lines)
     {
-        T model = await call.Gateway.GetAsync<T>(path, call.Stop);
+        T model = await call.SendAsync(route);
         call.Print(JsonSerializer.SerializeToNode(model, ApiJson.Of<T>())!, () =>
         {
             foreach (string line in lines(model))

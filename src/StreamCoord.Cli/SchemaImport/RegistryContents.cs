@@ -10,8 +10,6 @@ internal sealed record ListedVersion(string Subject, int Number, bool IsDeleted,
 
     public int? Id => (int?)Body["id"];
 
-    public string Path => $"subjects/{ApiClient.Escape(Subject)}";
-
     public IEnumerable<(string, int)> References =>
         (Body["references"]?.AsArray() ?? []).Select(reference =>
             (RegistryContents.Qualify((string)reference!["subject"]!, Subject), (int)reference["version"]!)
@@ -40,13 +38,11 @@ internal sealed class RegistryContents
     public static string Qualify(string subject, string referrer = DefaultScope) =>
         subject is [':', '.', ..] ? subject : referrer[..(referrer.IndexOf(':', 1) + 1)] + subject;
 
-    public static string PathOf(string setting, string scope) => $"{setting}/{ApiClient.Escape(Shorten(scope))}".TrimEnd('/');
-
     public static async Task<RegistryContents> ReadAsync(ApiClient registry, IEnumerable<string> moreScopes, CancellationToken stop)
     {
         var contents = new RegistryContents();
-        string[] subjects = Values<string>(await registry.GetAsync("subjects?deleted=true", stop));
-        string[] contexts = Values<string>(await registry.FindAsync("contexts", stop));
+        string[] subjects = Values<string>(await registry.SendAsync(RegistryApi.Relative.Subjects(deleted: true), stop));
+        string[] contexts = Values<string>(await registry.FindAsync(RegistryApi.Relative.Contexts(), stop));
         contents.Scopes.UnionWith([.. moreScopes, .. subjects.Select(name => Qualify(name)), .. contexts.Select(name => $":{name}:")]);
         foreach (string subject in subjects)
         {
@@ -56,28 +52,27 @@ internal sealed class RegistryContents
         await contents.ReadAliasesAsync(registry, subjects.Length, stop);
         foreach (string scope in contents.Scopes)
         {
-            contents.Configs[scope] = await registry.FindAsync(PathOf("config", scope), stop);
-            string? mode = (string?)(await registry.FindAsync(PathOf("mode", scope), stop))?["mode"];
+            contents.Configs[scope] = await registry.FindAsync(RegistryApi.Relative.Config(Shorten(scope)), stop);
+            string? mode = (string?)(await registry.FindAsync(RegistryApi.Relative.Mode(Shorten(scope)), stop))?["mode"];
             // Setting this mode would take the topic over from a registry that still writes it.
             contents.Modes[scope] = (scope, mode) is (DefaultScope, "READWRITE") ? null : mode;
         }
         return contents;
     }
 
-    private static string Shorten(string scope) =>
+    public static string Shorten(string scope) =>
         scope.StartsWith(DefaultScope, StringComparison.Ordinal) ? scope[DefaultScope.Length..] : scope;
 
     private static T[] Values<T>(JsonNode? list) => [.. (list?.AsArray() ?? []).GetValues<T>()];
 
     private async Task ReadSubjectAsync(ApiClient registry, string subject, CancellationToken stop)
     {
-        string path = $"subjects/{ApiClient.Escape(subject)}/versions";
-        HashSet<int> live = [.. Values<int>(await registry.FindAsync(path, stop))];
-        int[] all = Values<int>(await registry.GetAsync($"{path}?deleted=true", stop));
+        HashSet<int> live = [.. Values<int>(await registry.FindAsync(RegistryApi.Relative.Versions(subject), stop))];
+        int[] all = Values<int>(await registry.SendAsync(RegistryApi.Relative.Versions(subject, deleted: true), stop));
         if (!live.IsSupersetOf(all))
         {
             // A version that was registered between the two requests must not pass for deleted.
-            live.UnionWith(Values<int>(await registry.FindAsync(path, stop)));
+            live.UnionWith(Values<int>(await registry.FindAsync(RegistryApi.Relative.Versions(subject), stop)));
         }
         foreach (int number in all.Order())
         {
@@ -85,7 +80,7 @@ internal sealed class RegistryContents
                 Qualify(subject),
                 number,
                 !live.Contains(number),
-                await registry.GetAsync($"{path}/{number}?deleted=true", stop)
+                await registry.SendAsync(RegistryApi.Relative.Version(subject, number, deleted: true), stop)
             );
             Versions[version.Key] =
                 Qualify((string?)version.Body["subject"] ?? subject) == version.Subject
@@ -102,7 +97,7 @@ internal sealed class RegistryContents
         for (int offset = 0; offset < subjectCount; offset += PageSize)
         {
             JsonNode? page = await registry.FindAsync(
-                $"schemas?aliases=true&latestOnly=true&subjectPrefix=:*:&offset={offset}&limit={PageSize}",
+                RegistryApi.Relative.Schemas(subjectPrefix: ":*:", offset, PageSize, aliases: true, latestOnly: true),
                 stop
             );
             Scopes.UnionWith(

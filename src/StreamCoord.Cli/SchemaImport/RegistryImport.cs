@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using StreamCoord.Api;
-using StreamCoord.Api.Models;
 
 namespace StreamCoord.Cli.SchemaImport;
 
@@ -45,7 +44,7 @@ internal sealed class RegistryImport(ApiClient target, RegistryContents source, 
             )
             {
                 await SetModeAsync(version.Subject, ImportMode);
-                await SendAsync(version, HttpMethod.Delete, $"/versions/{version.Number}", null);
+                await SendAsync(version, RegistryApi.Relative.RemoveVersion(version.Subject, version.Number), null);
             }
             foreach (string scope in source.Scopes.Where(scope => !JsonNode.DeepEquals(source.Configs[scope], present.Configs[scope])))
             {
@@ -67,7 +66,7 @@ internal sealed class RegistryImport(ApiClient target, RegistryContents source, 
     {
         try
         {
-            await SendAsync(version, HttpMethod.Post, "/versions", version.Body);
+            await SendAsync(version, RegistryApi.Relative.Register(version.Subject), version.Body);
         }
         catch (CliException refusal) when (refusal.ExitCode == ExitCodes.Refused)
         {
@@ -75,10 +74,7 @@ internal sealed class RegistryImport(ApiClient target, RegistryContents source, 
             Problems.Add(refusal.Message);
             return;
         }
-        if (
-            await target.FindAsync<SchemaDetail>(new SchemaSubject(target, version.Subject).PathOf(version.Number), stop) is
-            { Problem: { } problem }
-        )
+        if (await target.FindAsync(SchemaApi.Describe(version.Subject, version.Number), stop) is { Problem: { } problem })
         {
             Problems.Add($"Imported {version}, but its records cannot be decoded here. {problem}");
         }
@@ -117,7 +113,7 @@ internal sealed class RegistryImport(ApiClient target, RegistryContents source, 
                 !JsonNode.DeepEquals(other.Body["schema"], version.Body["schema"])
                 && !JsonNode.DeepEquals(
                     other.Body["schema"],
-                    (await SendAsync(version, HttpMethod.Post, "?deleted=true", version.Body))?["schema"]
+                    (await SendAsync(version, RegistryApi.Relative.LookUp(version.Subject, deleted: true), version.Body))?["schema"]
                 )
             )
         )
@@ -128,17 +124,17 @@ internal sealed class RegistryImport(ApiClient target, RegistryContents source, 
 
     private async Task CopyConfigAsync(string scope)
     {
-        string path = RegistryContents.PathOf("config", scope);
+        string name = RegistryContents.Shorten(scope);
         // A read-only scope refuses a config.
         await SetModeAsync(scope, ImportMode);
         if (present.Configs[scope] is not null)
         {
-            await target.SendAsync(HttpMethod.Delete, path, null, stop);
+            await target.SendAsync(RegistryApi.Relative.ResetConfig(name), stop);
         }
         if (source.Configs[scope]?.DeepClone() is { } config)
         {
             config["compatibility"] = config["compatibilityLevel"]?.DeepClone();
-            await target.SendAsync(HttpMethod.Put, path, ApiClient.Json(config), stop);
+            await target.SendAsync(RegistryApi.Relative.SetConfig(name), ApiClient.Json(config), stop);
         }
     }
 
@@ -147,10 +143,10 @@ internal sealed class RegistryImport(ApiClient target, RegistryContents source, 
     {
         if (_modes[scope] != mode)
         {
+            string name = RegistryContents.Shorten(scope);
             using HttpContent? body = mode is null ? null : ApiClient.Json(new JsonObject { ["mode"] = mode });
             await target.SendAsync(
-                mode is null ? HttpMethod.Delete : HttpMethod.Put,
-                $"{RegistryContents.PathOf("mode", scope)}?force=true",
+                mode is null ? RegistryApi.Relative.ResetMode(name, force: true) : RegistryApi.Relative.SetMode(name, force: true),
                 body,
                 CancellationToken.None
             );
@@ -158,11 +154,11 @@ internal sealed class RegistryImport(ApiClient target, RegistryContents source, 
         }
     }
 
-    private async Task<JsonNode?> SendAsync(ListedVersion version, HttpMethod method, string rest, JsonNode? body)
+    private async Task<JsonNode?> SendAsync(ListedVersion version, ApiRoute route, JsonNode? body)
     {
         try
         {
-            return await target.SendAsync(method, version.Path + rest, body is null ? null : ApiClient.Json(body), stop);
+            return await target.SendAsync(route, body is null ? null : ApiClient.Json(body), stop);
         }
         catch (CliException refusal) when (refusal.ExitCode == ExitCodes.Refused)
         {

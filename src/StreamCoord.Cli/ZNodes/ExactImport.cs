@@ -23,15 +23,9 @@ internal sealed class ExactImport(Invocation call, SubtreeMove move, bool isDryR
             int count = selection.ZNodes.Count;
             using var body = new ZNodeContent(selection.ZNodes, sent => progress.Show($"Sent {sent} of {count} znodes"));
             body.Headers.ContentType = new MediaTypeHeaderValue("application/x-ndjson");
-            string route = ApiClient.Query(
-                "/v1/tree/import",
-                ("zxid", state.Zxid),
-                ("count", count),
-                ("dry_run", isDryRun ? "true" : null)
-            );
             // A refused login then arrives before the upload, instead of breaking it.
             call.Gateway.Headers.ExpectContinue = true;
-            ZNodeImportResult result = await call.Gateway.SendAsync<ZNodeImportResult>(HttpMethod.Post, route, body, call.Stop);
+            ZNodeImportResult result = await call.SendAsync(ZNodeApi.Import(state.Zxid.ToString(), count, isDryRun), body);
             progress.Clear();
             Print(state, selection, result);
         }

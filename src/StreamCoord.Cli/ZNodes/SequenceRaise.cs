@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using StreamCoord.Api;
 using StreamCoord.Cli.Commands;
 
 namespace StreamCoord.Cli.ZNodes;
@@ -13,7 +14,7 @@ internal sealed class SequenceRaise(Invocation call, string path)
     /// <summary>Ensures that the next sequential child gets at least this number. Durable on completion.</summary>
     public async Task RunAsync(int next)
     {
-        JsonNode stat = (await call.Gateway.GetAsync(ZNodeCommands.AddressOf(path, "view=stat&sync=true"), call.Stop))["stat"]!;
+        JsonNode stat = (await call.SendAsync(ZNodeApi.Stat(ZNodeCommands.RequireAbsolute(path), sync: true)))["stat"]!;
         string step = ZNodeCommands.Join(path, StepName);
         var batch = new ZNodeBatch(call);
         for (long created = StatArithmetic.ChildrenCreated((int)stat["cversion"]!, (int)stat["num_children"]!); created < next; created++)

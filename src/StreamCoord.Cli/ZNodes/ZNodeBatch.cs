@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using StreamCoord.Cli.Http;
+using StreamCoord.Api;
 
 namespace StreamCoord.Cli.ZNodes;
 
@@ -38,12 +38,7 @@ internal sealed class ZNodeBatch(Invocation call)
         }
         try
         {
-            await call.Gateway.SendAsync(
-                HttpMethod.Post,
-                "/v1/znodes:multi",
-                GatewayClient.Json(new JsonObject { ["ops"] = new JsonArray([.. _operations]) }),
-                call.Stop
-            );
+            await call.SendAsync(ZNodeApi.Multi(), ApiClient.Json(new JsonObject { ["ops"] = new JsonArray([.. _operations]) }));
         }
         catch (CliException refusal) when (refusal.FailedOperation is { } failed && failed < _operations.Count)
         {

@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using StreamCoord.Api;
 using StreamCoord.Cli.Commands;
-using StreamCoord.Cli.Http;
 using StreamCoord.Cli.Output;
 
 namespace StreamCoord.Cli.ZNodes;
@@ -73,7 +72,7 @@ internal sealed class ZNodeImport(Invocation call, string target, bool overwrite
         || (
             overwrites
             && !_created.Contains(ParentOf(path))
-            && await call.Gateway.FindAsync(ZNodeCommands.AddressOf(path, "view=stat"), call.Stop) is not null
+            && await call.FindAsync(ZNodeApi.Stat(ZNodeCommands.RequireAbsolute(path))) is not null
         );
 
     private IReadOnlyList<string> FirstAclOf(SourceZNode znode) =>
@@ -86,12 +85,7 @@ internal sealed class ZNodeImport(Invocation call, string target, bool overwrite
         string path = PathOf(znode);
         if (IsClosedLater(znode) && _created.Contains(path))
         {
-            await call.Gateway.SendAsync(
-                HttpMethod.Put,
-                ZNodeCommands.AddressOf(path, $"view=acl&acl={GatewayClient.Escape(string.Join(',', znode.Acl))}"),
-                null,
-                call.Stop
-            );
+            await call.SendAsync(ZNodeApi.SetAcl(path, string.Join(',', znode.Acl)));
         }
     }
 

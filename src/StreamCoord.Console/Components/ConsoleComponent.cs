@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Components;
+using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.WebConsole.State;
 
@@ -20,8 +21,8 @@ public abstract class ConsoleComponent : ComponentBase
     [Inject]
     internal NavigationManager Navigation { get; set; } = null!;
 
-    /// <summary>The root of the v3 routes. Valid once <see cref="Me"/> has loaded.</summary>
-    internal string Cluster => $"/v3/clusters/{Me?.ClusterId}";
+    /// <summary>The v3 routes. Valid once <see cref="Me"/> has loaded.</summary>
+    internal V3Api Cluster => new(Me?.ClusterId ?? "");
 
     /// <summary>Whether to offer a change. The API decides whether to accept it.</summary>
     internal bool May(string? operation = null) =>

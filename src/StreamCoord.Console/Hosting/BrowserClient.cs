@@ -8,9 +8,7 @@ namespace StreamCoord.WebConsole.Hosting;
 /// <summary>Calls the API on behalf of one browser, with its address and login cookie. The console has no rights of its own.</summary>
 internal sealed class BrowserClient : ApiClient
 {
-    public const string LoginPath = "/v1/login";
-    public const string ProviderPath = "/v1/login/provider";
-    public const string KerberosPath = "/v1/login/kerberos";
+    private static readonly string[] Logins = [AccessApi.LogIn().Url, AccessApi.LogInWithProvider().Url, AccessApi.LogInWithKerberos().Url];
 
     private readonly bool _isReadOnly;
 
@@ -63,9 +61,7 @@ internal sealed class BrowserClient : ApiClient
     }
 
     protected override Task<HttpResponseMessage> AskAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
-        _isReadOnly
-        && request.Method != HttpMethod.Get
-        && request.RequestUri!.OriginalString is not (LoginPath or ProviderPath or KerberosPath)
+        _isReadOnly && request.Method != HttpMethod.Get && !Logins.Contains(request.RequestUri!.OriginalString)
             ? throw new HttpRequestException("This console is read-only. Start it without --read-only.", null, HttpStatusCode.Forbidden)
             : base.AskAsync(request, cancellationToken);
 }

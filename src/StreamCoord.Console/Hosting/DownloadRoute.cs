@@ -1,17 +1,17 @@
 using System.Net;
-using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Http;
+using StreamCoord.Api;
 
 namespace StreamCoord.WebConsole.Hosting;
 
 /// <summary>Downloads, which need an HTTP response rather than the page's WebSocket.</summary>
-internal sealed partial class DownloadRoute(ConsoleOptions options)
+internal sealed class DownloadRoute(ConsoleOptions options)
 {
     /// <summary>Relays a response of the API as a file that the browser saves and never renders.</summary>
     public async Task DownloadAsync(HttpContext context)
     {
         string source = $"{context.Request.Query["source"]}";
-        if (!Downloads().IsMatch(source))
+        if (!Downloads.Includes(source))
         {
             context.Response.StatusCode = StatusCodes.Status404NotFound;
             return;
@@ -33,7 +33,4 @@ internal sealed partial class DownloadRoute(ConsoleOptions options)
             await Results.Text(failure.Message, statusCode: (int)(failure.StatusCode ?? HttpStatusCode.BadGateway)).ExecuteAsync(context);
         }
     }
-
-    [GeneratedRegex(@"^/v1/(backups|records:export|tree/data|topics/[\w.-]+/partitions/\d+/records/\d+/value)(\?|\z)")]
-    private static partial Regex Downloads();
 }

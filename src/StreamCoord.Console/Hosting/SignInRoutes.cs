@@ -38,13 +38,7 @@ internal sealed class SignInRoutes(ConsoleOptions options)
         var credentials = new Credentials($"{form["user"]}", $"{form["password"]}");
         // The Origin has the browser's scheme even if a proxy has ended TLS.
         bool isHttps = context.Request.Headers.Origin.ToString().StartsWith("https:", StringComparison.Ordinal);
-        await LogInAsync(
-            context,
-            BrowserClient.LoginPath,
-            JsonContent.Create(credentials, ApiJson.Default.Credentials),
-            isHttps,
-            form["back"]
-        );
+        await LogInAsync(context, AccessApi.LogIn(), JsonContent.Create(credentials, ApiJson.Default.Credentials), isHttps, form["back"]);
     }
 
     public async Task NegotiateAsync(HttpContext context)
@@ -54,7 +48,7 @@ internal sealed class SignInRoutes(ConsoleOptions options)
         {
             await LogInAsync(
                 context,
-                BrowserClient.KerberosPath,
+                AccessApi.LogInWithKerberos(),
                 null,
                 context.Request.IsHttps || context.Request.Query["scheme"] == "https",
                 back
@@ -82,7 +76,7 @@ internal sealed class SignInRoutes(ConsoleOptions options)
         using var api = new BrowserClient(options, context.User);
         try
         {
-            ProviderPage page = await api.GetAsync<ProviderPage>(BrowserClient.ProviderPath, context.RequestAborted);
+            ProviderPage page = await api.SendAsync(AccessApi.Provider(), context.RequestAborted);
             string challenge = Base64Url.EncodeToString(SHA256.HashData(Encoding.ASCII.GetBytes(verifier)));
             context.Response.Cookies.Append(AttemptCookie, $"{state} {verifier} {scheme} {back}", AttemptOptions(scheme));
             context.Response.Redirect(
@@ -114,7 +108,7 @@ internal sealed class SignInRoutes(ConsoleOptions options)
         }
         context.Response.Cookies.Delete(AttemptCookie, AttemptOptions(scheme));
         var body = JsonContent.Create(new ProviderCode(code, verifier, ReturnAddress(context, scheme)), ApiJson.Default.ProviderCode);
-        await LogInAsync(context, BrowserClient.ProviderPath, body, scheme == "https", back);
+        await LogInAsync(context, AccessApi.LogInWithProvider(), body, scheme == "https", back);
     }
 
     // Lax, because the browser comes back from another site.
@@ -135,12 +129,12 @@ internal sealed class SignInRoutes(ConsoleOptions options)
 
     private static void Fail(HttpContext context, string reason, string? back) => context.Response.Redirect(FailurePage(reason, back));
 
-    private async Task LogInAsync(HttpContext context, string path, HttpContent? body, bool isHttps, string? back)
+    private async Task LogInAsync(HttpContext context, ApiRoute route, HttpContent? body, bool isHttps, string? back)
     {
         back = back?.All(c => c is > ' ' and <= '~') == true ? back : "";
         using var api = new BrowserClient(options, context.User);
-        using var request = new HttpRequestMessage(HttpMethod.Post, path) { Content = body };
-        if (path == BrowserClient.KerberosPath)
+        using HttpRequestMessage request = route.ToRequest(body);
+        if (route == AccessApi.LogInWithKerberos())
         {
             request.Headers.TryAddWithoutValidation(HeaderNames.Authorization, $"{context.Request.Headers.Authorization}");
         }
@@ -156,12 +150,11 @@ internal sealed class SignInRoutes(ConsoleOptions options)
         }
         catch (HttpRequestException failure)
         {
-            string reason = path switch
-            {
-                BrowserClient.ProviderPath => "provider",
-                BrowserClient.KerberosPath => "kerberos",
-                _ => failure.StatusCode == HttpStatusCode.Unauthorized ? "password" : "cluster",
-            };
+            string reason =
+                route == AccessApi.LogInWithProvider() ? "provider"
+                : route == AccessApi.LogInWithKerberos() ? "kerberos"
+                : failure.StatusCode == HttpStatusCode.Unauthorized ? "password"
+                : "cluster";
             Fail(context, reason, back);
         }
     }

@@ -99,10 +99,7 @@ internal sealed class LiveFeed(Visit visit) : IDisposable
     private async Task ReadAsync(List<ILivePart> parts, CancellationToken stop)
     {
         string[] paths = [.. parts.Select(part => part.Path).Distinct()];
-        using var request = new HttpRequestMessage(
-            HttpMethod.Get,
-            ApiClient.Query("/v1/live", paths.Select(path => ("part", (object?)path)))
-        );
+        using HttpRequestMessage request = ClusterApi.Live(paths).ToRequest();
         using var silence = CancellationTokenSource.CreateLinkedTokenSource(stop);
         silence.CancelAfter(SilenceMax);
         var buffer = new ArrayBufferWriter<byte>();

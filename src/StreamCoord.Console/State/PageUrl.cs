@@ -23,11 +23,14 @@ internal sealed class PageUrl(string relative, TimeZoneInfo localZone)
 
     public IEnumerable<(string, object?)> Formats => Pick("key_format", "value_format");
 
+    /// <summary>Asks for readable keys and values, in the formats that this page has chosen.</summary>
+    public Decoding Readable => new(Decoding.Readable, this["key_format"], this["value_format"]);
+
     public static string Download(string source) => ApiClient.Query("actions/download", ("source", source));
 
     public long? Number(string name) => long.TryParse(this[name], CultureInfo.InvariantCulture, out long number) ? number : null;
 
-    /// <summary>Selects parameters, to pass them to the API.</summary>
+    /// <summary>Selects parameters, to keep them in a link.</summary>
     public IEnumerable<(string, object?)> Pick(params string[] names) => names.Select(name => (name, (object?)this[name]));
 
     /// <summary>Links to this page with some parameters changed. Null removes one.</summary>
@@ -46,12 +49,13 @@ internal sealed class PageUrl(string relative, TimeZoneInfo localZone)
     public string ToEdit(RecordPreview record) =>
         To("produce", [("name", record.Topic), ("partition", record.Partition), ("offset", record.Offset), .. Formats]);
 
-    /// <summary>Makes a route of the API return readable keys and values, in the formats that this page has chosen.</summary>
-    public string Readable(string route, int? bytesMax = null) =>
-        ApiClient.Query(route, [("decode", "readable"), ("value_bytes", bytesMax), .. Formats]);
+    /// <summary>Writes a selection as a query string, with the formats that this page has chosen.</summary>
+    public string Conditions(RecordSelection selection) =>
+        (selection with { KeyFormat = Readable.KeyFormat, ValueFormat = Readable.ValueFormat }).ToQuery();
 
-    public static string RouteOf(string topic, long partition, long offset) =>
-        $"/v1/topics/{ApiClient.Escape(topic)}/partitions/{partition}/records/{offset}";
+    /// <summary>The route of a record, with as much of it as can be edited.</summary>
+    public ApiRoute<RecordDetail> RouteOf(string topic, long partition, long offset) =>
+        RecordApi.Describe(topic, partition, offset, Readable, EditedBytes.SizeBytesMax);
 
     public string To(Subject subject) =>
         subject.Kind switch

@@ -23,10 +23,8 @@ internal sealed class PartDraft(string name)
         : _latest is null ? null
         : $"{_latest.Subject.Name}, version {_latest.Version.Number}";
 
-    public IEnumerable<(string, object?)> Parameters =>
-        Effective == "schema"
-            ? [($"{name}_format", Effective), ($"{name}_schema", _original?.Id), ($"{name}_message", _original?.Message)]
-            : [($"{name}_format", Effective)];
+    public PartEncoding Encoding =>
+        Effective == "schema" && _original is not null ? new(Effective, $"{_original.Id}", _original.Message) : new(Effective);
 
     private string Effective =>
         Format != "auto" ? Format
@@ -48,12 +46,9 @@ internal sealed class PartDraft(string name)
     {
         // The list leaves out what the caller may not read, where a lookup would fail.
         string subject = $"{topic}-{name}";
-        var listed = await api.GetAsync<Page<SubjectSummary>>(
-            ApiClient.Query("/v1/schemas", ("filter", subject), ("limit", 1_000)),
-            default
-        );
+        Page<SubjectSummary> listed = await api.SendAsync(SchemaApi.List().With(filter: subject, limit: 1_000), default);
         SchemaDetail? found = listed.Items.Any(each => each.Name == subject && !each.IsDeleted)
-            ? await api.GetAsync<SchemaDetail>(new SchemaSubject(api, subject).PathOf(), default)
+            ? await api.SendAsync(SchemaApi.Describe(subject), default)
             : null;
         Content.Text = offersSample && Content.Text == (_latest?.Sample ?? "") ? found?.Sample ?? "" : Content.Text;
         _latest = found;

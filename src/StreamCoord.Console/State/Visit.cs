@@ -24,10 +24,11 @@ internal sealed class Visit(ConsoleOptions options, AuthenticationStateProvider 
         _api ??= new BrowserClient(options, browser);
     }
 
-    public Task<JsonNode?> SendAsync(HttpMethod method, string path, JsonNode? body = null) =>
-        Api.SendAsync(method, path, body is null ? null : ApiClient.Json(body), CancellationToken.None);
+    public Task<JsonNode> SendAsync(ApiRoute route, JsonNode? body = null) =>
+        Api.SendAsync(route, body is null ? null : ApiClient.Json(body), CancellationToken.None);
 
-    public Task<T> SendAsync<T>(HttpMethod method, string path) => Api.SendAsync<T>(method, path, null, CancellationToken.None);
+    public Task<T> SendAsync<T>(ApiRoute<T> route, JsonNode? body = null) =>
+        Api.SendAsync(route, body is null ? null : ApiClient.Json(body), CancellationToken.None);
 
     public void Dispose() => _api?.Dispose();
 }

@@ -58,7 +58,7 @@ internal static class RegistryRoutes
         }
     }
 
-    private static Func<RegistryCall, Task>? Match(string method, string[] path) =>
+    public static Func<RegistryCall, Task>? Match(string method, string[] path) =>
         (method, path) switch
         {
             ("GET", ["schemas", "ids", _]) => SchemaResource.GetAsync,

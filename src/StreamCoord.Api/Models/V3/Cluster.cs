@@ -48,8 +48,16 @@ public sealed record KafkaAcl(
 ) : V3Resource
 {
     /// <summary>Returns the query string that matches only this ACL.</summary>
-    public string ToFilter() =>
-        $"resource_type={ResourceType}&resource_name={Uri.EscapeDataString(ResourceName)}&pattern_type={PatternType}"
-        + $"&principal={Uri.EscapeDataString(Principal)}&host={Uri.EscapeDataString(Host)}"
-        + $"&operation={Uri.EscapeDataString(Operation)}&permission={Permission}";
+    public string ToFilter() => QueryParameter.Append("", ToParameters()).TrimStart('?');
+
+    internal QueryParameter[] ToParameters() =>
+        [
+            new("resource_type", [ResourceType]),
+            new("resource_name", [ResourceName]),
+            new("pattern_type", [PatternType]),
+            new("principal", [Principal]),
+            new("host", [Host]),
+            new("operation", [Operation]),
+            new("permission", [Permission]),
+        ];
 }

@@ -1,0 +1,29 @@
+using System.Text.Json.Nodes;
+
+namespace StreamCoord.Api;
+
+/// <summary>Sends the request of a route.</summary>
+internal static class RouteCalls
+{
+    public static Task<T> SendAsync<T>(this ApiClient api, ApiRoute<T> route, CancellationToken stop) => api.SendAsync(route, null, stop);
+
+    public static Task<T> SendAsync<T>(this ApiClient api, ApiRoute<T> route, HttpContent? body, CancellationToken stop) =>
+        api.SendAsync<T>(route.Method, route.Url, body, stop);
+
+    public static Task<JsonNode> SendAsync(this ApiClient api, ApiRoute route, CancellationToken stop) => api.SendAsync(route, null, stop);
+
+    /// <summary>Returns an empty object for a response without a body.</summary>
+    public static async Task<JsonNode> SendAsync(this ApiClient api, ApiRoute route, HttpContent? body, CancellationToken stop) =>
+        await api.SendAsync(route.ToRequest(body), stop) ?? new JsonObject();
+
+    /// <summary>Gets a resource, or null if it does not exist.</summary>
+    public static Task<T?> FindAsync<T>(this ApiClient api, ApiRoute<T> route, CancellationToken stop)
+        where T : class => api.FindAsync<T>(route.Url, stop);
+
+    /// <inheritdoc cref="FindAsync{T}"/>
+    public static Task<JsonNode?> FindAsync(this ApiClient api, ApiRoute route, CancellationToken stop) => api.FindAsync(route.Url, stop);
+
+    /// <summary>Opens a streamed response. The caller must dispose it.</summary>
+    public static Task<HttpResponseMessage> OpenAsync(this ApiClient api, ApiRoute route, CancellationToken stop) =>
+        api.OpenAsync(route.ToRequest(), stop);
+}

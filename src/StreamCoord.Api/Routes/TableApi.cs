@@ -1,0 +1,16 @@
+using StreamCoord.Api.Models;
+using static System.Net.Http.HttpMethod;
+
+namespace StreamCoord.Api;
+
+/// <summary>Iceberg tables.</summary>
+internal static class TableApi
+{
+    public static ApiRoute<Page<TableSummary>> List() => new(Get, "/v1/tables");
+
+    public static ApiRoute<TableDetail> Describe(string topic) => new(Get, $"/v1/topics/{topic}/table");
+
+    public static ApiRoute Remove(string topic) => new(Delete, $"/v1/topics/{topic}/table");
+
+    public static ApiRoute<TableVerification> Verify(string topic) => new(Post, $"/v1/topics/{topic}/table:verify");
+}
