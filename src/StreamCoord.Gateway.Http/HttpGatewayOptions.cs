@@ -1,3 +1,5 @@
+using StreamCoord.Configuration;
+
 namespace StreamCoord.Gateway.Http;
 
 /// <summary>
@@ -9,68 +11,83 @@ public sealed class HttpGatewayOptions
     public const string Section = "StreamCoord:Http";
 
     /// <summary>Maximum request body size. For streamed import and produce, applies per line or record.</summary>
-    /// <value>16 MiB by default: 16 times the default batch limit. 1 KiB to 1 GiB.</value>
+    /// <value>16 MiB by default: 16 times the default batch limit.</value>
+    [Option("Http:RequestBodyBytesMax", min: Sizes.KiB, max: Sizes.GiB)]
     public long RequestBodyBytesMax { get; set; } = 16 * 1024 * 1024;
 
     /// <summary>Heartbeat interval of event streams.</summary>
-    /// <value>15000 by default: below the 60 s idle timeout of common proxies. 100 to 3600000.</value>
+    /// <value>15000 by default: below the 60 s idle timeout of common proxies.</value>
+    [Option("Http:StreamHeartbeatMs", min: 100, max: 3_600_000)]
     public int StreamHeartbeatMs { get; set; } = 15_000;
 
     /// <summary>Maximum open record and watch streams; more get 503.</summary>
-    /// <value>1000 by default: a record stream holds one long poll per partition. 1 to 1000000.</value>
+    /// <value>1000 by default: a record stream holds one long poll per partition.</value>
+    [Option("Http:StreamsMax", min: 1, max: 1_000_000)]
     public int StreamsMax { get; set; } = 1_000;
 
     /// <summary>Maximum unread events per watch. On overflow the stream ends; the client can resume it.</summary>
-    /// <value>10000 by default: covers closing a session with that many znodes, in under 1 MB. 1 to 1000000.</value>
+    /// <value>10000 by default: covers closing a session with that many znodes, in under 1 MB.</value>
+    [Option("Http:StreamQueuedEventsMax", min: 1, max: 1_000_000)]
     public int StreamQueuedEventsMax { get; set; } = 10_000;
 
     /// <summary>Maximum entries per <c>records:batch</c> request.</summary>
-    /// <value>1000 by default (Confluent: 10). 1 to 100000.</value>
+    /// <value>1000 by default (Confluent: 10).</value>
+    [Option("Http:ProduceBatchEntriesMax", min: 1, max: 100_000)]
     public int ProduceBatchEntriesMax { get; set; } = 1_000;
 
     /// <summary>Maximum unacknowledged bytes per streamed produce request.</summary>
-    /// <value>16 MiB by default: keeps the disk busy yet allows many connections. 1 KiB to 1 GiB.</value>
+    /// <value>16 MiB by default: keeps the disk busy yet allows many connections.</value>
+    [Option("Http:ProduceWindowBytesMax", min: Sizes.KiB, max: Sizes.GiB)]
     public long ProduceWindowBytesMax { get; set; } = 16 * 1024 * 1024;
 
     /// <summary>
     /// Maximum bytes of unread delivery reports per streamed produce request. At the limit, a client that reads only after sending
     /// everything stalls.
     /// </summary>
-    /// <value>32 MiB by default: about 150000 reports. 64 KiB to 1 GiB.</value>
+    /// <value>32 MiB by default: about 150000 reports.</value>
+    [Option("Http:ProduceReportBytesMax", min: 64 * Sizes.KiB, max: Sizes.GiB)]
     public long ProduceReportBytesMax { get; set; } = 32 * 1024 * 1024;
 
     /// <summary>Maximum records per v2 produce request.</summary>
-    /// <value>10000 by default: keeps the response under 1 MB. 1 to 1000000.</value>
+    /// <value>10000 by default: keeps the response under 1 MB.</value>
+    [Option("Http:ProduceRecordsMax", min: 1, max: 1_000_000)]
     public int ProduceRecordsMax { get; set; } = 10_000;
 
     /// <summary>Maximum v2 consumers per silo; more get 503.</summary>
-    /// <value>1000 by default: each subscriber sends its own heartbeats. 1 to 100000.</value>
+    /// <value>1000 by default: each subscriber sends its own heartbeats.</value>
+    [Option("Http:ConsumersMax", min: 1, max: 100_000)]
     public int ConsumersMax { get; set; } = 1_000;
 
     /// <summary>Idle time before a v2 consumer is deleted (<c>consumer.instance.timeout.ms</c>).</summary>
-    /// <value>300000 by default, as in Confluent. 1000 to 86400000.</value>
+    /// <value>300000 by default, as in Confluent.</value>
+    [Option("Http:ConsumerIdleMs", min: 1_000, max: 86_400_000)]
     public int ConsumerIdleMs { get; set; } = 300_000;
 
     /// <summary>Maximum topics or partitions per v2 consumer request.</summary>
-    /// <value>10000 by default: about 100 bytes of state each. 1 to 1000000.</value>
+    /// <value>10000 by default: about 100 bytes of state each.</value>
+    [Option("Http:ConsumerPartitionsMax", min: 1, max: 1_000_000)]
     public int ConsumerPartitionsMax { get; set; } = 10_000;
 
     /// <summary>Default time a v2 consumer waits for records (<c>consumer.request.timeout.ms</c>).</summary>
-    /// <value>1000 by default, as in Confluent. 0 to 30000.</value>
+    /// <value>1000 by default, as in Confluent.</value>
+    [Option("Http:ConsumerRequestTimeoutMs", min: 0, max: 30_000)]
     public int ConsumerRequestTimeoutMs { get; set; } = 1_000;
 
     /// <summary>
     /// Maximum key and value bytes per v2 consumer response (<c>consumer.request.max.bytes</c>). The first record may exceed it.
     /// </summary>
-    /// <value>16 MiB by default (Confluent: 64 MiB), because responses are buffered. 1 KiB to 1 GiB.</value>
+    /// <value>16 MiB by default (Confluent: 64 MiB), because responses are buffered.</value>
+    [Option("Http:ConsumerResponseBytesMax", min: Sizes.KiB, max: Sizes.GiB)]
     public long ConsumerResponseBytesMax { get; set; } = 16 * 1024 * 1024;
 
     /// <summary>Total memory for v2 consumer responses; further reads get 503.</summary>
-    /// <value>256 MiB by default: 16 full responses. 1 KiB to 64 GiB.</value>
+    /// <value>256 MiB by default: 16 full responses.</value>
+    [Option("Http:ConsumerMemoryBytesMax", min: Sizes.KiB, max: 64 * Sizes.GiB)]
     public long ConsumerMemoryBytesMax { get; set; } = 256 * 1024 * 1024;
 
     /// <summary>Bytes per second that all searches, exports and copies through this silo may read.</summary>
-    /// <value>128 MiB by default: about a million small records, or a quarter of a SATA SSD's throughput. 1 MiB to 64 GiB.</value>
+    /// <value>128 MiB by default: about a million small records, or a quarter of a SATA SSD's throughput.</value>
+    [Option("Http:SearchBytesPerSecond", min: Sizes.MiB, max: 64 * Sizes.GiB)]
     public long SearchBytesPerSecond { get; set; } = 128 * 1024 * 1024;
 
     /// <summary>
@@ -81,10 +98,12 @@ public sealed class HttpGatewayOptions
     /// </value>
     public string? AllowedHosts { get; set; }
 
-    /// <summary><c>Http:RequiresLogin</c>: refuses anonymous requests below /v1, also for znodes whose ACLs are open.</summary>
+    /// <summary>Refuses anonymous requests below /v1, also for znodes whose ACLs are open.</summary>
+    [Option("Http:RequiresLogin")]
     public bool RequiresLogin { get; set; }
 
-    /// <summary><c>Console:ReadOnly</c>: rejects every change over HTTP, whether it comes from the console or not.</summary>
+    /// <summary>Rejects every change over HTTP, whether it comes from the console or not.</summary>
+    [Option("Console:ReadOnly")]
     public bool ReadOnly { get; set; }
 
     /// <summary>This silo's host:port, for clients that must return to it. Null uses the request's address.</summary>

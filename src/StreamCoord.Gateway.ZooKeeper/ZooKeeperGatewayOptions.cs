@@ -1,3 +1,4 @@
+using StreamCoord.Configuration;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Gateway.ZooKeeper;
@@ -5,13 +6,13 @@ namespace StreamCoord.Gateway.ZooKeeper;
 /// <summary>Limits and timeouts of the ZooKeeper gateway.</summary>
 public sealed class ZooKeeperGatewayOptions
 {
-    /// <summary>
-    /// <c>ZooKeeper:JuteMaxBufferBytes</c>: maximum request size (<c>jute.maxbuffer</c>). A larger request closes the connection.
-    /// </summary>
+    /// <summary>Maximum request size (<c>jute.maxbuffer</c>). A larger request closes the connection.</summary>
+    [Option("ZooKeeper:JuteMaxBufferBytes", min: Sizes.KiB, max: 256 * Sizes.MiB)]
     public int JuteMaxBufferBytes { get; init; } = 1_048_575;
 
-    /// <summary><c>ZooKeeper:MaxClientConnections</c>: maximum connections per address (<c>maxClientCnxns</c>); 0 is unlimited.</summary>
+    /// <summary>Maximum connections per address (<c>maxClientCnxns</c>); 0 is unlimited.</summary>
     /// <value>0 if ZooKeeper:Endpoint is loopback, where clients share one address; otherwise 60, as in ZooKeeper.</value>
+    [Option("ZooKeeper:MaxClientConnections", min: 0)]
     public int MaxClientConnections { get; init; } = 60;
 
     /// <summary>Enables all words when listed in <see cref="FourLetterWords"/>.</summary>
@@ -39,26 +40,23 @@ public sealed class ZooKeeperGatewayOptions
     /// </summary>
     public IReadOnlySet<AuthIdentity> SuperUsers { get; init; } = new HashSet<AuthIdentity>();
 
-    /// <summary>
-    /// <c>ZooKeeper:KeeperExtensions</c>: enables ClickHouse Keeper's extra operations and advertises them in <c>/keeper</c>.
-    /// </summary>
+    /// <summary>Enables ClickHouse Keeper's extra operations and advertises them in <c>/keeper</c>.</summary>
+    [Option("ZooKeeper:KeeperExtensions")]
     public bool KeeperExtensions { get; init; }
 
-    /// <summary><c>ZooKeeper:ConnectMs</c>: a new connection is closed unless it requests a session within this time.</summary>
+    /// <summary>A new connection is closed unless it requests a session within this time.</summary>
+    [Option("ZooKeeper:ConnectMs", min: 100)]
     public int ConnectMs { get; init; } = 30_000;
 
-    /// <summary>
-    /// <c>ZooKeeper:OutstandingRequestsMax</c>: in-flight requests at which reading pauses (<c>globalOutstandingLimit</c>, but per
-    /// connection).
-    /// </summary>
+    /// <summary>In-flight requests at which reading pauses (<c>globalOutstandingLimit</c>, but per connection).</summary>
+    [Option("ZooKeeper:OutstandingRequestsMax", min: 1, max: 1_000_000)]
     public int OutstandingRequestsMax { get; init; } = 1_000;
 
-    /// <summary>
-    /// <c>ZooKeeper:OutstandingBytesMax</c>: in-flight request and reply bytes per connection at which reading pauses. One request is
-    /// always allowed.
-    /// </summary>
+    /// <summary>In-flight request and reply bytes per connection at which reading pauses. One request is always allowed.</summary>
+    [Option("ZooKeeper:OutstandingBytesMax", min: 64 * Sizes.KiB, max: Sizes.GiB)]
     public int OutstandingBytesMax { get; init; } = 16 * 1_048_576;
 
-    /// <summary><c>ZooKeeper:UnsentEventsMax</c>: maximum unsent events before the connection is closed. About 10 MB by default.</summary>
+    /// <summary>Maximum unsent events before the connection is closed. About 10 MB by default.</summary>
+    [Option("ZooKeeper:UnsentEventsMax", min: 1, max: 100_000_000)]
     public int UnsentEventsMax { get; init; } = 100_000;
 }

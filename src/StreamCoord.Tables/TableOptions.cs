@@ -1,32 +1,43 @@
+using StreamCoord.Configuration;
+
 namespace StreamCoord.Tables;
 
 /// <summary>The options of Iceberg tables. Immutable.</summary>
 internal sealed record TableOptions
 {
-    /// <summary><c>Tables:CommitIntervalMs</c>: the longest that records wait for their commit while nobody queries the table.</summary>
+    /// <summary>The longest that records wait for their commit while nobody queries the table.</summary>
+    [Option("Tables:CommitIntervalMs", min: 1_000)]
     public int CommitIntervalMs { get; init; } = 60_000;
 
-    /// <summary><c>Tables:FreshWaitMs</c>: how long loading a table waits for its newest records; 0 never waits.</summary>
+    /// <summary>How long loading a table waits for its newest records; 0 never waits.</summary>
+    [Option("Tables:FreshWaitMs", min: 0, max: 600_000)]
     public int FreshWaitMs { get; init; } = 2_000;
 
-    /// <summary><c>Tables:CommitBytes</c>: the memory for the rows of one commit. A silo prepares two commits at a time.</summary>
+    /// <summary>The memory for the rows of one commit. A silo prepares two commits at a time.</summary>
+    [Option("Tables:CommitBytes", min: Sizes.MiB, max: 256 * Sizes.MiB)]
     public int CommitBytes { get; init; } = 32 * 1024 * 1024;
 
-    /// <summary><c>Tables:FileBytes</c>: the largest merged file. Files above a quarter of this are not merged.</summary>
+    /// <summary>The largest merged file. Files above a quarter of this are not merged.</summary>
+    [Option("Tables:FileBytes", min: Sizes.MiB, max: 256 * Sizes.MiB)]
     public int FileBytes { get; init; } = 64 * 1024 * 1024;
 
-    /// <summary><c>Tables:SnapshotsKept</c>: the number of snapshots that stay for time travel, unless they are too old.</summary>
+    /// <summary>The number of snapshots that stay for time travel, unless they are too old.</summary>
+    [Option("Tables:SnapshotsKept", min: 1, max: 10_000)]
     public int SnapshotsKept { get; init; } = 100;
 
-    /// <summary><c>Tables:SnapshotRetentionMs</c>: the longest that a snapshot stays after the next one. Iceberg's default.</summary>
+    /// <summary>The longest that a snapshot stays after the next one. Iceberg's default.</summary>
+    [Option("Tables:SnapshotRetentionMs", min: 0)]
     public long SnapshotRetentionMs { get; init; } = 432_000_000;
 
-    /// <summary><c>Tables:DeleteDelayMs</c>: how long unused files stay for running queries.</summary>
+    /// <summary>How long unused files stay for running queries.</summary>
+    [Option("Tables:DeleteDelayMs", min: 100)]
     public int DeleteDelayMs { get; init; } = 3_600_000;
 
-    /// <summary><c>Tables:RetentionWaitBytes</c>: how much of a partition retention and compaction keep for a table that lags.</summary>
+    /// <summary>How much of a partition retention and compaction keep for a table that lags.</summary>
+    [Option("Tables:RetentionWaitBytes", min: 0)]
     public long RetentionWaitBytes { get; init; } = 1024 * 1024 * 1024;
 
-    /// <summary><c>Tables:UpsertKeysMax</c>: the most keys of an upsert table. Each takes up to 80 bytes of memory.</summary>
+    /// <summary>The most keys of an upsert table. Each takes up to 80 bytes of memory.</summary>
+    [Option("Tables:UpsertKeysMax", min: 1, max: 1_000_000_000)]
     public int UpsertKeysMax { get; init; } = 20_000_000;
 }

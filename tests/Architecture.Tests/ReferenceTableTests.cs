@@ -16,7 +16,7 @@ public sealed class ReferenceTableTests
         ["StreamCoord.Replication"] = ["StreamCoord.Abstractions"],
         ["StreamCoord.Coordination"] = ["StreamCoord.Abstractions"],
         ["StreamCoord.Groups"] = ["StreamCoord.Abstractions"],
-        ["StreamCoord.Schemas"] = [],
+        ["StreamCoord.Schemas"] = ["StreamCoord.Abstractions"],
         ["StreamCoord.Security"] = ["StreamCoord.Abstractions"],
         ["StreamCoord.Tables"] = ["StreamCoord.Log", "StreamCoord.Schemas"],
         ["StreamCoord.Grains"] =

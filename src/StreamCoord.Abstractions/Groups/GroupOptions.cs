@@ -1,3 +1,4 @@
+using StreamCoord.Configuration;
 using StreamCoord.Shares;
 
 namespace StreamCoord.Groups;
@@ -15,106 +16,113 @@ public sealed class GroupOptions
     public StreamsGroupOptions Streams { get; init; } = new();
 
     /// <summary>
-    /// <c>Groups:OffsetsPartitions</c>: the partition count of <c>__consumer_offsets</c> in a new cluster. 1 to 1000. Once the topic
-    /// exists, the count in the leadership table applies, because it determines each group's partition. Default 50, as Kafka's
-    /// <c>offsets.topic.num.partitions</c>.
+    /// The partition count of <c>__consumer_offsets</c> in a new cluster. Once the topic exists, the count in the leadership table applies,
+    /// because it determines each group's partition. Default 50, as Kafka's <c>offsets.topic.num.partitions</c>.
     /// </summary>
+    [Option("Groups:OffsetsPartitions", min: 1, max: 1_000)]
     public int OffsetsPartitions { get; init; } = 50;
 
     /// <summary>
-    /// <c>Groups:SessionTimeoutMsMin</c>: the minimum member session timeout. 1 or more. Default 6 s, as Kafka's
-    /// <c>group.min.session.timeout.ms</c>; with less, a GC pause looks like a crash.
+    /// The minimum member session timeout. Default 6 s, as Kafka's <c>group.min.session.timeout.ms</c>; with less, a GC pause looks like a
+    /// crash.
     /// </summary>
+    [Option("Groups:SessionTimeoutMsMin", min: 1)]
     public int SessionTimeoutMsMin { get; init; } = 6_000;
 
     /// <summary>
-    /// <c>Groups:SessionTimeoutMsMax</c>: the maximum member session timeout. Default 30 min, as Kafka's
-    /// <c>group.max.session.timeout.ms</c>. A crashed member can keep its partitions this long.
+    /// The maximum member session timeout. Default 30 min, as Kafka's <c>group.max.session.timeout.ms</c>. A crashed member can keep its
+    /// partitions this long.
     /// </summary>
+    [Option("Groups:SessionTimeoutMsMax", min: 1)]
     public int SessionTimeoutMsMax { get; init; } = 1_800_000;
 
     /// <summary>
-    /// <c>Groups:InitialRebalanceDelayMs</c>: how long the first rebalance waits for more members. 0 or more. Each new member extends the
-    /// wait by this delay, up to the rebalance timeout. Default 300 ms, because the 3 s of Kafka's <c>group.initial.rebalance.delay.ms</c>
-    /// makes consumers slow to start.
+    /// How long the first rebalance waits for more members. Each new member extends the wait by this delay, up to the rebalance timeout.
+    /// Default 300 ms, because the 3 s of Kafka's <c>group.initial.rebalance.delay.ms</c> makes consumers slow to start.
     /// </summary>
+    [Option("Groups:InitialRebalanceDelayMs", min: 0)]
     public int InitialRebalanceDelayMs { get; init; } = 300;
 
     /// <summary>
-    /// <c>Groups:MembersMax</c>: the maximum group size. 1 or more. Default 10,000, because the leader receives all members' metadata in
-    /// one response. Kafka's <c>group.max.size</c> is unlimited.
+    /// The maximum group size. Default 10,000, because the leader receives all members' metadata in one response. Kafka's
+    /// <c>group.max.size</c> is unlimited.
     /// </summary>
+    [Option("Groups:MembersMax", min: 1, max: 1_000_000)]
     public int MembersMax { get; init; } = 10_000;
 
     /// <summary>
-    /// <c>Groups:OffsetMetadataMax</c>: the maximum offset metadata length, in characters. 0 or more. Default 4096, as Kafka's
-    /// <c>offset.metadata.max.bytes</c>, which also counts characters.
+    /// The maximum offset metadata length, in characters. Default 4096, as Kafka's <c>offset.metadata.max.bytes</c>, which also counts
+    /// characters. Any string within the limit fits in a record.
     /// </summary>
+    [Option("Groups:OffsetMetadataMax", min: 0, max: 8_000)]
     public int OffsetMetadataMax { get; init; } = 4_096;
 
     /// <summary>
-    /// <c>Groups:OffsetsRetentionMs</c>: how long offsets are kept after the group empties or a standalone consumer commits. 1 or more.
-    /// Default 7 days, as Kafka's <c>offsets.retention.minutes</c>.
+    /// How long offsets are kept after the group empties or a standalone consumer commits. Default 7 days, as Kafka's
+    /// <c>offsets.retention.minutes</c>.
     /// </summary>
+    [Option("Groups:OffsetsRetentionMs", min: 1)]
     public long OffsetsRetentionMs { get; init; } = 7L * 24 * 60 * 60 * 1_000;
 
-    /// <summary>
-    /// <c>Groups:RetentionCheckIntervalMs</c>: how often expired offsets are removed. 1 or more. Default 10 min, as Kafka's
-    /// <c>offsets.retention.check.interval.ms</c>.
-    /// </summary>
+    /// <summary>How often expired offsets are removed. Default 10 min, as Kafka's <c>offsets.retention.check.interval.ms</c>.</summary>
+    [Option("Groups:RetentionCheckIntervalMs", min: 1)]
     public int RetentionCheckIntervalMs { get; init; } = 600_000;
 
     /// <summary>
-    /// <c>Groups:LoadWaitMs</c>: how long a request waits before failing with COORDINATOR_LOAD_IN_PROGRESS. 0 or more. Default 5 s, because
-    /// a client retry is never faster than waiting for the coordinator to load.
+    /// How long a request waits before failing with COORDINATOR_LOAD_IN_PROGRESS. Default 5 s, because a client retry is never faster than
+    /// waiting for the coordinator to load.
     /// </summary>
+    [Option("Groups:LoadWaitMs", min: 0)]
     public int LoadWaitMs { get; init; } = 5_000;
 
     /// <summary>
-    /// <c>Groups:ConsumerSessionTimeoutMs</c>: the default <c>consumer.session.timeout.ms</c> of KIP-848 groups. Default 45 s, as Kafka's
-    /// <c>group.consumer.session.timeout.ms</c>.
+    /// The default <c>consumer.session.timeout.ms</c> of KIP-848 groups. Default 45 s, as Kafka's <c>group.consumer.session.timeout.ms</c>.
     /// </summary>
+    [Option("Groups:ConsumerSessionTimeoutMs", min: 1)]
     public int ConsumerSessionTimeoutMs { get; init; } = 45_000;
 
     /// <summary>
-    /// <c>Groups:ConsumerSessionTimeoutMsMin</c>: the minimum <c>consumer.session.timeout.ms</c>. Default 45 s, as Kafka's
-    /// <c>group.consumer.min.session.timeout.ms</c>.
+    /// The minimum <c>consumer.session.timeout.ms</c>. Default 45 s, as Kafka's <c>group.consumer.min.session.timeout.ms</c>.
     /// </summary>
+    [Option("Groups:ConsumerSessionTimeoutMsMin", min: 1)]
     public int ConsumerSessionTimeoutMsMin { get; init; } = 45_000;
 
     /// <summary>
-    /// <c>Groups:ConsumerSessionTimeoutMsMax</c>: the maximum <c>consumer.session.timeout.ms</c>. Default 60 s, as Kafka's
-    /// <c>group.consumer.max.session.timeout.ms</c>.
+    /// The maximum <c>consumer.session.timeout.ms</c>. Default 60 s, as Kafka's <c>group.consumer.max.session.timeout.ms</c>.
     /// </summary>
+    [Option("Groups:ConsumerSessionTimeoutMsMax", min: 1)]
     public int ConsumerSessionTimeoutMsMax { get; init; } = 60_000;
 
     /// <summary>
-    /// <c>Groups:ConsumerHeartbeatIntervalMs</c>: the default <c>consumer.heartbeat.interval.ms</c> of KIP-848 groups. Heartbeats also
-    /// deliver assignments. Default 5 s, as Kafka's <c>group.consumer.heartbeat.interval.ms</c>.
+    /// The default <c>consumer.heartbeat.interval.ms</c> of KIP-848 groups. Heartbeats also deliver assignments. Default 5 s, as Kafka's
+    /// <c>group.consumer.heartbeat.interval.ms</c>.
     /// </summary>
+    [Option("Groups:ConsumerHeartbeatIntervalMs", min: 1)]
     public int ConsumerHeartbeatIntervalMs { get; init; } = 5_000;
 
     /// <summary>
-    /// <c>Groups:ConsumerHeartbeatIntervalMsMin</c>: the minimum <c>consumer.heartbeat.interval.ms</c>. Default 5 s, as Kafka's
-    /// <c>group.consumer.min.heartbeat.interval.ms</c>.
+    /// The minimum <c>consumer.heartbeat.interval.ms</c>. Default 5 s, as Kafka's <c>group.consumer.min.heartbeat.interval.ms</c>.
     /// </summary>
+    [Option("Groups:ConsumerHeartbeatIntervalMsMin", min: 1)]
     public int ConsumerHeartbeatIntervalMsMin { get; init; } = 5_000;
 
     /// <summary>
-    /// <c>Groups:ConsumerHeartbeatIntervalMsMax</c>: the maximum <c>consumer.heartbeat.interval.ms</c>. Default 15 s, as Kafka's
-    /// <c>group.consumer.max.heartbeat.interval.ms</c>.
+    /// The maximum <c>consumer.heartbeat.interval.ms</c>. Default 15 s, as Kafka's <c>group.consumer.max.heartbeat.interval.ms</c>.
     /// </summary>
+    [Option("Groups:ConsumerHeartbeatIntervalMsMax", min: 1)]
     public int ConsumerHeartbeatIntervalMsMax { get; init; } = 15_000;
 
     /// <summary>
-    /// <c>Groups:ConsumerMembersMax</c>: the maximum KIP-848 group size. 1 or more. Default 10,000, because each join or leave recomputes
-    /// the assignment. Kafka's <c>group.consumer.max.size</c> is unlimited.
+    /// The maximum KIP-848 group size. Default 10,000, because each join or leave recomputes the assignment. Kafka's
+    /// <c>group.consumer.max.size</c> is unlimited.
     /// </summary>
+    [Option("Groups:ConsumerMembersMax", min: 1, max: 1_000_000)]
     public int ConsumerMembersMax { get; init; } = 10_000;
 
     /// <summary>
-    /// <c>Groups:MigrationPolicy</c>: whether non-empty groups can switch protocol. Default Bidirectional, as Kafka's
-    /// <c>group.consumer.migration.policy</c>, which allows rolling client upgrades and downgrades.
+    /// Whether non-empty groups can switch protocol. Default Bidirectional, as Kafka's <c>group.consumer.migration.policy</c>, which allows
+    /// rolling client upgrades and downgrades.
     /// </summary>
+    [Option("Groups:MigrationPolicy")]
     public GroupMigrationPolicy MigrationPolicy { get; init; } = GroupMigrationPolicy.Bidirectional;
 }

@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Grains.Backups;
 using StreamCoord.Grains.Balancing;
 using StreamCoord.Grains.Brokers;
+using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.ClientMetrics;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Events;
@@ -26,36 +27,46 @@ namespace StreamCoord.Grains.Hosting;
 /// <summary>The one list of a broker's features. The silo, the embedded host and the simulator all start from it.</summary>
 internal static class BrokerFeatures
 {
+    /// <summary>The rules for topics run in this order.</summary>
+    public static IReadOnlyList<IFeature> All { get; } =
+    [
+        new DelegationFeature(),
+        new SchemaStoreFeature(),
+        new GroupsFeature(),
+        new SharesFeature(),
+        new TieringFeature(),
+        new MirrorsFeature(),
+        new TablesFeature(),
+        new FiguresFeature(),
+        new ProblemsFeature(),
+        new LoggingFeature(),
+        new ClientMetricsFeature(),
+        new BalancingFeature(),
+        new TransactionsFeature(),
+        new BackupsFeature(),
+    ];
+
+    /// <summary>The capabilities of this version.</summary>
+    public static CapabilitySet Capabilities { get; } =
+        new([Capability.MajorityCommit, Capability.KeyIndex, .. All.SelectMany(feature => feature.Capabilities)]);
+
+    /// <summary>Returns the features' option objects, for a <see cref="BrokerSetup"/>.</summary>
+    public static object[] ReadOptions(IOptionReader reader) => [.. All.Select(feature => feature.ReadOptions(reader)).OfType<object>()];
+
     /// <summary>Call it after adding the logs, the tree and Orleans: hosted services start in the order of registration.</summary>
     public static void AddBrokerFeatures(this IServiceCollection services, IConfiguration configuration, BrokerSetup setup)
     {
-        new NodeBuilder(services, configuration)
-            .AddTopicServices(setup.Store, setup.Topics)
-            .AddBrokers()
-            .AddEvents()
-            .AddDelegationTokens(setup.Delegation)
-            .AddSchemas(setup.Schemas)
-            .AddGroups(setup.Groups)
-            .AddShares()
-            .AddMirrors(setup.KerberosInitiators)
-            .AddTiering(setup.Tier, setup.Birth)
-            .AddTables(setup.Tables, setup.LocalTables)
-            .AddFigures(setup.Figures)
-            .AddProblems()
-            .AddLogLevels()
-            .AddClientMetrics(setup.ClientMetrics)
-            .AddBalancing(setup.Balance)
-            .AddTransactions(setup.Transactions);
-        if (setup.Store.IsShared)
+        IClusterStore store = setup.Get<IClusterStore>();
+        new NodeBuilder(services, configuration).AddTopicServices(store, setup.OptionsOf<TopicOptions>()).AddBrokers().AddEvents();
+        foreach (IFeature feature in All)
+        {
+            feature.AddServices(services, setup);
+        }
+        if (store.IsShared)
         {
             services.AddParticipant<ClusterContact>();
             services.AddSingleton<IReadinessCheck>(provider => provider.GetRequiredService<ClusterContact>());
         }
-        if (setup.Tier is not null)
-        {
-            services.AddSingleton<TierBackups>();
-        }
-        services.AddBackupJobs(setup.Backups, setup.Restored);
     }
 
     private sealed record NodeBuilder(IServiceCollection Services, IConfiguration Configuration) : ISiloBuilder;

@@ -5,6 +5,7 @@ using Orleans.Runtime.Placement;
 using Orleans.Storage;
 using Orleans.Streams;
 using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.Hosting;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Storage;
 using StreamCoord.Grains.ZNodes.Streams;
@@ -22,6 +23,7 @@ internal static class EmbeddedHosting
         services.AddSingleton<EmbeddedNode>();
         services.AddSingleton<NodeMembership>();
         services.AddSingleton<NodeGrains>();
+        services.AddSingleton(BrokerFeatures.Capabilities);
         services.AddSingleton<IGrainPropertiesProvider, HostMark>();
         services.AddSingleton<IConfigureGrainTypeComponents>(provider => provider.GetRequiredService<NodeGrains>());
         services.AddSingleton<IPlacementStrategyResolver>(provider => provider.GetRequiredService<NodeGrains>());

@@ -1,12 +1,11 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
-using StreamCoord.Backups;
 using StreamCoord.Brokers;
-using StreamCoord.Grains.Balancing;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Health;
+using StreamCoord.Grains.Hosting;
 using StreamCoord.Grains.InternalLogs;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.QuorumStore;
@@ -14,7 +13,6 @@ using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Startup;
 using StreamCoord.Grains.Storage;
 using StreamCoord.Log;
-using StreamCoord.Partitions;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Grains.Topics;
@@ -67,29 +65,18 @@ public static class TopicHosting
         silo.AddReplicas(store);
         silo.Services.AddSingleton<TopicPlaces>();
         silo.Services.AddSingleton<RemoteReplicaConfigs>();
-        silo.Services.AddSingleton<CapabilityStore>();
+        silo.Services.AddSingleton(BrokerFeatures.Capabilities).AddSingleton<CapabilityStore>();
         silo.Services.AddSingleton(provider =>
             ActivatorUtilities.CreateInstance<CapabilityGate>(provider, new Lazy<TopicPlaces>(provider.GetRequiredService<TopicPlaces>))
         );
         silo.Services.AddSingleton<ITopicRule, CapabilityTopicRule>();
         silo.Services.AddSingleton<ITopicRule, SchemaTopicRules>();
-        silo.Services.AddSingleton<ITopicRule>(provider => new Tiering.TierTopicRule(new(provider.GetService<ITiers>)));
-        silo.Services.AddSingleton<ITopicRule, Mirrors.MirrorTopicRule>();
-        silo.Services.AddSingleton<Tables.TableNodes>();
-        silo.Services.AddSingleton<ITopicRule>(provider =>
-            ActivatorUtilities.CreateInstance<Tables.TableTopicRule>(
-                provider,
-                new Lazy<Tables.TableStores?>(provider.GetService<Tables.TableStores>),
-                new Lazy<ITiers?>(provider.GetService<ITiers>)
-            )
-        );
         silo.Services.AddSingleton<ReplicaMoves>();
         silo.Services.AddSingleton<PinnedPartitions>();
-        silo.Services.AddParticipant<PreferredLeaderElection>();
-        silo.Services.AddSingleton<IBrokerDrain, BrokerDrain>();
-        silo.Services.AddSingleton<IReplicaIncrease, ReplicaIncrease>();
-        silo.Services.AddSingleton<Backups.PartitionEnds>();
-        silo.Services.AddSingleton<IBackups, Backups.Backups>();
+        foreach (IFeature feature in BrokerFeatures.All)
+        {
+            feature.AddToEveryHost(silo.Services);
+        }
         silo.Services.AddMetadata();
         return silo;
     }

@@ -1,12 +1,12 @@
+using StreamCoord.Configuration;
+
 namespace StreamCoord.Security;
 
 /// <summary>Authorization options. Immutable; a change needs a restart.</summary>
 public sealed class AuthorizationOptions
 {
-    /// <summary>
-    /// <c>Authorization:Enabled</c>: enforces ACLs (Kafka's <c>authorizer.class.name</c>). If false, every connected client has full
-    /// access.
-    /// </summary>
+    /// <summary>Enforces ACLs (Kafka's <c>authorizer.class.name</c>). If false, every connected client has full access.</summary>
+    [Option("Authorization:Enabled")]
     public bool Enabled { get; init; }
 
     /// <summary>
@@ -15,9 +15,8 @@ public sealed class AuthorizationOptions
     /// </summary>
     public IReadOnlySet<string> SuperUsers { get; init; } = new HashSet<string>();
 
-    /// <summary>
-    /// <c>Authorization:AllowIfNoAcl</c>: allows access to resources without ACLs (Kafka's <c>allow.everyone.if.no.acl.found</c>).
-    /// </summary>
+    /// <summary>Allows access to resources without ACLs (Kafka's <c>allow.everyone.if.no.acl.found</c>).</summary>
+    [Option("Authorization:AllowIfNoAcl")]
     public bool AllowIfNoAcl { get; init; } = true;
 
     /// <summary>The schema registry's topic. Its ACLs apply to subjects that have none.</summary>

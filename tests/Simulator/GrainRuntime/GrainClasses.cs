@@ -12,6 +12,7 @@ using Orleans.Serialization.Configuration;
 using Orleans.Serialization.Serializers;
 using Orleans.Serialization.TypeSystem;
 using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.Hosting;
 
 namespace StreamCoord.Simulator.GrainRuntime;
 
@@ -22,6 +23,7 @@ internal static class GrainClasses
         .AddSerializer(types =>
             types.AddAssembly(typeof(NodeKey).Assembly).AddAssembly(typeof(IPartitionGrain).Assembly).AddAssembly(typeof(Push).Assembly)
         )
+        .AddSingleton(BrokerFeatures.Capabilities)
         .BuildServiceProvider();
 
     private static readonly TypeManifestOptions Types = Generated.GetRequiredService<IOptions<TypeManifestOptions>>().Value;

@@ -6,20 +6,27 @@ using StreamCoord.Brokers;
 using StreamCoord.Gateway.Kafka;
 using StreamCoord.Gateway.Kafka.Connections;
 using StreamCoord.Grains.Backups;
+using StreamCoord.Grains.Balancing;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Clocks;
 using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.Figures;
 using StreamCoord.Grains.Hosting;
 using StreamCoord.Grains.Partitions;
 using StreamCoord.Grains.QuorumStore;
 using StreamCoord.Grains.Startup;
 using StreamCoord.Grains.Tables;
+using StreamCoord.Grains.Tiering;
+using StreamCoord.Grains.Topics;
 using StreamCoord.Grains.ZNodes;
+using StreamCoord.Groups;
 using StreamCoord.Log;
 using StreamCoord.Security;
 using StreamCoord.Simulator.Disks;
 using StreamCoord.Simulator.Features;
 using StreamCoord.Simulator.GrainRuntime;
+using StreamCoord.Tables;
+using StreamCoord.Transactions;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Simulator.Machines;
@@ -111,36 +118,36 @@ internal sealed class BrokerSilo : SimulatedSilo
             .AddSingleton<IHostedService>(new Stages(Lifecycle));
 
     private BrokerSetup Describe(QuorumClusterStore store) =>
-        new(store, new(Time: null, IsStandalone: false), new(Cluster.Bucket.Open(Process), IsStandalone: false, WasUsed: false), (_, _) =>
-            throw NotSimulated.Member("Kerberos")
-        )
-        {
-            Tier =
-                Cluster.Setup.Feature == FeatureKind.Tier
-                    ? new("the bucket", Cluster.Bucket.Open(Process), Bucket.Options, Restored?.Zxid ?? 0, _ => Task.CompletedTask)
-                    : null,
-            Backups = Cluster.Setup.HasBackups
-                ? new()
+        new(
+            store,
+            new DirectoryBirth(Time: null, IsStandalone: false),
+            new LocalTables(Cluster.Bucket.Open(Process), IsStandalone: false, WasUsed: false),
+            new KerberosInitiatorFactory((_, _) => throw NotSimulated.Member("Kerberos")),
+            Cluster.Setup.Feature == FeatureKind.Tier
+                ? new TierSetup("the bucket", Cluster.Bucket.Open(Process), Bucket.Options, Restored?.Zxid ?? 0, _ => Task.CompletedTask)
+                : null,
+            Cluster.Setup.HasBackups
+                ? new BackupSettings
                 {
                     Schedule = EveryTenSeconds,
                     Target = Cluster.Bucket.Open(Process),
                     Keep = 3,
                 }
                 : null,
-            Restored = Restored,
-            Tables = new() { CommitIntervalMs = 4_000, SnapshotsKept = 3 },
-            Balance = new()
+            Restored,
+            new TableOptions { CommitIntervalMs = 4_000, SnapshotsKept = 3 },
+            new BalanceOptions
             {
                 Mode = BalanceMode.Continuous,
                 IntervalMs = 5_000,
                 HealAfterMs = 12_000,
             },
-            Topics = new() { DefaultReplicationFactor = 3, AutoCreate = false },
-            Groups = new() { OffsetsPartitions = CoordinatorPartitions },
-            Transactions = new() { StatePartitions = CoordinatorPartitions },
+            new TopicOptions { DefaultReplicationFactor = 3, AutoCreate = false },
+            new GroupOptions { OffsetsPartitions = CoordinatorPartitions },
+            new TransactionOptions { StatePartitions = CoordinatorPartitions },
             // The samples include the real process's CPU time and memory.
-            Figures = new(KeepsHistory: false),
-        };
+            new FigureOptions { KeepsHistory = false }
+        );
 
     private sealed class TableTurns(DiskThread thread) : TableThreads
     {

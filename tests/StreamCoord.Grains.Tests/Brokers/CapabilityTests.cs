@@ -2,6 +2,8 @@ using System.Collections.Immutable;
 using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Capabilities;
+using StreamCoord.Grains.Hosting;
+using StreamCoord.Grains.Shares;
 using StreamCoord.Grains.Tests.Groups;
 using StreamCoord.Grains.Tests.ZNodes;
 using StreamCoord.Groups;
@@ -15,6 +17,7 @@ namespace StreamCoord.Grains.Tests.Brokers;
 public sealed class CapabilityTests
 {
     private static readonly NodeId Other = new(2);
+    private static readonly CapabilitySet Own = BrokerFeatures.Capabilities;
 
     [Theory]
     // What the other silo has while it runs, what it had last, whether all silos once had it, and whether it is in use.
@@ -27,7 +30,7 @@ public sealed class CapabilityTests
     [InlineData(null, null, false, true, null)]
     public void ASiloThatIsDown_CountsWithWhatItHad(bool? has, bool? had, bool isCommon, bool isInUse, string? expected)
     {
-        foreach (Capability capability in Capability.All)
+        foreach (Capability capability in Own.All)
         {
             var records = new CapabilityRecords { Common = Names(isCommon)! };
             records = had is null ? records : records with { Silos = records.Silos.Add(Other, Names(had)!) };
@@ -42,8 +45,8 @@ public sealed class CapabilityTests
 
             ImmutableHashSet<string>? Names(bool? isIncluded) =>
                 isIncluded is null ? null
-                : isIncluded.Value ? CapabilityGate.Own
-                : CapabilityGate.Own.Remove(capability.Name);
+                : isIncluded.Value ? Own.Names
+                : Own.Names.Remove(capability.Name);
         }
     }
 
@@ -53,11 +56,8 @@ public sealed class CapabilityTests
         Dictionary<string, string> ofTopics = TopicConfigs.All.ToDictionary(config => config.Name, config => config.Default);
         Dictionary<string, string> ofGroups = new GroupConfigs(new()).All.ToDictionary(config => config.Name, config => config.Default);
 
-        // These many are older than all capabilities. Add a new setting to Capability.All, and not to these numbers.
-        Assert.Equal(
-            (42, 21),
-            (ofTopics.Count - Capability.OfTopic(ofTopics).Count(), ofGroups.Count - Capability.OfGroup(ofGroups).Count())
-        );
+        // These many are older than all capabilities. Add a new setting to a feature's capability, and not to these numbers.
+        Assert.Equal((42, 21), (ofTopics.Count - Own.OfTopic(ofTopics).Count(), ofGroups.Count - Own.OfGroup(ofGroups).Count()));
     }
 
     [Fact]
@@ -72,15 +72,15 @@ public sealed class CapabilityTests
 
         await queue.Alter([new(ShareConfigs.RetentionWaits, "true")], validateOnly: false);
         await silo.CreateTopicAsync("t", (TopicConfigs.KeyIndex, "true"));
-        Assert.Equal([Capability.JobHandling.Name, Capability.KeyIndex.Name], store.Current.InUse.Keys.Order());
+        Assert.Equal([SharesFeature.JobHandling.Name, Capability.KeyIndex.Name], store.Current.InUse.Keys.Order());
 
         await silo.DeleteTopicAsync("t");
         // As if an older silo had configured the queue.
-        await store.EndUseAsync(Capability.JobHandling);
+        await store.EndUseAsync(SharesFeature.JobHandling);
         await Poll.UntilAsync(async () =>
         {
             await survey.SurveyUsesAsync();
-            return store.Current.InUse.Keys.SequenceEqual([Capability.JobHandling.Name]);
+            return store.Current.InUse.Keys.SequenceEqual([SharesFeature.JobHandling.Name]);
         });
     }
 

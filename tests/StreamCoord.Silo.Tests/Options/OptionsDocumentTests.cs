@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Reflection;
 using System.Text;
 using System.Text.RegularExpressions;
 using System.Xml.Linq;
@@ -82,7 +83,7 @@ public sealed partial class OptionsDocumentTests
                 string accepted = NumberRange
                     .Replace(ranges.GetValueOrDefault(setting.Key, setting.Accepted), "${min}–${max}")
                     .Replace("an IP address and a port from 0 to 65535", "IP:port", StringComparison.Ordinal);
-                string description = Sentence(setting.Key, comments);
+                string description = Sentence(setting, comments);
                 page.Append(CultureInfo.InvariantCulture, $"| `{setting.Key}` | {setting.Default} | {accepted} | {description} |\n");
             }
         }
@@ -126,18 +127,13 @@ public sealed partial class OptionsDocumentTests
             .ToDictionary(member => member.Attribute("name")!.Value, member => member.Element("summary")!);
     }
 
-    private static string Sentence(string key, Dictionary<string, XElement> comments)
+    private static string Sentence(Setting setting, Dictionary<string, XElement> comments)
     {
-        string name = key[(key.IndexOf(':', StringComparison.Ordinal) + 1)..];
-        Type options = key.Split(':')[0] switch
-        {
-            "Log" => typeof(LogOptions),
-            "ZNodes" or "ZooKeeper" => typeof(ZNodeOptions),
-            _ => typeof(HttpGatewayOptions),
-        };
+        string key = setting.Key;
+        PropertyInfo? property = setting.Property ?? typeof(ZNodeOptions).GetProperty(key.Split(':')[^1]);
         XElement comment = comments.Values.FirstOrDefault(summary =>
             summary.Element("c")?.Value == key && Text(summary).StartsWith($"{key}:", StringComparison.Ordinal)
-        ) ?? comments[$"P:{options.FullName}.{name}"];
+        ) ?? comments[$"P:{property!.DeclaringType!.FullName}.{property.Name}"];
         string text = Text(comment);
         text = text.StartsWith($"{key}:", StringComparison.Ordinal) ? text[(key.Length + 2)..] : text;
         int end = text.IndexOf(". ", StringComparison.Ordinal);

@@ -10,7 +10,7 @@ namespace StreamCoord.Grains.Brokers;
 /// Creates any missing base znodes at startup. Users can read all of them and create children of /admin/delete_topics. Stateless. /config
 /// is not a base znode because applications use that name too; <see cref="TopicStore"/> creates it with the first topic.
 /// </summary>
-internal sealed class BaseNodes(ServiceTree tree, ClusterIdentity identity, IClusterStore store)
+internal sealed class BaseNodes(ServiceTree tree, ClusterIdentity identity, IClusterStore store, CapabilitySet capabilities)
 {
     /// <summary>Lets any client request a topic deletion, as in Kafka.</summary>
     private static readonly IReadOnlyList<AclEntry> Requestable = [new(ZNodePermissions.Read | ZNodePermissions.Create, "world", "anyone")];
@@ -56,7 +56,7 @@ internal sealed class BaseNodes(ServiceTree tree, ClusterIdentity identity, IClu
         {
             await CreateAsync(BrokerPaths.BalancedFromStart, Encoding.UTF8.GetBytes(identity.ClusterId));
             await CreateAsync(BrokerPaths.MajorityFromStart, []);
-            Require(await tree.RequestAsync(ZNodeCaller.Service, CapabilityStore.RecordCommon()));
+            Require(await tree.RequestAsync(ZNodeCaller.Service, CapabilityStore.RecordCommon(capabilities)));
         }
         await CreateAsync(BrokerPaths.ClusterId, ClusterIdNode.Write(identity.ClusterId));
     }

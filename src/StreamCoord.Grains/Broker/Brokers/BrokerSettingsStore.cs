@@ -187,7 +187,7 @@ internal sealed class BrokerSettingsStore : IBrokerSettings, ILifecycleParticipa
                 }
                 CapabilityUse[] uses =
                 [
-                    .. Capability.OfTopic(changed.Except(present).Where(config => config.Value == CommitRules.Majority)),
+                    .. _capabilities.Own.OfTopic(changed.Except(present).Where(config => config.Value == CommitRules.Majority)),
                 ];
                 if (_inForce.CommitsOnMajority != true && _capabilities.FindObstacle(uses) is { } obstacle)
                 {

@@ -1,5 +1,4 @@
 using StreamCoord.Groups;
-using StreamCoord.Shares;
 using StreamCoord.Topics;
 
 namespace StreamCoord.Grains.Capabilities;
@@ -22,62 +21,12 @@ internal sealed record Capability(string Name, string Remedy)
     public static Capability KeyIndex { get; } =
         new("streamcoord-key-index", $"Remove {TopicConfigs.KeyIndex} from all topics.") { TopicSettings = [TopicConfigs.KeyIndex] };
 
-    /// <summary>An older silo deletes records that the table lacks.</summary>
-    public static Capability Tables { get; } =
-        new("streamcoord-tables", $"Remove {TopicConfigs.Table} and {TopicConfigs.TableRetentionMs} from all topics.")
-        {
-            TopicSettings = [TopicConfigs.Table, TopicConfigs.TableRetentionMs],
-        };
+    public string[] TopicSettings { get; init; } = [];
 
-    /// <summary>An older silo cannot list or change jobs, hold retention, read patches, or complete jobs in transactions.</summary>
-    public static Capability JobHandling { get; } =
-        new(
-            "streamcoord-job-handling",
-            "Stop all workers. Remove share.retention.wait.* from all groups in /config/groups, including deleted queues, "
-                + $"and {TopicConfigs.DeletesFinished} from all topics."
-        )
-        {
-            TopicSettings = [TopicConfigs.DeletesFinished],
-            IsGroupSetting = (name, value) =>
-                name is ShareConfigs.RetentionWaits or ShareConfigs.RetainedBytesMax
-                || (name == ShareConfigs.OffsetReset && value.Split(':') is [_, var duration] && duration.Any(char.IsLower)),
-        };
+    public Func<string, string, bool> IsGroupSetting { get; init; } = (_, _) => false;
 
-    /// <summary>An older coordinator does not serve them.</summary>
-    public static Capability StreamsGroups { get; } =
-        new("streams-groups", "Move the Kafka Streams applications to group.protocol=classic, and remove streams.* from all groups.")
-        {
-            IsGroupSetting = (name, _) => name.StartsWith(StreamsGroupConfigs.Prefix, StringComparison.Ordinal),
-        };
-
-    /// <summary>An older silo refuses a login with a token, and clients do not retry that.</summary>
-    public static Capability DelegationTokens { get; } = new("delegation-tokens", "Revoke all delegation tokens.");
-
-    /// <summary>An older silo drops these settings of a mirror's source.</summary>
-    public static Capability MirrorLogins { get; } =
-        new("streamcoord-mirror-kerberos-oauth", "Delete the mirrors that log in with Kerberos or OAuth, or give them another login.");
-
-    /// <summary>The capabilities of this version.</summary>
-    public static IReadOnlyList<Capability> All { get; } =
-    [MajorityCommit, KeyIndex, Tables, JobHandling, StreamsGroups, DelegationTokens, MirrorLogins];
-
-    private string[] TopicSettings { get; init; } = [];
-
-    private Func<string, string, bool> IsGroupSetting { get; init; } = (_, _) => false;
-
-    /// <summary>Lists the settings of a topic that need a capability.</summary>
-    public static IEnumerable<CapabilityUse> OfTopic(IEnumerable<KeyValuePair<string, string>> configs) =>
-        from config in configs
-        from capability in All
-        where capability.TopicSettings.Contains(config.Key)
-        select capability.For($"{config.Key}={config.Value}");
-
-    /// <summary>Lists the settings of a group that need a capability.</summary>
-    public static IEnumerable<CapabilityUse> OfGroup(IEnumerable<KeyValuePair<string, string>> configs) =>
-        from config in configs
-        from capability in All
-        where capability.IsGroupSetting(config.Key, config.Value)
-        select capability.For($"{config.Key}={config.Value}");
+    /// <summary>The type of group that uses it while the group has members.</summary>
+    public GroupType? UsedBy { get; init; }
 
     public CapabilityUse For(string what) => new(this, what);
 }

@@ -10,11 +10,13 @@ namespace StreamCoord.Grains.Capabilities;
 /// Decides whether a <see cref="Capability"/> may be used, and whether this silo may start. A feature first asks
 /// <see cref="FindObstacle"/>, then calls <see cref="RecordAsync"/>, and only then stores anything. One per silo; thread-safe.
 /// </summary>
+/// <param name="own">What this silo can do.</param>
 /// <param name="nodes">The live nodes.</param>
 /// <param name="manifests">Says what their versions can do.</param>
 /// <param name="store">Says it for the other nodes.</param>
 /// <param name="places">Resolved lazily, because it reads topics.</param>
 internal sealed class CapabilityGate(
+    CapabilitySet own,
     IClusterNodes nodes,
     IClusterManifestProvider manifests,
     CapabilityStore store,
@@ -23,8 +25,7 @@ internal sealed class CapabilityGate(
 {
     private readonly ConditionalWeakTable<GrainManifest, ImmutableHashSet<string>> _advertised = [];
 
-    /// <summary>The names of this version's capabilities.</summary>
-    public static ImmutableHashSet<string> Own { get; } = [.. Capability.All.Select(capability => capability.Name)];
+    public CapabilitySet Own => own;
 
     /// <summary>Returns why one of these may not be used yet, or null. Reads only memory.</summary>
     public string? FindObstacle(params IEnumerable<CapabilityUse> uses) =>
@@ -62,7 +63,11 @@ internal sealed class CapabilityGate(
     }
 
     private ImmutableHashSet<string> Read(GrainManifest manifest) =>
-        _advertised.GetValue(manifest, static found => Own.Intersect(found.Grains.SelectMany(grain => grain.Value.Properties.Keys)));
+        _advertised.GetOrAdd(
+            manifest,
+            static (found, names) => names.Intersect(found.Grains.SelectMany(grain => grain.Value.Properties.Keys)),
+            own.Names
+        );
 }
 
 /// <summary>This silo's version is too old for the cluster's data, so it must not serve.</summary>

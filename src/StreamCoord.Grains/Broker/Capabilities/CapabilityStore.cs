@@ -42,7 +42,8 @@ internal sealed class CapabilityStore : IDisposable
     public CapabilityRecords Current => _current;
 
     /// <summary>Records the capabilities of a cluster that this version creates.</summary>
-    public static MultiOperation RecordCommon() => new([Ensure(Root), .. Capability.All.Select(each => Ensure($"{Root}/{each.Name}"))]);
+    public static MultiOperation RecordCommon(CapabilitySet own) =>
+        new([Ensure(Root), .. own.All.Select(each => Ensure($"{Root}/{each.Name}"))]);
 
     public Task RecordSiloAsync(NodeId node, IEnumerable<string> names) =>
         SetAsync(Silos, $"{node}", string.Join('\n', names.Order(StringComparer.Ordinal)));

@@ -33,7 +33,7 @@ internal sealed partial class CapabilitySurvey(
         Capability[] used = [.. (await Task.WhenAll(users.Select(user => user.ListUsedAsync()))).SelectMany(found => found).Distinct()];
         // A share group also runs beside older silos, and then uses nothing that they lack.
         await gate.RecordAsync(used.Select(capability => capability.For(capability.Name)).Where(use => gate.FindObstacle(use) is null));
-        Capability[] unused = [.. Capability.All.Except(used).Where(capability => store.Current.InUse.ContainsKey(capability.Name))];
+        Capability[] unused = [.. gate.Own.All.Except(used).Where(capability => store.Current.InUse.ContainsKey(capability.Name))];
         foreach (Capability capability in unused.Intersect(unusedBefore))
         {
             await store.EndUseAsync(capability);
@@ -66,7 +66,7 @@ internal sealed partial class CapabilitySurvey(
         {
             ImmutableHashSet<string>? recorded = store.Current.Silos.GetValueOrDefault(node);
             // Another silo may be newer, and have capabilities that this one does not know.
-            ImmutableHashSet<string> unknown = node == nodes.Self ? [] : recorded?.Except(CapabilityGate.Own) ?? [];
+            ImmutableHashSet<string> unknown = node == nodes.Self ? [] : recorded?.Except(gate.Own.Names) ?? [];
             if (gate.FindRunning(node)?.Union(unknown) is { } names && recorded?.SetEquals(names) != true)
             {
                 await store.RecordSiloAsync(node, names);

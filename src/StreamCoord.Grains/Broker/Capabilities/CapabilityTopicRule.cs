@@ -21,5 +21,5 @@ internal sealed class CapabilityTopicRule(CapabilityGate gate) : ITopicRule
         );
 
     private string? FindObstacle(IReadOnlyDictionary<string, string>? present, IReadOnlyDictionary<string, string> wanted) =>
-        gate.FindObstacle(Capability.OfTopic(wanted.Where(config => config.Value != present?.GetValueOrDefault(config.Key))));
+        gate.FindObstacle(gate.Own.OfTopic(wanted.Where(config => config.Value != present?.GetValueOrDefault(config.Key))));
 }

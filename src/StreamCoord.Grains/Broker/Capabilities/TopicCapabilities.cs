@@ -9,13 +9,14 @@ namespace StreamCoord.Grains.Capabilities;
 internal sealed class TopicCapabilities : ICapabilityUser
 {
     private readonly ConcurrentDictionary<string, Capability[]> _byTopic = new();
+    private readonly CapabilitySet _own;
     private readonly TopicImages _topics;
     private readonly LeadershipCache _rows;
     private readonly BrokerSettingsInForce _settings;
 
-    public TopicCapabilities(TopicImages topics, LeadershipCache rows, BrokerSettingsInForce settings)
+    public TopicCapabilities(CapabilitySet own, TopicImages topics, LeadershipCache rows, BrokerSettingsInForce settings)
     {
-        (_topics, _rows, _settings) = (topics, rows, settings);
+        (_own, _topics, _rows, _settings) = (own, topics, rows, settings);
         topics.Refreshed += OnRefreshed;
     }
 
@@ -28,7 +29,7 @@ internal sealed class TopicCapabilities : ICapabilityUser
 
     private void OnRefreshed(string name, StoredTopic? topic)
     {
-        if (topic is not null && Capability.OfTopic(topic.Configs).Select(use => use.Capability).ToArray() is [_, ..] used)
+        if (topic is not null && _own.OfTopic(topic.Configs).Select(use => use.Capability).ToArray() is [_, ..] used)
         {
             _byTopic[name] = used;
         }

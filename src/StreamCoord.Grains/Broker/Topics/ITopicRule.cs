@@ -2,9 +2,7 @@ using StreamCoord.Topics;
 
 namespace StreamCoord.Grains.Topics;
 
-/// <summary>
-/// What a feature demands of the topics that it uses. Register one in <c>TopicHosting</c>; they run in that order. Thread-safe.
-/// </summary>
+/// <summary>What a feature demands of the topics that it uses. Rules run in the order of their features. Thread-safe.</summary>
 internal interface ITopicRule
 {
     /// <summary>Returns the refusal of a valid change, or null.</summary>

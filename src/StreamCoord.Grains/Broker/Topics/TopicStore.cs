@@ -88,7 +88,7 @@ internal sealed class TopicStore(ServiceTree tree, IEnumerable<ITopicRule> rules
         IReadOnlyDictionary<string, string> configs
     )
     {
-        await capabilities.RecordAsync(Capability.OfTopic(configs));
+        await capabilities.RecordAsync(capabilities.Own.OfTopic(configs));
         WriteOperation[] creates =
         [
             new CreateOperation(TopicPaths.Record(name), TopicRecordNode.Write(name, configs), ReadOnly),
@@ -124,7 +124,7 @@ internal sealed class TopicStore(ServiceTree tree, IEnumerable<ITopicRule> rules
     /// </summary>
     public async Task<ZNodeReply> ConfigureAsync(string name, StoredTopic topic, IReadOnlyDictionary<string, string> configs)
     {
-        await capabilities.RecordAsync(Capability.OfTopic(configs));
+        await capabilities.RecordAsync(capabilities.Own.OfTopic(configs));
         ZNodeReply reply = await tree.RequestAsync(
             ZNodeCaller.Service,
             new MultiOperation([
@@ -141,7 +141,7 @@ internal sealed class TopicStore(ServiceTree tree, IEnumerable<ITopicRule> rules
     /// </summary>
     public async Task<ZNodeReply> AdoptAsync(string name, WrittenConfig written)
     {
-        await capabilities.RecordAsync(Capability.OfTopic(written.Configs!));
+        await capabilities.RecordAsync(capabilities.Own.OfTopic(written.Configs!));
         ZNodeReply reply = await WriteAsync([
             new CheckOperation(TopicPaths.Config(name), written.Version),
             new SetDataOperation(TopicPaths.Record(name), TopicRecordNode.Write(name, written.Configs!)),

@@ -1,35 +1,40 @@
 using StreamCoord.Brokers;
+using StreamCoord.Configuration;
 
 namespace StreamCoord.Grains.Balancing;
 
 /// <summary>Options for healing and balancing. The controller's apply, so use the same values on all silos. Immutable.</summary>
 internal sealed record BalanceOptions
 {
-    /// <summary>
-    /// <c>Balance:Mode</c>: when replicas move, unless the tool has set a mode; Auto is Continuous in new clusters, otherwise Off.
-    /// </summary>
+    /// <summary>When replicas move, unless the tool has set a mode; Auto is Continuous in new clusters, otherwise Off.</summary>
+    [Option("Balance:Mode")]
     public BalanceMode? Mode { get; init; }
 
-    /// <summary>
-    /// <c>Balance:BytesPerSecond</c>: what a silo may send, and receive, for reassignments, unless the tool has set it; 0 for no limit.
-    /// </summary>
+    /// <summary>What a silo may send, and receive, for reassignments, unless the tool has set it; 0 for no limit.</summary>
+    [Option("Balance:BytesPerSecond", min: 0)]
     public long BytesPerSecond { get; init; } = 20_000_000;
 
-    /// <summary><c>Balance:HealAfterMs</c>: how long a silo may be away before its replicas are rebuilt elsewhere.</summary>
+    /// <summary>How long a silo may be away before its replicas are rebuilt elsewhere.</summary>
+    [Option("Balance:HealAfterMs", min: 1_000)]
     public int HealAfterMs { get; init; } = 900_000;
 
-    /// <summary><c>Balance:AwayPercentMax</c>: nothing moves while a larger share of the silos is away.</summary>
+    /// <summary>Nothing moves while a larger share of the silos is away.</summary>
+    [Option("Balance:AwayPercentMax", min: 0, max: 100)]
     public int AwayPercentMax { get; init; } = 40;
 
-    /// <summary><c>Balance:DiskPercentMax</c>: the disk usage above which a silo gives replicas away.</summary>
+    /// <summary>The disk usage above which a silo gives replicas away.</summary>
+    [Option("Balance:DiskPercentMax", min: 10, max: 100)]
     public int DiskPercentMax { get; init; } = 80;
 
-    /// <summary><c>Balance:MovesMax</c>: how many partitions the balancer copies at once.</summary>
+    /// <summary>How many partitions the balancer copies at once.</summary>
+    [Option("Balance:MovesMax", min: 1, max: 1_000)]
     public int MovesMax { get; init; } = 8;
 
-    /// <summary><c>Balance:IntervalMs</c>: how often the cluster is examined, and how long balancing waits after a silo starts.</summary>
+    /// <summary>How often the cluster is examined, and how long balancing waits after a silo starts.</summary>
+    [Option("Balance:IntervalMs", min: 100, max: 600_000)]
     public int IntervalMs { get; init; } = 60_000;
 
-    /// <summary><c>Balance:TrafficWindowMs</c>: the period over which traffic is averaged.</summary>
+    /// <summary>The period over which traffic is averaged.</summary>
+    [Option("Balance:TrafficWindowMs", min: 1_000)]
     public int TrafficWindowMs { get; init; } = 900_000;
 }

@@ -10,7 +10,6 @@ using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Grains.Transactions;
 using StreamCoord.Groups;
-using StreamCoord.Groups.Streams;
 using StreamCoord.Partitions;
 using StreamCoord.Problems;
 using StreamCoord.Security;
@@ -106,24 +105,11 @@ internal sealed class NodeFiguresGrain(
             {
                 UncommittedMs = uncommitted.MeasureMs(group.GroupId),
                 NotReadyMs = group.Listing.State == GroupState.NotReady ? time.Read().SteadyMs - group.ListedAtMs : 0,
-                Uncommitted = members == 0 ? [] : [.. AssignedIn(group).Except(group.Offsets.All.Select(pair => pair.Key))],
+                Uncommitted =
+                    members == 0 ? [] : [.. group.ListAssigned(topics.Current).Except(group.Offsets.All.Select(pair => pair.Key))],
             };
         }
     }
-
-    private IEnumerable<TopicPartition> AssignedIn(StoredGroup group) =>
-        group.Consumers.Exists
-            ? group.Consumers.Subscriptions.Keys.SelectMany(member => topics.Current.NamesOf(group.Consumers.ProgressOf(member).Assigned))
-        : group.Metadata is { ProtocolType: "consumer" } classic
-            ? classic.Members.SelectMany(member => ConsumerProtocol.ReadAssignment(member.Assignment.Span) ?? [])
-        : group.Streams is { } streams ? AssignedIn(streams)
-        : [];
-
-    private IEnumerable<TopicPartition> AssignedIn(StreamsGroupState group) =>
-        group
-            .Members.Keys.SelectMany(member => group.ProgressOf(member).Assigned)
-            .Where(task => !task.IsStandby)
-            .SelectMany(new TopologyLayout(group.Topology!, topics.Current).InputsOf);
 
     // Null stands for a coordinator that is unavailable.
     private static async Task<TTerm?[]> LoadAsync<TTerm>(IEnumerable<CoordinatorPartition<TTerm>> partitions)

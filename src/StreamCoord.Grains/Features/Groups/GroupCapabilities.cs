@@ -5,7 +5,7 @@ using StreamCoord.Groups;
 namespace StreamCoord.Grains.Groups;
 
 /// <summary>Lists the capabilities that groups with members use, and those that the settings of any group need.</summary>
-internal sealed class GroupCapabilities(GroupConfigStore configs, IGrainFactory grains) : ICapabilityUser
+internal sealed class GroupCapabilities(CapabilitySet own, GroupConfigStore configs, IGrainFactory grains) : ICapabilityUser
 {
     public async Task<IEnumerable<Capability>> ListUsedAsync()
     {
@@ -17,10 +17,8 @@ internal sealed class GroupCapabilities(GroupConfigStore configs, IGrainFactory 
         }
         return
         [
-            .. configs.Configured.SelectMany(groupId => Capability.OfGroup(configs.Find(groupId).Basis)).Select(use => use.Capability),
-            .. from listing in listed.Groups
-            where listing is { State: not GroupState.Empty, Type: GroupType.Streams or GroupType.Share }
-            select listing.Type == GroupType.Streams ? Capability.StreamsGroups : Capability.JobHandling,
+            .. configs.Configured.SelectMany(groupId => own.OfGroup(configs.Find(groupId).Basis)).Select(use => use.Capability),
+            .. own.All.Where(capability => listed.Groups.Any(group => group.Type == capability.UsedBy && group.State != GroupState.Empty)),
         ];
     }
 }

@@ -39,7 +39,7 @@ internal sealed partial class GroupConfigGrain(
                 {
                     return refusal;
                 }
-                if (capabilities.FindObstacle(Capability.OfGroup(changed.Except(present))) is { } obstacle)
+                if (capabilities.FindObstacle(capabilities.Own.OfGroup(changed.Except(present))) is { } obstacle)
                 {
                     return GroupConfigReply.Refused(ErrorCode.InvalidConfig, obstacle);
                 }
@@ -50,7 +50,7 @@ internal sealed partial class GroupConfigGrain(
                         return GroupConfigReply.Refused(ErrorCode.InvalidConfig, problem);
                     }
                 }
-                await capabilities.RecordAsync(validateOnly ? [] : Capability.OfGroup(changed));
+                await capabilities.RecordAsync(validateOnly ? [] : capabilities.Own.OfGroup(changed));
                 if (validateOnly || (changed.Count == 0 && version < 0) || await store.TryWriteAsync(GroupId, changed, version))
                 {
                     if (!validateOnly)

@@ -158,4 +158,16 @@ internal sealed class StoredGroup(string groupId)
             return MemberCount > 0 || (HasType && !hasOffsets) || Offsets.MayExpire(retentionMs, now);
         }
     }
+
+    /// <summary>Lists the partitions that members of any type read. Enumerate it under <see cref="Gate"/>.</summary>
+    public IEnumerable<TopicPartition> ListAssigned(TopicImage topics) =>
+        Consumers.Exists ? Consumers.Subscriptions.Keys.SelectMany(member => topics.NamesOf(Consumers.ProgressOf(member).Assigned))
+        : Metadata is { ProtocolType: "consumer" } classic
+            ? classic.Members.SelectMany(member => ConsumerProtocol.ReadAssignment(member.Assignment.Span) ?? [])
+        : Streams is { } streams
+            ? streams
+                .Members.Keys.SelectMany(member => streams.ProgressOf(member).Assigned)
+                .Where(task => !task.IsStandby)
+                .SelectMany(new TopologyLayout(streams.Topology!, topics).InputsOf)
+        : [];
 }

@@ -12,7 +12,7 @@ namespace StreamCoord.Grains.Groups;
 [Reentrant, SiloLocalPlacement, GrainType("streams-group")]
 internal sealed class StreamsGroupGrain(CoordinatorLocator leaders, CapabilityGate capabilities) : Grain, IStreamsGroupGrain
 {
-    private static readonly CapabilityUse Use = Capability.StreamsGroups.For("A streams group");
+    private static readonly CapabilityUse Use = GroupsFeature.StreamsGroups.For("A streams group");
 
     private LedGrain<ILedConsumerGroupGrain> _led;
 

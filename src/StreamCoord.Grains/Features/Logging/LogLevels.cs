@@ -1,4 +1,3 @@
-using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Brokers;
 using StreamCoord.Events;
 using StreamCoord.Grains.Cluster;
@@ -30,14 +29,4 @@ internal sealed class LogLevels(IGrainFactory grains, IClusterNodes nodes, IClus
         nodes.WithGrain(manifests, NodeLoggingGrain.TypeName).Contains(broker)
             ? grains.GetGrain<INodeLoggingGrain>(NodeKey.Of(broker, ""))
             : throw new IOException($"Broker {broker} is not running, or runs a version that cannot change its log levels.");
-}
-
-/// <summary>Registers <see cref="ILogLevels"/>. Requires events, and <see cref="LevelOverrides"/> from the host's logging.</summary>
-internal static class LoggingHosting
-{
-    public static ISiloBuilder AddLogLevels(this ISiloBuilder silo)
-    {
-        silo.Services.AddSingleton<ILogLevels, LogLevels>();
-        return silo;
-    }
 }

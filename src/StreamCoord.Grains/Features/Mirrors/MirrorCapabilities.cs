@@ -9,7 +9,7 @@ internal sealed class MirrorCapabilities(ServiceTree tree, SourceSecrets secrets
 {
     public static IEnumerable<CapabilityUse> Of(MirrorSource? source) =>
         source is { Kerberos: not null } or { OAuth: not null }
-            ? [Capability.MirrorLogins.For("A mirror that logs in with Kerberos or OAuth")]
+            ? [MirrorsFeature.MirrorLogins.For("A mirror that logs in with Kerberos or OAuth")]
             : [];
 
     public async Task<IEnumerable<Capability>> ListUsedAsync()

@@ -9,7 +9,7 @@ namespace StreamCoord.Grains.Shares;
 /// <summary>What a share partition's leader needs from its group: the settings, and a place for its state. Thread-safe.</summary>
 internal interface IShareStore
 {
-    /// <summary>Whether all silos have <see cref="Capability.JobHandling"/>.</summary>
+    /// <summary>Whether all silos have <see cref="SharesFeature.JobHandling"/>.</summary>
     bool AreAllUpgraded { get; }
 
     /// <inheritdoc cref="GroupConfigStore.SettingsOf"/>
@@ -37,7 +37,7 @@ internal interface IShareStore
 /// <summary>Keeps the state at the group's coordinator.</summary>
 internal sealed class CoordinatorShareStore(ShareRoutes routes, GroupConfigStore configs, CapabilityGate capabilities) : IShareStore
 {
-    private static readonly CapabilityUse Use = Capability.JobHandling.For("A queue");
+    private static readonly CapabilityUse Use = SharesFeature.JobHandling.For("A queue");
 
     public bool AreAllUpgraded => capabilities.FindObstacle(Use) is null;
 

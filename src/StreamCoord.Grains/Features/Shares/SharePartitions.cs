@@ -103,7 +103,7 @@ internal sealed class SharePartitions(
         Func<ISharePartitionGrain, Task<T>> call,
         Func<ErrorCode, string, T> refuse
     ) =>
-        capabilities.FindObstacle(Capability.JobHandling.For("Listing or changing jobs")) is { } obstacle
+        capabilities.FindObstacle(SharesFeature.JobHandling.For("Listing or changing jobs")) is { } obstacle
             ? Task.FromResult(refuse(ErrorCode.UnsupportedVersion, obstacle))
             : routes.ToLeaderAsync(groupId, partition, call, refuse);
 

@@ -1,4 +1,6 @@
+using StreamCoord.Configuration;
 using StreamCoord.Grains.Leadership;
+using StreamCoord.Topics;
 
 namespace StreamCoord.Grains.Topics;
 
@@ -6,27 +8,27 @@ namespace StreamCoord.Grains.Topics;
 public sealed class TopicOptions
 {
     /// <summary>
-    /// <c>Topics:DefaultPartitions</c>: the default partition count, 1 to
-    /// <see cref="StreamCoord.Topics.CreateTopicRequest.PartitionCountMax"/>. Default 1, as Kafka's <c>num.partitions</c>.
+    /// The default partition count, 1 to <see cref="CreateTopicRequest.PartitionCountMax"/>. Default 1, as Kafka's
+    /// <c>num.partitions</c>.
     /// </summary>
+    [Option("Topics:DefaultPartitions", min: 1, max: CreateTopicRequest.PartitionCountMax)]
     public int DefaultPartitions { get; init; } = 1;
 
     /// <summary>
-    /// <c>Topics:DefaultReplicationFactor</c>: the default replication factor, 1 to the number of nodes. Default 1, as Kafka's
-    /// <c>default.replication.factor</c>.
+    /// The default replication factor, 1 to the number of nodes. Default 1, as Kafka's <c>default.replication.factor</c>.
     /// </summary>
+    [Option("Topics:DefaultReplicationFactor", min: 1)]
     public short DefaultReplicationFactor { get; init; } = 1;
 
     /// <summary>
-    /// <c>Topics:InternalReplicationFactor</c>: the replicas of the znode tree and the other internal topics; five survive two failures.
-    /// Default 3, as Kafka's <c>offsets.topic.replication.factor</c>.
+    /// The replicas of the znode tree and the other internal topics; five survive two failures. Default 3, as Kafka's
+    /// <c>offsets.topic.replication.factor</c>.
     /// </summary>
+    [Option("Topics:InternalReplicationFactor", min: 3, max: 7)]
     public int InternalReplicationFactor { get; init; } = ReplicaRoles.Default.InternalFactor;
 
-    /// <summary>
-    /// <c>Topics:AutoCreate</c>: whether a producer's first record creates its topic. Default true, as Kafka's
-    /// <c>auto.create.topics.enable</c>.
-    /// </summary>
+    /// <summary>Whether a producer's first record creates its topic. Default true, as Kafka's <c>auto.create.topics.enable</c>.</summary>
+    [Option("Topics:AutoCreate")]
     public bool AutoCreate { get; init; } = true;
 
     /// <summary>
@@ -36,14 +38,16 @@ public sealed class TopicOptions
     public IReadOnlyDictionary<string, string> Defaults { get; init; } = new Dictionary<string, string>();
 
     /// <summary>
-    /// <c>Topics:LeaderBalanceIntervalMs</c>: how often leadership returns to in-sync nodes that lead under 90% of their preferred
-    /// partitions; 0 disables it. Default 300,000, as Kafka's <c>leader.imbalance.check.interval.seconds</c>.
+    /// How often leadership returns to in-sync nodes that lead under 90% of their preferred partitions; 0 disables it. Default 300,000, as
+    /// Kafka's <c>leader.imbalance.check.interval.seconds</c>.
     /// </summary>
+    [Option("Topics:LeaderBalanceIntervalMs", min: 0)]
     public int LeaderBalanceIntervalMs { get; init; } = 300_000;
 
     /// <summary>
-    /// <c>Topics:CatchUpBytesPerSecond</c>: a silo's total rate limit for sending to out-of-sync replicas, like Kafka's
-    /// <c>leader.replication.throttled.rate</c>. Default 0 (no limit).
+    /// A silo's total rate limit for sending to out-of-sync replicas, like Kafka's <c>leader.replication.throttled.rate</c>. Default 0 (no
+    /// limit).
     /// </summary>
+    [Option("Topics:CatchUpBytesPerSecond", min: 0)]
     public long CatchUpBytesPerSecond { get; init; }
 }

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using StreamCoord.Grains.Jobs;
 
 namespace StreamCoord.Grains.Startup;
 
@@ -12,6 +13,14 @@ internal static class Participants
     {
         services.TryAddSingleton<T>();
         services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(provider => provider.GetRequiredService<T>());
+    }
+
+    /// <summary>Registers a participant that also reports problems.</summary>
+    public static void AddReportingParticipant<T>(this IServiceCollection services)
+        where T : class, ILifecycleParticipant<ISiloLifecycle>, IProblemSource
+    {
+        services.AddParticipant<T>();
+        services.AddSingleton<IProblemSource>(provider => provider.GetRequiredService<T>());
     }
 
     /// <summary>Starts a service in the last stage. The silo does not wait for it, because it may need silos that start later.</summary>

@@ -12,7 +12,6 @@ using StreamCoord.Grains.Backups;
 using StreamCoord.Grains.Clocks;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Embedding;
-using StreamCoord.Grains.Figures;
 using StreamCoord.Grains.Hosting;
 using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Partitions;
@@ -157,26 +156,17 @@ internal static class SiloApplication
     {
         (SiloOptionsSet options, string directory) = (resources.Options, resources.Directory.Path);
         string tables = Path.Combine(directory, "tables");
-        return new BrokerSetup(
+        return new BrokerSetup([
             resources.Store,
             new DirectoryBirth(new PhysicalDisk().FindBirthTime(directory), options.Cluster.IsStandalone),
             new LocalTables(new DirectoryStore(tables), options.Cluster.IsStandalone, Directory.Exists(tables)),
-            (keys, principal) => new GssInitiator(keys, principal)
-        )
-        {
-            Tier = resources.Tier,
-            Backups = options.Backup,
-            Restored = RestoredBackup.FindManifest(directory),
-            Topics = options.Topics,
-            Delegation = options.Delegation,
-            Schemas = options.Schemas,
-            Groups = options.Groups,
-            Tables = options.Tables,
-            Figures = new FigureOptions(options.KeepsFigures),
-            ClientMetrics = options.ClientMetrics,
-            Balance = options.Balance,
-            Transactions = options.Transactions,
-        };
+            new KerberosInitiatorFactory((keys, principal) => new GssInitiator(keys, principal)),
+            resources.Tier,
+            options.Backup,
+            RestoredBackup.FindManifest(directory),
+            options.Topics,
+            .. options.Features,
+        ]);
     }
 
     private static void AddConsole(WebApplicationBuilder builder)

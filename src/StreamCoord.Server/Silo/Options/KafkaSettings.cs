@@ -10,41 +10,20 @@ internal static class KafkaSettings
     public static KafkaGatewayOptions Read(SettingsReader settings, OAuthSettings oauth, KerberosOptions kerberos)
     {
         var defaults = new KafkaGatewayOptions();
-        return new KafkaGatewayOptions
-        {
-            RequestBytesMax = settings.Number("Kafka:RequestBytesMax", defaults.RequestBytesMax, 1_024, 1_073_741_824),
-            FetchBytesMax = settings.Number("Kafka:FetchBytesMax", defaults.FetchBytesMax, 1_024, 1_073_741_824),
-            IdleMs = settings.Number("Kafka:IdleMs", defaults.IdleMs, 1_000, int.MaxValue),
-            FetchSessionsMax = settings.Number("Kafka:FetchSessionsMax", defaults.FetchSessionsMax, 0, 1_000_000),
-            FetchSessionPartitionsMax = settings.Number(
-                "Kafka:FetchSessionPartitionsMax",
-                defaults.FetchSessionPartitionsMax,
-                0,
-                100_000_000
-            ),
-            ReplicaSelector = settings.Choice("Kafka:ReplicaSelector", defaults.ReplicaSelector),
-            Security = settings.Choice("Kafka:Security", defaults.Security),
-            SaslMechanisms = ReadMechanisms(
-                settings,
-                [
-                    .. defaults.SaslMechanisms,
-                    .. oauth.Issuer is null ? [] : new[] { SaslMechanism.OAuthBearer },
-                    .. kerberos.KeytabPath is null ? [] : new[] { SaslMechanism.Gssapi },
-                ]
-            ),
-            SaslMessageBytesMax = settings.Number("Kafka:SaslMessageBytesMax", defaults.SaslMessageBytesMax, 512, 1_048_576),
-            AuthenticateMs = settings.Number("Kafka:AuthenticateMs", defaults.AuthenticateMs, 100, int.MaxValue),
-            ReauthenticateMs = settings.Number("Kafka:ReauthenticateMs", defaults.ReauthenticateMs, 0, int.MaxValue),
-            FailedAuthenticationDelayMs = ReadFailedAuthenticationDelay(settings),
-            PrincipalMapping = ReadMapping(settings),
-            ConnectionsMax = settings.Number("Kafka:ConnectionsMax", defaults.ConnectionsMax, 1, int.MaxValue),
-            ConnectionsMaxPerAddress = settings.Number(
-                "Kafka:ConnectionsMaxPerAddress",
-                defaults.ConnectionsMaxPerAddress,
-                1,
-                int.MaxValue
-            ),
-        };
+        return settings.Bind(
+            new KafkaGatewayOptions
+            {
+                SaslMechanisms = ReadMechanisms(
+                    settings,
+                    [
+                        .. defaults.SaslMechanisms,
+                        .. oauth.Issuer is null ? [] : new[] { SaslMechanism.OAuthBearer },
+                        .. kerberos.KeytabPath is null ? [] : new[] { SaslMechanism.Gssapi },
+                    ]
+                ),
+                PrincipalMapping = ReadMapping(settings),
+            }
+        );
     }
 
     private static SaslMechanism[] ReadMechanisms(SettingsReader settings, IReadOnlyList<SaslMechanism> byDefault)
@@ -64,12 +43,8 @@ internal static class KafkaSettings
             : [.. mechanisms.Select(one => one!.Value).Distinct()];
     }
 
-    /// <summary>Reads the delay before responding to a failed authentication, in milliseconds.</summary>
-    public static int ReadFailedAuthenticationDelay(SettingsReader settings) =>
-        settings.Number("Kafka:FailedAuthenticationDelayMs", new KafkaGatewayOptions().FailedAuthenticationDelayMs, 0, 60_000);
-
     /// <summary>Reads the rules that map certificate subjects to user names.</summary>
-    public static PrincipalMapping ReadMapping(SettingsReader settings)
+    private static PrincipalMapping ReadMapping(SettingsReader settings)
     {
         const string Key = "Kafka:PrincipalMappingRules";
         string rules = settings.Text(Key, "DEFAULT", "DEFAULT or RULE:pattern/replacement/[LU], separated by commas")!;

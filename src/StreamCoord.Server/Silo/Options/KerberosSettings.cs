@@ -9,18 +9,14 @@ internal static class KerberosSettings
 
     public static KerberosOptions Read(SettingsReader settings)
     {
-        var defaults = new KerberosOptions();
-        return new KerberosOptions
-        {
-            KeytabPath = settings.Text(KeytabKey, accepted: "a file path") is { } path ? Path.GetFullPath(path) : null,
-            KafkaService = settings.Text("Kerberos:KafkaService", defaults.KafkaService, "a service name")!,
-            ZooKeeperService = settings.Text("Kerberos:ZooKeeperService", defaults.ZooKeeperService, "a service name")!,
-            DefaultRealm = settings.Text("Kerberos:DefaultRealm", accepted: "a realm"),
-            NameRules = ReadRules(settings, "Kerberos:NameRules", "DEFAULT")!,
-            ZooKeeperNameRules = ReadRules(settings, "Kerberos:ZooKeeperNameRules", null),
-            RemovesHost = settings.Flag("Kerberos:RemoveHost", defaults.RemovesHost),
-            RemovesRealm = settings.Flag("Kerberos:RemoveRealm", defaults.RemovesRealm),
-        };
+        return settings.Bind(
+            new KerberosOptions
+            {
+                KeytabPath = settings.Text(KeytabKey, accepted: "a file path") is { } path ? Path.GetFullPath(path) : null,
+                NameRules = ReadRules(settings, "Kerberos:NameRules", "DEFAULT")!,
+                ZooKeeperNameRules = ReadRules(settings, "Kerberos:ZooKeeperNameRules", null),
+            }
+        );
     }
 
     private static KerberosNameRules? ReadRules(SettingsReader settings, string key, string? byDefault)

@@ -1,5 +1,8 @@
 using System.Globalization;
 using System.Net;
+using System.Reflection;
+using StreamCoord.Configuration;
+using StreamCoord.Grains.Startup;
 
 namespace StreamCoord.Silo.Options;
 
@@ -7,12 +10,14 @@ namespace StreamCoord.Silo.Options;
 /// Reads and validates values in the <c>StreamCoord</c> section. Records the keys it reads, so that <see cref="RefuseUnknownKeys"/> can
 /// detect typos. Used once at startup; not thread-safe.
 /// </summary>
-/// <remarks>
-/// Values are read explicitly instead of bound by reflection, so startup is faster and each error can list the valid values.
-/// </remarks>
-internal sealed class SettingsReader(IConfiguration configuration)
+internal sealed class SettingsReader(IConfiguration configuration) : IOptionReader
 {
     private const string Root = OptionNames.Root;
+    private const string WholeNumber = "a whole number";
+    private const string TrueOrFalse = "true or false";
+
+    /// <summary>The word for an enum that is null.</summary>
+    private const string Auto = "Auto";
 
     private readonly IConfigurationSection _section = configuration.GetSection(Root);
     private readonly Dictionary<string, Setting> _known = new(StringComparer.OrdinalIgnoreCase);
@@ -24,36 +29,53 @@ internal sealed class SettingsReader(IConfiguration configuration)
     public Dictionary<string, string> Given =>
         _known.Keys.Where(key => _section[key] is not null).ToDictionary(key => key, key => Secrets.Hide(key, _section[key]!));
 
+    /// <inheritdoc/>
+    public T Bind<T>(T options)
+        where T : class
+    {
+        DeclaredOption[] declared = [.. DeclaredOption.ListOf(options)];
+        foreach (DeclaredOption option in declared.Where(option => option.Declared.MaxFrom is null))
+        {
+            Bind(options, option, option.RangeIn(options));
+        }
+        foreach (DeclaredOption option in declared.Where(option => option.Declared.MaxFrom is not null))
+        {
+            NumberRange range = option.RangeIn(options)!;
+            option.SetNumber(options, Math.Min(option.NumberIn(options), range.Max));
+            Bind(options, option, range);
+        }
+        return options;
+    }
+
+    /// <summary>Binds options whose ranges a validator checks later.</summary>
+    public T BindUnchecked<T>(T options)
+        where T : class
+    {
+        foreach (DeclaredOption option in DeclaredOption.ListOf(options))
+        {
+            Bind(options, option, option.TypeRange);
+        }
+        return options;
+    }
+
     /// <summary>Reads a key under <c>StreamCoord</c>; returns the default if it is unset or empty.</summary>
     public string? Text(string key, string? byDefault = null, string accepted = "text") =>
         Raw(key, byDefault ?? "none", accepted) is { Length: > 0 } text ? text : byDefault;
 
-    public long Number(string key, long byDefault, long min, long max)
-    {
-        string accepted = string.Create(CultureInfo.InvariantCulture, $"a whole number from {min} to {max}");
-        if (Raw(key, byDefault.ToString(CultureInfo.InvariantCulture), accepted) is not { } text)
-        {
-            return byDefault;
-        }
-        return
-            long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long value) && value >= min && value <= max
-            ? value
-            : throw Refuse(key, text, $"expected {accepted}");
-    }
+    public long Number(string key, long byDefault, long min, long max) => Number(key, byDefault, new NumberRange(min, max));
 
     public int Number(string key, int byDefault, int min, int max) => (int)Number(key, (long)byDefault, min, max);
 
     public bool Flag(string key, bool byDefault)
     {
-        const string Accepted = "true or false";
-        if (Raw(key, byDefault ? "true" : "false", Accepted) is not { } text)
+        if (Raw(key, Show(byDefault), TrueOrFalse) is not { } text)
         {
             return byDefault;
         }
-        return bool.TryParse(text, out bool value) ? value : throw Refuse(key, text, $"expected {Accepted}");
+        return bool.TryParse(text, out bool value) ? value : throw Refuse(key, text, $"expected {TrueOrFalse}");
     }
 
-    /// <summary>Reads one of the given words, ignoring case.</summary>
+    /// <inheritdoc/>
     public string Word(string key, string byDefault, IReadOnlyList<string> words)
     {
         string accepted = string.Join(", ", words);
@@ -98,6 +120,8 @@ internal sealed class SettingsReader(IConfiguration configuration)
 
     public static StartRefusedException Refuse(string key, string value, string accepted) => new($"{Root}:{key} is '{value}': {accepted}.");
 
+    Exception IOptionReader.Refuse(string key, string value, string reason) => Refuse(key, value, reason);
+
     private static StartRefusedException RefuseEndpoint(string key, string text) =>
         Refuse(key, text, "expected an IP address and a port from 0 to 65535, such as 127.0.0.1:8080 or [::1]:8080; 0 selects a free port");
 
@@ -132,9 +156,59 @@ internal sealed class SettingsReader(IConfiguration configuration)
         }
     }
 
+    // Only a key that is set touches its property. Reflection compiles each accessor that it calls twice, which would slow the startup.
+    private void Bind(object options, DeclaredOption option, NumberRange? range)
+    {
+        (string key, PropertyInfo property) = (option.Declared.Key, option.Property);
+        Type type = Nullable.GetUnderlyingType(property.PropertyType) ?? property.PropertyType;
+        string[] words =
+            !type.IsEnum ? []
+            : type == property.PropertyType ? Enum.GetNames(type)
+            : [Auto, .. Enum.GetNames(type)];
+        if (_section[key] is null)
+        {
+            string accepted =
+                range is not null ? range.Describe(WholeNumber)
+                : type == typeof(bool) ? TrueOrFalse
+                : type.IsEnum ? string.Join(", ", words)
+                : option.Declared.Accepts;
+            _known[key] = new Setting(key, ShowDefault, accepted) { Property = property };
+        }
+        else if (range is not null)
+        {
+            option.SetNumber(options, Number(key, option.NumberIn(options), range));
+        }
+        else if (type.IsEnum)
+        {
+            property.SetValue(options, Enum.TryParse(type, Word(key, ShowDefault(), words), out object? choice) ? choice : null);
+        }
+        else
+        {
+            object? byDefault = property.GetValue(options);
+            property.SetValue(options, byDefault is bool flag ? Flag(key, flag) : Text(key, (string?)byDefault, option.Declared.Accepts));
+        }
+
+        string ShowDefault() => Show(property.GetValue(options) ?? (type.IsEnum ? Auto : "none"));
+    }
+
+    private long Number(string key, long byDefault, NumberRange range)
+    {
+        string accepted = range.Describe(WholeNumber);
+        if (Raw(key, Show(byDefault), accepted) is not { } text)
+        {
+            return byDefault;
+        }
+        return long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long value) && range.Contains(value)
+            ? value
+            : throw Refuse(key, text, $"expected {accepted}");
+    }
+
+    private static string Show(object value) =>
+        value is bool flag ? (flag ? "true" : "false") : Convert.ToString(value, CultureInfo.InvariantCulture)!;
+
     private string? Raw(string key, string byDefault, string accepted)
     {
-        _known.TryAdd(key, new Setting(key, byDefault, accepted));
+        _known.TryAdd(key, new Setting(key, () => byDefault, accepted));
         return _section[key];
     }
 }

@@ -22,16 +22,7 @@ internal sealed class TierSettings
     /// <exception cref="StartRefusedException">A value is wrong.</exception>
     public static TierSettings? Read(SettingsReader settings)
     {
-        var defaults = new TierOptions();
-        var options = new TierOptions
-        {
-            ObjectBytes = settings.Number("Tier:ObjectBytes", defaults.ObjectBytes, 1_024, 512 * 1024 * 1024),
-            UploadIntervalMs = settings.Number("Tier:UploadIntervalMs", defaults.UploadIntervalMs, 0, int.MaxValue),
-            UploadBytesPerSecond = settings.Number("Tier:UploadBytesPerSecond", defaults.UploadBytesPerSecond, 0, long.MaxValue),
-            CacheBytes = settings.Number("Tier:CacheBytes", defaults.CacheBytes, 8 * 1024 * 1024, long.MaxValue / 4),
-            DeleteDelayMs = settings.Number("Tier:DeleteDelayMs", defaults.DeleteDelayMs, 100, int.MaxValue),
-            ReadBack = settings.Flag("Tier:ReadBack", defaults.ReadBack),
-        };
+        TierOptions options = settings.Bind(new TierOptions());
         return ReadLocation(settings) is { } location
             ? new TierSettings
             {

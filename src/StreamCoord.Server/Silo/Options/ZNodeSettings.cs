@@ -8,43 +8,27 @@ namespace StreamCoord.Silo.Options;
 internal static class ZNodeSettings
 {
     private const int Sha1Bytes = 20;
-    private const int MiB = 1_048_576;
-    private const int DataBytesLimit = 64 * MiB;
 
-    public static ZNodeOptions Read(SettingsReader settings)
+    public static ZNodeOptions Read(SettingsReader settings, int requestBytesMax)
     {
         var defaults = new ZNodeOptions();
-        var ticks = new ZNodeOptions { TickTimeMs = settings.Number("ZooKeeper:TickTimeMs", defaults.TickTimeMs, 10, 3_600_000) };
-        int sessionTimeoutMsMin = settings.Number("ZooKeeper:SessionTimeoutMsMin", ticks.SessionTimeoutMsMin, 1, int.MaxValue);
-
-        // The default size limits follow the gateway's, so that the tree does not reject a request that the gateway accepted.
-        int requestBytesMax = ZooKeeperSettings.ReadJuteMaxBuffer(settings);
-        return new ZNodeOptions
-        {
-            TickTimeMs = ticks.TickTimeMs,
-            SessionTimeoutMsMin = sessionTimeoutMsMin,
-            SessionTimeoutMsMax = settings.Number(
-                "ZooKeeper:SessionTimeoutMsMax",
-                Math.Max(ticks.SessionTimeoutMsMax, sessionTimeoutMsMin),
-                sessionTimeoutMsMin,
-                int.MaxValue
-            ),
-            ContainerCheckMs = settings.Number("ZooKeeper:ContainerCheckMs", defaults.ContainerCheckMs, 10, int.MaxValue),
-            SuperDigest = ReadDigest(settings, "ZooKeeper:SuperDigest"),
-            DataBytesMax = settings.Number(
-                "ZNodes:DataBytesMax",
-                Math.Clamp(requestBytesMax, defaults.DataBytesMax, DataBytesLimit),
-                1,
-                DataBytesLimit
-            ),
-            MultiOperationsMax = settings.Number("ZNodes:MultiOperationsMax", defaults.MultiOperationsMax, 1, 1_000_000),
-            MultiBytesMax = settings.Number("ZNodes:MultiBytesMax", Math.Max(requestBytesMax, defaults.MultiBytesMax), 1, 256 * MiB),
-            EnforceQuota = settings.Flag("ZNodes:EnforceQuota", defaults.EnforceQuota),
-            TopicReadable = settings.Flag("ZNodes:TopicReadable", defaults.TopicReadable),
-            ServiceRoot = ReadServiceRoot(settings),
-            HistoryMs = settings.Number("ZNodes:HistoryMs", defaults.HistoryMs, 0, long.MaxValue),
-            CheckpointBytes = settings.Number("ZNodes:CheckpointBytes", defaults.CheckpointBytes, 65_536, long.MaxValue),
-        };
+        ZNodeOptions options = settings.Bind(
+            new ZNodeOptions
+            {
+                SuperDigest = ReadDigest(settings, "ZooKeeper:SuperDigest"),
+                ServiceRoot = ReadServiceRoot(settings),
+                // The default size limits follow the gateway's, so that the tree does not reject a request that the gateway accepted.
+                DataBytesMax = Math.Clamp(requestBytesMax, defaults.DataBytesMax, ZNodeOptions.DataBytesLimit),
+                MultiBytesMax = Math.Max(requestBytesMax, defaults.MultiBytesMax),
+            }
+        );
+        options.SessionTimeoutMsMax = settings.Number(
+            "ZooKeeper:SessionTimeoutMsMax",
+            Math.Max(options.SessionTimeoutMsMax, options.SessionTimeoutMsMin),
+            options.SessionTimeoutMsMin,
+            int.MaxValue
+        );
+        return options;
     }
 
     private static ServiceRoot ReadServiceRoot(SettingsReader settings)

@@ -11,30 +11,17 @@ internal static class ZooKeeperSettings
     public static ZooKeeperGatewayOptions Read(SettingsReader settings, IPEndPoint endpoint)
     {
         var defaults = new ZooKeeperGatewayOptions();
-        return new ZooKeeperGatewayOptions
-        {
-            JuteMaxBufferBytes = ReadJuteMaxBuffer(settings),
-            MaxClientConnections = settings.Number(
-                "ZooKeeper:MaxClientConnections",
-                IPAddress.IsLoopback(endpoint.Address) ? 0 : defaults.MaxClientConnections,
-                0,
-                int.MaxValue
-            ),
-            FourLetterWords = ReadWords(settings, defaults.FourLetterWords),
-            SaslUsers = UserList.Read(settings, "ZooKeeper:SaslUsers"),
-            RequiredAuthSchemes = ReadSchemes(settings),
-            SuperUsers = ReadSuperUsers(settings),
-            KeeperExtensions = settings.Flag("ZooKeeper:KeeperExtensions", defaults.KeeperExtensions),
-            ConnectMs = settings.Number("ZooKeeper:ConnectMs", defaults.ConnectMs, 100, int.MaxValue),
-            OutstandingRequestsMax = settings.Number("ZooKeeper:OutstandingRequestsMax", defaults.OutstandingRequestsMax, 1, 1_000_000),
-            OutstandingBytesMax = settings.Number("ZooKeeper:OutstandingBytesMax", defaults.OutstandingBytesMax, 65_536, 1_073_741_824),
-            UnsentEventsMax = settings.Number("ZooKeeper:UnsentEventsMax", defaults.UnsentEventsMax, 1, 100_000_000),
-        };
+        return settings.Bind(
+            new ZooKeeperGatewayOptions
+            {
+                MaxClientConnections = IPAddress.IsLoopback(endpoint.Address) ? 0 : defaults.MaxClientConnections,
+                FourLetterWords = ReadWords(settings, defaults.FourLetterWords),
+                SaslUsers = UserList.Read(settings, "ZooKeeper:SaslUsers"),
+                RequiredAuthSchemes = ReadSchemes(settings),
+                SuperUsers = ReadSuperUsers(settings),
+            }
+        );
     }
-
-    /// <summary>Reads the maximum request size in bytes.</summary>
-    public static int ReadJuteMaxBuffer(SettingsReader settings) =>
-        settings.Number("ZooKeeper:JuteMaxBufferBytes", new ZooKeeperGatewayOptions().JuteMaxBufferBytes, 1_024, 268_435_456);
 
     private static HashSet<string> ReadSchemes(SettingsReader settings)
     {

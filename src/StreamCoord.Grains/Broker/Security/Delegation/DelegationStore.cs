@@ -48,7 +48,7 @@ internal sealed class DelegationStore : ICapabilityUser, ILifecycleParticipant<I
     }
 
     /// <inheritdoc/>
-    public async Task<IEnumerable<Capability>> ListUsedAsync() => await _folder.ListAsync() is [] ? [] : [Capability.DelegationTokens];
+    public async Task<IEnumerable<Capability>> ListUsedAsync() => await _folder.ListAsync() is [] ? [] : [DelegationFeature.Tokens];
 
     /// <summary>Reads the latest state of a token, and the version with which to change it.</summary>
     public async Task<(DelegationToken? Token, int Version)> ReadAsync(string id)

@@ -21,7 +21,7 @@ internal sealed class DelegationTokens(
 {
     private const int AttemptsMax = 20;
 
-    private static readonly CapabilityUse Use = Capability.DelegationTokens.For("A delegation token");
+    private static readonly CapabilityUse Use = DelegationFeature.Tokens.For("A delegation token");
 
     private static readonly DelegationReply Contended = DelegationReply.Refused(
         ErrorCode.RequestTimedOut,

@@ -1,0 +1,33 @@
+using Microsoft.Extensions.DependencyInjection;
+using StreamCoord.Backups;
+using StreamCoord.Grains.Startup;
+using StreamCoord.Grains.Tiering;
+
+namespace StreamCoord.Grains.Backups;
+
+/// <summary>Takes backups. Its jobs run only if backups are scheduled, or the data directory was restored. Requires tiering.</summary>
+internal sealed class BackupsFeature : IFeature
+{
+    public void AddToEveryHost(IServiceCollection services) => services.AddSingleton<PartitionEnds>().AddSingleton<IBackups, Backups>();
+
+    public void AddServices(IServiceCollection services, BrokerSetup setup)
+    {
+        BackupManifest? restored = setup.Find<BackupManifest>();
+        services.AddSingleton<IStoreOwnership, StoreOwnership>();
+        if (setup.Find<TierSetup>() is not null)
+        {
+            services.AddSingleton<TierBackups>();
+        }
+        if (setup.Find<BackupSettings>() is { } settings)
+        {
+            long restoredZxid = restored?.Zxid ?? 0;
+            services.AddSingleton(provider => ActivatorUtilities.CreateInstance<BackupTarget>(provider, settings, restoredZxid));
+            services.AddReportingParticipant<ScheduledBackups>();
+        }
+        if (restored is not null)
+        {
+            services.AddSingleton(provider => ActivatorUtilities.CreateInstance<RestoreSpread>(provider, new RestorePlan(restored)));
+            services.AddParticipant<RestoreSpread>();
+        }
+    }
+}

@@ -1,0 +1,16 @@
+using Microsoft.Extensions.DependencyInjection;
+using StreamCoord.Grains.Startup;
+using StreamCoord.Problems;
+
+namespace StreamCoord.Grains.Problems;
+
+/// <summary>Collects the problems that all other parts report. Requires figures.</summary>
+internal sealed class ProblemsFeature : IFeature
+{
+    public void AddServices(IServiceCollection services, BrokerSetup setup)
+    {
+        services.AddParticipant<ClusterProblems>();
+        services.AddSingleton<IClusterProblems>(provider => provider.GetRequiredService<ClusterProblems>());
+        services.AddReportingParticipant<MovedKeyProblems>();
+    }
+}
