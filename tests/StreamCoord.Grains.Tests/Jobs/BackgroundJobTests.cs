@@ -85,6 +85,25 @@ public sealed class BackgroundJobTests
         Assert.Equal(0, job.Rounds.Reader.Count);
     }
 
+    [Fact]
+    public async Task AnIdleJob_SlowsDown_AndMissesNoWake()
+    {
+        using Job job = await StartAsync(EverySecond);
+        job.HasWork = false;
+        (await NextAsync(job.Rounds)).SetResult();
+        await Poll.UntilAsync(() => job.Interval == TimeSpan.FromSeconds(10));
+
+        job.Wake();
+        _time.Advance(TimeSpan.FromSeconds(1));
+        TaskCompletionSource round = await NextAsync(job.Rounds);
+        job.Wake();
+        round.SetResult();
+        _time.Advance(TimeSpan.FromSeconds(1));
+        await NextAsync(job.Rounds);
+
+        Assert.Equal(TimeSpan.FromSeconds(1), job.Interval);
+    }
+
     // A cancelled call is a failure like any other while the silo runs.
     private static void End(TaskCompletionSource round, string? cause) =>
         round.SetFromTask(cause is null ? Task.CompletedTask : Task.FromException(new OperationCanceledException(cause)));
@@ -104,6 +123,10 @@ public sealed class BackgroundJobTests
         public Channel<TaskCompletionSource> Rounds { get; } = Channel.CreateUnbounded<TaskCompletionSource>();
 
         public Channel<(string Cause, int RetrySeconds)> Failures { get; } = Channel.CreateUnbounded<(string, int)>();
+
+        public bool HasWork { get; set; } = true;
+
+        protected override bool IsIdle => !HasWork;
 
         protected override Task RunRoundAsync(CancellationToken stopping)
         {

@@ -69,6 +69,7 @@ public static class BrokerHosting
         services.AddSingleton<TreeFollowing>();
         services.AddSingleton<InternalTopicConfigs>();
         services.AddSingleton<ConfigFollower>();
+        services.AddSingleton<ChangeFeeds>();
         services.AddSingleton<ReplicaConfigs>();
         services.AddSingleton<OwnedRoots>();
         services.AddSingleton<SecurityFollower>();

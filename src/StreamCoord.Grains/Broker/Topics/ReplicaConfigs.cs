@@ -8,6 +8,7 @@ using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Partitions;
 using StreamCoord.Grains.Replicas;
+using StreamCoord.Grains.ZNodes.Changes;
 using StreamCoord.Threads;
 using StreamCoord.Topics;
 using StreamCoord.ZNodes;
@@ -29,6 +30,7 @@ internal sealed partial class ReplicaConfigs : BackgroundJob
     private readonly TopicStore _store;
     private readonly BrokerSettingsInForce _settings;
     private readonly CapabilityGate _capabilities;
+    private readonly ChangeFeeds _feeds;
     private readonly MetadataStart _start;
     private readonly Lazy<ITopicNames?> _names;
     private readonly ILogger<ReplicaConfigs> _logger;
@@ -54,6 +56,7 @@ internal sealed partial class ReplicaConfigs : BackgroundJob
         TopicStore store,
         BrokerSettingsInForce settings,
         CapabilityGate capabilities,
+        ChangeFeeds feeds,
         TreeFollowing tree,
         Lazy<ITopicNames?> names,
         ILogger<ReplicaConfigs> logger
@@ -61,7 +64,7 @@ internal sealed partial class ReplicaConfigs : BackgroundJob
         : base(new JobSchedule(IntervalMs), tree.Time, logger)
     {
         (_replicas, _rows, _nodes, _internalTopics, _store) = (replicas, rows, nodes, internalTopics, store);
-        (_settings, _capabilities, _start, _names, _logger) = (settings, capabilities, tree.Start, names, logger);
+        (_settings, _capabilities, _feeds, _start, _names, _logger) = (settings, capabilities, feeds, tree.Start, names, logger);
         replicas.Added += OnAdded;
         tree.Watch.Changed += OnChanged;
         tree.Watch.Interrupted += OnInterrupted;
@@ -284,6 +287,10 @@ internal sealed partial class ReplicaConfigs : BackgroundJob
         if (found is var (config, isCurrent))
         {
             replica?.Configure(config, isCurrent);
+        }
+        if (found?.Config.ZNodesPath is not null)
+        {
+            _feeds.Wake();
         }
         if (found?.IsCurrent != true)
         {

@@ -9,6 +9,9 @@ internal sealed class MirrorAdministration(MirrorServices services, MirrorCheck 
     // For the grain's reply after the command's own timeout.
     private const int GraceMs = 10_000;
 
+    /// <summary>A command through this silo has ended, and may have created a mirror.</summary>
+    public event Action? Commanded;
+
     public async Task<IReadOnlyList<MirrorStatus>> ListAsync()
     {
         await services.Tree.SyncAsync();
@@ -44,7 +47,14 @@ internal sealed class MirrorAdministration(MirrorServices services, MirrorCheck 
             ? throw new MirrorException(ErrorCode.InvalidRequest, "The timeout must be above zero, and at most an hour.")
         : services.Capabilities.FindObstacle(MirrorCapabilities.Of(command.Source)) is { } obstacle
             ? throw new MirrorException(ErrorCode.InvalidRequest, obstacle)
-        : StatusOf(await SendAsync(name, command));
+        : await CommandAsync(name, command);
+
+    private async Task<MirrorStatus> CommandAsync(string name, MirrorCommand command)
+    {
+        MirrorReply reply = await SendAsync(name, command);
+        Commanded?.Invoke();
+        return StatusOf(reply);
+    }
 
     private static MirrorStatus StatusOf(MirrorReply reply) => reply.Status ?? throw new MirrorException(reply.Error, reply.Message!);
 

@@ -38,7 +38,12 @@ internal sealed partial class MirrorKeeper(
     private MirrorLosses? _losses;
     private volatile ClusterProblem[] _lost = [];
 
+    // Only the rounds use it. Every silo keeps it, because any can become the controller.
+    private bool _hasMirrors = true;
+
     public IEnumerable<ClusterProblem> Problems => Blockages.Concat(_lost);
+
+    protected override bool IsIdle => !_hasMirrors;
 
     // By mirror, because the text of a failure can change with every attempt.
     private IEnumerable<ClusterProblem> Blockages =>
@@ -47,6 +52,12 @@ internal sealed partial class MirrorKeeper(
         let others = problems.Count() - 1
         let message = $"Mirror '{problems.Key}': {problems.First()}" + (others > 0 ? $" It has {others} more." : "")
         select Blocked.Of(problems.Key, message, $"mirror status {problems.Key}");
+
+    protected override Task StartAsync()
+    {
+        mirrors.Commanded += Wake;
+        return base.StartAsync();
+    }
 
     protected override async Task RunRoundAsync(CancellationToken stopping)
     {
@@ -69,6 +80,8 @@ internal sealed partial class MirrorKeeper(
         {
             LogProblem(logger, mirror, problem);
         }
+        // The tree reports its own outages.
+        _ = await Attempts.TryAsync(async () => _hasMirrors = all.Count > 0 || await tree.ListAsync(MirrorStore.Root) is not []);
     }
 
     [LoggerMessage(3102, LogLevel.Warning, "Mirror '{Mirror}': {Problem}")]

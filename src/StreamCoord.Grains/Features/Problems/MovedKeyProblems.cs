@@ -59,6 +59,8 @@ internal sealed partial class MovedKeyProblems : BackgroundJob, IProblemSource
             AgeMs = ageMs,
         };
 
+    protected override bool IsIdle => _keyed.IsEmpty;
+
     protected override async Task RunRoundAsync(CancellationToken stopping)
     {
         if (_keyed.IsEmpty)
@@ -97,6 +99,7 @@ internal sealed partial class MovedKeyProblems : BackgroundJob, IProblemSource
             _unnoted.Enqueue(new(name, topic.TopicId.Value, known.PartitionCount, topic.PartitionCount, Time.Read().NowMs));
         }
         _keyed[name] = topic;
+        Wake();
     }
 
     private async Task<bool> MayHaveKeysAsync(Growth growth)

@@ -38,6 +38,8 @@ internal sealed partial class TableJob(TableTopics topics, ReplicaRegistry repli
 
     public IEnumerable<ClusterProblem> Problems => Tables.SelectMany(ProblemsOf);
 
+    protected override bool IsIdle => _led.IsEmpty && !topics.All.Any();
+
     private IEnumerable<LedTable> Tables => _led.Select(each => each.Value.Table);
 
     /// <summary>Returns the topic's writer, and starts it if that is due. Null unless this silo leads its first partition.</summary>
@@ -57,6 +59,12 @@ internal sealed partial class TableJob(TableTopics topics, ReplicaRegistry repli
             }
             return topic is null || term is null || _isStopped ? null : Start(topic, term);
         }
+    }
+
+    protected override Task StartAsync()
+    {
+        topics.Found += Wake;
+        return base.StartAsync();
     }
 
     protected override async Task RunRoundAsync(CancellationToken stopping)

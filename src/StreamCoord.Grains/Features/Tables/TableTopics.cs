@@ -27,6 +27,9 @@ internal sealed class TableTopics
 
     public TableTopics(TopicImages images) => images.Refreshed += See;
 
+    /// <summary>A topic that asks for a table was created or changed.</summary>
+    public event Action? Found;
+
     public IEnumerable<TableTopic> All => _byName.Select(each => each.Value);
 
     public TableTopic? Find(string name) => _byName.GetValueOrDefault(name);
@@ -36,6 +39,7 @@ internal sealed class TableTopics
         if (stored is { IsBeingDeleted: false } && TableTopic.Of(name, stored) is { IsOn: true } topic)
         {
             _byName[name] = topic;
+            Found?.Invoke();
         }
         else
         {

@@ -9,14 +9,35 @@ internal abstract partial class BackgroundJob(JobSchedule schedule, TimeProvider
     : ILifecycleParticipant<ISiloLifecycle>,
         IDisposable
 {
+    private const int IdleIntervalMs = 10_000;
+
     private readonly CancellationTokenSource _stopping = new();
     private Task _running = Task.CompletedTask;
 
-    // Guards _timer, which is null unless the job runs.
+    // Guards the fields below. The timer is null unless the job runs.
     private readonly Lock _lock = new();
     private PeriodicTimer? _timer;
 
+    // Whether the timer has been slowed down, and whether Wake was called since the last round ended.
+    private bool _isSlowed;
+    private bool _isWoken;
+
+    /// <summary>The current time between rounds; null unless the job runs.</summary>
+    public TimeSpan? Interval
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _timer?.Period;
+            }
+        }
+    }
+
     protected TimeProvider Time => time;
+
+    /// <summary>Read after each round. While it is true, a fast job runs only every 10 s, so new work calls <see cref="Wake"/>.</summary>
+    protected virtual bool IsIdle => false;
 
     /// <inheritdoc/>
     public void Participate(ISiloLifecycle lifecycle)
@@ -32,6 +53,16 @@ internal abstract partial class BackgroundJob(JobSchedule schedule, TimeProvider
     {
         Finish();
         _stopping.Dispose();
+    }
+
+    /// <summary>Returns an idle job to its schedule. Thread-safe.</summary>
+    public void Wake()
+    {
+        lock (_lock)
+        {
+            _isWoken = true;
+            SetSlowed(false);
+        }
     }
 
     /// <summary>Runs one round. An exception ends only this round.</summary>
@@ -114,6 +145,26 @@ internal abstract partial class BackgroundJob(JobSchedule schedule, TimeProvider
                     LogFailure(failure, timer.Period);
                 }
             }
+            SlowDownIfIdle();
+        }
+    }
+
+    private void SlowDownIfIdle()
+    {
+        bool isIdle = IsIdle;
+        lock (_lock)
+        {
+            SetSlowed(isIdle && !_isWoken);
+            _isWoken = false;
+        }
+    }
+
+    private void SetSlowed(bool isSlowed)
+    {
+        if (isSlowed != _isSlowed)
+        {
+            _isSlowed = isSlowed;
+            SetInterval(isSlowed ? IdleIntervalMs : schedule.IntervalMs);
         }
     }
 

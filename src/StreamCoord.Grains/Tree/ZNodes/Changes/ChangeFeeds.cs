@@ -15,11 +15,14 @@ internal sealed partial class ChangeFeeds(ReplicaRegistry replicas, ICoordinatio
 {
     private const int IntervalMs = 1_000;
 
-    // The feeds by topic. Accessed only by RunRoundAsync.
+    // The feeds by topic. Accessed only by the rounds.
     private readonly Dictionary<TopicId, Feed> _feeds = [];
 
     // The last error logged for each path, to suppress repeats.
     private readonly ConcurrentDictionary<string, string> _problems = new();
+
+    // A follower counts too, because it can become the leader at any time.
+    protected override bool IsIdle => _feeds.Count == 0 && replicas.FirstPartitions.All(replica => replica.Settings.ZNodesPath is null);
 
     /// <summary>Restarts feeds that have ended, and stops those whose path has changed or whose term has ended.</summary>
     protected override async Task RunRoundAsync(CancellationToken stopping)
