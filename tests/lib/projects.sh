@@ -50,7 +50,9 @@ install_packages() {
 
 # build TARGET [OPTIONS] builds a project or the solution, with warnings as errors.
 build() {
-    dotnet build "$@" -c Release -warnaserror -warnNotAsError:NU1900,NU1901,NU1902,NU1903,NU1904,NU1905 \
+    # The compilers allocate gigabytes that die young. One heap that is collected every 256 MB costs much less than their server GC.
+    DOTNET_gcServer=0 DOTNET_gcConcurrent=0 DOTNET_GCgen0size=0x10000000 \
+        dotnet build "$@" -c Release -warnaserror -warnNotAsError:NU1900,NU1901,NU1902,NU1903,NU1904,NU1905 \
         -nologo -v quiet -clp:NoSummary -p:UseSharedCompilation=true 9>&- || give_up "the build"
 }
 
