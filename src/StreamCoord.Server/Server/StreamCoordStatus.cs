@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using StreamCoord.Client.Calls;
 using StreamCoord.Grains.Cluster;
-using StreamCoord.Silo.Hosting;
 
 namespace StreamCoord.Server;
 

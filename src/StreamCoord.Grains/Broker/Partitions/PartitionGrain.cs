@@ -10,7 +10,6 @@ using StreamCoord.Log.Epochs;
 using StreamCoord.Log.Storage;
 using StreamCoord.Mirrors;
 using StreamCoord.Partitions;
-using StreamCoord.Topics;
 
 namespace StreamCoord.Grains.Partitions;
 
