@@ -54,7 +54,7 @@ internal sealed class BrokerSilo : SimulatedSilo
             .AddSingleton<KafkaConnectionHandler>()
             .AddSingleton(_ => new UserDirectory(new Dictionary<string, string>(), Get<ISecurityStore>(), secret: [0]));
         AddGrainRuntime(services);
-        services.AddBrokerFeatures(new ConfigurationBuilder().Build(), Describe(store));
+        services.AddBrokerFeatures(new ConfigurationBuilder().Build(), Describe(cluster.Setup.HasDatabase ? new DatabaseStore(store) : store));
         services.AddSingleton<TableThreads>(_ => new TableTurns(new DiskThread(process, machine.Drive)));
         Services = Build(services.AddSingleton<IdSource>(cluster.World.NewGuid), disk, store);
     }
@@ -117,7 +117,7 @@ internal sealed class BrokerSilo : SimulatedSilo
             .AddSingleton<ILocalSiloDetails>(View)
             .AddSingleton<IHostedService>(new Stages(Lifecycle));
 
-    private BrokerSetup Describe(QuorumClusterStore store) =>
+    private BrokerSetup Describe(IClusterStore store) =>
         new(
             store,
             new DirectoryBirth(Time: null, IsStandalone: false),
