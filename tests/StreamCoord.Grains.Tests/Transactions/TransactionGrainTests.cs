@@ -75,6 +75,27 @@ public sealed class TransactionGrainTests : IAsyncDisposable
         Assert.Equal(["first"], await TransactionClient.ReadAsync(_silo.Grains, Partitions[0]));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task AMarkerThatArrivesAfterItsRetry_DoesNotEndTheNextTransaction(bool raisesEpoch)
+    {
+        var late = new LateMarker();
+        await StartAsync(filter: late);
+        TransactionClient client = Client("x", raisesEpoch);
+        await client.InitAsync();
+        await client.AppendAsync(Partitions[0], "committed");
+        Assert.Equal(ErrorCode.None, await client.EndAsync(isCommit: true));
+        await UntilSettledAsync("x");
+        Assert.Equal(ErrorCode.None, await client.AppendAsync(Partitions[0], "aborted"));
+
+        await _silo!.Grains.GetGrain<IPartitionGrain>($"{Partitions[0]}").WriteMarker(await late.Kept);
+        Assert.Equal(ErrorCode.None, await client.EndAsync(isCommit: false));
+        await UntilSettledAsync("x");
+
+        Assert.Equal(["committed"], await TransactionClient.ReadAsync(_silo.Grains, Partitions[0]));
+    }
+
     [Fact]
     public async Task Append_ToAPartitionThatIsNotInTheTransaction_IsRefused()
     {

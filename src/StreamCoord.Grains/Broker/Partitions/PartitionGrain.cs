@@ -124,7 +124,9 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain,
             LeadAsync,
             replica => parts.Appends.WriteMarkerAsync(_partition, replica, marker),
             leader => leader.WriteMarker(marker),
-            (error, message) => new MarkerReply(error, message)
+            (error, message) => new MarkerReply(error, message),
+            // The coordinator must know that this marker may still arrive.
+            ifUnanswered: ErrorCode.RequestTimedOut
         );
 
     /// <inheritdoc/>
@@ -301,7 +303,8 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain,
         Func<ValueTask<Access>> enter,
         Func<PartitionReplica, Task<T>> action,
         Func<ILedPartitionGrain, Task<T>> passOn,
-        Func<ErrorCode, string, T> refuse
+        Func<ErrorCode, string, T> refuse,
+        ErrorCode ifUnanswered = ErrorCode.NotLeaderOrFollower
     )
     {
         Access access = await enter();
@@ -319,10 +322,7 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain,
         }
         catch (Exception failure) when (failure is OrleansException or TimeoutException)
         {
-            return refuse(
-                ErrorCode.NotLeaderOrFollower,
-                $"Node {leader}, which leads {_partition}, could not be reached: {failure.Message}"
-            );
+            return refuse(ifUnanswered, $"Node {leader}, which leads {_partition}, could not be reached: {failure.Message}");
         }
     }
 

@@ -11,6 +11,16 @@ internal sealed partial class TransactionMarkers(IGrainFactory grains, TimeProvi
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(2);
 
+    private enum Outcome
+    {
+        Written,
+
+        /// <summary>Written, after an attempt that got no response and may still be on its way.</summary>
+        MayArriveAgain,
+
+        Interrupted,
+    }
+
     /// <summary>
     /// Writes the markers of a prepared transaction. Returns true once every partition has its marker or no longer needs one. Returns false
     /// if the term ends first; the next term then starts over.
@@ -23,13 +33,21 @@ internal sealed partial class TransactionMarkers(IGrainFactory grains, TimeProvi
             decided.State == TransactionState.PrepareCommit,
             term.CoordinatorEpoch
         );
-        bool[] written = await Task.WhenAll(decided.Partitions.Select(partition => WriteAsync(transactionalId, partition, marker, term)));
-        return Array.TrueForAll(written, one => one);
+        Outcome[] outcomes = await Task.WhenAll(
+            decided.Partitions.Select(partition => WriteAsync(transactionalId, partition, marker, term))
+        );
+        if (outcomes.Contains(Outcome.MayArriveAgain))
+        {
+            // A marker names no transaction, so a late one would end the producer's next. The next term's markers fence it by their epoch.
+            LogFencing(logger, transactionalId);
+            term.Dispose();
+        }
+        return Array.TrueForAll(outcomes, outcome => outcome == Outcome.Written);
     }
 
-    private async Task<bool> WriteAsync(string transactionalId, TopicPartition partition, ProducerMarker marker, TransactionsTerm term)
+    private async Task<Outcome> WriteAsync(string transactionalId, TopicPartition partition, ProducerMarker marker, TransactionsTerm term)
     {
-        TimeSpan pause = FirstPause;
+        (TimeSpan pause, Outcome success) = (FirstPause, Outcome.Written);
         while (!term.HasEnded)
         {
             (ErrorCode error, string? message) = await TryWriteAsync(partition, marker);
@@ -37,16 +55,19 @@ internal sealed partial class TransactionMarkers(IGrainFactory grains, TimeProvi
             {
                 // No marker is needed if the topic was deleted or a newer epoch has fenced the producer.
                 case ErrorCode.None or ErrorCode.UnknownTopicOrPartition or ErrorCode.InvalidProducerEpoch:
-                    return true;
+                    return success;
                 case ErrorCode.TransactionCoordinatorFenced:
-                    return false;
+                    return Outcome.Interrupted;
+                case ErrorCode.RequestTimedOut:
+                    success = Outcome.MayArriveAgain;
+                    break;
             }
             LogPending(logger, transactionalId, partition, error.WireName(), message);
             // Stop waiting early if the term ends.
             await Task.WhenAny(term.Ended, Task.Delay(pause, time));
             pause = TimeSpan.FromTicks(Math.Min(2 * pause.Ticks, LongestPause.Ticks));
         }
-        return false;
+        return Outcome.Interrupted;
     }
 
     private async Task<(ErrorCode Error, string? Message)> TryWriteAsync(TopicPartition partition, ProducerMarker marker)
@@ -60,7 +81,7 @@ internal sealed partial class TransactionMarkers(IGrainFactory grains, TimeProvi
         catch (Exception exception)
 #pragma warning restore CA1031
         {
-            return (ErrorCode.UnknownServerError, exception.Message);
+            return (ErrorCode.RequestTimedOut, exception.Message);
         }
     }
 
@@ -70,4 +91,11 @@ internal sealed partial class TransactionMarkers(IGrainFactory grains, TimeProvi
         "Failed to write the transaction marker of {TransactionalId} to {Partition}; retrying: {Error}, {Reason}"
     )]
     private static partial void LogPending(ILogger logger, string transactionalId, TopicPartition partition, string error, string? reason);
+
+    [LoggerMessage(
+        2709,
+        LogLevel.Information,
+        "The coordinator of {TransactionalId} begins a new epoch, because one of its markers got no response and could still arrive."
+    )]
+    private static partial void LogFencing(ILogger logger, string transactionalId);
 }
