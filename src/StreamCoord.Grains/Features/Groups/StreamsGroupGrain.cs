@@ -1,4 +1,5 @@
 using Orleans.Concurrency;
+using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Coordinators;
@@ -10,7 +11,9 @@ namespace StreamCoord.Grains.Groups;
 
 /// <summary>Forwards a streams group's calls to its coordinator, unless that silo is too old to decode them. Stateless.</summary>
 [Reentrant, SiloLocalPlacement, GrainType("streams-group")]
-internal sealed class StreamsGroupGrain(CoordinatorLocator leaders, CapabilityGate capabilities) : Grain, IStreamsGroupGrain
+internal sealed class StreamsGroupGrain(CoordinatorLocator leaders, CapabilityGate capabilities, MetadataStart start)
+    : Grain,
+        IStreamsGroupGrain
 {
     private static readonly CapabilityUse Use = GroupsFeature.StreamsGroups.For("A streams group");
 
@@ -22,9 +25,13 @@ internal sealed class StreamsGroupGrain(CoordinatorLocator leaders, CapabilityGa
     {
         if (request.Epoch == GroupEpoch.Joining)
         {
+            bool hasStarted = start.Done.IsCompletedSuccessfully;
             if (capabilities.FindObstacle(Use) is { } obstacle)
             {
-                return StreamsHeartbeatReply.Refused(ErrorCode.InvalidRequest, obstacle);
+                // Until the records are read, every silo that is down seems older. Kafka Streams would not retry that refusal.
+                return hasStarted
+                    ? StreamsHeartbeatReply.Refused(ErrorCode.InvalidRequest, obstacle)
+                    : StreamsHeartbeatReply.Refused(ErrorCode.CoordinatorLoadInProgress, "The silo is starting. Try again.");
             }
             if (await Attempts.TryAsync(() => capabilities.RecordAsync(Use)) is { } failure)
             {
