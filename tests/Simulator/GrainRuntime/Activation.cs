@@ -102,12 +102,22 @@ internal sealed class Activation : IGrainContext
             Run(async () =>
             {
                 Array.ForEach(call.Context, entry => RequestContext.Set(entry.Key, entry.Value));
-                call.Respond(_silo, await _silo.InvokeAsync(call));
+                Response response = await _silo.InvokeAsync(call);
+                Trace(call.Request, response);
+                call.Respond(_silo, response);
             });
         }
         if (_ending is { } reason && _runningCount == 0 && !Deactivated.IsCompleted)
         {
             Run(() => EndAsync(reason));
+        }
+    }
+
+    private void Trace(IInvokable request, Response response)
+    {
+        if (_silo.Process.World is { IsTraced: true } world)
+        {
+            world.Trace($"{_silo.Machine} answers {GrainId}.{request.GetMethodName()}: {response.Exception?.Message ?? response.Result}");
         }
     }
 

@@ -101,13 +101,21 @@ internal sealed class GrainCalls(SimulatedSilo silo) : IGrainReferenceRuntime, I
         }
         SimulatedSilo to = silo.Cluster.Find(placed.Result);
         GrainCall sent = to == silo ? call : call with { Request = GrainClasses.Transmit(call.Request) };
-        silo.Cluster.Network.Send(
-            silo.Process,
-            to.Process,
-            () => to.Grains.Receive(sent),
-            () => call.Respond(silo, Unavailable("The connection was reset."))
-        );
+        (World world, double latePercent) = (silo.Cluster.World, silo.Cluster.Network.LateCallPercent);
+        if (to != silo && latePercent > 0 && world.Chance(latePercent))
+        {
+            Reset();
+            silo.Process.After(world.Between(1, world.Pick(500, 3_000)), Deliver);
+        }
+        else
+        {
+            Deliver();
+        }
         return to;
+
+        void Deliver() => silo.Cluster.Network.Send(silo.Process, to.Process, () => to.Grains.Receive(sent), Reset);
+
+        void Reset() => call.Respond(silo, Unavailable("The connection was reset."));
     }
 
     private Task<SiloAddress> PlaceAsync(GrainId grain)

@@ -12,6 +12,9 @@ internal sealed class Network(World world)
     /// <summary>How many messages are lost with their connection. As many are late by up to several seconds.</summary>
     public double FaultPercent { get; set; }
 
+    /// <summary>How many grain calls between silos fail for their caller, and arrive after it has tried again.</summary>
+    public double LateCallPercent { get; set; }
+
     public bool IsCut(int from, int to) => _cuts.Contains((from, to));
 
     public bool Connects(Machine one, Machine other) => !IsCut(one.Number, other.Number) && !IsCut(other.Number, one.Number);

@@ -73,7 +73,9 @@ internal sealed class BrokerSchedule : ISchedule
         {
             _faults.Start();
         }
+        Cluster.Network.LateCallPercent = _world.Pick(0, 0, 5);
         await _world.DelayAsync(FaultyMs);
+        Cluster.Network.LateCallPercent = 0;
         _world.Note("all faults end");
         _faults.End();
         await Task.WhenAll(_world.EndAsync(_operator), _world.AwaitProgressAsync(_clients));

@@ -52,13 +52,19 @@ internal abstract class AssignedGroup(Cluster cluster, string name) : Workload(c
             (member.Epoch, member.Owned) = (0, []);
             return;
         }
-        // As in Kafka, a late attempt to join says that the member owns nothing.
+        // As in Kafka, a late heartbeat that names what the member owned earlier gives up the rest. The coordinator accepts one of the
+        // member's present or previous epoch, and any attempt to join.
         member.MayRejoin = joins ? Client.FailureCount > failureCount : member.MayRejoin;
+        member.LateEpoch =
+            Client.FailureCount > failureCount ? sentEpoch
+            : joins ? null
+            : member.LateEpoch;
+        member.PreviousEpoch = epoch != member.Epoch ? member.Epoch : member.PreviousEpoch;
         _assignmentCount += epoch != member.Epoch ? 1 : 0;
         (member.Epoch, member.ExpiresMs) = (epoch, sentMs + SessionMs);
         member.Owned = assigned ?? member.Owned;
         Client.Note($"{member.Id} owns [{string.Join(' ', member.Owned)}] in epoch {member.Epoch}");
-        int[] owned = [.. _members.Where(each => each.ExpiresMs > World.NowMs && !each.MayRejoin).SelectMany(each => each.Owned)];
+        int[] owned = [.. _members.Where(each => each.ExpiresMs > World.NowMs && !each.MayHaveGivenUp).SelectMany(each => each.Owned)];
         Client.Require(owned.Distinct().Count() == owned.Length, "Two members own the same partition.");
     }
 
@@ -72,6 +78,13 @@ internal abstract class AssignedGroup(Cluster cluster, string name) : Workload(c
 
         public double ExpiresMs { get; set; }
 
+        public int PreviousEpoch { get; set; }
+
+        /// <summary>The epoch of the last heartbeat that got no response.</summary>
+        public int? LateEpoch { get; set; }
+
         public bool MayRejoin { get; set; }
+
+        public bool MayHaveGivenUp => MayRejoin || LateEpoch >= PreviousEpoch;
     }
 }
