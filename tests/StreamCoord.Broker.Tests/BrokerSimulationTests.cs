@@ -23,11 +23,11 @@ public sealed class BrokerSimulationTests
     }
 
     [Fact, RunsIn(TestTier.Soak)]
-    public async Task AHundredSchedules_ReachEveryWorkloadAndFault()
+    public async Task ThreeHundredSchedules_ReachEveryWorkloadAndFault()
     {
         TestSeed.Next();
 
-        Dictionary<string, long> activity = ActivityIn(await SimulateAsync(TestSeed.Next(), count: 100, Brokers));
+        Dictionary<string, long> activity = ActivityIn(await SimulateAsync(TestSeed.Next(), count: 300, Brokers));
 
         Assert.All(activity, each => Assert.True(each.Value > 0, $"There were no {each.Key}."));
     }

@@ -23,7 +23,7 @@ internal sealed class LongFaults(Cluster cluster, ProblemCheck problems, Workloa
     {
         await _world.DelayAsync(5_000);
         await _world.UntilAsync(problems.FindUnhealthy);
-        await _world.Pick(BreakLinkAsync, LoseOneMachineAsync, LoseSeveralMachinesAsync)();
+        await _world.Pick(BreakLinkAsync, LoseOneMachineAsync, LoseOneMachineAsync, LoseSeveralMachinesAsync)();
         _world.Note("the long fault ends");
         cluster.AllMachines.ToList().ForEach(machine => machine.IsAway = false);
         Count++;
@@ -52,7 +52,7 @@ internal sealed class LongFaults(Cluster cluster, ProblemCheck problems, Workloa
         Harm(machine);
         await _world.DelayAsync(LongFaultMs);
         await _world.AwaitProgressAsync(clients.Where(client => hasSpare || !client.CreatesTopics));
-        if (hasSpare && machine.Process is null)
+        if (hasSpare && (machine.Silo is null || cluster.Members.IsDead(machine.Silo)))
         {
             await _world.UntilAsync(problems.FindUnhealthy);
             HealedCount++;
