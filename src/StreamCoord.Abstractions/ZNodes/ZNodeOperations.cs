@@ -106,7 +106,15 @@ public sealed record SetAclOperation(
 /// <summary>Succeeds when a znode exists and has the version. Only within a multi.</summary>
 [GenerateSerializer, Immutable, Alias("StreamCoord.CheckOperation")]
 public sealed record CheckOperation([property: Id(0)] string Path, [property: Id(1)] int ExpectedVersion = WriteOperation.AnyVersion)
-    : WriteOperation;
+    : WriteOperation
+{
+    /// <summary>
+    /// Unless it is zero, a znode that another transaction has created counts as missing. A version cannot tell that, because it starts
+    /// again with each znode of that path. An older silo ignores this.
+    /// </summary>
+    [Id(2)]
+    public Zxid Czxid { get; init; }
+}
 
 /// <summary>Succeeds if the znode does not exist or has a different version. Only within a multi.</summary>
 [GenerateSerializer, Immutable, Alias("StreamCoord.CheckMissingOperation")]

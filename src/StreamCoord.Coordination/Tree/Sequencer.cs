@@ -501,7 +501,7 @@ public sealed class Sequencer
         {
             return refusal;
         }
-        if (FindVisible(check.Path) is not { } node)
+        if (FindVisible(check.Path) is not { } node || (check.Czxid != Zxid.Zero && check.Czxid != node.Image.Czxid))
         {
             return NoNode(check.Path);
         }

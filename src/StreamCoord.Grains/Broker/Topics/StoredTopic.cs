@@ -22,6 +22,9 @@ internal sealed record StoredTopic
     /// <summary>The version of the topic's znode.</summary>
     public required int Version { get; init; }
 
+    /// <summary>The transaction that created the topic's znode.</summary>
+    public required Zxid Czxid { get; init; }
+
     /// <summary>The effective configuration.</summary>
     public required IReadOnlyDictionary<string, string> Configs { get; init; }
 

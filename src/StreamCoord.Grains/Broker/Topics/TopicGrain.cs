@@ -417,7 +417,14 @@ internal sealed partial class TopicGrain(
             _hasFailed = true;
             DeactivateOnIdle();
             LogFailedChange(logger, failure, Name);
-            return failure is DbException or TreeRefusedException or CoordinationUnavailableException or IOException
+            return
+                failure
+                    is DbException
+                        or TreeRefusedException
+                        or CoordinationUnavailableException
+                        or IOException
+                        or OrleansException
+                        or TimeoutException
                 ? TopicReply.Refused(
                     ErrorCode.KafkaStorageError,
                     $"The znode tree or the leadership table failed while changing topic '{Name}': "
@@ -643,7 +650,7 @@ internal sealed partial class TopicGrain(
                 LogIllegalConfig(logger, TopicPaths.Config(Name), Name, written.Problem!);
             }
         }
-        else if (!AreSame(configs, _stored.Configs) && (await store.AdoptAsync(Name, written)).IsOk)
+        else if (!AreSame(configs, _stored.Configs) && (await store.AdoptAsync(Name, _stored)).IsOk)
         {
             // If the znode has changed again, the watch reports it.
             _stored = _stored with { Configs = configs };
@@ -677,7 +684,7 @@ internal sealed partial class TopicGrain(
 
     private async Task<TopicReply> DeleteAsync(TopicDescription? audited)
     {
-        await store.BeginDeletionAsync(Name);
+        await store.BeginDeletionAsync(Name, _stored!);
         if (audited is not null)
         {
             events?.TopicChanged("Deleted", audited, null);
@@ -700,7 +707,7 @@ internal sealed partial class TopicGrain(
             }
             await places.DeleteAsync(stored.TopicId);
             await pins.ReleaseAsync(stored.TopicId);
-            await store.DeleteAsync(Name);
+            await store.DeleteAsync(Name, stored);
             (_stored, _topic) = (null, null);
         }
     }

@@ -36,9 +36,9 @@ internal sealed partial class TopicMigration(Database database, TopicStore store
             {
                 throw new DatabaseException($"Topic '{name}' could not be migrated from the database to the znode tree: {created.Message}");
             }
-            if (state.IsBeingDeleted)
+            if (state.IsBeingDeleted && await store.ReadAsync(name) is { } stored)
             {
-                await store.BeginDeletionAsync(name);
+                await store.BeginDeletionAsync(name, stored);
             }
         }
         if (topics.Count > 0)

@@ -47,6 +47,7 @@ internal sealed class TopicStore(ServiceTree tree, IEnumerable<ITopicRule> rules
             TopicId = topicId,
             Assignments = assignments,
             Version = topic.Stat!.Value.Version,
+            Czxid = topic.Stat.Value.Czxid,
             Configs = record.Config,
             ConfigZxid = recorded.Stat!.Value.Mzxid,
             Written = await ReadConfigAsync(name, record, recorded.Stat.Value.Mzxid),
@@ -112,11 +113,12 @@ internal sealed class TopicStore(ServiceTree tree, IEnumerable<ITopicRule> rules
     }
 
     /// <summary>Writes the replica assignments. Errors are returned in the reply.</summary>
-    public Task<ZNodeReply> AssignAsync(string name, StoredTopic topic, IReadOnlyList<Assignment> assignments) =>
-        tree.RequestAsync(
-            ZNodeCaller.Service,
-            new SetDataOperation(TopicPaths.Topic(name), TopicNode.Write(topic.TopicId, assignments), topic.Version)
-        );
+    public async Task<ZNodeReply> AssignAsync(string name, StoredTopic topic, IReadOnlyList<Assignment> assignments)
+    {
+        var set = new SetDataOperation(TopicPaths.Topic(name), TopicNode.Write(topic.TopicId, assignments), topic.Version);
+        ZNodeReply reply = await WriteAsync([set, StillExists(name, topic)]);
+        return reply.IsOk ? reply.Results![0] : reply;
+    }
 
     /// <summary>
     /// Writes a configuration and makes it effective. Returns <see cref="ZNodeError.BadVersion"/> and changes nothing if the config znode
@@ -130,6 +132,7 @@ internal sealed class TopicStore(ServiceTree tree, IEnumerable<ITopicRule> rules
             new MultiOperation([
                 new SetDataOperation(TopicPaths.Config(name), TopicConfigNode.Write(configs), topic.Written.Version),
                 new SetDataOperation(TopicPaths.Record(name), TopicRecordNode.Write(name, configs)),
+                StillExists(name, topic),
             ])
         );
         return reply.Error == ZNodeError.BadVersion ? reply : Require(reply);
@@ -139,36 +142,38 @@ internal sealed class TopicStore(ServiceTree tree, IEnumerable<ITopicRule> rules
     /// Makes effective a configuration that a client wrote to the config znode. Returns <see cref="ZNodeError.BadVersion"/> and changes
     /// nothing if the znode has changed again.
     /// </summary>
-    public async Task<ZNodeReply> AdoptAsync(string name, WrittenConfig written)
+    public async Task<ZNodeReply> AdoptAsync(string name, StoredTopic topic)
     {
+        WrittenConfig written = topic.Written;
         await capabilities.RecordAsync(capabilities.Own.OfTopic(written.Configs!));
         ZNodeReply reply = await WriteAsync([
             new CheckOperation(TopicPaths.Config(name), written.Version),
             new SetDataOperation(TopicPaths.Record(name), TopicRecordNode.Write(name, written.Configs!)),
+            StillExists(name, topic),
         ]);
         return reply.Error == ZNodeError.BadVersion ? reply : Require(reply);
     }
 
     /// <summary>Writes a persistent deletion request, which survives the requester's session. The deletion is then irreversible.</summary>
-    public async Task BeginDeletionAsync(string name)
+    public async Task BeginDeletionAsync(string name, StoredTopic topic)
     {
         string path = TopicPaths.Deletion(name);
         ZNodeReply present = await tree.RequestAsync(ZNodeCaller.Service, new ExistsOperation(path));
         var create = new CreateOperation(path, null, ReadOnly);
         if (present.Error == ZNodeError.NoNode)
         {
-            Require(await tree.RequestAsync(ZNodeCaller.Service, create));
+            Require(await WriteAsync([StillExists(name, topic), create]));
         }
         else if (Require(present).Stat!.Value.EphemeralOwner != SessionId.None)
         {
-            Require(await tree.RequestAsync(ZNodeCaller.Service, new MultiOperation([new DeleteOperation(path), create])));
+            Require(await WriteAsync([StillExists(name, topic), new DeleteOperation(path), create]));
         }
     }
 
     /// <summary>
     /// Deletes the descendants of the topic znode in batches, then the topic's znodes and the deletion request in one transaction.
     /// </summary>
-    public async Task DeleteAsync(string name)
+    public async Task DeleteAsync(string name, StoredTopic topic)
     {
         await DeleteBelowAsync(TopicPaths.Topic(name));
         string[] paths = [TopicPaths.Topic(name), TopicPaths.Config(name), TopicPaths.Record(name), TopicPaths.Deletion(name)];
@@ -176,7 +181,7 @@ internal sealed class TopicStore(ServiceTree tree, IEnumerable<ITopicRule> rules
         {
             // Users can create children under their own request znodes.
             await DeleteBelowAsync(TopicPaths.Deletion(name));
-            ZNodeReply reply = await DeleteAllAsync(paths);
+            ZNodeReply reply = await DeleteAllAsync(paths, StillExists(name, topic));
             if (reply.IsOk)
             {
                 return;
@@ -240,7 +245,7 @@ internal sealed class TopicStore(ServiceTree tree, IEnumerable<ITopicRule> rules
         }
     }
 
-    private async Task<ZNodeReply> DeleteAllAsync(string[] paths)
+    private async Task<ZNodeReply> DeleteAllAsync(string[] paths, params WriteOperation[] conditions)
     {
         List<WriteOperation> deletes = [];
         foreach (string path in paths)
@@ -250,7 +255,7 @@ internal sealed class TopicStore(ServiceTree tree, IEnumerable<ITopicRule> rules
                 deletes.Add(new DeleteOperation(path));
             }
         }
-        return deletes.Count == 0 ? new ZNodeReply() : await WriteAsync(deletes);
+        return deletes.Count == 0 ? new ZNodeReply() : await WriteAsync([.. conditions, .. deletes]);
     }
 
     // The record znode is written with or after every applied configuration, so the config znode is read only if it is newer.
@@ -273,6 +278,9 @@ internal sealed class TopicStore(ServiceTree tree, IEnumerable<ITopicRule> rules
             ? new WrittenConfig(record.Config, null, reply.Stat!.Value.Version, reply.Stat.Value.Mzxid)
             : new WrittenConfig(null, "It does not exist.", WriteOperation.AnyVersion, Zxid.Zero);
     }
+
+    // A write that got no response can arrive much later, when another topic has this name.
+    private static CheckOperation StillExists(string name, StoredTopic topic) => new(TopicPaths.Topic(name)) { Czxid = topic.Czxid };
 
     private static ReadOnlyMemory<byte> DataOf(ZNodeReply node) => node.Data ?? ReadOnlyMemory<byte>.Empty;
 
