@@ -6,6 +6,7 @@ using StreamCoord.Grains.Hosting;
 using StreamCoord.Grains.Shares;
 using StreamCoord.Grains.Tests.Groups;
 using StreamCoord.Grains.Tests.ZNodes;
+using StreamCoord.Grains.Topics;
 using StreamCoord.Groups;
 using StreamCoord.Shares;
 using StreamCoord.TestSupport;
@@ -85,11 +86,30 @@ public sealed class CapabilityTests
     }
 
     [Fact]
+    public async Task AFirstUse_AndTheStartOfAnOlderSilo_DoNotBothSucceed()
+    {
+        await using TreeSilo silo = await GroupSilo.StartAsync();
+        await silo.Services.GetRequiredService<MetadataStart>().Done;
+        CapabilityStore store = silo.Services.GetRequiredService<CapabilityStore>();
+        (CapabilityRecords read, var later) = (store.Current, new Capability("later", "Remove the later setting."));
+
+        Assert.True(await store.TryRecordStartAsync(silo.Services.GetRequiredService<ClusterIdentity>().NodeId, [], read));
+
+        Assert.False(await store.TryRecordUseAsync(later, read));
+        await Assert.ThrowsAsync<TreeRefusedException>(() =>
+            silo.Services.GetRequiredService<CapabilityGate>().RecordAsync(later.For("It"))
+        );
+        Assert.Empty(store.Current.InUse);
+    }
+
+    [Fact]
     public async Task ASilo_DoesNotStart_WithoutACapabilityThatIsInUse()
     {
         await using TreeSilo silo = await GroupSilo.StartAsync();
         await silo.Services.GetRequiredService<MetadataStart>().Done;
-        await silo.Services.GetRequiredService<CapabilityStore>().RecordUseAsync(new("later", "Remove the later setting."));
+        await silo
+            .Services.GetRequiredService<CapabilityGate>()
+            .RecordAsync(new Capability("later", "Remove the later setting.").For("It"));
         await silo.Services.GetRequiredService<CapabilitySurvey>().SurveyUsesAsync();
         await silo.Services.GetRequiredService<CapabilitySurvey>().SurveyUsesAsync();
 

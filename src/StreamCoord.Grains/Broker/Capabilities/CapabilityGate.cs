@@ -42,12 +42,23 @@ internal sealed class CapabilityGate(
         : null;
 
     /// <summary>Records that capabilities are in use, so that no silo without them starts.</summary>
-    /// <exception cref="TreeRefusedException">The record could not be written.</exception>
+    /// <exception cref="TreeRefusedException">The record could not be written, or an older silo has just started.</exception>
     public async Task RecordAsync(params IEnumerable<CapabilityUse> uses)
     {
         foreach (CapabilityUse use in uses)
         {
-            await store.RecordUseAsync(use.Capability);
+            while (store.Current is var records && !records.InUse.ContainsKey(use.Capability.Name))
+            {
+                // This silo may not have seen the older one join yet, but that has written its record before it serves.
+                if (
+                    records.FindObstacle(use, places.Value.RegisteredNodes.Where(records.Silos.ContainsKey), node => records.Silos[node]) is
+                    { } obstacle
+                )
+                {
+                    throw new TreeRefusedException(obstacle);
+                }
+                await store.TryRecordUseAsync(use.Capability, records);
+            }
         }
     }
 
@@ -56,9 +67,19 @@ internal sealed class CapabilityGate(
     public async Task RequireAllInUseAsync()
     {
         await store.RefreshAsync();
-        if (store.Current.FindRefusal(Read(manifests.LocalGrainManifest)) is { } refusal)
+        ImmutableHashSet<string> names = Read(manifests.LocalGrainManifest);
+        while (true)
         {
-            throw new MissingCapabilityException(refusal);
+            CapabilityRecords records = store.Current;
+            if (records.FindRefusal(names) is { } refusal)
+            {
+                throw new MissingCapabilityException(refusal);
+            }
+            bool isRecorded = records.Silos.GetValueOrDefault(nodes.Self)?.SetEquals(names) ?? names.IsSupersetOf(records.Common);
+            if (isRecorded || await store.TryRecordStartAsync(nodes.Self, names, records))
+            {
+                return;
+            }
         }
     }
 

@@ -14,6 +14,9 @@ internal sealed record CapabilityRecords
     /// <summary>The capabilities in use, each with its <see cref="Capability.Remedy"/>.</summary>
     public ImmutableDictionary<string, string> InUse { get; init; } = [];
 
+    /// <summary>Rises when a use begins, and when a silo starts with other capabilities.</summary>
+    public int Version { get; init; }
+
     /// <summary>Returns why something may not be used yet, or null.</summary>
     /// <param name="use">What is to be used.</param>
     /// <param name="nodes">All silos that have not been removed.</param>

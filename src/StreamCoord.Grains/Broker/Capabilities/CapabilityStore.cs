@@ -46,10 +46,15 @@ internal sealed class CapabilityStore : IDisposable
         new([Ensure(Root), .. own.All.Select(each => Ensure($"{Root}/{each.Name}"))]);
 
     public Task RecordSiloAsync(NodeId node, IEnumerable<string> names) =>
-        SetAsync(Silos, $"{node}", string.Join('\n', names.Order(StringComparer.Ordinal)));
+        WriteAsync(new MultiOperation(Set(Silos, $"{node}", Join(names))));
 
-    public Task RecordUseAsync(Capability capability) =>
-        _current.InUse.ContainsKey(capability.Name) ? Task.CompletedTask : SetAsync(InUse, capability.Name, capability.Remedy);
+    /// <summary>Returns false, and writes nothing, if a use has begun or another silo has started since those records were read.</summary>
+    public Task<bool> TryRecordStartAsync(NodeId node, IEnumerable<string> names, CapabilityRecords read) =>
+        TryWriteAsync(read, Set(Silos, $"{node}", Join(names)));
+
+    /// <inheritdoc cref="TryRecordStartAsync"/>
+    public Task<bool> TryRecordUseAsync(Capability capability, CapabilityRecords read) =>
+        TryWriteAsync(read, Set(InUse, capability.Name, capability.Remedy));
 
     public Task EndUseAsync(Capability capability) => WriteAsync(new DeleteOperation($"{InUse}/{capability.Name}"));
 
@@ -60,7 +65,9 @@ internal sealed class CapabilityStore : IDisposable
         {
             _current = new CapabilityRecords
             {
-                Common = [.. await _tree.ListAsync(Root)],
+                // Read first, so that it is not newer than the rest.
+                Version = (await RequestAsync(new ExistsOperation(Root))).Stat?.Version ?? 0,
+                Common = [.. (await _tree.ListAsync(Root)).Where(name => $"{Root}/{name}" is not (InUse or Silos))],
                 Silos = (await ReadChildrenAsync(Silos))
                     .Where(silo => int.TryParse(silo.Key, CultureInfo.InvariantCulture, out _))
                     .ToImmutableDictionary(
@@ -80,12 +87,20 @@ internal sealed class CapabilityStore : IDisposable
 
     private static CreateOperation Ensure(string path) => new(path, null, AclEntry.ReadOnly, MayExist: true);
 
-    private Task SetAsync(string parent, string name, string text)
+    private static string Join(IEnumerable<string> names) => string.Join('\n', names.Order(StringComparer.Ordinal));
+
+    private static WriteOperation[] Set(string parent, string name, string text)
     {
         string path = $"{parent}/{name}";
-        return WriteAsync(
-            new MultiOperation([Ensure(Root), Ensure(parent), Ensure(path), new SetDataOperation(path, Encoding.UTF8.GetBytes(text))])
-        );
+        return [Ensure(Root), Ensure(parent), Ensure(path), new SetDataOperation(path, Encoding.UTF8.GetBytes(text))];
+    }
+
+    private async Task<bool> TryWriteAsync(CapabilityRecords read, WriteOperation[] writes)
+    {
+        ZNodeReply reply = await RequestAsync(new MultiOperation([.. writes, new SetDataOperation(Root, null, read.Version)]));
+        await (reply.IsOk ? Task.CompletedTask : _tree.SyncAsync());
+        await RefreshAsync();
+        return reply.IsOk;
     }
 
     private async Task WriteAsync(WriteOperation write)
@@ -110,7 +125,7 @@ internal sealed class CapabilityStore : IDisposable
     private async Task<ZNodeReply> RequestAsync(ZNodeOperation operation)
     {
         ZNodeReply reply = await _tree.RequestAsync(ZNodeCaller.Service, operation);
-        return reply.IsOk || (reply.Error == ZNodeError.NoNode && operation is not MultiOperation)
+        return reply.IsOk || reply.Error == (operation is MultiOperation ? ZNodeError.BadVersion : ZNodeError.NoNode)
             ? reply
             : throw new TreeRefusedException($"The znodes below {Root} are unavailable: {reply.Error}: {reply.Message}");
     }
