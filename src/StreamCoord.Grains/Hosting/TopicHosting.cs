@@ -56,6 +56,7 @@ public static class TopicHosting
                 ? new GuardedLeadershipTable(store.Leadership, known)
                 {
                     Stalled = () => logs.Value.Stalls.Abandoned,
+                    Written = provider.GetRequiredService<DatabaseOutage>().Written,
                     Self = provider.GetRequiredService<ClusterIdentity>().NodeId,
                 }
                 : store.Leadership;

@@ -151,6 +151,7 @@ internal abstract class SimulatedSilo
                 {
                     Self = Replica.Node,
                     Stalled = () => Get<LogManager>().Stalls.Abandoned,
+                    Written = refusal => Get<DatabaseOutage>().Written(refusal),
                 }
             );
         services.AddPlacementDirector<SiloLocalPlacement, SiloLocalPlacementDirector>();

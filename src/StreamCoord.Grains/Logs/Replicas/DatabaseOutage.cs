@@ -8,12 +8,19 @@ internal sealed partial class DatabaseOutage(string store, TimeProvider time, IL
     /// <summary>How often an ongoing outage is logged again.</summary>
     private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(30);
 
+    // Leaders retry a change every few seconds. One failure is not worth a problem, and without retries nobody waits for the store.
+    private static readonly TimeSpan RefusalPatience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan RefusalMemory = TimeSpan.FromSeconds(30);
+
     private readonly Lock _lock = new();
 
     /// <summary>The time of the first failure since the last success. Guarded by the lock, as is <c>_loggedAt</c>.</summary>
     private DateTimeOffset? _since;
 
     private long _loggedAt;
+
+    // The writes that have failed in a row: the last reason, and the timestamps of the first and the last. Guarded by the lock.
+    private (string Reason, long First, long Last)? _refusals;
 
     /// <summary>When the outage began; null if the database is available.</summary>
     public DateTimeOffset? Since
@@ -33,7 +40,17 @@ internal sealed partial class DatabaseOutage(string store, TimeProvider time, IL
             ? $"The {store} has been unreachable since {since:yyyy-MM-ddTHH:mm:ssZ}. "
                 + $"Leaders and in-sync replicas cannot change until it recovers. "
                 + $"If a silo fails, partitions that it led are offline, and acks=all writes fail on those that it followed."
-            : null;
+            : DescribeRefusals();
+
+    /// <summary>Records why a write has failed; null if it has succeeded. A full or read-only store still serves reads.</summary>
+    public void Written(string? refusal)
+    {
+        lock (_lock)
+        {
+            long now = time.GetTimestamp();
+            _refusals = refusal is null ? null : (refusal, FindRecentRefusals()?.First ?? now, now);
+        }
+    }
 
     /// <summary>Records a successful request.</summary>
     public void Answered()
@@ -42,7 +59,7 @@ internal sealed partial class DatabaseOutage(string store, TimeProvider time, IL
         {
             if (_since is { } since)
             {
-                _since = null;
+                (_since, _refusals) = (null, null);
                 LogOver(logger, since);
             }
         }
@@ -60,6 +77,20 @@ internal sealed partial class DatabaseOutage(string store, TimeProvider time, IL
                 _loggedAt = time.GetTimestamp();
                 LogLasts(logger, _since.Value, reason);
             }
+        }
+    }
+
+    private (string Reason, long First, long Last)? FindRecentRefusals() =>
+        _refusals is { } refusals && time.GetElapsedTime(refusals.Last) < RefusalMemory ? refusals : null;
+
+    private string? DescribeRefusals()
+    {
+        lock (_lock)
+        {
+            return FindRecentRefusals() is var (reason, first, last) && time.GetElapsedTime(first, last) >= RefusalPatience
+                ? $"The {store} refuses writes, so leaders and in-sync replicas cannot change. Check whether it is full or read-only. "
+                    + reason
+                : null;
         }
     }
 

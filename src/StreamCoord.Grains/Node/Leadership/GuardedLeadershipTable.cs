@@ -21,6 +21,9 @@ internal sealed class GuardedLeadershipTable(ILeadershipTable table, IKnownRows 
     /// </summary>
     public NodeId? Self { get; init; }
 
+    /// <summary>Receives the reason why the table has refused a change, or null after one that it has accepted.</summary>
+    public Action<string?> Written { get; init; } = _ => { };
+
     public Task CreateAsync(TopicId topicId, int firstPartition, IReadOnlyList<PartitionReplicas> partitions) =>
         table.CreateAsync(topicId, firstPartition, partitions);
 
@@ -64,7 +67,7 @@ internal sealed class GuardedLeadershipTable(ILeadershipTable table, IKnownRows 
     private async Task<IReadOnlyList<LeadershipRow>> GuardAsync(Func<Task<IReadOnlyList<LeadershipRow>>> ask, bool isRead = false)
     {
         long since = known.Now;
-        IReadOnlyList<LeadershipRow> rows = await ask();
+        IReadOnlyList<LeadershipRow> rows = await (isRead ? ask() : WatchAsync(ask));
         Check(rows, since, isWhole: false);
         await (isRead ? TryWriteAsync(() => known.StoreAsync(rows), mayFail: LeadsNoneAnew(rows)) : known.StoreAsync(rows));
         return rows;
@@ -90,6 +93,21 @@ internal sealed class GuardedLeadershipTable(ILeadershipTable table, IKnownRows 
         catch (DbException) when (mayFail)
         {
             // The logs report a failing disk.
+        }
+    }
+
+    private async Task<IReadOnlyList<LeadershipRow>> WatchAsync(Func<Task<IReadOnlyList<LeadershipRow>>> change)
+    {
+        try
+        {
+            IReadOnlyList<LeadershipRow> rows = await change();
+            Written(null);
+            return rows;
+        }
+        catch (DbException failure)
+        {
+            Written(failure.Message);
+            throw;
         }
     }
 
