@@ -118,8 +118,34 @@ internal static class Requests
         return response.Topics[0].Partitions[0].Offset;
     }
 
-    /// <summary>Commits or aborts in the flow of Kafka 4. Returns one of <see cref="Fenced"/> if the outcome is unknown.</summary>
-    public static async Task<ErrorCode> EndTransactionAsync(this KafkaClient client, string id, ProducerSession session, bool commits)
+    /// <summary>Adds a partition to a transaction of the old flow. Returns false if the producer is fenced.</summary>
+    public static async Task<bool> TryAddPartitionAsync(this KafkaClient client, string id, ProducerSession session, Route.Leader partition)
+    {
+        var add = new AddPartitionsToTxnRequest
+        {
+            V3AndBelowTransactionalId = id,
+            V3AndBelowProducerId = session.Id,
+            V3AndBelowProducerEpoch = session.Epoch,
+            V3AndBelowTopics = [new() { Name = partition.Topic, Partitions = [partition.Partition] }],
+        };
+        (_, ErrorCode error) = await client.AskAsync<AddPartitionsToTxnResponse>(
+            Route.Transaction(id),
+            add,
+            3,
+            each => each.ResultsByTopicV3AndBelow[0].ResultsByPartition[0].PartitionErrorCode,
+            Fenced
+        );
+        return error == ErrorCode.None;
+    }
+
+    /// <summary>Commits or aborts. Returns one of <see cref="Fenced"/> if the outcome is unknown.</summary>
+    public static async Task<ErrorCode> EndTransactionAsync(
+        this KafkaClient client,
+        string id,
+        ProducerSession session,
+        bool commits,
+        bool raisesEpoch
+    )
     {
         var end = new EndTxnRequest
         {
@@ -128,7 +154,9 @@ internal static class Requests
             ProducerEpoch = session.Epoch,
             Committed = commits,
         };
-        return (await client.AskAsync<EndTxnResponse>(Route.Transaction(id), end, 5, each => each.ErrorCode, Fenced)).Error;
+        return (
+            await client.AskAsync<EndTxnResponse>(Route.Transaction(id), end, (short)(raisesEpoch ? 5 : 4), each => each.ErrorCode, Fenced)
+        ).Error;
     }
 
     /// <summary>Builds the request that sets a topic's or group's setting or, with null, removes it.</summary>

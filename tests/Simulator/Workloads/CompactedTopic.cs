@@ -14,11 +14,15 @@ internal sealed class CompactedTopic(Cluster cluster) : Workload(cluster, "compa
     private readonly Dictionary<long, HashSet<long?>> _allowed = [];
     private int _compactedCount;
     private int _refusalCount;
+    private double _createdMs;
 
     public override IEnumerable<(string Name, int Count)> Activity =>
         [("compacted records", _compactedCount), ("refused records", _refusalCount)];
 
     private Route.Leader Partition => new(Name, 0);
+
+    public override Task CheckRestoredAsync(KafkaClient restored, double beganMs) =>
+        _createdMs < beganMs ? new PartitionReader(restored, Partition).ReadAllAsync() : Task.CompletedTask;
 
     protected override async Task PrepareAsync()
     {
@@ -29,6 +33,7 @@ internal sealed class CompactedTopic(Cluster cluster) : Workload(cluster, "compa
             (TopicConfigs.SegmentMs, "1000"),
             (TopicConfigs.DeleteRetentionMs, "1000")
         );
+        _createdMs = World.NowMs;
         var careless = new KafkaClient(Client.Cluster, $"{Name} without keys");
         World.Every(100, () => World.Spawn(() => SendWithoutKeyAsync(careless)));
     }
@@ -37,16 +42,22 @@ internal sealed class CompactedTopic(Cluster cluster) : Workload(cluster, "compa
     {
         (string id, long value, bool commits) = ($"{Name}-{RoundCount / 5}", RoundCount, World.Chance(70));
         ProducerSession session = await Client.InitProducerAsync(id);
+        // In the old flow, the marker has the batch's epoch. Compaction then keeps a producer's last batch, but without its records.
+        bool raisesEpoch = World.Chance(30);
+        if (!raisesEpoch && !await Client.TryAddPartitionAsync(id, session, Partition))
+        {
+            return;
+        }
         _allowed.TryAdd(value % 10, [null]);
         (_, ErrorCode error) = await Client.AskAsync<ProduceResponse>(
             Partition,
             session.Next(World, Partition, value),
-            12,
+            (short)(raisesEpoch ? 12 : 11),
             Requests.ErrorOf,
             Requests.Fenced
         );
         commits &= error == ErrorCode.None;
-        error = await Client.EndTransactionAsync(id, session, commits);
+        error = await Client.EndTransactionAsync(id, session, commits, raisesEpoch);
         Client.Note($"value {value} of producer {session.Id} {(commits ? "commits" : "aborts")}: {error}");
         if (commits)
         {

@@ -110,18 +110,7 @@ internal sealed class TransactionalProducer(Cluster cluster, string name, bool r
     {
         foreach (Route.Leader partition in Partitions)
         {
-            var add = new AddPartitionsToTxnRequest
-            {
-                V3AndBelowTransactionalId = Name,
-                V3AndBelowProducerId = _session.Id,
-                V3AndBelowProducerEpoch = _session.Epoch,
-                V3AndBelowTopics = [new() { Name = Name, Partitions = [partition.Partition] }],
-            };
-            bool isAdded =
-                raisesEpochs
-                || await TryAsync<AddPartitionsToTxnResponse>(Coordinator, add, 3, each =>
-                    each.ResultsByTopicV3AndBelow[0].ResultsByPartition[0].PartitionErrorCode
-                );
+            bool isAdded = raisesEpochs || await Client.TryAddPartitionAsync(Name, _session, partition);
             ProduceRequest batch = _session.Next(World, partition, _number);
             if (!isAdded || !await TryAsync<ProduceResponse>(partition, batch, raisesEpochs ? 12 : 11, Requests.ErrorOf))
             {

@@ -62,6 +62,6 @@ internal sealed class TransactionalWorker(Cluster cluster) : Workload(cluster, "
         );
         commits &= error == ErrorCode.None && reply.Error == ErrorCode.None;
         Client.Note($"job {job} is added with {reply.Error}, and {(commits ? "commits" : "aborts")}");
-        await Client.EndTransactionAsync(Name, session, commits);
+        await Client.EndTransactionAsync(Name, session, commits, raisesEpoch: true);
     }
 }
