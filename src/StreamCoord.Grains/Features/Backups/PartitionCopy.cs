@@ -122,8 +122,10 @@ internal sealed class PartitionCopy(
             }
             if (segment.Length == 0)
             {
-                // The first segment begins at the snapshot, even if compaction has left a gap there.
-                _base = _next == uploaded?.End && header.LastOffset - _next <= OffsetSpanMax ? _next : header.BaseOffset;
+                // The first segment begins at the start offset or the snapshot, even if compaction has left a gap there. Otherwise a
+                // consumer whose offset is in the gap would be out of range.
+                bool isAfterGap = _base == Offset.None && _next < header.BaseOffset;
+                _base = isAfterGap && header.LastOffset - _next <= OffsetSpanMax ? _next : header.BaseOffset;
             }
             _gapsBelow = header.BaseOffset > _next ? header.BaseOffset : _gapsBelow;
             segment.Write(batch);
