@@ -6,7 +6,6 @@ using StreamCoord.Grains.Hosting;
 using StreamCoord.Grains.Shares;
 using StreamCoord.Grains.Tests.Groups;
 using StreamCoord.Grains.Tests.ZNodes;
-using StreamCoord.Grains.Topics;
 using StreamCoord.Groups;
 using StreamCoord.Shares;
 using StreamCoord.TestSupport;

@@ -1,6 +1,6 @@
+using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Grains.Tests.Groups;
 using StreamCoord.Grains.Tests.ZNodes;
-using StreamCoord.Grains.Topics;
 
 namespace StreamCoord.Grains.Tests.Topics;
 
