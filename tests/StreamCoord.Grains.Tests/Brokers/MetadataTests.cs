@@ -1,3 +1,5 @@
+using Microsoft.Extensions.DependencyInjection;
+using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Tests.Storage;
 using StreamCoord.Grains.Tests.Topics;
 using StreamCoord.TestSupport;
@@ -102,6 +104,21 @@ public sealed class MetadataTests : IAsyncLifetime
 
         Assert.Null(await _silo.ReadAsync("/brokers/ids/1"));
         Assert.Null(await _silo.ReadAsync("/controller"));
+    }
+
+    [Fact]
+    public async Task ASilo_ThatWinsTheElectionWithoutAResponse_BecomesTheController()
+    {
+        ZNodeCaller own = ZNodeCaller.Service with { Session = await OwnerAsync("/brokers/ids/1") };
+        var election = new MultiOperation([
+            new DeleteOperation("/controller"),
+            new CreateOperation("/controller", ControllerNode.Write(new NodeId(1), 0), AclEntry.ReadOnly, CreateMode.Ephemeral),
+            new SetDataOperation("/controller_epoch", "7"u8.ToArray()),
+        ]);
+
+        Assert.True((await _silo.RunAsync(election, own)).IsOk);
+
+        await Poll.UntilAsync(() => _silo.Services.GetRequiredService<Controller>().Term?.Epoch == 7);
     }
 
     [Fact]

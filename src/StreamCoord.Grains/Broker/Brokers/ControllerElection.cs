@@ -39,6 +39,10 @@ internal sealed partial class ControllerElection(
                 return;
             }
             Resign();
+            if (present.IsOk && present.Stat!.Value.EphemeralOwner == caller.Session)
+            {
+                await ResumeAsync(present.Stat.Value.Czxid);
+            }
             if (present.IsOk || await TryWinAsync(caller))
             {
                 return;
@@ -80,10 +84,25 @@ internal sealed partial class ControllerElection(
         {
             throw new TreeRefusedException($"The controller could not be elected: {reply.Error}: {reply.Message}");
         }
-        _won = reply.Zxid;
-        LogWon(logger, identity.NodeId, epoch);
-        controller.Begin(new ControllerTerm(epoch, before.IsOk ? before.Stat!.Value.Version + 1 : 0));
+        Begin(reply.Zxid, new ControllerTerm(epoch, before.IsOk ? before.Stat!.Value.Version + 1 : 0));
         return true;
+    }
+
+    // This silo has won with a write that got no response. No other can win while its session lasts.
+    private async Task ResumeAsync(Zxid won)
+    {
+        ZNodeReply epoch = await tree.RequestAsync(ZNodeCaller.Service, new GetDataOperation(BrokerPaths.ControllerEpoch));
+        if (epoch.Stat is { } stat && stat.Mzxid == won)
+        {
+            Begin(won, new ControllerTerm(ReadEpoch(epoch), stat.Version));
+        }
+    }
+
+    private void Begin(Zxid won, ControllerTerm term)
+    {
+        _won = won;
+        LogWon(logger, identity.NodeId, term.Epoch);
+        controller.Begin(term);
     }
 
     private int ReadEpoch(ZNodeReply node)
