@@ -23,26 +23,35 @@ internal sealed class DownloadCache(long bytesMax, TimeProvider time)
     private readonly Dictionary<ObjectRange, Item> _items = [];
     private long _sizeBytes;
 
+    // Completes when a reader next lets go of its part. Null while nobody waits for room.
+    private TaskCompletionSource? _released;
+
     public long SizeBytes => Volatile.Read(ref _sizeBytes);
 
     /// <summary>Returns a part. It evicts what was used longest ago, and waits if all memory is taken by downloads in flight.</summary>
-    public async Task<T> GetAsync<T>(ObjectRange range, Func<Task<T>> download)
+    public Task<T> GetAsync<T>(ObjectRange range, Func<Task<T>> download)
+        where T : class => UseAsync(range, download, static part => part);
+
+    /// <summary>
+    /// Runs a function on a part, which is not evicted until then. Otherwise the readers that wait for room would evict each download as
+    /// it completes, and none would get its records.
+    /// </summary>
+    public async Task<TResult> UseAsync<T, TResult>(ObjectRange range, Func<Task<T>> download, Func<T, TResult> use)
         where T : class
     {
-        while (true)
+        Item item = await HoldAsync(range, download).ConfigureAwait(false);
+        try
         {
-            Task<object>? found;
-            Task? room;
+            return use((T)await item.Value.ConfigureAwait(false));
+        }
+        finally
+        {
             lock (_lock)
             {
-                found = Find(range) ?? (TryMakeRoom(range, bytesMax, _ => true) || _items.Count == 0 ? Start(range, download) : null);
-                room = found is null ? Task.WhenAny(_items.Values.Select(item => item.Value)) : null;
+                item.Readers--;
+                _released?.SetResult();
+                _released = null;
             }
-            if (found is not null)
-            {
-                return (T)await found.ConfigureAwait(false);
-            }
-            await room!.ConfigureAwait(false);
         }
     }
 
@@ -80,7 +89,7 @@ internal sealed class DownloadCache(long bytesMax, TimeProvider time)
         lock (_lock)
         {
             _items
-                .Where(pair => pair.Value.Value.IsCompleted && time.GetElapsedTime(pair.Value.UsedAt) > idle)
+                .Where(pair => pair.Value.IsIdle && time.GetElapsedTime(pair.Value.UsedAt) > idle)
                 .ToList()
                 .ForEach(pair => Evict(pair.Key));
         }
@@ -89,6 +98,29 @@ internal sealed class DownloadCache(long bytesMax, TimeProvider time)
     private static long ChargeOf(ObjectRange range) => Math.Max(range.SizeBytes, ChargeBytesMin);
 
     private bool IsSpent(Item item) => item.IsFinished || time.GetElapsedTime(item.UsedAt) > Abandoned;
+
+    private async ValueTask<Item> HoldAsync<T>(ObjectRange range, Func<Task<T>> download)
+        where T : class
+    {
+        while (true)
+        {
+            Task room;
+            lock (_lock)
+            {
+                if (
+                    (Find(range) ?? (TryMakeRoom(range, bytesMax, _ => true) || _items.Count == 0 ? Start(range, download) : null))
+                    is not null
+                )
+                {
+                    _items[range].Readers++;
+                    return _items[range];
+                }
+                _released ??= new(TaskCreationOptions.RunContinuationsAsynchronously);
+                room = Task.WhenAny([_released.Task, .. _items.Values.Where(item => item.Readers == 0).Select(item => item.Value)]);
+            }
+            await room.ConfigureAwait(false);
+        }
+    }
 
     private Task<object>? Find(ObjectRange range)
     {
@@ -108,7 +140,7 @@ internal sealed class DownloadCache(long bytesMax, TimeProvider time)
     private bool TryMakeRoom(ObjectRange range, long limitBytes, Func<Item, bool> mayEvict)
     {
         using IEnumerator<ObjectRange> victims = _items
-            .Where(pair => pair.Value.Value.IsCompleted && mayEvict(pair.Value))
+            .Where(pair => pair.Value.IsIdle && mayEvict(pair.Value))
             .OrderBy(pair => (!IsSpent(pair.Value), pair.Value.UsedAt))
             .Select(pair => pair.Key)
             .GetEnumerator();
@@ -161,5 +193,9 @@ internal sealed class DownloadCache(long bytesMax, TimeProvider time)
         public long UsedAt { get; set; }
 
         public bool IsFinished { get; set; }
+
+        public int Readers { get; set; }
+
+        public bool IsIdle => Readers == 0 && Value.IsCompleted;
     }
 }

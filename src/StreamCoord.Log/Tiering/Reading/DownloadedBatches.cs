@@ -5,55 +5,38 @@ using StreamCoord.Records;
 
 namespace StreamCoord.Log.Tiering;
 
-/// <summary>Checked blocks of an object, in pooled memory. Thread-safe: the cache may dispose it while readers still refer to it.</summary>
+/// <summary>Checked blocks of an object, in pooled memory. Readers share it, and the cache disposes it when it has none.</summary>
 internal sealed class DownloadedBatches(RecordData data) : IDisposable
 {
-    private readonly Lock _lock = new();
-    private bool _isDisposed;
+    public void Dispose() => data.Dispose();
 
-    public void Dispose()
+    /// <summary>Copies the batches between two offsets, searching from a position.</summary>
+    public (RemoteRead Read, Offset Next) Copy(int position, Offset from, Offset to, int maxBytes, int batchBytesMax)
     {
-        lock (_lock)
+        var batches = new BatchSequence(data.Bytes.Span[position..]);
+        (int sizeBytes, Offset next) = (0, from);
+        while (
+            batches.MoveNext(out BatchHeader header, out _)
+            && header.BaseOffset < to
+            && (sizeBytes == 0 || sizeBytes + header.SizeBytes <= maxBytes)
+        )
         {
-            _isDisposed = true;
-            data.Dispose();
-        }
-    }
-
-    /// <summary>Copies the batches between two offsets, searching from a position. Returns null if they have been evicted.</summary>
-    public (RemoteRead Read, Offset Next)? TryCopy(int position, Offset from, Offset to, int maxBytes, int batchBytesMax)
-    {
-        lock (_lock)
-        {
-            if (_isDisposed)
+            if (header.NextOffset <= from)
             {
-                return null;
+                position += header.SizeBytes;
             }
-            var batches = new BatchSequence(data.Bytes.Span[position..]);
-            (int sizeBytes, Offset next) = (0, from);
-            while (
-                batches.MoveNext(out BatchHeader header, out _)
-                && header.BaseOffset < to
-                && (sizeBytes == 0 || sizeBytes + header.SizeBytes <= maxBytes)
-            )
+            else if (header.SizeBytes > Math.Max(maxBytes, batchBytesMax))
             {
-                if (header.NextOffset <= from)
-                {
-                    position += header.SizeBytes;
-                }
-                else if (header.SizeBytes > Math.Max(maxBytes, batchBytesMax))
-                {
-                    return (new RemoteRead { NeededBytes = header.SizeBytes }, from);
-                }
-                else
-                {
-                    (sizeBytes, next) = (sizeBytes + header.SizeBytes, header.NextOffset);
-                }
+                return (new RemoteRead { NeededBytes = header.SizeBytes }, from);
             }
-            IMemoryOwner<byte> copy = ByteArrays.RentOwned(sizeBytes);
-            data.Bytes.Slice(position, sizeBytes).CopyTo(copy.Memory);
-            return (new RemoteRead { Data = new RecordData(copy, sizeBytes) }, next);
+            else
+            {
+                (sizeBytes, next) = (sizeBytes + header.SizeBytes, header.NextOffset);
+            }
         }
+        IMemoryOwner<byte> copy = ByteArrays.RentOwned(sizeBytes);
+        data.Bytes.Slice(position, sizeBytes).CopyTo(copy.Memory);
+        return (new RemoteRead { Data = new RecordData(copy, sizeBytes) }, next);
     }
 }
 

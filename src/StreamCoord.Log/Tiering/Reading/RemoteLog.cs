@@ -212,20 +212,19 @@ internal sealed class RemoteLog(Tier tier, TierPartition partition)
                     : tier.Batches.Has(Tier.RangeOf(entry.Key, window))
             );
         _ = Task.WhenAny(ReadAheadAsync(manifest, window[^1].Next, streakBytes));
-        for (ArraySegment<ObjectBlock> run = usesWindow ? window : single; ; run = single)
+        ArraySegment<ObjectBlock> run = usesWindow ? window : single;
+        ObjectRange range = Tier.RangeOf(entry.Key, run);
+        (RemoteRead read, Offset next) = await tier.Batches.UseAsync(
+            range,
+            () => DownloadAsync(entry, run),
+            batches => batches.Copy(single[0].From - range.Position, offsets.From, offsets.To, max.Bytes, max.BatchBytes)
+        );
+        NoteRead(offsets.From, next, streakBytes + read.Data.Bytes.Length);
+        if (next.Value >= run[^1].Next)
         {
-            (ArraySegment<ObjectBlock> blocks, ObjectRange range) = (run, Tier.RangeOf(entry.Key, run));
-            DownloadedBatches batches = await tier.Batches.GetAsync(range, () => DownloadAsync(entry, blocks));
-            if (batches.TryCopy(single[0].From - range.Position, offsets.From, offsets.To, max.Bytes, max.BatchBytes) is var (read, next))
-            {
-                NoteRead(offsets.From, next, streakBytes + read.Data.Bytes.Length);
-                if (next.Value >= run[^1].Next)
-                {
-                    tier.Batches.Finish(range);
-                }
-                return (read, next);
-            }
+            tier.Batches.Finish(range);
         }
+        return (read, next);
     }
 
     private void NoteRead(Offset from, Offset next, long streakBytes)
