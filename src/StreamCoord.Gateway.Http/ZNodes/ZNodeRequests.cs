@@ -89,18 +89,10 @@ internal sealed class ZNodeRequests(ICoordination coordination, ZNodeOptions opt
     }
 
     /// <summary>Runs an operation and throws if it fails.</summary>
-    /// <remarks>
-    /// ZooKeeper checks the ACLs of a create or delete before its path. To keep that order, pass the path as
-    /// <paramref name="uncheckedPath"/>: if it is invalid, the error then says so, instead of calling the znode missing.
-    /// </remarks>
-    public async Task<ZNodeReply> SendAsync(HttpContext context, ZNodeCaller caller, ZNodeOperation operation, string? uncheckedPath = null)
+    public async Task<ZNodeReply> SendAsync(HttpContext context, ZNodeCaller caller, ZNodeOperation operation)
     {
         ZNodeCaller user = WithUser(context, caller, operation);
         ZNodeReply reply = await AskAsync(user, operation);
-        if (reply.Error is ZNodeError.NoNode or ZNodeError.BadArguments && uncheckedPath is not null)
-        {
-            RequireValid(uncheckedPath);
-        }
         await RequireLoginAsync(context, user, operation, reply);
         Note(context, reply);
         return reply;
@@ -142,13 +134,38 @@ internal sealed class ZNodeRequests(ICoordination coordination, ZNodeOptions opt
         AskAsync(() => coordination.RequestAsync(caller, operation));
 
     /// <summary>Returns the validated znode path in the URL.</summary>
-    public string Path(HttpContext context) => RequireValid(ZNodeAddress.PathOf(context));
+    public string Path(HttpContext context)
+    {
+        string path = ZNodeAddress.PathOf(context);
+        if (coordination.CheckPath(path) is { } problem)
+        {
+            RequestException.Throw(ZNodeErrors.BadArguments(problem));
+        }
+        return path;
+    }
+
+    /// <summary>Returns the validated path of a create. If its ACL is invalid too, that is the error, as in ZooKeeper.</summary>
+    public async Task<string> PathToCreateAsync(HttpContext context, IReadOnlyList<AclEntry> acl)
+    {
+        // Only the tree validates ACLs. Creating the root does that and changes nothing, so the invalid path is never sent.
+        if (
+            !ReferenceEquals(acl, AclEntry.Open)
+            && coordination.CheckPath(ZNodeAddress.PathOf(context)) is not null
+            && await AskAsync(await CallerAsync(context), new CreateOperation("/", null, acl)) is { Error: ZNodeError.InvalidAcl } refusal
+        )
+        {
+            Note(context, refusal);
+        }
+        return Path(context);
+    }
 
     /// <summary>Returns the caller, and the znode in the query parameter <c>path</c>.</summary>
     public async Task<(ZNodeCaller Caller, string Path)> QueryAsync(HttpContext context)
     {
-        string path = RequireValid(ZNodeParameters.Query(context, "path") ?? "/");
-        return (await CallerAsync(context), path);
+        string path = ZNodeParameters.Query(context, "path") ?? "/";
+        return coordination.CheckPath(path) is { } problem
+            ? throw new RequestException(ZNodeErrors.BadArguments(problem))
+            : (await CallerAsync(context), path);
     }
 
     public async Task RequireReadableOrMissingAsync(ZNodeCaller caller, string path)
@@ -177,9 +194,6 @@ internal sealed class ZNodeRequests(ICoordination coordination, ZNodeOptions opt
         }
         ZNodeErrors.ThrowIfFailed(reply);
     }
-
-    private string RequireValid(string path) =>
-        coordination.CheckPath(path) is { } problem ? throw new RequestException(ZNodeErrors.BadArguments(problem)) : path;
 
     private async Task SyncAsync(CancellationToken stop)
     {

@@ -33,7 +33,7 @@ internal sealed class ZNodeResource(ZNodeRequests requests, ZNodeWatchResource w
         // The tree appends the sequence number, so only the tree can validate a sequential znode's path.
         bool isSequential =
             mode is CreateMode.PersistentSequential or CreateMode.EphemeralSequential or CreateMode.PersistentSequentialWithTtl;
-        string path = ZNodeAddress.PathOf(context);
+        string path = isSequential ? ZNodeAddress.PathOf(context) : await requests.PathToCreateAsync(context, acl);
         ZNodeCaller caller = await requests.CallerAsync(context);
         if (mode is CreateMode.Ephemeral or CreateMode.EphemeralSequential && caller.Session == SessionId.None)
         {
@@ -42,8 +42,7 @@ internal sealed class ZNodeResource(ZNodeRequests requests, ZNodeWatchResource w
             );
         }
         byte[] data = await ReadDataAsync(context);
-        var create = new CreateOperation(path, data, acl, mode, ttlMs);
-        ZNodeReply reply = await requests.SendAsync(context, caller, create, uncheckedPath: isSequential ? null : path);
+        ZNodeReply reply = await requests.SendAsync(context, caller, new CreateOperation(path, data, acl, mode, ttlMs));
         string created = reply.Path ?? path;
         context.Response.Headers.Location = ZNodeAddress.Of(created);
         await AnswerAsync(context, StatusCodes.Status201Created, created, reply);
@@ -72,10 +71,10 @@ internal sealed class ZNodeResource(ZNodeRequests requests, ZNodeWatchResource w
     public async Task DeleteAsync(HttpContext context)
     {
         ZNodeParameters.View(context);
-        string path = ZNodeAddress.PathOf(context);
+        string path = requests.Path(context);
         int version = ZNodeParameters.ExpectedVersion(context);
         ZNodeCaller caller = await requests.CallerAsync(context);
-        await requests.SendAsync(context, caller, new DeleteOperation(path, version), uncheckedPath: path);
+        await requests.SendAsync(context, caller, new DeleteOperation(path, version));
         context.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 

@@ -30,7 +30,7 @@ internal sealed class ReplyComparison
     /// <summary>Recognizes intentional differences.</summary>
     private static bool IsKnownDifference(TreeOperation operation, TreeReply reference, TreeReply ours)
     {
-        // The gateway says that a path is invalid where ZooKeeper says that the znode or its parent is missing.
+        // The gateway rejects an invalid path before looking up the znode or its parent. ZooKeeper does the lookup first.
         bool isBadPath = operation.Kind != "multi" && reference.Error == "NoNode" && ours.Error == "BadArguments" && operation.HasBadPath;
 
         // Since 3.8.4 and 3.9.2, exists requires read permission.
