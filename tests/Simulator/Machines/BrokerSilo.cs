@@ -54,7 +54,10 @@ internal sealed class BrokerSilo : SimulatedSilo
             .AddSingleton<KafkaConnectionHandler>()
             .AddSingleton(_ => new UserDirectory(new Dictionary<string, string>(), Get<ISecurityStore>(), secret: [0]));
         AddGrainRuntime(services);
-        services.AddBrokerFeatures(new ConfigurationBuilder().Build(), Describe(cluster.Setup.HasDatabase ? new DatabaseStore(store) : store));
+        services.AddBrokerFeatures(
+            new ConfigurationBuilder().Build(),
+            Describe(cluster.Setup.HasDatabase ? new DatabaseStore(store) : store)
+        );
         services.AddSingleton<TableThreads>(_ => new TableTurns(new DiskThread(process, machine.Drive)));
         Services = Build(services.AddSingleton<IdSource>(cluster.World.NewGuid), disk, store);
     }

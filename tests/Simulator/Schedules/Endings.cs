@@ -150,6 +150,11 @@ internal sealed class Endings(Schedule schedule)
         // Orleans takes longer than a lease to declare a silo dead, and may take longer than a follower may lag.
         _world.After(2_100, () => _cluster.NoticePercent = _world.Pick(0, 10));
         await _world.DelayAsync(15_000);
+        // The restart that follows an earlier, slow stop may have started one of them.
+        partition.Require(
+            followers.Any(each => each.Process is not null) || followers.All(each => partition.Row.InSync.MayLead(each.Replica)),
+            "Only one of two followers stays eligible."
+        );
         leader.IsAway = true;
         _world.Pick<Action>(leader.Kill, () => _cluster.Network.Isolate(leader.Number, _cluster.AllMachines))();
         _cluster.NoticePercent = 30;

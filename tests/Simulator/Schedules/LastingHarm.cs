@@ -1,6 +1,6 @@
 namespace StreamCoord.Simulator.Schedules;
 
-/// <summary>The ways in which one machine can fail until somebody repairs it.</summary>
+/// <summary>The ways in which one machine can fail until it is repaired.</summary>
 internal static class LastingHarm
 {
     public static void Cause(Cluster cluster, Machine machine)
