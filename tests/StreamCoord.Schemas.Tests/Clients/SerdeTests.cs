@@ -27,10 +27,12 @@ public sealed class SerdeTests
             .Stream<string, GenericRecord>("in", valueSerde: avro)
             .MapValues(record => new Sum((int)record["a"]))
             .To("out", valueSerde: json);
+        // A server whose port was taken starts again, and configures its services again.
+        Topology topology = builder.Build();
         var options = new StreamCoordServerOptions
         {
             ConfigureServices = services =>
-                services.AddStreamCoordProcessing("sums", builder.Build(), app => app.UnreadableRecords = UnreadableRecordPolicy.Skip),
+                services.AddStreamCoordProcessing("sums", topology, app => app.UnreadableRecords = UnreadableRecordPolicy.Skip),
         };
         await using var broker = new RegistryServer(await StreamCoordServer.StartAsync(options, Stop));
         await broker.ProduceAsync("out", new OutgoingRecord { Value = json.Serialize(new Sum(0)) });
