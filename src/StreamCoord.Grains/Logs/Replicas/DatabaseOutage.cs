@@ -8,7 +8,7 @@ internal sealed partial class DatabaseOutage(string store, TimeProvider time, IL
     /// <summary>How often an ongoing outage is logged again.</summary>
     private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(30);
 
-    // Leaders retry a change every few seconds. One failure is not worth a problem, and without retries nobody waits for the store.
+    // Leaders retry a change every few seconds, so only repeated, recent failures are reported.
     private static readonly TimeSpan RefusalPatience = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan RefusalMemory = TimeSpan.FromSeconds(30);
 

@@ -23,7 +23,7 @@ internal sealed class DownloadCache(long bytesMax, TimeProvider time)
     private readonly Dictionary<ObjectRange, Item> _items = [];
     private long _sizeBytes;
 
-    // Completes when a reader next lets go of its part. Null while nobody waits for room.
+    // Completes when a reader releases its part. Null if no reader is waiting for space.
     private TaskCompletionSource? _released;
 
     public long SizeBytes => Volatile.Read(ref _sizeBytes);
