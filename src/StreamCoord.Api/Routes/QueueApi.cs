@@ -6,6 +6,9 @@ namespace StreamCoord.Api;
 /// <summary>Queues, their jobs and their dead letters.</summary>
 internal static class QueueApi
 {
+    /// <summary>Returns the group that one of these routes is about.</summary>
+    public static string GroupIn(string url) => Uri.UnescapeDataString(url.Split('/')[3]);
+
     public static PagedRoute<QueueSummary> List() => new(Get, "/v1/queues");
 
     public static ApiRoute<QueueDetail> Create() => new(Post, "/v1/queues");
