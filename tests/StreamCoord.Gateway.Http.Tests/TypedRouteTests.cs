@@ -13,14 +13,6 @@ public sealed partial class TypedRouteTests
 {
     private const string Name = "7";
 
-    /// <summary>The gateway reads these formats wherever it decodes records, but the document omits them for these routes.</summary>
-    private static readonly string[] Unlisted =
-    [
-        "GroupApi.PlanReset: key_format value_format",
-        "QueueApi.Jobs: key_format value_format",
-        "QueueApi.Letters: key_format value_format",
-    ];
-
     private static readonly V3Api Cluster = new(Name);
 
     private static readonly object[] Instances =
@@ -62,8 +54,7 @@ public sealed partial class TypedRouteTests
             let names = string.Join(' ', sample.Query.Except(documented[sample.Operation]))
             where names is not ""
             select $"{sample}: {names}";
-        Assert.All(unlisted, each => Assert.Contains(each, Unlisted));
-        Assert.Empty(Unlisted.Except(unlisted));
+        Assert.Empty(unlisted);
     }
 
     [Fact]

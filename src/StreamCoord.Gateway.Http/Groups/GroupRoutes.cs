@@ -169,6 +169,8 @@ internal static class GroupRoutes
             new ApiParameter("offset", "query", "An offset, which is limited to those of each partition."),
             new ApiParameter("partition", "query", "Only this partition."),
             Records.RecordDecoder.Parameter,
+            Records.RecordFormats.KeyParameter,
+            Records.RecordFormats.ValueParameter,
             new ApiParameter("topic", "query", "Default: the topics in which the group has committed offsets.")
         );
     }

@@ -18,6 +18,8 @@ internal sealed class JobPages(IShareJobs jobs, TimeProvider time)
             new("cursor", "query", "The 'next' of the previous page."),
             new("value_bytes", "query", "How much of each key and value to show: up to 4096."),
             RecordDecoder.Parameter,
+            RecordFormats.KeyParameter,
+            RecordFormats.ValueParameter,
         ];
 
     /// <summary>Returns a page. <paramref name="complete"/> can add to each job, or leave it out by returning null.</summary>

@@ -86,6 +86,8 @@ internal static class QueueRoutes
             new ApiParameter("limit", "query", "The most jobs to take: 1 to 1000, default 1."),
             new ApiParameter("wait_ms", "query", "How long to wait for a job: up to 20000, default 0."),
             RecordDecoder.Parameter,
+            RecordFormats.KeyParameter,
+            RecordFormats.ValueParameter,
             Routes.Ok with
             {
                 Model = typeof(TakenJobs),
