@@ -8,6 +8,8 @@ namespace StreamCoord.Simulator.Features;
 /// <summary>The object store and the catalog of manifests, on a machine that never loses anything but is sometimes down.</summary>
 internal sealed class Bucket(Cluster cluster)
 {
+    public const string Folder = "simulated-1";
+
     private const int CallTimeoutMs = 5_000;
 
     private readonly Dictionary<string, byte[]> _objects = [];
@@ -124,7 +126,7 @@ internal sealed class Bucket(Cluster cluster)
         public async Task ReadAsync(string name, Stream output, Action<long, long> progress, CancellationToken stop) =>
             await output.WriteAsync(await DownloadAsync(name), stop);
 
-        public Task<string> FindOwnerAsync() => Task.FromResult("simulated-1");
+        public Task<string> FindOwnerAsync() => Task.FromResult(Folder);
 
         public Task<long> SyncAsync() => bucket.CallAsync(silo, () => ++bucket._point);
 

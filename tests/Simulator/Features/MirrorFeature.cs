@@ -1,5 +1,5 @@
-using StreamCoord.Clocks;
 using StreamCoord.Grains.Mirrors;
+using StreamCoord.Mirrors;
 using StreamCoord.Protocol.Kafka.Client;
 using StreamCoord.Records;
 using StreamCoord.Simulator.Checks;
@@ -13,6 +13,7 @@ namespace StreamCoord.Simulator.Features;
 internal sealed class MirrorFeature(Cluster cluster, TopicClients clients) : Feature
 {
     private const int CatchUpMsMax = 30_000;
+    private const int OrderIntervalMs = 100;
 
     private readonly World _world = cluster.World;
     private readonly List<(BatchHeader Header, byte[] Bytes)>[] _source = [.. cluster.Topic.Select(_ => new List<(BatchHeader, byte[])>())];
@@ -33,15 +34,11 @@ internal sealed class MirrorFeature(Cluster cluster, TopicClients clients) : Fea
         {
             foreach (PartitionCheck partition in cluster.Topic)
             {
-                (PartitionFollower Follower, LeaderTerm Term)? copy = null;
-                silo.Repeat(100, async () =>
-                {
-                    copy = copy is { Term.HasEnded: false } ? copy : await BeginAsync(silo, partition);
-                    if (copy is var (follower, term))
-                    {
-                        Fetch(silo, partition, follower, term);
-                    }
-                });
+                silo.Repeat(OrderIntervalMs, () =>
+                    silo.FindConfigured(partition) is { MayLead: true } replica
+                        ? SuperviseAsync(silo, partition, replica)
+                        : Task.CompletedTask
+                );
             }
         };
     }
@@ -58,20 +55,6 @@ internal sealed class MirrorFeature(Cluster cluster, TopicClients clients) : Fea
         }
     }
 
-    private static async Task<(PartitionFollower, LeaderTerm)?> BeginAsync(SimulatedSilo silo, PartitionCheck partition)
-    {
-        if (silo.FindConfigured(partition) is not { MayLead: true } replica)
-        {
-            return null;
-        }
-        (var name, LeaderTerm term) = (new TopicPartition("mirrored", partition.Partition), await replica.EnsureTermAsync());
-        var source = new RemotePartition(name, Guid.Empty, "source:9092", LeaderEpoch: 0);
-        return (
-            new PartitionFollower(new MirroredLog(name, term), source, silo.Process, warning => partition.Require(false, warning)),
-            term
-        );
-    }
-
     private Offset EndOf(PartitionCheck partition) => _source[partition.Partition] is [.., var last] ? last.Header.NextOffset : Offset.Zero;
 
     private void Produce(PartitionCheck partition)
@@ -85,30 +68,68 @@ internal sealed class MirrorFeature(Cluster cluster, TopicClients clients) : Fea
         }
     }
 
-    // As the real fetcher, this does not wait for the append before it plans the next fetch.
-    private void Fetch(SimulatedSilo silo, PartitionCheck partition, PartitionFollower follower, LeaderTerm term)
+    // Stands in for the mirror's supervisor, which repeats its order for as long as the replica may lead.
+    private async Task SuperviseAsync(SimulatedSilo silo, PartitionCheck partition, PartitionReplica replica)
     {
-        partition.Require(!follower.HasDiverged, $"The mirror claims: {follower.Problem}");
-        if (follower.Plan(silo.Process.Read().SteadyMs) is { } fetch)
+        MirrorSourceLeader[] leaders = [.. _source.Select(_ => new MirrorSourceLeader("source:9092", Epoch: 0))];
+        var order = new MirrorTopicOrder(FixedTopic.Name, partition.TopicId, Guid.Empty, MirrorStep.Copying, CaughtUpMs: 0, leaders);
+        var task = new PartitionTask(new(order.Name, partition.Partition), replica, silo.Get<IGrainFactory>(), silo.Process, warning =>
+            partition.Require(false, warning)
+        );
+        using var metrics = new MirrorMetrics();
+        var fetcher = new BrokerFetcher("source", new Source(this, silo), new BytePace(silo.Process), metrics, silo.Process);
+        for (Task fetching = Task.CompletedTask; replica.MayLead && !replica.IsRemoved && !silo.IsStopping; )
         {
-            byte[] bytes =
-            [
-                .. _source[partition.Partition]
-                    .Where(batch => batch.Header.NextOffset > fetch.From)
-                    .Take(_world.Pick(2, 40))
-                    .SelectMany(batch => batch.Bytes),
-            ];
-            var records = new RemoteRecords(ErrorCode.None, Offset.Zero, EndOf(partition), bytes);
-            silo.Process.After(_world.Between(1, 20), () => _world.Spawn(async () =>
-                {
-                    Offset before = term.Log.HighWatermark;
-                    await follower.TakeAsync(fetch, records, silo.Process.Read());
-                    if (silo.Process.IsAlive && !term.HasEnded && term.Log.HighWatermark > before)
-                    {
-                        _copyCount++;
-                        partition.Acknowledged([]);
-                    }
-                }));
+            task.Follow(order, cluster: null, CancellationToken.None);
+            fetcher.Followers = task.Follower is { } follower ? [follower] : [];
+            fetching = fetching.IsCompleted ? fetcher.RunAsync(CancellationToken.None) : fetching;
+            MirrorPartitionReport before = task.Report();
+            await Task.Delay(TimeSpan.FromMilliseconds(OrderIntervalMs), silo.Process);
+            MirrorPartitionReport report = task.Report();
+            partition.Require(!report.HasDiverged, $"The mirror claims: {report.Problem}");
+            if (before.IsDone && report.IsDone && report.End > before.End)
+            {
+                _copyCount++;
+                partition.Acknowledged([]);
+            }
         }
+        fetcher.Followers = [];
+        task.CloseAsync().Ignore();
+    }
+
+    private RemoteRecords Read(int partition, Offset from) =>
+        new(
+            ErrorCode.None,
+            Offset.Zero,
+            EndOf(cluster.Topic[partition]),
+            _source[partition]
+                .Where(batch => batch.Header.NextOffset > from)
+                .Take(_world.Pick(2, 40))
+                .SelectMany(batch => batch.Bytes)
+                .ToArray()
+        );
+
+    private sealed class Source(MirrorFeature mirror, SimulatedSilo silo) : ISourceRecords
+    {
+        public async Task<RemoteFetch> FetchAsync(
+            IReadOnlyList<(RemotePartition Partition, Offset From)> wanted,
+            int bytesMax,
+            int waitMs,
+            CancellationToken stop
+        )
+        {
+            Dictionary<TopicPartition, RemoteRecords> found = wanted.ToDictionary(
+                each => each.Partition.Name,
+                each => mirror.Read(each.Partition.Name.Partition, each.From)
+            );
+            int delayMsMax = found.Values.All(records => records.Bytes.IsEmpty) ? 200 : 20;
+            await Task.Delay(TimeSpan.FromMilliseconds(mirror._world.Between(1, delayMsMax)), silo.Process, stop);
+            return new RemoteFetch(found, ThrottleMs: 0, Memory: Stream.Null);
+        }
+
+        public Task<Dictionary<TopicPartition, Offset>> ListStartOffsetsAsync(
+            IReadOnlyCollection<RemotePartition> partitions,
+            CancellationToken stop
+        ) => Task.FromResult(partitions.ToDictionary(each => each.Name, _ => Offset.Zero));
     }
 }

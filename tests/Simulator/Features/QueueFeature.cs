@@ -1,5 +1,5 @@
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using StreamCoord.Clocks;
 using StreamCoord.Grains.Shares;
 using StreamCoord.Groups;
 using StreamCoord.Groups.Shares;
@@ -30,15 +30,16 @@ internal sealed class QueueFeature(Cluster cluster, TopicClients clients) : Feat
     // The coordinator's rules, on a machine that never fails.
     private readonly ShareGroup _group = new(GroupId);
 
-    private readonly Dictionary<(SimulatedSilo, PartitionCheck), Task<LiveSharePartition?>> _leaders = [];
-
     // The jobs that a worker has finished, and since when it has had the confirmation.
     private readonly Dictionary<(PartitionCheck, long), double> _finished = [];
 
     public override IEnumerable<(string Name, int Count)> Activity => [("finished jobs", _finished.Count)];
 
-    public override void Start() =>
+    public override void Start()
+    {
+        cluster.AddServices += (silo, services) => services.AddSingleton(_ => CreateServices(silo));
         _world.Every(150, () => _world.Spawn(() => WorkAsync(_world.Pick(cluster.Topic), $"worker {_world.Random.Next(3)}")));
+    }
 
     public override async Task CheckAsync()
     {
@@ -68,10 +69,10 @@ internal sealed class QueueFeature(Cluster cluster, TopicClients clients) : Feat
         }
         (SimulatedSilo leader, double askedMs) = (_world.Pick(leaders), _world.NowMs);
         if (
-            await TryCallAsync(leader, partition, live =>
-                live.TakeAsync(new TakeRequest(worker, RecordsMax: 50, BytesMax: 4_000, WaitMs: 0))
+            await TryCallAsync(leader, partition, grain =>
+                grain.Take(new TakeRequest(worker, RecordsMax: 50, BytesMax: 4_000, WaitMs: 0) { StartsAtEarliest = true })
             )
-            is not { } taken
+            is not { Error: ErrorCode.None } taken
         )
         {
             return;
@@ -100,7 +101,7 @@ internal sealed class QueueFeature(Cluster cluster, TopicClients clients) : Feat
         Array.ForEach(type == AcknowledgeType.Accept ? jobs : [], job => _finished.TryAdd(job, double.MaxValue));
         Acknowledgement[] answers = [.. taken.Acquired.Select(range => new Acknowledgement(range.First, range.Last, type))];
         if (
-            await TryCallAsync(leader, partition, live => live.AcknowledgeAsync(worker, answers)) is { Error: ErrorCode.None }
+            await TryCallAsync(leader, partition, grain => grain.Acknowledge(worker, answers)) is { Error: ErrorCode.None }
             && type == AcknowledgeType.Accept
         )
         {
@@ -108,46 +109,25 @@ internal sealed class QueueFeature(Cluster cluster, TopicClients clients) : Feat
         }
     }
 
-    // What SharePartitionGrain does with each call.
-    private async Task<T?> TryCallAsync<T>(SimulatedSilo silo, PartitionCheck partition, Func<LiveSharePartition, Task<T>> call)
+    private async Task<T?> TryCallAsync<T>(SimulatedSilo silo, PartitionCheck partition, Func<ISharePartitionGrain, Task<T>> call)
         where T : class
     {
+        string key = ShareRoutes.KeyOf(silo.Replica.Node, GroupId, new(FixedTopic.Name, partition.TopicId, partition.Partition));
         try
         {
-            return await cluster.Network.CallAsync<T?>(cluster.Outside, silo.Process, CallTimeoutMs, async () =>
-            {
-                if (
-                    !_leaders.TryGetValue((silo, partition), out Task<LiveSharePartition?>? loading)
-                    || loading is { IsFaulted: true } or { IsCompleted: true, Result: null or { Term.HasEnded: true } }
-                )
-                {
-                    loading = _leaders[(silo, partition)] = LoadAsync(silo, partition);
-                }
-                if (await loading is not { } live)
-                {
-                    return null;
-                }
-                live.Term.RequireLease();
-                live.Advance();
-                T result = await call(live);
-                live.Carry();
-                return result;
-            });
+            return await cluster.Network.CallAsync(cluster.Outside, silo.Process, CallTimeoutMs, () =>
+                call(silo.Get<IGrainFactory>().GetGrain<ISharePartitionGrain>(key))
+            );
         }
-        catch (Exception failure) when (failure is ShareException || SimulatedSilo.IsOutage(failure))
+        catch (Exception failure) when (SimulatedSilo.IsOutage(failure))
         {
             return null;
         }
     }
 
-    private async Task<LiveSharePartition?> LoadAsync(SimulatedSilo silo, PartitionCheck partition)
-    {
-        if (silo.FindConfigured(partition) is not { IsLeading: true } replica)
-        {
-            return null;
-        }
-        // These settings write no dead letters.
-        var services = new ShareServices(
+    // These settings write no dead letters.
+    private ShareServices CreateServices(SimulatedSilo silo) =>
+        new(
             new Store(this, silo),
             DeadLetters: null!,
             silo.Replicas,
@@ -156,17 +136,6 @@ internal sealed class QueueFeature(Cluster cluster, TopicClients clients) : Feat
             silo.Process,
             silo.Get<ILogger<ShareServices>>()
         );
-        var term = new ShareTerm(GroupId, new("jobs", partition.TopicId, partition.Partition), await replica.EnsureTermAsync(), services);
-        term.RequireLease();
-        ShareSnapshot state = (await term.OpenAsync(start: 0))!;
-        term.RequireLease();
-        return new LiveSharePartition(
-            new SharePartition(state, term.Log.EndOffset.Value, term.Settings, silo.Process.Read()),
-            term,
-            services,
-            () => { }
-        );
-    }
 
     private async Task<T> CallCoordinatorAsync<T>(SimulatedSilo silo, Func<ShareGroup, T> call, T unavailable)
     {
@@ -199,13 +168,14 @@ internal sealed class QueueFeature(Cluster cluster, TopicClients clients) : Feat
         public Task<CompletionList> ListCompletionsAsync(string groupId, SharePartitionId partition, Guid writer) =>
             throw new NotSupportedException("These workers use no transactions.");
 
+        // The state starts at offset 0, so that its totals also count the jobs that were deleted before the first take.
         public Task<OpenedShare> OpenAsync(string groupId, SharePartitionId partition, Guid writer, long? start) =>
             queue.CallCoordinatorAsync(
                 silo,
                 group => new OpenedShare(
                     ErrorCode.None,
                     null,
-                    group.Open(new(partition.TopicId, partition.Partition), writer, start, Cluster.PartitionCount)
+                    group.Open(new(partition.TopicId, partition.Partition), writer, start is null ? null : 0, Cluster.PartitionCount)
                 ),
                 new(ErrorCode.NotCoordinator, "No response.")
             );

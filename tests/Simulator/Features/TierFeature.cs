@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+using StreamCoord.Grains.Tiering;
 using StreamCoord.Log;
 using StreamCoord.Log.Tiering;
 using StreamCoord.Simulator.Checks;
@@ -20,14 +22,23 @@ internal sealed class TierFeature(Cluster cluster, TopicClients clients) : Featu
         _world.Every(2_000, () => cluster.Bucket.IsDown = clients.AreVarying && _world.Chance(15));
         cluster.SiloStarted += silo =>
         {
+            var around = new Surroundings(silo.Get<LogManager>().Tier!, (ITierCatalog)cluster.Bucket.Open(silo.Process));
+            var limits = new TierLimits(silo.Process);
+            ConditionalWeakTable<PartitionReplica, TieredReplica> tiered = [];
             foreach (PartitionCheck partition in cluster.Topic)
             {
-                TierWriter? writer = null;
-                silo.Repeat(500, async () => writer = await KeepAsync(silo.FindConfigured(partition), writer));
+                silo.Repeat(500, () =>
+                {
+                    if (silo.FindConfigured(partition) is { } replica)
+                    {
+                        tiered.GetOrAdd(replica, _ => new(replica, around, limits, silo.Process)).Tick(CancellationToken.None);
+                    }
+                    return Task.CompletedTask;
+                });
                 silo.Repeat(1_000, () => silo.FindConfigured(partition)?.Log.MaintainAsync() ?? Task.CompletedTask);
             }
             // Every silo sweeps, as two controllers can for a while.
-            silo.Repeat(5_000, () => new TierSweep(silo.Get<LogManager>().Tier!).RunAsync(CancellationToken.None));
+            silo.Repeat(5_000, () => new TierSweep(around.Tier).RunAsync(CancellationToken.None));
         };
     }
 
@@ -41,19 +52,15 @@ internal sealed class TierFeature(Cluster cluster, TopicClients clients) : Featu
         }
     }
 
-    private static async Task<TierWriter?> KeepAsync(PartitionReplica? replica, TierWriter? writer)
+    private sealed record Surroundings(Tier Tier, ITierCatalog Catalog) : ITierCluster
     {
-        if (replica is not { MayLead: true })
-        {
-            return null;
-        }
-        if (writer is not { HasEnded: false })
-        {
-            return await TierWriter.OpenAsync(replica.Log, (await replica.EnsureTermAsync()).Epoch, CancellationToken.None);
-        }
-        await writer.RetainAsync(CancellationToken.None);
-        while (writer.IsUploadDue && await writer.UploadAsync(CancellationToken.None) > 0) { }
-        await (writer.IsCheckDue ? writer.CheckAsync(CancellationToken.None) : Task.CompletedTask);
-        return writer;
+        public string KnownFolder => Bucket.Folder;
+
+        public string FindName(TopicId topicId) => FixedTopic.Name;
+
+        public Task<IReadOnlyList<ReplicaRecords>> ListFollowersAsync(TierPartition partition) =>
+            Task.FromResult<IReadOnlyList<ReplicaRecords>>([]);
+
+        public Task<bool> IsTieringOffAsync(TopicId topicId) => Task.FromResult(false);
     }
 }

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Grains.QuorumStore;
 using StreamCoord.Quorum.Raft;
 using StreamCoord.Quorum.State;
@@ -45,6 +46,9 @@ internal sealed class Cluster
         CreateStore();
         world.BetweenEvents = Check;
     }
+
+    /// <summary>Lets a feature add its services to a silo that has only replicas.</summary>
+    public Action<SimulatedSilo, IServiceCollection>? AddServices { get; set; }
 
     /// <summary>Raised when a silo's replicas run.</summary>
     public event Action<SimulatedSilo>? SiloStarted;

@@ -73,6 +73,7 @@ internal sealed class ReplicaSilo : SimulatedSilo
         services.AddPlacementDirector<NodePlacement, NodePlacementDirector>();
         services.AddParticipant<InternalTopics>();
         services.AddParticipant<ScrubRounds>();
+        Cluster.AddServices?.Invoke(this, services);
         return services;
     }
 

@@ -17,6 +17,9 @@ internal sealed class ShareRoutes(CoordinatorLocator leaders, IGrainFactory grai
     // Orleans makes a reference by reflection, which would take a tenth of a fetch's time.
     private readonly ConcurrentDictionary<(NodeId Node, string GroupId, SharePartitionId? Partition), IGrain> _references = new();
 
+    public static string KeyOf(NodeId node, string groupId, SharePartitionId? partition) =>
+        NodeKey.Of(node, partition is { } led ? $"{led.Topic}/{led.TopicId}/{led.Partition}/{groupId}" : groupId);
+
     public static (string GroupId, SharePartitionId Partition) ParseKey(string key)
     {
         string[] parts = NodeKey.Parse(key).Key.Split('/', 4);
@@ -64,8 +67,7 @@ internal sealed class ShareRoutes(CoordinatorLocator leaders, IGrainFactory grai
             {
                 _references.Clear();
             }
-            string key = partition is { } led ? $"{led.Topic}/{led.TopicId}/{led.Partition}/{groupId}" : groupId;
-            _references[(node, groupId, partition)] = grain = grains.GetGrain<TGrain>(NodeKey.Of(node, key));
+            _references[(node, groupId, partition)] = grain = grains.GetGrain<TGrain>(KeyOf(node, groupId, partition));
         }
         return (TGrain)grain;
     }

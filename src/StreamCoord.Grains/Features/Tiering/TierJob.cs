@@ -14,6 +14,7 @@ namespace StreamCoord.Grains.Tiering;
 internal sealed partial class TierJob(
     ReplicaRegistry replicas,
     TierServices services,
+    TierLimits limits,
     TierSweepJob sweep,
     TierPins pins,
     ILogger<TierJob> logger
@@ -128,7 +129,7 @@ internal sealed partial class TierJob(
         }
         foreach (PartitionReplica replica in replicas.All.Where(IsConcerned))
         {
-            _tiered.GetOrAdd(replica, static (each, shared) => new TieredReplica(each, shared), services);
+            _tiered.GetOrAdd(replica, each => new TieredReplica(each, services, limits, services.Time));
         }
         foreach ((PartitionReplica replica, TieredReplica tiered) in _tiered)
         {

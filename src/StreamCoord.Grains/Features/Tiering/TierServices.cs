@@ -1,4 +1,3 @@
-using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Log.Tiering;
 using StreamCoord.Topics;
@@ -14,19 +13,19 @@ internal sealed record TierServices(
     TopicStore Topics,
     ITopicNames Names,
     TimeProvider Time
-)
+) : ITierCluster
 {
-    /// <summary>Each running upload holds an object in memory.</summary>
-    public SemaphoreSlim Uploads { get; } = new(3);
+    ITierCatalog ITierCluster.Catalog => Catalog;
 
-    /// <summary>A compaction holds an object and a map of keys.</summary>
-    public SemaphoreSlim Rewrites { get; } = new(1);
+    public string? KnownFolder => Folder.Known;
 
-    /// <summary>A check holds a few MiB, and an object if it repairs one.</summary>
-    public SemaphoreSlim Checks { get; } = new(3);
+    public string? FindName(TopicId topicId) => Names.FindName(topicId);
 
-    /// <summary>Limits the writes of znodes after a failover of many partitions.</summary>
-    public SemaphoreSlim Openings { get; } = new(32);
+    public Task<IReadOnlyList<ReplicaRecords>> ListFollowersAsync(TierPartition partition) => Replicas.ListFollowersAsync(partition);
 
-    public BytePace Pace { get; } = new(Time);
+    public async Task<bool> IsTieringOffAsync(TopicId topicId)
+    {
+        await Catalog.SyncAsync();
+        return FindName(topicId) is { } name && await Topics.ReadAsync(name) is { } topic && !TierConfigs.IsEnabled(topic.Configs);
+    }
 }

@@ -4,7 +4,6 @@ using StreamCoord.Grains.Replicas;
 using StreamCoord.Log;
 using StreamCoord.Log.Tiering;
 using StreamCoord.Partitions;
-using StreamCoord.Topics;
 
 namespace StreamCoord.Grains.Tiering;
 
@@ -12,7 +11,7 @@ namespace StreamCoord.Grains.Tiering;
 /// Runs the tier's work for one local replica. Every replica drops uploaded segments; the leader does the rest. The steps are independent,
 /// so that retention continues while an upload hangs. Ticked by one caller; read from any thread.
 /// </summary>
-internal sealed class TieredReplica(PartitionReplica replica, TierServices services)
+internal sealed class TieredReplica(PartitionReplica replica, ITierCluster cluster, TierLimits limits, TimeProvider time)
 {
     // After an upload, a short local retention is applied this often for a while, instead of at the next round of maintenance.
     private const int TrimTicks = 10;
@@ -21,12 +20,12 @@ internal sealed class TieredReplica(PartitionReplica replica, TierServices servi
     // An operator may put a damaged object back.
     private static readonly TimeSpan RecheckInterval = TimeSpan.FromMinutes(1);
 
-    private readonly TierStep _upkeep = new(services.Time);
-    private readonly TierStep _upload = new(services.Time);
-    private readonly TierStep _rewrite = new(services.Time);
-    private readonly TierStep _check = new(services.Time);
-    private readonly TierStep _trim = new(services.Time);
-    private readonly TierStep _recheck = new(services.Time);
+    private readonly TierStep _upkeep = new(time);
+    private readonly TierStep _upload = new(time);
+    private readonly TierStep _rewrite = new(time);
+    private readonly TierStep _check = new(time);
+    private readonly TierStep _trim = new(time);
+    private readonly TierStep _recheck = new(time);
     private volatile TierWriter? _writer;
 
     // The offsets that a check could not repair, with the time of the last attempt.
@@ -45,7 +44,7 @@ internal sealed class TieredReplica(PartitionReplica replica, TierServices servi
             : null;
 
     // A cluster that has branched off needs writers for its new folder.
-    public TierWriter? Writer => _writer is { HasEnded: false } writer && writer.Owner == services.Folder.Known ? writer : null;
+    public TierWriter? Writer => _writer is { HasEnded: false } writer && writer.Owner == cluster.KnownFolder ? writer : null;
 
     private PartitionLog Log => replica.Log;
 
@@ -71,7 +70,7 @@ internal sealed class TieredReplica(PartitionReplica replica, TierServices servi
         RepairOutcome? outcome = Writer is { } writer ? await writer.RepairAsync(offset, acceptsLoss, stop) : null;
         if (outcome == RepairOutcome.Damaged)
         {
-            _damaged[offset] = services.Time.GetTimestamp();
+            _damaged[offset] = time.GetTimestamp();
         }
         else
         {
@@ -83,7 +82,7 @@ internal sealed class TieredReplica(PartitionReplica replica, TierServices servi
     /// <summary>Returns null unless this replica leads a tiered topic.</summary>
     public TieredPartition? Describe()
     {
-        if (!replica.IsLeading || !Log.Config.IsTiered || services.Names.FindName(replica.TopicId) is not { } topic)
+        if (!replica.IsLeading || !Log.Config.IsTiered || cluster.FindName(replica.TopicId) is not { } topic)
         {
             return null;
         }
@@ -102,7 +101,7 @@ internal sealed class TieredReplica(PartitionReplica replica, TierServices servi
 
     private async Task RecheckAsync(CancellationToken stop)
     {
-        foreach ((long offset, _) in _damaged.Where(each => services.Time.GetElapsedTime(each.Value) >= RecheckInterval))
+        foreach ((long offset, _) in _damaged.Where(each => time.GetElapsedTime(each.Value) >= RecheckInterval))
         {
             await RepairAsync(offset, acceptsLoss: false, stop);
         }
@@ -127,7 +126,7 @@ internal sealed class TieredReplica(PartitionReplica replica, TierServices servi
     {
         if (Writer is null || !Log.Config.IsTiered)
         {
-            await services.Openings.RunAsync(() => OpenAsync(stop), stop);
+            await limits.Openings.RunAsync(() => OpenAsync(stop), stop);
         }
         if (Writer is not { } writer)
         {
@@ -140,12 +139,10 @@ internal sealed class TieredReplica(PartitionReplica replica, TierServices servi
         finally
         {
             _upload.Start(() => UploadAsync(writer, stop));
-            _check.Start(() => writer.IsCheckDue ? services.Checks.RunAsync(() => writer.CheckAsync(stop), stop) : Task.CompletedTask);
+            _check.Start(() => writer.IsCheckDue ? limits.Checks.RunAsync(() => writer.CheckAsync(stop), stop) : Task.CompletedTask);
             _rewrite.Start(async () =>
                 await (
-                    await writer.IsRewriteDueAsync()
-                        ? services.Rewrites.RunAsync(() => writer.RewriteAsync(stop), stop)
-                        : Task.CompletedTask
+                    await writer.IsRewriteDueAsync() ? limits.Rewrites.RunAsync(() => writer.RewriteAsync(stop), stop) : Task.CompletedTask
                 )
             );
         }
@@ -157,22 +154,17 @@ internal sealed class TieredReplica(PartitionReplica replica, TierServices servi
         if (Log.Config.IsTiered)
         {
             TierWriter writer = await TierWriter.OpenAsync(Log, term.Epoch, stop);
-            writer.ListFollowers = () => services.Replicas.ListFollowersAsync(new(replica.TopicId, replica.Partition));
+            writer.ListFollowers = () => cluster.ListFollowersAsync(new(replica.TopicId, replica.Partition));
             (_clearedIn, _writer) = (null, writer);
             return;
         }
         // This deletes records, so it does not rely on the replica's copy of the configuration.
-        await services.Catalog.SyncAsync();
-        if (
-            services.Names.FindName(replica.TopicId) is { } name
-            && await services.Topics.ReadAsync(name) is { } topic
-            && !TierConfigs.IsEnabled(topic.Configs)
-        )
+        if (await cluster.IsTieringOffAsync(replica.TopicId))
         {
             if (
                 _writer is not null
                 || Log.StartOffset < Log.LocalStartOffset
-                || await services.Catalog.ReadAsync(new(replica.TopicId, replica.Partition)) is { End: > 0 }
+                || await cluster.Catalog.ReadAsync(new(replica.TopicId, replica.Partition)) is { End: > 0 }
             )
             {
                 await (await TierWriter.OpenAsync(Log, term.Epoch, stop)).ClearAsync(stop);
@@ -185,12 +177,12 @@ internal sealed class TieredReplica(PartitionReplica replica, TierServices servi
     {
         for (int sizeBytes = 1; sizeBytes > 0 && writer.IsUploadDue; )
         {
-            await services.Uploads.RunAsync(
+            await limits.Uploads.RunAsync(
                 async () =>
                 {
                     sizeBytes = await writer.UploadAsync(stop);
-                    await services.Pace.PayAsync(sizeBytes, () =>
-                        services.Tier.Options.UploadBytesPerSecond is > 0 and var rate && !stop.IsCancellationRequested ? rate : null
+                    await limits.Pace.PayAsync(sizeBytes, () =>
+                        cluster.Tier.Options.UploadBytesPerSecond is > 0 and var rate && !stop.IsCancellationRequested ? rate : null
                     );
                 },
                 stop

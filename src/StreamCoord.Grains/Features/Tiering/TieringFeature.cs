@@ -21,7 +21,7 @@ internal sealed class TieringFeature : IFeature
         if (setup.Find<TierSetup>() is { } tier)
         {
             services.AddSingleton(tier).AddSingleton<TierFolder>().AddSingleton<TierCatalog>().AddSingleton<TierServices>();
-            services.AddSingleton<DeletedTopics>().AddSingleton<TierAudit>();
+            services.AddSingleton<DeletedTopics>().AddSingleton<TierAudit>().AddSingleton<TierLimits>();
             services.AddSingleton(provider => new Tier(
                 tier.Store,
                 provider.GetRequiredService<TierCatalog>(),

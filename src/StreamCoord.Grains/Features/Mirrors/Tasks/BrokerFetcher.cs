@@ -1,7 +1,6 @@
 using StreamCoord.Clocks;
 using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Replicas;
-using StreamCoord.Partitions;
 using StreamCoord.Protocol.Kafka.Client;
 
 namespace StreamCoord.Grains.Mirrors;
@@ -9,7 +8,7 @@ namespace StreamCoord.Grains.Mirrors;
 /// <summary>
 /// Fetches for the partitions that one source broker leads. Used on its grain's scheduler.
 /// </summary>
-internal sealed class BrokerFetcher(string mirror, KafkaCluster source, BytePace pace, MirrorServices services)
+internal sealed class BrokerFetcher(string mirror, ISourceRecords source, BytePace pace, MirrorMetrics metrics, TimeProvider time)
 {
     // Responses in memory: one is flushed and the next written while a third is fetched.
     private const int ResponsesMax = 3;
@@ -33,7 +32,7 @@ internal sealed class BrokerFetcher(string mirror, KafkaCluster source, BytePace
             List<PartitionFollower.Fetch> fetches = Plan();
             if (fetches.Count == 0)
             {
-                await Task.Delay(IdleDelay, services.Time, stop);
+                await Task.Delay(IdleDelay, time, stop);
             }
             else if (await Attempts.TryAsync(async () => writing.Enqueue(await FetchAsync(fetches, stop))) is { } problem)
             {
@@ -51,7 +50,7 @@ internal sealed class BrokerFetcher(string mirror, KafkaCluster source, BytePace
 
     private List<PartitionFollower.Fetch> Plan()
     {
-        long nowMs = services.Time.Read().SteadyMs;
+        long nowMs = time.Read().SteadyMs;
         List<PartitionFollower.Fetch> fetches = new(Followers.Length);
         for (int i = 0; i < Followers.Length; i++)
         {
@@ -75,7 +74,7 @@ internal sealed class BrokerFetcher(string mirror, KafkaCluster source, BytePace
         );
         bool isWithheld = Assess(fetches, response);
         (List<Task> writes, List<Task> checks, List<PartitionFollower.Fetch> outOfRange) = ([], [], []);
-        (ClockReading now, int sizeBytes) = (services.Time.Read(), 0);
+        (ClockReading now, int sizeBytes) = (time.Read(), 0);
         foreach (PartitionFollower.Fetch fetch in fetches)
         {
             if (!response.Partitions.TryGetValue(fetch.Follower.Source.Name, out RemoteRecords records))
@@ -96,16 +95,12 @@ internal sealed class BrokerFetcher(string mirror, KafkaCluster source, BytePace
                 fetch.Follower.Fail(fetch, KafkaClientException.Describe(records.Error, "fetch"));
             }
         }
-        services.Metrics.CountFetched(mirror, sizeBytes);
+        metrics.CountFetched(mirror, sizeBytes);
         await Task.WhenAll(checks);
         Task writing = ReleaseAsync(response, writes);
         await RelocateAsync(outOfRange, stop);
         await pace.PayAsync(sizeBytes, () => stop.IsCancellationRequested || Followers.Length == 0 ? null : BytesPerSecond);
-        await Task.Delay(
-            isWithheld && sizeBytes == 0 && response.Throttle < IdleDelay ? IdleDelay : response.Throttle,
-            services.Time,
-            stop
-        );
+        await Task.Delay(isWithheld && sizeBytes == 0 && response.Throttle < IdleDelay ? IdleDelay : response.Throttle, time, stop);
         return writing;
     }
 
@@ -128,9 +123,8 @@ internal sealed class BrokerFetcher(string mirror, KafkaCluster source, BytePace
     {
         if (fetches.Count > 0)
         {
-            Dictionary<TopicPartition, Offset> starts = await source.ListOffsetsAsync(
+            Dictionary<TopicPartition, Offset> starts = await source.ListStartOffsetsAsync(
                 [.. fetches.Select(fetch => fetch.Follower.Source)],
-                OffsetTimestamps.Earliest,
                 stop
             );
             fetches.ForEach(fetch => fetch.Follower.Relocate(fetch, starts[fetch.Follower.Source.Name]));

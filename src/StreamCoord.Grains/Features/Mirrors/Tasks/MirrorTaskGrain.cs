@@ -91,7 +91,7 @@ internal sealed partial class MirrorTaskGrain(MirrorServices services) : Grain, 
     }
 
     private PartitionTask TaskOf(TopicPartition partition, PartitionReplica replica) =>
-        _tasks.GetValueOrDefault(replica) ?? (_tasks[replica] = new PartitionTask(partition, replica, services, text =>
+        _tasks.GetValueOrDefault(replica) ?? (_tasks[replica] = new PartitionTask(partition, replica, GrainFactory, services.Time, text =>
             {
                 LogWarning(services.Logger, Name, partition, text);
                 _warnings.Add(new MirrorWarning(partition, text));
@@ -104,7 +104,8 @@ internal sealed partial class MirrorTaskGrain(MirrorServices services) : Grain, 
             .ToLookup(each => each.Source.Leader!);
         foreach (string broker in _fetchers.Keys.Union(led.Select(each => each.Key)).ToArray())
         {
-            BrokerFetcher fetcher = _fetchers.GetValueOrDefault(broker) ?? new BrokerFetcher(Name, _cluster!, _pace, services);
+            BrokerFetcher fetcher = _fetchers.GetValueOrDefault(broker)
+                ?? new BrokerFetcher(Name, new KafkaSourceRecords(_cluster!), _pace, services.Metrics, services.Time);
             (fetcher.Followers, fetcher.BytesPerSecond) = ([.. led[broker]], bytesPerSecond > 0 ? bytesPerSecond : null);
             if (fetcher.Followers.Length == 0)
             {

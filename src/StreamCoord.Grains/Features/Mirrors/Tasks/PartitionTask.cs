@@ -10,7 +10,13 @@ namespace StreamCoord.Grains.Mirrors;
 /// Takes one local replica through the steps of its topic, one at a time. A step starts again after a failure, and in each new leader
 /// epoch. Used on its grain's scheduler.
 /// </summary>
-internal sealed class PartitionTask(TopicPartition name, PartitionReplica replica, MirrorServices services, Action<string> warn)
+internal sealed class PartitionTask(
+    TopicPartition name,
+    PartitionReplica replica,
+    IGrainFactory grains,
+    TimeProvider time,
+    Action<string> warn
+)
 {
     // The step that was last completed, and the term for which that holds.
     private (MirrorStep Step, LeaderTerm Term)? _done;
@@ -67,9 +73,9 @@ internal sealed class PartitionTask(TopicPartition name, PartitionReplica replic
         var log = new MirroredLog(name, await replica.EnsureTermAsync());
         if (order.Step == MirrorStep.Copying)
         {
-            Follower = new PartitionFollower(log, source, services.Time, warn) { CaughtUpMs = order.CaughtUpMs };
+            Follower = new PartitionFollower(log, source, time, warn) { CaughtUpMs = order.CaughtUpMs };
         }
-        else if (order.Step == MirrorStep.Sealing && await log.SealAsync(services.Time.Read().NowMs) is > 0 and var aborted)
+        else if (order.Step == MirrorStep.Sealing && await log.SealAsync(time.Read().NowMs) is > 0 and var aborted)
         {
             warn($"The promotion aborted {aborted} open transaction{(aborted == 1 ? "" : "s")}.");
         }
@@ -111,7 +117,7 @@ internal sealed class PartitionTask(TopicPartition name, PartitionReplica replic
                     + $"Save those from offset {shared} on, and delete the topic here to copy it again."
             );
         }
-        var tail = new SavedTail(log, services.Grains);
+        var tail = new SavedTail(log, grains);
         await tail.SaveAsync(shared, partitionCount, stop);
         if (_step != MirrorStep.Truncating || log.Log.Config.Mirror is null || log.Log.EndOffset != end)
         {
