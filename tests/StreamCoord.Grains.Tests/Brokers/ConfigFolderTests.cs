@@ -26,7 +26,10 @@ public sealed class ConfigFolderTests
         parts.Start.Complete();
         using var folder = new ConfigFolder("/config/test", AclEntry.Open, _ => null, parts, NullLogger.Instance);
 
-        Task writes = Task.WhenAll(folder.TryWriteAsync("a", older, 0), folder.TryWriteAsync("a", newer, 1));
+        Task writes = Task.WhenAll(
+            folder.TryWriteAsync("a", older, new(Zxid.Zero, 0)),
+            folder.TryWriteAsync("a", newer, new(Zxid.Zero, 1))
+        );
         slow.SetResult(Reply(older));
         await writes;
 

@@ -180,7 +180,7 @@ internal sealed class BrokerSettingsStore : IBrokerSettings, ILifecycleParticipa
         {
             for (int attempt = 1; attempt <= AttemptsMax; attempt++)
             {
-                (IReadOnlyDictionary<string, string> present, int version) = await _folder.ReadAsync(name);
+                (IReadOnlyDictionary<string, string> present, ZNodeVersion version) = await _folder.ReadAsync(name);
                 if (BrokerConfigTable.TryChange(present, changes, out Dictionary<string, string> changed) is { } refusal)
                 {
                     return refusal;
@@ -194,7 +194,7 @@ internal sealed class BrokerSettingsStore : IBrokerSettings, ILifecycleParticipa
                     return new ConfigReply(ErrorCode.InvalidConfig, obstacle);
                 }
                 await _capabilities.RecordAsync(validateOnly ? [] : uses);
-                if (validateOnly || (changed.Count == 0 && version < 0) || await _folder.TryWriteAsync(name, changed, version))
+                if (validateOnly || (changed.Count == 0 && !version.Exists) || await _folder.TryWriteAsync(name, changed, version))
                 {
                     if (!validateOnly)
                     {

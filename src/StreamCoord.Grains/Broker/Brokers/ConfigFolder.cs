@@ -112,9 +112,9 @@ internal sealed partial class ConfigFolder : IDisposable
         return await _tree.ListAsync(_root);
     }
 
-    /// <summary>Reads what a change starts from, and the znode's version, which is -1 if the znode does not exist.</summary>
+    /// <summary>Reads what a change starts from, and the znode's version.</summary>
     /// <exception cref="OpaqueConfigException">The present settings are unknown. Only with <see cref="KeepsLastValid"/>.</exception>
-    public async Task<(IReadOnlyDictionary<string, string> Configs, int Version)> ReadAsync(string name)
+    public async Task<(IReadOnlyDictionary<string, string> Configs, ZNodeVersion Version)> ReadAsync(string name)
     {
         Reading read = await ReadZNodesAsync(name);
         return read.Config.IsOpaque ? throw new OpaqueConfigException(PathOf(name)) : (read.Config.Basis, read.Version);
@@ -124,19 +124,18 @@ internal sealed partial class ConfigFolder : IDisposable
     public async Task<IReadOnlyDictionary<string, string>> ReadInForceAsync(string name) => (await ReadZNodesAsync(name)).Config.InForce;
 
     /// <summary>Writes a configuration. Returns false and changes nothing if the version does not match.</summary>
-    public async Task<bool> TryWriteAsync(string name, IReadOnlyDictionary<string, string> configs, int version)
+    public async Task<bool> TryWriteAsync(string name, IReadOnlyDictionary<string, string> configs, ZNodeVersion version)
     {
         string path = PathOf(name);
-        await (version < 0 ? CreateParentsAsync() : Task.CompletedTask);
+        await (version.Exists ? Task.CompletedTask : CreateParentsAsync());
         WriteOperation write =
-            version < 0 ? new CreateOperation(path, TopicConfigNode.Write(configs), _acl)
-            : configs.Count == 0 ? new DeleteOperation(path, version)
-            : new SetDataOperation(path, TopicConfigNode.Write(configs), version);
-        bool isWritten = await TryAsync(
-            KeepsLastValid
-                ? new MultiOperation([write, .. LastValidConfigs.Write(path, write is DeleteOperation ? null : configs, version + 1)])
-                : write
-        );
+            !version.Exists ? new CreateOperation(path, TopicConfigNode.Write(configs), _acl)
+            : configs.Count == 0 ? new DeleteOperation(path)
+            : new SetDataOperation(path, TopicConfigNode.Write(configs));
+        IEnumerable<WriteOperation> copy = KeepsLastValid
+            ? LastValidConfigs.Write(path, write is DeleteOperation ? null : configs, version.Number + 1)
+            : [];
+        bool isWritten = await TryAsync(version.Guard(path, [write, .. copy]));
         await RefreshAsync(name);
         return isWritten;
     }
@@ -189,7 +188,7 @@ internal sealed partial class ConfigFolder : IDisposable
         (ReadOnlyMemory<byte> Data, ZNodeStat Stat)? kept = KeepsLastValid ? await FindZNodeAsync(LastValidConfigs.PathOf(path)) : null;
         if (found is not var (data, stat))
         {
-            return new(StoredConfig.None, -1, IsUnrecorded: kept is not null);
+            return new(StoredConfig.None, ZNodeVersion.Missing, IsUnrecorded: kept is not null);
         }
         var written = StoredConfig.Read(data.Span, _check);
         if (written.Problem is { } problem && _damage.IsNew(path, stat.Mzxid))
@@ -198,12 +197,12 @@ internal sealed partial class ConfigFolder : IDisposable
         }
         if (!KeepsLastValid)
         {
-            return new(written.Or(StoredConfig.None), stat.Version, IsUnrecorded: false);
+            return new(written.Or(StoredConfig.None), ZNodeVersion.Of(stat), IsUnrecorded: false);
         }
         // An older copy is that of a znode that was deleted. One that has missed a write may be outdated, because that may have been valid.
         int keptVersion = kept?.Stat.Mzxid >= stat.Czxid ? LastValidConfigs.ReadVersion(kept.Value.Data.Span) : int.MinValue;
         StoredConfig config = written.Or(keptVersion >= stat.Version - 1 ? StoredConfig.Read(kept!.Value.Data.Span, _check) : null);
-        return new(config, stat.Version, IsUnrecorded: !config.IsIncomplete && keptVersion < stat.Version);
+        return new(config, ZNodeVersion.Of(stat), IsUnrecorded: !config.IsIncomplete && keptVersion < stat.Version);
     }
 
     // For the changes of clients and older silos. If the znode has changed again, the watch reports it.
@@ -212,13 +211,8 @@ internal sealed partial class ConfigFolder : IDisposable
         if (await ReadZNodesAsync(name) is { IsUnrecorded: true } read)
         {
             string path = PathOf(name);
-            WriteOperation isUnchanged = read.Version < 0 ? new CheckMissingOperation(path) : new CheckOperation(path, read.Version);
-            await TryAsync(
-                new MultiOperation([
-                    isUnchanged,
-                    .. LastValidConfigs.Write(path, read.Version < 0 ? null : read.Config.InForce, read.Version),
-                ])
-            );
+            ZNodeVersion version = read.Version;
+            await TryAsync(version.Guard(path, LastValidConfigs.Write(path, version.Exists ? read.Config.InForce : null, version.Number)));
         }
     }
 
@@ -276,5 +270,5 @@ internal sealed partial class ConfigFolder : IDisposable
     private static partial void LogIllegal(ILogger logger, string path, string problem);
 
     /// <summary>A configuration, its znode's version, and whether its last valid content has yet to be updated.</summary>
-    private sealed record Reading(StoredConfig Config, int Version, bool IsUnrecorded);
+    private sealed record Reading(StoredConfig Config, ZNodeVersion Version, bool IsUnrecorded);
 }

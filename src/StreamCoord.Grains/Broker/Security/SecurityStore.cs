@@ -196,10 +196,10 @@ internal sealed class SecurityStore(
                 return StoreOutcome.Done;
             }
             WriteOperation write =
-                after.Count == 0 ? new DeleteOperation(path, found.Stat!.Value.Version)
-                : found.IsOk ? new SetDataOperation(path, AclNode.Write(after), found.Stat!.Value.Version)
+                after.Count == 0 ? new DeleteOperation(path)
+                : found.IsOk ? new SetDataOperation(path, AclNode.Write(after))
                 : new CreateOperation(path, AclNode.Write(after), OwnedRoots.AclOf(root));
-            if (await TryWriteAsync(root, path, write) is { } outcome)
+            if (await TryWriteAsync(root, path, ZNodeVersion.Of(found.Stat), write) is { } outcome)
             {
                 if (outcome.Error == ErrorCode.None)
                 {
@@ -244,9 +244,9 @@ internal sealed class SecurityStore(
                 return decided;
             }
             WriteOperation write = found.IsOk
-                ? new SetDataOperation(path, EntityConfigNode.Write(config), found.Stat!.Value.Version)
+                ? new SetDataOperation(path, EntityConfigNode.Write(config))
                 : new CreateOperation(path, EntityConfigNode.Write(config), OwnedRoots.AclOf(root));
-            if (await TryWriteAsync(root, path, write) is { } outcome)
+            if (await TryWriteAsync(root, path, ZNodeVersion.Of(found.Stat), write) is { } outcome)
             {
                 if (outcome.Error == ErrorCode.None)
                 {
@@ -261,9 +261,9 @@ internal sealed class SecurityStore(
     /// <summary>
     /// Returns the outcome once it is in effect on this silo, or null after a concurrent write or if a parent was missing.
     /// </summary>
-    private async Task<StoreOutcome?> TryWriteAsync(OwnedRoot root, string path, WriteOperation write)
+    private async Task<StoreOutcome?> TryWriteAsync(OwnedRoot root, string path, ZNodeVersion version, WriteOperation write)
     {
-        ZNodeReply reply = await tree.RequestAsync(ZNodeCaller.Service, write);
+        ZNodeReply reply = await tree.RequestAsync(ZNodeCaller.Service, version.Guard(path, write));
         if (reply.Error == ZNodeError.NoNode && write is CreateOperation)
         {
             await CreateParentAsync(root, path[..path.LastIndexOf('/')]);

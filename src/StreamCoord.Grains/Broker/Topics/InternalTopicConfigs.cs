@@ -73,12 +73,12 @@ internal sealed class InternalTopicConfigs : ILifecycleParticipant<ISiloLifecycl
     {
         for (int attempt = 1; attempt <= AttemptsMax; attempt++)
         {
-            (IReadOnlyDictionary<string, string> present, int version) = await _folder.ReadAsync(topic);
+            (IReadOnlyDictionary<string, string> present, ZNodeVersion version) = await _folder.ReadAsync(topic);
             if ((TopicRules.TryChange(present, changes, out Dictionary<string, string> changed) ?? Refuse(changed)) is { } refusal)
             {
                 return refusal;
             }
-            if (validateOnly || (changed.Count == 0 && version < 0) || await _folder.TryWriteAsync(topic, changed, version))
+            if (validateOnly || (changed.Count == 0 && !version.Exists) || await _folder.TryWriteAsync(topic, changed, version))
             {
                 return TopicReply.Done(Topics.Describe(topic));
             }

@@ -94,11 +94,11 @@ internal sealed class SubscriptionStore : ISubscriptions, ILifecycleParticipant<
     private async Task<ConfigReply?> TryAlterAsync(string name, IReadOnlyList<ConfigChange> changes, bool validateOnly)
     {
         string znode = GroupConfigPaths.NameOf(name);
-        (IReadOnlyDictionary<string, string> before, int version) = await _folder.ReadAsync(znode);
+        (IReadOnlyDictionary<string, string> before, ZNodeVersion version) = await _folder.ReadAsync(znode);
         Dictionary<string, string> after = new(before);
         ConfigReply reply = Subscription.Apply(after, changes);
         reply = reply.Error == ErrorCode.None ? Subscription.TryParse(after, out _) : reply;
-        bool isNew = version < 0;
+        bool isNew = !version.Exists;
         if (reply.Error != ErrorCode.None || (isNew && after.Count == 0))
         {
             return reply;

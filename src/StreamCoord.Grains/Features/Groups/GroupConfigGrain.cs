@@ -34,7 +34,7 @@ internal sealed partial class GroupConfigGrain(
         {
             for (int attempt = 1; attempt <= AttemptsMax; attempt++)
             {
-                (IReadOnlyDictionary<string, string> present, int version) = await store.ReadAsync(GroupId);
+                (IReadOnlyDictionary<string, string> present, ZNodeVersion version) = await store.ReadAsync(GroupId);
                 if (TryChange(present, changes, out Dictionary<string, string> changed) is { } refusal)
                 {
                     return refusal;
@@ -51,7 +51,7 @@ internal sealed partial class GroupConfigGrain(
                     }
                 }
                 await capabilities.RecordAsync(validateOnly ? [] : capabilities.Own.OfGroup(changed));
-                if (validateOnly || (changed.Count == 0 && version < 0) || await store.TryWriteAsync(GroupId, changed, version))
+                if (validateOnly || (changed.Count == 0 && !version.Exists) || await store.TryWriteAsync(GroupId, changed, version))
                 {
                     if (!validateOnly)
                     {

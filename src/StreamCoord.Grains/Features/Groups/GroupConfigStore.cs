@@ -84,12 +84,12 @@ internal sealed class GroupConfigStore(GroupConfigs definitions, TreeFollowing p
     /// <summary>Lists the groups that have overrides.</summary>
     public async Task<IReadOnlyList<string>> ListAsync() => [.. (await _folder.ListAsync()).Select(Uri.UnescapeDataString)];
 
-    /// <summary>Reads a group's overrides and their version. The version is -1 if they were never written.</summary>
-    public Task<(IReadOnlyDictionary<string, string> Configs, int Version)> ReadAsync(string groupId) =>
+    /// <summary>Reads a group's overrides and their version.</summary>
+    public Task<(IReadOnlyDictionary<string, string> Configs, ZNodeVersion Version)> ReadAsync(string groupId) =>
         _folder.ReadAsync(GroupConfigPaths.NameOf(groupId));
 
     /// <summary>Writes a group's overrides. Returns false and changes nothing if the version does not match.</summary>
-    public Task<bool> TryWriteAsync(string groupId, IReadOnlyDictionary<string, string> configs, int version) =>
+    public Task<bool> TryWriteAsync(string groupId, IReadOnlyDictionary<string, string> configs, ZNodeVersion version) =>
         _folder.TryWriteAsync(GroupConfigPaths.NameOf(groupId), configs, version);
 
     /// <inheritdoc/>

@@ -16,9 +16,6 @@ internal sealed class DelegationStore : ICapabilityUser, ILifecycleParticipant<I
     /// <summary>Silos of every version let only the service write below this parent, so no client can plant a token.</summary>
     public const string Root = "/streamcoord/delegation-tokens";
 
-    /// <summary>The version with which to write a token that does not exist yet.</summary>
-    public const int New = -1;
-
     private static readonly TimeSpan SyncTimeout = TimeSpan.FromSeconds(5);
 
     private readonly ConfigFolder _folder;
@@ -51,24 +48,25 @@ internal sealed class DelegationStore : ICapabilityUser, ILifecycleParticipant<I
     public async Task<IEnumerable<Capability>> ListUsedAsync() => await _folder.ListAsync() is [] ? [] : [DelegationFeature.Tokens];
 
     /// <summary>Reads the latest state of a token, and the version with which to change it.</summary>
-    public async Task<(DelegationToken? Token, int Version)> ReadAsync(string id)
+    public async Task<(DelegationToken? Token, ZNodeVersion Version)> ReadAsync(string id)
     {
         if (!DelegationToken.IsId(id))
         {
-            return (null, New);
+            return (null, ZNodeVersion.Missing);
         }
         await SyncAsync();
         await _folder.RefreshAsync(id);
-        (IReadOnlyDictionary<string, string> values, int version) = await _folder.ReadAsync(id);
+        (IReadOnlyDictionary<string, string> values, ZNodeVersion version) = await _folder.ReadAsync(id);
         return (Parse(id, values), version);
     }
 
     /// <summary>Returns false and changes nothing if the version does not match.</summary>
-    public Task<bool> TryWriteAsync(DelegationToken token, int version) =>
+    public Task<bool> TryWriteAsync(DelegationToken token, ZNodeVersion version) =>
         _folder.TryWriteAsync(token.Id, DelegationNode.Write(token), version);
 
     /// <inheritdoc cref="TryWriteAsync"/>
-    public Task<bool> TryDeleteAsync(string id, int version) => _folder.TryWriteAsync(id, new Dictionary<string, string>(), version);
+    public Task<bool> TryDeleteAsync(string id, ZNodeVersion version) =>
+        _folder.TryWriteAsync(id, new Dictionary<string, string>(), version);
 
     /// <inheritdoc/>
     public void Participate(ISiloLifecycle lifecycle) => _folder.Participate(lifecycle, nameof(DelegationStore));

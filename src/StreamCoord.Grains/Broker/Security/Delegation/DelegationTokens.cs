@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using StreamCoord.Clocks;
 using StreamCoord.Events;
+using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Security;
@@ -172,7 +173,7 @@ internal sealed class DelegationTokens(
             return reply;
         }
         await capabilities.RecordAsync(Use);
-        if (!await store.TryWriteAsync(token, DelegationStore.New))
+        if (!await store.TryWriteAsync(token, ZNodeVersion.Missing))
         {
             return Contended;
         }

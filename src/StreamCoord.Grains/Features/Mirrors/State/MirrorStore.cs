@@ -17,9 +17,9 @@ internal sealed class MirrorStore
 
     private readonly ServiceTree _tree;
     private readonly SortedDictionary<string, MirroredTopic> _topics = new(StringComparer.Ordinal);
-    private int _version;
+    private ZNodeVersion _version;
 
-    private MirrorStore(ServiceTree tree, string name, StoredMirror mirror, int version) =>
+    private MirrorStore(ServiceTree tree, string name, StoredMirror mirror, ZNodeVersion version) =>
         (_tree, Name, Mirror, _version) = (tree, name, mirror, version);
 
     public string Name { get; }
@@ -52,7 +52,7 @@ internal sealed class MirrorStore
         {
             return null;
         }
-        var store = new MirrorStore(tree, name, Decode<StoredMirror>(reply), reply.Stat!.Value.Version);
+        var store = new MirrorStore(tree, name, Decode<StoredMirror>(reply), ZNodeVersion.Of(reply.Stat));
         await store.SaveAsync(store.Mirror.StartIn(directories));
         foreach (string topic in await tree.ListAsync(store.Path))
         {
@@ -67,7 +67,7 @@ internal sealed class MirrorStore
     public async Task RequireCurrentAsync()
     {
         ZNodeReply reply = await _tree.RequestAsync(ZNodeCaller.Service, new ExistsOperation(Path));
-        if (IsStale |= reply.Stat?.Version != _version)
+        if (IsStale |= ZNodeVersion.Of(reply.Stat) != _version)
         {
             throw new TreeRefusedException($"Mirror '{Name}' is being reloaded.");
         }
@@ -76,7 +76,7 @@ internal sealed class MirrorStore
     public async Task SaveAsync(StoredMirror mirror)
     {
         await WriteAsync(new SetDataOperation(Path, Encode(mirror)));
-        (Mirror, _version) = (mirror, _version + 1);
+        (Mirror, _version) = (mirror, _version with { Number = _version.Number + 1 });
     }
 
     public async Task SaveAsync(MirroredTopic topic)
@@ -99,7 +99,7 @@ internal sealed class MirrorStore
     public async Task DeleteAsync()
     {
         IsStale = true;
-        Require(await _tree.RequestAsync(ZNodeCaller.Service, new DeleteTreeOperation(Path, _topics.Count + 1)));
+        await WriteAsync(new DeleteTreeOperation(Path, _topics.Count + 1));
     }
 
     private static byte[] Encode<T>(T value) => JsonSerializer.SerializeToUtf8Bytes(value, Json);
@@ -113,7 +113,7 @@ internal sealed class MirrorStore
     {
         try
         {
-            Require(await _tree.RequestAsync(ZNodeCaller.Service, new MultiOperation([new CheckOperation(Path, _version), write])));
+            Require(await _tree.RequestAsync(ZNodeCaller.Service, _version.Guard(Path, write)));
         }
         catch
         {
