@@ -108,6 +108,24 @@ public sealed class BackupTests : IDisposable
         }
     }
 
+    [Fact, RunsIn(TestTier.Soak)]
+    public async Task ADamagedManifestOfAFinishedRestore_StopsOnlyASiloWithScheduledBackups()
+    {
+        await (await StartAsync("data")).DisposeAsync();
+        await File.WriteAllTextAsync(_directory.Combine(Path.Combine("data", "restored.json")), "", Cancelled);
+
+        (int exitCode, string output) = await SiloProcess.RunToExitAsync(
+            _directory.Combine("data"),
+            $"--StreamCoord:Backup:Target={_directory.Combine("target")}",
+            "--StreamCoord:Backup:Schedule=0 3 * * *"
+        );
+        await using SiloProcess silo = await StartAsync("data");
+
+        Assert.Equal(1, exitCode);
+        Assert.Contains("Replace it with restore.json", output, StringComparison.Ordinal);
+        await ImportAsync(silo, "lines", "one");
+    }
+
     private Task<SiloProcess> StartAsync(string directory, params string[] options) =>
         SiloProcess.StartAsync(_directory.Combine(directory), options);
 

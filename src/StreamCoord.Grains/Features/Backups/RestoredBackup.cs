@@ -36,33 +36,17 @@ public sealed class RestoredBackup
     public static RestoredBackup? Find(string dataDirectory)
     {
         string path = Path.Combine(dataDirectory, FileName);
-        if (!File.Exists(path))
-        {
-            return null;
-        }
-        try
-        {
-            BackupManifest manifest = BackupManifest.Read(File.ReadAllBytes(path));
-            return manifest.Version <= BackupManifest.NewestVersion
-                ? new RestoredBackup(path, manifest)
-                : throw new DatabaseException(
-                    $"'{path}' has version {manifest.Version}, but this build supports versions up to {BackupManifest.NewestVersion}. "
-                        + $"Restore the backup with the newer build that took it."
-                );
-        }
-        catch (JsonException failure)
-        {
-            throw new DatabaseException(
-                $"'{path}' is damaged: {failure.Message} Unpack the backup again, into an empty directory.",
-                failure
-            );
-        }
+        return File.Exists(path) ? new RestoredBackup(path, Read(path, "Unpack the backup again, into an empty directory.")) : null;
     }
 
     /// <summary>Returns the manifest of the backup that a data directory was or is being restored from, or null.</summary>
-    internal static BackupManifest? FindManifest(string dataDirectory) =>
-        Find(dataDirectory)?.Manifest
-        ?? (Path.Combine(dataDirectory, DoneName) is var done && File.Exists(done) ? BackupManifest.Read(File.ReadAllBytes(done)) : null);
+    /// <exception cref="DatabaseException">The manifest cannot be read.</exception>
+    internal static BackupManifest? FindManifest(string dataDirectory)
+    {
+        string done = Path.Combine(dataDirectory, DoneName);
+        return Find(dataDirectory)?.Manifest
+            ?? (File.Exists(done) ? Read(done, $"Replace it with {FileName} from the restored archive.") : null);
+    }
 
     /// <summary>
     /// Adds every partition to the leadership table, with this silo as its only replica and last leader. Durable on completion.
@@ -91,6 +75,24 @@ public sealed class RestoredBackup
                 ],
                 self
             );
+        }
+    }
+
+    private static BackupManifest Read(string path, string remedy)
+    {
+        try
+        {
+            BackupManifest manifest = BackupManifest.Read(File.ReadAllBytes(path));
+            return manifest.Version <= BackupManifest.NewestVersion
+                ? manifest
+                : throw new DatabaseException(
+                    $"'{path}' has version {manifest.Version}, but this build supports versions up to {BackupManifest.NewestVersion}. "
+                        + $"Restore the backup with the newer build that took it."
+                );
+        }
+        catch (JsonException failure)
+        {
+            throw new DatabaseException($"'{path}' is damaged: {failure.Message} {remedy}", failure);
         }
     }
 }

@@ -8,7 +8,6 @@ using StreamCoord.Gateway.Http.Schemas;
 using StreamCoord.Gateway.Kafka;
 using StreamCoord.Gateway.Kafka.Clients;
 using StreamCoord.Gateway.ZooKeeper;
-using StreamCoord.Grains.Backups;
 using StreamCoord.Grains.Clocks;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Embedding;
@@ -163,7 +162,7 @@ internal static class SiloApplication
             new KerberosInitiatorFactory((keys, principal) => new GssInitiator(keys, principal)),
             resources.Tier,
             options.Backup,
-            RestoredBackup.FindManifest(directory),
+            resources.Restored,
             options.Topics,
             .. options.Features,
         ]);

@@ -28,6 +28,9 @@ internal static partial class SiloLog
     [LoggerMessage(1002, LogLevel.Information, "Stopping: requests in flight will complete first.")]
     public static partial void Stops(this ILogger logger);
 
+    [LoggerMessage(1021, LogLevel.Warning, "Restored topics that still lack replicas will not get them: {Reason}")]
+    public static partial void IgnoresManifest(this ILogger logger, string reason);
+
     [LoggerMessage(1003, LogLevel.Information, "Stopped.")]
     public static partial void Stopped(this ILogger logger);
 

@@ -43,6 +43,9 @@ internal sealed class SiloResources : IAsyncDisposable
     /// <summary>Null without a tier.</summary>
     public TierSetup? Tier { get; private set; }
 
+    /// <summary>Null unless the data directory was restored from a backup.</summary>
+    public BackupManifest? Restored { get; private set; }
+
     /// <summary>Null without TLS.</summary>
     public TlsCertificates? Certificates { get; private set; }
 
@@ -71,6 +74,7 @@ internal sealed class SiloResources : IAsyncDisposable
             // The checks before the lock is taken give advice that would harm a running silo.
             DirectoryLock.RequireFree(options.Node.DataDirectory);
             resources.Tier = await TierEntry.EnterAsync(options.Tier, options.Node.DataDirectory, cancellationToken);
+            resources.Restored = FindRestored(options, starting);
             var wait = new StartupWait(starting, cancellationToken);
             await (options.Cluster.UsesQuorum ? resources.EnterQuorumAsync(wait) : resources.EnterDatabaseAsync(wait));
             resources.SigningSecret = options.Authorization.Enabled ? await resources.Store.AgreeOnLoginSecretAsync() : null;
@@ -102,6 +106,20 @@ internal sealed class SiloResources : IAsyncDisposable
             // After a refused start, the read may still be using the directory, which the caller may delete next.
             await (Tree?.TakeAsync() ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await (Known?.DisposeAsync() ?? default);
+        }
+    }
+
+    // Scheduled backups need the manifest to tell this cluster from the original. Without them, a damaged one is no reason to stay down.
+    private static BackupManifest? FindRestored(SiloOptionsSet options, ILogger logger)
+    {
+        try
+        {
+            return RestoredBackup.FindManifest(options.Node.DataDirectory);
+        }
+        catch (DatabaseException failure) when (options.Backup is null)
+        {
+            logger.IgnoresManifest(failure.Message);
+            return null;
         }
     }
 
