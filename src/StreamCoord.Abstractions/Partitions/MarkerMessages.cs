@@ -17,4 +17,9 @@ public readonly record struct ProducerMarker(
 /// <param name="Error"><see cref="ErrorCode.None"/> on success.</param>
 /// <param name="Message">The error message; null on success.</param>
 [GenerateSerializer, Immutable, Alias("StreamCoord.MarkerReply")]
-public sealed record MarkerReply([property: Id(0)] ErrorCode Error, [property: Id(1)] string? Message);
+public sealed record MarkerReply([property: Id(0)] ErrorCode Error, [property: Id(1)] string? Message)
+{
+    /// <summary>True if the marker was sent to the partition's leader without a response, so that it can arrive after a retry.</summary>
+    [Id(2)]
+    public bool MayArriveLate { get; init; }
+}

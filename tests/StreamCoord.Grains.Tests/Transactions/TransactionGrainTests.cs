@@ -97,6 +97,19 @@ public sealed class TransactionGrainTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task TheEpochThatFencesAMarker_CompletesTransactionsWithoutWaitingForMaintenance()
+    {
+        await StartAsync(options: new() { CheckIntervalMs = int.MaxValue }, filter: new LateMarker());
+        TransactionClient client = Client("x", raisesEpoch: false);
+        await client.InitAsync();
+        await client.AppendAsync(Partitions[0], "committed");
+
+        Assert.Equal(ErrorCode.None, await client.EndAsync(isCommit: true));
+
+        await UntilSettledAsync("x");
+    }
+
+    [Fact]
     public async Task Append_ToAPartitionThatIsNotInTheTransaction_IsRefused()
     {
         await StartAsync();

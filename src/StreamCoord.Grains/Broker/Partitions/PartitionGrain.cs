@@ -125,8 +125,7 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain,
             replica => parts.Appends.WriteMarkerAsync(_partition, replica, marker),
             leader => leader.WriteMarker(marker),
             (error, message) => new MarkerReply(error, message),
-            // The coordinator must know that this marker may still arrive.
-            ifUnanswered: ErrorCode.RequestTimedOut
+            ifUnanswered: (error, message) => new MarkerReply(error, message) { MayArriveLate = true }
         );
 
     /// <inheritdoc/>
@@ -304,7 +303,7 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain,
         Func<PartitionReplica, Task<T>> action,
         Func<ILedPartitionGrain, Task<T>> passOn,
         Func<ErrorCode, string, T> refuse,
-        ErrorCode ifUnanswered = ErrorCode.NotLeaderOrFollower
+        Func<ErrorCode, string, T>? ifUnanswered = null
     )
     {
         Access access = await enter();
@@ -322,7 +321,10 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain,
         }
         catch (Exception failure) when (failure is OrleansException or TimeoutException)
         {
-            return refuse(ifUnanswered, $"Node {leader}, which leads {_partition}, could not be reached: {failure.Message}");
+            return (ifUnanswered ?? refuse)(
+                ErrorCode.NotLeaderOrFollower,
+                $"Node {leader}, which leads {_partition}, could not be reached: {failure.Message}"
+            );
         }
     }
 

@@ -1,4 +1,7 @@
 using Microsoft.Extensions.Logging;
+using StreamCoord.Grains.Coordinators;
+using StreamCoord.Grains.Jobs;
+using StreamCoord.Grains.Replicas;
 using StreamCoord.Groups.Transactions;
 using StreamCoord.Partitions;
 using StreamCoord.Transactions;
@@ -6,7 +9,13 @@ using StreamCoord.Transactions;
 namespace StreamCoord.Grains.Transactions;
 
 /// <summary>Writes commit and abort markers to a transaction's partitions, retrying until all succeed. Thread-safe.</summary>
-internal sealed partial class TransactionMarkers(IGrainFactory grains, TimeProvider time, ILogger<TransactionMarkers> logger)
+internal sealed partial class TransactionMarkers(
+    IGrainFactory grains,
+    TransactionPartitions partitions,
+    DatabaseOutage outage,
+    TimeProvider time,
+    ILogger<TransactionMarkers> logger
+)
 {
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(2);
@@ -38,11 +47,33 @@ internal sealed partial class TransactionMarkers(IGrainFactory grains, TimeProvi
         );
         if (outcomes.Contains(Outcome.MayArriveAgain))
         {
-            // A marker names no transaction, so a late one would end the producer's next. The next term's markers fence it by their epoch.
-            LogFencing(logger, transactionalId);
-            term.Dispose();
+            await FenceAsync(transactionalId, term);
         }
         return Array.TrueForAll(outcomes, outcome => outcome == Outcome.Written);
+    }
+
+    // A marker names no transaction, so a late one would end the producer's next. The next term's markers fence it by their epoch.
+    private async Task FenceAsync(string transactionalId, TransactionsTerm term)
+    {
+        // No term can begin without the cluster's store. Until that is back, only this producer waits, and this term serves the others.
+        while (!term.HasEnded && outage.Describe() is not null)
+        {
+            await Task.WhenAny(term.Ended, Task.Delay(LongestPause, time));
+        }
+        if (term.HasEnded)
+        {
+            return;
+        }
+        LogFencing(logger, transactionalId);
+        term.Dispose();
+        // That has interrupted the other producers' markers, for which consumers wait. After a failure, the maintenance resumes them.
+        Attempts.TryAsync(() => ResumeAsync(partitions.Of(transactionalId))).Ignore();
+    }
+
+    private async Task ResumeAsync(CoordinatorPartition<TransactionsTerm> partition)
+    {
+        IEnumerable<string> decided = (await partition.GetTermAsync()).All.Where(each => each.Value.IsDecided).Select(each => each.Key);
+        await Task.WhenAll(decided.Select(id => grains.GetGrain<ITransactionGrain>(id).Maintain()));
     }
 
     private async Task<Outcome> WriteAsync(string transactionalId, TopicPartition partition, ProducerMarker marker, TransactionsTerm term)
@@ -50,19 +81,17 @@ internal sealed partial class TransactionMarkers(IGrainFactory grains, TimeProvi
         (TimeSpan pause, Outcome success) = (FirstPause, Outcome.Written);
         while (!term.HasEnded)
         {
-            (ErrorCode error, string? message) = await TryWriteAsync(partition, marker);
-            switch (error)
+            MarkerReply reply = await TryWriteAsync(partition, marker);
+            switch (reply.Error)
             {
                 // No marker is needed if the topic was deleted or a newer epoch has fenced the producer.
                 case ErrorCode.None or ErrorCode.UnknownTopicOrPartition or ErrorCode.InvalidProducerEpoch:
                     return success;
                 case ErrorCode.TransactionCoordinatorFenced:
                     return Outcome.Interrupted;
-                case ErrorCode.RequestTimedOut:
-                    success = Outcome.MayArriveAgain;
-                    break;
             }
-            LogPending(logger, transactionalId, partition, error.WireName(), message);
+            success = reply.MayArriveLate ? Outcome.MayArriveAgain : success;
+            LogPending(logger, transactionalId, partition, reply.Error.WireName(), reply.Message);
             // Stop waiting early if the term ends.
             await Task.WhenAny(term.Ended, Task.Delay(pause, time));
             pause = TimeSpan.FromTicks(Math.Min(2 * pause.Ticks, LongestPause.Ticks));
@@ -70,18 +99,17 @@ internal sealed partial class TransactionMarkers(IGrainFactory grains, TimeProvi
         return Outcome.Interrupted;
     }
 
-    private async Task<(ErrorCode Error, string? Message)> TryWriteAsync(TopicPartition partition, ProducerMarker marker)
+    private async Task<MarkerReply> TryWriteAsync(TopicPartition partition, ProducerMarker marker)
     {
         try
         {
-            MarkerReply reply = await grains.GetGrain<IPartitionGrain>(partition.ToString()).WriteMarker(marker);
-            return (reply.Error, reply.Message);
+            return await grains.GetGrain<IPartitionGrain>(partition.ToString()).WriteMarker(marker);
         }
 #pragma warning disable CA1031 // The marker must be retried after any failure.
         catch (Exception exception)
 #pragma warning restore CA1031
         {
-            return (ErrorCode.RequestTimedOut, exception.Message);
+            return new MarkerReply(ErrorCode.RequestTimedOut, exception.Message) { MayArriveLate = true };
         }
     }
 
