@@ -30,6 +30,14 @@ public sealed partial class ConventionTests
         }
     }
 
+    [Theory]
+    [InlineData("acls remove --principal bob --operation read --topic", "", "--topic is empty.")]
+    [InlineData("acls remove --principal bob --operation read --cluster --host", "", "--host is empty.")]
+    [InlineData("schemas config --compatibility none", "", "The subject is empty.")]
+    [InlineData("znodes deleteall", "/app/tmp/..", "'/app/tmp/..' is not a znode's path")]
+    public async Task ANameThatWouldSelectOtherThings_IsRefused(string command, string name, string expected) =>
+        Assert.StartsWith(expected, await RefuseAsync([.. command.Split(' '), name]));
+
     [Fact]
     public async Task AWrongNumber_IsExplainedWithoutATypeName()
     {

@@ -23,7 +23,7 @@ internal static partial class UsageErrors
         string? problem =
             FindUnknownOption(parsed) is { } unknown ? $"There is no option {unknown} here."
             : parsed.Errors is [var first, ..] ? first.Message.ReplaceLineEndings(" ").Replace("\t", "", StringComparison.Ordinal)
-            : null;
+            : FindWiderName(parsed.CommandResult);
         return problem is null ? null : $"{problem.TrimEnd('.')}. See 'streamcoord {PathOf(parsed.CommandResult)} --help'.";
     }
 
@@ -41,6 +41,22 @@ internal static partial class UsageErrors
             .FirstOrDefault(match => match.Success)
             ?.Value;
     }
+
+    // The gateway takes an empty name for all, and a URL resolves dots. A script's unset variable would then change more than it names.
+    private static string? FindWiderName(CommandResult command) =>
+        command
+            .Children.Select(result =>
+                result switch
+                {
+                    OptionResult { Tokens: [{ Value: "" }] } empty when PathOf(command) == "acls remove" => $"{empty.Option.Name} is empty",
+                    ArgumentResult { Argument.Name: "subject", Tokens: [{ Value: "" }] } => "The subject is empty",
+                    ArgumentResult { Argument.Name: "path", Tokens: [var path] }
+                        when path.Value.Split('/').Any(name => name is "." or "..") =>
+                        $"'{path.Value}' is not a znode's path, because it has '.' or '..' as a name",
+                    _ => null,
+                }
+            )
+            .FirstOrDefault(problem => problem is not null);
 
     private static string PathOf(CommandResult result) =>
         result.Parent is CommandResult { Parent: not null } parent ? $"{PathOf(parent)} {result.Command.Name}" : result.Command.Name;
