@@ -27,7 +27,11 @@ public static class DiskErrors
             _ => $"The disk failed: {exception.Message} None of these records was written. The next request retries the disk.",
         };
 
-    internal static bool IsReadOnly(IOException exception) => exception.HResult == ReadOnly;
+    internal static bool IsReadOnly(IOException exception) =>
+        exception is { HResult: ReadOnly } or { InnerException: UnauthorizedAccessException };
+
+    /// <summary>Converts what .NET throws for a missing permission, so that the disk counts as failed, as a read-only one does.</summary>
+    internal static IOException Denied(UnauthorizedAccessException exception) => new(exception.Message, exception);
 
     /// <summary>Converts the argument exception that .NET throws when a write exceeds the file size limit (EFBIG).</summary>
     internal static IOException BeyondFileSizeLimit(ArgumentOutOfRangeException exception) =>

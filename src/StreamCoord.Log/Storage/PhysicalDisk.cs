@@ -30,7 +30,7 @@ public sealed class PhysicalDisk : ILogDisk
 
     /// <inheritdoc/>
     public ILogFile Open(string path) =>
-        Track(File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete));
+        Track(Change(() => File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete)));
 
     /// <inheritdoc/>
     public ILogFile OpenRead(string path) =>
@@ -39,7 +39,7 @@ public sealed class PhysicalDisk : ILogDisk
     /// <inheritdoc/>
     public void Allocate(string path, long sizeBytes)
     {
-        using SafeFileHandle file = File.OpenHandle(path, FileMode.Create, FileAccess.Write, preallocationSize: sizeBytes);
+        using SafeFileHandle file = Change(() => File.OpenHandle(path, FileMode.Create, FileAccess.Write, preallocationSize: sizeBytes));
         try
         {
             // Windows frees the space beyond the length when the file is closed.
@@ -66,6 +66,10 @@ public sealed class PhysicalDisk : ILogDisk
             // Compaction replaces segments that readers still have open.
             Win32.ReplaceOpenFile(path, newPath);
         }
+        catch (UnauthorizedAccessException exception)
+        {
+            throw DiskErrors.Denied(exception);
+        }
     }
 
     /// <inheritdoc/>
@@ -73,7 +77,7 @@ public sealed class PhysicalDisk : ILogDisk
     {
         try
         {
-            File.Delete(path);
+            Change(() => File.Delete(path));
         }
         catch (DirectoryNotFoundException)
         {
@@ -92,7 +96,7 @@ public sealed class PhysicalDisk : ILogDisk
             {
                 CreateDirectory(parent);
             }
-            Directory.CreateDirectory(path);
+            Change(() => Directory.CreateDirectory(path));
             FlushDirectory(parent);
             _lastParent = parent;
         }
@@ -122,7 +126,7 @@ public sealed class PhysicalDisk : ILogDisk
         _lastParent = null;
         if (Directory.Exists(path))
         {
-            Directory.Delete(path, recursive: true);
+            Change(() => Directory.Delete(path, recursive: true));
         }
     }
 
@@ -185,6 +189,30 @@ public sealed class PhysicalDisk : ILogDisk
         catch (DirectoryNotFoundException)
         {
             return [];
+        }
+    }
+
+    private static T Change<T>(Func<T> change)
+    {
+        try
+        {
+            return change();
+        }
+        catch (UnauthorizedAccessException exception)
+        {
+            throw DiskErrors.Denied(exception);
+        }
+    }
+
+    private static void Change(Action change)
+    {
+        try
+        {
+            change();
+        }
+        catch (UnauthorizedAccessException exception)
+        {
+            throw DiskErrors.Denied(exception);
         }
     }
 
@@ -259,6 +287,10 @@ public sealed class PhysicalDisk : ILogDisk
             {
                 RandomAccess.Write(handle, bytes, position);
             }
+            catch (UnauthorizedAccessException exception)
+            {
+                throw DiskErrors.Denied(exception);
+            }
             catch (ArgumentOutOfRangeException exception)
             {
                 throw DiskErrors.BeyondFileSizeLimit(exception);
@@ -271,13 +303,17 @@ public sealed class PhysicalDisk : ILogDisk
             {
                 RandomAccess.Write(handle, buffers, position);
             }
+            catch (UnauthorizedAccessException exception)
+            {
+                throw DiskErrors.Denied(exception);
+            }
             catch (ArgumentOutOfRangeException exception)
             {
                 throw DiskErrors.BeyondFileSizeLimit(exception);
             }
         }
 
-        public void SetLength(long lengthBytes) => RandomAccess.SetLength(handle, lengthBytes);
+        public void SetLength(long lengthBytes) => Change(() => RandomAccess.SetLength(handle, lengthBytes));
 
         public void Flush() => disk.Flush(handle);
 
