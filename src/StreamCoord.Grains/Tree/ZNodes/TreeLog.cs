@@ -19,14 +19,18 @@ internal sealed class TreeLog
     /// <summary>The maximum wait of a fetch from the leader.</summary>
     private const int LeaderWaitMs = 500;
 
+    // The tree is stale while it waits for a response that was lost, even if the local replica has caught up.
+    private static readonly TimeSpan LeaderTimeout = TimeSpan.FromSeconds(3);
+
     private readonly PartitionLog _log;
     private readonly ReplicaRegistry _replicas;
     private readonly IGrainFactory _grains;
+    private readonly TimeProvider _time;
     private PartitionReplica? _replica;
 
-    public TreeLog(LogManager logs, InternalTopics topics, ReplicaRegistry replicas, IGrainFactory grains)
+    public TreeLog(LogManager logs, InternalTopics topics, ReplicaRegistry replicas, IGrainFactory grains, TimeProvider time)
     {
-        (_replicas, _grains) = (replicas, grains);
+        (_replicas, _grains, _time) = (replicas, grains, time);
         TopicDescription topic = topics.Describe(IZNodeTreeGrain.TreeName)!;
         _log = logs.Get(topic.TopicId, 0, LogConfig.From(topic.Configs));
         // The whole log is needed until there is a checkpoint.
@@ -120,7 +124,8 @@ internal sealed class TreeLog
         {
             reply = await _grains
                 .GetGrain<IPartitionGrain>(new TopicPartition(IZNodeTreeGrain.TreeName, 0).ToString())
-                .Fetch(new FetchRequest(from, maxBytes, LeaderWaitMs));
+                .Fetch(new FetchRequest(from, maxBytes, LeaderWaitMs))
+                .WaitAsync(LeaderTimeout, _time);
         }
         catch (Exception failure) when (failure is OrleansException or TimeoutException)
         {
