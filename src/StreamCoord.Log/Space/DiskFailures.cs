@@ -26,8 +26,9 @@ public sealed class DiskFailures
     {
         if (!DiskErrors.IsFull(failure))
         {
-            // The rest of the message is the file's path.
-            _last = new Failure(failure.Message.Split(" : ")[0].TrimEnd('.'), _time.GetTimestamp());
+            // Without the file's path, so that all failures are one problem.
+            string reason = failure.InnerException is UnauthorizedAccessException ? "Permission denied" : failure.Message.Split(" : ")[0];
+            _last = new Failure(reason.TrimEnd('.'), _time.GetTimestamp());
         }
     }
 
