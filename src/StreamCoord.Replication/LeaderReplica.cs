@@ -126,6 +126,9 @@ public sealed class LeaderReplica
     /// <summary>True once a newer epoch has been seen, which ends this term.</summary>
     public bool IsDeposed { get; private set; }
 
+    /// <summary>True once this term has given up its lease for a successor.</summary>
+    public bool IsResigned => _isResigned;
+
     /// <summary>The nodes that receive pushes.</summary>
     public IReadOnlyCollection<NodeId> Peers => _peers.Keys;
 

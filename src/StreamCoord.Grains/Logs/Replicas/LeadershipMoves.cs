@@ -71,7 +71,7 @@ internal sealed partial class LeadershipMoves(ReplicaContext context, ILogger<Le
         {
             return replica.Row.LeaderNode != context.Self.Node;
         }
-#pragma warning disable CA1031 // The replica remains the leader, and the next append starts a new epoch if needed.
+#pragma warning disable CA1031 // The replica remains the leader, and the next tick or append starts a new epoch if needed.
         catch (Exception failure)
 #pragma warning restore CA1031
         {

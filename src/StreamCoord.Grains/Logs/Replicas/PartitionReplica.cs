@@ -200,6 +200,9 @@ internal sealed partial class PartitionReplica : IDisposable
     /// <inheritdoc cref="FollowerReplica.IsContesting"/>
     public bool IsContesting => Decide(static (_, follower) => follower?.IsContesting == true);
 
+    /// <summary>True if a handover has ended, but no replica could claim the next epoch. Until one does, nothing can be read.</summary>
+    public bool HasFailedHandOver => !_isHandedOver && Volatile.Read(ref _leader) is { IsResigned: true };
+
     private ReplicaId Self => _context.Self;
 
     /// <summary>Applies the topic's configuration. Only the silo's owner of configurations calls this.</summary>
@@ -683,6 +686,7 @@ internal sealed partial class PartitionReplica : IDisposable
             }
             bool isIdle = _leader is { } leader
                 ? !_isChanging
+                    && !leader.IsResigned
                     && !_row.Assignment.IsMoving
                     && !IsFull
                     && _context.Rows.Roles.IsToLead(_row, Self.Node)

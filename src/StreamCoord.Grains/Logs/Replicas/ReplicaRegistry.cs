@@ -392,6 +392,10 @@ internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifec
         else if (!_handingOver.IsCancellationRequested && replica.IsLeading && !replica.Log.IsDiskStalled)
         {
             _moves.MoveIfDue(replica);
+            if (replica.HasFailedHandOver)
+            {
+                BeginTakeOver(replica);
+            }
         }
     }
 
