@@ -325,6 +325,11 @@ internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifec
                 return null;
             }
             bool isNew = !_replicas.ContainsKey((row.TopicId, row.Partition));
+            if (isNew && _dropping.ContainsKey((row.TopicId, row.Partition)))
+            {
+                // It would get the log that is being deleted. The deletion adopts the row when it ends.
+                return null;
+            }
             PartitionReplica replica = _replicas.GetOrAdd((row.TopicId, row.Partition), _ => Create(row));
             if (!row.HasOneCopy)
             {
@@ -494,8 +499,11 @@ internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifec
         {
             await replica.RemoveAsync();
         }
-        while (!_stopping.IsCancellationRequested && !await TryDropAsync(topicId, partition))
+        // A deletion that has begun must finish, also if the replica is assigned back, because some of its files may be gone.
+        LeadershipRow? moved = null;
+        while (!_stopping.IsCancellationRequested && await Attempts.TryAsync(DeleteIfMovedAsync) is { } failure)
         {
+            LogNotDropped(_logger, partition, _context.Topics.Of(topicId), failure);
             await Task.Delay(RetryDelay, _context.Clock.Time);
         }
         _unused.Take(topicId, partition);
@@ -505,29 +513,19 @@ internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifec
         {
             Adopt(row);
         }
-    }
 
-    private async Task<bool> TryDropAsync(TopicId topicId, int partition)
-    {
-        try
+        async Task DeleteIfMovedAsync()
         {
-            if (await _context.Table.FindAsync(topicId, partition) is { } row)
+            if (moved is null && await _context.Table.FindAsync(topicId, partition) is { } stored)
             {
-                _context.Rows.See(row);
-                if (!row.Keeps(_context.Self))
-                {
-                    await _logs.RemoveAsync(topicId, partition);
-                    LogDropped(_logger, partition, _context.Topics.Of(topicId), string.Join(", ", row.Replicas));
-                }
+                _context.Rows.See(stored);
+                moved = stored.Keeps(_context.Self) ? null : stored;
             }
-            return true;
-        }
-#pragma warning disable CA1031 // Every failure is retried.
-        catch (Exception failure)
-#pragma warning restore CA1031
-        {
-            LogNotDropped(_logger, partition, _context.Topics.Of(topicId), failure.Message);
-            return false;
+            if (moved is not null)
+            {
+                await _logs.RemoveAsync(topicId, partition);
+                LogDropped(_logger, partition, _context.Topics.Of(topicId), string.Join(", ", moved.Replicas));
+            }
         }
     }
 
