@@ -55,6 +55,9 @@ internal sealed class Cluster
 
     public World World { get; }
 
+    /// <summary>While this is true, the leadership table grants no epoch, but can be read.</summary>
+    public bool RefusesClaims { get; set; }
+
     /// <summary>Runs what features call outside the cluster. It never ends, and no cut affects it.</summary>
     public SimulatedProcess Outside => field ??= new SimulatedProcess(World, machine: -1);
 

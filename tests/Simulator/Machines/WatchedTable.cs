@@ -1,3 +1,5 @@
+using System.Data.Common;
+
 namespace StreamCoord.Simulator.Machines;
 
 /// <summary>Tells the checks which changes of the leadership table are in flight.</summary>
@@ -14,7 +16,8 @@ internal sealed class WatchedTable(ILeadershipTable table, Cluster cluster) : IL
 
     public Task<LeadershipRow?> FindAsync(TopicId topicId, int partition) => table.FindAsync(topicId, partition);
 
-    public Task<IReadOnlyList<LeadershipRow>> ClaimAsync(IReadOnlyList<Claim> claims, ReplicaId self) => table.ClaimAsync(claims, self);
+    public Task<IReadOnlyList<LeadershipRow>> ClaimAsync(IReadOnlyList<Claim> claims, ReplicaId self) =>
+        cluster.RefusesClaims ? Task.FromException<IReadOnlyList<LeadershipRow>>(new RefusedException()) : table.ClaimAsync(claims, self);
 
     public Task<IReadOnlyList<LeadershipRow>> ElectEligibleAsync(IReadOnlyList<Claim> claims, ReplicaId self) =>
         table.ElectEligibleAsync(claims, self);
@@ -32,4 +35,6 @@ internal sealed class WatchedTable(ILeadershipTable table, Cluster cluster) : IL
         table.AssignAsync(topicId, partition, expectedVersion, assignment);
 
     public Task DeleteAsync(TopicId topicId) => table.DeleteAsync(topicId);
+
+    private sealed class RefusedException() : DbException("The table is read-only.");
 }

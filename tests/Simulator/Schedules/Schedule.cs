@@ -73,6 +73,7 @@ internal sealed class Schedule : ISchedule
         _world.Note("all faults end");
         _faults.End();
         await RecoverAsync();
+        await (Interruptions.Suit(Cluster.Setup) && _world.Chance(40) ? new Interruptions(this).RunAnyAsync() : Task.CompletedTask);
         await new Endings(this).RunAnyAsync();
         IsOver = true;
     }
