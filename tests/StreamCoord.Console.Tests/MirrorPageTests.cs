@@ -1,6 +1,7 @@
 using Microsoft.Playwright;
 using StreamCoord.Server;
 using StreamCoord.Testing;
+using StreamCoord.TestSupport;
 using StreamCoord.WebConsole.Tests.Browsing;
 
 namespace StreamCoord.WebConsole.Tests;
@@ -83,6 +84,14 @@ public sealed class MirrorPageTests(SampleCluster sample)
         await tab.RunAsync("Change limit", "Limit: 1 MB/s", ("Bytes per second", "1000000"));
         await tab.RunAsync("Resync", "shop: copying", ("to confirm", "shop"));
 
+        // The mirror is copying before its first fetch, and the page reads the records only once.
+        using var http = new HttpClient { BaseAddress = copy.HttpAddress };
+        await Poll.UntilAsync(async () =>
+        {
+            CancellationToken stop = TestContext.Current.CancellationToken;
+            using HttpResponseMessage records = await http.GetAsync("/v1/topics/invoices/partitions/0/records?offset=0", stop);
+            return (await records.Content.ReadAsStringAsync(stop)).Contains("12.50 EUR", StringComparison.Ordinal);
+        });
         await tab.GoAsync("topic?name=invoices");
         await tab.ShowsAsync("12.50 EUR");
         await tab.GoAsync("topic?name=invoices.unmirrored");
