@@ -128,6 +128,19 @@ public sealed class ScrubTests
         Assert.Equal(1, log.Manager.Discarded.FileCount);
     }
 
+    [Fact]
+    public async Task AGapBetweenTwoSegments_IsPassed()
+    {
+        await using LogHarness leader = await FillAsync(),
+            follower = await LogHarness.StartFollowerAsync(("cleanup.policy", "compact"), ("segment.bytes", "100"));
+        List<ReplicaBatch> batches = await leader.ReadBatchesAsync(Offset.Zero);
+        await follower.Log.FollowAsync(new FollowedChange { Batches = batches[0].Bytes.Concat(batches[2].Bytes).ToArray() });
+        var scrubber = new LogScrubber(follower.Log, [], _ => Task.CompletedTask);
+
+        Assert.Equal(new Offset(2), await scrubber.ScrubSegmentAsync(Offset.Zero));
+        Assert.Null(await scrubber.ScrubSegmentAsync(new Offset(2)));
+    }
+
     private static async Task<LogHarness> FillAsync()
     {
         LogHarness log = await LogHarness.StartAsync();

@@ -32,7 +32,8 @@ internal sealed class SegmentScan : IDisposable
     {
         (_log, _open, _segment, _end) = (log, open, segment, (segment.SizeBytes, segment.NextOffset));
         _mayHaveGaps = segment.BaseOffset < open.GapsBelow;
-        NextSegment = segment == open.Segments[^1] ? null : segment.NextOffset;
+        // Not this segment's end: a follower of a compacted log can have a gap between two segments, which belongs to the earlier one.
+        NextSegment = open.SegmentsFrom(segment.BaseOffset) is [_, Segment next, ..] ? next.BaseOffset : null;
         _evicts = NextSegment is not null || !wasOpen;
         _scanner = segment.Scan(0, segment.BaseOffset, _mayHaveGaps, open.Epochs);
     }

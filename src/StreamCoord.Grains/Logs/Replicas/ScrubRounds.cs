@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using StreamCoord.Events;
@@ -37,8 +38,8 @@ internal sealed class ScrubRounds(
     private ScrubPosition? _position;
     private long _savedMs;
 
-    // The partitions that the last pass could not read. Replaced after each pass.
-    private volatile IReadOnlyList<string> _failures = [];
+    // The partitions that could not be read. Only the rounds change it.
+    private volatile ImmutableSortedDictionary<(Guid, int), string> _failures = ImmutableSortedDictionary<(Guid, int), string>.Empty;
 
     public IEnumerable<ClusterProblem> Problems => Damage.OfEach(replicas.Self, Findings, "topics verify");
 
@@ -64,9 +65,9 @@ internal sealed class ScrubRounds(
                     + $"of topic {context.Topics.Of(stuck.TopicId)}, so the other replicas cannot catch up. "
                     + "Stop this node, run 'streamcoord cluster elect-unclean', and start it again.";
             }
-            if (_failures is [var first, ..] failures)
+            if (_failures.Values.ToArray() is [var first, ..] failures)
             {
-                yield return $"Node {replicas.Self} could not check the files of {failures.Count} partition(s). Check its disk: {first}";
+                yield return $"Node {replicas.Self} could not check the files of {failures.Length} partition(s). Check its disk: {first}";
             }
         }
     }
@@ -78,6 +79,13 @@ internal sealed class ScrubRounds(
         {
             await ScrubberOf(replica, stopping).ScrubSegmentAsync(replica.Log.DamagedFrom ?? replica.Log.EndOffset);
         }
+        // The next pass may be days away, and a repaired disk should not be listed until then.
+        LeadershipRow[] failed = _failures.IsEmpty ? [] : [.. context.Rows.All.Where(row => _failures.ContainsKey(KeyOf(row)))];
+        _failures = _failures.RemoveRange(_failures.Keys.Except(failed.Select(KeyOf)));
+        foreach (LeadershipRow row in failed.OrderBy(KeyOf))
+        {
+            await TryScrubAsync(row, Offset.Zero, startedMs: null, stopping);
+        }
         long nowMs = Time.GetUtcNow().ToUnixTimeMilliseconds();
         _position ??= await logs.ReadScrubPositionAsync();
         // A clock that was set back must not postpone the next pass.
@@ -86,24 +94,11 @@ internal sealed class ScrubRounds(
             return;
         }
         (long startedMs, var first) = _position is { Next: not null } ? _position : new ScrubPosition(nowMs, Next: null);
-        List<string> failures = [];
         foreach (LeadershipRow row in context.Rows.All.OrderBy(KeyOf).ToArray())
         {
             int order = first is var (topicId, partition, _) ? KeyOf(row).CompareTo((topicId.Value, partition)) : 1;
-            try
-            {
-                await (order < 0 ? Task.CompletedTask : ScrubAsync(row, order == 0 ? first!.Value.From : Offset.Zero, startedMs, stopping));
-            }
-            catch (IOException failure)
-            {
-                failures.Add(failure.Message);
-            }
-            catch (ObjectDisposedException)
-            {
-                // The replica was removed.
-            }
+            await (order < 0 ? Task.CompletedTask : TryScrubAsync(row, order == 0 ? first!.Value.From : Offset.Zero, startedMs, stopping));
         }
-        _failures = failures;
         await SaveAsync(new ScrubPosition(startedMs, Next: null));
     }
 
@@ -112,7 +107,26 @@ internal sealed class ScrubRounds(
 
     private static (Guid, int) KeyOf(LeadershipRow row) => (row.TopicId.Value, row.Partition);
 
-    private async Task ScrubAsync(LeadershipRow row, Offset first, long startedMs, CancellationToken stopping)
+    private async Task TryScrubAsync(LeadershipRow row, Offset first, long? startedMs, CancellationToken stopping)
+    {
+        try
+        {
+            await ScrubAsync(row, first, startedMs, stopping);
+        }
+        catch (IOException failure)
+        {
+            _failures = _failures.SetItem(KeyOf(row), failure.Message);
+            return;
+        }
+        catch (ObjectDisposedException)
+        {
+            // The replica was removed.
+        }
+        _failures = _failures.Remove(KeyOf(row));
+    }
+
+    // startedMs is null outside a pass.
+    private async Task ScrubAsync(LeadershipRow row, Offset first, long? startedMs, CancellationToken stopping)
     {
         if (await replicas.FindAsync(row.TopicId, row.Partition) is not { } replica)
         {
@@ -122,8 +136,11 @@ internal sealed class ScrubRounds(
         for (Offset? next = first; next is { } from && !replica.IsRemoved; next = await scrubber.ScrubSegmentAsync(from))
         {
             await PayAsync(SegmentBytesMin, stopping);
-            _position = new ScrubPosition(startedMs, (row.TopicId, row.Partition, from));
-            await (context.Clock.NowMs - _savedMs < SaveIntervalMs ? Task.CompletedTask : SaveAsync(_position));
+            if (startedMs is { } passMs)
+            {
+                _position = new ScrubPosition(passMs, (row.TopicId, row.Partition, from));
+                await (context.Clock.NowMs - _savedMs < SaveIntervalMs ? Task.CompletedTask : SaveAsync(_position));
+            }
         }
     }
 
