@@ -82,7 +82,7 @@ internal sealed partial class ClusterSurvey(
             time.Read().NowMs,
             topics,
             groups.ToDictionary(group => group.Listing.GroupId, group => JoinGroup(group, topics, timestampsMs)),
-            measured.Keys.ToDictionary(node => node, node => reports[node].Health)
+            reports.ToDictionary(report => report.Key, report => report.Value.Health)
         )
         {
             AreGroupsIncomplete = gap is not null,

@@ -36,6 +36,9 @@ internal sealed class NodeFiguresGrain(
 {
     public const string TypeName = "node-figures";
 
+    /// <summary>Less than the caller waits, so that a stuck coordinator or disk cannot hide the problems that explain it.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1.5);
+
     private static readonly string Version = typeof(NodeFiguresGrain)
         .Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!
         .InformationalVersion.Split('+')[0];
@@ -46,10 +49,12 @@ internal sealed class NodeFiguresGrain(
 
     public async Task<NodeReport> Describe()
     {
-        (IReadOnlyList<int> led, IReadOnlyList<CoordinatorPartition<OffsetsTerm>> used) = await offsets.FindLedAsync();
-        OffsetsTerm?[] groupTerms = await LoadAsync(used);
-        TransactionsTerm?[] transactionTerms = await LoadAsync(await transactions.FindUsedAsync());
-        VolumeSize? disk = await MeasureDiskAsync();
+        using var deadline = new CancellationTokenSource(Patience, time);
+        Task<(IReadOnlyList<int>, TransactionsTerm?[])> loading = LoadAsync(transactions, deadline.Token);
+        Task<VolumeSize?> measuring = MeasureDiskAsync(deadline.Token);
+        (IReadOnlyList<int> led, OffsetsTerm?[] groupTerms) = await LoadAsync(offsets, deadline.Token);
+        (_, TransactionsTerm?[] transactionTerms) = await loading;
+        VolumeSize? disk = await measuring;
         ClockReading now = time.Read();
         TransactionAge[] open =
         [
@@ -112,29 +117,42 @@ internal sealed class NodeFiguresGrain(
     }
 
     // Null stands for a coordinator that is unavailable.
-    private static async Task<TTerm?[]> LoadAsync<TTerm>(IEnumerable<CoordinatorPartition<TTerm>> partitions)
-        where TTerm : class, ICoordinatorTerm =>
-        await Task.WhenAll(
-            partitions.Select(async partition =>
-            {
-                try
-                {
-                    return await partition.GetTermAsync();
-                }
-                catch (CoordinatorUnavailableException)
-                {
-                    return null;
-                }
-            })
-        );
-
-    private async Task<VolumeSize?> MeasureDiskAsync()
+    private static async Task<(IReadOnlyList<int> Led, TTerm?[] Terms)> LoadAsync<TTerm>(
+        CoordinatorPartitions<TTerm> partitions,
+        CancellationToken deadline
+    )
+        where TTerm : class, ICoordinatorTerm
     {
         try
         {
-            return watch.Stall is null ? await directory.MeasureAsync() : null;
+            (IReadOnlyList<int> led, IReadOnlyList<CoordinatorPartition<TTerm>> used) = await partitions.FindLedAsync().WaitAsync(deadline);
+            return (led, await Task.WhenAll(used.Select(TryLoadAsync)));
         }
-        catch (IOException)
+        catch (Exception failure) when (failure is IOException or OperationCanceledException)
+        {
+            return ([], [null]);
+        }
+
+        async Task<TTerm?> TryLoadAsync(CoordinatorPartition<TTerm> partition)
+        {
+            try
+            {
+                return await partition.GetTermAsync().WaitAsync(deadline);
+            }
+            catch (Exception failure) when (failure is CoordinatorUnavailableException or OperationCanceledException)
+            {
+                return null;
+            }
+        }
+    }
+
+    private async Task<VolumeSize?> MeasureDiskAsync(CancellationToken deadline)
+    {
+        try
+        {
+            return watch.Stall is null ? await directory.MeasureAsync().WaitAsync(deadline) : null;
+        }
+        catch (Exception failure) when (failure is IOException or OperationCanceledException)
         {
             return null;
         }
