@@ -49,11 +49,14 @@ for folder in tests/StreamCoord.${1:-*}.Tests/PlantedBugs; do
   for patch in "$folder"/*"${2:-}"*.patch; do
     git apply "$patch"
     rebuild "$patch"
-    if simulate; then
+    status=0 && simulate || status=$?
+    if [ "$status" -eq 0 ]; then
       verdict=missed reason='' missed=$((missed + 1))
+    elif [ "$status" -eq 124 ] && ! grep -q '\[FAIL\]' test.log; then
+      verdict=missed reason='the tests did not end in time, which a busy machine can cause too' missed=$((missed + 1))
     else
       verdict=caught reason=$(grep -m1 -A1 '\[FAIL\]' test.log | tail -1 | sed -E 's/^ +//; s/[A-Za-z.]+Exception: //' | cut -c1-110) ||
-        reason='the tests crashed or did not end'
+        reason='the tests crashed'
     fi
     printf '%s  %-50s %s\n' "$verdict" "$name/$(basename "$patch" .patch)" "$reason"
     git apply --reverse "$patch"

@@ -74,7 +74,9 @@ internal sealed class BrokerSchedule : ISchedule
             _faults.Start();
         }
         Cluster.Network.LateCallPercent = _world.Pick(0, 0, 5);
+        Array.ForEach(_clients, client => client.MayMove = _operator is Operator);
         await _world.DelayAsync(FaultyMs);
+        Array.ForEach(_clients, client => client.MayMove = false);
         Cluster.Network.LateCallPercent = 0;
         _world.Note("all faults end");
         _faults.End();

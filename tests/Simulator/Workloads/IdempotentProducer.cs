@@ -39,10 +39,12 @@ internal sealed class IdempotentProducer(Cluster cluster) : Workload(cluster, "i
     {
         KafkaLink? link = await Client.TryConnectAsync(Partition);
         List<Task<ProduceResponse?>> sent = [];
+        Func<Task>? moveBack = link is { IsClosed: false } ? await MaybeMoveAwayAsync(Partition) : null;
         foreach (ProduceRequest batch in batches.TakeWhile(_ => link is { IsClosed: false }))
         {
             sent.Add(link!.AskAsync<ProduceResponse>(batch, 11));
             await World.DelayAsync(World.Between(0, World.Pick(1, 100)));
+            await (sent.Count == 1 && moveBack is not null ? moveBack() : Task.CompletedTask);
         }
         ErrorCode[] errors = [.. (await Task.WhenAll(sent)).OfType<ProduceResponse>().Select(each => (ErrorCode)Requests.ErrorOf(each))];
         Client.Note($"{batches.Count} batches: {string.Join(", ", errors)}");

@@ -46,16 +46,8 @@ internal sealed class Operator(Cluster cluster) : Workload(cluster, "operator", 
 
     private async Task MoveAsync(string topic, int partition, IReadOnlyList<int> nodes)
     {
-        Client.Note($"{topic}-{partition} is to move to {string.Join(',', nodes)}");
-        var move = new AlterPartitionReassignmentsRequest
-        {
-            Topics = [new() { Name = topic, Partitions = [new() { PartitionIndex = partition, Replicas = nodes }] }],
-        };
-        var moved = await Client.TryAskAsync<AlterPartitionReassignmentsResponse>(Route.AnyBroker, move, 0);
-        _moveCount += moved is { Responses: [{ Partitions: [{ ErrorCode: 0 }] }] } ? 1 : 0;
-        var elect = new ElectLeadersRequest { TopicPartitions = [new() { Topic = topic, Partitions = [partition] }] };
-        var elected = await Client.TryAskAsync<ElectLeadersResponse>(Route.AnyBroker, elect, 2);
-        _electionCount += elected is { ReplicaElectionResults: [{ PartitionResult: [{ ErrorCode: 0 }] }] } ? 1 : 0;
+        _moveCount += await Client.TryReassignAsync(new(topic, partition), nodes) ? 1 : 0;
+        _electionCount += await Client.TryElectAsync(new(topic, partition)) ? 1 : 0;
     }
 
     private async Task ChangeCommitRuleAsync(string topic)

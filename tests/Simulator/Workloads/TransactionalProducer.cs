@@ -1,3 +1,4 @@
+using StreamCoord.Groups;
 using StreamCoord.Protocol.Kafka;
 using StreamCoord.Protocol.Kafka.Messages;
 using StreamCoord.Simulator.Kafka;
@@ -28,6 +29,9 @@ internal sealed class TransactionalProducer(Cluster cluster, string name, bool r
 
     private Route Coordinator => Route.Transaction(Name);
 
+    private Route.Leader OffsetsPartition =>
+        new(CoordinatorTopics.ConsumerOffsets, CoordinatorTopics.PartitionOf(Name, BrokerSilo.CoordinatorPartitions));
+
     private Route.Leader[] Partitions => [new(Name, 0), new(Name, 1)];
 
     public override async Task CheckRestoredAsync(KafkaClient restored, double beganMs)
@@ -54,6 +58,10 @@ internal sealed class TransactionalProducer(Cluster cluster, string name, bool r
     protected override async Task RunRoundAsync()
     {
         (int input, int failureCount) = (World.Random.Next(_offsets.Length), Client.FailureCount);
+        if (await MaybeMoveAwayAsync(OffsetsPartition) is { } moveBack)
+        {
+            await moveBack();
+        }
         Client.Note($"transaction {++_number} begins in epoch {_session.Epoch}");
         Client.RepeatPercent = raisesEpochs ? 5 : 0;
         // Sometimes the producer crashes before the end.

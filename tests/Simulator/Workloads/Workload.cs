@@ -13,6 +13,9 @@ internal abstract class Workload(Cluster cluster, string name, int pauseMs)
     /// <summary>Set it to make the current round the last.</summary>
     public bool IsEnding { get; set; }
 
+    /// <summary>Lets the workload move its own partitions at the worst moment, which a random operator rarely hits.</summary>
+    public bool MayMove { get; set; }
+
     public bool HasEnded { get; private set; }
 
     public int RoundCount { get; private set; }
@@ -48,6 +51,10 @@ internal abstract class Workload(Cluster cluster, string name, int pauseMs)
 
     /// <summary>Runs after the last round, when the faults have ended.</summary>
     protected virtual Task CheckAsync() => Task.CompletedTask;
+
+    /// <summary>Sometimes takes a partition from its leader, and returns a function that gives it back.</summary>
+    protected async Task<Func<Task>?> MaybeMoveAwayAsync(Route.Leader partition) =>
+        MayMove && World.Chance(5) ? await new KafkaClient(cluster, $"{name} operator").MoveAwayAsync(partition) : null;
 
     protected void RequireRecords(IReadOnlyList<long> expected, IReadOnlyList<long> read) =>
         Client.Require(
