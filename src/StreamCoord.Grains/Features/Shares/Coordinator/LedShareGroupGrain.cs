@@ -305,6 +305,11 @@ internal sealed class LedShareGroupGrain(
                     );
                 }
                 group.Create();
+                if (group.Followed.Count == 0)
+                {
+                    // This silo may have learnt that the group is a queue only after it opened its topic.
+                    Follow(group);
+                }
                 T reply = action(group);
                 return (await WriteAsync(term, group)).All(error => error == ErrorCode.None)
                     ? reply

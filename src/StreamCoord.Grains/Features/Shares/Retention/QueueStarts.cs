@@ -14,6 +14,10 @@ internal sealed record QueueStarts(string GroupId, long BytesMax, StartList Star
     /// <summary>Returns null if the group does not read the topic. A partition or a topic that it has not opened yet starts at 0.</summary>
     public RecordHold? Find(TopicId topicId, string? name, int partition) =>
         Starts.Topics?.GetValueOrDefault(topicId) is { } starts ? new(new Offset(starts.GetValueOrDefault(partition)), BytesMax)
-        : Starts.Topics is null || (name is not null && (name == Letters || Starts.Followed.Contains(name))) ? new(Offset.Zero, BytesMax)
+        : Starts.Topics is null || MayFollow(name) ? new(Offset.Zero, BytesMax)
         : null;
+
+    // A silo can have a new topic's records before it knows its name.
+    private bool MayFollow(string? name) =>
+        name is null ? Letters is not null || Starts.Followed.Count > 0 : name == Letters || Starts.Followed.Contains(name);
 }
