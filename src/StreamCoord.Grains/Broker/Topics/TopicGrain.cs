@@ -193,6 +193,7 @@ internal sealed partial class TopicGrain(
     {
         return ChangeAsync(async () =>
         {
+            await DiscoverAsync();
             if (_topic is not null && written > _toldConfig && await RereadAsync())
             {
                 await NotifyPartitionsAsync();
@@ -484,6 +485,7 @@ internal sealed partial class TopicGrain(
         ZNodeReply created = await store.CreateAsync(Name, topicId, assignment, configs);
         if (created.Error == ZNodeError.NodeExists)
         {
+            await DiscoverAsync();
             return Collides(await store.FindNameAsync(Name) ?? Name);
         }
         if (!created.IsOk)
@@ -499,6 +501,15 @@ internal sealed partial class TopicGrain(
         events?.TopicChanged("Created", null, Imagine(topicId, assignment, configs));
         _topic = await SettleAsync();
         return TopicReply.Done(_topic);
+    }
+
+    // An earlier activation's creation can commit after this one has found no topic.
+    private async Task DiscoverAsync()
+    {
+        if (_stored is null && _topic is null && TopicName.Check(Name) is null && await RereadAsync())
+        {
+            await TrySettleAsync();
+        }
     }
 
     private async Task<TopicReply?> CheckRulesAsync(TopicChange change)
