@@ -16,7 +16,7 @@ internal abstract class AssignedGroup(Cluster cluster, string name) : Workload(c
 
     public override IEnumerable<(string Name, int Count)> Activity => [($"assignments of {Name}", _assignmentCount)];
 
-    protected static ErrorCode[] Expelled { get; } = [ErrorCode.UnknownMemberId, ErrorCode.FencedMemberEpoch];
+    protected static ErrorCode[] Expelled { get; } = [ErrorCode.UnknownMemberId, ErrorCode.FencedMemberEpoch, ErrorCode.GroupIdNotFound];
 
     protected Guid TopicId { get; private set; }
 
@@ -47,6 +47,9 @@ internal abstract class AssignedGroup(Cluster cluster, string name) : Workload(c
         member.Owned = leaves ? [] : member.Owned;
         int sentEpoch = leaves && !joins ? Leaving : member.Epoch;
         (ErrorCode error, int epoch, int[]? assigned) = await SendAsync(member.Id, sentEpoch, member.Owned);
+        // As in Kafka, a group without offsets is deleted when its last member has gone.
+        bool mayBeDeleted = !joins && _members.All(each => each.Epoch == 0 || each.ExpiresMs <= World.NowMs || (each == member && leaves));
+        Client.Require(error != ErrorCode.GroupIdNotFound || mayBeDeleted, "A group with a live member is not found.");
         if (error != ErrorCode.None || sentEpoch == Leaving)
         {
             (member.Epoch, member.Owned) = (0, []);
