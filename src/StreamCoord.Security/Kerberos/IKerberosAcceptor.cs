@@ -8,6 +8,9 @@ public interface IKerberosAcceptor
     /// <param name="isNegotiated">Whether it may be wrapped in SPNEGO, as it is over HTTP.</param>
     /// <exception cref="SaslException">The ticket is refused, or cannot be checked.</exception>
     Task<IKerberosContext> AcceptAsync(byte[] token, bool isNegotiated);
+
+    /// <summary>Prefers the keys of one service, for a keytab in which several names share a key.</summary>
+    Task<IKerberosContext> AcceptAsync(byte[] token, bool isNegotiated, string? service) => AcceptAsync(token, isNegotiated);
 }
 
 /// <summary>An accepted ticket and its session key. Not thread-safe.</summary>

@@ -34,7 +34,11 @@ public sealed class KerberosLogins(IKerberosAcceptor acceptor, KerberosOptions o
                 $"The client has not sent a Kerberos ticket of at most {TokenBytesMax} bytes. NTLM is not accepted. Run kinit."
             );
         }
-        IKerberosContext context = await acceptor.AcceptAsync(token.ToArray(), isNegotiated: protocol == KerberosProtocol.Http);
+        IKerberosContext context = await acceptor.AcceptAsync(
+            token.ToArray(),
+            isNegotiated: protocol == KerberosProtocol.Http,
+            ServiceOf(protocol)
+        );
         try
         {
             return (Identify(protocol, context), context);
@@ -49,14 +53,17 @@ public sealed class KerberosLogins(IKerberosAcceptor acceptor, KerberosOptions o
     /// <summary>Whether a token has the tag that begins every GSSAPI exchange (RFC 2743, 3.1).</summary>
     public static bool IsFirstToken(ReadOnlySpan<byte> token) => token is [0x60, ..];
 
-    private KerberosUser Identify(KerberosProtocol protocol, IKerberosContext context)
-    {
-        string wanted = protocol switch
+    private string ServiceOf(KerberosProtocol protocol) =>
+        protocol switch
         {
             KerberosProtocol.Kafka => options.KafkaService,
             KerberosProtocol.ZooKeeper => options.ZooKeeperService,
             _ => "HTTP",
         };
+
+    private KerberosUser Identify(KerberosProtocol protocol, IKerberosContext context)
+    {
+        string wanted = ServiceOf(protocol);
         // Otherwise a web server that shares the keytab could use the tickets that it is given to log in to Kafka.
         if (KerberosName.TryParse(context.Service) is not { } service || service.Primary != wanted)
         {

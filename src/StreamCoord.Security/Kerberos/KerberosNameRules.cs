@@ -17,7 +17,7 @@ public sealed partial class KerberosNameRules
     /// <summary>Takes the first component of a principal of the default realm.</summary>
     public static KerberosNameRules Default { get; } = new([null]);
 
-    /// <summary>Parses rules such as <c>RULE:[2:$1@$0](.*@CORP)s/@.*///L</c> and <c>DEFAULT</c>, separated by commas or spaces.</summary>
+    /// <summary>Parses rules such as <c>RULE:[2:$1@$0](.*@CORP)s/@.*///L</c> and <c>DEFAULT</c>, with or without separators.</summary>
     /// <exception cref="FormatException">A rule is invalid, or there is none.</exception>
     public static KerberosNameRules Parse(string text)
     {
@@ -49,7 +49,7 @@ public sealed partial class KerberosNameRules
 
     [GeneratedRegex(
         @"\G\s*(?:DEFAULT|RULE:\[(?<count>[12]):(?<format>[^\]]*)\](?:\((?<filter>[^)]*)\))?"
-            + @"(?:s/(?<from>[^/]*)/(?<to>[^/]*)/(?<all>g)?)?/?(?<case>[LU])?)(?:[\s,]+|\z)"
+            + @"(?:s/(?<from>[^/]*)/(?<to>[^/]*)/(?<all>g)?)?/?(?<case>[LU])?)(?:[\s,]+|\z|(?=DEFAULT|RULE:))"
     )]
     private static partial Regex NextRule();
 
@@ -69,8 +69,8 @@ public sealed partial class KerberosNameRules
             return new(
                 components,
                 format,
-                found.Groups["filter"] is { Success: true } filter ? Compile($@"\A(?:{filter.Value})\z") : null,
-                found.Groups["from"] is { Success: true } from ? Compile(from.Value) : null,
+                found.Groups["filter"] is { Success: true } filter ? Compile($@"\A(?:{JavaPatterns.Translate(filter.Value)})\z") : null,
+                found.Groups["from"] is { Success: true } from ? Compile(JavaPatterns.Translate(from.Value)) : null,
                 found.Groups["to"].Value,
                 found.Groups["all"].Success,
                 found.Groups["case"].Value

@@ -112,7 +112,7 @@ public sealed class PrincipalMapping
         try
         {
             rule = new Rule(
-                new Regex($"^(?:{pattern})$", RegexOptions.NonBacktracking | RegexOptions.CultureInvariant),
+                new Regex($"^(?:{JavaPatterns.Translate(pattern)})$", RegexOptions.NonBacktracking | RegexOptions.CultureInvariant),
                 replacement,
                 letters
             );

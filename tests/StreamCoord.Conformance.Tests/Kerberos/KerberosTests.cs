@@ -47,6 +47,18 @@ public sealed class KerberosTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task NamesThatShareAKey_AllLogIn()
+    {
+        await StartAsync();
+        File.Delete(_realm.Keytab);
+        await _realm.AddWithOneKeyAsync(_realm.Keytab, "SILO$", "HTTP/127.0.0.1", "kafka/127.0.0.1", "kafka/localhost");
+
+        Assert.Equal(["0"], await _realm.RunAsync(Alice, "/usr/bin/python3", Script, "kafka", _silo.Kafka, "orders"));
+        string[] me = await _realm.RunAsync(Alice, "curl", "-sS", "--negotiate", "-u", ":", $"{_silo.Http.BaseAddress}v1/users");
+        Assert.Contains("\"users\"", string.Concat(me), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task JavasKafkaClient_LogsIn()
     {
         KafkaDistribution kafka = KafkaDistribution.Find();

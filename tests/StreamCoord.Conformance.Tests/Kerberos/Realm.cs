@@ -82,6 +82,21 @@ internal sealed class Realm : IDisposable
         await RunAtAsync(clock, principal, "kinit", "-l", "1h", "-kt", KeytabOf(principal), principal);
     }
 
+    /// <summary>Adds principals that share one key, as the names of an Active Directory account do.</summary>
+    public Task AddWithOneKeyAsync(string keytab, params string[] principals) =>
+        ClientProgram.RunAsync(
+            principals.SelectMany(principal =>
+                new[]
+                {
+                    $"delprinc -force {principal}",
+                    $"addprinc -pw same -e aes256-cts:onlyrealm {principal}",
+                    $"ktadd -norandkey -k {keytab} {principal}",
+                }
+            ),
+            "env",
+            [.. EnvironmentOf("admin"), "kadmin.local"]
+        );
+
     public string KeytabOf(string principal) => _files.Combine($"{Uri.EscapeDataString(principal).Replace('%', '_')}.keytab");
 
     public Task<string[]> RunAsync(string principal, params string[] command) => RunAtAsync(null, principal, command);

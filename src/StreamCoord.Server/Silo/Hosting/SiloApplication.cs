@@ -194,6 +194,7 @@ internal static class SiloApplication
         kestrel.AddServerHeader = false;
         // A ticket from Active Directory lists its user's groups, and is sent in Base64.
         kestrel.Limits.MaxRequestHeadersTotalSize += options.Kerberos.KeytabPath is null ? 0 : KerberosLogins.TokenBytesMax / 3 * 4;
+        kestrel.Limits.Http2.MaxRequestHeaderFieldSize = kestrel.Limits.MaxRequestHeadersTotalSize;
         kestrel.Listen(endpoints.Http, listen => Encrypt(listen, options.Tls.HasHttps, ClientCertificates.None));
         if (endpoints.HttpSecure is { } httpSecure)
         {

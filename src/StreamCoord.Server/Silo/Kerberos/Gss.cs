@@ -21,6 +21,21 @@ internal static unsafe partial class Gss
     /// <summary>1.2.840.113554.1.2.2. Naming it keeps out NTLM, and IAKERB, which would relay a client's messages to a KDC.</summary>
     public static ReadOnlySpan<byte> KerberosOid => [0x2a, 0x86, 0x48, 0x86, 0xf7, 0x12, 0x01, 0x02, 0x02];
 
+    /// <summary>1.2.840.113554.1.2.1.4, for service@host, or for a service on any host.</summary>
+    public static ReadOnlySpan<byte> ServiceOid => [0x2a, 0x86, 0x48, 0x86, 0xf7, 0x12, 0x01, 0x02, 0x01, 0x04];
+
+    public static uint Import(string text, ReadOnlySpan<byte> kind, out uint minor, out nint name)
+    {
+        byte[] encoded = Encoding.UTF8.GetBytes(text);
+        fixed (
+            byte* bytes = encoded,
+                oid = kind
+        )
+        {
+            return ImportName(out minor, new(bytes, encoded.Length), new(oid, kind.Length), out name);
+        }
+    }
+
     /// <summary>Explains a failure. Call it on the thread that has failed, where the library keeps the details.</summary>
     public static string Explain(uint major, uint minor)
     {

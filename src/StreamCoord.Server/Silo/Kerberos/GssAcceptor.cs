@@ -49,13 +49,15 @@ internal sealed partial class GssAcceptor(GssFiles files, ClusterIdentity identi
         }
     }
 
-    public async Task<IKerberosContext> AcceptAsync(byte[] token, bool isNegotiated)
+    public Task<IKerberosContext> AcceptAsync(byte[] token, bool isNegotiated) => AcceptAsync(token, isNegotiated, service: null);
+
+    public async Task<IKerberosContext> AcceptAsync(byte[] token, bool isNegotiated, string? service)
     {
         try
         {
             return Interlocked.Increment(ref _waiting) > WaitingMax
                 ? throw new SaslException("Too many Kerberos logins are waiting. Try again.") { IsRetriable = true }
-                : await _thread.RunAsync(() => Task.FromResult(Accept(token, isNegotiated)));
+                : await _thread.RunAsync(() => Task.FromResult(Accept(token, isNegotiated, service)));
         }
         finally
         {
@@ -84,12 +86,12 @@ internal sealed partial class GssAcceptor(GssFiles files, ClusterIdentity identi
     [LoggerMessage(5114, LogLevel.Error, "{Problem}")]
     private static partial void LogUnreadable(ILogger logger, string problem);
 
-    private GssContext Accept(byte[] token, bool isNegotiated)
+    private GssContext Accept(byte[] token, bool isNegotiated, string? service)
     {
         string? problem = null;
         try
         {
-            return GssContext.Accept(files, token, isNegotiated);
+            return GssContext.Accept(files, token, isNegotiated, service);
         }
         catch (IOException failure)
         {

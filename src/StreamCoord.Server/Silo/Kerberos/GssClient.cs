@@ -6,10 +6,8 @@ namespace StreamCoord.Silo.Kerberos;
 /// <summary>Begins a login through the system's GSSAPI.</summary>
 internal static unsafe class GssClient
 {
-    // 1.2.840.113554.1.2.2.1, for name@REALM, and 1.2.840.113554.1.2.1.4, for service@host.
+    // 1.2.840.113554.1.2.2.1, for name@REALM.
     private static ReadOnlySpan<byte> PrincipalOid => [0x2a, 0x86, 0x48, 0x86, 0xf7, 0x12, 0x01, 0x02, 0x02, 0x01];
-
-    private static ReadOnlySpan<byte> ServiceOid => [0x2a, 0x86, 0x48, 0x86, 0xf7, 0x12, 0x01, 0x02, 0x01, 0x04];
 
     /// <summary>
     /// Returns the first token. Blocks while the library requests the tickets that the cache lacks, or that are due for renewal. The keytab
@@ -22,7 +20,7 @@ internal static unsafe class GssClient
         try
         {
             client = Import(principal, PrincipalOid);
-            server = Import(service, ServiceOid);
+            server = Import(service, Gss.ServiceOid);
             credential = Acquire(client, keytabPath, cacheName);
             return Initiate(credential, server);
         }
@@ -36,15 +34,8 @@ internal static unsafe class GssClient
 
     private static nint Import(string text, ReadOnlySpan<byte> kind)
     {
-        byte[] encoded = Encoding.UTF8.GetBytes(text);
-        fixed (
-            byte* bytes = encoded,
-                oid = kind
-        )
-        {
-            uint major = Gss.ImportName(out uint minor, new(bytes, encoded.Length), new(oid, kind.Length), out nint name);
-            return major == Gss.Complete ? name : throw Failed(major, minor, "Check the names, and the silo's krb5.conf.");
-        }
+        uint major = Gss.Import(text, kind, out uint minor, out nint name);
+        return major == Gss.Complete ? name : throw Failed(major, minor, "Check the names, and the silo's krb5.conf.");
     }
 
     private static nint Acquire(nint client, string keytabPath, string cacheName)

@@ -35,9 +35,30 @@ internal sealed unsafe class GssContext : GssKey, IKerberosContext
     /// <summary>Checks a client's first token with the keys that the keytab has now. Blocks.</summary>
     /// <exception cref="IOException">The keytab is missing, unreadable or empty.</exception>
     /// <exception cref="SaslException">The ticket is refused.</exception>
-    public static GssContext Accept(GssFiles files, ReadOnlySpan<byte> token, bool isNegotiated)
+    public static GssContext Accept(GssFiles files, ReadOnlySpan<byte> token, bool isNegotiated, string? service = null)
     {
-        nint credential = Acquire(files, isNegotiated);
+        // Without a name, the library reports the first entry whose key fits. Active Directory gives all names of an account one key.
+        if (service is not null && Gss.Import(service, Gss.ServiceOid, out _, out nint name) == Gss.Complete)
+        {
+            try
+            {
+                return Accept(Acquire(files, isNegotiated, name), token);
+            }
+            catch (Exception failure) when (failure is IOException or SaslException)
+            {
+                // The other keys tell which service the ticket is for, and serve a principal without a host.
+            }
+            finally
+            {
+                _ = Gss.ReleaseName(out _, ref name);
+            }
+        }
+        return Accept(Acquire(files, isNegotiated), token);
+    }
+
+    // Releases the credential.
+    private static GssContext Accept(nint credential, ReadOnlySpan<byte> token)
+    {
         (nint native, uint major, uint minor, uint flags, Gss.Buffer reply) = (0, 0, 0, 0, default);
         fixed (byte* bytes = token)
         {
@@ -80,7 +101,7 @@ internal sealed unsafe class GssContext : GssKey, IKerberosContext
     }
 
     // Without a name, the credential has every key of the keytab.
-    private static nint Acquire(GssFiles files, bool isNegotiated)
+    private static nint Acquire(GssFiles files, bool isNegotiated, nint name = 0)
     {
         fixed (
             byte* kerberos = Gss.KerberosOid,
@@ -95,7 +116,7 @@ internal sealed unsafe class GssContext : GssKey, IKerberosContext
             byte** pairs = stackalloc byte*[] { keytabKey, keytab, cacheKey, cache };
             uint major = Gss.AcquireCredential(
                 out uint minor,
-                0,
+                name,
                 uint.MaxValue,
                 new(mechanisms, isNegotiated ? 2 : 1),
                 Gss.AcceptOnly,
