@@ -25,7 +25,9 @@ internal sealed class ClientAddress
         }
         if (certificate is not null)
         {
-            identities.Add(new AuthIdentity("x509", DistinguishedNames.Write(certificate.SubjectName)));
+            // The second one is for stored ACLs.
+            string[] names = [DistinguishedNames.Write(certificate.SubjectName), DistinguishedNames.WriteFormer(certificate.SubjectName)];
+            identities.AddRange(names.Distinct().Select(name => new AuthIdentity("x509", name)));
         }
         Identities = identities;
     }

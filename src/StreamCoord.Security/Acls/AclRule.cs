@@ -14,6 +14,16 @@ public sealed record AclRule(string Principal, string Host, AclOperation Operati
 
     private readonly AddressRange? _addresses = AddressRange.TryParse(Host);
 
+    /// <summary>The user or role, as it is stored.</summary>
+    public string Principal
+    {
+        get;
+        init => (field, Respelled) = (value, DistinguishedNames.Respell(value));
+    } = Principal;
+
+    /// <summary>What <see cref="Principal"/> is called when it logs in with a certificate.</summary>
+    internal string Respelled { get; private init; } = DistinguishedNames.Respell(Principal);
+
     /// <summary>The host as it was written.</summary>
     public string Host
     {
@@ -36,6 +46,6 @@ public sealed record AclRule(string Principal, string Host, AclOperation Operati
 
     /// <summary>Whether the rule names the requester or one of its roles, and matches its host.</summary>
     public bool IsAbout(in Requester requester) =>
-        (Principal == requester.Principal || Principal == Everybody || requester.Has(Principal))
+        (Principal == requester.Principal || Respelled == requester.Principal || Principal == Everybody || requester.Has(Principal))
         && (Host == AnyHost || Host == requester.Host || _addresses?.Contains(requester.Host) == true);
 }

@@ -28,9 +28,16 @@ public sealed class AclSet
     /// <summary>The rules whose host no client can match.</summary>
     public IReadOnlyList<AclBinding> WithInvalidHost => field ??= [.. All.Where(acl => !acl.Rule.HasValidHost)];
 
+    // All roles of the users who have some under the former spelling of their certificate's subject.
+    private Dictionary<string, IReadOnlySet<string>> RespelledRoles =>
+        field ??= Roles
+            .GroupBy(user => DistinguishedNames.Respell(user.Key))
+            .Where(same => same.Any(user => user.Key != same.Key))
+            .ToDictionary(same => same.Key, IReadOnlySet<string> (same) => same.SelectMany(user => user.Value).ToHashSet());
+
     /// <summary>Adds a user's assigned roles to those of its token.</summary>
     public Requester RequesterOf(string principal, string host, IReadOnlySet<string>? claimed = null) =>
-        new(principal, host, Roles.GetValueOrDefault(principal), claimed);
+        new(principal, host, RespelledRoles.GetValueOrDefault(principal) ?? Roles.GetValueOrDefault(principal), claimed);
 
     /// <summary>The patterns of a type with their rules.</summary>
     public IEnumerable<KeyValuePair<AclPattern, IReadOnlyList<AclRule>>> OfType(AclResourceType type) =>

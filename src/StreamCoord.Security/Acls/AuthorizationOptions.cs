@@ -27,4 +27,8 @@ public sealed class AuthorizationOptions
 
     /// <summary><c>Kafka:PrincipalMappingRules</c>, for ZooKeeper clients that present a certificate.</summary>
     public PrincipalMapping PrincipalMapping { get; init; } = PrincipalMapping.Default;
+
+    private HashSet<string> RespelledSuperUsers => field ??= [.. SuperUsers.Select(DistinguishedNames.Respell).Except(SuperUsers)];
+
+    internal bool IsSuperUser(string principal) => SuperUsers.Contains(principal) || RespelledSuperUsers.Contains(principal);
 }

@@ -34,7 +34,7 @@ public static class Authorizer
         string name
     )
     {
-        if (options.SuperUsers.Contains(requester.Principal))
+        if (options.IsSuperUser(requester.Principal))
         {
             return true;
         }
@@ -84,7 +84,7 @@ public static class Authorizer
         AclResourceType type
     )
     {
-        if (options.SuperUsers.Contains(requester.Principal))
+        if (options.IsSuperUser(requester.Principal))
         {
             return true;
         }

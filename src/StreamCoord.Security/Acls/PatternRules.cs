@@ -70,6 +70,7 @@ internal sealed class PatternRules(IReadOnlyList<AclRule> rules) : ReadOnlyColle
 
     private Dictionary<string, AclRule[]> IndexOf(AclEffect effect) =>
         this.Where(rule => rule.Permission == effect)
-            .GroupBy(rule => rule.Principal)
+            .SelectMany(rule => new[] { rule.Principal, rule.Respelled }.Distinct(), (rule, name) => (Rule: rule, Name: name))
+            .GroupBy(each => each.Name, each => each.Rule)
             .ToDictionary(same => same.Key, same => same.ToArray());
 }

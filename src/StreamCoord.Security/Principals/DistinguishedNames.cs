@@ -1,10 +1,15 @@
+using System.Formats.Asn1;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using System.Text.RegularExpressions;
 
 namespace StreamCoord.Security;
 
-/// <summary>Formats a certificate subject as Kafka does: RFC 2253, most specific part first, without spaces. Pure.</summary>
-public static class DistinguishedNames
+/// <summary>Writes a certificate's subject as Java does (RFC 2253), so that ACLs from Kafka and ZooKeeper match.</summary>
+/// <remarks>
+/// Stored ACLs can have a former spelling. It does not escape <c>=</c>, and has the hex of a whole part that has no keyword or several values.
+/// </remarks>
+public static partial class DistinguishedNames
 {
     private static readonly Dictionary<string, string> Keywords = new()
     {
@@ -19,42 +24,98 @@ public static class DistinguishedNames
         ["0.9.2342.19200300.100.1.1"] = "UID",
     };
 
-    /// <summary>
-    /// Formats a name, such as <c>CN=alice,OU=Sales,O=Example</c>. An attribute without an RFC 2253 keyword is written as its OID and hex
-    /// bytes.
-    /// </summary>
-    public static string Write(X500DistinguishedName name)
+    // A whole name in the former spelling.
+    [GeneratedRegex(
+        @"\A(?:(?<part>(?:[0-9.]+=)?#31(?:[0-9a-f]{2})+|(?:CN|L|ST|O|OU|C|STREET|DC|UID)=(?!#)(?:[^,+\\]|\\[,+""\\<>;# ])*)(?:,(?!\z)|\z))+\z"
+    )]
+    private static partial Regex Former { get; }
+
+    [GeneratedRegex(@"\\(.)")]
+    private static partial Regex Escaped { get; }
+
+    /// <summary>Writes a name, such as <c>CN=alice,O=Example</c>.</summary>
+    public static string Write(X500DistinguishedName name) =>
+        string.Join(',', name.EnumerateRelativeDistinguishedNames().Select(part => WritePart(part.RawData)));
+
+    /// <summary>Writes a name in the former spelling, which is the same for most names.</summary>
+    public static string WriteFormer(X500DistinguishedName name) =>
+        string.Join(',', name.EnumerateRelativeDistinguishedNames().Select(WriteFormerPart));
+
+    /// <summary>Translates a principal from the former spelling. Returns any other principal as it is.</summary>
+    public static string Respell(string principal)
     {
-        var text = new StringBuilder();
-        foreach (X500RelativeDistinguishedName part in name.EnumerateRelativeDistinguishedNames())
+        const string Prefix = Principal.UserType + ":";
+        if (
+            !principal.AsSpan().ContainsAny('=', '#')
+            || !principal.StartsWith(Prefix, StringComparison.Ordinal)
+            || Former.Match(principal[Prefix.Length..]) is not { Success: true } name
+        )
         {
-            text.Append(text.Length == 0 ? "" : ",").Append(Write(part));
+            return principal;
         }
-        return text.ToString();
+        try
+        {
+            return Prefix + string.Join(',', name.Groups["part"].Captures.Select(part => RespellPart(part.Value)));
+        }
+        catch (AsnContentException)
+        {
+            return principal;
+        }
     }
 
-    private static string Write(X500RelativeDistinguishedName part)
+    private static string RespellPart(string part) =>
+        char.IsAsciiLetter(part[0]) && part.Split('=', 2) is [var keyword, var value]
+            ? $"{keyword}={Escape(Escaped.Replace(value, "$1"))}"
+            : WritePart(Convert.FromHexString(part.Split('#')[1]));
+
+    private static string WritePart(ReadOnlyMemory<byte> encoded)
     {
+        List<string> values = [];
+        for (AsnReader set = new AsnReader(encoded, AsnEncodingRules.BER).ReadSetOf(); set.HasData; )
+        {
+            AsnReader pair = set.ReadSequence();
+            string oid = pair.ReadObjectIdentifier();
+            values.Add(
+                Keywords.TryGetValue(oid, out string? keyword) && EncodingOf(pair.PeekTag()) is { } encoding
+                    ? $"{keyword}={Escape(encoding.GetString(pair.PeekContentBytes().Span))}"
+                    : $"{keyword ?? oid}=#{Convert.ToHexStringLower(pair.PeekEncodedValue().Span)}"
+            );
+        }
+        return string.Join('+', values);
+
+        static Encoding? EncodingOf(Asn1Tag tag) =>
+            (UniversalTagNumber)tag.TagValue switch
+            {
+                UniversalTagNumber.BMPString => Encoding.BigEndianUnicode,
+                UniversalTagNumber.UTF8String or UniversalTagNumber.PrintableString or UniversalTagNumber.IA5String => Encoding.UTF8,
+                UniversalTagNumber.T61String or UniversalTagNumber.GeneralString => Encoding.Latin1,
+                _ => null,
+            };
+    }
+
+    private static string WriteFormerPart(X500RelativeDistinguishedName part)
+    {
+        string hex = Convert.ToHexStringLower(part.RawData.Span);
         if (part.HasMultipleElements)
         {
-            return $"#{Convert.ToHexStringLower(part.RawData.Span)}";
+            return $"#{hex}";
         }
         string oid = part.GetSingleElementType().Value!;
         return Keywords.TryGetValue(oid, out string? keyword) && part.GetSingleElementValue() is { } value
-            ? $"{keyword}={Escape(value)}"
-            : $"{oid}=#{Convert.ToHexStringLower(part.RawData.Span)}";
+            ? $"{keyword}={EscapeWhere(value, (each, i) => (each == '#' && i == 0) || (each == ' ' && (i == 0 || i == value.Length - 1)))}"
+            : $"{oid}=#{hex}";
     }
 
     private static string Escape(string value)
     {
-        var text = new StringBuilder();
-        for (int i = 0; i < value.Length; i++)
-        {
-            bool isAtEnd = i == 0 || i == value.Length - 1;
-            bool isSpecial =
-                value[i] is ',' or '+' or '"' or '\\' or '<' or '>' or ';' || (value[i] == '#' && i == 0) || (value[i] == ' ' && isAtEnd);
-            text.Append(isSpecial ? "\\" : "").Append(value[i]);
-        }
-        return text.ToString();
+        (int from, int to) = (value.Length - value.TrimStart(' ', '\r').Length, value.TrimEnd(' ', '\r').Length);
+        return EscapeWhere(value, (each, i) => each is '=' or '#' || i < from || i >= to).Replace("\0", @"\00", StringComparison.Ordinal);
     }
+
+    private static string EscapeWhere(string value, Func<char, int, bool> isSpecial) =>
+        string.Concat(
+            value.Select(
+                (each, i) => each is ',' or '+' or '"' or '\\' or '<' or '>' or ';' || isSpecial(each, i) ? $"\\{each}" : $"{each}"
+            )
+        );
 }

@@ -28,7 +28,7 @@ public static class ZNodePrincipals
     /// <param name="mapping">Maps certificate subjects to user names.</param>
     public static IReadOnlyList<string> Of(ZNodeCaller caller, PrincipalMapping mapping)
     {
-        // A Kerberos client has two names. A second principal would let it pass an ACL that denies the first.
+        // A Kerberos client or a certificate can have two names. A second principal would pass an ACL that denies the first.
         bool isNamed = caller.Identities.Any(identity => identity.Scheme == Scheme);
         string[] users =
         [
@@ -38,7 +38,7 @@ public static class ZNodePrincipals
                     {
                         Scheme => identity.Id,
                         "sasl" when !isNamed => identity.Id,
-                        "x509" => mapping.Map(identity.Id),
+                        "x509" when identity == caller.Identities.First(each => each.Scheme == "x509") => mapping.Map(identity.Id),
                         _ => null,
                     }
                 )

@@ -52,6 +52,10 @@ internal sealed class OutsideCallers(
         {
             return null;
         }
+        if (!caller.HasPassword)
+        {
+            caller = caller with { Principal = Principal.TryParse(DistinguishedNames.Respell($"{caller.Principal}"))! };
+        }
         if (_known.Count >= RememberedMax)
         {
             _known.Clear();
