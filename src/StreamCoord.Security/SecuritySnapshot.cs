@@ -8,4 +8,9 @@ public sealed record SecuritySnapshot(AclSet Acls, IReadOnlyDictionary<string, U
 {
     /// <summary>The empty snapshot.</summary>
     public static SecuritySnapshot Empty { get; } = new(AclSet.Empty, new Dictionary<string, UserCredentials>(), QuotaTable.Empty);
+
+    /// <summary>
+    /// A number for each stored user, valid on this silo. It stays with a new password, and changes when the user is created again.
+    /// </summary>
+    public IReadOnlyDictionary<string, long> Incarnations { get; init; } = new Dictionary<string, long>();
 }

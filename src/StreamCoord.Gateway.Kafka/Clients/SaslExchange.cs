@@ -29,6 +29,10 @@ internal sealed class SaslExchange(
     private string? _refusal;
     private string? _user;
 
+    // Whether the user whose password was checked still exists: of the session, and of the login in progress. Null for other logins.
+    private Func<bool>? _exists;
+    private Func<bool>? _offeredExists;
+
     // The roles of the login in progress, which apply only once it has succeeded.
     private IReadOnlySet<string>? _offeredRoles;
     private long _authenticatedAt;
@@ -85,6 +89,10 @@ internal sealed class SaslExchange(
         if (_lifetimeMs > 0 && time.GetElapsedTime(_authenticatedAt).TotalMilliseconds > _lifetimeMs)
         {
             throw new KafkaFormatException($"The client's SASL session expired after {_lifetimeMs} ms without reauthentication.");
+        }
+        if (_exists?.Invoke() == false)
+        {
+            throw new KafkaFormatException($"The client's user '{_user}' was deleted.");
         }
         if (DelegationId is { } id && !users.Delegations!.IsValid(id))
         {
@@ -170,6 +178,7 @@ internal sealed class SaslExchange(
     private (byte[]? Answer, string? User, long LifetimeMs) AnswerPlain(ReadOnlySpan<byte> token)
     {
         PlainMessage message = PlainMessage.Parse(token);
+        _offeredExists = users.Follow(message.User);
         if (!users.Verify(message.User, message.Password))
         {
             throw new SaslException("The user or the password is wrong.");
@@ -194,7 +203,14 @@ internal sealed class SaslExchange(
     {
         if (tokenId is null || users.Delegations is not { } tokens)
         {
-            return new ScramServer(user => users.Find(mechanism, user), newNonce());
+            return new ScramServer(
+                user =>
+                {
+                    _offeredExists = users.Follow(user);
+                    return users.Find(mechanism, user);
+                },
+                newNonce()
+            );
         }
         try
         {
@@ -217,6 +233,7 @@ internal sealed class SaslExchange(
         IsStoredUser =
             _mechanism is not (SaslMechanism.OAuthBearer or SaslMechanism.Gssapi) && _offeredToken is null && !users.IsConfigured(user);
         (_user, _mechanism, _scram, _gssapi, ExpectsBareToken) = (user, null, null, null, false);
+        (_exists, _offeredExists) = (_offeredExists, null);
         (ClaimedRoles, DelegationId, _authenticatedAt) = (_offeredRoles, _offeredToken?.Id, time.GetTimestamp());
         _lifetimeMs =
             credentialMs == 0 || options.ReauthenticateMs == 0

@@ -61,6 +61,15 @@ public sealed class UserDirectory(IReadOnlyDictionary<string, string> configured
     /// <summary>Whether a user's password is in the silo's options, where it cannot be deleted.</summary>
     public bool IsConfigured(string user) => _configured.ContainsKey(user);
 
+    /// <summary>Returns a check of whether a user who is logging in with a password still exists, and has not been replaced.</summary>
+    public Func<bool> Follow(string user)
+    {
+        long incarnation = store.Current.Incarnations.GetValueOrDefault(user);
+        return IsConfigured(user)
+            ? () => true
+            : () => store.Current is var now && now.Users.ContainsKey(user) && now.Incarnations.GetValueOrDefault(user) == incarnation;
+    }
+
     /// <summary>Verifies a password. An unknown user takes as long to reject as a configured or stored one.</summary>
     public bool Verify(string user, string password)
     {

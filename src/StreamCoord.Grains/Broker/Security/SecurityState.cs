@@ -15,8 +15,10 @@ internal sealed class SecurityState
     private readonly Dictionary<string, UserCredentials> _users = [];
     private readonly Dictionary<string, IReadOnlySet<string>> _roles = [];
     private readonly Dictionary<QuotaEntity, IReadOnlyDictionary<QuotaKind, double>> _quotas = [];
+    private readonly Dictionary<string, long> _incarnations = [];
     private readonly HashSet<OwnedRoot> _foreignAcls = [];
     private readonly HashSet<string> _unreadable = [];
+    private long _lastIncarnation;
     private SecuritySnapshot _current = SecuritySnapshot.Empty;
 
     public SecuritySnapshot Current => Volatile.Read(ref _current);
@@ -83,6 +85,9 @@ internal sealed class SecurityState
                     new Dictionary<string, UserCredentials>(_users),
                     new QuotaTable(_quotas.ToDictionary())
                 )
+                {
+                    Incarnations = _incarnations.ToDictionary(),
+                }
             );
         }
     }
@@ -102,6 +107,7 @@ internal sealed class SecurityState
             if (entity is { User: { Length: > 0 } user, ClientId: null })
             {
                 Set(_users, user, EntityConfigs.Credentials(config));
+                _ = _users.ContainsKey(user) ? _incarnations.TryAdd(user, ++_lastIncarnation) : _incarnations.Remove(user);
                 HashSet<string> roles = [.. EntityConfigs.RoleNames(config).Select(name => Role.Prefix + name)];
                 Set(_roles, $"{Principal.User(user)}", roles.Count == 0 ? null : roles);
             }

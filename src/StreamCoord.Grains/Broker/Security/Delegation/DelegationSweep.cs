@@ -23,9 +23,23 @@ internal sealed class DelegationSweep(
 
     private static readonly ProblemKind Filling = new("tokens-near-limit", SubjectKinds.Token, "At the limit, jobs get no new tokens.");
 
+    private static readonly ProblemKind UserFilling = Filling with { HasNames = true };
+
     private Meter? _meter;
 
-    public IEnumerable<ClusterProblem> Problems =>
+    public IEnumerable<ClusterProblem> Problems => OfCluster.Concat(OfUsers);
+
+    private IEnumerable<ClusterProblem> OfUsers =>
+        from user in ListValid().CountBy(token => token.Requester)
+        where 100L * user.Value >= (long)WarningPercent * options.CountMaxPerUser
+        select UserFilling.Of(
+            "",
+            $"User '{user.Key}' has created at least {WarningPercent}% of its {options.CountMaxPerUser} delegation tokens. "
+                + "Revoke unused ones, or raise StreamCoord:DelegationTokens:CountMaxPerUser.",
+            "tokens list"
+        );
+
+    private IEnumerable<ClusterProblem> OfCluster =>
         options.CountMax > 0 && 100L * CountValid() >= (long)WarningPercent * options.CountMax
             ?
             [
@@ -54,9 +68,11 @@ internal sealed class DelegationSweep(
     protected override Task RunRoundAsync(CancellationToken stopping) =>
         controller.Term is null ? Task.CompletedTask : tokens.DeleteExpiredAsync();
 
-    private int CountValid()
+    private int CountValid() => ListValid().Count();
+
+    private IEnumerable<DelegationToken> ListValid()
     {
         long nowMs = Time.GetUtcNow().ToUnixTimeMilliseconds();
-        return store.Cached.Count(entry => !entry.Value.HasExpired(nowMs));
+        return store.Cached.Select(entry => entry.Value).Where(token => !token.HasExpired(nowMs));
     }
 }
