@@ -4,6 +4,7 @@ using StreamCoord.Cli.Arguments;
 using StreamCoord.Cli.Commands;
 using StreamCoord.Cli.Http;
 using StreamCoord.Cli.Output;
+using StreamCoord.Problems;
 
 namespace StreamCoord.Cli;
 
@@ -219,7 +220,7 @@ internal static class CommandLine
         }
         catch (CliException exception)
         {
-            terminal.Error.WriteLine(exception.Message);
+            terminal.Error.WriteLine(string.Join('\n', exception.Message.Split('\n').Select(ForeignText.OneLine)));
             return exception.ExitCode;
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)

@@ -5,6 +5,7 @@ using StreamCoord.Api;
 using StreamCoord.Cli.Arguments;
 using StreamCoord.Cli.Http;
 using StreamCoord.Cli.Output;
+using StreamCoord.Problems;
 
 namespace StreamCoord.Cli.Commands;
 
@@ -171,7 +172,7 @@ internal static class ConsumeCommand
             if ((record["value_readable"]?["problem"] ?? record["key_readable"]?["problem"]) is { } problem)
             {
                 call.Terminal.Error.WriteLine(
-                    ModelOutput.OneLine($"Offset {record["offset"]} of partition {record["partition"]}: {problem}")
+                    ForeignText.OneLine($"Offset {record["offset"]} of partition {record["partition"]}: {problem}")
                 );
             }
         };

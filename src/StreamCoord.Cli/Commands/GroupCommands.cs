@@ -5,6 +5,7 @@ using System.Text.Json.Nodes;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Cli.Output;
+using StreamCoord.Problems;
 
 namespace StreamCoord.Cli.Commands;
 
@@ -66,7 +67,7 @@ internal static class GroupCommands
             group.Type,
             group.PartitionAssignor,
         });
-        call.Print(picked, () => Array.ForEach(groups, group => call.Out.WriteLine(group.ConsumerGroupId)));
+        call.Print(picked, () => Array.ForEach(groups, group => call.Out.WriteLine(ForeignText.OneLine(group.ConsumerGroupId))));
         return ExitCodes.Done;
     }
 
@@ -134,7 +135,7 @@ internal static class GroupCommands
             }
             throw new CliException(
                 ExitCodes.Refused,
-                $"'{group}' is a queue, not a consumer group. Run 'streamcoord queues describe {group}'."
+                $"'{group}' is a queue, not a consumer group. Run 'streamcoord {ForeignText.Command("queues describe", group)}'."
             );
         }
     }

@@ -4,6 +4,7 @@ using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Cli.Arguments;
 using StreamCoord.Cli.Output;
+using StreamCoord.Problems;
 using static StreamCoord.Cli.Commands.QueueCommands;
 
 namespace StreamCoord.Cli.Commands;
@@ -68,7 +69,7 @@ internal static class JobCommands
             call,
             window => QueueApi.Letters(call.Value(Group), window, call.Value(Reason)),
             ["ID", "FAILED", "DELIVERIES", "REASON"],
-            job => [job.Id, ModelOutput.Time(job.Record!.Timestamp), job.Deliveries, ModelOutput.OneLine(job.Reason ?? "")]
+            job => [job.Id, ModelOutput.Time(job.Record!.Timestamp), job.Deliveries, ForeignText.OneLine(job.Reason ?? "")]
         );
 
     private static async Task<int> ListAsync(
@@ -172,7 +173,7 @@ internal static class JobCommands
     {
         foreach (string problem in refused > problems.Count ? [.. problems, $"Not listed: {refused - problems.Count} more."] : problems)
         {
-            call.Terminal.Error.WriteLine(ModelOutput.OneLine(problem));
+            call.Terminal.Error.WriteLine(ForeignText.OneLine(problem));
         }
         return refused == 0 ? ExitCodes.Done : ExitCodes.Refused;
     }

@@ -5,6 +5,7 @@ using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Cli.Mirrors;
 using StreamCoord.Cli.Output;
+using StreamCoord.Problems;
 
 namespace StreamCoord.Cli.Commands;
 
@@ -63,7 +64,7 @@ internal static class PushCommand
         finally
         {
             progress.Clear();
-            total.Warnings.ToList().ForEach(warning => call.Terminal.Error.WriteLine(ModelOutput.OneLine(warning)));
+            total.Warnings.ToList().ForEach(warning => call.Terminal.Error.WriteLine(ForeignText.OneLine(warning)));
             if (!IsComplete(total))
             {
                 await call.Terminal.Error.WriteLineAsync(
@@ -74,7 +75,7 @@ internal static class PushCommand
         }
         if (total.Problem is { } problem)
         {
-            throw new CliException(ExitCodes.Refused, ModelOutput.OneLine(problem));
+            throw new CliException(ExitCodes.Refused, ForeignText.OneLine(problem));
         }
         call.Print(
             total,

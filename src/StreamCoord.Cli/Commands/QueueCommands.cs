@@ -5,6 +5,7 @@ using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Cli.Arguments;
 using StreamCoord.Cli.Output;
+using StreamCoord.Problems;
 
 namespace StreamCoord.Cli.Commands;
 
@@ -75,7 +76,7 @@ internal static class QueueCommands
             ]
         );
 
-    public static string Text(BytesPreview? bytes) => ModelOutput.OneLine(bytes?.Readable?.Text ?? "null");
+    public static string Text(BytesPreview? bytes) => ForeignText.OneLine(bytes?.Readable?.Text ?? "null");
 
     private static object?[] Cells(QueueFigures? of) =>
         [of?.Depth, of?.Ready, of?.InFlight, of?.Waiting + of?.Withheld, of?.Retries, of?.Failures, of?.OldestSeconds];
@@ -179,7 +180,7 @@ internal static class QueueCommands
         {
             await call.Terminal.Error.WriteLineAsync(
                 $"There was no share group '{call.Value(Group)}', so this has started one. If the name is mistyped, "
-                    + $"run 'streamcoord queues delete {call.Value(Group)}'."
+                    + $"run 'streamcoord {ForeignText.Command("queues delete", call.Value(Group))}'."
             );
         }
         if (topics is [var other, ..] && !topics.Contains(call.Value(Topic)))

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Cli.Output;
+using StreamCoord.Problems;
 
 namespace StreamCoord.Cli.Commands;
 
@@ -53,6 +54,15 @@ internal static class RoleCommands
             },
             $"User {user} {result} the role {role}."
         );
+        if (
+            isAssigned
+            && (await call.SendAsync(AccessApi.Roles())).Items.Where(each => each is not { Acls: 0, Allows: null }).ToArray() is var useful
+            && !useful.Any(each => each.Name == role)
+        )
+        {
+            string names = ForeignText.OneLine(string.Join(", ", useful.Select(each => each.Name)));
+            await call.Terminal.Error.WriteLineAsync($"No ACL names Role:{role}, so it allows nothing yet. The roles in use are {names}.");
+        }
         return ExitCodes.Done;
 
         static string Without(string prefix, string name) =>

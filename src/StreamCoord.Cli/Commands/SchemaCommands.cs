@@ -5,6 +5,7 @@ using DiffPlex.DiffBuilder.Model;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Cli.Output;
+using StreamCoord.Problems;
 
 namespace StreamCoord.Cli.Commands;
 
@@ -114,7 +115,7 @@ internal static class SchemaCommands
         [
             $"--- version {from}",
             $"+++ version {after.Version.Number}",
-            .. diff.Lines.Select(line => SignOf(line.Type) + ModelOutput.OneLine(line.Text)),
+            .. diff.Lines.Select(line => SignOf(line.Type) + ForeignText.OneLine(line.Text)),
         ];
         call.Print(lines, () => Array.ForEach(lines, call.Out.WriteLine));
         return ExitCodes.Done;

@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Cli.Output;
+using StreamCoord.Problems;
 
 namespace StreamCoord.Cli.Commands;
 
@@ -50,7 +51,7 @@ internal static class SchemaFileCommands
         string[] lines =
         [
             reasons is [] ? "The schema is compatible." : "The schema is not compatible.",
-            .. reasons.Select(ModelOutput.OneLine),
+            .. reasons.Select(ForeignText.OneLine),
         ];
         call.Print(new { IsCompatible = reasons is [], Reasons = reasons }, () => Array.ForEach(lines, call.Out.WriteLine));
         return reasons is [] ? ExitCodes.Done : ExitCodes.Refused;

@@ -6,6 +6,7 @@ using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Cli.Arguments;
 using StreamCoord.Cli.Output;
+using StreamCoord.Problems;
 
 namespace StreamCoord.Cli.Commands;
 
@@ -135,14 +136,14 @@ internal static class SearchCommands
     private static string TextOf(BytesPreview? bytes) =>
         bytes is null
             ? "null"
-            : ModelOutput.OneLine(bytes.Readable?.Text ?? bytes.Text ?? $"base64:{Convert.ToBase64String(bytes.Base64!)}")
+            : ForeignText.OneLine(bytes.Readable?.Text ?? bytes.Text ?? $"base64:{Convert.ToBase64String(bytes.Base64!)}")
                 + ((bytes.Readable?.IsCut ?? bytes.IsCut) ? "…" : "");
 
     private static void Warn(Invocation call, IReadOnlyList<string> warnings)
     {
         foreach (string warning in warnings)
         {
-            call.Terminal.Error.WriteLine(ModelOutput.OneLine(warning));
+            call.Terminal.Error.WriteLine(ForeignText.OneLine(warning));
         }
     }
 

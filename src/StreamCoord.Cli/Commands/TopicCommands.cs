@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Cli.Output;
+using StreamCoord.Problems;
 
 namespace StreamCoord.Cli.Commands;
 
@@ -185,7 +186,7 @@ internal static class TopicCommands
         {
             null => await ExistsAsync(call, topic) ? "This permanently deletes all records. The topic's usage is unknown." : null,
             { Records: 0, TableRows: 0, Readers: [], Writers: [] } => null,
-            var usage => string.Join(call.Out.NewLine, usage.DescribeDeletion().Select(ModelOutput.OneLine)),
+            var usage => string.Join(call.Out.NewLine, usage.DescribeDeletion().Select(ForeignText.OneLine)),
         };
 
     private static async Task<int> DeleteRecordsAsync(Invocation call)
@@ -206,7 +207,7 @@ internal static class TopicCommands
                     call.Out.NewLine,
                     [
                         $"This permanently deletes the records before {before}, read or not.",
-                        .. readers.Select(reader => ModelOutput.OneLine($"The topic is read by {reader.Description}.")),
+                        .. readers.Select(reader => ForeignText.OneLine($"The topic is read by {reader.Description}.")),
                     ]
                 )
             );

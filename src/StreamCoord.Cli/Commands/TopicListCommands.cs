@@ -4,6 +4,7 @@ using System.Text.Json.Serialization;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Cli.Output;
+using StreamCoord.Problems;
 using StreamCoord.Topics;
 
 namespace StreamCoord.Cli.Commands;
@@ -130,7 +131,7 @@ internal static class TopicListCommands
         }
         if (topic.KeyIndex is { } index)
         {
-            writer.WriteLine(ModelOutput.OneLine($"Key index: {index.Describe()}"));
+            writer.WriteLine(ForeignText.OneLine($"Key index: {index.Describe()}"));
         }
         if (isLong && topic.Usage is { } usage)
         {
@@ -141,7 +142,7 @@ internal static class TopicListCommands
                 .. usage.Readers.Select(each => $"Read by {each.Description}."),
                 .. usage.Subjects.Select(subject => $"Schema: {subject}."),
             ];
-            Array.ForEach(lines, line => writer.WriteLine(ModelOutput.OneLine(line)));
+            Array.ForEach(lines, line => writer.WriteLine(ForeignText.OneLine(line)));
         }
     }
 

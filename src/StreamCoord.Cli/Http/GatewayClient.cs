@@ -4,7 +4,6 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json.Nodes;
 using StreamCoord.Api;
@@ -80,17 +79,14 @@ internal sealed class GatewayClient : ApiClient
 
     /// <summary>Creates a handler that trusts the CAs in a PEM file, or those of the system.</summary>
     public static SocketsHttpHandler HandlerFor(string? authorities) =>
-        new() { SslOptions = { CertificateChainPolicy = PolicyFor(authorities, "--cacert") } };
+        new() { SslOptions = TrustOf(authorities, "--cacert").Apply(new()) };
 
-    /// <summary>Creates a policy that trusts only the CAs in the PEM file that an option names, or those of the system.</summary>
-    public static X509ChainPolicy PolicyFor(string? authorities, string option)
+    /// <summary>Trusts only the CAs in the PEM file that an option names, or those of the system.</summary>
+    public static CertificateTrust TrustOf(string? authorities, string option)
     {
         try
         {
-            X509ChainPolicy policy = CertificateTrust.LoadPolicy(authorities);
-            return authorities is null || policy.CustomTrustStore.Count > 0
-                ? policy
-                : throw new CryptographicException("The file has no certificate in PEM format.");
+            return CertificateTrust.Load(authorities);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or CryptographicException)
         {

@@ -2,6 +2,7 @@ using System.Globalization;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Cli.Output;
+using StreamCoord.Problems;
 
 namespace StreamCoord.Cli.Mirrors;
 
@@ -25,7 +26,7 @@ internal static class MirrorText
                 .Groups.ToList()
                 .ForEach(group =>
                     groups.Add(
-                        ModelOutput.OneLine(group.Name),
+                        ForeignText.OneLine(group.Name),
                         group.HasMoved ? "moved here" : "following",
                         group.IsActiveAtSource ? "active" : "-"
                     )
@@ -64,7 +65,7 @@ internal static class MirrorText
         if (lines.Count > 0)
         {
             writer.WriteLine($"{writer.NewLine}{title}:");
-            lines.ToList().ForEach(line => writer.WriteLine($"- {ModelOutput.OneLine(line)}"));
+            lines.ToList().ForEach(line => writer.WriteLine($"- {ForeignText.OneLine(line)}"));
         }
     }
 }

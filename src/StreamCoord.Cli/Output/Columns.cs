@@ -1,3 +1,5 @@
+using StreamCoord.Problems;
+
 namespace StreamCoord.Cli.Output;
 
 /// <summary>
@@ -10,7 +12,7 @@ internal sealed class Columns(params string[] headers)
 
     /// <summary>Adds a row with one value per column.</summary>
     public void Add(params object?[] values) =>
-        _rows.Add([.. values.Select(value => value?.ToString() is { Length: > 0 } text ? text : "-")]);
+        _rows.Add([.. values.Select(value => value?.ToString() is { Length: > 0 } text ? ForeignText.OneLine(text) : "-")]);
 
     /// <summary>Writes the header and all rows.</summary>
     public void WriteTo(TextWriter writer)

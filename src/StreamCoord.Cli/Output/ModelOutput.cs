@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
+using StreamCoord.Problems;
 
 namespace StreamCoord.Cli.Output;
 
@@ -16,14 +17,11 @@ internal static class ModelOutput
         {
             foreach (string line in lines(model))
             {
-                call.Out.WriteLine(OneLine(line));
+                call.Out.WriteLine(ForeignText.OneLine(line));
             }
         });
         return ExitCodes.Done;
     }
-
-    /// <summary>Control characters would break the line or command the terminal.</summary>
-    public static string OneLine(string text) => string.Concat(text.Select(character => char.IsControl(character) ? ' ' : character));
 
     public static string Time(long timestampMs) =>
         DateTimeOffset.FromUnixTimeMilliseconds(timestampMs).ToString("u", CultureInfo.InvariantCulture);

@@ -1,8 +1,8 @@
 using System.CommandLine;
 using System.Net.Security;
 using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using StreamCoord.Cli.Http;
+using StreamCoord.Logins;
 using StreamCoord.Protocol.ZooKeeper.Client;
 
 namespace StreamCoord.Cli.ZooKeeper;
@@ -72,26 +72,15 @@ internal static class ZooKeeperAccess
         ?? throw CliException.Usage($"'{server}' is not a valid ZooKeeper address. Use host:port[,host:port], and --path for a path.");
 
     private static SslClientAuthenticationOptions TlsOf(Invocation call, string host) =>
-        new()
-        {
-            TargetHost = host,
-            CertificateChainPolicy = GatewayClient.PolicyFor(call.Value(Authorities), Authorities.Name),
-            ClientCertificateContext = call.Value(Certificate) is { } own ? Load(own) : null,
-        };
+        GatewayClient
+            .TrustOf(call.Value(Authorities), Authorities.Name)
+            .Apply(new() { TargetHost = host, ClientCertificateContext = call.Value(Certificate) is { } own ? Load(own) : null });
 
     private static SslStreamCertificateContext Load(string file)
     {
         try
         {
-            var chain = new X509Certificate2Collection();
-            chain.ImportFromPemFile(file);
-            // TLS on Windows cannot use a key that was read from PEM.
-            using var read = X509Certificate2.CreateFromPemFile(file);
-            return SslStreamCertificateContext.Create(
-                X509CertificateLoader.LoadPkcs12(read.Export(X509ContentType.Pkcs12), null),
-                chain,
-                offline: true
-            );
+            return CertificateFiles.ReadOwn(File.ReadAllBytes(file), key: null);
         }
         catch (Exception failure)
             when (failure is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Security;
 using System.Security.Authentication;
-using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Connections;
 using Orleans.Connections.Security;
 using StreamCoord.Logins;
@@ -88,26 +87,23 @@ internal sealed class GatewayLogins(ClientSecurityOptions options, TimeProvider 
     {
         string name = options.ServerName ?? nameOf?.Invoke(silo) ?? (silo as IPEndPoint)?.Address.ToString() ?? "";
         tls.TargetHost = name;
-        tls.CertificateChainPolicy = CertificateTrust.LoadPolicy(options.CaPath);
         if (options.CertificatePath is { } path)
         {
-            X509Certificate2 own = TlsKeys.Prepare(X509Certificate2.CreateFromPemFile(path, options.KeyPath ?? path));
-            var chain = new X509Certificate2Collection();
-            chain.ImportFromPemFile(path);
-            tls.ClientCertificateContext = SslStreamCertificateContext.Create(own, chain, offline: true);
+            tls.ClientCertificateContext = CertificateFiles.ReadOwn(
+                File.ReadAllBytes(path),
+                options.KeyPath is { } key ? File.ReadAllBytes(key) : null
+            );
         }
-        tls.RemoteCertificateValidationCallback = (_, certificate, _, errors) =>
-        {
-            if (errors == SslPolicyErrors.None)
-            {
-                return true;
-            }
-            Refusal = errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)
-                ? $"The certificate of the silo at {silo}, {certificate?.Subject}, does not have the name '{name}'. "
-                    + $"Set {nameof(ClientSecurityOptions.ServerName)} to a name that all silos' certificates have."
-                : $"This app does not trust the CA that issued the certificate of the silo at {silo}, {certificate?.Subject}. "
-                    + $"Set {nameof(ClientSecurityOptions.CaPath)} to that CA's PEM file.";
-            return false;
-        };
+        CertificateTrust
+            .Load(options.CaPath)
+            .Apply(tls, (errors, fault) =>
+                Refusal =
+                    $"This app does not trust the silo at {silo}. {fault} "
+                    + (
+                        errors == SslPolicyErrors.RemoteCertificateNameMismatch
+                            ? $"Set {nameof(ClientSecurityOptions.ServerName)} to a name that all silos' certificates have."
+                            : $"Check the certificate, and set {nameof(ClientSecurityOptions.CaPath)} to its CA's PEM file."
+                    )
+            );
     }
 }

@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
+using StreamCoord.Logins;
 using StreamCoord.Mirrors;
 using StreamCoord.Protocol.Kafka.Messages;
 using StreamCoord.Security;
@@ -16,7 +16,7 @@ internal sealed class BrokerLogin
     private readonly ClusterRole _role;
     private readonly TimeProvider _time;
     private readonly ISaslLogin? _sasl;
-    private readonly X509ChainPolicy _trust;
+    private readonly CertificateTrust _trust;
     private readonly SslStreamCertificateContext? _certificate;
 
     public BrokerLogin(MirrorSource source, ClusterRole role, TimeProvider time, KerberosInitiatorFactory? initiators)
@@ -28,10 +28,7 @@ internal sealed class BrokerLogin
             _trust = PemCertificates.Trust(source.Authority);
             if ((source.Certificate ?? source.Key) is not null)
             {
-                // Windows cannot use a key that was read from PEM until it has been through PKCS #12.
-                using var leaf = X509Certificate2.CreateFromPem(source.Certificate, source.Key ?? source.Certificate);
-                X509Certificate2 usable = X509CertificateLoader.LoadPkcs12(leaf.Export(X509ContentType.Pkcs12), null);
-                _certificate = SslStreamCertificateContext.Create(usable, PemCertificates.Read(source.Certificate!), offline: true);
+                _certificate = PemCertificates.ReadOwn(source.Certificate, source.Key);
             }
         }
         catch (FormatException failure)
@@ -52,13 +49,8 @@ internal sealed class BrokerLogin
         var connection = new BrokerConnection(tls ?? stream, _role, _time);
         try
         {
-            var options = new SslClientAuthenticationOptions
-            {
-                TargetHost = broker.Host,
-                CertificateChainPolicy = _trust.Clone(),
-                ClientCertificateContext = _certificate,
-            };
-            await (tls?.AuthenticateAsClientAsync(options, stop) ?? Task.CompletedTask);
+            var options = new SslClientAuthenticationOptions { TargetHost = broker.Host, ClientCertificateContext = _certificate };
+            await (tls?.AuthenticateAsClientAsync(_trust.Apply(options), stop) ?? Task.CompletedTask);
             await connection.NegotiateAsync(stop);
             if (connection.IsController)
             {

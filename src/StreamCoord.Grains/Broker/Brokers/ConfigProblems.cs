@@ -31,7 +31,7 @@ internal sealed class ConfigProblems(ZNodeOptions options) : IProblemSource
         _byPath[path] = (KindOf(subject.Kind, config.IsIncomplete) with { HasNames = subject.Kind == SubjectKinds.Cluster }).Of(
             subject.Name,
             $"The settings in the znode {znode} are invalid: {Shorten(problem.Split(" Valid names:")[0])} {Shorten(config.Remedy)}",
-            $"znodes get {ProblemKind.Escape(znode)}"
+            ForeignText.Command("znodes get", znode)
         );
     }
 

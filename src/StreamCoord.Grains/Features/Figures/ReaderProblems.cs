@@ -31,7 +31,7 @@ internal sealed class ReaderProblems : IProblemSource
         from reader in snapshot.Groups.Values
         where reader.NotReadyMs >= TimeSpan.MillisecondsPerMinute
         let message = $"Streams group '{reader.Name}' has no tasks: a topic of its topology is missing or has the wrong partition count."
-        select NotReady.Of(reader.Name, message, $"groups describe {ProblemKind.Escape(reader.Name)} --tasks") with
+        select NotReady.Of(reader.Name, message, ForeignText.Command("groups describe", reader.Name, "--tasks")) with
         {
             AgeMs = reader.NotReadyMs,
         };
@@ -54,7 +54,7 @@ internal sealed class ReaderProblems : IProblemSource
         let ageMs = Math.Min(reader.UncommittedMs, snapshot.AgeSeconds(oldest?.OldestMs) * 1_000)
         where ageMs >= DelayMsMax
         let message = $"Group '{reader.Name}' has members and records to read, but has never committed an offset."
-        select Unstarted.Of(reader.Name, message, $"explain group {ProblemKind.Escape(reader.Name)}") with
+        select Unstarted.Of(reader.Name, message, ForeignText.Command("explain group", reader.Name)) with
         {
             AgeMs = ageMs,
         };
@@ -67,7 +67,7 @@ internal sealed class ReaderProblems : IProblemSource
         where ageMs >= DelayMsMax
         let message = $"Group '{reader.Name}' has members, but its oldest unread record is "
             + $"{ageMs / TimeSpan.MillisecondsPerMinute} minutes old."
-        select Behind.Of(reader.Name, message, $"explain group {ProblemKind.Escape(reader.Name)}") with
+        select Behind.Of(reader.Name, message, ForeignText.Command("explain group", reader.Name)) with
         {
             AgeMs = ageMs,
             Topic = oldest.Partition.Topic,

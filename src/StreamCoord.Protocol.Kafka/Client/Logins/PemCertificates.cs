@@ -1,5 +1,6 @@
+using System.Net.Security;
 using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
+using System.Text;
 using StreamCoord.Logins;
 
 namespace StreamCoord.Protocol.Kafka.Client;
@@ -7,13 +8,9 @@ namespace StreamCoord.Protocol.Kafka.Client;
 /// <summary>Reads certificates from PEM text. Throws <see cref="CryptographicException"/> if it has none.</summary>
 internal static class PemCertificates
 {
-    public static X509Certificate2Collection Read(string pem)
-    {
-        X509Certificate2Collection certificates = [];
-        certificates.ImportFromPem(pem);
-        return certificates.Count > 0 ? certificates : throw new CryptographicException("The text has no certificate.");
-    }
+    public static SslStreamCertificateContext ReadOwn(string? pem, string? key) =>
+        CertificateFiles.ReadOwn(Encoding.UTF8.GetBytes(pem ?? ""), key is null ? null : Encoding.UTF8.GetBytes(key));
 
-    /// <summary>Returns a policy that trusts only these authorities, or those of the system for null.</summary>
-    public static X509ChainPolicy Trust(string? pem) => CertificateTrust.CreatePolicy(pem is null ? null : Read(pem));
+    /// <summary>Trusts only these certificates, or the CAs of the system for null.</summary>
+    public static CertificateTrust Trust(string? pem) => new(pem is null ? null : CertificateFiles.ReadAll(Encoding.UTF8.GetBytes(pem)));
 }

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using StreamCoord.Logins;
 using StreamCoord.Mirrors;
 using StreamCoord.Security;
 
@@ -17,7 +17,7 @@ internal sealed class TokenEndpoint
 
     private readonly MirrorOAuth _settings;
     private readonly Uri _url;
-    private readonly X509ChainPolicy _trust;
+    private readonly CertificateTrust _trust;
 
     /// <exception cref="FormatException">The settings are invalid.</exception>
     public TokenEndpoint(MirrorOAuth settings)
@@ -46,7 +46,7 @@ internal sealed class TokenEndpoint
     public async Task<AccessToken> RequestAsync()
     {
         // Requests are minutes apart, so no connection is kept.
-        using var handler = new SocketsHttpHandler { AllowAutoRedirect = false, SslOptions = { CertificateChainPolicy = _trust.Clone() } };
+        using var handler = new SocketsHttpHandler { AllowAutoRedirect = false, SslOptions = _trust.Apply(new()) };
         using var http = new HttpClient(handler)
         {
             Timeout = SaslLogins.CredentialTimeout,

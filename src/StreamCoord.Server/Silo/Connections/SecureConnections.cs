@@ -112,7 +112,13 @@ internal static partial class SecureConnections
             OnAuthenticateAsServer = (connection, options) =>
                 connection.Features.Set(
                     new ShownCertificate(
-                        certificates.Apply((SslServerAuthenticationOptions)options.SslServerAuthenticationOptions, clients).RawData
+                        certificates
+                            .Apply(
+                                (SslServerAuthenticationOptions)options.SslServerAuthenticationOptions,
+                                clients,
+                                connection.RemoteEndPoint
+                            )
+                            .RawData
                     )
                 ),
         };

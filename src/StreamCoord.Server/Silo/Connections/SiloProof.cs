@@ -27,7 +27,7 @@ internal sealed partial class SiloProof(ClusterSecret secret, TimeProvider time,
     public static SslClientAuthenticationOptions Prepare(SslClientAuthenticationOptions tls)
     {
         tls.TargetHost = "";
-        tls.CertificateChainPolicy = CertificateTrust.CreatePolicy([]);
+        new CertificateTrust([]).Apply(tls);
         tls.RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is not null;
         return tls;
     }

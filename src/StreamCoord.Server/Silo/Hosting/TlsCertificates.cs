@@ -1,13 +1,14 @@
 using System.Diagnostics.Metrics;
+using System.Net;
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
-using StreamCoord.Client.Security;
 using StreamCoord.Events;
 using StreamCoord.Grains.Jobs;
 using StreamCoord.Logins;
 using StreamCoord.Problems;
+using StreamCoord.Security;
 using StreamCoord.Silo.Options;
 
 namespace StreamCoord.Silo.Hosting;
@@ -33,6 +34,7 @@ internal sealed partial class TlsCertificates : IDisposable, IProblemSource
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly List<FileSystemWatcher> _watchers = [];
+    private readonly RefusalLogThrottle _refusals;
     private readonly ITimer _settled;
     private readonly ITimer _checks;
     private readonly Meter _meter = new("StreamCoord.Silo.Tls");
@@ -49,6 +51,7 @@ internal sealed partial class TlsCertificates : IDisposable, IProblemSource
     private TlsCertificates(TlsSettings settings, Material current, TimeProvider time, ILogger logger)
     {
         (_settings, _current, _time, _logger) = (settings, current, time, logger);
+        _refusals = new RefusalLogThrottle(time);
         _settled = time.CreateTimer(_ => _ = ReloadAsync(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _checks = time.CreateTimer(_ => Settle(), null, CheckInterval, CheckInterval);
         _meter.CreateObservableGauge(
@@ -89,9 +92,7 @@ internal sealed partial class TlsCertificates : IDisposable, IProblemSource
         }
         catch (Exception failure) when (IsUnreadable(failure))
         {
-            throw new StartRefusedException(
-                $"The certificate of StreamCoord:Tls:CertificatePath, '{settings.CertificatePath}', cannot be used: {failure.Message}"
-            );
+            throw new StartRefusedException(failure.Message);
         }
     }
 
@@ -100,10 +101,10 @@ internal sealed partial class TlsCertificates : IDisposable, IProblemSource
     public TlsHandshakeCallbackOptions For(ClientCertificates clients) =>
         new()
         {
-            OnConnection = _ =>
+            OnConnection = context =>
             {
                 var options = new SslServerAuthenticationOptions();
-                Apply(options, clients);
+                Apply(options, clients, context.Connection.RemoteEndPoint);
                 return ValueTask.FromResult(options);
             },
         };
@@ -111,8 +112,9 @@ internal sealed partial class TlsCertificates : IDisposable, IProblemSource
     /// <summary>Applies the current certificates to a connection.</summary>
     /// <param name="options">The handshake options to modify.</param>
     /// <param name="clients">Whether the client presents a certificate.</param>
+    /// <param name="peer">The client's address, for the log.</param>
     /// <returns>The server certificate used.</returns>
-    public X509Certificate2 Apply(SslServerAuthenticationOptions options, ClientCertificates clients)
+    public X509Certificate2 Apply(SslServerAuthenticationOptions options, ClientCertificates clients, EndPoint? peer = null)
     {
         Material material = Volatile.Read(ref _current);
         options.ServerCertificateSelectionCallback = null;
@@ -120,9 +122,7 @@ internal sealed partial class TlsCertificates : IDisposable, IProblemSource
         options.ClientCertificateRequired = clients != ClientCertificates.None;
         if (clients != ClientCertificates.None)
         {
-            options.RemoteCertificateValidationCallback = (_, certificate, _, errors) =>
-                certificate is null ? clients == ClientCertificates.Requested : errors == SslPolicyErrors.None;
-            options.CertificateChainPolicy = CertificateTrust.CreatePolicy(material.ClientAuthorities);
+            material.Clients.AskClients(options, clients == ClientCertificates.Required, fault => ReportRefused(peer, fault));
         }
         return material.Server.TargetCertificate;
     }
@@ -138,17 +138,29 @@ internal sealed partial class TlsCertificates : IDisposable, IProblemSource
 
     private static async Task<Material> ReadAsync(TlsSettings settings)
     {
-        string chain = await File.ReadAllTextAsync(settings.CertificatePath!);
-        string key = settings.KeyPath is { } path ? await File.ReadAllTextAsync(path) : chain;
-        var all = new X509Certificate2Collection();
-        all.ImportFromPem(chain);
-        var server = SslStreamCertificateContext.Create(TlsKeys.Prepare(X509Certificate2.CreateFromPem(chain, key)), all, offline: true);
-        var authorities = new X509Certificate2Collection();
-        if (settings.ClientCaPath is { } authoritiesPath)
+        byte[]? key = settings.KeyPath is { } keyPath ? await ReadAsync("KeyPath", keyPath, content => content) : null;
+        return new Material(
+            await ReadAsync("CertificatePath", settings.CertificatePath!, content =>
+                CertificateFiles.ReadOwn(content, key, settings.KeyPassword)
+            ),
+            new CertificateTrust(
+                settings is { ClientCaPath: { } path, ChecksClients: true }
+                    ? await ReadAsync("ClientCaPath", path, CertificateFiles.ReadAll)
+                    : []
+            )
+        );
+    }
+
+    private static async Task<T> ReadAsync<T>(string option, string path, Func<byte[], T> parse)
+    {
+        try
         {
-            authorities.ImportFromPem(await File.ReadAllTextAsync(authoritiesPath));
+            return parse(await File.ReadAllBytesAsync(path));
         }
-        return new Material(server, authorities);
+        catch (Exception failure) when (IsUnreadable(failure))
+        {
+            throw new IOException($"The file of StreamCoord:Tls:{option}, '{path}', cannot be used: {failure.Message}", failure);
+        }
     }
 
     private static bool IsUnreadable(Exception failure) =>
@@ -237,6 +249,14 @@ internal sealed partial class TlsCertificates : IDisposable, IProblemSource
         }
     }
 
+    private void ReportRefused(EndPoint? peer, string fault)
+    {
+        if (_refusals.TryLog(out int suppressed))
+        {
+            LogRefused(_logger, peer, ForeignText.OneLine(fault), suppressed);
+        }
+    }
+
     private void ReportOpenKey()
     {
         string path = _settings.KeyPath ?? _settings.CertificatePath!;
@@ -253,6 +273,14 @@ internal sealed partial class TlsCertificates : IDisposable, IProblemSource
     )]
     private static partial void LogEnds(ILogger logger, string subject, DateTime notAfter);
 
+    [LoggerMessage(
+        5134,
+        LogLevel.Warning,
+        "The TLS client at {Address} is refused: {Reason} Check the chain that it sends, and StreamCoord:Tls:ClientCaPath. "
+            + "{Suppressed} similar refusals not logged."
+    )]
+    private static partial void LogRefused(ILogger logger, EndPoint? address, string reason, int suppressed);
+
     [LoggerMessage(5133, LogLevel.Warning, "Every user of this machine can read the private key in {Path}. Run chmod o-r on the file.")]
     private static partial void LogOpenKey(ILogger logger, string path);
 
@@ -266,5 +294,5 @@ internal sealed partial class TlsCertificates : IDisposable, IProblemSource
     )]
     private static partial void LogKept(ILogger logger, string reason);
 
-    private sealed record Material(SslStreamCertificateContext Server, X509Certificate2Collection ClientAuthorities);
+    private sealed record Material(SslStreamCertificateContext Server, CertificateTrust Clients);
 }

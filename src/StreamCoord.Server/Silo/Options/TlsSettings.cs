@@ -2,19 +2,26 @@ using StreamCoord.Silo.Hosting;
 
 namespace StreamCoord.Silo.Options;
 
-/// <summary>The silo's certificate and the CAs trusted for clients. Immutable; the files can change at run time.</summary>
+/// <summary>The silo's certificate and the CAs trusted for clients. The files can change at run time.</summary>
 internal sealed class TlsSettings
 {
     private const string Plain = "Plaintext";
     private const string Encrypted = "Ssl";
 
-    /// <summary><c>Tls:CertificatePath</c>: the server certificate and its chain. In PEM; reloaded when the file changes.</summary>
+    /// <summary><c>Tls:CertificatePath</c>: the server certificate and its chain. In PEM or PKCS #12; reloaded when it changes.</summary>
     /// <value>None: no listener can be encrypted.</value>
     public string? CertificatePath { get; init; }
 
-    /// <summary><c>Tls:KeyPath</c>: the certificate's unencrypted private key. In PEM.</summary>
+    /// <summary><c>Tls:KeyPath</c>: the certificate's private key. In PEM.</summary>
     /// <value>None: the key is in the certificate file.</value>
     public string? KeyPath { get; init; }
+
+    /// <summary><c>Tls:KeyPassword</c>: the password of an encrypted key or a PKCS #12 file.</summary>
+    /// <value>None.</value>
+    public string? KeyPassword { get; init; }
+
+    /// <summary>Whether any listener asks for client certificates. Set while the options are read.</summary>
+    public bool ChecksClients { get; private set; }
 
     /// <summary>
     /// <c>Tls:ClientCaPath</c>: the CAs trusted for client certificates. In PEM; required if a ClientAuth option is not None.
@@ -51,6 +58,7 @@ internal sealed class TlsSettings
         {
             CertificatePath = FullPath(settings.Text("Tls:CertificatePath", accepted: "a PEM file path")),
             KeyPath = FullPath(settings.Text("Tls:KeyPath", accepted: "a PEM file path")),
+            KeyPassword = settings.Text("Tls:KeyPassword"),
             ClientCaPath = FullPath(settings.Text("Tls:ClientCaPath", accepted: "a PEM file path")),
             ClientAuth = settings.Choice("Kafka:ClientAuth", ClientCertificates.None),
             HasHttps = settings.Word("Http:Security", Plain, [Plain, Encrypted]) == Encrypted,
@@ -67,6 +75,7 @@ internal sealed class TlsSettings
     /// <summary>Requires Tls:ClientCaPath where clients authenticate with certificates.</summary>
     public void RequireAuthorities(string key, ClientCertificates clients)
     {
+        ChecksClients |= clients != ClientCertificates.None;
         if (clients != ClientCertificates.None && ClientCaPath is null)
         {
             throw SettingsReader.Refuse(

@@ -1,3 +1,4 @@
+using StreamCoord.Problems;
 using StreamCoord.Security;
 
 namespace StreamCoord.Grains.Mirrors;
@@ -28,7 +29,7 @@ internal static class CopiedAcls
             .Select(role => role[Role.Prefix.Length..])
             .Select(role =>
                 $"Copied ACLs deny access to the role '{role}', but no user has it here, so they stop only those whose tokens claim it. "
-                + $"Run 'streamcoord roles assign {role} USER' for its users at the source."
+                + $"Run 'streamcoord {ForeignText.Command("roles assign", role)} USER' for its users at the source."
             );
 
     /// <summary>Returns what makes the ACLs here equal to the source's. The keys are hashes.</summary>

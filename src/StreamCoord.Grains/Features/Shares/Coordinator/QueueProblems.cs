@@ -47,7 +47,7 @@ internal static class QueueProblems
             yield return Dropping.Of(
                 group,
                 $"Queue '{group}' has no dead letter topic, and has dropped {Count(heads.Sum(head => head.Dropped))} of '{topic}'.",
-                $"queues create {ProblemKind.Escape(group)} --topic {topic} --adopt"
+                ForeignText.Command("queues create", group, $"--topic {topic} --adopt")
             );
         }
         if (heads.Any(head => IsRecent(head.DeletedMs, now)))
@@ -58,8 +58,11 @@ internal static class QueueProblems
                 queue ?? group,
                 $"Up to {lost} of queue '{queue ?? group}' disappeared from '{topic}' unfinished. Unless someone deleted them, "
                     + (settings.DelaysRetention ? "finish them sooner, or raise the limit." : "let retention wait."),
-                $"queues config {ProblemKind.Escape(group)} --set "
-                    + (settings.DelaysRetention ? $"{ShareConfigs.RetainedBytesMax}=BYTES" : $"{ShareConfigs.RetentionWaits}=true")
+                ForeignText.Command(
+                    "queues config",
+                    group,
+                    settings.DelaysRetention ? $"--set {ShareConfigs.RetainedBytesMax}=BYTES" : $"--set {ShareConfigs.RetentionWaits}=true"
+                )
             );
         }
         if (heads.Sum(head => head.Undated) is > 0 and var undated)
@@ -67,7 +70,7 @@ internal static class QueueProblems
             yield return Undated.Of(
                 group,
                 $"Queue '{group}' holds back {Count(undated)} of '{topic}' whose {QueueHeaders.NotBefore} is not a time within 366 days.",
-                $"queues jobs {ProblemKind.Escape(group)} --state waiting"
+                ForeignText.Command("queues jobs", group, "--state waiting")
             );
         }
     }
@@ -84,7 +87,7 @@ internal static class QueueProblems
             yield return Stuck.Of(
                 group,
                 $"Queue '{group}' keeps failed jobs in {stuck.Partition.Named}. {stuck.Problem}",
-                $"explain group {ProblemKind.Escape(group)}"
+                ForeignText.Command("explain group", group)
             );
         }
         (long ready, long oldestMs) = (partitions.Sum(each => each.Ready), partitions.Max(each => each.OldestAgeMs));
@@ -93,7 +96,7 @@ internal static class QueueProblems
             if (oldestMs >= PatienceMs)
             {
                 string letters = Count(partitions.Sum(each => each.Depth), "dead letter");
-                yield return Dead.Of(queue, $"Queue '{queue}' has {letters} in '{topic}'.", $"queues dead {ProblemKind.Escape(queue)}") with
+                yield return Dead.Of(queue, $"Queue '{queue}' has {letters} in '{topic}'.", ForeignText.Command("queues dead", queue)) with
                 {
                     AgeMs = oldestMs,
                 };
@@ -104,7 +107,7 @@ internal static class QueueProblems
             yield return Idle.Of(
                 group,
                 $"No worker of queue '{group}' takes the {Count(ready)} in '{topic}'.",
-                $"explain group {ProblemKind.Escape(group)}"
+                ForeignText.Command("explain group", group)
             ) with
             {
                 AgeMs = idleMs,

@@ -40,7 +40,7 @@ internal sealed class HeldRecords : IProblemSource, IDisposable
         select Holding.Of(
             queue ?? each.GroupId,
             message,
-            queue is null ? $"explain group {ProblemKind.Escape(each.GroupId)}" : $"queues dead {ProblemKind.Escape(queue)}"
+            queue is null ? ForeignText.Command("explain group", each.GroupId) : ForeignText.Command("queues dead", queue)
         ) with
         {
             Topic = each.Topic,
