@@ -5,6 +5,7 @@ using StreamCoord.Cli.Commands;
 using StreamCoord.Cli.Http;
 using StreamCoord.Cli.Output;
 using StreamCoord.Problems;
+using StreamCoord.Silo.Securing;
 
 namespace StreamCoord.Cli;
 
@@ -36,7 +37,7 @@ internal static class CommandLine
         Recursive = true,
     };
 
-    public static readonly Option<string?> Authorities = new("--cacert")
+    private static readonly Option<string?> Authorities = new("--cacert")
     {
         Description = $"PEM file of the gateway's CA. Default: {AuthoritiesVariable}, or the system trust store.",
         Recursive = true,
@@ -95,14 +96,20 @@ internal static class CommandLine
         };
 
     /// <summary>Creates a client for a silo with the credentials of the command line.</summary>
-    public static GatewayClient Connect(ParseResult parsed, Uri url) =>
+    public static GatewayClient Connect(ParseResult parsed, Uri? url = null)
+    {
+        bool hasUrl = parsed.GetResult(Url) is { Implicit: false } || Environment.GetEnvironmentVariable(UrlVariable) is not null;
+        Uri? named = hasUrl ? parsed.GetValue(Url) : null;
+        ToolProfile? profile = Profiles.Find(parsed, named);
         // Not a default value of the option, because --help prints those.
-        new(url, parsed.GetValue(User) ?? Environment.GetEnvironmentVariable(UserVariable), parsed.GetValue(Authorities))
+        string? user = parsed.GetValue(User) ?? Environment.GetEnvironmentVariable(UserVariable) ?? profile?.User;
+        return new(url ?? named ?? profile?.Url ?? parsed.GetValue(Url)!, user, parsed.GetValue(Authorities) ?? profile?.Cacert)
         {
             UsesKerberos =
                 parsed.GetValue(Kerberos)
                 || (parsed.GetValue(User) is null && Environment.GetEnvironmentVariable(KerberosVariable) is "true" or "1"),
         };
+    }
 
     /// <summary>Reads the URL of a gateway, or adds an error.</summary>
     public static Uri? ParseUrl(ArgumentResult result, string text)
@@ -150,6 +157,7 @@ internal static class CommandLine
         root.Options.Add(User);
         root.Options.Add(Kerberos);
         root.Options.Add(Authorities);
+        root.Options.Add(Profiles.Option);
         root.Options.Add(Output);
         root.Subcommands.Add(StartCommand.Create());
         Add(root, new CommandGroup(null, "", [(ConsoleCommand.Create(), ConsoleCommand.RunAsync)]));
@@ -174,6 +182,8 @@ internal static class CommandLine
         Add(root, SessionCommands.All());
         Add(root, InspectionCommands.All());
         Add(root, ExplainCommands.All());
+        Add(root, SecurityCommands.All());
+        Add(root, ConnectCommand.All());
         Add(root, UserCommands.All());
         Add(root, RoleCommands.All());
         Add(root, AclCommands.All());
@@ -215,7 +225,7 @@ internal static class CommandLine
         Terminal terminal = ((TerminalConfiguration)parsed.InvocationConfiguration).Terminal;
         try
         {
-            using GatewayClient gateway = Connect(parsed, parsed.GetValue(Url)!);
+            using GatewayClient gateway = Connect(parsed);
             return await action(new Invocation(parsed, gateway, terminal, parsed.GetValue(Output) == "json", stop));
         }
         catch (CliException exception)

@@ -38,6 +38,10 @@ public static class ZooKeeperGateway
         services.TryAddSingleton(_ => new RequestMemory(RequestMemory.DefaultBytesMax, RequestMemory.DefaultPatience));
         services.AddSingleton<LargeMessages>();
         services.AddSingleton<ZooKeeperServices>();
+        if (options.RequiresLogin)
+        {
+            services.AddSingleton<UserLogins>();
+        }
         services.AddSingleton<ServerList>();
         services.AddHostedService(provider => provider.GetRequiredService<ServerList>());
         services.AddSingleton<KeeperNodes>();

@@ -34,6 +34,10 @@ public sealed class ZooKeeperGatewayOptions
     /// </summary>
     public IReadOnlySet<string> RequiredAuthSchemes { get; init; } = new HashSet<string>();
 
+    /// <summary>Whether clients must log in: by SASL, by certificate, or with a Kafka user's password in <c>addauth digest</c>.</summary>
+    [Option("ZooKeeper:RequiresLogin")]
+    public bool RequiresLogin { get; init; }
+
     /// <summary>
     /// <c>ZooKeeper:SuperUsers</c>: SASL or certificate identities with full access to all znodes (<c>superUser</c>,
     /// <c>X509AuthenticationProvider.superUser</c>).

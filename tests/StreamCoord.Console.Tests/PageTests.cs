@@ -43,6 +43,7 @@ public sealed class PageTests(SampleCluster sample)
         ("changes", "changes", "/shop/config"),
         ("access", "access", "Authorization is off"),
         ("roles", "access?tab=roles", "operator"),
+        ("ports", "access?tab=ports", "zookeeper"),
         ("tokens", "access?tab=tokens", "No delegation tokens"),
     ];
 

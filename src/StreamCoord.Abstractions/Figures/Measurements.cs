@@ -54,6 +54,10 @@ public sealed record NodeHealth(
     /// <summary>The node's values of the options that all silos must share, by key. Null from older silos.</summary>
     [Id(8)]
     public IReadOnlyDictionary<string, string>? SharedOptions { get; init; }
+
+    /// <summary>What is open on the node. Null from older silos.</summary>
+    [Id(9)]
+    public SiloSecurity? Security { get; init; }
 }
 
 /// <summary>A task of a stream processor. The application's id is also the name of its group.</summary>

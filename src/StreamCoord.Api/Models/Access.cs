@@ -43,3 +43,29 @@ public sealed record StoredUsers(IReadOnlyList<StoredUser> Users);
 
 /// <summary>A user and the SASL mechanisms for which it has credentials.</summary>
 public sealed record StoredUser(string Name, IReadOnlyList<string> Mechanisms);
+
+/// <summary>What is open in the cluster.</summary>
+/// <param name="Ports">The listeners of all silos.</param>
+/// <param name="WouldDeny">What <c>Authorization:ReportOnly</c> has allowed.</param>
+/// <param name="Warnings">What else is open, or missing from this report.</param>
+/// <param name="IsSecure">Whether every port is encrypted and closed, without a warning.</param>
+public sealed record SecurityCheck(
+    IReadOnlyList<SiloPort> Ports,
+    IReadOnlyList<ReportedDenial> WouldDeny,
+    IReadOnlyList<string> Warnings,
+    bool IsSecure
+);
+
+/// <summary>A listener, with what an anonymous client can do there. The remedy closes it, and is null if it is closed.</summary>
+public sealed record SiloPort(
+    int Broker,
+    string Protocol,
+    string Address,
+    bool IsEncrypted,
+    IReadOnlyList<string> Logins,
+    string Anonymous,
+    string? Remedy
+);
+
+/// <summary>Requests that authorization would deny, with the time since the last one and the command that allows them.</summary>
+public sealed record ReportedDenial(string User, IReadOnlyList<string> Hosts, string Reason, string? Command, long AgeSeconds);

@@ -28,6 +28,8 @@ internal static class AccessApi
             ("roles", roles)
         );
 
+    public static ApiRoute<SecurityCheck> Check() => new(Get, "/v1/security");
+
     public static ApiRoute LogIn() => new(Post, "/v1/login");
 
     public static ApiRoute LogInWithKerberos() => new(Post, "/v1/login/kerberos");

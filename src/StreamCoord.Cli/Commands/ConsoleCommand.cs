@@ -27,7 +27,7 @@ internal static class ConsoleCommand
     {
         // Reports a wrong address or certificate here rather than in the browser.
         await run.SendAsync(AccessApi.Me());
-        string? authorities = run.Value(CommandLine.Authorities);
+        string? authorities = run.Gateway.Authorities;
 
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Logging.AddSimpleConsole().SetMinimumLevel(LogLevel.Warning).AddFilter("Microsoft.Extensions.Hosting", LogLevel.None);

@@ -16,7 +16,9 @@ internal static class StartCommand
         var command = new Command(Name, "Run a silo: Kafka, ZooKeeper and HTTP in one process.");
         foreach (Flag flag in Flag.All)
         {
-            command.Options.Add(new Option<string>(flag.Name) { Description = flag.Description });
+            Option option = flag.Value == "" ? new Option<bool>(flag.Name) : new Option<string>(flag.Name);
+            option.Description = flag.Description;
+            command.Options.Add(option);
         }
         command.Validators.Add(result => result.AddError("'start' must be the first argument."));
         return command;

@@ -21,11 +21,15 @@ internal sealed class GatewayClient : ApiClient
     public GatewayClient(Uri url, string? user, string? authorities = null)
         : base(url, HandlerFor(authorities))
     {
+        Authorities = authorities;
         if (user is not null)
         {
             Headers.Authorization = new AuthenticationHeaderValue("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(user)));
         }
     }
+
+    /// <summary>The file of the trusted certificates; null for the system trust store.</summary>
+    public string? Authorities { get; }
 
     /// <summary>Whether requests carry credentials.</summary>
     public bool HasUser => Headers.Authorization is not null;

@@ -13,4 +13,10 @@ public interface IChangeGuard
     /// <param name="change">The ZooKeeper permission for the change: Create, Write, Delete or Admin.</param>
     /// <param name="path">The znode that would change, with its sequence number.</param>
     (ZNodeError Error, string Message)? Check(ZNodeCaller caller, ZNodePermissions change, string path);
+
+    /// <summary>Whether a caller must learn nothing of a path, whatever its ACL, and not even whether it exists.</summary>
+    /// <param name="caller">The caller.</param>
+    /// <param name="path">The path.</param>
+    /// <param name="isAsked">Whether the caller has asked to read this very path.</param>
+    bool Hides(ZNodeCaller caller, ReadOnlySpan<char> path, bool isAsked = false) => false;
 }

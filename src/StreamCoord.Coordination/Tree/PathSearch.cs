@@ -19,7 +19,7 @@ public sealed class PathSearch(ZNodeTree tree, ZNodeCaller caller, string below,
     /// <summary>Returns whether the caller may list all existing ancestors of a path.</summary>
     public static bool MaySee(ZNodeTree tree, ZNodeCaller caller, ReadOnlySpan<char> path)
     {
-        if (tree.Holds.Hides(path))
+        if (tree.Holds.Hides(path) || tree.Guard?.Hides(caller, path) == true)
         {
             return false;
         }

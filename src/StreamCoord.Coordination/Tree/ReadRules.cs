@@ -52,8 +52,10 @@ public static class ReadRules
         {
             nearest = ZNodePath.ParentOf(nearest);
         }
-        return AclRules.Allows(node.Acl, ZNodePermissions.Read, caller.Identities);
+        return tree.Guard?.Hides(caller, path) != true && AclRules.Allows(node.Acl, ZNodePermissions.Read, caller.Identities);
     }
+
+    internal static string ExplainHidden(string path) => $"Reading the service znode {path} needs Describe on the cluster.";
 
     // A digest id is user:hash. The hash is never returned.
     private static AuthIdentity WithoutHash(AuthIdentity identity) =>
@@ -211,6 +213,11 @@ public static class ReadRules
 
     private static ZNode? TryFind(ZNodeTree tree, ZNodeCaller caller, string path, ZNodePermissions needed, out ZNodeReply? refusal)
     {
+        if (tree.Guard?.Hides(caller, path, isAsked: true) == true)
+        {
+            refusal = ZNodeReply.Refused(ZNodeError.NoAuth, ExplainHidden(path), tree.Applied);
+            return null;
+        }
         ZNode? node = path is ['/', ..] && (path.Length == 1 || path[^1] != '/') ? tree.FindVisible(path) : null;
         refusal =
             node is null ? ZNodeReply.Refused(ZNodeError.NoNode, $"{path} does not exist.", tree.Applied)

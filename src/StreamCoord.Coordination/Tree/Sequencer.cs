@@ -126,7 +126,9 @@ public sealed class Sequencer
             {
                 return Multi(caller, multi, nowMs);
             }
-            ZNodeReply reply = ExecuteOne(caller, operation, LastZxid.Next(), nowMs);
+            ZNodeReply reply = HiddenPaths.Refuse(Guard, caller, operation) is var (error, message)
+                ? Refuse(error, message)
+                : ExecuteOne(caller, operation, LastZxid.Next(), nowMs);
             return reply.IsOk ? Commit(reply) : reply;
         }
     }
@@ -551,6 +553,7 @@ public sealed class Sequencer
         {
             results[i] = multi.Operations[i] switch
             {
+                var any when HiddenPaths.Refuse(Guard, caller, any) is var (error, message) => Refuse(error, message),
                 CheckOperation check => Check(caller, check, zxid),
                 CheckMissingOperation check => CheckMissing(caller, check, zxid),
                 WriteOperation operation => ExecuteOne(caller, operation, zxid, nowMs),

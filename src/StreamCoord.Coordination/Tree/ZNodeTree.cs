@@ -70,6 +70,9 @@ public sealed class ZNodeTree : IWatcherSets
     /// <summary>How many znodes there are.</summary>
     public int NodeCount => Slots.Count;
 
+    /// <summary>Hides paths from readers. Set it before the tree is read.</summary>
+    public IChangeGuard? Guard { get; set; }
+
     /// <summary>Characters of all paths and bytes of all data, as ZooKeeper counts them (<c>zk_approximate_data_size</c>).</summary>
     public long DataBytes => _dataBytes;
 

@@ -17,6 +17,7 @@ internal static class SecurityRoutes
         services.AddSingleton<AclResource>();
         services.AddSingleton<UserResource>();
         services.AddSingleton<RoleResource>();
+        services.AddSingleton<SecurityCheckResource>();
     }
 
     public static void MapSecurityRoutes(this IEndpointRouteBuilder routes)
@@ -27,6 +28,13 @@ internal static class SecurityRoutes
         MapTokens(routes);
         MapLogin(routes);
         MapQuotas(routes);
+        routes.MapQuery(
+            "/v1/security",
+            context => context.RequestServices.GetRequiredService<SecurityCheckResource>().GetAsync(context),
+            "Users",
+            "List what is open, and what authorization would deny",
+            new ClusterNeeds(AclOperation.Describe)
+        );
     }
 
     private static void MapAcls(IEndpointRouteBuilder routes)

@@ -32,6 +32,10 @@ internal sealed class ZNodeRequests(ICoordination coordination, ZNodeOptions opt
         {
             caller = caller with { Origin = caller.Origin! with { User = user } };
         }
+        if (authentication.ProtectsMetadata && authentication.FindUser(context) is { } reader)
+        {
+            caller = caller with { Identities = [.. caller.Identities, .. ZNodePrincipals.IdentitiesOf(reader)] };
+        }
         if (ZNodeParameters.Query(context, "session") is not { } text)
         {
             return caller;

@@ -37,6 +37,9 @@ internal sealed class RequestDispatcher : IAsyncDisposable
     /// <summary>Set by a handler that submits its request later. The reader awaits it before the next request.</summary>
     public Task? Unsubmitted { get; set; }
 
+    /// <summary>Checks the Kafka user whose password the client has sent; null if there is none.</summary>
+    public Func<bool>? UserExists { get; set; }
+
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => _connection.DisposeAsync();
 

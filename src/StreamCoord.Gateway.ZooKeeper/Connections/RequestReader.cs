@@ -109,6 +109,11 @@ internal sealed partial class RequestReader(
             line.RefuseAndEnd(ticket, ZNodeError.SessionClosedRequireAuth);
             return;
         }
+        if (services.Logins?.Admits(header.OpCode, line) == false)
+        {
+            line.RefuseAndEnd(ticket, ZNodeError.SessionClosedRequireAuth);
+            return;
+        }
         try
         {
             ticket.Handler.Begin(ref reader, ticket, line);

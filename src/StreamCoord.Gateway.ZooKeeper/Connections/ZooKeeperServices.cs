@@ -14,6 +14,7 @@ namespace StreamCoord.Gateway.ZooKeeper.Connections;
 /// <param name="Options">Limits and timeouts.</param>
 /// <param name="Time">The clock.</param>
 /// <param name="Large">Memory accounting for large messages.</param>
+/// <param name="Logins">Null unless clients must log in.</param>
 internal sealed record ZooKeeperServices(
     ICoordination Coordination,
     OperationTable Operations,
@@ -22,5 +23,6 @@ internal sealed record ZooKeeperServices(
     ClusterIdentity Cluster,
     ZooKeeperGatewayOptions Options,
     TimeProvider Time,
-    LargeMessages Large
+    LargeMessages Large,
+    UserLogins? Logins = null
 );

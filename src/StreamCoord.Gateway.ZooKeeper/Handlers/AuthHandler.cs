@@ -7,7 +7,7 @@ using StreamCoord.ZNodes;
 namespace StreamCoord.Gateway.ZooKeeper.Handlers;
 
 /// <summary>auth: authenticates the client for subsequent requests. On failure, replies with an error and closes the connection.</summary>
-internal sealed class AuthHandler : BareHandler
+internal sealed class AuthHandler(UserLogins? logins = null) : BareHandler
 {
     /// <inheritdoc/>
     public override OpCode OpCode => OpCode.Auth;
@@ -17,6 +17,24 @@ internal sealed class AuthHandler : BareHandler
     {
         var packet = AuthPacket.Read(ref body);
         ZNodeError error = packet is { Scheme: { } scheme, Auth: { } auth } ? line.Prove(scheme, auth) : ZNodeError.AuthFailed;
+        if (
+            error == ZNodeError.Ok
+            && logins is not null
+            && packet is { Scheme: "digest", Auth: { } credentials }
+            && !UserLogins.HasLogin(line.Caller)
+        )
+        {
+            line.Unsubmitted = AnswerAsync(logins.LogInAsync(credentials, line), ticket, line);
+            return;
+        }
+        Answer(error, ticket, line);
+    }
+
+    private static async Task AnswerAsync(Task<ZNodeError> login, RequestTicket ticket, RequestDispatcher line) =>
+        Answer(await login, ticket, line);
+
+    private static void Answer(ZNodeError error, in RequestTicket ticket, RequestDispatcher line)
+    {
         if (error == ZNodeError.Ok)
         {
             line.Pass(ticket);

@@ -19,6 +19,16 @@ public sealed class AuthorizationOptions
     [Option("Authorization:AllowIfNoAcl")]
     public bool AllowIfNoAcl { get; init; } = true;
 
+    /// <summary>Whether reading the service's znodes or the metrics needs Describe on the cluster. They name topics, groups and ACLs.</summary>
+    [Option("Authorization:ProtectsMetadata")]
+    public bool ProtectsMetadata { get; init; }
+
+    /// <summary>
+    /// <c>Authorization:ReportOnly</c>: whether requests are allowed and listed, instead of denied, while a running cluster is secured.
+    /// </summary>
+    /// <value>False.</value>
+    public AuthorizationTrial? Trial { get; init; }
+
     /// <summary>The schema registry's topic. Its ACLs apply to subjects that have none.</summary>
     public string SchemaTopic { get; init; } = "_schemas";
 

@@ -6,6 +6,19 @@ namespace StreamCoord.Security;
 /// </remarks>
 public static class Authorizer
 {
+    /// <summary>Whether a request is served: the ACLs allow it, or <see cref="AuthorizationTrial.Tolerates"/> does.</summary>
+    public static bool Admits(
+        AclSet acls,
+        AuthorizationOptions options,
+        in Requester requester,
+        AclOperation operation,
+        AclResourceType type,
+        string name,
+        bool isAsked
+    ) =>
+        Allows(acls, options, requester, operation, type, name)
+        || options.Trial?.Tolerates(requester, operation, type, name, isAsked) == true;
+
     /// <summary>Whether a principal may perform an operation on a resource.</summary>
     /// <param name="acls">The access control lists.</param>
     /// <param name="options">The super users, and the default for resources without ACLs.</param>

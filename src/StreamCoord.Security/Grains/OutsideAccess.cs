@@ -13,18 +13,21 @@ public sealed record OutsideAccess(OutsideCaller Caller, AclSet Acls, Authorizat
 {
     private readonly string _principal = Caller.Principal.ToString();
 
+    /// <summary>True if the checks only filter a reply.</summary>
+    public bool Filters { get; init; }
+
     /// <summary>The caller's identity for znode operations.</summary>
     public ZNodeCaller ZNodeCaller =>
         new(SessionId.None, [new AuthIdentity("ip", Caller.Host), ZNodePrincipals.IdentityOf(Caller.Principal.Name)]);
 
     /// <summary>Whether the app may perform an operation on a resource.</summary>
     public bool Allows(AclOperation operation, AclResourceType type, string name) =>
-        Authorizer.Allows(Acls, Options, _principal, Caller.Host, operation, type, name);
+        Authorizer.Admits(Acls, Options, Acls.RequesterOf(_principal, Caller.Host), operation, type, name, isAsked: !Filters);
 
     /// <summary>Whether the app may perform an operation on the cluster.</summary>
     public bool AllowsCluster(AclOperation operation) => Allows(operation, AclResourceType.Cluster, AclPattern.ClusterName);
 
     /// <summary>Whether the app may perform an operation on at least one resource of a type.</summary>
     public bool AllowsSomewhere(AclOperation operation, AclResourceType type) =>
-        Authorizer.AllowsSomewhere(Acls, Options, _principal, Caller.Host, operation, type);
+        Options.Trial is not null || Authorizer.AllowsSomewhere(Acls, Options, _principal, Caller.Host, operation, type);
 }

@@ -7,7 +7,8 @@ namespace StreamCoord.Security;
 
 /// <summary>Writes a certificate's subject as Java does (RFC 2253), so that ACLs from Kafka and ZooKeeper match.</summary>
 /// <remarks>
-/// Stored ACLs can have a former spelling. It does not escape <c>=</c>, and has the hex of a whole part that has no keyword or several values.
+/// Stored ACLs can have a former spelling. It does not escape <c>=</c>, and has the hex of a whole part that has no keyword or
+/// several values.
 /// </remarks>
 public static partial class DistinguishedNames
 {
@@ -26,7 +27,8 @@ public static partial class DistinguishedNames
 
     // A whole name in the former spelling.
     [GeneratedRegex(
-        @"\A(?:(?<part>(?:[0-9.]+=)?#31(?:[0-9a-f]{2})+|(?:CN|L|ST|O|OU|C|STREET|DC|UID)=(?!#)(?:[^,+\\]|\\[,+""\\<>;# ])*)(?:,(?!\z)|\z))+\z"
+        @"\A(?:(?<part>(?:[0-9.]+=)?#31(?:[0-9a-f]{2})+"
+            + @"|(?:CN|L|ST|O|OU|C|STREET|DC|UID)=(?!#)(?:[^,+\\]|\\[,+""\\<>;# ])*)(?:,(?!\z)|\z))+\z"
     )]
     private static partial Regex Former { get; }
 

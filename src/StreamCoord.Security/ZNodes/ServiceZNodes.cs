@@ -139,6 +139,15 @@ public static class ServiceZNodes
         : FirstNameOf(path) is "" or "zookeeper" or "keeper" ? path
         : root.ToRelative(path);
 
+    /// <summary>Whether a path belongs to the service, and clients do not need it to find the brokers or to use the tree.</summary>
+    public static bool IsConfidential(ReadOnlySpan<char> path, ServiceRoot root)
+    {
+        ReadOnlySpan<char> inTable = root == ServiceRoot.Default ? path : ToTablePath(path.ToString(), root);
+        return Find(inTable) is { Path: not ("/" or "/config" or "/brokers/ids/{broker}") }
+            && inTable is not "/brokers/ids"
+            && FirstNameOf(inTable) is not ("zookeeper" or "keeper" or "cluster" or "controller");
+    }
+
     private static ReadOnlySpan<char> FirstNameOf(ReadOnlySpan<char> path)
     {
         ReadOnlySpan<char> names = path[1..];

@@ -1,5 +1,6 @@
 using StreamCoord.Silo;
 using StreamCoord.Silo.Options;
+using StreamCoord.Silo.Securing;
 
 namespace StreamCoord.Server;
 
@@ -37,6 +38,7 @@ internal static class EmbeddedSettings
         }
         // Keeps the port check away from the default ports, which the app's silo may hold.
         section[ListenerOptions.SiloKey] = section[ListenerOptions.GatewayKey] = "127.0.0.1:0";
+        SecureSettings.Apply(configuration, ownsOrleans: false);
         SiloOptionsSet options = SiloOptionsSet.Read(configuration);
         return options.Authorization.Enabled && !options.Orleans.TrustsNetwork
             ? throw new StartRefusedException(

@@ -5,6 +5,7 @@ using StreamCoord.Grains.Logging;
 using StreamCoord.Silo;
 using StreamCoord.Silo.Hosting;
 using StreamCoord.Silo.Options;
+using StreamCoord.Silo.Securing;
 
 namespace StreamCoord.Server;
 
@@ -101,6 +102,7 @@ public sealed class StreamCoordServer : IAsyncDisposable
     {
         log.Add($"Starting in {DataDirectory}.");
         IConfiguration configuration = Configure(options);
+        SecureSettings.Apply(configuration);
         var levels = new LevelOverrides();
         ILoggerFactory logging = LoggerFactory.Create(builder => builder.AddProvider(log).AddSiloFilters(configuration, levels));
         OnDispose(logging.Dispose);

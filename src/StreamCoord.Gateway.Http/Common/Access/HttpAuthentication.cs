@@ -183,7 +183,8 @@ internal sealed partial class HttpAuthentication(
         context.Features.Set(caller);
         if (needsLogin && caller.Principal == Principal.Anonymous)
         {
-            throw caller.Refuse(ErrorCode.ClusterAuthorizationFailed, "the cluster");
+            AuthorizationTrial trial = options.Trial ?? throw caller.Refuse(ErrorCode.ClusterAuthorizationFailed, "the cluster");
+            trial.NoteAnonymous(caller.Host, "HTTP");
         }
         if (metadata?.GetMetadata<ClusterNeeds>() is { } ofCluster)
         {
@@ -201,6 +202,9 @@ internal sealed partial class HttpAuthentication(
 
     /// <summary>Whether ACLs are enforced.</summary>
     public bool IsEnabled => options.Enabled;
+
+    /// <inheritdoc cref="AuthorizationOptions.ProtectsMetadata"/>
+    public bool ProtectsMetadata => options.ProtectsMetadata;
 
     /// <summary>Whether a request without a login could describe the cluster from the caller's address.</summary>
     public bool MayAnyoneDescribeCluster(HttpContext context) =>
@@ -239,8 +243,12 @@ internal sealed partial class HttpAuthentication(
         || ApiVersions.IsV3(path);
 
     // The console needs these to show its sign-in page. Each part of /v1/live is admitted like a request of its own.
-    private static bool NeedsLogin(PathString path) =>
-        (path.StartsWithSegments("/v1", StringComparison.OrdinalIgnoreCase) || IcebergFormat.AppliesTo(path))
+    private bool NeedsLogin(PathString path) =>
+        (
+            path.StartsWithSegments("/v1", StringComparison.OrdinalIgnoreCase)
+            || IcebergFormat.AppliesTo(path)
+            || (ProtectsMetadata && !path.StartsWithSegments("/health", StringComparison.OrdinalIgnoreCase))
+        )
         && path.Value
             is not (IcebergFormat.Tokens or "/v1/login" or "/v1/login/provider" or "/v1/login/kerberos" or "/v1/me" or "/v1/live");
 

@@ -20,7 +20,11 @@ internal sealed record HttpCaller(Principal Principal, string Host, ISecuritySto
 
     /// <summary>Whether the caller may perform an operation on a resource.</summary>
     public bool Allows(AclOperation operation, AclResourceType type, string name) =>
-        Authorizer.Allows(Store.Current.Acls, Options, Requester, operation, type, name);
+        Authorizer.Admits(Store.Current.Acls, Options, Requester, operation, type, name, isAsked: false);
+
+    /// <summary>Like <see cref="Allows"/>, for what the caller has asked for by name.</summary>
+    public bool Admits(AclOperation operation, AclResourceType type, string name) =>
+        Authorizer.Admits(Store.Current.Acls, Options, Requester, operation, type, name, isAsked: true);
 
     /// <summary>Creates the error for a denied request: 401 for an anonymous caller, otherwise 403.</summary>
     public RequestException Refuse(ErrorCode code, string what) =>

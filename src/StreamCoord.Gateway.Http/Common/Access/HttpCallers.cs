@@ -18,7 +18,7 @@ internal static class HttpCallers
     /// <summary>Throws unless the caller may create the topic.</summary>
     public static void RequireCreation(this HttpContext context, string topic)
     {
-        if (!context.MayCreate(topic))
+        if (!context.AllowsCluster(AclOperation.Create))
         {
             context.RequireTopic(AclOperation.Create, topic);
         }
@@ -51,7 +51,7 @@ internal static class HttpCallers
     public static Func<string, bool> TopicReading(this HttpContext context)
     {
         HttpCaller? caller = context.Features.Get<HttpCaller>();
-        return topic => caller?.Allows(AclOperation.Read, AclResourceType.Topic, topic) ?? true;
+        return topic => caller?.Admits(AclOperation.Read, AclResourceType.Topic, topic) ?? true;
     }
 
     public static void Require(
@@ -63,7 +63,7 @@ internal static class HttpCallers
         string what
     )
     {
-        if (context.Features.Get<HttpCaller>() is { } caller && !caller.Allows(operation, type, name))
+        if (context.Features.Get<HttpCaller>() is { } caller && !caller.Admits(operation, type, name))
         {
             new AccessRequest(caller.Principal, caller.Host, operation, type, name) { ClaimedRoles = caller.ClaimedRoles }.RecordDenial(
                 caller.Events,

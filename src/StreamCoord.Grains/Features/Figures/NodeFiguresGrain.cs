@@ -31,7 +31,8 @@ internal sealed class NodeFiguresGrain(
     UncommittedGroups uncommitted,
     TopicImages topics,
     AuthorizationOptions authorization,
-    TimeProvider time
+    TimeProvider time,
+    ISiloSecurity? security = null
 ) : Grain, INodeFiguresGrain
 {
     public const string TypeName = "node-figures";
@@ -69,6 +70,7 @@ internal sealed class NodeFiguresGrain(
             {
                 Version = Version,
                 Reported = own,
+                Security = security?.Describe(),
                 SharedOptions = OptionProblems.Describe(authorization),
                 Tasks =
                 [

@@ -29,6 +29,8 @@ internal sealed class OptionProblems : IProblemSource
             {
                 [Enabled] = "true",
                 ["Authorization:AllowIfNoAcl"] = options.AllowIfNoAcl ? "true" : "false",
+                ["Authorization:ReportOnly"] = options.Trial is null ? "false" : "true",
+                ["Authorization:ProtectsMetadata"] = options.ProtectsMetadata ? "true" : "false",
                 [SuperUsers] = string.Join(';', options.SuperUsers.Order(StringComparer.Ordinal)),
             }
             : new() { [Enabled] = "false" };

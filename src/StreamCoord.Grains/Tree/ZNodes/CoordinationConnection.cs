@@ -77,7 +77,13 @@ internal sealed class CoordinationConnection : ICoordinationConnection, IWatcher
     public void Break(string reason) => _outbox.Break(reason);
 
     /// <inheritdoc/>
-    public void Notify(WatchEvent watchEvent) => _outbox.Event(watchEvent);
+    public void Notify(WatchEvent watchEvent)
+    {
+        if (!IsHidden(watchEvent.Path))
+        {
+            _outbox.Event(watchEvent);
+        }
+    }
 
     /// <inheritdoc/>
     public void Request(long tag, ZNodeOperation operation, bool watch = false)
@@ -158,7 +164,11 @@ internal sealed class CoordinationConnection : ICoordinationConnection, IWatcher
             ZNodeTree tree = _service.Tree;
             lock (tree.Gate)
             {
-                foreach (ReplayStep step in WatchReplayRules.Steps(watches, tree.FindStatForWatch))
+                foreach (
+                    ReplayStep step in WatchReplayRules
+                        .Steps(watches, tree.FindStatForWatch)
+                        .Where(step => step.Due is null || !IsHidden(step.Path))
+                )
                 {
                     if (step.Due is { } due)
                     {
@@ -385,6 +395,8 @@ internal sealed class CoordinationConnection : ICoordinationConnection, IWatcher
         }
     }
 
+    private bool IsHidden(string path) => _service.Tree.Guard?.Hides(Caller, path) == true;
+
     private ZNodeReply? TryArm(string path, WatchKinds kind)
     {
         ZNodeTree tree = _service.Tree;
@@ -419,7 +431,7 @@ internal sealed class CoordinationConnection : ICoordinationConnection, IWatcher
         {
             await WrittenAsync();
             Complete(slot, tree =>
-                ask(tree)
+                ask(tree) && !IsHidden(path)
                     ? new ZNodeReply { Zxid = tree.Applied }
                     : ZNodeReply.Refused(ZNodeError.NoWatcher, $"This connection has no such watch on {path}.", tree.Applied)
             );

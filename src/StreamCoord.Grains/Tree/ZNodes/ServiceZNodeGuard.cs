@@ -19,6 +19,8 @@ internal sealed partial class ServiceZNodeGuard(
 {
     private const string UnknownAddress = "unknown";
 
+    private static readonly ZNodeRight Reading = new(AclOperation.Describe, AclResourceType.Cluster);
+
     private readonly RefusalLogThrottle _refusals = new(time);
 
     /// <inheritdoc/>
@@ -57,12 +59,22 @@ internal sealed partial class ServiceZNodeGuard(
         );
     }
 
-    private bool IsAllowed(ZNodeCaller caller, IReadOnlyList<string> principals, ZNodeRight right, string resource)
+    /// <inheritdoc/>
+    public bool Hides(ZNodeCaller caller, ReadOnlySpan<char> path, bool isAsked = false) =>
+        options.ProtectsMetadata
+        && ServiceZNodes.IsConfidential(path, tree.ServiceRoot)
+        && !IsSuper(caller)
+        && !(
+            store.Value.Loaded.IsCompletedSuccessfully
+            && IsAllowed(caller, ZNodePrincipals.Of(caller, options.PrincipalMapping), Reading, AclPattern.ClusterName, isAsked)
+        );
+
+    private bool IsAllowed(ZNodeCaller caller, IReadOnlyList<string> principals, ZNodeRight right, string resource, bool isAsked = true)
     {
         AclSet acls = store.Value.Current.Acls;
         return principals
             .Select(principal => acls.RequesterOf(principal, AddressOf(caller), ZNodePrincipals.RolesOf(caller)))
-            .Any(requester => Authorizer.Allows(acls, options, requester, right.Operation, right.ResourceType, resource));
+            .Any(requester => Authorizer.Admits(acls, options, requester, right.Operation, right.ResourceType, resource, isAsked));
     }
 
     private static bool IsSuper(ZNodeCaller caller) => caller.Identities.Any(identity => identity.Scheme == "super");

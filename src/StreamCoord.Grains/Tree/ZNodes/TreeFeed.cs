@@ -19,6 +19,7 @@ internal sealed partial class TreeFeed(
     TreeLog log,
     TreeCheckpoints checkpoints,
     TreeMetrics metrics,
+    ServiceZNodeGuard guard,
     TimeProvider time,
     ILogger<TreeFeed> logger
 ) : IHostedService, IDisposable
@@ -102,7 +103,9 @@ internal sealed partial class TreeFeed(
     private async Task LoadAsync()
     {
         await log.RecoverAsync(_stopping.Token);
-        Tree = await checkpoints.LoadAsync(log.StartOffset, log.EndOffset);
+        ZNodeTree loaded = await checkpoints.LoadAsync(log.StartOffset, log.EndOffset);
+        loaded.Guard = guard;
+        Tree = loaded;
         Offset checkpoint = Tree.NextOffset;
         Offset end = log.EndOffset;
         while (Tree.NextOffset < end)

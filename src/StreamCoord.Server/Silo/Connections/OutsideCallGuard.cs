@@ -95,7 +95,7 @@ internal sealed partial class OutsideCallGuard(
         await context.Invoke();
         if (right.Show is { } show && context.Response is { Result: { } reply })
         {
-            context.Response = Response.FromResult(show(access, reply));
+            context.Response = Response.FromResult(show(access with { Filters = true }, reply));
         }
     }
 

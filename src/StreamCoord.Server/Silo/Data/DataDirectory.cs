@@ -7,6 +7,7 @@ using StreamCoord.Log.Space;
 using StreamCoord.Log.Storage;
 using StreamCoord.Quorum.Storage;
 using StreamCoord.Silo.Options;
+using StreamCoord.Silo.Securing;
 
 namespace StreamCoord.Silo.Data;
 
@@ -43,6 +44,8 @@ internal sealed class DataDirectory : IDisposable
         $"{FormatFileName}.tmp",
         $"{IdentityFileName}.tmp",
         "lost+found",
+        SecurityFiles.DefaultName,
+        $"{SecurityFiles.DefaultName}.tmp",
     ];
 
     /// <summary>Additional entries allowed when a backup was unpacked into the directory.</summary>
@@ -124,7 +127,11 @@ internal sealed class DataDirectory : IDisposable
         AtomicFile.Write(EndpointsPath, JsonSerializer.SerializeToUtf8Bytes(endpoints, DataJson.Default.DictionaryStringString));
 
     /// <summary>Deletes the file written by <see cref="WriteEndpoints"/>.</summary>
-    public void RemoveEndpoints() => File.Delete(EndpointsPath);
+    public void RemoveEndpoints()
+    {
+        File.Delete(EndpointsPath);
+        File.Delete(System.IO.Path.Combine(Path, ToolProfile.FileName));
+    }
 
     /// <summary>Renames a file, if it exists, whose contents have moved to another store.</summary>
     public void Retire(string name)

@@ -46,7 +46,13 @@ internal static class HealthEndpoints
         NodeId self = context.RequestServices.GetRequiredService<ClusterIdentity>().NodeId;
         await (
             (await checks.CallAsync("", () => check.CheckAsync(self)))?.Obstacles is [_, ..] obstacles
-                ? AnswerAsync(context, StatusCodes.Status409Conflict, string.Join('\n', obstacles))
+                ? AnswerAsync(
+                    context,
+                    StatusCodes.Status409Conflict,
+                    context.RequestServices.GetRequiredService<HttpAuthentication>().ProtectsMetadata
+                        ? $"Not safe to stop. Run 'streamcoord cluster safe-to-stop {self}' for the reasons."
+                        : string.Join('\n', obstacles)
+                )
                 : AnswerAsync(context, StatusCodes.Status200OK, "safe to stop")
         );
     }
@@ -57,7 +63,10 @@ internal static class HealthEndpoints
         IReadOnlyList<ClusterProblem> all = context.Request.Query["scope"] == "silo" ? problems.ListOwn() : await problems.ListAsync();
         HttpAuthentication authentication = context.RequestServices.GetRequiredService<HttpAuthentication>();
         IReadOnlyList<Problem> shown = authentication.IsEnabled
-            ? ProblemView.ForAnyone(all, hidesNames: !authentication.MayAnyoneDescribeCluster(context))
+            ? ProblemView.ForAnyone(
+                authentication.ProtectsMetadata ? [.. all.Select(each => each with { Kind = each.Kind with { HasNames = true } })] : all,
+                hidesNames: !authentication.MayAnyoneDescribeCluster(context)
+            )
             : ProblemView.Of(all, _ => true);
         await AnswerAsync(
             context,

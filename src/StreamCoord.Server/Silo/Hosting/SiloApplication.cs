@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Orleans.Configuration;
+using StreamCoord.Figures;
 using StreamCoord.Gateway.Http;
 using StreamCoord.Gateway.Http.Cluster;
 using StreamCoord.Gateway.Http.Schemas;
@@ -25,6 +26,7 @@ using StreamCoord.Silo.Connections;
 using StreamCoord.Silo.Data;
 using StreamCoord.Silo.Kerberos;
 using StreamCoord.Silo.Options;
+using StreamCoord.Silo.Securing;
 using StreamCoord.WebConsole.Hosting;
 
 namespace StreamCoord.Silo.Hosting;
@@ -130,6 +132,9 @@ internal static class SiloApplication
         {
             builder.Services.AddSingleton<IProblemSource>(resources.Certificates);
         }
+        builder.Services.AddSingleton(provider => ActivatorUtilities.CreateInstance<OpenPorts>(provider, options, endpoints));
+        builder.Services.AddSingleton<IProblemSource>(provider => provider.GetRequiredService<OpenPorts>());
+        builder.Services.AddSingleton<ISiloSecurity>(provider => provider.GetRequiredService<OpenPorts>());
         setup.Configure(builder);
 
         WebApplication application = builder.Build();
@@ -146,7 +151,9 @@ internal static class SiloApplication
         if (setup.OwnsProcess)
         {
             application.Services.GetRequiredService<FamiliarMetrics>();
-            application.MapPrometheusScrapingEndpoint("/metrics");
+            application
+                .MapPrometheusScrapingEndpoint("/metrics")
+                .WithMetadata(options.Authorization.ProtectsMetadata ? [new ClusterNeeds(AclOperation.Describe)] : []);
         }
         return application;
     }

@@ -4,6 +4,7 @@ using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Tiering;
 using StreamCoord.Silo.Options;
+using StreamCoord.Silo.Securing;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Silo.Hosting;
@@ -74,6 +75,7 @@ internal sealed class SiloHost : IAsyncDisposable
     {
         SiloOptionsSet options = _resources.Options;
         ILogger logger = _application.Logger;
+        WriteProfile();
         _resources.Directory.WriteEndpoints(Endpoints.ByName(_httpAuthority));
         if (!await TryAwaitTreeAsync(Endpoints.Describe(_httpAuthority, options.Node.Rack, options.Tls.HasHttps)))
         {
@@ -142,6 +144,21 @@ internal sealed class SiloHost : IAsyncDisposable
                 MayHeal = !failure.IsLasting,
             };
         }
+    }
+
+    private void WriteProfile()
+    {
+        if (_resources.Options is not { Secure.Files: { } files } options)
+        {
+            return;
+        }
+        string authorities = files.Authority;
+        if (options.Tls.CertificatePath is not null)
+        {
+            authorities = Path.Combine(_resources.Directory.Path, ToolProfile.IssuerFileName);
+            SecurityFiles.Write(authorities, _resources.Certificates!.IssuerPem);
+        }
+        ToolProfile.Of(HttpAddress, authorities, options).Write(_resources.Directory.Path);
     }
 
     // The silo has joined already. It leaves, so that the others need not declare it dead.

@@ -4,8 +4,10 @@ using System.Runtime.InteropServices;
 using StreamCoord.Grains.Logging;
 using StreamCoord.Grains.QuorumStore;
 using StreamCoord.Grains.Storage;
+using StreamCoord.Problems;
 using StreamCoord.Quorum;
 using StreamCoord.Silo.Options;
+using StreamCoord.Silo.Securing;
 
 namespace StreamCoord.Silo.Hosting;
 
@@ -70,6 +72,7 @@ internal sealed class SiloProgram(TextWriter output, TextWriter error)
             ? null
             : PosixSignalRegistration.Create(FileSizeLimitSignal, context => context.Cancel = true);
         await ClusterDefaults.ApplyAsync(configuration);
+        SecureSettings.Apply(configuration);
         SiloOptionsSet options = ReadOptions(configuration);
         var levels = new LevelOverrides();
         using ILoggerFactory logging = LoggerFactory.Create(builder => builder.AddSiloConsole(configuration, levels));
@@ -162,7 +165,13 @@ internal sealed class SiloProgram(TextWriter output, TextWriter error)
     private static string Welcome(SiloHost host, SiloResources resources)
     {
         string http = host.HttpAddress.GetLeftPart(UriPartial.Authority);
-        string url = http == "http://127.0.0.1:8080" ? "" : $" --url {http}";
+        string profile = Path.Combine(resources.Directory.Path, ToolProfile.FileName);
+        bool isSecure = resources.Options.Secure.IsEnabled;
+        string login = isSecure ? $"\n  Login      {profile}  (the tool reads it; keep it secret)" : "";
+        string url =
+            isSecure ? (resources.Directory.Path == Path.GetFullPath("data") ? "" : $" --profile {ProblemKind.Escape(profile)}")
+            : http == "http://127.0.0.1:8080" ? ""
+            : $" --url {http}";
         return $"""
 
             StreamCoord is ready. Press Ctrl+C to stop it.
@@ -171,7 +180,7 @@ internal sealed class SiloProgram(TextWriter output, TextWriter error)
               ZooKeeper  {host.Endpoints.ZooKeeperAddress}
               HTTP       {http}{(resources.Options.HasConsole ? "  (open it in a browser for the console)" : "")}
               C# client  {host.Endpoints.Gateway}
-              Data       {resources.Directory.Path}
+              Data       {resources.Directory.Path}{login}
 
             Try in another terminal:
 

@@ -63,10 +63,11 @@ internal sealed class SiloResources : IAsyncDisposable
         var resources = new SiloResources(options, logging);
         try
         {
-            if (options.Tls.CertificatePath is not null)
+            if (options.Tls.HasCertificate)
             {
                 resources.Certificates = await TlsCertificates.OpenAsync(
                     options.Tls,
+                    options.Tls.CertificatePath is null ? options.Secure.ListHosts(options) : [],
                     TimeProvider.System,
                     logging.CreateLogger<TlsCertificates>()
                 );
@@ -137,6 +138,7 @@ internal sealed class SiloResources : IAsyncDisposable
         if (_directory is null)
         {
             _directory = DataDirectory.Open(Options.Node, Options.Cluster, clusterId, TimeProvider.System);
+            Options.Secure.Mark(_directory);
             Tree = TreePreload.Begin(_directory.Path);
             // Reports a port in use before the silo registers with the cluster.
             Endpoints.Choose(Options.Listeners);

@@ -10,6 +10,7 @@ using StreamCoord.Logins;
 using StreamCoord.Problems;
 using StreamCoord.Security;
 using StreamCoord.Silo.Options;
+using StreamCoord.Silo.Securing;
 
 namespace StreamCoord.Silo.Hosting;
 
@@ -76,15 +77,30 @@ internal sealed partial class TlsCertificates : IDisposable, IProblemSource
             ]
             : [];
 
+    /// <summary>What a client must trust, in PEM: the last certificate of the chain.</summary>
+    public string IssuerPem =>
+        (Volatile.Read(ref _current).Server.IntermediateCertificates.LastOrDefault() ?? Current).ExportCertificatePem();
+
+    // The names in a certificate that the silo issues itself.
+    private string[] Hosts { get; init; } = [];
+
     private DateTimeOffset NotAfter => Current.NotAfter;
 
     /// <summary>Loads the certificates and starts watching their files.</summary>
     /// <exception cref="StartRefusedException">A file cannot be read.</exception>
-    public static async Task<TlsCertificates> OpenAsync(TlsSettings settings, TimeProvider time, ILogger logger)
+    public static async Task<TlsCertificates> OpenAsync(TlsSettings settings, string[] hosts, TimeProvider time, ILogger logger)
     {
         try
         {
-            var certificates = new TlsCertificates(settings, await ReadAsync(settings), time, logger);
+            var certificates = new TlsCertificates(
+                settings,
+                await ReadAsync(settings, hosts, time.GetUtcNow(), current: null),
+                time,
+                logger
+            )
+            {
+                Hosts = hosts,
+            };
             certificates.Watch();
             certificates.ReportOpenKey();
             certificates.ReportEnd();
@@ -136,18 +152,43 @@ internal sealed partial class TlsCertificates : IDisposable, IProblemSource
         _meter.Dispose();
     }
 
-    private static async Task<Material> ReadAsync(TlsSettings settings)
+    private static async Task<Material> ReadAsync(
+        TlsSettings settings,
+        string[] hosts,
+        DateTimeOffset now,
+        SslStreamCertificateContext? current
+    )
     {
-        byte[]? key = settings.KeyPath is { } keyPath ? await ReadAsync("KeyPath", keyPath, content => content) : null;
+        byte[]? key = settings.KeyPath is { } keyPath ? await ReadAsync("Tls:KeyPath", keyPath, content => content) : null;
         return new Material(
-            await ReadAsync("CertificatePath", settings.CertificatePath!, content =>
-                CertificateFiles.ReadOwn(content, key, settings.KeyPassword)
-            ),
+            settings.CertificatePath is null
+                ? await RenewAsync(settings.Issuer!, hosts, now, current)
+                : await ReadAsync("Tls:CertificatePath", settings.CertificatePath, content =>
+                    CertificateFiles.ReadOwn(content, key, settings.KeyPassword)
+                ),
             new CertificateTrust(
                 settings is { ClientCaPath: { } path, ChecksClients: true }
-                    ? await ReadAsync("ClientCaPath", path, CertificateFiles.ReadAll)
+                    ? await ReadAsync("Tls:ClientCaPath", path, CertificateFiles.ReadAll)
                     : []
             )
+        );
+    }
+
+    private static async Task<SslStreamCertificateContext> RenewAsync(
+        SecurityFiles files,
+        string[] hosts,
+        DateTimeOffset now,
+        SslStreamCertificateContext? current
+    )
+    {
+        // A certificate from the future was issued while the clock was wrong.
+        if (current?.TargetCertificate is { } shown && shown.NotBefore <= now && shown.NotAfter - now > OwnAuthority.RenewalTime)
+        {
+            return current;
+        }
+        byte[] key = await ReadAsync(SecureSettings.DirectoryKey, files.AuthorityKey, content => content);
+        return await ReadAsync(SecureSettings.DirectoryKey, files.Authority, content =>
+            OwnAuthority.Issue(CertificateFiles.ReadOwn(content, key).TargetCertificate, hosts, now)
         );
     }
 
@@ -159,7 +200,7 @@ internal sealed partial class TlsCertificates : IDisposable, IProblemSource
         }
         catch (Exception failure) when (IsUnreadable(failure))
         {
-            throw new IOException($"The file of StreamCoord:Tls:{option}, '{path}', cannot be used: {failure.Message}", failure);
+            throw new IOException($"The file of StreamCoord:{option}, '{path}', cannot be used: {failure.Message}", failure);
         }
     }
 
@@ -200,7 +241,7 @@ internal sealed partial class TlsCertificates : IDisposable, IProblemSource
         }
         try
         {
-            Material material = await ReadAsync(_settings);
+            Material material = await ReadAsync(_settings, Hosts, _time.GetUtcNow(), _current.Server);
             X509Certificate2 read = material.Server.TargetCertificate;
             bool isOther = !read.RawData.AsSpan().SequenceEqual(_current.Server.TargetCertificate.RawData);
             if (isOther && !IsValid(read) && IsValid(_current.Server.TargetCertificate))
@@ -259,7 +300,7 @@ internal sealed partial class TlsCertificates : IDisposable, IProblemSource
 
     private void ReportOpenKey()
     {
-        string path = _settings.KeyPath ?? _settings.CertificatePath!;
+        string path = _settings.KeyPath ?? _settings.CertificatePath ?? _settings.Issuer!.AuthorityKey;
         if (!OperatingSystem.IsWindows() && (File.GetUnixFileMode(path) & UnixFileMode.OtherRead) != 0)
         {
             LogOpenKey(_logger, path);

@@ -21,6 +21,7 @@ internal static class AuthorizationSettings
             new AuthorizationOptions
             {
                 SchemaTopic = schemaTopic,
+                Trial = settings.Flag("Authorization:ReportOnly", false) ? new AuthorizationTrial(TimeProvider.System) : null,
                 SuperUsers = superUsers.ToHashSet(),
                 FailedAuthenticationDelayMs = kafka.FailedAuthenticationDelayMs,
                 PrincipalMapping = kafka.PrincipalMapping,

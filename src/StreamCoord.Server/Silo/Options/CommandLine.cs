@@ -20,7 +20,10 @@ internal static class CommandLine
             {
                 throw new StartRefusedException($"Unknown argument '{argument}'. {Suggest(parts[0], argument[parts[0].Length..])}");
             }
-            string? value = parts.Length == 2 ? parts[1] : arguments.ElementAtOrDefault(++i);
+            string? value =
+                parts.Length == 2 ? parts[1]
+                : flag?.Value == "" ? "true"
+                : arguments.ElementAtOrDefault(++i);
             if (value is null || (parts.Length == 1 && value is ['-', '-', ..]) || (flag is not null && value is "" or ['-', '-', ..]))
             {
                 string form = flag is null ? "Add =<value> to it" : $"Use {flag.Name} <{flag.Value}>";

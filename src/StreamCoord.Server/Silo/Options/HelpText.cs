@@ -25,7 +25,7 @@ internal static class HelpText
         yield return $"\nUsage: {command} [flags] [--StreamCoord:<option>=<value> ...]\n\nFlags:";
         foreach (Flag flag in Flag.All)
         {
-            yield return $"  {$"{flag.Name} <{flag.Value}>", -25} {flag.Description}";
+            yield return $"  {(flag.Value == "" ? flag.Name : $"{flag.Name} <{flag.Value}>"), -25} {flag.Description}";
         }
         yield return $"  {"--version", -25} Print the version.";
         yield return $"  {"--help-options", -25} List all options and their defaults.";

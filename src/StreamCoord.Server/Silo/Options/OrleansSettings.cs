@@ -70,7 +70,7 @@ internal sealed class OrleansSettings
                 $"expected {SecretLengthMin} characters or more; generate one with 'openssl rand -base64 32'"
             );
         }
-        if (options.HasTls && tls.CertificatePath is null)
+        if (options.HasTls && !tls.HasCertificate)
         {
             throw SettingsReader.Refuse(
                 SecurityKey,

@@ -10,6 +10,7 @@ using StreamCoord.Grains.Topics;
 using StreamCoord.Log;
 using StreamCoord.Schemas.Registry;
 using StreamCoord.Security;
+using StreamCoord.Silo.Securing;
 using StreamCoord.Topics;
 using StreamCoord.ZNodes;
 
@@ -50,6 +51,9 @@ internal sealed class SiloOptionsSet
     public required MemoryOptions Memory { get; init; }
 
     public required TlsSettings Tls { get; init; }
+
+    /// <summary>What <c>--secure</c> is made of.</summary>
+    public required SecureSettings Secure { get; init; }
 
     public required OrleansSettings Orleans { get; init; }
 
@@ -112,6 +116,7 @@ internal sealed class SiloOptionsSet
             Tier = TierSettings.Read(settings),
             Backup = BackupSettingsReader.Read(settings),
             Tls = tls,
+            Secure = SecureSettings.Read(settings),
             OAuth = oauth,
             Kerberos = kerberos,
             KafkaGateway = kafka,
@@ -124,8 +129,16 @@ internal sealed class SiloOptionsSet
         settings.RefuseUnknownKeys(new OptionNames(settings.Known.Select(setting => setting.Key)));
         settings.CheckLogLevels();
         options.Orleans.RequireSafe(listeners, cluster, options.Authorization);
-        return options.HttpGateway.RequiresLogin && !options.Authorization.Enabled
-            ? throw SettingsReader.Refuse("Http:RequiresLogin", "true", "it needs StreamCoord:Authorization:Enabled=true")
+        options.Secure.Check(listeners, tls);
+        string[] dependent =
+        [
+            "Http:RequiresLogin",
+            "ZooKeeper:RequiresLogin",
+            "Authorization:ProtectsMetadata",
+            "Authorization:ReportOnly",
+        ];
+        return !options.Authorization.Enabled && dependent.FirstOrDefault(key => settings.Flag(key, false)) is { } needy
+            ? throw SettingsReader.Refuse(needy, "true", "it needs StreamCoord:Authorization:Enabled=true")
             : options;
     }
 

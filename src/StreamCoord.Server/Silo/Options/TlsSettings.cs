@@ -1,4 +1,5 @@
 using StreamCoord.Silo.Hosting;
+using StreamCoord.Silo.Securing;
 
 namespace StreamCoord.Silo.Options;
 
@@ -9,7 +10,7 @@ internal sealed class TlsSettings
     private const string Encrypted = "Ssl";
 
     /// <summary><c>Tls:CertificatePath</c>: the server certificate and its chain. In PEM or PKCS #12; reloaded when it changes.</summary>
-    /// <value>None: no listener can be encrypted.</value>
+    /// <value>None: only with Security:Directory can a listener be encrypted.</value>
     public string? CertificatePath { get; init; }
 
     /// <summary><c>Tls:KeyPath</c>: the certificate's private key. In PEM.</summary>
@@ -19,6 +20,11 @@ internal sealed class TlsSettings
     /// <summary><c>Tls:KeyPassword</c>: the password of an encrypted key or a PKCS #12 file.</summary>
     /// <value>None.</value>
     public string? KeyPassword { get; init; }
+
+    /// <summary>The CA that issues the certificate if there is no <see cref="CertificatePath"/>.</summary>
+    public SecurityFiles? Issuer { get; init; }
+
+    public bool HasCertificate => CertificatePath is not null || Issuer is not null;
 
     /// <summary>Whether any listener asks for client certificates. Set while the options are read.</summary>
     public bool ChecksClients { get; private set; }
@@ -58,6 +64,7 @@ internal sealed class TlsSettings
         {
             CertificatePath = FullPath(settings.Text("Tls:CertificatePath", accepted: "a PEM file path")),
             KeyPath = FullPath(settings.Text("Tls:KeyPath", accepted: "a PEM file path")),
+            Issuer = SecureSettings.Read(settings).Files,
             KeyPassword = settings.Text("Tls:KeyPassword"),
             ClientCaPath = FullPath(settings.Text("Tls:ClientCaPath", accepted: "a PEM file path")),
             ClientAuth = settings.Choice("Kafka:ClientAuth", ClientCertificates.None),
@@ -91,7 +98,7 @@ internal sealed class TlsSettings
     /// <param name="value">Its value; null when it does not ask for TLS.</param>
     public void RequireCertificate(string key, string? value)
     {
-        if (value is not null && CertificatePath is null)
+        if (value is not null && !HasCertificate)
         {
             throw SettingsReader.Refuse(key, value, "it needs StreamCoord:Tls:CertificatePath, the server certificate");
         }
