@@ -33,6 +33,9 @@ internal sealed record LogContext(
     /// <summary>Where records are saved before an unclean truncation.</summary>
     public Following.DiscardedRecords? Discarded { get; init; }
 
+    /// <inheritdoc cref="LogManager.AdmitProducer"/>
+    public Func<string?, string?>? AdmitProducer { get; set; }
+
     /// <summary>What the key indexes share.</summary>
     public Keys.KeyIndexes Keys { get; } = new(Options);
 

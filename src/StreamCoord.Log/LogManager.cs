@@ -140,6 +140,16 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
     /// <summary>Where tiered topics keep their older records, or null.</summary>
     public Tier? Tier { get; init; }
 
+    /// <summary>Is asked before a partition accepts a new producer id from a sender. Returns why it must not, or null.</summary>
+    public Func<string?, string?>? AdmitProducer
+    {
+        get => _context.AdmitProducer;
+        set => _context.AdmitProducer = value;
+    }
+
+    /// <summary>Counts the producer ids of each open log.</summary>
+    public long CountProducers() => _logs.Sum(log => (long)log.Value.ProducerCount);
+
     internal LogIo Io => _context.Io;
 
     /// <summary>The log of a partition. Cheap: nothing is read or created before it is used.</summary>

@@ -46,7 +46,7 @@ internal sealed class OpenLog
         _context = context;
         _activeSinceMs = context.Now.SteadyMs;
         (_owner, FlushedOffset) = (owner, flushed);
-        Appender = new BatchAppender(this);
+        Appender = new BatchAppender(this, context);
     }
 
     public string Directory => _owner.Directory;

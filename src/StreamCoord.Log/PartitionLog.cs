@@ -189,6 +189,9 @@ public sealed partial class PartitionLog
     /// <summary>True while the log holds open files.</summary>
     public bool IsOpen => Current is not null;
 
+    /// <summary>Read without the lock, so it may be slightly out of date.</summary>
+    internal int ProducerCount => Current?.Producers.Producers.Count ?? 0;
+
     /// <summary>The bytes that clients have appended and read in this process.</summary>
     public (long In, long Out) TrafficBytes => Activity?.TotalBytes ?? default;
 
@@ -354,6 +357,7 @@ public sealed partial class PartitionLog
             new AppendOrigin(request.Term, request.Term is not null, ResumesInline: true, filter)
             {
                 FollowsUnconfirmed = request.FollowsUnconfirmed,
+                Sender = request.Sender,
                 Conditions = request.Conditions,
             }
         );
@@ -366,6 +370,7 @@ public sealed partial class PartitionLog
             new AppendOrigin(epoch, IsFromCoordinator: false)
             {
                 FollowsUnconfirmed = request.FollowsUnconfirmed,
+                Sender = request.Sender,
                 Conditions = request.Conditions,
             }
         );

@@ -6,7 +6,7 @@ namespace StreamCoord.Sockets;
 
 /// <summary>
 /// A Kestrel or Orleans connection on <see cref="NetworkThreads"/>. Owns its socket. It does not read ahead, so only a reader learns that
-/// the peer has left; <see cref="BaseConnectionContext.ConnectionClosed"/> signals an abort.
+/// the peer has left; <see cref="BaseConnectionContext.ConnectionClosed"/> signals an abort or the disposal.
 /// </summary>
 /// <remarks>Use either the stream or the pipes. The pipes hold buffers only while they have bytes.</remarks>
 internal sealed class PolledConnection : DefaultConnectionContext, IDuplexPipe
@@ -40,6 +40,7 @@ internal sealed class PolledConnection : DefaultConnectionContext, IDuplexPipe
     public override async ValueTask DisposeAsync()
     {
         await Stream.DisposeAsync().ConfigureAwait(false);
+        _ = _aborted.CancelAsync();
         await base.DisposeAsync().ConfigureAwait(false);
     }
 }

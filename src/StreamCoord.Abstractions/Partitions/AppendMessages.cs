@@ -34,6 +34,10 @@ public sealed record AppendRequest(
     [Id(5)]
     public bool FollowsUnconfirmed { get; init; }
 
+    /// <summary>Names a Kafka client to the limit on producer ids. It stays on the silo that has received the request.</summary>
+    [field: NonSerialized]
+    internal string? Sender { get; init; }
+
     /// <summary>Whether the records' <see cref="AppendCondition"/> headers are checked.</summary>
     [Id(6)]
     public ConditionHandling Conditions { get; init; }

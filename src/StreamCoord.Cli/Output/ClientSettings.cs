@@ -43,7 +43,14 @@ internal sealed record ClientSettings(string[] Addresses, bool HasTls, string? A
 
     public string[] ForKcat() =>
         [
-            $"kcat {string.Join(' ', ForLibrdkafka().Select(line => line.Split('=', 2)).Select(pair => $"-X {pair[0]}={ProblemKind.Escape(pair[1])}"))} -L",
+            string.Join(
+                ' ',
+                [
+                    "kcat",
+                    .. ForLibrdkafka().Select(line => line.Split('=', 2)).Select(pair => $"-X {pair[0]}={ProblemKind.Escape(pair[1])}"),
+                    "-L",
+                ]
+            ),
         ];
 
     public string[] ForZooKeeper() =>

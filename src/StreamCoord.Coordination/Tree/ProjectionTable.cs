@@ -30,6 +30,8 @@ internal sealed class ProjectionTable : IWatcherSets
     /// <inheritdoc cref="ZNodeTree.WatchCount"/>
     public int WatchCount => _pinned.Sum(projection => projection.Watchers.Count);
 
+    public int PinnedCount => _pinned.Count;
+
     /// <inheritdoc cref="ZNodeTree.DataWatches"/>
     public IEnumerable<DataWatch> DataWatches =>
         _pinned.SelectMany(projection =>

@@ -82,6 +82,9 @@ public sealed class ZNodeTree : IWatcherSets
     /// <summary>How many watches the connections of this silo have.</summary>
     public int WatchCount => _projections.WatchCount;
 
+    /// <summary>The number of paths that are watched, or were until a moment ago.</summary>
+    public int WatchedPathCount => _projections.PinnedCount;
+
     /// <summary>All watches except child watches.</summary>
     public IEnumerable<DataWatch> DataWatches => _projections.DataWatches;
 

@@ -10,6 +10,7 @@ namespace StreamCoord.Gateway.Kafka.Clients;
 internal sealed class ClientSession
 {
     private readonly KafkaSecurity _security;
+    private string? _name;
 
     /// <summary>Creates the session for a new connection.</summary>
     /// <param name="host">Its address.</param>
@@ -61,6 +62,10 @@ internal sealed class ClientSession
 
     /// <summary>The connection's in-flight requests for committed offsets.</summary>
     public OffsetCalls Offsets { get; } = new();
+
+    /// <summary>Names the application, once it has logged in. Clients number their instances, so only the id's first word counts.</summary>
+    public string NameAs(string? clientId) =>
+        _name ??= $"{Principal.Name} at {Host} (client id {string.Concat((clientId ?? "").TakeWhile(char.IsLetter).Take(32))}*)";
 
     /// <summary>Starts a SASL exchange. A failed handshake is delayed like a failed authentication.</summary>
     public async Task<ErrorCode> BeginProofAsync(string mechanism, bool hasHeaders, CancellationToken stop)

@@ -33,5 +33,11 @@ internal static class AuditedRequests
                 or CreateDelegationTokenRequest
                 or RenewDelegationTokenRequest
                 or ExpireDelegationTokenRequest
-                or AlterClientQuotasRequest;
+                or AlterClientQuotasRequest
+                // These are not audited, but the limits on groups and transactional ids name their client.
+                or InitProducerIdRequest
+                or JoinGroupRequest
+                or ConsumerGroupHeartbeatRequest { MemberEpoch: 0 }
+                or ShareGroupHeartbeatRequest { MemberEpoch: 0 }
+                or StreamsGroupHeartbeatRequest { MemberEpoch: 0 };
 }

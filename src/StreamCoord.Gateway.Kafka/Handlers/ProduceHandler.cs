@@ -133,6 +133,7 @@ internal sealed class ProduceHandler(
         }
         var append = new AppendRequest(new RecordData(MemoryMarshal.AsMemory(records!.Value)), (RequiredAcks)request.Acks)
         {
+            Sender = context.Client.NameAs(context.ClientId),
             ClientId = context.ClientId,
             FollowsUnconfirmed = context.Client.Appends.FollowsUnconfirmed(partition, mark),
         };

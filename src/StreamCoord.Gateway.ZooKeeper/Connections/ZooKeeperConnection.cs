@@ -140,7 +140,7 @@ internal sealed partial class ZooKeeperConnection(IDuplexPipe pipe, ClientAddres
             request.Session == SessionId.None
                 ? await services
                     .Coordination.RequestAsync(
-                        new ZNodeCaller(SessionId.None, _identities),
+                        new ZNodeCaller(SessionId.None, _identities).Through("zookeeper"),
                         new OpenSessionOperation(request.TimeoutMs, services.Cluster.NodeId)
                     )
                     .WaitAsync(_stop.Token)

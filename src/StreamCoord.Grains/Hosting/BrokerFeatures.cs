@@ -10,6 +10,7 @@ using StreamCoord.Grains.Events;
 using StreamCoord.Grains.Figures;
 using StreamCoord.Grains.Groups;
 using StreamCoord.Grains.Health;
+using StreamCoord.Grains.Limits;
 using StreamCoord.Grains.Logging;
 using StreamCoord.Grains.Mirrors;
 using StreamCoord.Grains.Problems;
@@ -38,6 +39,7 @@ internal static class BrokerFeatures
         new MirrorsFeature(),
         new TablesFeature(),
         new FiguresFeature(),
+        new LimitsFeature(),
         new ProblemsFeature(),
         new LoggingFeature(),
         new ClientMetricsFeature(),

@@ -10,6 +10,9 @@ namespace StreamCoord.Groups.Shares;
 public sealed class ShareMembers(string groupId)
 {
     private readonly OrderedDictionary<string, Member> _members = [];
+
+    /// <summary>The number of members, including those whose expiry has not been noticed.</summary>
+    public int Count => _members.Count;
     private GroupEpoch _epoch;
 
     // The image of the current targets; null after a change of members.

@@ -9,7 +9,7 @@ namespace StreamCoord.Log.Appending;
 /// <summary>
 /// Writes batches to the active segment of an open log, and decides when to roll it. Requires the log's lock and an I/O thread.
 /// </summary>
-internal sealed class BatchAppender(OpenLog log)
+internal sealed class BatchAppender(OpenLog log, LogContext context)
 {
     // An offset delta within a segment's index is an unsigned 32-bit number; Kafka keeps to the signed range.
     private const long OffsetSpanMax = int.MaxValue;
@@ -132,6 +132,15 @@ internal sealed class BatchAppender(OpenLog log)
         }
         if (!request.IsFromCoordinator)
         {
+            // Forgetting an old producer instead would let its retry in as a new batch.
+            if (
+                first.Header.HasProducer
+                && !log.Producers.Producers.ContainsKey(first.Header.ProducerId)
+                && context.AdmitProducer?.Invoke(request.Sender) is { } refusal
+            )
+            {
+                return ProducerVerdict.Refuse(ErrorCode.PolicyViolation, refusal);
+            }
             return log.Producers.Check(
                 first.Header,
                 first.Header.IsTransactional && transactions.IsKnown(first.Header.ProducerId, first.Header.ProducerEpoch)

@@ -22,6 +22,9 @@ internal readonly record struct AppendOrigin(
     /// <inheritdoc cref="AppendRequest.FollowsUnconfirmed"/>
     public bool FollowsUnconfirmed { get; init; }
 
+    /// <inheritdoc cref="AppendRequest.Sender"/>
+    public string? Sender { get; init; }
+
     /// <inheritdoc cref="AppendRequest.Conditions"/>
     public ConditionHandling Conditions { get; init; }
 }
@@ -53,6 +56,8 @@ internal sealed class PendingAppend(AdmittedBatch[] batches, int sizeBytes, Requ
     public bool IsMirrored => origin.IsMirrored;
 
     public bool FollowsUnconfirmed => origin.FollowsUnconfirmed;
+
+    public string? Sender => origin.Sender;
 
     /// <summary>The conditions of its records, or null.</summary>
     public IReadOnlyList<RecordCondition>? Conditions { get; set; }

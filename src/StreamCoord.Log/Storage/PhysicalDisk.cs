@@ -7,9 +7,6 @@ namespace StreamCoord.Log.Storage;
 /// <summary>The operating system's file system.</summary>
 public sealed class PhysicalDisk : ILogDisk
 {
-    // The rest is left for sockets, and for the logs that open while others are being closed.
-    private static readonly long OpenFilesMax = OperatingSystem.IsWindows() ? long.MaxValue : Posix.ReadFileLimit() / 5 * 3;
-
     // The files opened and not yet disposed. Updated atomically.
     private int _openFiles;
 
@@ -26,7 +23,7 @@ public sealed class PhysicalDisk : ILogDisk
     public bool IsWatched => true;
 
     /// <inheritdoc/>
-    public bool IsNearFileLimit => Volatile.Read(ref _openFiles) > OpenFilesMax;
+    public bool IsNearFileLimit => Volatile.Read(ref _openFiles) > DescriptorShares.ForLogs;
 
     /// <inheritdoc/>
     public ILogFile Open(string path) =>

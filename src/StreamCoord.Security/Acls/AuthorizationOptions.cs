@@ -19,7 +19,7 @@ public sealed class AuthorizationOptions
     [Option("Authorization:AllowIfNoAcl")]
     public bool AllowIfNoAcl { get; init; } = true;
 
-    /// <summary>Whether reading the service's znodes or the metrics needs Describe on the cluster. They name topics, groups and ACLs.</summary>
+    /// <summary>Whether reading the service's znodes or the metrics needs Describe on the cluster. They name topics and ACLs.</summary>
     [Option("Authorization:ProtectsMetadata")]
     public bool ProtectsMetadata { get; init; }
 

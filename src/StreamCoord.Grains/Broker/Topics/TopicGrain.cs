@@ -6,6 +6,7 @@ using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Storage;
+using StreamCoord.Memory;
 using StreamCoord.Partitions;
 using StreamCoord.Replication;
 using StreamCoord.Topics;
@@ -39,7 +40,8 @@ internal sealed partial class TopicGrain(
     MetadataStart start,
     IdSource newId,
     ILogger<TopicGrain> logger,
-    IEventLog? events = null
+    IEventLog? events = null,
+    ClientLimits? limits = null
 ) : Grain, ITopicGrain, ITopicKeeperGrain, IMirroredTopicGrain
 {
     /// <summary>The maximum number of concurrent calls to partitions.</summary>
@@ -267,6 +269,10 @@ internal sealed partial class TopicGrain(
         {
             return TopicReply.Done(Imagine(topic.TopicId, [.. all.Select(assignment => assignment.Replicas)], topic.Configs));
         }
+        if (CheckRoom(all.Skip(topic.Partitions.Count).Sum(each => each.Replicas.Count)) is { } full)
+        {
+            return full;
+        }
         ZNodeReply grown = await store.GrowAsync(Name, _stored!, all);
         if (!grown.IsOk)
         {
@@ -281,6 +287,12 @@ internal sealed partial class TopicGrain(
         events?.TopicChanged("Added partitions to", topic, _topic);
         return TopicReply.Done(_topic);
     }
+
+    // Replicas are spread evenly, so this silo stands for all.
+    private TopicReply? CheckRoom(int replicaCount) =>
+        limits?.Partitions.TryAdd(ClientLimits.Caller, Math.Max(1, replicaCount / Math.Max(1, places.RegisteredNodes.Count))) is { } refusal
+            ? TopicReply.Refused(ErrorCode.PolicyViolation, refusal)
+            : null;
 
     private async Task<TopicReply> ConfigureAsync(
         TopicDescription topic,
@@ -481,6 +493,10 @@ internal sealed partial class TopicGrain(
                 ErrorCode.RequestTimedOut,
                 $"Topic '{Name}' was not created, because the quorum or database is unavailable: {outage} Retry when it is available."
             );
+        }
+        if (CheckRoom(assignment.Sum(replicas => replicas.Count)) is { } full)
+        {
+            return full;
         }
         ZNodeReply created = await store.CreateAsync(Name, topicId, assignment, configs);
         if (created.Error == ZNodeError.NodeExists)

@@ -60,5 +60,5 @@ internal sealed class ConsumerGroupGrain(CoordinatorLocator leaders) : Grain, IC
     private static GroupReply Refuse(ErrorCode error, string message) => new(error, message);
 
     private Task<T> CallAsync<T>(Func<ILedConsumerGroupGrain, Task<T>> call, Func<ErrorCode, string, T> refuse) =>
-        CoordinatorCalls.RunAsync(() => call(Led), refuse);
+        CoordinatorCalls.RunAsync(() => call(Led), refuse, this);
 }

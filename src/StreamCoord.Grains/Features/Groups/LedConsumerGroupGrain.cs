@@ -5,6 +5,7 @@ using StreamCoord.Grains.Coordinators;
 using StreamCoord.Grains.Partitions;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Groups;
+using StreamCoord.Memory;
 using StreamCoord.Shares;
 using StreamCoord.Transactions;
 
@@ -25,7 +26,8 @@ internal sealed class LedConsumerGroupGrain(
     GroupServices around,
     GroupOptions options,
     TimeProvider time,
-    ILogger<LedConsumerGroupGrain> logger
+    ILogger<LedConsumerGroupGrain> logger,
+    ClientLimits? limits = null
 ) : Grain, ILedConsumerGroupGrain
 {
     // The group in the current term, or null before the first call. Replaced when closed.
@@ -58,7 +60,7 @@ internal sealed class LedConsumerGroupGrain(
 
     public Task<JoinGroupReply> Join(JoinGroupRequest request) =>
         RunAsync(
-            live => live.JoinAsync(request),
+            live => Admit(live, isNewMember: request.MemberId == "").JoinAsync(request),
             (error, message) => JoinGroupReply.Refused(error, message, request.MemberId),
             () => Task.FromResult(JoinGroupReply.Refused(ErrorCode.InconsistentGroupProtocol, IdIsTaken, request.MemberId))
         );
@@ -72,13 +74,17 @@ internal sealed class LedConsumerGroupGrain(
         RunAsync(live => live.LeaveAsync(members), (error, message) => new LeaveGroupReply(error, message, []));
 
     public Task<ConsumerHeartbeatReply> ConsumerHeartbeat(ConsumerHeartbeatRequest request) =>
-        RunAfterAsync(around.Topics.Ready, live => live.HeartbeatAsync(request), ConsumerHeartbeatReply.Refused);
+        RunAfterAsync(
+            around.Topics.Ready,
+            live => Admit(live, request.Epoch == GroupEpoch.Joining).HeartbeatAsync(request),
+            ConsumerHeartbeatReply.Refused
+        );
 
     // With the default configuration in place of its own, the group would revoke its standby tasks.
     public Task<StreamsHeartbeatReply> StreamsHeartbeat(StreamsHeartbeatRequest request) =>
         RunAfterAsync(
             Task.WhenAll(around.Topics.Ready, around.Configs.EnsureLoadedAsync()),
-            live => live.HeartbeatAsync(request),
+            live => Admit(live, request.Epoch == GroupEpoch.Joining).HeartbeatAsync(request),
             StreamsHeartbeatReply.Refused
         );
 
@@ -198,12 +204,27 @@ internal sealed class LedConsumerGroupGrain(
         try
         {
             IReadOnlyDictionary<string, TopicId?> topicIds = await around.OffsetTopics.IdentifyAsync(request);
-            return await RunAsync(live => commit(live, topicIds), OffsetsReply.Refused);
+            return await RunAsync(live => commit(Admit(live, isNewMember: false), topicIds), OffsetsReply.Refused);
         }
         catch (CoordinatorUnavailableException exception)
         {
             return OffsetsReply.Refused(exception.Error, exception.Message);
         }
+    }
+
+    private LiveGroup Admit(LiveGroup live, bool isNewMember)
+    {
+        bool isNew = !live.HasMembers && partitions.Of(GroupId).Loaded?.Has(GroupId) == false;
+        if (limits?.TryAddToGroup(isNew, isNewMember) is not { } refusal)
+        {
+            return live;
+        }
+        if (isNew)
+        {
+            // Otherwise the refused groups would fill the memory with their grains.
+            DeactivateOnIdle();
+        }
+        throw new CoordinatorUnavailableException(ErrorCode.PolicyViolation, refusal);
     }
 
     private async Task<T> RunAfterAsync<T>(Task loading, Func<LiveGroup, Task<T>> action, Func<ErrorCode, string, T> refuse)

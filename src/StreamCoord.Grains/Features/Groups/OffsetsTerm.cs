@@ -34,6 +34,14 @@ internal sealed class OffsetsTerm(CoordinatorLog log, ConcurrentDictionary<strin
     /// <summary>The producers admitted to commit transactional offsets to this partition.</summary>
     public TransactionAdmission Transactions { get; } = new();
 
+    /// <summary>The number of groups of all kinds.</summary>
+    public int Count => groups.Count + Shares.Count;
+
+    /// <summary>Reads one number of each group without its lock, so the sum may be slightly out of date.</summary>
+    public int CountMembers() => groups.Sum(group => group.Value.MemberCount) + Shares.Sum(share => share.Value.Members.Count);
+
+    public bool Has(string groupId) => groups.ContainsKey(groupId) || Shares.ContainsKey(groupId);
+
     /// <summary>
     /// Returns the group, or a new one that joins the view only when it is written or <see cref="Register">registered</see>.
     /// </summary>

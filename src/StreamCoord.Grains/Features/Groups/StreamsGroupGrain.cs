@@ -52,6 +52,6 @@ internal sealed class StreamsGroupGrain(CoordinatorLocator leaders, CapabilityGa
         NodeId node = leaders.OfCoordinator(CoordinatorTopics.ConsumerOffsets, GroupId);
         return capabilities.IsOlder(node, Use.Capability)
             ? Task.FromResult(refuse(ifOlder, $"Node {node} coordinates group '{GroupId}', and has no streams groups. Upgrade it."))
-            : CoordinatorCalls.RunAsync(() => call(_led.On(node, GroupId, GrainFactory)), refuse);
+            : CoordinatorCalls.RunAsync(() => call(_led.On(node, GroupId, GrainFactory)), refuse, this);
     }
 }

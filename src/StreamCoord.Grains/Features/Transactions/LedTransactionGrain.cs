@@ -1,6 +1,7 @@
 using Orleans.Concurrency;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Coordinators;
+using StreamCoord.Memory;
 using StreamCoord.Transactions;
 
 namespace StreamCoord.Grains.Transactions;
@@ -21,7 +22,8 @@ internal sealed class LedTransactionGrain(
     TransactionMarkers markers,
     TransactionVotes votes,
     TransactionOptions options,
-    TimeProvider time
+    TimeProvider time,
+    ClientLimits? limits = null
 ) : Grain, ILedTransactionGrain
 {
     private LiveTransaction? _live;
@@ -29,7 +31,13 @@ internal sealed class LedTransactionGrain(
     private string TransactionalId => NodeKey.Parse(this.GetPrimaryKeyString()).Key;
 
     public Task<ProducerReply> InitProducer(InitProducerRequest request) =>
-        RunAsync(live => live.InitAsync(request), ProducerReply.Refused);
+        RunAsync(
+            live =>
+                !live.Exists && limits?.TransactionalIds.TryAdd(ClientLimits.Caller) is { } refusal
+                    ? Task.FromResult(ProducerReply.Refused(ErrorCode.PolicyViolation, refusal))
+                    : live.InitAsync(request),
+            ProducerReply.Refused
+        );
 
     public Task<TransactionReply> Enter(EnterTransactionRequest request) =>
         RunAsync(live => live.EnterAsync(request), (error, message) => new TransactionReply(error, message));
@@ -81,6 +89,11 @@ internal sealed class LedTransactionGrain(
         }
         T reply = await action(live);
         KeepWhileCompleting();
+        if (reply is ProducerReply { Error: ErrorCode.PolicyViolation })
+        {
+            // Otherwise the refused ids would fill the memory with their grains.
+            DeactivateOnIdle();
+        }
         return reply;
     }
 

@@ -27,6 +27,8 @@ internal sealed class LiveTransaction(string transactionalId, TransactionsTerm t
     // there is such a call, no record is written for that alone. This saves one of a busy producer's five replicated writes.
     private int _entering;
 
+    public bool Exists => term.Find(transactionalId) is not null;
+
     /// <summary>True when this instance no longer serves requests.</summary>
     public bool IsClosed => term.HasEnded;
 

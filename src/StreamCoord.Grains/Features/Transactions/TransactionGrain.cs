@@ -35,5 +35,5 @@ internal sealed class TransactionGrain(CoordinatorLocator leaders) : Grain, ITra
     public Task Maintain() => Led.Maintain();
 
     private Task<T> CallAsync<T>(Func<ILedTransactionGrain, Task<T>> call, Func<ErrorCode, string, T> refuse) =>
-        CoordinatorCalls.RunAsync(() => call(Led), refuse);
+        CoordinatorCalls.RunAsync(() => call(Led), refuse, this);
 }

@@ -27,6 +27,8 @@ internal sealed class TransactionsTerm(CoordinatorLog log, ConcurrentDictionary<
     /// <summary>All known transactional ids.</summary>
     public IEnumerable<KeyValuePair<string, TransactionImage>> All => images;
 
+    public int Count => images.Count;
+
     /// <summary>Returns the durable state of an id, or null if it is unknown.</summary>
     public TransactionImage? Find(string transactionalId) => images.GetValueOrDefault(transactionalId);
 

@@ -32,6 +32,18 @@ internal sealed partial class CoordinatorPartition<TTerm>(
     /// <summary>The topic and partition.</summary>
     public TopicPartition Partition => partition;
 
+    /// <summary>The current term, if it is loaded.</summary>
+    public TTerm? Loaded
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _term is { HasEnded: false } ? _term : default;
+            }
+        }
+    }
+
     /// <summary>Returns the current term once it has loaded.</summary>
     /// <exception cref="CoordinatorUnavailableException">No term is active and none can be started.</exception>
     public Task<TTerm> GetTermAsync()

@@ -24,6 +24,9 @@ internal abstract class CoordinatorPartitions<TTerm>(
     private readonly Lock _lock = new();
     private CoordinatorPartition<TTerm>[]? _all;
 
+    /// <summary>The terms that are in memory.</summary>
+    public IEnumerable<TTerm> Loaded => (Volatile.Read(ref _all) ?? []).Select(partition => partition.Loaded).OfType<TTerm>();
+
     private TopicDescription Topic => topics.Describe(topicName)!;
 
     /// <summary>Returns the partition that stores the state for an id.</summary>

@@ -134,8 +134,7 @@ internal sealed class CoordinationConnection : ICoordinationConnection, IWatcher
             ZNodeReply? reply = null;
             while (reply is null)
             {
-                await _service.ColdReads.PinAsync(path);
-                reply = TryArm(path, kind);
+                reply = await _service.TryPinAsync(Caller, path) ?? TryArm(path, kind);
             }
             _outbox.Complete(slot, reply);
         });
@@ -159,7 +158,12 @@ internal sealed class CoordinationConnection : ICoordinationConnection, IWatcher
                     .Distinct()
             )
             {
-                await _service.ColdReads.PinAsync(path);
+                if (await _service.TryPinAsync(Caller, path) is { } refusal)
+                {
+                    // Clients ignore this reply, and would wait for events that never come.
+                    _outbox.Break(refusal.Message!);
+                    return;
+                }
             }
             ZNodeTree tree = _service.Tree;
             lock (tree.Gate)
@@ -357,7 +361,10 @@ internal sealed class CoordinationConnection : ICoordinationConnection, IWatcher
             }
             if (watch)
             {
-                await _service.ColdReads.PinAsync(missingPath!);
+                if (await _service.TryPinAsync(caller, missingPath!) is { } refusal)
+                {
+                    return refusal;
+                }
             }
             else
             {

@@ -3,6 +3,7 @@ using StreamCoord.Coordination.Acls;
 using StreamCoord.Coordination.Tree;
 using StreamCoord.Grains.Embedding;
 using StreamCoord.Grains.ZNodes.Inspection;
+using StreamCoord.Memory;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Grains.ZNodes;
@@ -20,7 +21,8 @@ internal sealed class CoordinationService(
     ColdReads coldReads,
     ZNodeOptions options,
     CallbackGuard? callbacks = null,
-    SessionClients? clients = null
+    SessionClients? clients = null,
+    ClientLimits? limits = null
 ) : ICoordination
 {
     /// <inheritdoc/>
@@ -160,12 +162,44 @@ internal sealed class CoordinationService(
     /// <summary>Queues a write for the sequencer.</summary>
     public Task<ZNodeReply> WriteAsync(ZNodeCaller caller, WriteOperation operation)
     {
+        if (
+            operation is OpenSessionOperation
+            && caller != ZNodeCaller.Service
+            && limits?.Sessions.TryAdd(ClientLimits.NameOf(caller.Origin)) is { } refusal
+        )
+        {
+            return Task.FromResult(ZNodeReply.Refused(ZNodeError.QuotaExceeded, refusal));
+        }
         // For a new session, the sequencer supplies the password and this silo supplies the node id.
         return lane.WriteAsync(caller, operation);
     }
 
     /// <summary>Queues a connection's write for the sequencer.</summary>
     public void Write(PendingWrite write) => lane.Write(write);
+
+    /// <summary>Prepares a path for a watch, or returns why the caller cannot watch another path.</summary>
+    public async Task<ZNodeReply?> TryPinAsync(ZNodeCaller caller, string path)
+    {
+        // The service's own watches have no origin.
+        if (
+            caller.Origin is { } origin
+            && !IsInMemory(path)
+            && limits?.WatchedPaths.TryAdd($"session {caller.Session} of {ClientLimits.NameOf(origin)}") is { } refusal
+        )
+        {
+            return ZNodeReply.Refused(ZNodeError.QuotaExceeded, refusal, AppliedZxid);
+        }
+        await coldReads.PinAsync(path);
+        return null;
+    }
+
+    private bool IsInMemory(string path)
+    {
+        lock (feed.Tree.Gate)
+        {
+            return feed.Tree.FindProjection(path) is not null;
+        }
+    }
 
     private async Task<ZNodeReply> ReadAsync(ZNodeCaller caller, ReadOperation operation)
     {

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Orleans.Networking.Shared;
+using StreamCoord.Memory;
 using StreamCoord.Sockets;
 
 namespace StreamCoord.Silo.Connections;
@@ -26,19 +27,24 @@ internal sealed class SiloTransport(IPEndPoint siloEndpoint, ILoggerFactory logg
     /// <summary>Chooses the way to another silo. Without it, all connections are direct.</summary>
     public SiloRoutes? Routes { get; init; }
 
+    /// <summary>Bounds the connections of C# apps. Those of silos are always accepted.</summary>
+    public ClientLimit? Apps { get; init; }
+
     /// <summary>Replaces Orleans' transports. Call it after Orleans has registered its own.</summary>
     public static void Register(IServiceCollection services, IPEndPoint siloEndpoint, TimeSpan unacknowledgedMax)
     {
         // Their keys are internal to Orleans.
         foreach (ServiceDescriptor service in services.Where(IsReplaced).ToArray())
         {
-            services.AddKeyedSingleton(service.ServiceType, service.ServiceKey, (provider, _) =>
-                new SiloTransport(siloEndpoint, provider.GetRequiredService<ILoggerFactory>())
+            services.AddKeyedSingleton(service.ServiceType, service.ServiceKey, (provider, _) => new SiloTransport(
+                    siloEndpoint,
+                    provider.GetRequiredService<ILoggerFactory>()
+                )
                 {
                     UnacknowledgedMax = unacknowledgedMax,
                     Routes = provider.GetService<SiloRoutes>(),
-                }
-            );
+                    Apps = provider.GetService<ClientLimits>()?.Connections,
+                });
         }
     }
 
@@ -50,10 +56,7 @@ internal sealed class SiloTransport(IPEndPoint siloEndpoint, ILoggerFactory logg
                 Threads,
                 TimeProvider.System
             )
-            : await new SocketTransportFactory(Microsoft.Extensions.Options.Options.Create(_sockets), logging).BindAsync(
-                endpoint,
-                cancellationToken
-            );
+            : await BindSocketAsync(endpoint, cancellationToken);
 
     public async ValueTask<ConnectionContext> ConnectAsync(EndPoint endpoint, CancellationToken cancellationToken = default) =>
         await (
@@ -93,6 +96,13 @@ internal sealed class SiloTransport(IPEndPoint siloEndpoint, ILoggerFactory logg
             }
             throw;
         }
+    }
+
+    private async Task<IConnectionListener> BindSocketAsync(EndPoint endpoint, CancellationToken cancellationToken)
+    {
+        var factory = new SocketTransportFactory(Microsoft.Extensions.Options.Options.Create(_sockets), logging);
+        IConnectionListener listener = await factory.BindAsync(endpoint, cancellationToken);
+        return Apps is null || endpoint.Equals(siloEndpoint) ? listener : new LimitedListener(listener, Apps);
     }
 
     private static void BindIfLocal(Socket socket, IPAddress address)

@@ -61,6 +61,7 @@ internal static class SiloApplication
         builder.WebHost.UseSockets(sockets =>
         {
             sockets.UnsafePreferInlineScheduling = true;
+            sockets.CreateBoundListenSocket = LimitedListener.Bind;
             sockets.Backlog = Endpoints.ConnectionsWaitingMax;
             sockets.MaxReadBufferSize = options.Memory.SocketBytesMax;
         });
@@ -135,6 +136,7 @@ internal static class SiloApplication
         builder.Services.AddSingleton(provider => ActivatorUtilities.CreateInstance<OpenPorts>(provider, options, endpoints));
         builder.Services.AddSingleton<IProblemSource>(provider => provider.GetRequiredService<OpenPorts>());
         builder.Services.AddSingleton<ISiloSecurity>(provider => provider.GetRequiredService<OpenPorts>());
+        builder.Services.AddSingleton<IConnectionListenerFactory, LimitedListener.Factory>();
         setup.Configure(builder);
 
         WebApplication application = builder.Build();

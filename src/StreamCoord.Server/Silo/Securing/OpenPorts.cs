@@ -164,13 +164,14 @@ internal sealed class OpenPorts(SiloOptionsSet options, Endpoints endpoints, ISe
         (string anonymous, string? remedy) =
             !IsEnforced ? (Everything, RemedyOf("Http:RequiresLogin"))
             : !options.HttpGateway.RequiresLogin ? ($"{DescribeAcls()}, and znodes with open ACLs", RemedyOf("Http:RequiresLogin"))
-            : !Authorization.ProtectsMetadata ? ($"{DescribeAcls()}, and /metrics", RemedyOf("Authorization:ProtectsMetadata"))
+            : !Authorization.ProtectsMetadata
+                ? ($"{DescribeAcls()}, and /metrics", Authorization.AllowIfNoAcl ? RemedyOf("Authorization:ProtectsMetadata") : null)
             : ("Health checks", null);
         return new(protocol, address, hasTls, Authorization.Enabled ? new[] { Password } : Array.Empty<string>(), anonymous, remedy);
     }
 
     private string RemedyOf(string option) =>
-        $"{option}=true{(IsEnforced ? "" : Authorization.Enabled ? " and Authorization:ReportOnly=false" : " and Authorization:Enabled=true")}";
+        IsEnforced ? $"{option}=true" : $"{option}=true and Authorization:{(Authorization.Enabled ? "ReportOnly=false" : "Enabled=true")}";
 
     private string DescribeAcls() =>
         !IsEnforced || Authorization.SuperUsers.Contains($"{Principal.Anonymous}") ? Everything

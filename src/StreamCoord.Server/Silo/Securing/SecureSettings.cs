@@ -31,7 +31,7 @@ internal sealed class SecureSettings
         ("Authorization:ReportOnly", "false"),
     ];
 
-    /// <summary><c>Security:Enabled</c>: whether every port needs TLS and a login, and what no ACL allows is denied (<c>--secure</c>).</summary>
+    /// <summary><c>Security:Enabled</c>: whether every port needs TLS and a login, and every request an ACL (<c>--secure</c>).</summary>
     /// <value>False.</value>
     public bool IsEnabled { get; private init; }
 
@@ -101,7 +101,8 @@ internal sealed class SecureSettings
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
             throw new StartRefusedException(
-                $"The security files in '{files.Root}' cannot be used: {failure.Message} Restore them, or correct StreamCoord:{DirectoryKey}."
+                $"The security files in '{files.Root}' cannot be used: {failure.Message} "
+                    + $"Restore them, or correct StreamCoord:{DirectoryKey}."
             );
         }
     }

@@ -10,6 +10,7 @@ using StreamCoord.Groups;
 using StreamCoord.Groups.Consumer;
 using StreamCoord.Groups.Shares;
 using StreamCoord.Groups.Storage;
+using StreamCoord.Memory;
 using StreamCoord.Shares;
 using StreamCoord.Transactions;
 
@@ -27,7 +28,8 @@ internal sealed class LedShareGroupGrain(
     ShareRoutes routes,
     ReplicaRegistry replicas,
     GroupOptions options,
-    TimeProvider time
+    TimeProvider time,
+    ClientLimits? limits = null
 ) : Grain, ILedShareGroupGrain
 {
     private static readonly GroupReply Fenced = new(ErrorCode.InvalidRecordState, "The partition was reset, or has another leader.");
@@ -43,13 +45,15 @@ internal sealed class LedShareGroupGrain(
             ? Task.FromResult(ConsumerHeartbeatReply.Refused(ErrorCode.InvalidRequest, problem))
             : RunAsync(
                 group =>
-                    group.Members.Heartbeat(
-                        request,
-                        around.Topics.Current,
-                        partitions.SettingsOf(GroupId),
-                        options.Shares.MembersMax,
-                        NowMs
-                    ),
+                    request.Epoch == GroupEpoch.Joining && limits?.Members.TryAdd(ClientLimits.Caller) is { } refusal
+                        ? ConsumerHeartbeatReply.Refused(ErrorCode.PolicyViolation, refusal)
+                        : group.Members.Heartbeat(
+                            request,
+                            around.Topics.Current,
+                            partitions.SettingsOf(GroupId),
+                            options.Shares.MembersMax,
+                            NowMs
+                        ),
                 ConsumerHeartbeatReply.Refused,
                 creates: request.Epoch == GroupEpoch.Joining
             );
@@ -355,6 +359,12 @@ internal sealed class LedShareGroupGrain(
         OffsetsTerm term = await logs.Of(GroupId).GetTermAsync().WaitAsync(wait, time);
         if (creates && !term.Shares.ContainsKey(GroupId))
         {
+            if (limits?.Groups.TryAdd(ClientLimits.Caller) is { } refusal)
+            {
+                // Otherwise the refused groups would fill the memory with their grains.
+                DeactivateOnIdle();
+                throw new ShareException(ErrorCode.PolicyViolation, refusal);
+            }
             GroupReply yielded = ShareIds.Check(GroupId) is { } problem
                 ? new(ErrorCode.InvalidGroupId, problem)
                 : await GrainFactory.GetGrain<ILedConsumerGroupGrain>(this.GetPrimaryKeyString()).YieldToShares();

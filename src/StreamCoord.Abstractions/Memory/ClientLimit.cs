@@ -1,0 +1,130 @@
+namespace StreamCoord.Memory;
+
+/// <summary>Bounds one kind of thing that clients make a silo hold. It refuses new ones, and never drops one. Thread-safe.</summary>
+/// <remarks>
+/// The last fifth is kept for clients that hold less than a tenth, so that one that leaks is refused long before the others. Most things
+/// end without their client, so the total is measured, and split among the clients by what each has added.
+/// </remarks>
+/// <param name="noun">What it counts, in the plural.</param>
+/// <param name="max">The most that all clients together may have.</param>
+/// <param name="remedy">How an operator raises it.</param>
+/// <param name="time">The clock.</param>
+internal sealed class ClientLimit(string noun, long max, string remedy, TimeProvider time)
+{
+    private const int ClientsMax = 1_000;
+
+    private static readonly TimeSpan MeasureInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan TightMeasureInterval = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan RefusalMemory = TimeSpan.FromMinutes(1);
+
+    // Guards the fields below. Measure is never called with it, because callers hold the locks that Measure takes.
+    private readonly Lock _lock = new();
+    private readonly Dictionary<string, double> _shares = [];
+    private long _count;
+    private long _refusedCount;
+    private long? _measuredAt;
+    private long? _refusedAt;
+
+    public string Noun => noun;
+
+    public long Max => max;
+
+    /// <summary>Counts what the silo holds. Null if each thing is given back with <see cref="Release"/>.</summary>
+    public Func<long>? Measure { get; set; }
+
+    /// <summary>Is told the reason of each refusal.</summary>
+    public Action<string>? Refused { get; set; }
+
+    private long SharedMax => max / 5 * 4;
+
+    /// <summary>Adds things of a client, or returns why it cannot have them.</summary>
+    public string? TryAdd(string client, long count = 1)
+    {
+        Refresh();
+        string reason;
+        lock (_lock)
+        {
+            double share = _shares.GetValueOrDefault(client);
+            if (_count + count <= (share + count > max / 10.0 ? SharedMax : max))
+            {
+                (_count, _shares[client]) = (_count + count, share + count);
+                ForgetSmallShares();
+                return null;
+            }
+            (_refusedCount, _refusedAt) = (_refusedCount + 1, time.GetTimestamp());
+            reason =
+                $"Too many {noun}: {client} has about {share:F0} of this silo's {_count}, and cannot have {count} more. Look for a leak in the client, or {remedy}.";
+        }
+        Refused?.Invoke(reason);
+        return reason;
+    }
+
+    public void Release(string client)
+    {
+        lock (_lock)
+        {
+            _count--;
+            if (_shares.Remove(client, out double share) && share > 1)
+            {
+                _shares[client] = share - 1;
+            }
+        }
+    }
+
+    public LimitUse Read()
+    {
+        Refresh();
+        lock (_lock)
+        {
+            bool isRefusing = _count >= max / 2 && _refusedAt is { } at && time.GetElapsedTime(at) < RefusalMemory;
+            if (!isRefusing && _count < max / 10 * 7)
+            {
+                return new(_count, _refusedCount, IsRefusing: false, Warning: null);
+            }
+            string most =
+                _shares.Count > 0 && _shares.MaxBy(each => each.Value) is var (client, share)
+                    ? $" About {share:F0} are from {client}."
+                    : "";
+            return new(_count, _refusedCount, isRefusing, $"holds {_count} of at most {max} {noun}.{most} Look for a leak, or {remedy}.");
+        }
+    }
+
+    private void ForgetSmallShares()
+    {
+        if (_shares.Count > ClientsMax)
+        {
+            _shares.OrderBy(each => each.Value).Take(ClientsMax / 2).ToList().ForEach(each => _shares.Remove(each.Key));
+        }
+    }
+
+    private void Refresh()
+    {
+        if (Measure is not { } measure)
+        {
+            return;
+        }
+        lock (_lock)
+        {
+            if (_measuredAt is { } at && time.GetElapsedTime(at) < (_count < max / 2 ? MeasureInterval : TightMeasureInterval))
+            {
+                return;
+            }
+            _measuredAt = time.GetTimestamp();
+        }
+        long count = measure();
+        lock (_lock)
+        {
+            _count = count;
+            if (_shares.Values.Sum() is var added && added > count)
+            {
+                _shares.Keys.ToList().ForEach(client => _shares[client] *= count / added);
+            }
+        }
+    }
+}
+
+/// <param name="Count">What the silo holds.</param>
+/// <param name="RefusedCount">All refusals so far.</param>
+/// <param name="IsRefusing">Whether a client was refused in the last minute.</param>
+/// <param name="Warning">Sentences to follow the silo's name, if it is near the limit.</param>
+internal readonly record struct LimitUse(long Count, long RefusedCount, bool IsRefusing, string? Warning);

@@ -1,0 +1,49 @@
+using StreamCoord.Events;
+
+namespace StreamCoord.Memory;
+
+/// <summary>What clients can make a silo hold, each with a bound from its memory. One kind alone takes at most about half the heap.</summary>
+/// <param name="heapBytes">The memory that the bounds are derived from.</param>
+/// <param name="socketsMax">The file descriptors that are left for clients.</param>
+/// <param name="time">The clock.</param>
+internal sealed class ClientLimits(long heapBytes, long socketsMax, TimeProvider time)
+{
+    private const string MoreMemory = "give the silo more memory, or raise Memory:ClientLimitsPercent";
+    private const int KiB = 1_024;
+    private const int ConnectionBytes = 64 * KiB;
+
+    public ClientLimit Connections { get; } =
+        new(
+            "connections",
+            Math.Min(socketsMax, heapBytes / ConnectionBytes),
+            socketsMax < heapBytes / ConnectionBytes ? "raise the silo's limit of open files (ulimit -n)" : MoreMemory,
+            time
+        );
+
+    /// <summary>An id counts once for each partition that it has written to.</summary>
+    public ClientLimit Producers { get; } = new("producer ids", heapBytes / (2 * KiB), MoreMemory, time);
+
+    public ClientLimit TransactionalIds { get; } = new("transactional ids", heapBytes / (12 * KiB), MoreMemory, time);
+
+    public ClientLimit Groups { get; } = new("groups", heapBytes / (32 * KiB), MoreMemory, time);
+
+    public ClientLimit Members { get; } = new("group members", heapBytes / (32 * KiB), MoreMemory, time);
+
+    public ClientLimit Sessions { get; } = new("sessions", heapBytes / (16 * KiB), MoreMemory, time);
+
+    public ClientLimit WatchedPaths { get; } = new("watched paths", heapBytes / (6 * KiB), MoreMemory, time);
+
+    public ClientLimit Partitions { get; } = new("partitions", heapBytes / (24 * KiB), MoreMemory, time);
+
+    public IEnumerable<ClientLimit> All => [Connections, Producers, TransactionalIds, Groups, Members, Sessions, WatchedPaths, Partitions];
+
+    /// <summary>The client of the request in progress.</summary>
+    public static string Caller => NameOf(Origin.Current);
+
+    /// <summary>Adds the caller's group, its member or both, or returns why it cannot have them.</summary>
+    public string? TryAddToGroup(bool isNewGroup, bool isNewMember) =>
+        (isNewGroup ? Groups.TryAdd(Caller) : null) ?? (isNewMember ? Members.TryAdd(Caller) : null);
+
+    public static string NameOf(Origin? origin) =>
+        origin is null || origin == Origin.Unknown ? "an unnamed client" : $"{origin.User} at {origin.Address}";
+}
