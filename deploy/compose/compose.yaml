@@ -3,7 +3,7 @@
 # Containers on the streamcoord_streamcoord network use silo1:19092,silo2:19092,silo3:19092 for Kafka and silo1:2181,silo2:2181,silo3:2181
 # for ZooKeeper.
 # `docker compose --profile monitoring up` also starts Prometheus with the alerts on 9090 and Grafana with the dashboard on 3000.
-# For a cluster on PostgreSQL, add postgresql.yaml.
+# For a cluster on PostgreSQL, add postgresql.yaml. For TLS and logins, add secure.yaml.
 name: streamcoord
 
 x-silo: &silo

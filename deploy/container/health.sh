@@ -4,6 +4,8 @@ set -u
 
 endpoint=${StreamCoord__Http__Endpoint:?}
 host=${endpoint%:*} port=${endpoint##*:} security=${StreamCoord__Http__Security:-}
+secure=${StreamCoord__Security__Enabled:-}
+[[ ${secure,,} == true || -e ${StreamCoord__DataDirectory:-/data}/secured ]] && security=ssl
 [[ $host == 0.0.0.0 || $host == '[::]' ]] && host=127.0.0.1
 
 send() {

@@ -73,6 +73,8 @@ public sealed partial class HelmTests : IAsyncDisposable
             "replicas=5",
             "external.domain=kafka.example",
             "serviceMonitor.enabled=true",
+            "serviceMonitor.existingSecret=scraper",
+            "secure=true",
             "postgresql.existingSecret=database",
             "backup.schedule=0 3 1 1 *",
             "backup.existingClaim=backups"

@@ -14,6 +14,12 @@ spec:
     - port: https
       scheme: https
       path: /metrics
+      {{- if .Values.secure }}
+      {{- $login := required "With secure, set serviceMonitor.existingSecret to a login." .Values.serviceMonitor.existingSecret }}
+      basicAuth:
+        username: {name: {{ $login }}, key: username}
+        password: {name: {{ $login }}, key: password}
+      {{- end }}
       tlsConfig:
         serverName: {{ .Release.Name }}.{{ .Release.Namespace }}.svc
         ca:

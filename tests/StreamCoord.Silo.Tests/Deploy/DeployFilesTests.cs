@@ -1,6 +1,7 @@
 using System.Net;
 using Microsoft.Extensions.Configuration;
 using StreamCoord.Silo.Options;
+using StreamCoord.Silo.Securing;
 using StreamCoord.TestSupport;
 
 namespace StreamCoord.Silo.Tests.Deploy;
@@ -37,6 +38,29 @@ public sealed class DeployFilesTests
         }
 
         Assert.True(Read(environment).Cluster is { UsesQuorum: false, IsStandalone: false });
+    }
+
+    [Fact]
+    public void Compose_WithTheSecureOverlay_NeedsOnlyTheFilesOfInit()
+    {
+        using var directory = new TemporaryDirectory();
+        new SecurityFiles(directory.Combine("security")).Create(TimeProvider.System.GetUtcNow());
+        IConfiguration configuration = Configure(YamlFile.Read(Compose)[0]["services"]["silo2"]["environment"].Texts);
+        foreach (
+            (string key, string? value) in Configure(
+                    YamlFile.Read("deploy/compose/secure.yaml")[0]["services"]["silo2"]["environment"].Texts
+                )
+                .AsEnumerable()
+        )
+        {
+            configuration[key] = value?.Replace("/secrets", directory.Path, StringComparison.Ordinal);
+        }
+
+        SecureSettings.Apply(configuration);
+
+        SiloOptionsSet silo = SiloOptionsSet.Read(configuration);
+        Assert.True(silo is { Secure.IsEnabled: true, Orleans.ClusterSecret: not null });
+        Assert.Contains("silo2", silo.Secure.ListHosts(silo));
     }
 
     [Fact]
@@ -123,15 +147,16 @@ public sealed class DeployFilesTests
     }
 
     private static SiloOptionsSet Read(IEnumerable<KeyValuePair<string, string>> environment) =>
-        SiloOptionsSet.Read(
-            new ConfigurationBuilder()
-                .AddInMemoryCollection(
-                    environment.Select(variable =>
-                        KeyValuePair.Create(variable.Key.Replace("__", ":", StringComparison.Ordinal), (string?)variable.Value)
-                    )
+        SiloOptionsSet.Read(Configure(environment));
+
+    private static IConfiguration Configure(IEnumerable<KeyValuePair<string, string>> environment) =>
+        new ConfigurationBuilder()
+            .AddInMemoryCollection(
+                environment.Select(variable =>
+                    KeyValuePair.Create(variable.Key.Replace("__", ":", StringComparison.Ordinal), (string?)variable.Value)
                 )
-                .Build()
-        );
+            )
+            .Build();
 
     /// <summary>Resolves a pod's environment as the kubelet does.</summary>
     private static Dictionary<string, string> EnvironmentOf(int ordinal, params IEnumerable<YamlFile> appended)
