@@ -75,7 +75,7 @@ public sealed class SupportTableTests(SiloFixture fixture)
         - UnregisterBroker accepts only stopped brokers.
         - A broker has one log directory, which is never cordoned. AlterReplicaLogDirs accepts only that one.
         - ACL APIs return SECURITY_DISABLED without `Authorization:Enabled`.
-        - [Delegation tokens](../operating/security.md#delegation-tokens) need no secret key, and
+        - [Delegation tokens](../operating/delegation-tokens.md) need no secret key, and
           [client metrics](../operating/client-metrics.md) no plug-in.
         - Feature levels are fixed; `metadata.version` is that of Kafka 4.0.
 

@@ -88,6 +88,11 @@ public sealed class TlsTests : IDisposable
         Assert.True(await IsLetInAsync(silo.Kafka, _authority));
         Assert.False(await IsLetInAsync(silo.Kafka, _stranger));
         Assert.False(await IsLetInAsync(silo.Kafka, null));
+        await silo.WaitForOutputAsync("The certificate CN=client comes from CN=Stranger, which is not trusted.");
+
+        await File.WriteAllTextAsync(PathOf("ca.pem"), "", TestContext.Current.CancellationToken);
+        await silo.WaitForOutputAsync("It has no certificate");
+        Assert.True(await IsLetInAsync(silo.Kafka, _authority));
     }
 
     [Fact]

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
 using StreamCoord.Protocol.Kafka;
 using StreamCoord.Protocol.Kafka.Messages;
@@ -14,13 +15,13 @@ internal sealed class KafkaClient : IAsyncDisposable
     private static readonly TimeSpan AnswerLimit = RealTime.Limit(seconds: 30);
 
     private readonly TcpClient _connection;
-    private readonly NetworkStream _stream;
+    private readonly Stream _stream;
     private int _correlationId;
 
-    private KafkaClient(TcpClient connection)
+    private KafkaClient(TcpClient connection, Stream? stream = null)
     {
         _connection = connection;
-        _stream = connection.GetStream();
+        _stream = stream ?? connection.GetStream();
     }
 
     /// <summary>The client id sent in requests.</summary>
@@ -34,6 +35,15 @@ internal sealed class KafkaClient : IAsyncDisposable
         var connection = new TcpClient();
         await connection.ConnectAsync(IPEndPoint.Parse(endpoint));
         return new KafkaClient(connection) { ClientId = clientId };
+    }
+
+    public static async Task<KafkaClient> ConnectAsync(string endpoint, SslClientAuthenticationOptions options)
+    {
+        var connection = new TcpClient { NoDelay = true };
+        await connection.ConnectAsync(IPEndPoint.Parse(endpoint));
+        var tls = new SslStream(connection.GetStream());
+        await tls.AuthenticateAsClientAsync(options);
+        return new KafkaClient(connection, tls);
     }
 
     public ValueTask DisposeAsync()

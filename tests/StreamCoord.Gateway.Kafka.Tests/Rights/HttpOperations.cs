@@ -136,6 +136,7 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
         POST /v1/tokens: login
         POST /v1/tokens/{token}/renew: login
         DELETE /v1/tokens/{token}: login
+        GET /v1/security: Describe Cluster
         GET /v1/roles: Describe Cluster
         PUT /v1/roles/{role}/users/{user}: Alter Cluster
         DELETE /v1/roles/{role}/users/{user}: Alter Cluster
@@ -317,10 +318,8 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
     {
         if (path.EndsWith("{zxid}", StringComparison.Ordinal))
         {
-            string znode = await fixture.Silo.Http.GetStringAsync(
-                $"/v1/znodes/config/topics/{name}",
-                TestContext.Current.CancellationToken
-            );
+            using HttpClient reader = fixture.CreateHttp("admin");
+            string znode = await reader.GetStringAsync($"/v1/znodes/config/topics/{name}", TestContext.Current.CancellationToken);
             path = path[..^"{zxid}".Length] + JsonElement.Parse(znode).GetProperty("stat").GetProperty("mzxid");
         }
         if (path.EndsWith("/tables", StringComparison.Ordinal))
@@ -344,13 +343,17 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
             request.Content = new StringContent(BodyOf(path, name), Encoding.UTF8, "application/json");
         }
         // A client of its own, because a shared one would keep the login cookie.
-        using var http = new HttpClient { BaseAddress = fixture.Silo.Http.BaseAddress };
+        using HttpClient http = fixture.CreateHttp(user: null);
         // Read only the headers, because streams never end.
         using HttpResponseMessage response = await http.SendAsync(
             request,
             HttpCompletionOption.ResponseHeadersRead,
             TestContext.Current.CancellationToken
         );
+        if (fixture.IsClosed && response.Content.Headers.ContentType?.MediaType != "text/event-stream")
+        {
+            fixture.Shown.Add(await response.Content.ReadAsStringAsync(TestContext.Current.CancellationToken));
+        }
         if (response.StatusCode is HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden)
         {
             Assert.True(
@@ -374,8 +377,7 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
         CancellationToken stop = TestContext.Current.CancellationToken;
         using var body = new StringContent("""{"value":"append"}""", Encoding.UTF8, "application/json");
         string config = $"/v3/clusters/{fixture.ClusterId}/topics/{topic}/configs/streamcoord.table";
-        using var admin = new HttpClient { BaseAddress = fixture.Silo.Http.BaseAddress };
-        admin.DefaultRequestHeaders.Authorization = new("Basic", Convert.ToBase64String("admin:admin-secret"u8));
+        using HttpClient admin = fixture.CreateHttp("admin");
         (await admin.PutAsync(config, body, stop)).EnsureSuccessStatusCode();
         await Poll.ForAsync(() => admin.GetStringAsync("/v1/tables", stop), list => list.Contains(topic, StringComparison.Ordinal));
     }
@@ -383,7 +385,8 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
     // The client that opened a session may use it.
     private async Task OpenSessionAsync(HttpRequestMessage request)
     {
-        using HttpResponseMessage opened = await fixture.Silo.Http.PostAsync("/v1/sessions", null, TestContext.Current.CancellationToken);
+        using HttpClient http = fixture.CreateHttp(fixture.IsClosed ? "dave" : null);
+        using HttpResponseMessage opened = await http.PostAsync("/v1/sessions", null, TestContext.Current.CancellationToken);
         using JsonDocument session = JsonDocument.Parse(await opened.Content.ReadAsStringAsync(TestContext.Current.CancellationToken));
         request.RequestUri = new Uri(
             request.RequestUri!.OriginalString.Replace(

@@ -493,7 +493,12 @@ internal sealed class KafkaOperations(SecureSiloFixture fixture)
         await using KafkaClient client = user is null ? await fixture.ConnectAsync() : await fixture.LogInAsync(user);
         try
         {
-            return isAllowed(await client.AskAsync<TRequest, TResponse>(request, version)) ? Outcome.Allowed : Outcome.Refused;
+            TResponse response = await client.AskAsync<TRequest, TResponse>(request, version);
+            if (fixture.IsClosed)
+            {
+                fixture.Shown.AddRange(ValuesOf(response).OfType<string>());
+            }
+            return isAllowed(response) ? Outcome.Allowed : Outcome.Refused;
         }
         catch (IOException)
         {

@@ -127,7 +127,7 @@ public sealed class RightsMatrixTests(SecureSiloFixture fixture)
         $"{operation.Name}: authorized {authorized}, unauthorized {unauthorized}, without a login {anonymous}";
 
     /// <summary>Creates a topic, a group and a transactional id with the given name.</summary>
-    private static async Task PrepareAsync(KafkaClient admin, string name)
+    internal static async Task PrepareAsync(KafkaClient admin, string name)
     {
         await admin.CreateTopicAsync(name);
         await admin.AskAsync<OffsetCommitRequest, OffsetCommitResponse>(KafkaOperations.Commit(name), 7);

@@ -83,7 +83,11 @@ internal sealed class ZooKeeperOperations(SecureSiloFixture fixture)
     /// <summary>Opens a session as the user, or anonymously if the user is null.</summary>
     public async Task<ZooKeeperClient> ConnectAsync(string? user)
     {
-        ZooKeeperClient client = await ZooKeeperClient.DialAsync(fixture.Silo.ZooKeeper);
+        ZooKeeperClient client = await (
+            fixture.IsClosed
+                ? ZooKeeperClient.DialTlsAsync(fixture.Silo.ZooKeeper, null)
+                : ZooKeeperClient.DialAsync(fixture.Silo.ZooKeeper)
+        );
         await client.ConnectAsync(TimeoutMs);
         if (user is not null)
         {
@@ -111,7 +115,7 @@ internal sealed class ZooKeeperOperations(SecureSiloFixture fixture)
             await using ZooKeeperClient client = await ConnectAsync(user);
             Message answer = await client.AskAsync(opCode, request(name));
             bool isRefused =
-                answer.Error == ZNodeError.NoAuth
+                answer.Error is ZNodeError.NoAuth or ZNodeError.SessionClosedRequireAuth
                 || (opCode == OpCode.Multi && (await client.ExistsAsync(Quota(name))).Error == ZNodeError.NoNode);
             return isRefused ? Outcome.Refused : Outcome.Allowed;
         });
@@ -120,6 +124,8 @@ internal sealed class ZooKeeperOperations(SecureSiloFixture fixture)
         where TRequest : IJuteRecord<TRequest> => new(NameOf(opCode), [], async (user, _) =>
         {
             await using ZooKeeperClient client = await ConnectAsync(user);
-            return (await client.AskAsync(opCode, request, xid)).Error == ZNodeError.NoAuth ? Outcome.Refused : Outcome.Allowed;
+            return (await client.AskAsync(opCode, request, xid)).Error is ZNodeError.NoAuth or ZNodeError.SessionClosedRequireAuth
+                ? Outcome.Refused
+                : Outcome.Allowed;
         }) { IsOpen = true };
 }

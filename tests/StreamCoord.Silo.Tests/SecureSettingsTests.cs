@@ -1,0 +1,72 @@
+using System.Security.Cryptography.X509Certificates;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
+using StreamCoord.Silo.Hosting;
+using StreamCoord.Silo.Options;
+using StreamCoord.Silo.Securing;
+using StreamCoord.TestSupport;
+
+namespace StreamCoord.Silo.Tests;
+
+public sealed class SecureSettingsTests : IDisposable
+{
+    private readonly TemporaryDirectory _directory = new();
+
+    public void Dispose() => _directory.Dispose();
+
+    [Theory]
+    [InlineData("--StreamCoord:Http:Security=Plaintext", "must be Ssl")]
+    [InlineData("--StreamCoord:Authorization:ReportOnly=true", "must be false")]
+    [InlineData("--StreamCoord:Kafka:Security=Ssl", "needs TLS and a login")]
+    [InlineData("--StreamCoord:Kafka:Listeners=SASL_SSL://127.0.0.1:0,PLAINTEXT://127.0.0.1:0", "needs TLS and a login")]
+    [InlineData("--cluster=a,b,c", "streamcoord security init")]
+    public void WhatWouldStayOpen_OrSplitACluster_IsRefused(string option, string reason) =>
+        Assert.Contains(reason, Assert.Throws<StartRefusedException>(() => Read(option)).Message, StringComparison.Ordinal);
+
+    [Fact]
+    public void TheAdministrator_IsAddedOnlyWithoutSuperUsers_AndKeepsItsPassword()
+    {
+        string password = Read().KafkaUsers["admin"];
+
+        Assert.Equal([password, "b"], Read("--StreamCoord:Kafka:SaslUsers=a:b").KafkaUsers.Values);
+        Assert.Empty(Read("--StreamCoord:Authorization:SuperUsers=User:root").KafkaUsers);
+        Assert.Equal("(hidden)", Read().Given["Kafka:SaslUsers"]);
+    }
+
+    [Fact]
+    public async Task TheOwnCertificate_HasTheAdvertisedNames_AndIsRenewed()
+    {
+        SiloOptionsSet options = Read(
+            "--StreamCoord:Kafka:AdvertisedEndpoint=kafka.example:9092",
+            "--StreamCoord:Security:Hosts=lb.example"
+        );
+        var time = new FakeTimeProvider(TimeProvider.System.GetUtcNow());
+        using TlsCertificates certificates = await TlsCertificates.OpenAsync(
+            options.Tls,
+            options.Secure.ListHosts(options),
+            time,
+            NullLogger.Instance
+        );
+        X509Certificate2 first = certificates.Current;
+
+        time.Advance(TimeSpan.FromDays(61));
+        await Poll.UntilAsync(() =>
+        {
+            time.Advance(TimeSpan.FromSeconds(1));
+            return certificates.Current.NotAfter >= first.NotAfter.AddDays(60);
+        });
+
+        Assert.All(["kafka.example", "lb.example", "127.0.0.1"], host => Assert.True(certificates.Current.MatchesHostname(host)));
+        Assert.Equal(first.Issuer, certificates.Current.Issuer);
+    }
+
+    private SiloOptionsSet Read(params string[] options)
+    {
+        IConfiguration configuration = new ConfigurationBuilder()
+            .AddInMemoryCollection(CommandLine.Parse(["--secure", "--data", _directory.Path, .. options]))
+            .Build();
+        SecureSettings.Apply(configuration);
+        return SiloOptionsSet.Read(configuration);
+    }
+}
