@@ -23,6 +23,7 @@ public sealed partial class LayerTests
         "Features/Tables",
         "Features/Backups",
         "Features/Figures",
+        "Features/Limits",
         "Features/Problems",
         "Features/Logging",
         "Features/ClientMetrics",

@@ -53,7 +53,8 @@ internal sealed class ClientLimit(string noun, long max, string remedy, TimeProv
             }
             (_refusedCount, _refusedAt) = (_refusedCount + 1, time.GetTimestamp());
             reason =
-                $"Too many {noun}: {client} has about {share:F0} of this silo's {_count}, and cannot have {count} more. Look for a leak in the client, or {remedy}.";
+                $"Too many {noun}: {client} has about {share:F0} of this silo's {_count}, and cannot have {count} more. "
+                + $"Look for a leak in the client, or {remedy}.";
         }
         Refused?.Invoke(reason);
         return reason;

@@ -2,7 +2,7 @@ using StreamCoord.Events;
 
 namespace StreamCoord.Memory;
 
-/// <summary>What clients can make a silo hold, each with a bound from its memory. One kind alone takes at most about half the heap.</summary>
+/// <summary>What clients can make a silo hold, each with a bound from its memory. They are sized for one leak at a time.</summary>
 /// <param name="heapBytes">The memory that the bounds are derived from.</param>
 /// <param name="socketsMax">The file descriptors that are left for clients.</param>
 /// <param name="time">The clock.</param>

@@ -3,7 +3,6 @@ using System.Text;
 using System.Text.Json.Nodes;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
-using StreamCoord.Cli.Output;
 using StreamCoord.Problems;
 
 namespace StreamCoord.Cli.Commands;

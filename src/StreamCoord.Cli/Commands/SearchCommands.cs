@@ -5,7 +5,6 @@ using System.Text.Json.Nodes;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Cli.Arguments;
-using StreamCoord.Cli.Output;
 using StreamCoord.Problems;
 
 namespace StreamCoord.Cli.Commands;

@@ -6,7 +6,6 @@ using StreamCoord.Protocol.Kafka.Messages;
 using StreamCoord.Protocol.ZooKeeper;
 using StreamCoord.Protocol.ZooKeeper.Messages;
 using StreamCoord.Security;
-using StreamCoord.TestSupport;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Gateway.Kafka.Tests.Rights;

@@ -6,7 +6,7 @@ using StreamCoord.Memory;
 
 namespace StreamCoord.Silo.Connections;
 
-/// <summary>Closes a connection beyond the limit before it accepts the next. Middleware would run only after a whole burst was accepted.</summary>
+/// <summary>Closes a connection beyond the limit before it accepts the next. Middleware would run only after a whole burst.</summary>
 internal sealed class LimitedListener(IConnectionListener inner, ClientLimit limit) : IConnectionListener
 {
     private const int KeepAliveSeconds = 60;

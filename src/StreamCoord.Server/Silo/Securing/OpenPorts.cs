@@ -3,7 +3,6 @@ using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
 using StreamCoord.Events;
 using StreamCoord.Figures;
-using StreamCoord.Gateway.Kafka;
 using StreamCoord.Gateway.Kafka.Clients;
 using StreamCoord.Gateway.ZooKeeper;
 using StreamCoord.Grains.Jobs;

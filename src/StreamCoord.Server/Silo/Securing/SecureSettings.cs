@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.NetworkInformation;
-using StreamCoord.Gateway.Kafka;
 using StreamCoord.Gateway.Kafka.Clients;
 using StreamCoord.Silo.Data;
 using StreamCoord.Silo.Hosting;
