@@ -12,6 +12,8 @@ internal sealed class ConsumerGroupGrain(CoordinatorLocator leaders) : Grain, IC
 {
     private LedGrain<ILedConsumerGroupGrain> _led;
 
+    private ForwardedCalls Calls => field ??= new(this);
+
     private string GroupId => field ??= GroupKey.GroupOf(this.GetPrimaryKeyString());
 
     private ILedConsumerGroupGrain Led => _led.On(leaders.OfCoordinator(CoordinatorTopics.ConsumerOffsets, GroupId), GroupId, GrainFactory);
@@ -60,5 +62,5 @@ internal sealed class ConsumerGroupGrain(CoordinatorLocator leaders) : Grain, IC
     private static GroupReply Refuse(ErrorCode error, string message) => new(error, message);
 
     private Task<T> CallAsync<T>(Func<ILedConsumerGroupGrain, Task<T>> call, Func<ErrorCode, string, T> refuse) =>
-        CoordinatorCalls.RunAsync(() => call(Led), refuse, this);
+        Calls.RunAsync(() => call(Led), refuse);
 }

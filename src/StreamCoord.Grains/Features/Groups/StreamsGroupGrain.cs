@@ -19,6 +19,8 @@ internal sealed class StreamsGroupGrain(CoordinatorLocator leaders, CapabilityGa
 
     private LedGrain<ILedConsumerGroupGrain> _led;
 
+    private ForwardedCalls Calls => field ??= new(this);
+
     private string GroupId => field ??= this.GetPrimaryKeyString();
 
     public async Task<StreamsHeartbeatReply> Heartbeat(StreamsHeartbeatRequest request)
@@ -52,6 +54,6 @@ internal sealed class StreamsGroupGrain(CoordinatorLocator leaders, CapabilityGa
         NodeId node = leaders.OfCoordinator(CoordinatorTopics.ConsumerOffsets, GroupId);
         return capabilities.IsOlder(node, Use.Capability)
             ? Task.FromResult(refuse(ifOlder, $"Node {node} coordinates group '{GroupId}', and has no streams groups. Upgrade it."))
-            : CoordinatorCalls.RunAsync(() => call(_led.On(node, GroupId, GrainFactory)), refuse, this);
+            : Calls.RunAsync(() => call(_led.On(node, GroupId, GrainFactory)), refuse);
     }
 }

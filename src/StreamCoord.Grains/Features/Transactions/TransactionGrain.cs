@@ -13,6 +13,8 @@ internal sealed class TransactionGrain(CoordinatorLocator leaders) : Grain, ITra
 {
     private LedGrain<ILedTransactionGrain> _led;
 
+    private ForwardedCalls Calls => field ??= new(this);
+
     private string TransactionalId => field ??= this.GetPrimaryKeyString();
 
     private ILedTransactionGrain Led =>
@@ -35,5 +37,5 @@ internal sealed class TransactionGrain(CoordinatorLocator leaders) : Grain, ITra
     public Task Maintain() => Led.Maintain();
 
     private Task<T> CallAsync<T>(Func<ILedTransactionGrain, Task<T>> call, Func<ErrorCode, string, T> refuse) =>
-        CoordinatorCalls.RunAsync(() => call(Led), refuse, this);
+        Calls.RunAsync(() => call(Led), refuse);
 }

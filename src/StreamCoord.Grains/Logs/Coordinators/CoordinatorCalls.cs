@@ -1,6 +1,3 @@
-using StreamCoord.Groups;
-using StreamCoord.Transactions;
-
 namespace StreamCoord.Grains.Coordinators;
 
 /// <summary>Calls a coordinator, which may be on another silo. Stateless.</summary>
@@ -9,29 +6,19 @@ internal static class CoordinatorCalls
     /// <summary>
     /// Runs a call. An unreachable silo is reported as NOT_COORDINATOR, so that the client looks up the coordinator again.
     /// </summary>
-    public static async Task<T> RunAsync<T>(Func<Task<T>> call, Func<ErrorCode, string, T> refuse, IGrainBase? forwarder = null)
+    public static async Task<T> RunAsync<T>(Func<Task<T>> call, Func<ErrorCode, string, T> refuse)
     {
         try
         {
-            T reply = await call();
-            if (
-                reply
-                is ProducerReply { Error: ErrorCode.PolicyViolation }
-                    or JoinGroupReply { Error: ErrorCode.PolicyViolation }
-                    or OffsetsReply { Error: ErrorCode.PolicyViolation }
-                    or ConsumerHeartbeatReply { Error: ErrorCode.PolicyViolation }
-                    or StreamsHeartbeatReply { Error: ErrorCode.PolicyViolation }
-            )
-            {
-                // An id that is refused at a limit must leave no grain behind.
-                forwarder?.DeactivateOnIdle();
-            }
-            return reply;
+            return await call();
         }
-        catch (Exception failure) when (failure is OrleansException or TimeoutException)
+        catch (Exception failure) when (Explain(failure) is { } message)
         {
-            // Orleans puts the stack trace of a failed connection into its message.
-            return refuse(ErrorCode.NotCoordinator, $"The coordinator could not be reached: {failure.Message.Split('\n')[0]}");
+            return refuse(ErrorCode.NotCoordinator, message);
         }
     }
+
+    /// <summary>Returns null unless the silo is unreachable. Omits the stack trace that Orleans puts into its message.</summary>
+    public static string? Explain(Exception failure) =>
+        failure is OrleansException or TimeoutException ? $"The coordinator could not be reached: {failure.Message.Split('\n')[0]}" : null;
 }
