@@ -37,6 +37,10 @@ public static class CertificateFiles
         return SslStreamCertificateContext.Create(OperatingSystem.IsWindows() ? Reimport(paired) : paired, all, offline: true);
     }
 
+    /// <summary>Reads all certificates that <see cref="ReadOwn"/> is given, including the root, which TLS does not send.</summary>
+    internal static X509Certificate2Collection ReadChain(byte[] content, byte[]? key, string? password) =>
+        key is null && IsBinary(content) ? X509CertificateLoader.LoadPkcs12Collection(content, password) : ReadAll(content);
+
     /// <summary>TLS on Windows cannot use a key that was read from PEM until it has been through PKCS #12.</summary>
     internal static X509Certificate2 Reimport(X509Certificate2 certificate)
     {

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace StreamCoord.Api.Models;
 
 /// <summary>The caller and its rights.</summary>
@@ -42,7 +44,12 @@ public sealed record Quota(string? User, string? ClientId, string? Ip, IReadOnly
 public sealed record StoredUsers(IReadOnlyList<StoredUser> Users);
 
 /// <summary>A user and the SASL mechanisms for which it has credentials.</summary>
-public sealed record StoredUser(string Name, IReadOnlyList<string> Mechanisms);
+public sealed record StoredUser(string Name, IReadOnlyList<string> Mechanisms)
+{
+    /// <summary>True if the silo's options have a user of this name, whose password applies instead.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsHidden { get; init; }
+}
 
 /// <summary>What is open in the cluster.</summary>
 /// <param name="Ports">The listeners of all silos.</param>

@@ -2,6 +2,7 @@ using System.CommandLine;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Cli.Output;
+using StreamCoord.Logins;
 
 namespace StreamCoord.Cli.Commands;
 
@@ -67,6 +68,21 @@ internal static class ConnectCommand
             }
         );
         call.Print(new { Client = client, Settings = text }, text);
+        if (stored == PasswordLogins && settings.Mechanism is not null)
+        {
+            await call.Terminal.Error.WriteLineAsync(
+                $"No user '{user}' is stored. Unless the silos' options have it, run 'streamcoord users set'."
+            );
+        }
+        if (
+            settings is { HasTls: true, Authorities: { } path }
+            && CertificateFiles.ReadAll(await File.ReadAllBytesAsync(path, call.Stop)).All(each => each.Subject != each.Issuer)
+        )
+        {
+            await call.Terminal.Error.WriteLineAsync(
+                $"'{path}' has no root CA, which most clients need. Name the root's file with --cacert."
+            );
+        }
         return ExitCodes.Done;
 
         // A stored user may have only one of the SCRAM mechanisms.

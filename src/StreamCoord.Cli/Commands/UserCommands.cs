@@ -42,7 +42,18 @@ internal static class UserCommands
         string password = await call.Terminal.ReadPasswordAsync(call.Stop)
             ?? throw CliException.Usage("There is no password on standard input.");
         await call.SendAsync(AccessApi.SetUser(call.Value(User)), ApiClient.Json(new JsonObject { ["password"] = password }));
-        call.Print(new JsonObject { ["user"] = call.Value(User) }, $"User {call.Value(User)} can log in.");
+        bool isHidden = (await call.SendAsync(AccessApi.Users())).Users.Any(each => each.Name == call.Value(User) && each.IsHidden);
+        call.Print(
+            new JsonObject { ["user"] = call.Value(User) },
+            isHidden ? $"User {call.Value(User)} is stored." : $"User {call.Value(User)} can log in."
+        );
+        if (isHidden)
+        {
+            await call.Terminal.Error.WriteLineAsync(
+                "The OLD password still applies, because the silo's options define this user. "
+                    + "Change it in the file admin.password or in Kafka:SaslUsers, and restart the silos."
+            );
+        }
         return ExitCodes.Done;
     }
 

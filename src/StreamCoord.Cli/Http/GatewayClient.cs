@@ -54,7 +54,8 @@ internal sealed class GatewayClient : ApiClient
                 ExitCodes.Unreachable,
                 $"{Address} has a certificate that cannot be trusted: "
                     + $"{CliException.SentenceOf(untrusted)} Specify its CA file with --cacert or STREAMCOORD_CACERT. "
-                    + "If the silo does not send its intermediate certificates, that file must have them too."
+                    + "If the silo does not send its intermediate certificates, that file must have them too. "
+                    + "If a name is missing, use one of the certificate's in --url, or in the silo's Http:AdvertisedEndpoint."
             );
         }
         catch (HttpRequestException failure)

@@ -55,7 +55,13 @@ internal sealed class SecurityCheckResource(IClusterFigures figures, Authorizati
         {
             yield return "The service's znodes and /metrics show topic names and ACLs to all. Set Authorization:ProtectsMetadata=true.";
         }
-        foreach (NodeId node in snapshot.Silent.Union(snapshot.Nodes.Where(each => each.Value.Security is null).Select(each => each.Key)))
+        IEnumerable<NodeId> holders = snapshot.Topics.Values.SelectMany(topic => topic.Topic.Partitions).SelectMany(each => each.Replicas);
+        foreach (
+            NodeId node in holders
+                .Union(snapshot.Silent)
+                .Union(snapshot.Nodes.Keys)
+                .Where(node => snapshot.Nodes.GetValueOrDefault(node)?.Security is null)
+        )
         {
             yield return $"Broker {node} is not checked, because it has not answered or runs an older version.";
         }

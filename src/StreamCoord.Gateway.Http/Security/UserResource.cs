@@ -8,7 +8,7 @@ namespace StreamCoord.Gateway.Http.Security;
 /// Handles /v1/users: users stored in the cluster, each with credentials for both SCRAM mechanisms. A change is durable before the response
 /// is sent. Thread-safe.
 /// </summary>
-internal sealed class UserResource(ISecurityStore store)
+internal sealed class UserResource(ISecurityStore store, UserDirectory users)
 {
     private const int SaltBytes = 20;
 
@@ -17,7 +17,10 @@ internal sealed class UserResource(ISecurityStore store)
             new StoredUsers([
                 .. store
                     .Current.Users.OrderBy(user => user.Key, StringComparer.Ordinal)
-                    .Select(user => new StoredUser(user.Key, [.. user.Value.All.Select(credential => credential.Mechanism.Name())])),
+                    .Select(user => new StoredUser(user.Key, [.. user.Value.All.Select(credential => credential.Mechanism.Name())])
+                    {
+                        IsHidden = users.IsConfigured(user.Key),
+                    }),
             ])
         );
 

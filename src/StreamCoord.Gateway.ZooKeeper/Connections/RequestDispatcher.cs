@@ -40,6 +40,9 @@ internal sealed class RequestDispatcher : IAsyncDisposable
     /// <summary>Checks the Kafka user whose password the client has sent; null if there is none.</summary>
     public Func<bool>? UserExists { get; set; }
 
+    /// <summary>The timestamp of the first request, if a login is required.</summary>
+    public long? LoginBeganAt { get; set; }
+
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => _connection.DisposeAsync();
 

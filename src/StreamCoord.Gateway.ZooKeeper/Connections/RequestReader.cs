@@ -109,9 +109,10 @@ internal sealed partial class RequestReader(
             line.RefuseAndEnd(ticket, ZNodeError.SessionClosedRequireAuth);
             return;
         }
-        if (services.Logins?.Admits(header.OpCode, line) == false)
+        if (services.Logins?.Admits(header.OpCode, line, client.IsEncrypted) == false)
         {
-            line.RefuseAndEnd(ticket, ZNodeError.SessionClosedRequireAuth);
+            // Not the code above, on which kazoo hangs.
+            line.RefuseAndEnd(ticket, ZNodeError.AuthFailed);
             return;
         }
         try

@@ -18,36 +18,54 @@ internal sealed partial class UserLogins(
     ILogger<UserLogins> logger
 )
 {
+    private const int IdentitiesMax = 20;
+
+    private static readonly TimeSpan LoginLimit = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan LoadLimit = TimeSpan.FromSeconds(10);
 
     public static bool HasLogin(ZNodeCaller caller) =>
         caller.Identities.Any(identity => identity.Scheme is ZNodePrincipals.Scheme or "sasl" or "x509" or "super");
 
-    /// <summary>Pings pass, so that someone at a shell has time to type the login.</summary>
-    public bool Admits(OpCode operation, RequestDispatcher line)
+    public bool Admits(OpCode operation, RequestDispatcher line, bool isEncrypted)
     {
+        if (line.UserExists?.Invoke() == false)
+        {
+            LogRefused(logger, AddressOf(line), "Its user was deleted.");
+            return false;
+        }
+        bool hasLogin = line.UserExists is not null || HasLogin(line.Caller);
+        bool isPrelude = operation is OpCode.Auth or OpCode.Sasl or OpCode.Ping or OpCode.CloseSession;
+        if (options.Trial is { } trial)
+        {
+            if (!isPrelude)
+            {
+                trial.NoteConnection(
+                    hasLogin ? Principal.User(line.Caller.Origin!.User) : Principal.Anonymous,
+                    AddressOf(line),
+                    "ZooKeeper",
+                    isEncrypted
+                );
+            }
+            return true;
+        }
+        // Someone at a shell needs time to type the login, and clients send their digests in any order.
         if (
-            line.UserExists?.Invoke()
-            ?? (operation is OpCode.Auth or OpCode.Sasl or OpCode.Ping or OpCode.CloseSession || HasLogin(line.Caller))
+            hasLogin
+            || (
+                isPrelude
+                && line.Caller.Identities.Count <= IdentitiesMax
+                && time.GetElapsedTime(line.LoginBeganAt ??= time.GetTimestamp()) < LoginLimit
+            )
         )
         {
             return true;
         }
-        if (line.UserExists is null && options.Trial is { } trial)
-        {
-            trial.NoteAnonymous(AddressOf(line), "ZooKeeper");
-            return true;
-        }
-        LogRefused(
-            logger,
-            AddressOf(line),
-            line.UserExists is null ? "It has not logged in. Use 'addauth digest USER:PASSWORD' first." : "Its user was deleted."
-        );
+        LogRefused(logger, AddressOf(line), "It has not logged in, or its password is wrong. Use 'addauth digest USER:PASSWORD'.");
         return false;
     }
 
-    /// <summary>Checks <c>user:password</c>. Returns the error that ends the connection, or Ok.</summary>
-    public async Task<ZNodeError> LogInAsync(ReadOnlyMemory<byte> credentials, RequestDispatcher line)
+    /// <summary>Checks <c>user:password</c>. One that fails may be an application's own digest.</summary>
+    public async Task LogInAsync(ReadOnlyMemory<byte> credentials, RequestDispatcher line)
     {
         string[] parts = Encoding.UTF8.GetString(credentials.Span).Split(':', 2);
         await store.Loaded.WaitAsync(LoadLimit, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -61,16 +79,9 @@ internal sealed partial class UserLogins(
         {
             line.UserExists = exists;
             line.Add([ZNodePrincipals.IdentityOf(user)]);
-            return ZNodeError.Ok;
+            return;
         }
         await Task.Delay(TimeSpan.FromMilliseconds(options.FailedAuthenticationDelayMs), time);
-        if (options.Trial is { } trial)
-        {
-            trial.NoteAnonymous(AddressOf(line), "ZooKeeper");
-            return ZNodeError.Ok;
-        }
-        LogRefused(logger, AddressOf(line), "The user or the password is wrong.");
-        return ZNodeError.AuthFailed;
     }
 
     private static string AddressOf(RequestDispatcher line) => line.Caller.Origin?.Address ?? "unknown";

@@ -24,18 +24,9 @@ internal sealed class AuthHandler(UserLogins? logins = null) : BareHandler
             && !UserLogins.HasLogin(line.Caller)
         )
         {
-            line.Unsubmitted = AnswerAsync(logins.LogInAsync(credentials, line), ticket, line);
-            return;
+            line.Unsubmitted = PassAsync(logins.LogInAsync(credentials, line), ticket, line);
         }
-        Answer(error, ticket, line);
-    }
-
-    private static async Task AnswerAsync(Task<ZNodeError> login, RequestTicket ticket, RequestDispatcher line) =>
-        Answer(await login, ticket, line);
-
-    private static void Answer(ZNodeError error, in RequestTicket ticket, RequestDispatcher line)
-    {
-        if (error == ZNodeError.Ok)
+        else if (error == ZNodeError.Ok)
         {
             line.Pass(ticket);
         }
@@ -47,4 +38,10 @@ internal sealed class AuthHandler(UserLogins? logins = null) : BareHandler
 
     /// <summary>Always 0, because the reply reflects no tree state.</summary>
     public override Zxid ZxidOf(ZNodeReply reply) => Zxid.Zero;
+
+    private static async Task PassAsync(Task login, RequestTicket ticket, RequestDispatcher line)
+    {
+        await login;
+        line.Pass(ticket);
+    }
 }

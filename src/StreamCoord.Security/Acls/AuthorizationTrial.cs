@@ -10,7 +10,7 @@ public sealed class AuthorizationTrial(TimeProvider time)
     private const int RequestsMax = 1_000;
     private const int NameCharsMax = 1_000;
 
-    // Guards the fields below. A missing login has the operation Unknown, and its protocol as the name.
+    // Guards the fields below. A connection has the operation Unknown, and its protocol as the name.
     private readonly Lock _lock = new();
     private readonly Dictionary<AccessRequest, (IReadOnlySet<string>? Roles, long SeenAt)> _seen = [];
     private bool _isCut;
@@ -35,9 +35,14 @@ public sealed class AuthorizationTrial(TimeProvider time)
         return true;
     }
 
-    /// <summary>Notes a client without a login on a port that will require one.</summary>
-    public void NoteAnonymous(string host, string protocol) =>
-        Note(new(Principal.Anonymous, host, AclOperation.Unknown, AclResourceType.Unknown, protocol), roles: null);
+    /// <summary>Notes a client that lacks a login or TLS on a port that will require them.</summary>
+    public void NoteConnection(Principal user, string host, string protocol, bool isEncrypted)
+    {
+        if (user == Principal.Anonymous || !isEncrypted)
+        {
+            Note(new(user, host, AclOperation.Unknown, AclResourceType.Unknown, protocol), roles: null);
+        }
+    }
 
     /// <summary>Lists the requests that would still be denied, and forgets the others.</summary>
     public (IReadOnlyList<ToleratedRequest> Requests, bool IsCut) List(AclSet acls, AuthorizationOptions options)
@@ -67,7 +72,12 @@ public sealed class AuthorizationTrial(TimeProvider time)
     {
         if (request.Operation == AclOperation.Unknown)
         {
-            return ($"A client uses {request.Name} without a login.", null);
+            return (
+                request.Principal == Principal.Anonymous
+                    ? $"A client uses {request.Name} without a valid login."
+                    : $"{request.Principal} uses {request.Name} without TLS.",
+                null
+            );
         }
         Requester requester = acls.RequesterOf($"{request.Principal}", request.Host, request.ClaimedRoles);
         if (Authorizer.Allows(acls, options, requester, request.Operation, request.Type, request.Name))
@@ -79,6 +89,7 @@ public sealed class AuthorizationTrial(TimeProvider time)
             request.Principal != Principal.Anonymous
             && request.Principal != Principal.Everybody
             && request.Name is not ("" or AclPattern.Wildcard)
+            && !$"{request.Principal}{request.Name}".Any(char.IsControl)
             && !acls.Find(request.Type, request.Name).Any(rules => rules.Denies(requester, request.Operation));
         return (request.Explain(acls, options), hasCommand ? CommandFor(request) : null);
     }

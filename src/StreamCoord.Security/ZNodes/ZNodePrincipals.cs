@@ -43,7 +43,8 @@ public static class ZNodePrincipals
                     }
                 )
                 .Where(name => !string.IsNullOrEmpty(name))
-                .Select(name => Principal.User(name!).ToString()),
+                .Select(name => Principal.User(name!).ToString())
+                .Distinct(),
         ];
         return users.Length > 0 ? users : [Principal.Anonymous.ToString()];
     }

@@ -130,11 +130,10 @@ public sealed class ClosedSiloTests : IAsyncLifetime
         await using KafkaClient kafka = await _fixture.LogInAsync("frank");
         await using ZooKeeperClient tree = await new ZooKeeperOperations(_fixture).ConnectAsync(null),
             guesser = await new ZooKeeperOperations(_fixture).ConnectAsync(null);
+        await tree.AskAsync(OpCode.Auth, new AuthPacket(0, "digest", "app:own"u8.ToArray()), Xids.Auth);
         await tree.AskAsync(OpCode.Auth, new AuthPacket(0, "digest", "frank:frank-secret"u8.ToArray()), Xids.Auth);
-        Assert.Equal(
-            ZNodeError.AuthFailed,
-            (await guesser.AskAsync(OpCode.Auth, new AuthPacket(0, "digest", "frank:guess"u8.ToArray()), Xids.Auth)).Error
-        );
+        await guesser.AskAsync(OpCode.Auth, new AuthPacket(0, "digest", "frank:guess"u8.ToArray()), Xids.Auth);
+        Assert.Equal(ZNodeError.AuthFailed, (await guesser.ExistsAsync("/")).Error);
 
         await SetPasswordAsync("another");
         Assert.Equal(ZNodeError.Ok, (await tree.ExistsAsync("/")).Error);
@@ -142,7 +141,7 @@ public sealed class ClosedSiloTests : IAsyncLifetime
 
         (await admin.DeleteAsync("/v1/users/frank", Stop)).EnsureSuccessStatusCode();
         await SetPasswordAsync("frank-secret");
-        Assert.Equal(ZNodeError.SessionClosedRequireAuth, (await tree.ExistsAsync("/")).Error);
+        Assert.Equal(ZNodeError.AuthFailed, (await tree.ExistsAsync("/")).Error);
         await Assert.ThrowsAnyAsync<IOException>(() => kafka.AskAsync<MetadataRequest, MetadataResponse>(new(), 12));
 
         async Task SetPasswordAsync(string password) =>

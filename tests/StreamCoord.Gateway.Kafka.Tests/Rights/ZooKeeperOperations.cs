@@ -115,7 +115,7 @@ internal sealed class ZooKeeperOperations(SecureSiloFixture fixture)
             await using ZooKeeperClient client = await ConnectAsync(user);
             Message answer = await client.AskAsync(opCode, request(name));
             bool isRefused =
-                answer.Error is ZNodeError.NoAuth or ZNodeError.SessionClosedRequireAuth
+                answer.Error is ZNodeError.NoAuth or ZNodeError.AuthFailed
                 || (opCode == OpCode.Multi && (await client.ExistsAsync(Quota(name))).Error == ZNodeError.NoNode);
             return isRefused ? Outcome.Refused : Outcome.Allowed;
         });
@@ -124,7 +124,7 @@ internal sealed class ZooKeeperOperations(SecureSiloFixture fixture)
         where TRequest : IJuteRecord<TRequest> => new(NameOf(opCode), [], async (user, _) =>
         {
             await using ZooKeeperClient client = await ConnectAsync(user);
-            return (await client.AskAsync(opCode, request, xid)).Error is ZNodeError.NoAuth or ZNodeError.SessionClosedRequireAuth
+            return (await client.AskAsync(opCode, request, xid)).Error is ZNodeError.NoAuth or ZNodeError.AuthFailed
                 ? Outcome.Refused
                 : Outcome.Allowed;
         }) { IsOpen = true };

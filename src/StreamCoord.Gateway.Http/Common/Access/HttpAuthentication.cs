@@ -181,10 +181,14 @@ internal sealed partial class HttpAuthentication(
             Events = events,
         };
         context.Features.Set(caller);
-        if (needsLogin && caller.Principal == Principal.Anonymous)
+        if (needsLogin && options.Trial is { } trial)
         {
-            AuthorizationTrial trial = options.Trial ?? throw caller.Refuse(ErrorCode.ClusterAuthorizationFailed, "the cluster");
-            trial.NoteAnonymous(caller.Host, "HTTP");
+            // The console's own requests do not cross the network, and have no port.
+            trial.NoteConnection(caller.Principal, caller.Host, "HTTP", context.Request.IsHttps || context.Connection.LocalPort == 0);
+        }
+        else if (needsLogin && caller.Principal == Principal.Anonymous)
+        {
+            throw caller.Refuse(ErrorCode.ClusterAuthorizationFailed, "the cluster");
         }
         if (metadata?.GetMetadata<ClusterNeeds>() is { } ofCluster)
         {
@@ -285,8 +289,9 @@ internal sealed partial class HttpAuthentication(
                 GatewayErrors.Unauthenticated("Send one Authorization header with Basic and base64-encoded user:password.")
             );
         }
-        return users.Verify(user, password)
-            ? new TokenUser(user, DateTimeOffset.MaxValue)
+        // Before a cluster is secured, such a header may be the digest of a znode's ACL.
+        return users.Verify(user, password) ? new TokenUser(user, DateTimeOffset.MaxValue)
+            : options.Trial is not null ? null
             : throw new RequestException(GatewayErrors.Unauthenticated(WrongPassword));
     }
 

@@ -152,13 +152,22 @@ internal sealed class SiloHost : IAsyncDisposable
         {
             return;
         }
-        string authorities = files.Authority;
-        if (options.Tls.CertificatePath is not null)
+        (string authorities, TlsCertificates certificates) = (files.Authority, _resources.Certificates!);
+        if (certificates.ChainPem is not null)
         {
-            authorities = Path.Combine(_resources.Directory.Path, ToolProfile.IssuerFileName);
-            SecurityFiles.Write(authorities, _resources.Certificates!.IssuerPem);
+            authorities = Path.Combine(_resources.Directory.Path, ToolProfile.ChainFileName);
+            certificates.Replaced = () => SecurityFiles.Write(authorities, certificates.ChainPem);
+            certificates.Replaced();
         }
-        ToolProfile.Of(HttpAddress, authorities, options).Write(_resources.Directory.Path);
+        UriBuilder url =
+            Endpoints.HttpSecure is not { } secure || options.Tls.HasHttps
+                ? new(HttpAddress)
+                : new("https", ListenerOptions.IsWildcard(secure) ? HttpAddress.Host : $"{secure.Address}", secure.Port);
+        if (url.Host == "127.0.0.1" && !certificates.Current.MatchesHostname(url.Host))
+        {
+            url.Host = "localhost";
+        }
+        ToolProfile.Of(url.Uri, authorities, options).Write(_resources.Directory.Path);
     }
 
     // The silo has joined already. It leaves, so that the others need not declare it dead.

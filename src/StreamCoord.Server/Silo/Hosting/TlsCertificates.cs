@@ -77,9 +77,11 @@ internal sealed partial class TlsCertificates : IDisposable, IProblemSource
             ]
             : [];
 
-    /// <summary>What a client must trust, in PEM: the last certificate of the chain.</summary>
-    public string IssuerPem =>
-        (Volatile.Read(ref _current).Server.IntermediateCertificates.LastOrDefault() ?? Current).ExportCertificatePem();
+    /// <summary>All certificates in the user's file, in PEM; null if the silo issues its own.</summary>
+    public string? ChainPem => Volatile.Read(ref _current).ChainPem;
+
+    /// <summary>Is called when new connections get another certificate.</summary>
+    public Action? Replaced { get; set; }
 
     // The names in a certificate that the silo issues itself.
     private string[] Hosts { get; init; } = [];
@@ -170,7 +172,12 @@ internal sealed partial class TlsCertificates : IDisposable, IProblemSource
                 settings is { ClientCaPath: { } path, ChecksClients: true }
                     ? await ReadAsync("Tls:ClientCaPath", path, CertificateFiles.ReadAll)
                     : []
-            )
+            ),
+            settings.CertificatePath is null
+                ? null
+                : await ReadAsync("Tls:CertificatePath", settings.CertificatePath, content =>
+                    CertificateFiles.ReadChain(content, key, settings.KeyPassword).ExportCertificatePems()
+                )
         );
     }
 
@@ -255,6 +262,7 @@ internal sealed partial class TlsCertificates : IDisposable, IProblemSource
             {
                 LogReloaded(_logger, read.Subject, read.NotAfter.ToUniversalTime());
                 ReportOpenKey();
+                Replaced?.Invoke();
             }
             ReportEnd();
         }
@@ -335,5 +343,5 @@ internal sealed partial class TlsCertificates : IDisposable, IProblemSource
     )]
     private static partial void LogKept(ILogger logger, string reason);
 
-    private sealed record Material(SslStreamCertificateContext Server, CertificateTrust Clients);
+    private sealed record Material(SslStreamCertificateContext Server, CertificateTrust Clients, string? ChainPem);
 }

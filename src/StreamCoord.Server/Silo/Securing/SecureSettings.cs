@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.NetworkInformation;
+using StreamCoord.Coordination.Acls;
 using StreamCoord.Gateway.Kafka.Clients;
 using StreamCoord.Silo.Data;
 using StreamCoord.Silo.Hosting;
@@ -194,7 +195,9 @@ internal sealed class SecureSettings
         }
         if (needsAdministrator && !UserList.Read(settings, UsersKey).ContainsKey(SecurityFiles.Administrator))
         {
-            string password = string.Concat(SecurityFiles.ReadSecret(files.Password).Select(each => $"\\{each}"));
+            string secret = SecurityFiles.ReadSecret(files.Password);
+            section["ZooKeeper:SuperDigest"] ??= AuthSchemes.DigestOf($"{SecurityFiles.Administrator}:{secret}");
+            string password = string.Concat(secret.Select(each => $"\\{each}"));
             section[UsersKey] = $"{SecurityFiles.Administrator}:{password}{(settings.Text(UsersKey) is { } others ? $",{others}" : "")}";
         }
     }

@@ -11,8 +11,8 @@ internal sealed record ToolProfile(Uri Url, string? Cacert, string? User)
 {
     public const string FileName = "profile.json";
 
-    /// <summary>For a silo with its user's certificate, this file beside the profile has that certificate's issuer.</summary>
-    public const string IssuerFileName = "issuer.pem";
+    /// <summary>For a silo with its user's certificate, this file beside the profile has that certificate's chain.</summary>
+    public const string ChainFileName = "chain.pem";
 
     public static ToolProfile Of(Uri url, string authorities, SiloOptionsSet options) =>
         new(
