@@ -29,7 +29,7 @@ public sealed partial class DocumentedCommandTests
     }
 
     [GeneratedRegex(
-        @"(?<=`|  |\| |^)streamcoord (?<command>produce|consume|get|search|find|completion|[a-z]+( [a-z][a-z-]+)?)[^`|#\n]*",
+        @"(?<=`|  |\| |^)streamcoord (?<command>produce|consume|get|search|find|completion|connect|[a-z]+( [a-z][a-z-]+)?)[^`|#\n]*",
         RegexOptions.Multiline
     )]
     private static partial Regex Command();

@@ -102,7 +102,7 @@ internal sealed class GatewayLogins(ClientSecurityOptions options, TimeProvider 
                     + (
                         errors == SslPolicyErrors.RemoteCertificateNameMismatch
                             ? $"Set {nameof(ClientSecurityOptions.ServerName)} to a name that all silos' certificates have."
-                            : $"Check the certificate, and set {nameof(ClientSecurityOptions.CaPath)} to its CA's PEM file."
+                            : $"It needs a valid one from a trusted CA. Set {nameof(ClientSecurityOptions.CaPath)} to that CA's PEM file."
                     )
             );
     }

@@ -156,7 +156,7 @@ public sealed class DelegationTokenTests(SecureSiloFixture fixture)
     }
 
     [Fact]
-    public async Task ADeletedUser_GetsNoToken_OnAConnectionThatIsStillOpen()
+    public async Task ADeletedUser_LosesItsConnection_AndGetsNoToken()
     {
         string user = fixture.NewName();
         await using KafkaClient admin = await fixture.LogInAsync("admin");
@@ -168,7 +168,7 @@ public sealed class DelegationTokenTests(SecureSiloFixture fixture)
 
         await SendAsync("admin", HttpMethod.Delete, $"/v1/users/{user}");
 
-        Assert.Equal(ErrorCode.DelegationTokenRequestNotAllowed, (ErrorCode)(await CreateAsync()).ErrorCode);
+        await Assert.ThrowsAnyAsync<IOException>(CreateAsync);
         Assert.Empty(await admin.ListTokensAsync(user));
     }
 
