@@ -37,6 +37,7 @@ internal sealed unsafe class GssContext : GssKey, IKerberosContext
     /// <exception cref="SaslException">The ticket is refused.</exception>
     public static GssContext Accept(GssFiles files, ReadOnlySpan<byte> token, bool isNegotiated, string? service = null)
     {
+        SaslException? refusal = null;
         // Without a name, the library reports the first entry whose key fits. Active Directory gives all names of an account one key.
         if (service is not null && Gss.Import(service, Gss.ServiceOid, out _, out nint name) == Gss.Complete)
         {
@@ -47,13 +48,22 @@ internal sealed unsafe class GssContext : GssKey, IKerberosContext
             catch (Exception failure) when (failure is IOException or SaslException)
             {
                 // The other keys tell which service the ticket is for, and serve a principal without a host.
+                refusal = failure as SaslException;
             }
             finally
             {
                 _ = Gss.ReleaseName(out _, ref name);
             }
         }
-        return Accept(Acquire(files, isNegotiated), token);
+        try
+        {
+            return Accept(Acquire(files, isNegotiated), token);
+        }
+        catch (SaslException) when (refusal is not null)
+        {
+            // The second attempt may only have been refused as a replay of the first.
+            throw refusal;
+        }
     }
 
     // Releases the credential.
