@@ -31,13 +31,15 @@ internal sealed class ClassicGroup(Cluster cluster) : Workload(cluster, "classic
 
     private int Newest => _plans.Keys.DefaultIfEmpty().Max();
 
-    protected override Task PrepareAsync()
+    protected override async Task PrepareAsync()
     {
+        // A group without offsets is deleted while it is empty, and its generations would then start again.
+        await Client.CreateTopicAsync(Name, partitionCount: 1);
+        await Client.CommitAsync(Name, (await Client.DescribeAsync(Name)).TopicId, offset: 0);
         foreach (int member in Enumerable.Range(0, _generations.Length))
         {
             World.Spawn(() => RunMemberAsync(new KafkaClient(Client.Cluster, $"{Name} member {member}"), member));
         }
-        return Task.CompletedTask;
     }
 
     protected override async Task RunRoundAsync()
