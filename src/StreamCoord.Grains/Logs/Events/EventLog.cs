@@ -103,7 +103,7 @@ internal sealed partial class EventLog(IGrainFactory grains, TimeProvider time, 
 
     // Stops while the silo can still call grains.
     public void Participate(ISiloLifecycle lifecycle) =>
-        lifecycle.Subscribe(nameof(EventLog), StartupStage.Services, _ => StartAsync(), _ => StopAsync());
+        lifecycle.Subscribe(nameof(EventLog), StartupStage.Services, _ => StartAsync(), StopAsync);
 
     public void Dispose()
     {
@@ -120,10 +120,12 @@ internal sealed partial class EventLog(IGrainFactory grains, TimeProvider time, 
         return Task.CompletedTask;
     }
 
-    private async Task StopAsync()
+    // The host's token ends the wait if a test's clock stands still.
+    private async Task StopAsync(CancellationToken forced)
     {
         await _stopping.CancelAsync();
-        using var limit = new CancellationTokenSource(Linger);
+        using var timeout = new CancellationTokenSource(Linger, time);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, forced);
         if (await TryFlushAsync(limit.Token) is { } problem)
         {
             LogLostAtShutdown(logger, problem);
