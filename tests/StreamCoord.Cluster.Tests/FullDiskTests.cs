@@ -68,7 +68,7 @@ public sealed class FullDiskTests(SharedCluster shared)
             await cluster.SendUntilAsync(HttpMethod.Put, Import, "accepted", HttpStatusCode.OK);
             foreach (ClusterNode node in cluster.Nodes)
             {
-                await TestCluster.AwaitAnswerAsync(node, "/health/problems?scope=silo", "^$");
+                await TestCluster.AwaitOwnProblemAsync(node, beginning: null);
             }
             await cluster.SendUntilAsync(HttpMethod.Delete, $"{topics}/filling", null, HttpStatusCode.NoContent, HttpStatusCode.NotFound);
             await disks.MoveBackAsync();

@@ -76,15 +76,11 @@ public sealed class QuorumDamageTests(SharedCluster shared)
             await cluster.CreateTopicAsync("unwritable", 1);
             foreach (ClusterNode node in cluster.Nodes)
             {
-                await TestCluster.AwaitAnswerAsync(
-                    node,
-                    "/health/problems?scope=silo",
-                    $"^Node {leader.Number} cannot write its quorum.log[^\n]*$"
-                );
+                await TestCluster.AwaitOwnProblemAsync(node, $"Node {leader.Number} cannot write its quorum.log");
             }
 
             Directory.Delete(obstacle);
-            await Task.WhenAll(cluster.Nodes.Select(node => TestCluster.AwaitAnswerAsync(node, "/health/problems?scope=silo", "^$")));
+            await Task.WhenAll(cluster.Nodes.Select(node => TestCluster.AwaitOwnProblemAsync(node, beginning: null)));
             Assert.True(File.Exists(FileOf(leader)));
         });
 

@@ -137,6 +137,14 @@ internal sealed class TestCluster : IAsyncDisposable
             text: $"{path} of node {node.Number} succeeds and matches '{expected}'"
         );
 
+    /// <summary>Waits until a silo lists this one problem or none, besides the ports that the tests leave open.</summary>
+    public static Task AwaitOwnProblemAsync(ClusterNode node, string? beginning) =>
+        AwaitAnswerAsync(
+            node,
+            "/health/problems?scope=silo",
+            $"^Authorization is on, but [^\n]*{(beginning is null ? "" : $"\n{beginning}[^\n]*")}$"
+        );
+
     /// <summary>Waits until the ZooKeeper server list contains exactly these silos, running or not.</summary>
     public async Task AwaitServerListAsync()
     {
