@@ -120,7 +120,7 @@ internal sealed partial class EventLog(IGrainFactory grains, TimeProvider time, 
         return Task.CompletedTask;
     }
 
-    // The host's token ends the wait if a test's clock stands still.
+    // The host's token ends the wait if a test does not advance its fake clock.
     private async Task StopAsync(CancellationToken forced)
     {
         await _stopping.CancelAsync();

@@ -27,7 +27,7 @@ internal sealed class OpenPorts(SiloOptionsSet options, Endpoints endpoints, ISe
     {
         HasNames = true,
     };
-    private static readonly ProblemKind Reporting = new("authorization-reports-only", SubjectKinds.Cluster, "ACLs stop nobody.")
+    private static readonly ProblemKind Reporting = new("authorization-reports-only", SubjectKinds.Cluster, "No ACL applies.")
     {
         HasNames = true,
     };
