@@ -81,6 +81,13 @@ internal sealed class GroupConfigStore(GroupConfigs definitions, TreeFollowing p
     /// <summary>Fills the cache, which has only the defaults just after startup.</summary>
     public Task RefreshAsync(string groupId) => _folder.RefreshAsync(GroupConfigPaths.NameOf(groupId));
 
+    /// <summary>Like <see cref="RefreshAsync"/>, but also sees a change that has not reached this silo yet.</summary>
+    public async Task SyncAsync(string groupId)
+    {
+        await parts.Tree.SyncAsync();
+        await RefreshAsync(groupId);
+    }
+
     /// <summary>Lists the groups that have overrides.</summary>
     public async Task<IReadOnlyList<string>> ListAsync() => [.. (await _folder.ListAsync()).Select(Uri.UnescapeDataString)];
 

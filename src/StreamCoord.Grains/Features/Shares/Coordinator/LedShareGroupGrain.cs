@@ -4,6 +4,7 @@ using StreamCoord.Events;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Coordinators;
 using StreamCoord.Grains.Groups;
+using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Partitions;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Groups;
@@ -37,6 +38,8 @@ internal sealed class LedShareGroupGrain(
     private (OffsetsTerm Term, Task<ErrorCode[]> Done)? _newestWrite;
 
     private string GroupId => field ??= NodeKey.Parse(this.GetPrimaryKeyString()).Key;
+
+    private TimeSpan LoadWait => TimeSpan.FromMilliseconds(options.LoadWaitMs);
 
     private long NowMs => time.Read().SteadyMs;
 
@@ -85,6 +88,10 @@ internal sealed class LedShareGroupGrain(
 
     public async Task<OffsetsReply> Reset(IReadOnlyList<OffsetToCommit> offsets)
     {
+        if (await TryLearnWhetherQueueAsync() is { } failure)
+        {
+            return OffsetsReply.Refused(ErrorCode.CoordinatorLoadInProgress, failure);
+        }
         List<PartitionOutcome> outcomes = [];
         List<(SharePartitionId Partition, long Start, int Count)> valid = [];
         foreach (OffsetToCommit offset in offsets)
@@ -106,6 +113,7 @@ internal sealed class LedShareGroupGrain(
             group =>
             {
                 valid.ForEach(each => group.Reset(IdOf(each.Partition), each.Start, each.Count));
+                valid.ForEach(each => Follow(group, each.Partition.Topic, each.Partition.TopicId));
                 return [.. valid.Select(each => each.Partition)];
             },
             creates: true
@@ -145,6 +153,10 @@ internal sealed class LedShareGroupGrain(
 
     public async Task<OpenedShare> Open(SharePartitionId partition, Guid writer, long? start)
     {
+        if (start is not null && await TryLearnWhetherQueueAsync() is { } failure)
+        {
+            return new(ErrorCode.CoordinatorLoadInProgress, failure);
+        }
         int count = Math.Max(partition.Partition + 1, (await partitions.FindTopicAsync(partition.Topic))?.PartitionCount ?? 0);
         ShareCompletions? completions = null;
         OpenedShare opened = await RunAsync(
@@ -153,9 +165,9 @@ internal sealed class LedShareGroupGrain(
                 completions = group.Completions;
                 bool isRecreated = group.Followed.GetValueOrDefault(partition.Topic, partition.TopicId) != partition.TopicId;
                 ShareSnapshot? state = group.Open(IdOf(partition), writer, isRecreated ? 0 : start, count);
-                if (state is not null && partitions.SettingsOf(GroupId).DelaysRetention)
+                if (state is not null)
                 {
-                    group.Follow(partition.Topic, partition.TopicId);
+                    Follow(group, partition.Topic, partition.TopicId);
                 }
                 return new OpenedShare(ErrorCode.None, null, state);
             },
@@ -232,15 +244,27 @@ internal sealed class LedShareGroupGrain(
 
     private static TopicIdPartition IdOf(SharePartitionId partition) => new(partition.TopicId, partition.Partition);
 
+    // A queue must record a topic's name with its first progress there, so a cache that lacks a new queue cannot decide.
+    private async Task<string?> TryLearnWhetherQueueAsync() =>
+        !partitions.SettingsOf(GroupId).DelaysRetention
+        && await Attempts.TryAsync(() => around.Configs.SyncAsync(GroupId).WaitAsync(LoadWait, time)) is { } failure
+            ? $"The settings of group '{GroupId}' cannot be read now: {failure} Try again."
+            : null;
+
     // For a group that has become a queue since it opened its topics.
     private void Follow(ShareGroup group)
     {
+        foreach (ImageTopic topic in group.Topics.Select(around.Topics.Current.Find).OfType<ImageTopic>())
+        {
+            Follow(group, topic.Name, topic.TopicId);
+        }
+    }
+
+    private void Follow(ShareGroup group, string topic, TopicId topicId)
+    {
         if (partitions.SettingsOf(GroupId).DelaysRetention)
         {
-            foreach (ImageTopic topic in group.Topics.Select(around.Topics.Current.Find).OfType<ImageTopic>())
-            {
-                group.Follow(topic.Name, topic.TopicId);
-            }
+            group.Follow(topic, topicId);
         }
     }
 
@@ -309,11 +333,6 @@ internal sealed class LedShareGroupGrain(
                     );
                 }
                 group.Create();
-                if (group.Followed.Count == 0)
-                {
-                    // This silo may have learnt that the group is a queue only after it opened its topic.
-                    Follow(group);
-                }
                 T reply = action(group);
                 return (await WriteAsync(term, group)).All(error => error == ErrorCode.None)
                     ? reply
@@ -354,9 +373,8 @@ internal sealed class LedShareGroupGrain(
 
     private async ValueTask<OffsetsTerm> EnterAsync(bool creates)
     {
-        var wait = TimeSpan.FromMilliseconds(options.LoadWaitMs);
-        await around.Topics.Ready.WaitAsync(wait, time);
-        OffsetsTerm term = await logs.Of(GroupId).GetTermAsync().WaitAsync(wait, time);
+        await around.Topics.Ready.WaitAsync(LoadWait, time);
+        OffsetsTerm term = await logs.Of(GroupId).GetTermAsync().WaitAsync(LoadWait, time);
         if (creates && !term.Shares.ContainsKey(GroupId))
         {
             if (limits?.Groups.TryAdd(ClientLimits.Caller) is { } refusal)
