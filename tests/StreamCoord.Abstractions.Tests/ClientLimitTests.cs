@@ -23,6 +23,18 @@ public sealed class ClientLimitTests
     }
 
     [Fact]
+    public void IdleGrains_AreKeptAgain_WhenTheEarlierOnesHaveEnded()
+    {
+        var idle = new IdleGrains(max: 1, _time);
+        Assert.True(idle.TryKeep());
+        Assert.False(idle.TryKeep());
+
+        _time.Advance(IdleGrains.Period);
+
+        Assert.True(idle.TryKeep());
+    }
+
+    [Fact]
     public void WhatHasExpired_NoLongerCounts()
     {
         var limit = new ClientLimit("groups", 100, "add memory", _time) { Measure = () => 0 };

@@ -60,14 +60,14 @@ internal sealed class ClientLimit(string noun, long max, string remedy, TimeProv
         return reason;
     }
 
-    public void Release(string client)
+    public void Release(string client, long count = 1)
     {
         lock (_lock)
         {
-            _count--;
-            if (_shares.Remove(client, out double share) && share > 1)
+            _count -= count;
+            if (_shares.Remove(client, out double share) && share > count)
             {
-                _shares[client] = share - 1;
+                _shares[client] = share - count;
             }
         }
     }

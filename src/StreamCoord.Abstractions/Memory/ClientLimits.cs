@@ -9,6 +9,7 @@ namespace StreamCoord.Memory;
 internal sealed class ClientLimits(long heapBytes, long socketsMax, TimeProvider time)
 {
     private const string MoreMemory = "give the silo more memory, or raise Memory:ClientLimitsPercent";
+    private const string MoreFiles = "raise the silo's limit of open files (ulimit -n)";
     private const int KiB = 1_024;
     private const int ConnectionBytes = 64 * KiB;
 
@@ -16,9 +17,12 @@ internal sealed class ClientLimits(long heapBytes, long socketsMax, TimeProvider
         new(
             "connections",
             Math.Min(socketsMax, heapBytes / ConnectionBytes),
-            socketsMax < heapBytes / ConnectionBytes ? "raise the silo's limit of open files (ulimit -n)" : MoreMemory,
+            socketsMax < heapBytes / ConnectionBytes ? MoreFiles : MoreMemory,
             time
         );
+
+    /// <summary>Apart from <see cref="Connections"/>, so that clients cannot keep silos out.</summary>
+    public ClientLimit SiloConnections { get; } = new("silo connections", Math.Clamp(socketsMax / 2, 150, 4_000), MoreFiles, time);
 
     /// <summary>An id counts once for each partition that it has written to.</summary>
     public ClientLimit Producers { get; } = new("producer ids", heapBytes / (2 * KiB), MoreMemory, time);
@@ -33,9 +37,14 @@ internal sealed class ClientLimits(long heapBytes, long socketsMax, TimeProvider
 
     public ClientLimit WatchedPaths { get; } = new("watched paths", heapBytes / (6 * KiB), MoreMemory, time);
 
+    public ClientLimit Watches { get; } = new("watches", heapBytes / 384, MoreMemory, time);
+
     public ClientLimit Partitions { get; } = new("partitions", heapBytes / (24 * KiB), MoreMemory, time);
 
-    public IEnumerable<ClientLimit> All => [Connections, Producers, TransactionalIds, Groups, Members, Sessions, WatchedPaths, Partitions];
+    public IdleGrains IdleGrains { get; } = new(heapBytes / (32 * KiB), time);
+
+    public IEnumerable<ClientLimit> All =>
+        [Connections, SiloConnections, Producers, TransactionalIds, Groups, Members, Sessions, WatchedPaths, Watches, Partitions];
 
     /// <summary>The client of the request in progress.</summary>
     public static string Caller => NameOf(Origin.Current);

@@ -77,6 +77,13 @@ internal sealed class ProjectionTable : IWatcherSets
         _pinned.Add(projection);
     }
 
+    /// <inheritdoc cref="ZNodeTree.Forgo"/>
+    public void Forgo(ZNodeProjection projection)
+    {
+        _pinned.Add(projection);
+        WatchesRemoved?.Invoke();
+    }
+
     /// <inheritdoc cref="ZNodeTree.Disarm"/>
     public bool Disarm(string path, IWatcher watcher, WatchKinds kinds)
     {

@@ -230,6 +230,9 @@ public sealed class ZNodeTree : IWatcherSets
             (var stat, _) => stat,
         };
 
+    /// <summary>Reports a watch that was prepared and not set, so that <see cref="TakeUnwatched"/> returns its path.</summary>
+    public void Forgo(ZNodeProjection projection) => _projections.Forgo(projection);
+
     /// <summary>Returns the pinned paths that no longer have watches. Each is returned once.</summary>
     public IReadOnlyList<string> TakeUnwatched() => _projections.TakeUnwatched();
 

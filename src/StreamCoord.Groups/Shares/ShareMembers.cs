@@ -13,6 +13,10 @@ public sealed class ShareMembers(string groupId)
 
     /// <summary>The number of members, including those whose expiry has not been noticed.</summary>
     public int Count => _members.Count;
+
+    /// <summary>Whether a member has joined. A queue worker joins again with each heartbeat.</summary>
+    public bool Has(string memberId) => _members.ContainsKey(memberId);
+
     private GroupEpoch _epoch;
 
     // The image of the current targets; null after a change of members.

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
+using StreamCoord.Memory;
 using StreamCoord.Quorum.Discovery;
 using StreamCoord.Quorum.Raft;
 using StreamCoord.Sockets;
@@ -14,6 +15,7 @@ namespace StreamCoord.Quorum.Network;
 internal sealed class QuorumNetwork : IQuorumNetwork, IAsyncDisposable
 {
     private const int ConnectionsMax = 1_024;
+    private const int HandshakesMax = 100;
     private const int PeersMax = 512;
 
     private static readonly TimeSpan UnacknowledgedMax = TimeSpan.FromSeconds(3);
@@ -190,13 +192,14 @@ internal sealed class QuorumNetwork : IQuorumNetwork, IAsyncDisposable
     private async Task AcceptAllAsync()
     {
         List<Task> connections = [];
+        var handshakes = new ClientLimit("handshakes", HandshakesMax, "keep it away from the quorum's port", _time);
         while (!_stop.IsCancellationRequested)
         {
             try
             {
                 connections.RemoveAll(connection => connection.IsCompleted);
                 await (connections.Count < ConnectionsMax ? Task.CompletedTask : Task.WhenAny(connections));
-                connections.Add(ServeAsync(await _listener.AcceptAsync(_stop.Token)));
+                connections.Add(ServeAsync(await _listener.AcceptAsync(_stop.Token), handshakes));
             }
             catch (Exception failure) when (Frames.IsConnectionFailure(failure))
             {
@@ -206,9 +209,16 @@ internal sealed class QuorumNetwork : IQuorumNetwork, IAsyncDisposable
         await Task.WhenAll(connections);
     }
 
-    private async Task ServeAsync(Socket accepted)
+    private async Task ServeAsync(Socket accepted, ClientLimit handshakes)
     {
         using Socket socket = accepted;
+        // Idle connections from one address must neither use up the file descriptors nor keep members out.
+        string address = $"{(socket.RemoteEndPoint as IPEndPoint)?.Address}";
+        if (handshakes.TryAdd(address) is not null)
+        {
+            return;
+        }
+        bool isGreeted = false;
         // Null for a probe, whose end says nothing about the peer.
         Guid? sender = null;
         try
@@ -218,6 +228,8 @@ internal sealed class QuorumNetwork : IQuorumNetwork, IAsyncDisposable
             await using Stream stream = _security is null ? plain : await _security.AcceptAsync(plain, limit.Token);
             Hello peer = Remember(await Frames.ReadHelloAsync(stream, limit.Token));
             await stream.WriteAsync(Frames.Encode(Self, QuorumJson.Default.Hello), limit.Token);
+            isGreeted = true;
+            handshakes.Release(address);
             while (peer.SharesStoreWith(_self))
             {
                 byte[] body = await Frames.ReadAsync(stream, Frames.EnvelopeBytesMax, _stop.Token);
@@ -230,6 +242,13 @@ internal sealed class QuorumNetwork : IQuorumNetwork, IAsyncDisposable
             if (sender is { } member)
             {
                 _receiver?.Disconnected(member);
+            }
+        }
+        finally
+        {
+            if (!isGreeted)
+            {
+                handshakes.Release(address);
             }
         }
     }

@@ -52,7 +52,8 @@ public sealed class LeakTests(ITestOutputHelper output) : IAsyncLifetime
     [Fact]
     public async Task Connections_AreRefused_AndGivenBack()
     {
-        foreach (string port in (string[])[_silo.Kafka, _silo.ZooKeeper, _silo.Gateway])
+        string siloPort = _silo.Output.Split("silos on ")[1].Split(',')[0];
+        foreach (string port in (string[])[_silo.Kafka, _silo.ZooKeeper, _silo.Gateway, siloPort])
         {
             for (int i = 0; i < 1_100; i++)
             {
@@ -182,6 +183,81 @@ public sealed class LeakTests(ITestOutputHelper output) : IAsyncLifetime
         );
 
         Assert.Equal(ZNodeError.NoNode, (await other.AskAsync(OpCode.Exists, new ExistsRequest("/other", true))).Error);
+    }
+
+    [Fact]
+    public async Task WatchesOfManySessions_OnTheSamePaths_AreRefused()
+    {
+        const int Paths = 12_000;
+        for (int sessions = 0, refused = 0; refused == 0; sessions++)
+        {
+            Assert.InRange(sessions, 0, 100);
+            ZooKeeperClient client = await ZooKeeperClient.DialAsync(_silo.ZooKeeper);
+            _open.Add(client);
+            await client.ConnectAsync(600_000);
+            for (int first = 0; first < Paths; first += Window)
+            {
+                refused += await PipelineAsync(
+                    first,
+                    id => client.SendAsync(OpCode.Exists, new ExistsRequest($"/leak-{id}", true)),
+                    async _ => (await client.ReceiveAsync()).Error == ZNodeError.QuotaExceeded
+                );
+            }
+        }
+        await AssertRefusedAsync("watches");
+
+        await Task.WhenAll(_open.Skip(1).Select(each => each.DisposeAsync().AsTask()));
+        await Poll.UntilAsync(async () => await ReadProblemsAsync() == "");
+    }
+
+    [Fact]
+    public async Task NamesThatDoNotExist_AreNotKept()
+    {
+        await using KafkaClient kafka = await KafkaClient.ConnectAsync(_silo.Kafka, "asker");
+        await using ZooKeeperClient tree = await ZooKeeperClient.DialAsync(_silo.ZooKeeper);
+        await tree.ConnectAsync(600_000);
+
+        for (int first = 0; first < 120_000; first += Window)
+        {
+            string[] names = [.. Enumerable.Range(first, Window).Select(id => $"none-{id}")];
+            await kafka.AskAsync<DescribeGroupsRequest, DescribeGroupsResponse>(new() { Groups = [.. names] }, 5);
+            await kafka.AskAsync<ShareGroupDescribeRequest, ShareGroupDescribeResponse>(new() { GroupIds = [.. names] }, 1);
+            await kafka.AskAsync<DescribeTransactionsRequest, DescribeTransactionsResponse>(new() { TransactionalIds = [.. names] }, 0);
+            int failed = await PipelineAsync(
+                first,
+                id => tree.SendAsync(OpCode.GetData, new GetDataRequest($"/none-{id}", true)),
+                async _ => (await tree.ReceiveAsync()).Error != ZNodeError.NoNode
+            );
+            Assert.Equal(0, failed);
+        }
+
+        await _steady.DoAsync(20);
+        Assert.Equal("", await ReadProblemsAsync());
+    }
+
+    [Fact]
+    public async Task QueueWorkers_AreRefused_ButThoseThatHaveJoinedCanJoinAgain()
+    {
+        await using KafkaClient client = await KafkaClient.ConnectAsync(_silo.Kafka, "leaker");
+        for (int id = 0; await JoinAsync(id) == ErrorCode.None; id++)
+        {
+            Assert.InRange(id, 0, 500_000);
+            Assert.Equal(ErrorCode.None, await JoinAsync(0));
+        }
+
+        Assert.Equal(ErrorCode.None, await JoinAsync(0));
+        await AssertRefusedAsync("group members");
+
+        async Task<ErrorCode> JoinAsync(int id)
+        {
+            ShareGroupHeartbeatRequest join = new()
+            {
+                GroupId = $"leak-{id % 500}",
+                MemberId = $"{id}",
+                SubscribedTopicNames = ["steady"],
+            };
+            return (ErrorCode)(await client.AskAsync<ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse>(join, 1)).ErrorCode;
+        }
     }
 
     private static async Task<int> PipelineAsync(int first, Func<int, Task<int>> send, Func<int, Task<bool>> isRefused)

@@ -3,16 +3,17 @@ using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Coordinators;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Groups;
+using StreamCoord.Memory;
 
 namespace StreamCoord.Grains.Groups;
 
 /// <summary>Forwards a group's calls from this silo to the group's coordinator. Stateless.</summary>
 [Reentrant, SiloLocalPlacement, GrainType(IConsumerGroupGrain.GrainType)]
-internal sealed class ConsumerGroupGrain(CoordinatorLocator leaders) : Grain, IConsumerGroupGrain
+internal sealed class ConsumerGroupGrain(CoordinatorLocator leaders, ClientLimits? limits = null) : Grain, IConsumerGroupGrain
 {
     private LedGrain<ILedConsumerGroupGrain> _led;
 
-    private ForwardedCalls Calls => field ??= new(this);
+    private GrainStay Stay => field ??= new(this, limits);
 
     private string GroupId => field ??= GroupKey.GroupOf(this.GetPrimaryKeyString());
 
@@ -62,5 +63,5 @@ internal sealed class ConsumerGroupGrain(CoordinatorLocator leaders) : Grain, IC
     private static GroupReply Refuse(ErrorCode error, string message) => new(error, message);
 
     private Task<T> CallAsync<T>(Func<ILedConsumerGroupGrain, Task<T>> call, Func<ErrorCode, string, T> refuse) =>
-        Calls.RunAsync(() => call(Led), refuse);
+        Stay.ForwardAsync(() => call(Led), refuse);
 }

@@ -39,6 +39,8 @@ internal sealed class LedConsumerGroupGrain(
     // The monotonic time that the timer is set for, or long.MaxValue if it is not set.
     private long _dueMs = long.MaxValue;
 
+    private GrainStay Stay => field ??= new(this, limits);
+
     private string GroupId => NodeKey.Parse(this.GetPrimaryKeyString()).Key;
 
     private string IdIsTaken => $"Group '{GroupId}' is a share group. Use another id for consumers.";
@@ -212,20 +214,12 @@ internal sealed class LedConsumerGroupGrain(
         }
     }
 
-    private LiveGroup Admit(LiveGroup live, bool isNewMember)
-    {
-        bool isNew = !live.HasMembers && partitions.Of(GroupId).Loaded?.Has(GroupId) == false;
-        if (limits?.TryAddToGroup(isNew, isNewMember) is not { } refusal)
-        {
-            return live;
-        }
-        if (isNew)
-        {
-            // Otherwise the refused groups would fill the memory with their grains.
-            DeactivateOnIdle();
-        }
-        throw new CoordinatorUnavailableException(ErrorCode.PolicyViolation, refusal);
-    }
+    private LiveGroup Admit(LiveGroup live, bool isNewMember) =>
+        limits?.TryAddToGroup(IsNew(live), isNewMember) is { } refusal
+            ? throw new CoordinatorUnavailableException(ErrorCode.PolicyViolation, refusal)
+            : live;
+
+    private bool IsNew(LiveGroup live) => !live.HasMembers && partitions.Of(GroupId).Loaded?.Has(GroupId) == false;
 
     private async Task<T> RunAfterAsync<T>(Task loading, Func<LiveGroup, Task<T>> action, Func<ErrorCode, string, T> refuse)
     {
@@ -247,6 +241,7 @@ internal sealed class LedConsumerGroupGrain(
         Func<Task<T>>? ofShareGroup = null
     )
     {
+        Stay.BeginCall();
         try
         {
             LiveGroup live;
@@ -265,6 +260,10 @@ internal sealed class LedConsumerGroupGrain(
         catch (TimeoutException)
         {
             return refuse(ErrorCode.CoordinatorLoadInProgress, "The coordinator is loading offsets or topic metadata. Try again.");
+        }
+        finally
+        {
+            Stay.EndCall(holdsNothing: _live is null || (_dueMs == long.MaxValue && IsNew(_live)));
         }
     }
 

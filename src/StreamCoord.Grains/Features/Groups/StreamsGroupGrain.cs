@@ -6,20 +6,24 @@ using StreamCoord.Grains.Coordinators;
 using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Groups;
+using StreamCoord.Memory;
 
 namespace StreamCoord.Grains.Groups;
 
 /// <summary>Forwards a streams group's calls to its coordinator, unless that silo is too old to decode them. Stateless.</summary>
 [Reentrant, SiloLocalPlacement, GrainType("streams-group")]
-internal sealed class StreamsGroupGrain(CoordinatorLocator leaders, CapabilityGate capabilities, MetadataStart start)
-    : Grain,
-        IStreamsGroupGrain
+internal sealed class StreamsGroupGrain(
+    CoordinatorLocator leaders,
+    CapabilityGate capabilities,
+    MetadataStart start,
+    ClientLimits? limits = null
+) : Grain, IStreamsGroupGrain
 {
     private static readonly CapabilityUse Use = GroupsFeature.StreamsGroups.For("A streams group");
 
     private LedGrain<ILedConsumerGroupGrain> _led;
 
-    private ForwardedCalls Calls => field ??= new(this);
+    private GrainStay Stay => field ??= new(this, limits);
 
     private string GroupId => field ??= this.GetPrimaryKeyString();
 
@@ -54,6 +58,6 @@ internal sealed class StreamsGroupGrain(CoordinatorLocator leaders, CapabilityGa
         NodeId node = leaders.OfCoordinator(CoordinatorTopics.ConsumerOffsets, GroupId);
         return capabilities.IsOlder(node, Use.Capability)
             ? Task.FromResult(refuse(ifOlder, $"Node {node} coordinates group '{GroupId}', and has no streams groups. Upgrade it."))
-            : Calls.RunAsync(() => call(_led.On(node, GroupId, GrainFactory)), refuse);
+            : Stay.ForwardAsync(() => call(_led.On(node, GroupId, GrainFactory)), refuse);
     }
 }

@@ -28,6 +28,8 @@ internal sealed class LedTransactionGrain(
 {
     private LiveTransaction? _live;
 
+    private GrainStay Stay => field ??= new(this, limits);
+
     private string TransactionalId => NodeKey.Parse(this.GetPrimaryKeyString()).Key;
 
     public Task<ProducerReply> InitProducer(InitProducerRequest request) =>
@@ -87,14 +89,17 @@ internal sealed class LedTransactionGrain(
             // Many answers need no append, so nothing else would show that another silo has taken over.
             return refuse(ErrorCode.CoordinatorLoadInProgress, "The coordinator is waiting for its in-sync replicas. Try again.");
         }
-        T reply = await action(live);
-        KeepWhileCompleting();
-        if (reply is ProducerReply { Error: ErrorCode.PolicyViolation })
+        Stay.BeginCall();
+        try
         {
-            // Otherwise the refused ids would fill the memory with their grains.
-            DeactivateOnIdle();
+            T reply = await action(live);
+            KeepWhileCompleting();
+            return reply;
         }
-        return reply;
+        finally
+        {
+            Stay.EndCall(holdsNothing: !live.Exists);
+        }
     }
 
     private async ValueTask<LiveTransaction> EnsureLiveAsync()

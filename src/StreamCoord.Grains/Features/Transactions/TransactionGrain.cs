@@ -3,17 +3,18 @@ using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Coordinators;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Groups;
+using StreamCoord.Memory;
 using StreamCoord.Transactions;
 
 namespace StreamCoord.Grains.Transactions;
 
 /// <summary>Forwards a transactional id's calls from this silo to its coordinator. Stateless.</summary>
 [Reentrant, SiloLocalPlacement, GrainType(ITransactionGrain.GrainType)]
-internal sealed class TransactionGrain(CoordinatorLocator leaders) : Grain, ITransactionGrain
+internal sealed class TransactionGrain(CoordinatorLocator leaders, ClientLimits? limits = null) : Grain, ITransactionGrain
 {
     private LedGrain<ILedTransactionGrain> _led;
 
-    private ForwardedCalls Calls => field ??= new(this);
+    private GrainStay Stay => field ??= new(this, limits);
 
     private string TransactionalId => field ??= this.GetPrimaryKeyString();
 
@@ -37,5 +38,5 @@ internal sealed class TransactionGrain(CoordinatorLocator leaders) : Grain, ITra
     public Task Maintain() => Led.Maintain();
 
     private Task<T> CallAsync<T>(Func<ILedTransactionGrain, Task<T>> call, Func<ErrorCode, string, T> refuse) =>
-        Calls.RunAsync(() => call(Led), refuse);
+        Stay.ForwardAsync(() => call(Led), refuse);
 }

@@ -19,6 +19,7 @@ internal sealed class CoordinationConnection : ICoordinationConnection, IWatcher
 
     private readonly CoordinationService _service;
     private readonly Outbox _outbox;
+    private readonly WatchAllowance _allowance;
 
     // Guards _line, _written, _openWrites and _isRunning. Outbox slots are reserved under it, so they are in request order.
     private readonly Lock _lock = new();
@@ -49,7 +50,7 @@ internal sealed class CoordinationConnection : ICoordinationConnection, IWatcher
 
     public CoordinationConnection(CoordinationService service, ZNodeCaller caller, IConnectionSink sink)
     {
-        (_service, _caller) = (service, caller);
+        (_service, _caller, _allowance) = (service, caller, new(service.Watches));
         service.Connections.Add(this);
         service.Clients?.Note(caller.Session, caller.Origin);
         _outbox = new Outbox(sink, drain => _service.Callbacks.Queue(static work => work(), drain), HeldEventsMax);
@@ -149,6 +150,7 @@ internal sealed class CoordinationConnection : ICoordinationConnection, IWatcher
     public void Replay(long tag, WatchReplay watches) => Enqueue(tag, async slot =>
         {
             await WrittenAsync();
+            List<string> pinned = [];
             foreach (
                 string path in watches
                     .Data.Concat(watches.Exist)
@@ -162,8 +164,10 @@ internal sealed class CoordinationConnection : ICoordinationConnection, IWatcher
                 {
                     // Clients ignore this reply, and would wait for events that never come.
                     _outbox.Break(refusal.Message!);
+                    Forgo(pinned);
                     return;
                 }
+                pinned.Add(path);
             }
             ZNodeTree tree = _service.Tree;
             lock (tree.Gate)
@@ -178,13 +182,14 @@ internal sealed class CoordinationConnection : ICoordinationConnection, IWatcher
                     {
                         _outbox.EventReplayed(slot, new WatchEvent(due, step.Path, tree.Applied));
                     }
-                    else
+                    else if (Arm(tree, tree.Project(step.Path), step.Kind) is { } refusal)
                     {
-                        Arm(tree, tree.Project(step.Path), step.Kind);
+                        _outbox.Break(refusal.Message!);
                     }
                 }
                 _outbox.Complete(slot, new ZNodeReply { Zxid = tree.Applied });
             }
+            Forgo(pinned);
         });
 
     /// <inheritdoc/>
@@ -201,6 +206,7 @@ internal sealed class CoordinationConnection : ICoordinationConnection, IWatcher
                 tree.Disarm(path, this, WatcherSet.AllKinds);
             }
             _armed.Clear();
+            _allowance.ShrinkTo(0);
         }
         return ValueTask.CompletedTask;
     }
@@ -396,8 +402,9 @@ internal sealed class CoordinationConnection : ICoordinationConnection, IWatcher
             }
             if (reply.IsOk || (reply.Error == ZNodeError.NoNode && operation is ExistsOperation))
             {
-                Arm(tree, projection, kind);
+                return Arm(tree, projection, kind) ?? reply;
             }
+            tree.Forgo(projection);
             return reply;
         }
     }
@@ -413,16 +420,31 @@ internal sealed class CoordinationConnection : ICoordinationConnection, IWatcher
             {
                 return null;
             }
-            Arm(tree, projection, kind);
-            return new ZNodeReply { Zxid = tree.Applied };
+            return Arm(tree, projection, kind) ?? new ZNodeReply { Zxid = tree.Applied };
         }
     }
 
-    private void Arm(ZNodeTree tree, ZNodeProjection projection, WatchKinds kinds)
+    // Releases those of the paths that have got no watch.
+    private void Forgo(List<string> paths)
     {
-        if (_isDisposed)
+        ZNodeTree tree = _service.Tree;
+        lock (tree.Gate)
         {
-            return;
+            foreach (ZNodeProjection projection in paths.Select(path => tree.FindProjection(path)).OfType<ZNodeProjection>())
+            {
+                tree.Forgo(projection);
+            }
+        }
+    }
+
+    // Returns null unless the watch is refused.
+    private ZNodeReply? Arm(ZNodeTree tree, ZNodeProjection projection, WatchKinds kinds)
+    {
+        string? refusal = _isDisposed || _armed.Contains(projection.Path) ? null : _allowance.TryExceed(Caller.Origin, _armed.Count);
+        if (_isDisposed || refusal is not null)
+        {
+            tree.Forgo(projection);
+            return refusal is null ? null : ZNodeReply.Refused(ZNodeError.QuotaExceeded, refusal, tree.Applied);
         }
         tree.Arm(projection, this, kinds);
         _armed.Add(projection.Path);
@@ -431,7 +453,9 @@ internal sealed class CoordinationConnection : ICoordinationConnection, IWatcher
             // Drop the paths whose watches have fired.
             _armed.RemoveWhere(path => !tree.HasWatch(path, this, WatcherSet.AllKinds));
             _prunedCount = Math.Max(64, _armed.Count);
+            _allowance.ShrinkTo(_armed.Count);
         }
+        return null;
     }
 
     private void Answer(long tag, string path, Func<ZNodeTree, bool> ask) => Enqueue(tag, async slot =>

@@ -42,6 +42,8 @@ internal sealed class CoordinationService(
 
     public SessionClients? Clients => clients;
 
+    public ClientLimit? Watches => limits?.Watches;
+
     /// <summary>Runs thread pool callbacks.</summary>
     public CallbackGuard Callbacks => callbacks ?? CallbackGuard.None;
 

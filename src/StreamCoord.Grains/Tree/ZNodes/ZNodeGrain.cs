@@ -1,6 +1,7 @@
 using Orleans.Concurrency;
 using StreamCoord.Coordination.Tree;
 using StreamCoord.Grains.Cluster;
+using StreamCoord.Memory;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Grains.ZNodes;
@@ -14,10 +15,11 @@ namespace StreamCoord.Grains.ZNodes;
 /// returns stale data. It stays attached while it has watches.
 /// </remarks>
 [Reentrant, SiloLocalPlacement, GrainType("znode")]
-internal sealed class ZNodeGrain(TreeFeed feed, RecordLookup records) : Grain, IZNodeGrain
+internal sealed class ZNodeGrain(TreeFeed feed, RecordLookup records, ClientLimits? limits = null) : Grain, IZNodeGrain
 {
     private ZNodeProjection? _projection;
     private Task? _loading;
+    private bool _isKept;
 
     /// <inheritdoc/>
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
@@ -59,6 +61,17 @@ internal sealed class ZNodeGrain(TreeFeed feed, RecordLookup records) : Grain, I
     public Task Unpin()
     {
         DelayDeactivation(TimeSpan.Zero);
+        bool exists;
+        lock (feed.Tree.Gate)
+        {
+            exists = feed.Tree.FindStatForWatch(_projection!.Path) is not null;
+        }
+        // A lock watches a new path at each turn, and never comes back to it.
+        _isKept = _isKept || (!exists && limits?.IdleGrains.TryKeep() != false);
+        if (!exists && !_isKept)
+        {
+            DeactivateOnIdle();
+        }
         return Task.CompletedTask;
     }
 

@@ -27,8 +27,8 @@ internal sealed class SiloTransport(IPEndPoint siloEndpoint, ILoggerFactory logg
     /// <summary>Chooses the way to another silo. Without it, all connections are direct.</summary>
     public SiloRoutes? Routes { get; init; }
 
-    /// <summary>Bounds the connections of C# apps. Those of silos are always accepted.</summary>
-    public ClientLimit? Apps { get; init; }
+    /// <summary>Bounds the connections of C# apps, and apart from them those of silos.</summary>
+    public ClientLimits? Limits { get; init; }
 
     /// <summary>Replaces Orleans' transports. Call it after Orleans has registered its own.</summary>
     public static void Register(IServiceCollection services, IPEndPoint siloEndpoint, TimeSpan unacknowledgedMax)
@@ -43,20 +43,28 @@ internal sealed class SiloTransport(IPEndPoint siloEndpoint, ILoggerFactory logg
                 {
                     UnacknowledgedMax = unacknowledgedMax,
                     Routes = provider.GetService<SiloRoutes>(),
-                    Apps = provider.GetService<ClientLimits>()?.Connections,
+                    Limits = provider.GetService<ClientLimits>(),
                 });
         }
     }
 
-    public async ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken = default) =>
-        NetworkThreads.IsSupported && endpoint.Equals(siloEndpoint)
-            ? PolledListener.Start(
-                () => _sockets.CreateBoundListenSocket(endpoint).LimitUnacknowledged(UnacknowledgedMax),
-                _sockets.Backlog,
-                Threads,
-                TimeProvider.System
-            )
-            : await BindSocketAsync(endpoint, cancellationToken);
+    public async ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken = default)
+    {
+        bool isForSilos = endpoint.Equals(siloEndpoint);
+        IConnectionListener listener =
+            NetworkThreads.IsSupported && isForSilos
+                ? PolledListener.Start(
+                    () => _sockets.CreateBoundListenSocket(endpoint).LimitUnacknowledged(UnacknowledgedMax),
+                    _sockets.Backlog,
+                    Threads,
+                    TimeProvider.System
+                )
+                : await new SocketTransportFactory(Microsoft.Extensions.Options.Options.Create(_sockets), logging).BindAsync(
+                    endpoint,
+                    cancellationToken
+                );
+        return Limits is null ? listener : new LimitedListener(listener, isForSilos ? Limits.SiloConnections : Limits.Connections);
+    }
 
     public async ValueTask<ConnectionContext> ConnectAsync(EndPoint endpoint, CancellationToken cancellationToken = default) =>
         await (
@@ -96,13 +104,6 @@ internal sealed class SiloTransport(IPEndPoint siloEndpoint, ILoggerFactory logg
             }
             throw;
         }
-    }
-
-    private async Task<IConnectionListener> BindSocketAsync(EndPoint endpoint, CancellationToken cancellationToken)
-    {
-        var factory = new SocketTransportFactory(Microsoft.Extensions.Options.Options.Create(_sockets), logging);
-        IConnectionListener listener = await factory.BindAsync(endpoint, cancellationToken);
-        return Apps is null || endpoint.Equals(siloEndpoint) ? listener : new LimitedListener(listener, Apps);
     }
 
     private static void BindIfLocal(Socket socket, IPAddress address)

@@ -37,6 +37,8 @@ internal sealed class LedShareGroupGrain(
 
     private (OffsetsTerm Term, Task<ErrorCode[]> Done)? _newestWrite;
 
+    private GrainStay Stay => field ??= new(this, limits);
+
     private string GroupId => field ??= NodeKey.Parse(this.GetPrimaryKeyString()).Key;
 
     private TimeSpan LoadWait => TimeSpan.FromMilliseconds(options.LoadWaitMs);
@@ -48,7 +50,9 @@ internal sealed class LedShareGroupGrain(
             ? Task.FromResult(ConsumerHeartbeatReply.Refused(ErrorCode.InvalidRequest, problem))
             : RunAsync(
                 group =>
-                    request.Epoch == GroupEpoch.Joining && limits?.Members.TryAdd(ClientLimits.Caller) is { } refusal
+                    request.Epoch == GroupEpoch.Joining
+                    && !group.Members.Has(request.MemberId)
+                    && limits?.Members.TryAdd(ClientLimits.Caller) is { } refusal
                         ? ConsumerHeartbeatReply.Refused(ErrorCode.PolicyViolation, refusal)
                         : group.Members.Heartbeat(
                             request,
@@ -351,8 +355,9 @@ internal sealed class LedShareGroupGrain(
             refuse
         );
 
-    private static async Task<T> GuardAsync<T>(Func<Task<T>> call, Func<ErrorCode, string, T> refuse)
+    private async Task<T> GuardAsync<T>(Func<Task<T>> call, Func<ErrorCode, string, T> refuse)
     {
+        Stay.BeginCall();
         try
         {
             return await call();
@@ -369,6 +374,10 @@ internal sealed class LedShareGroupGrain(
         {
             return refuse(ErrorCode.CoordinatorLoadInProgress, "The coordinator is loading. Try again.");
         }
+        finally
+        {
+            Stay.EndCall(holdsNothing: _newestWrite?.Term.Shares.ContainsKey(GroupId) != true);
+        }
     }
 
     private async ValueTask<OffsetsTerm> EnterAsync(bool creates)
@@ -379,8 +388,6 @@ internal sealed class LedShareGroupGrain(
         {
             if (limits?.Groups.TryAdd(ClientLimits.Caller) is { } refusal)
             {
-                // Otherwise the refused groups would fill the memory with their grains.
-                DeactivateOnIdle();
                 throw new ShareException(ErrorCode.PolicyViolation, refusal);
             }
             GroupReply yielded = ShareIds.Check(GroupId) is { } problem
