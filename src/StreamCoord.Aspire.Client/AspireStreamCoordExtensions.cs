@@ -29,6 +29,7 @@ public static class AspireStreamCoordExtensions
         configureSettings?.Invoke(settings);
         builder.Services.AddStreamCoordClient(options =>
         {
+            options.Security = FindSecurity(builder.Configuration, connectionName.Replace('-', '_'));
             section.GetSection("Client").Bind(options);
             options.Gateways = FindGateways(builder.Configuration, connectionName) ?? options.Gateways;
             configureClient?.Invoke(options);
@@ -53,6 +54,16 @@ public static class AspireStreamCoordExtensions
             builder.Services.AddOpenTelemetry().WithTracing(traces => traces.AddSource(ClientTracing.SourceName));
         }
     }
+
+    private static ClientSecurityOptions? FindSecurity(IConfiguration configuration, string prefix) =>
+        configuration[$"{prefix}_CAPATH"] is { } authority
+            ? new()
+            {
+                CaPath = authority,
+                User = configuration[$"{prefix}_USERNAME"],
+                Password = configuration[$"{prefix}_PASSWORD"],
+            }
+            : null;
 
     // An app host's connection string names the Kafka listener, so its Gateway property comes first.
     private static string[]? FindGateways(IConfiguration configuration, string name) =>

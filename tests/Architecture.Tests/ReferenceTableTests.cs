@@ -52,7 +52,7 @@ public sealed class ReferenceTableTests
         ],
         ["StreamCoord.Client"] = ["StreamCoord.Records"],
         ["StreamCoord.Aspire.Client"] = ["StreamCoord.Client"],
-        ["StreamCoord.Aspire.Hosting"] = [],
+        ["StreamCoord.Aspire.Hosting"] = ["StreamCoord.Abstractions"],
         ["StreamCoord.Serializers"] = ["StreamCoord.Processing"],
         ["StreamCoord.Processing"] = ["StreamCoord.Client"],
         ["StreamCoord.Cli"] = ["StreamCoord.Protocol.ZooKeeper", "StreamCoord.Server"],

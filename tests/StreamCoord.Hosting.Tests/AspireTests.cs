@@ -14,21 +14,56 @@ using OpenTelemetry.Trace;
 using StreamCoord.Client;
 using StreamCoord.Server;
 using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Hosting.Tests;
 
 public sealed class AspireTests
 {
+    private static readonly string Tool = Path.Combine(AppContext.BaseDirectory, "streamcoord");
+
     private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [TimedFact(seconds: 90), RunsIn(TestTier.Soak)]
+    public async Task SecureTool_GivesItsClientsALogin()
+    {
+        using var data = new TemporaryDirectory();
+        await using IDistributedApplicationTestingBuilder builder = CreateAppHost(data);
+        var streams = builder.AddStreamCoordTool("my-streams", data.Combine("data")).WithCommand(Tool).WithSecurity(await InitAsync(data));
+        var orders = builder.AddExecutable("orders", "dotnet", data.Path).WithReference(streams).WithExplicitStart();
+        await using DistributedApplication appHost = await builder.BuildAsync(Token);
+        await appHost.StartAsync(Token);
+        await appHost.ResourceNotifications.WaitForResourceHealthyAsync("my-streams", TestContext.Current.CancellationToken);
+        Dictionary<string, string?> given = await ConfigurationOfAsync(orders);
+        HostApplicationBuilder app = Host.CreateEmptyApplicationBuilder(null);
+        app.Configuration.AddInMemoryCollection(given);
+        app.AddStreamCoordClient("my-streams");
+        using IHost host = app.Build();
+        await host.StartAsync(Token);
+        var config = new ProducerConfig
+        {
+            BootstrapServers = given["ConnectionStrings:my-streams"],
+            SecurityProtocol = SecurityProtocol.SaslSsl,
+            SaslMechanism = SaslMechanism.Plain,
+            SslCaLocation = given["MY_STREAMS_CAPATH"],
+            SaslUsername = given["MY_STREAMS_USERNAME"],
+            SaslPassword = given["MY_STREAMS_PASSWORD"],
+        };
+        using var kafka = new ProducerBuilder<Null, string>(config).Build();
+
+        await kafka.ProduceAsync("orders", new() { Value = "first" }, Token);
+
+        Assert.Contains("orders", await host.Services.GetRequiredService<StreamCoordClient>().Topics.ListAsync(cancellationToken: Token));
+        Assert.StartsWith("https://", given["MY_STREAMS_URI"], StringComparison.Ordinal);
+        await host.StopAsync(Token);
+    }
 
     [TimedFact(seconds: 90), RunsIn(TestTier.Soak)]
     public async Task Tool_ServesBothClientsThroughAspiresProxies()
     {
         using var data = new TemporaryDirectory();
         await using IDistributedApplicationTestingBuilder builder = CreateAppHost(data);
-        var streams = builder
-            .AddStreamCoordTool("my-streams", data.Combine("data"))
-            .WithCommand(Path.Combine(AppContext.BaseDirectory, "streamcoord"));
+        var streams = builder.AddStreamCoordTool("my-streams", data.Combine("data")).WithCommand(Tool);
         var orders = builder.AddExecutable("orders", "dotnet", data.Path).WithReference(streams).WithExplicitStart();
         await using DistributedApplication appHost = await builder.BuildAsync(Token);
         await appHost.StartAsync(Token);
@@ -79,12 +114,13 @@ public sealed class AspireTests
         await host.StopAsync(Token);
     }
 
-    [TimedFact(seconds: 60)]
-    public async Task Container_GivesEachNetworkItsOwnListener()
+    [TimedTheory(seconds: 60), InlineData(false), InlineData(true)]
+    public async Task Container_GivesEachNetworkItsOwnListener(bool isSecure)
     {
         using var data = new TemporaryDirectory();
         await using IDistributedApplicationTestingBuilder builder = CreateAppHost(data);
         var streams = builder.AddStreamCoord("streams");
+        streams = isSecure ? streams.WithSecurity(await InitAsync(data)) : streams;
         var local = builder.AddExecutable("local", "dotnet", data.Path).WithReference(streams);
         var container = builder.AddContainer("container", "orders").WithReference(streams);
         foreach (EndpointAnnotation endpoint in streams.Resource.Annotations.OfType<EndpointAnnotation>())
@@ -109,13 +145,14 @@ public sealed class AspireTests
         foreach ((string key, string? value) in silo.Where(setting => setting.Value != "/data"))
         {
             options.Settings[key["StreamCoord:".Length..]] = System.Text.RegularExpressions.Regex.Replace(
-                value!,
+                value == "/secrets" ? data.Combine("secrets") : value!,
                 @"0\.0\.0\.0:\d+",
                 "127.0.0.1:0"
             );
         }
         await using StreamCoordServer server = await StreamCoordServer.StartAsync(options, TestContext.Current.CancellationToken);
         Assert.Equal("localhost:19092", server.BootstrapServers);
+        Assert.Equal(isSecure ? "https" : "http", server.HttpAddress.Scheme);
     }
 
     [Fact]
@@ -143,6 +180,12 @@ public sealed class AspireTests
                 .Message,
             StringComparison.Ordinal
         );
+
+    private static async Task<string> InitAsync(TemporaryDirectory data)
+    {
+        await SystemTool.RunAsync(Tool, "security", "init", data.Combine("secrets"));
+        return data.Combine("secrets");
+    }
 
     // The dashboard is not started, but Aspire requires a path for it.
     private static IDistributedApplicationTestingBuilder CreateAppHost(TemporaryDirectory data) =>
