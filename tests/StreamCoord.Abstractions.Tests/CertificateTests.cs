@@ -93,6 +93,28 @@ public sealed class CertificateTests
     }
 
     [Fact]
+    public void OtherFormats_AreRefusedWithTheCommandThatConvertsThem()
+    {
+        X509Certificate2Collection chain = [Root.Certificate, Issuing.Certificate];
+        (byte[] File, string Command)[] cases =
+        [
+            (chain.Export(X509ContentType.Pkcs7)!, "openssl pkcs7"),
+            (Encoding.UTF8.GetBytes(chain.ExportPkcs7Pem()), "openssl pkcs7"),
+            (chain.Export(X509ContentType.Pkcs12, "pw")!, "openssl pkcs12"),
+            (Encoding.UTF8.GetBytes(Root.Pem.Replace(" CERT", " TRUSTED CERT", StringComparison.Ordinal)), "openssl x509"),
+            ([0xFE, 0xED, 0xFE, 0xED, 0, 0, 0, 2], "keytool"),
+        ];
+
+        Assert.All(cases, each =>
+            Assert.Contains(
+                each.Command,
+                Assert.Throws<CryptographicException>(() => CertificateFiles.ReadAll(each.File)).Message,
+                StringComparison.Ordinal
+            )
+        );
+    }
+
+    [Fact]
     public void Reimport_KeepsThePrivateKey()
     {
         using X509Certificate2 imported = CertificateFiles.Reimport(X509Certificate2.CreateFromPem(Leaf.Pem, Leaf.KeyPem));

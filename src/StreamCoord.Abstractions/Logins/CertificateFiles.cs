@@ -10,13 +10,20 @@ public static class CertificateFiles
     /// <summary>Reads one or more certificates in PEM, or one in DER.</summary>
     public static X509Certificate2Collection ReadAll(byte[] content)
     {
+        RefuseOtherFormats(content);
         if (IsBinary(content))
         {
             return [X509CertificateLoader.LoadCertificate(content)];
         }
         X509Certificate2Collection all = [];
         all.ImportFromPem(TextOf(content));
-        return all.Count > 0 ? all : throw new CryptographicException("It has no certificate in PEM format.");
+        return all.Count > 0
+            ? all
+            : throw new CryptographicException(
+                TextOf(content).Contains("BEGIN TRUSTED CERTIFICATE", StringComparison.Ordinal)
+                    ? "It has OpenSSL's trust settings. Remove them with 'openssl x509 -in FILE'."
+                    : "It has no certificate in PEM format."
+            );
     }
 
     /// <summary>Reads a certificate with its key and its chain, which may be in any order.</summary>
@@ -27,6 +34,7 @@ public static class CertificateFiles
     {
         if (key is null && IsBinary(content))
         {
+            RefuseOtherFormats(content, takesStore: true);
             X509Certificate2Collection store = X509CertificateLoader.LoadPkcs12Collection(content, password);
             X509Certificate2 own = store.FirstOrDefault(each => each.HasPrivateKey)
                 ?? throw new CryptographicException("It has no private key.");
@@ -74,6 +82,24 @@ public static class CertificateFiles
             : password is null ? "The key is encrypted, and no password is given."
             : "The key's password is wrong, or the key belongs to none of the certificates."
         );
+    }
+
+    private static void RefuseOtherFormats(byte[] content, bool takesStore = false)
+    {
+        X509ContentType type = IsBinary(content) ? X509Certificate2.GetCertContentType(content) : X509ContentType.Unknown;
+        string? advice =
+            content is [0xFE, 0xED, 0xFE, 0xED, ..]
+                ? "It is a Java keystore. Print its certificates with 'keytool -list -rfc', "
+                    + "or convert it with 'keytool -importkeystore -deststoretype pkcs12'."
+            : type == X509ContentType.Pkcs12 && !takesStore ? "It is a PKCS #12 store. Convert it with 'openssl pkcs12 -nokeys -in FILE'."
+            : type == X509ContentType.Pkcs7 ? "It is a PKCS #7 bundle. Convert it with 'openssl pkcs7 -print_certs -inform der -in FILE'."
+            : content.AsSpan().StartsWith("-----BEGIN PKCS7"u8)
+                ? "It is a PKCS #7 bundle. Convert it with 'openssl pkcs7 -print_certs -in FILE'."
+            : null;
+        if (advice is not null)
+        {
+            throw new CryptographicException(advice);
+        }
     }
 
     // An ASN.1 sequence with a long length.

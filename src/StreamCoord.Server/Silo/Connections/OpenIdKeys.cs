@@ -1,5 +1,6 @@
 using Microsoft.IdentityModel.Protocols.OpenIdConnect;
 using Microsoft.IdentityModel.Tokens;
+using StreamCoord.Logins;
 using StreamCoord.Silo.Options;
 
 namespace StreamCoord.Silo.Connections;
@@ -30,7 +31,12 @@ internal sealed partial class OpenIdKeys(OAuthSettings settings, TimeProvider ti
     private volatile KeySet _current = new([], null, null, null);
 
     /// <summary>Creates a client that limits the time and size of the provider's responses.</summary>
-    public static HttpClient CreateClient() => new() { Timeout = ProviderTimeout, MaxResponseContentBufferSize = DocumentBytesMax };
+    public static HttpClient CreateClient() =>
+        new(new SocketsHttpHandler { SslOptions = new CertificateTrust(null).Apply(new()) })
+        {
+            Timeout = ProviderTimeout,
+            MaxResponseContentBufferSize = DocumentBytesMax,
+        };
 
     /// <summary>Returns the keys, after fetching them if they are older than <see cref="OAuthSettings.JwksRefreshMs"/>.</summary>
     public async ValueTask<KeySet> GetAsync()
