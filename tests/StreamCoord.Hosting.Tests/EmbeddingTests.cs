@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Http.Json;
 using System.Net.Sockets;
+using System.Text;
 using Confluent.Kafka;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -8,6 +9,7 @@ using Microsoft.Extensions.Hosting;
 using Orleans.Streams;
 using StreamCoord.Client;
 using StreamCoord.Conformance.Tests.Kafka;
+using StreamCoord.Logins;
 using StreamCoord.Server;
 using StreamCoord.TestSupport;
 
@@ -35,6 +37,26 @@ public sealed class EmbeddingTests : IDisposable
 
         await Poll.UntilAsync(() => received == "hello");
         await app.Status.Ready;
+    }
+
+    [Fact, RunsIn(TestTier.Soak)]
+    public async Task Secure_ClosesTheListeners_ButNotTheAppsOwnClient()
+    {
+        CancellationToken stop = TestContext.Current.CancellationToken;
+        await using OrleansApp app = await OrleansApp.StartAsync(_data.Path, options =>
+            options.Settings["Security:Enabled"] = options.Settings["Orleans:TrustNetwork"] = "true"
+        );
+        Uri address = (await app.Status.Ready).HttpAddress;
+        using var handler = new SocketsHttpHandler { SslOptions = CertificateTrust.Load(_data.Combine("security/ca.pem")).Apply(new()) };
+        using var http = new HttpClient(handler) { BaseAddress = address };
+
+        await app.Client.Topics.CreateAsync("orders", 1, cancellationToken: stop);
+
+        Assert.Equal(HttpStatusCode.Unauthorized, (await http.GetAsync("/topics", stop)).StatusCode);
+        string password = (await File.ReadAllTextAsync(_data.Combine("security/admin.password"), stop)).Trim();
+        http.DefaultRequestHeaders.Authorization = new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"admin:{password}")));
+        Assert.Contains("orders", await http.GetStringAsync("/topics", stop), StringComparison.Ordinal);
+        Assert.Contains($"{app.Endpoint}", await http.GetStringAsync("/v1/security", stop), StringComparison.Ordinal);
     }
 
     [Fact, RunsIn(TestTier.Soak)]

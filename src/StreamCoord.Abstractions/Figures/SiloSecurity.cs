@@ -45,5 +45,8 @@ public sealed record ToleratedRequest(
 
 internal interface ISiloSecurity
 {
+    /// <summary>Whether it was started with <c>--secure</c>.</summary>
+    bool IsSecured { get; }
+
     SiloSecurity Describe();
 }

@@ -55,6 +55,15 @@ internal sealed class SecurityCheckResource(IClusterFigures figures, Authorizati
         {
             yield return "The service's znodes and /metrics show topic names and ACLs to all. Set Authorization:ProtectsMetadata=true.";
         }
+        foreach (
+            IGrouping<string, string> option in snapshot
+                .Nodes.Values.SelectMany(node => node.SharedOptions?.AsEnumerable() ?? [])
+                .GroupBy(each => each.Key, each => each.Value)
+                .Where(values => values.Distinct().Count() > 1)
+        )
+        {
+            yield return $"The silos disagree on {option.Key}, so one allows more than another. Give all of them the same value.";
+        }
         IEnumerable<NodeId> holders = snapshot.Topics.Values.SelectMany(topic => topic.Topic.Partitions).SelectMany(each => each.Replicas);
         foreach (
             NodeId node in holders

@@ -58,6 +58,27 @@ public sealed class SecureStartTests : IDisposable
     }
 
     [Fact, RunsIn(TestTier.Soak)]
+    public async Task ARestoredBackup_StartsOnlySecured()
+    {
+        string archive = _directory.Combine("backup.tar");
+        await using (await StartWithUserAsync())
+        {
+            await RunAsync($"cluster backup {archive}");
+        }
+        Directory.Delete(Data, recursive: true);
+        (await Tool.RunAsync(["backups", "restore", archive, "--data", Data])).Done();
+
+        for (int attempt = 0; attempt < 2; attempt++)
+        {
+            Exception refusal = await Assert.ThrowsAsync<StreamCoordStartException>(() => InProcessSilo.StartAsync(Data));
+            Assert.Contains("is of a secured cluster", refusal.Message, StringComparison.Ordinal);
+        }
+
+        await using ITestSilo restored = await InProcessSilo.StartAsync(Data, Secure);
+        await ClientProgram.RunAsync(["hello"], "kcat", "-F", await SaveSettingsAsync("librdkafka"), "-P", "-t", "orders");
+    }
+
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task JavasProducer_TakesItsSettings()
     {
         KafkaDistribution kafka = KafkaDistribution.Find();

@@ -31,6 +31,10 @@ internal sealed record BackupManifest(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Tier { get; init; }
 
+    /// <summary>Whether the silo that took it was started with <c>--secure</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Secured { get; init; }
+
     /// <summary>Creates a manifest.</summary>
     public static BackupManifest Of(Guid backupId, string clusterId, long zxid, DateTimeOffset takenAt, IReadOnlyList<PartitionCut> cuts) =>
         new(

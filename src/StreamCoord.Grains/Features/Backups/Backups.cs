@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using StreamCoord.Backups;
+using StreamCoord.Figures;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Leadership;
@@ -21,7 +22,8 @@ internal sealed partial class Backups(
     ServiceTree tree,
     ClusterIdentity identity,
     TimeProvider time,
-    ILogger<Backups> logger
+    ILogger<Backups> logger,
+    ISiloSecurity? security = null
 ) : IBackups
 {
     private const int AttemptsMax = 3;
@@ -94,7 +96,10 @@ internal sealed partial class Backups(
                 grains,
                 rows,
                 silos,
-                BackupManifest.Of(id, identity.ClusterId, zxid.Value, takenAt, noted.All),
+                BackupManifest.Of(id, identity.ClusterId, zxid.Value, takenAt, noted.All) with
+                {
+                    Secured = security?.IsSecured == true,
+                },
                 noted.All,
                 zxid,
                 time,

@@ -133,7 +133,7 @@ internal static class SiloApplication
         {
             builder.Services.AddSingleton<IProblemSource>(resources.Certificates);
         }
-        builder.Services.AddSingleton(provider => ActivatorUtilities.CreateInstance<OpenPorts>(provider, options, endpoints));
+        builder.Services.AddSingleton(provider => ActivatorUtilities.CreateInstance<OpenPorts>(provider, options, endpoints, setup));
         builder.Services.AddSingleton<IProblemSource>(provider => provider.GetRequiredService<OpenPorts>());
         builder.Services.AddSingleton<ISiloSecurity>(provider => provider.GetRequiredService<OpenPorts>());
         builder.Services.AddSingleton<IConnectionListenerFactory, LimitedListener.Factory>();

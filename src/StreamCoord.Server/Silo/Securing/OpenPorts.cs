@@ -14,9 +14,13 @@ using StreamCoord.Silo.Options;
 namespace StreamCoord.Silo.Securing;
 
 /// <summary>Says what an anonymous client can do on each of this silo's ports.</summary>
-internal sealed class OpenPorts(SiloOptionsSet options, Endpoints endpoints, ISecurityStore store, IServiceProvider services)
-    : ISiloSecurity,
-        IProblemSource
+internal sealed class OpenPorts(
+    SiloOptionsSet options,
+    Endpoints endpoints,
+    SiloSetup setup,
+    ISecurityStore store,
+    IServiceProvider services
+) : ISiloSecurity, IProblemSource
 {
     private const string Nothing = "Nothing";
     private const string Everything = "Everything";
@@ -60,6 +64,8 @@ internal sealed class OpenPorts(SiloOptionsSet options, Endpoints endpoints, ISe
             ]
         : [];
 
+    public bool IsSecured => options.Secure.IsEnabled;
+
     private AuthorizationOptions Authorization => options.Authorization;
 
     private bool IsEnforced => Authorization is { Enabled: true, Trial: null };
@@ -92,6 +98,11 @@ internal sealed class OpenPorts(SiloOptionsSet options, Endpoints endpoints, ISe
     {
         get
         {
+            if (setup.App?.GetRequiredService<ILocalSiloDetails>().SiloAddress.Endpoint is { } ofApp)
+            {
+                yield return new("silo", $"{ofApp}", false, [], "What the app's Orleans ports allow", "TLS on the app's silo builder");
+                yield break;
+            }
             bool hasTls = !options.Orleans.TakesPlaintext;
             string? remedy = hasTls ? null : "Orleans:Security=Ssl";
             string? ofApps = remedy ?? (Authorization.Enabled ? null : "Authorization:Enabled=true");

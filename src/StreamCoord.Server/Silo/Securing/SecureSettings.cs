@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.NetworkInformation;
 using StreamCoord.Coordination.Acls;
 using StreamCoord.Gateway.Kafka.Clients;
+using StreamCoord.Grains.Backups;
 using StreamCoord.Silo.Data;
 using StreamCoord.Silo.Hosting;
 using StreamCoord.Silo.Options;
@@ -31,6 +32,8 @@ internal sealed class SecureSettings
         ("Authorization:ReportOnly", "false"),
     ];
 
+    private bool _isGiven;
+
     /// <summary><c>Security:Enabled</c>: whether every port needs TLS and a login, and every request an ACL (<c>--secure</c>).</summary>
     /// <value>False.</value>
     public bool IsEnabled { get; private init; }
@@ -50,6 +53,7 @@ internal sealed class SecureSettings
         new()
         {
             IsEnabled = settings.Flag(Key, false),
+            _isGiven = settings.Given.ContainsKey(Key),
             Files = settings.Text(DirectoryKey, accepted: "a directory") is { } path
                 ? new SecurityFiles(Path.TrimEndingDirectorySeparator(Path.GetFullPath(path)))
                 : null,
@@ -69,12 +73,9 @@ internal sealed class SecureSettings
             configuration.GetSection(OptionNames.Root),
             NodeOptions.Read(settings).DataDirectory
         );
-        if (section[Key] is null && File.Exists(Path.Combine(data, MarkerName)))
+        if (!Read(settings)._isGiven && File.Exists(Path.Combine(data, MarkerName)))
         {
-            throw new StartRefusedException(
-                $"The data directory '{data}' was secured, and this start would open it. Add --secure, or set Security:Enabled to true. "
-                    + "To open it on purpose, set that option to false once."
-            );
+            throw RefuseOpening($"The data directory '{data}' was secured");
         }
         if (Read(settings).IsEnabled)
         {
@@ -129,6 +130,10 @@ internal sealed class SecureSettings
     /// <summary>Records whether a directory is secured, before any port opens.</summary>
     public void Mark(DataDirectory directory)
     {
+        if (!_isGiven && RestoredBackup.Find(directory.Path)?.Manifest.Secured == true)
+        {
+            throw RefuseOpening($"The backup in '{directory.Path}' is of a secured cluster");
+        }
         string marker = Path.Combine(directory.Path, MarkerName);
         if (!IsEnabled)
         {
@@ -167,6 +172,12 @@ internal sealed class SecureSettings
         ];
         return [.. known.Where(host => Uri.CheckHostName(host) != UriHostNameType.Unknown).Union(Hosts)];
     }
+
+    private static StartRefusedException RefuseOpening(string cause) =>
+        new(
+            $"{cause}, and this start would open it. Add --secure, or set Security:Enabled to true. "
+                + "To open it on purpose, set that option to false once."
+        );
 
     private static void Supply(SecurityFiles files, SettingsReader settings, IConfigurationSection section, bool ownsOrleans)
     {
