@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using StreamCoord.Cli.Http;
 using StreamCoord.Cli.Output;
+using StreamCoord.Problems;
 
 namespace StreamCoord.Cli;
 
@@ -48,6 +49,7 @@ internal sealed record Invocation(ParseResult Arguments, GatewayClient Gateway, 
         }
     }
 
-    /// <summary>Prints the result as JSON or as one line of text.</summary>
-    public void Print(object result, string text) => Print(result, () => Out.WriteLine(text));
+    /// <summary>Prints the result as JSON or as lines of text, which may contain names that clients have chosen.</summary>
+    public void Print(object result, params IEnumerable<string> lines) =>
+        Print(result, () => lines.Select(ForeignText.OneLine).ToList().ForEach(Out.WriteLine));
 }

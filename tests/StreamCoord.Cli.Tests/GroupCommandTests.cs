@@ -30,6 +30,28 @@ public sealed class GroupCommandTests(OneSilo silo)
     }
 
     [Fact]
+    public async Task ANameWithControlCharacters_IsPrintedAsText()
+    {
+        const string Name = "odd\e[2J\nname";
+        (await silo.RunAsync(["topics", "create", "odd-group"])).Done();
+        (await silo.RunAsync(["groups", "reset-offsets", Name, "--topic", "odd-group", "--to-latest", "--execute"])).Done();
+
+        foreach (
+            string[] command in (string[][])
+                [
+                    ["groups", "list"],
+                    ["groups", "describe", Name],
+                    ["groups", "delete", Name],
+                ]
+        )
+        {
+            ToolResult result = (await silo.RunAsync(command)).Done();
+            Assert.Contains("[2J", result.Out, StringComparison.Ordinal);
+            Assert.DoesNotMatch("\e|\nname", result.Out + result.Error);
+        }
+    }
+
+    [Fact]
     public async Task GroupThatWasNeverThere_GetsOffsetsForATopic()
     {
         (await silo.RunAsync(["topics", "create", "fresh", "--partitions", "3"])).Done();

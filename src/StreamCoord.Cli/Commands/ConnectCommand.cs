@@ -67,7 +67,7 @@ internal static class ConnectCommand
                 _ => settings.ForDotNet((await call.SendAsync(AccessApi.Me())).ClusterId),
             }
         );
-        call.Print(new { Client = client, Settings = text }, text);
+        call.Print(new { Client = client, Settings = text }, () => call.Out.WriteLine(text));
         if (stored == PasswordLogins && settings.Mechanism is not null)
         {
             await call.Terminal.Error.WriteLineAsync(

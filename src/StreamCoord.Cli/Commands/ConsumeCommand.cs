@@ -5,7 +5,6 @@ using StreamCoord.Api;
 using StreamCoord.Cli.Arguments;
 using StreamCoord.Cli.Http;
 using StreamCoord.Cli.Output;
-using StreamCoord.Problems;
 
 namespace StreamCoord.Cli.Commands;
 
@@ -171,9 +170,7 @@ internal static class ConsumeCommand
             format.Print(record, call.Terminal);
             if ((record["value_readable"]?["problem"] ?? record["key_readable"]?["problem"]) is { } problem)
             {
-                call.Terminal.Error.WriteLine(
-                    ForeignText.OneLine($"Offset {record["offset"]} of partition {record["partition"]}: {problem}")
-                );
+                call.Terminal.Note($"Offset {record["offset"]} of partition {record["partition"]}: {problem}");
             }
         };
     }

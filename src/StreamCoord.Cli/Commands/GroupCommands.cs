@@ -96,11 +96,11 @@ internal static class GroupCommands
         {
             if (described.State == "EMPTY")
             {
-                call.Terminal.Error.WriteLine($"Consumer group '{group}' has no active members.");
+                call.Terminal.Note($"Consumer group '{group}' has no active members.");
             }
             if (described.State == "NOT_READY")
             {
-                call.Terminal.Error.WriteLine($"Streams group '{group}' has no tasks. Add --tasks to see why.");
+                call.Terminal.Note($"Streams group '{group}' has no tasks. Add --tasks to see why.");
             }
             var columns = new Columns("GROUP", "TOPIC", "PARTITION", "CURRENT-OFFSET", "LOG-END-OFFSET", "LAG", "CONSUMER-ID", "CLIENT-ID");
             foreach (PartitionRow lag in lags)
@@ -226,7 +226,7 @@ internal static class GroupCommands
     {
         if (!call.Value(Execute))
         {
-            call.Terminal.Error.WriteLine("This is a dry run. Add --execute to apply it.");
+            call.Terminal.Note("This is a dry run. Add --execute to apply it.");
         }
         var columns = new Columns("GROUP", "TOPIC", "PARTITION", "NEW-OFFSET");
         foreach (PartitionOffset offset in offsets)

@@ -92,7 +92,7 @@ internal static class JobCommands
         call.Print(jobs, () => columns.WriteTo(call.Out));
         if (cursor is not null)
         {
-            await call.Terminal.Error.WriteLineAsync($"These are the first {jobs.Count}. Raise --limit to see more.");
+            call.Terminal.Note($"These are the first {jobs.Count}. Raise --limit to see more.");
         }
         return ExitCodes.Done;
     }
@@ -173,7 +173,7 @@ internal static class JobCommands
     {
         foreach (string problem in refused > problems.Count ? [.. problems, $"Not listed: {refused - problems.Count} more."] : problems)
         {
-            call.Terminal.Error.WriteLine(ForeignText.OneLine(problem));
+            call.Terminal.Note(problem);
         }
         return refused == 0 ? ExitCodes.Done : ExitCodes.Refused;
     }

@@ -64,10 +64,10 @@ internal static class PushCommand
         finally
         {
             progress.Clear();
-            total.Warnings.ToList().ForEach(warning => call.Terminal.Error.WriteLine(ForeignText.OneLine(warning)));
+            total.Warnings.ToList().ForEach(call.Terminal.Note);
             if (!IsComplete(total))
             {
-                await call.Terminal.Error.WriteLineAsync(
+                call.Terminal.Note(
                     $"The copy stopped after {Counted.Of(total.Records, "record")}. "
                         + $"Continue it with --from-offsets {string.Join(',', total.Next)}"
                 );
@@ -101,9 +101,7 @@ internal static class PushCommand
         }
         catch (OperationCanceledException) when (abandon.IsCancellationRequested)
         {
-            await call.Terminal.Error.WriteLineAsync(
-                "The last records were not confirmed. The target may have some of them, which would then be copied twice."
-            );
+            call.Terminal.Note("The last records were not confirmed. The target may have some of them, which would then be copied twice.");
             throw;
         }
         catch (CliException failure) when (failure.ExitCode == ExitCodes.Unreachable && push.To is not null)

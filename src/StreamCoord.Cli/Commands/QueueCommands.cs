@@ -147,9 +147,7 @@ internal static class QueueCommands
     {
         if (await IsMissingAsync(call))
         {
-            await call.Terminal.Error.WriteLineAsync(
-                $"There is no share group '{call.Value(Group)}' yet. It will have this configuration."
-            );
+            call.Terminal.Note($"There is no share group '{call.Value(Group)}' yet. It will have this configuration.");
         }
         var changes = new QueueChanges(
             Pairs.Parse(call.Value(Set), Set.Name).ToDictionary(pair => pair.Key, pair => pair.Value is "" ? null : pair.Value)
@@ -178,14 +176,14 @@ internal static class QueueCommands
         TakenJobs taken = await call.SendAsync(route);
         if (isNew)
         {
-            await call.Terminal.Error.WriteLineAsync(
+            call.Terminal.Note(
                 $"There was no share group '{call.Value(Group)}', so this has started one. If the name is mistyped, "
                     + $"run 'streamcoord {ForeignText.Command("queues delete", call.Value(Group))}'."
             );
         }
         if (topics is [var other, ..] && !topics.Contains(call.Value(Topic)))
         {
-            await call.Terminal.Error.WriteLineAsync($"The group read '{other}' so far, and now also reads '{call.Value(Topic)}'.");
+            call.Terminal.Note($"The group read '{other}' so far, and now also reads '{call.Value(Topic)}'.");
         }
         call.Print(taken, () =>
             taken

@@ -70,7 +70,7 @@ internal static class RecoverCommand
             await using NpgsqlDataSource source = NpgsqlDataSource.Create(connectionString);
             await ExecuteAsync(source, Request, call.Stop, ("without", string.Join(',', call.Value(Without) ?? [])));
             string outcome = await AwaitOutcomeAsync(source, call);
-            call.Print(new JsonObject { ["outcome"] = outcome }, $"Recovered {outcome}");
+            call.Print(new JsonObject { ["outcome"] = outcome }, $"Recovered {outcome}".Split('\n'));
             return ExitCodes.Done;
         }
         catch (ArgumentException failure)

@@ -36,7 +36,7 @@ internal static class ResizeCommands
     private static async Task<int> AddAsync(Invocation call)
     {
         QuorumView quorum = await ChangeVoteAsync(call, ClusterApi.AddVoter(call.Value(Node)));
-        call.Print(quorum.Summary, quorum.ToString());
+        call.Print(quorum.Summary, quorum.ToString().Split('\n'));
         return ExitCodes.Done;
     }
 
@@ -101,7 +101,7 @@ internal static class ResizeCommands
                 Removed = !isRunning,
                 Quorum = quorum?.Summary,
             },
-            $"Node {node} is {outcome}.\n{quorum}".TrimEnd()
+            $"Node {node} is {outcome}.\n{quorum}".TrimEnd().Split('\n')
         );
         return ExitCodes.Done;
     }

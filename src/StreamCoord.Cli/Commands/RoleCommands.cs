@@ -61,7 +61,7 @@ internal static class RoleCommands
         )
         {
             string names = ForeignText.OneLine(string.Join(", ", useful.Select(each => each.Name)));
-            await call.Terminal.Error.WriteLineAsync($"No ACL names Role:{role}, so it allows nothing yet. The roles in use are {names}.");
+            call.Terminal.Note($"No ACL names Role:{role}, so it allows nothing yet. The roles in use are {names}.");
         }
         return ExitCodes.Done;
 

@@ -31,7 +31,7 @@ internal static class SafeToStopCommand
             await Task.Delay(PollInterval, TimeProvider.System, call.Stop);
         }
         string verdict = $"Broker {broker} is {(safety.IsSafe ? "safe to stop" : "not safe to stop yet")}.";
-        call.Print(safety, string.Join(Environment.NewLine, [verdict, .. safety.Obstacles, .. safety.Warnings]));
+        call.Print(safety, [verdict, .. safety.Obstacles, .. safety.Warnings]);
         return safety.IsSafe ? ExitCodes.Done : ExitCodes.Refused;
     }
 }

@@ -46,7 +46,7 @@ internal static class SchemaImportCommand
             },
             $"Versions imported: {imported}. Already present: {kept}. The registry's mode is {mode}."
         );
-        import.Problems.ForEach(call.Terminal.Error.WriteLine);
+        import.Problems.ForEach(call.Terminal.Note);
         return import.RefusedCount == 0 ? ExitCodes.Done : ExitCodes.Refused;
     }
 

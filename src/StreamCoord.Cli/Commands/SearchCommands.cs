@@ -123,7 +123,7 @@ internal static class SearchCommands
                     throw new CliException(ExitCodes.Refused, $"The search is incomplete: {JsonNode.Parse(item.Data)!["detail"]}");
             }
         }
-        await call.Terminal.Error.WriteLineAsync($"{found} found in {Counted.Of(progress?.Searched ?? 0, "record")}.");
+        call.Terminal.Note($"{found} found in {Counted.Of(progress?.Searched ?? 0, "record")}.");
         Warn(call, progress?.Warnings ?? []);
         return ExitCodes.Done;
     }
@@ -142,7 +142,7 @@ internal static class SearchCommands
     {
         foreach (string warning in warnings)
         {
-            call.Terminal.Error.WriteLine(ForeignText.OneLine(warning));
+            call.Terminal.Note(warning);
         }
     }
 

@@ -46,7 +46,7 @@ internal static class SecurityCommands
             $"""
             Created {files.Root}. Give every silo a copy, and start it with --secure --secrets DIRECTORY.
             Clients need only ca.pem. The user {SecurityFiles.Administrator} has the password in admin.password.
-            """
+            """.Split('\n')
         );
         return Task.FromResult(ExitCodes.Done);
     }

@@ -59,7 +59,7 @@ internal static class StorageCommands
     private static async Task<int> SendAsync(Invocation call, ApiRoute<OwnershipChange> route)
     {
         OwnershipChange done = await call.SendAsync(route);
-        call.Print(done, string.Join(call.Out.NewLine, done.Changes.DefaultIfEmpty("No other cluster has a claim. Nothing was changed.")));
+        call.Print(done, done.Changes.DefaultIfEmpty("No other cluster has a claim. Nothing was changed."));
         return ExitCodes.Done;
     }
 }

@@ -22,7 +22,7 @@ internal static class StreamsTasks
         {
             if (topology.Problem is { } problem)
             {
-                call.Terminal.Error.WriteLine($"Streams group '{group}' has no tasks. {problem}");
+                call.Terminal.Note($"Streams group '{group}' has no tasks. {problem}");
                 return;
             }
             var columns = new Columns("TASK", "LAG", "OWNER", "STANDBYS", "MOVING-TO");

@@ -71,7 +71,7 @@ internal static class TableCommands
         IReadOnlyList<(string Engine, string Lines)> readers = TableReaders.For(call.Gateway.Address, detail.Table.Topic);
         call.Print(
             new JsonObject(readers.Select(each => KeyValuePair.Create(each.Engine, (JsonNode?)each.Lines))),
-            string.Join("\n\n", readers.Select(each => $"{each.Engine}:\n{each.Lines}"))
+            string.Join("\n\n", readers.Select(each => $"{each.Engine}:\n{each.Lines}")).Split('\n')
         );
         return ExitCodes.Done;
     }
@@ -91,7 +91,7 @@ internal static class TableCommands
         string[] advice = problems is []
             ? []
             : ["Restore the others, or build a table again from its topic with 'streamcoord tables delete'."];
-        call.Print(all, string.Join(call.Out.NewLine, [.. problems, intact, .. advice]));
+        call.Print(all, [.. problems, intact, .. advice]);
         return problems is [] ? ExitCodes.Done : ExitCodes.Damaged;
     }
 

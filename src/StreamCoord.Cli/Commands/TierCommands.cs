@@ -121,7 +121,7 @@ internal static class TierCommands
         }
         string[] problems = [.. all.SelectMany(each => each.Problems.Select(problem => $"{each.Topic}: {problem}"))];
         string intact = $"Intact: {Counted.Of(all.Sum(each => each.Objects), "object")}, {Amounts.Size(all.Sum(each => each.SizeBytes))}.";
-        call.Print(all, string.Join(call.Out.NewLine, [.. problems, intact]));
+        call.Print(all, [.. problems, intact]);
         return problems.Length == 0 ? ExitCodes.Done : ExitCodes.Damaged;
     }
 
@@ -138,7 +138,7 @@ internal static class TierCommands
             }
             found = await call.SendAsync(TierApi.DiscardDamaged(topic));
         }
-        call.Print(found, string.Join(call.Out.NewLine, found.Problems.DefaultIfEmpty("No object is damaged.")));
+        call.Print(found, found.Problems.DefaultIfEmpty("No object is damaged."));
         return found.Unresolved == 0 ? ExitCodes.Done : ExitCodes.Damaged;
     }
 
@@ -147,7 +147,7 @@ internal static class TierCommands
         UnexplainedObjects found = await call.SendAsync(TierApi.FindUnexplained());
         if (!call.Value(Delete) || found.Objects == 0)
         {
-            call.Print(found, string.Join(call.Out.NewLine, [.. found.Keys, $"Unexplained: {Describe(found)}."]));
+            call.Print(found, [.. found.Keys, $"Unexplained: {Describe(found)}."]);
             return ExitCodes.Done;
         }
         if (!await call.Terminal.ConfirmAsync($"This deletes {Describe(found)}. After a rollback, they hold the newer records.", call.Stop))

@@ -60,7 +60,7 @@ internal static class TokenCommands
             $"""
             Created a token for {created.Token.Owner}, which expires at {Time(created.Token.ExpiresAt)}. Log in with SCRAM and:
             username="{created.Token.Id}" password="{created.Password}" tokenauth="true"
-            """
+            """.Split('\n')
         );
         return ExitCodes.Done;
     }

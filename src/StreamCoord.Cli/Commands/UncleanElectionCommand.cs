@@ -53,7 +53,7 @@ internal static class UncleanElectionCommand
             all is [] ? ["No partition needs an unclean election."]
             : call.Value(AcceptLoss) ? []
             : [Proceed];
-        call.Print(all, string.Join('\n', [.. all.Select(each => $"{each.Topic}-{each.Partition}: {each.Message}"), .. last]));
+        call.Print(all, [.. all.Select(each => $"{each.Topic}-{each.Partition}: {each.Message}"), .. last]);
         return all.Any(each => each.IsRefused) ? ExitCodes.Refused : ExitCodes.Done;
     }
 }

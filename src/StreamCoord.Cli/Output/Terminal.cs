@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Unicode;
+using StreamCoord.Problems;
 
 namespace StreamCoord.Cli.Output;
 
@@ -39,6 +40,9 @@ internal sealed record Terminal(TextWriter Out, TextWriter Error, Func<Stream> O
             ReadKey = Console.IsInputRedirected ? null : () => Console.ReadKey(intercept: true).KeyChar,
         };
     }
+
+    /// <summary>Writes one line to <see cref="Error"/>. It may contain names that clients have chosen.</summary>
+    public void Note(string line) => Error.WriteLine(ForeignText.OneLine(line));
 
     /// <summary>Writes output that may be text or binary.</summary>
     public void WriteBytes(ReadOnlySpan<byte> bytes)
