@@ -82,6 +82,8 @@ public sealed class ClientLibraryTests(SharedCluster shared, ITestOutputHelper o
                 // Unacknowledged writes may also have been applied.
                 Assert.Empty(written.Except(told));
             }
+            // Later tests share the cluster, and would see the jobs that are left as problems.
+            await client.Topics.DeleteAsync("app", Stop);
             await host.StopAsync(Stop);
         });
 

@@ -52,6 +52,7 @@ public sealed class SharedCluster(PostgreSqlServer server) : IAsyncLifetime
         {
             _cluster.PrintLogs();
             await _cluster.PrintRowsAsync();
+            await _cluster.PrintProblemsAsync();
             await DisposeAsync();
             throw;
         }

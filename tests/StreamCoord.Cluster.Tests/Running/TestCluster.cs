@@ -336,6 +336,11 @@ internal sealed class TestCluster : IAsyncDisposable
         TestContext.Current.TestOutputHelper?.WriteLine($"The leadership table:\n{failure?.Message ?? string.Join('\n', rows)}");
     }
 
+    public async Task PrintProblemsAsync() =>
+        TestContext.Current.TestOutputHelper?.WriteLine(
+            $"The problems: {(await SendAsync(Nodes[0], HttpMethod.Get, "/v1/overview"))?.Body}"
+        );
+
     public async ValueTask DisposeAsync()
     {
         foreach (ClusterNode node in Nodes)

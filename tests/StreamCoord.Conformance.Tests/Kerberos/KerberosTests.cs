@@ -1,6 +1,7 @@
 using System.Net;
 using StreamCoord.Conformance.Tests.Kafka.Apache;
 using StreamCoord.Conformance.Tests.ZooKeeper.Clients;
+using StreamCoord.Logins;
 using StreamCoord.Server;
 using StreamCoord.TestSupport;
 using StreamCoord.TestSupport.InProcess;
@@ -44,6 +45,23 @@ public sealed class KerberosTests : IAsyncDisposable
         Assert.Contains(await KcatAsync("bob", "-L", "-t", "orders"), line =>
             line.Contains("authorization failed", StringComparison.Ordinal)
         );
+    }
+
+    [Fact, RunsIn(TestTier.Soak)]
+    public async Task ATokenOfAUserWithManyGroups_FitsIntoAHeaderOfHttp2()
+    {
+        await StartAsync($"--StreamCoord:Security:Directory={_directory.Combine("secrets")}", "--StreamCoord:Http:Security=Ssl");
+        using var handler = new SocketsHttpHandler
+        {
+            SslOptions = CertificateTrust.Load(_directory.Combine("secrets/ca.pem")).Apply(new()),
+        };
+        using var http = new HttpClient(handler) { DefaultRequestVersion = HttpVersion.Version20 };
+        http.DefaultRequestHeaders.Authorization = new("Negotiate", Convert.ToBase64String(new byte[48_000]));
+
+        using HttpResponseMessage response = await http.GetAsync($"https://{_silo.Http.BaseAddress!.Authority}/v1/users", Stop);
+
+        // Only the login, which reads the token, answers so.
+        Assert.Equal((HttpStatusCode.Unauthorized, HttpVersion.Version20), (response.StatusCode, response.Version));
     }
 
     [Fact]

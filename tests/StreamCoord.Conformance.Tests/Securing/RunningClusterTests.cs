@@ -9,6 +9,33 @@ namespace StreamCoord.Conformance.Tests.Securing;
 [RunsIn(TestTier.Soak)]
 public sealed class RunningClusterTests : IAsyncDisposable
 {
+    // Writes an ephemeral znode, which ends with its session, and reads it over HTTP. Only a silo that is away may fail a request.
+    private const string Counter = """
+        import base64, itertools, os, ssl, sys, time, urllib.error, urllib.request
+        from kazoo.client import KazooClient
+        hosts, gateways, ca, done = sys.argv[1:]
+        login = dict(use_ssl=True, ca=ca, auth_data=[("digest", "billing:secret")]) if ca else {}
+        retry = dict(max_tries=-1, max_delay=0.5)
+        zk = KazooClient(hosts, timeout=40, connection_retry=retry, command_retry=dict(retry, deadline=60), **login)
+        zk.start(60)
+        path = zk.retry(zk.create, "/counter", ephemeral=True, sequence=True)
+        http = urllib.request.build_opener(
+            urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=ssl.create_default_context(cafile=ca or None)))
+        http.addheaders = [("Authorization", "Basic " + base64.b64encode(b"billing:secret").decode())] if ca else []
+        for gateway in itertools.cycle(gateways.split(",")):
+            is_last = os.path.exists(done)
+            zk.retry(zk.set, path, b"x")
+            time.sleep(0.05)
+            try:
+                http.open(f"{'https' if ca else 'http'}://{gateway}/v1/znodes{path}", timeout=30).close()
+            except OSError as failure:
+                if is_last or getattr(failure, "code", 503) != 503:
+                    raise
+            if is_last:
+                break
+        zk.stop()
+        """;
+
     private static readonly string[] Trial =
     [
         "--StreamCoord:Authorization:Enabled=true",
@@ -22,8 +49,8 @@ public sealed class RunningClusterTests : IAsyncDisposable
     private readonly TemporaryDirectory _directory = new();
     private readonly SiloProcess[] _silos = new SiloProcess[3];
 
-    // Three each for the quorum, plaintext Kafka and secure Kafka.
-    private readonly string[] _addresses = QuorumAddresses.Choose(9).Split(',');
+    // Three each for the quorum, and for plaintext and secure Kafka, ZooKeeper and HTTP.
+    private readonly string[] _addresses = QuorumAddresses.Choose(21).Split(',');
     private int _rounds;
 
     public async ValueTask DisposeAsync()
@@ -39,7 +66,7 @@ public sealed class RunningClusterTests : IAsyncDisposable
         await Task.WhenAll(Enumerable.Range(0, 3).Select(silo => StartAsync(silo, [$"--StreamCoord:Kafka:Listeners={Plain(silo)}"])));
         (await Tool.RunAsync(["topics", "create", "orders", "--url", $"{_silos[0].Http.BaseAddress}"])).Done();
 
-        await UnderLoadAsync([$"bootstrap.servers={string.Join(',', _addresses[3..6])}"], async () =>
+        await UnderLoadAsync([$"bootstrap.servers={string.Join(',', _addresses[3..6])}"], isSecure: false, async () =>
         {
             (await Tool.RunAsync(["security", "init", _directory.Combine("secrets")])).Done();
             foreach (string step in (string[])["AcceptSsl", "PreferSsl"])
@@ -47,6 +74,7 @@ public sealed class RunningClusterTests : IAsyncDisposable
                 await RollAsync(silo =>
                     [
                         secrets,
+                        .. SecurePorts(silo),
                         .. Trial,
                         $"--StreamCoord:Orleans:Security={step}",
                         $"--StreamCoord:Kafka:Listeners={Plain(silo)},{Secure(silo)}",
@@ -57,7 +85,7 @@ public sealed class RunningClusterTests : IAsyncDisposable
             (await RunAsync("users set billing")).Done();
         });
 
-        await UnderLoadAsync((await RunAsync("connect billing --for librdkafka --with-password")).Done().Lines, async () =>
+        await UnderLoadAsync((await RunAsync("connect billing --for librdkafka --with-password")).Done().Lines, isSecure: true, async () =>
         {
             ToolResult report = await AwaitReportAsync("write --topic=orders", "read --topic=orders", "read --group=billing");
             foreach (string line in report.Lines.Where(line => line.StartsWith("  streamcoord ", StringComparison.Ordinal)))
@@ -65,17 +93,23 @@ public sealed class RunningClusterTests : IAsyncDisposable
                 (await RunAsync(line.Trim().Split(' ', 2)[1])).Done();
             }
             await Poll.UntilAsync(async () => !(await RunAsync("security check")).Out.Contains("User:billing", StringComparison.Ordinal));
-            await RollAsync(silo => [secrets, "--secure", $"--StreamCoord:Kafka:Listeners={Secure(silo)}"]);
+            await RollAsync(silo => [secrets, "--secure", .. SecurePorts(silo), $"--StreamCoord:Kafka:Listeners={Secure(silo)}"]);
         });
 
         await AwaitReportAsync("Every port needs TLS and a login.", "quorum");
+
+        string[] SecurePorts(int silo) =>
+            [
+                $"--StreamCoord:ZooKeeper:SecureEndpoint={_addresses[12 + silo]}",
+                $"--StreamCoord:Http:SecureEndpoint={_addresses[18 + silo]}",
+            ];
 
         string Plain(int silo) => $"PLAINTEXT://{_addresses[3 + silo]}";
 
         string Secure(int silo) => $"SASL_SSL://{_addresses[6 + silo]}";
     }
 
-    private async Task UnderLoadAsync(string[] settings, Func<Task> operate)
+    private async Task UnderLoadAsync(string[] settings, bool isSecure, Func<Task> operate)
     {
         using var stop = new CancellationTokenSource();
         Task load = Task.Factory.StartNew(
@@ -83,6 +117,17 @@ public sealed class RunningClusterTests : IAsyncDisposable
             CancellationToken.None,
             TaskCreationOptions.LongRunning,
             TaskScheduler.Default
+        );
+        string done = _directory.Combine($"done-{isSecure}");
+        int shift = isSecure ? 3 : 0;
+        Task counting = SystemTool.RunAsync(
+            "/usr/bin/python3",
+            "-c",
+            Counter,
+            string.Join(',', _addresses.Skip(9 + shift).Take(3)),
+            string.Join(',', _addresses.Skip(15 + shift).Take(3)),
+            isSecure ? _directory.Combine("secrets/ca.pem") : "",
+            done
         );
         try
         {
@@ -93,7 +138,8 @@ public sealed class RunningClusterTests : IAsyncDisposable
         finally
         {
             await stop.CancelAsync();
-            await load;
+            await File.WriteAllTextAsync(done, "", CancellationToken.None);
+            await Task.WhenAll(load, counting);
         }
     }
 
@@ -136,7 +182,13 @@ public sealed class RunningClusterTests : IAsyncDisposable
     private async Task StartAsync(int silo, string[] options) =>
         _silos[silo] = await SiloProcess.StartAsync(
             _directory.Combine($"{silo}"),
-            [$"--node={silo + 1}", $"--cluster={string.Join(',', _addresses[..3])}", .. options]
+            [
+                $"--node={silo + 1}",
+                $"--cluster={string.Join(',', _addresses[..3])}",
+                $"--StreamCoord:ZooKeeper:Endpoint={_addresses[9 + silo]}",
+                $"--StreamCoord:Http:Endpoint={_addresses[15 + silo]}",
+                .. options,
+            ]
         );
 
     private Task<ToolResult> AwaitReportAsync(params string[] texts) =>

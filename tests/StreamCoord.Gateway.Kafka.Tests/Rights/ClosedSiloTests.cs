@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Json;
+using System.Text.Json;
 using StreamCoord.Gateway.Kafka.Tests.Client;
 using StreamCoord.Gateway.ZooKeeper.Tests.Client;
 using StreamCoord.Protocol.Kafka.Messages;
@@ -36,6 +37,8 @@ public sealed class ClosedSiloTests : IAsyncLifetime
     {
         await using var grains = new GrainOperations(_fixture);
         await using KafkaClient admin = await _fixture.LogInAsync("admin");
+        using HttpClient root = _fixture.CreateHttp("admin"),
+            dave = _fixture.CreateHttp("dave");
         List<string> served = [];
 
         foreach (
@@ -50,6 +53,8 @@ public sealed class ClosedSiloTests : IAsyncLifetime
         {
             string name = _fixture.NewName();
             await RightsMatrixTests.PrepareAsync(admin, name);
+            await (operation.NeedsTable ? new HttpOperations(_fixture).CreateTableAsync(name) : Task.CompletedTask);
+            string[] before = await ReadStateAsync(root, admin, name);
             served.AddRange(await operation.CallAsync(null, name) == Outcome.Allowed ? [operation.Name] : []);
             served.AddRange(
                 await operation.CallAsync("dave", name) == Outcome.Allowed && operation.Needs is not [] ? [$"dave: {operation.Name}"] : []
@@ -59,6 +64,8 @@ public sealed class ClosedSiloTests : IAsyncLifetime
                 $"{operation.Name} reveals a name."
             );
             _fixture.Shown.Clear();
+            string[] after = await ReadStateAsync(root, admin, name);
+            Assert.True(before.SequenceEqual(after), $"{operation.Name} changes: {string.Join('\n', after.Except(before))}");
         }
 
         // SaslHandshake, ApiVersions and SaslAuthenticate come first. Each part of /v1/live is admitted by itself.
@@ -79,8 +86,6 @@ public sealed class ClosedSiloTests : IAsyncLifetime
             "HTTP GET /v1/live",
         ];
         Assert.Equal(logins, served);
-        using HttpClient root = _fixture.CreateHttp("admin"),
-            dave = _fixture.CreateHttp("dave");
         Assert.Equal(HttpStatusCode.Forbidden, (await dave.GetAsync("/metrics", Stop)).StatusCode);
         Assert.Equal(HttpStatusCode.OK, (await root.GetAsync("/metrics", Stop)).StatusCode);
     }
@@ -146,5 +151,34 @@ public sealed class ClosedSiloTests : IAsyncLifetime
 
         async Task SetPasswordAsync(string password) =>
             (await admin.PutAsJsonAsync("/v1/users/frank", new { password }, Stop)).EnsureSuccessStatusCode();
+    }
+
+    // What the operations aim at: the topic, group and transactional id of that name, and the settings of the cluster.
+    private async Task<string[]> ReadStateAsync(HttpClient http, KafkaClient kafka, string name)
+    {
+        string cluster = $"/v3/clusters/{_fixture.ClusterId}";
+        string[] paths =
+        [
+            $"{cluster}/topics",
+            $"{cluster}/topics/{name}/configs",
+            $"{cluster}/acls",
+            $"{cluster}/broker-configs",
+            $"{cluster}/consumer-groups/{name}/lags",
+            $"{cluster}/consumer-groups/{name}/consumers",
+            "/v1/users",
+            "/v1/roles",
+            "/v1/mirrors",
+            "/v1/client-subscriptions",
+            "/subjects",
+        ];
+        DescribeTransactionsResponse transaction = await kafka.AskAsync<DescribeTransactionsRequest, DescribeTransactionsResponse>(
+            new() { TransactionalIds = [name] },
+            0
+        );
+        return
+        [
+            .. await Task.WhenAll(paths.Select(path => http.GetStringAsync(path, Stop))),
+            JsonSerializer.Serialize(transaction.TransactionStates),
+        ];
     }
 }

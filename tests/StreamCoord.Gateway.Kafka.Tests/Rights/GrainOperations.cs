@@ -1,7 +1,10 @@
 using System.Net;
 using System.Reflection;
+using System.Text;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Orleans.Configuration;
+using Orleans.Serialization;
 using StreamCoord.Client;
 using StreamCoord.Gateway.Kafka.Tests.Client;
 using StreamCoord.Groups;
@@ -221,6 +224,10 @@ internal sealed class GrainOperations(SecureSiloFixture fixture) : IAsyncDisposa
                 )!;
             await call;
             object? reply = call.GetType().GetProperty("Result")?.GetValue(call);
+            if (fixture.IsClosed && method.ReturnType.IsGenericType)
+            {
+                fixture.Shown.Add(Encoding.Latin1.GetString(_apps[user].Services.GetRequiredService<Serializer>().SerializeToArray(reply)));
+            }
             return
                 (isShown && !Shows(reply, name))
                 || (reply?.GetType().GetProperty("Error")?.GetValue(reply) is ErrorCode error && Refusals.Contains(error))

@@ -372,7 +372,7 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
             : Outcome.Refused;
     }
 
-    private async Task CreateTableAsync(string topic)
+    public async Task CreateTableAsync(string topic)
     {
         CancellationToken stop = TestContext.Current.CancellationToken;
         using var body = new StringContent("""{"value":"append"}""", Encoding.UTF8, "application/json");

@@ -23,4 +23,7 @@ internal sealed record Operation(string Name, Right[] Needs, Func<string?, strin
 {
     /// <summary>Whether clients without a login may call it.</summary>
     public bool IsOpen { get; init; }
+
+    /// <summary>Whether the call first gives the topic a table, as the administrator.</summary>
+    public bool NeedsTable => Name.EndsWith("/tables", StringComparison.Ordinal);
 }
