@@ -147,7 +147,7 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
         set => _context.AdmitProducer = value;
     }
 
-    /// <summary>Counts the producer ids of each open log.</summary>
+    /// <summary>Counts the producer ids of each log that this process has opened.</summary>
     public long CountProducers() => _logs.Sum(log => (long)log.Value.ProducerCount);
 
     internal LogIo Io => _context.Io;

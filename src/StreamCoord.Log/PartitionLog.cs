@@ -52,6 +52,9 @@ public sealed partial class PartitionLog
     // The size when the files were last closed, or -1. Volatile; written under Writer.
     private long _closedSizeBytes = -1;
 
+    // The producer ids at that time. Written under Writer.
+    private volatile int _closedProducerCount;
+
     // A pending truncation that the next open must apply. Guarded by Writer.
     private Offset? _cutTo;
 
@@ -189,8 +192,14 @@ public sealed partial class PartitionLog
     /// <summary>True while the log holds open files.</summary>
     public bool IsOpen => Current is not null;
 
-    /// <summary>Read without the lock, so it may be slightly out of date.</summary>
-    internal int ProducerCount => Current?.Producers.Producers.Count ?? 0;
+    /// <summary>Includes those that the next open would load. Read without the lock, so it may be slightly out of date.</summary>
+    internal int ProducerCount =>
+        Current?.Producers.Producers.Count
+        ?? (
+            _context.Time.GetElapsedTime(Volatile.Read(ref _lastUsedTimestamp)).TotalMilliseconds < _context.Options.ProducerIdExpirationMs
+                ? _closedProducerCount
+                : 0
+        );
 
     /// <summary>The bytes that clients have appended and read in this process.</summary>
     public (long In, long Out) TrafficBytes => Activity?.TotalBytes ?? default;
@@ -1052,6 +1061,7 @@ public sealed partial class PartitionLog
         if (_open is { } log)
         {
             Volatile.Write(ref _closedSizeBytes, log.SizeBytes);
+            _closedProducerCount = log.Producers.Producers.Count;
             log.Release();
             Volatile.Write(ref _open, null);
             _context.Metrics.Closed();

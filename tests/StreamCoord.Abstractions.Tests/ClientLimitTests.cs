@@ -23,15 +23,23 @@ public sealed class ClientLimitTests
     }
 
     [Fact]
-    public void IdleGrains_AreKeptAgain_WhenTheEarlierOnesHaveEnded()
+    public void WhatNoClientHasAskedFor_LeavesRoomForTheSmallestClients_AndIsBlamedOnNone()
     {
-        var idle = new IdleGrains(max: 1, _time);
-        Assert.True(idle.TryKeep());
-        Assert.False(idle.TryKeep());
+        var limit = new ClientLimit("producer ids", 1_000, "add memory", _time) { Measure = () => 2_000 };
 
-        _time.Advance(IdleGrains.Period);
+        Assert.Equal(10, Enumerable.Range(0, 500).Count(_ => limit.TryAdd("leaker") is null));
+        Assert.Equal(90, Enumerable.Range(0, 500).Count(client => limit.TryAdd($"{client}") is null));
+        Assert.Contains("from a mirror", limit.Read().Warning, StringComparison.Ordinal);
+    }
 
-        Assert.True(idle.TryKeep());
+    [Fact]
+    public void AClientFromAnotherSilo_KeepsWhatItHad_UpToHalfAsMuchAgain()
+    {
+        var limit = new ClientLimit("watches", 100, "add memory", _time);
+        Assert.Null(limit.TryAdd("leaker", 80));
+
+        Assert.Null(limit.TryAdd("other", 70, isMoving: true));
+        Assert.NotNull(limit.TryAdd("other", 1, isMoving: true));
     }
 
     [Fact]

@@ -49,6 +49,19 @@ public sealed class DiskCostTests
     }
 
     [Fact]
+    public async Task TheProducersOfAClosedLog_AreCountedWithoutOpeningIt_UntilTheyExpire()
+    {
+        await using LogHarness harness = await LogHarness.StartAsync();
+        await TransactionTests.MarkAsync(harness, producerId: 7, epoch: 0, isCommit: false);
+        await harness.Log.CloseAsync();
+        Assert.Equal((1, false), (harness.Manager.CountProducers(), harness.Log.IsOpen));
+
+        harness.Time.Advance(TimeSpan.FromMilliseconds(harness.Options.ProducerIdExpirationMs));
+
+        Assert.Equal(0, harness.Manager.CountProducers());
+    }
+
+    [Fact]
     public async Task Maintenance_LeavesAnIdleLogClosed_UntilRetentionIsDue()
     {
         await using LogHarness harness = await StartAsync();

@@ -21,6 +21,7 @@ internal sealed class ClientLimit(string noun, long max, string remedy, TimeProv
     private readonly Lock _lock = new();
     private readonly Dictionary<string, double> _shares = [];
     private long _count;
+    private long _overdrawnCount;
     private long _refusedCount;
     private long? _measuredAt;
     private long? _refusedAt;
@@ -38,14 +39,21 @@ internal sealed class ClientLimit(string noun, long max, string remedy, TimeProv
     private long SharedMax => max / 5 * 4;
 
     /// <summary>Adds things of a client, or returns why it cannot have them.</summary>
-    public string? TryAdd(string client, long count = 1)
+    /// <param name="client">Who wants them.</param>
+    /// <param name="count">How many.</param>
+    /// <param name="isMoving">Whether it had them on another silo. Two silos must be able to take the clients of a third.</param>
+    public string? TryAdd(string client, long count = 1, bool isMoving = false)
     {
         Refresh();
         string reason;
         lock (_lock)
         {
             double share = _shares.GetValueOrDefault(client);
-            if (_count + count <= (share + count > max / 10.0 ? SharedMax : max))
+            long ceiling =
+                isMoving ? max / 2 * 3
+                : share + count > max / 10.0 ? SharedMax
+                : max;
+            if (_count + count <= ceiling || TryOverdraw(share, count))
             {
                 (_count, _shares[client]) = (_count + count, share + count);
                 ForgetSmallShares();
@@ -83,11 +91,19 @@ internal sealed class ClientLimit(string noun, long max, string remedy, TimeProv
                 return new(_count, _refusedCount, IsRefusing: false, Warning: null);
             }
             string most =
-                _shares.Count > 0 && _shares.MaxBy(each => each.Value) is var (client, share)
-                    ? $" About {share:F0} are from {client}."
-                    : "";
+                _shares.Values.Sum() < _count / 10.0 ? " Most are from before its start, from other silos or from a mirror."
+                : _shares.Count > 0 && _shares.MaxBy(each => each.Value) is var (client, share) ? $" About {share:F0} are from {client}."
+                : "";
             return new(_count, _refusedCount, isRefusing, $"holds {_count} of at most {max} {noun}.{most} Look for a leak, or {remedy}.");
         }
+    }
+
+    // What is loaded, replicated or mirrored cannot be refused, and can fill the last fifth too. The smallest clients then go on.
+    private bool TryOverdraw(double share, long count)
+    {
+        bool isAllowed = Measure is not null && share + count <= max / 100.0 && _overdrawnCount + count <= max / 10;
+        _overdrawnCount += isAllowed ? count : 0;
+        return isAllowed;
     }
 
     private void ForgetSmallShares()
@@ -115,7 +131,7 @@ internal sealed class ClientLimit(string noun, long max, string remedy, TimeProv
         long count = measure();
         lock (_lock)
         {
-            _count = count;
+            (_count, _overdrawnCount) = (count, Math.Clamp(count - max, 0, _overdrawnCount));
             if (_shares.Values.Sum() is var added && added > count)
             {
                 _shares.Keys.ToList().ForEach(client => _shares[client] *= count / added);

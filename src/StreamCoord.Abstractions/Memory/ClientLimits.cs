@@ -41,7 +41,7 @@ internal sealed class ClientLimits(long heapBytes, long socketsMax, TimeProvider
 
     public ClientLimit Partitions { get; } = new("partitions", heapBytes / (24 * KiB), MoreMemory, time);
 
-    public IdleGrains IdleGrains { get; } = new(heapBytes / (32 * KiB), time);
+    public IdleGrains IdleGrains { get; } = new(Math.Max(1_000, heapBytes / (16 * KiB)));
 
     public IEnumerable<ClientLimit> All =>
         [Connections, SiloConnections, Producers, TransactionalIds, Groups, Members, Sessions, WatchedPaths, Watches, Partitions];

@@ -1,30 +1,29 @@
+using System.Collections.Concurrent;
+
 namespace StreamCoord.Memory;
 
 /// <summary>
 /// Bounds the grains that stay active although they hold nothing. Every name that a client asks about has a grain, even if it does not
-/// exist or is refused. A grain that is not kept costs an activation at its next call. Thread-safe.
+/// exist or is refused. Thread-safe.
 /// </summary>
-/// <param name="max">How many more are kept in each period.</param>
-/// <param name="time">The clock.</param>
-internal sealed class IdleGrains(long max, TimeProvider time)
+/// <remarks>The oldest ends, and not the newest: Orleans fails a call that meets several deactivations in a row.</remarks>
+internal sealed class IdleGrains(long max)
 {
-    /// <summary>How long Orleans keeps an idle grain.</summary>
-    public static readonly TimeSpan Period = TimeSpan.FromMinutes(15);
+    // Weak, because Orleans ends most of them long before their turn.
+    private readonly ConcurrentQueue<WeakReference<IIdleGrain>> _listed = new();
 
-    // Guards the fields below.
-    private readonly Lock _lock = new();
-    private long _begunAt = time.GetTimestamp();
-    private long _count;
-
-    public bool TryKeep()
+    public void Add(IIdleGrain grain)
     {
-        lock (_lock)
+        _listed.Enqueue(new(grain));
+        if (_listed.Count > max && _listed.TryDequeue(out WeakReference<IIdleGrain>? oldest) && oldest.TryGetTarget(out IIdleGrain? alive))
         {
-            if (time.GetElapsedTime(_begunAt) >= Period)
-            {
-                (_begunAt, _count) = (time.GetTimestamp(), 0);
-            }
-            return ++_count <= max;
+            alive.Evict();
         }
     }
+}
+
+internal interface IIdleGrain
+{
+    /// <summary>Ends the grain if it still holds nothing. Called on any thread.</summary>
+    void Evict();
 }

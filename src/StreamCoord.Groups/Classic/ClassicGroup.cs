@@ -94,6 +94,9 @@ public sealed class ClassicGroup : IGroup
     public bool HasMembers => _members.Count + _announced.Count > 0;
 
     /// <inheritdoc/>
+    public bool Has(string memberId, string? instanceId) => (_members.Find(memberId) ?? _members.FindInstance(instanceId)) is not null;
+
+    /// <inheritdoc/>
     public long NextDeadlineMs { get; private set; } = GroupMember.Never;
 
     /// <summary>Returns the outputs produced since the last call, in order.</summary>

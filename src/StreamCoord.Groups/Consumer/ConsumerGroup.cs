@@ -56,6 +56,10 @@ public sealed class ConsumerGroup : IGroup
     /// <inheritdoc/>
     public bool HasMembers => _members.Count > 0;
 
+    /// <inheritdoc/>
+    public bool Has(string memberId, string? instanceId) =>
+        _members.Find(memberId) is not null || _members.Statics.Find(instanceId) is not null;
+
     /// <summary>True if the group should be downgraded: all members use the classic protocol, and the migration policy allows it.</summary>
     public bool IsClassicInDisguise =>
         HasMembers

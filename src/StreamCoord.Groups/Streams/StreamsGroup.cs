@@ -66,6 +66,10 @@ internal sealed class StreamsGroup(string groupId, StreamsGroupOptions options) 
 
     public bool HasMembers => Stored.Members.Count > 0;
 
+    /// <inheritdoc/>
+    public bool Has(string memberId, string? instanceId) =>
+        Stored.Members.ContainsKey(memberId) || _members.Statics.Find(instanceId) is not null;
+
     public long NextDeadlineMs => _members.Timers.NextMs;
 
     public GroupState State =>

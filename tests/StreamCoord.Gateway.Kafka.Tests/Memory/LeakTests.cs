@@ -206,6 +206,14 @@ public sealed class LeakTests(ITestOutputHelper output) : IAsyncLifetime
         }
         await AssertRefusedAsync("watches");
 
+        var last = (ZooKeeperClient)_open[^1];
+        var earlier = (ZooKeeperClient)_open[1];
+        for (int id = 0; id < Paths; id++)
+        {
+            await earlier.AskAsync(OpCode.RemoveWatches, new RemoveWatchesRequest($"/leak-{id}", 3));
+        }
+        Assert.Equal(ZNodeError.NoNode, (await last.AskAsync(OpCode.Exists, new ExistsRequest("/more", true))).Error);
+
         await Task.WhenAll(_open.Skip(1).Select(each => each.DisposeAsync().AsTask()));
         await Poll.UntilAsync(async () => await ReadProblemsAsync() == "");
     }
@@ -231,6 +239,14 @@ public sealed class LeakTests(ITestOutputHelper output) : IAsyncLifetime
             Assert.Equal(0, failed);
         }
 
+        await Parallel.ForAsync(0, 16, new ParallelOptions { MaxDegreeOfParallelism = 16 }, async (_, _) =>
+        {
+            await using KafkaClient member = await KafkaClient.ConnectAsync(_silo.Kafka);
+            for (int i = 0; i < Window; i++)
+            {
+                Assert.Equal(0, (await member.AskAsync<OffsetFetchRequest, OffsetFetchResponse>(new() { GroupId = "new" }, 2)).ErrorCode);
+            }
+        });
         await _steady.DoAsync(20);
         Assert.Equal("", await ReadProblemsAsync());
     }

@@ -62,7 +62,7 @@ internal sealed class LedConsumerGroupGrain(
 
     public Task<JoinGroupReply> Join(JoinGroupRequest request) =>
         RunAsync(
-            live => Admit(live, isNewMember: request.MemberId == "").JoinAsync(request),
+            live => Admit(live, request.MemberId == "" && !live.Has("", request.GroupInstanceId)).JoinAsync(request),
             (error, message) => JoinGroupReply.Refused(error, message, request.MemberId),
             () => Task.FromResult(JoinGroupReply.Refused(ErrorCode.InconsistentGroupProtocol, IdIsTaken, request.MemberId))
         );
@@ -78,7 +78,8 @@ internal sealed class LedConsumerGroupGrain(
     public Task<ConsumerHeartbeatReply> ConsumerHeartbeat(ConsumerHeartbeatRequest request) =>
         RunAfterAsync(
             around.Topics.Ready,
-            live => Admit(live, request.Epoch == GroupEpoch.Joining).HeartbeatAsync(request),
+            live =>
+                Admit(live, request.Epoch == GroupEpoch.Joining && !live.Has(request.MemberId, request.InstanceId)).HeartbeatAsync(request),
             ConsumerHeartbeatReply.Refused
         );
 
@@ -86,7 +87,8 @@ internal sealed class LedConsumerGroupGrain(
     public Task<StreamsHeartbeatReply> StreamsHeartbeat(StreamsHeartbeatRequest request) =>
         RunAfterAsync(
             Task.WhenAll(around.Topics.Ready, around.Configs.EnsureLoadedAsync()),
-            live => Admit(live, request.Epoch == GroupEpoch.Joining).HeartbeatAsync(request),
+            live =>
+                Admit(live, request.Epoch == GroupEpoch.Joining && !live.Has(request.MemberId, request.InstanceId)).HeartbeatAsync(request),
             StreamsHeartbeatReply.Refused
         );
 

@@ -110,6 +110,9 @@ internal sealed partial class LiveGroup
 
     public bool HasMembers => _group.HasMembers;
 
+    /// <inheritdoc cref="IGroup.Has"/>
+    public bool Has(string memberId, string? instanceId) => _group.Has(memberId, instanceId);
+
     /// <summary>Null for a group of another type.</summary>
     public StreamsGroup? Streams => _streams?.Group;
 

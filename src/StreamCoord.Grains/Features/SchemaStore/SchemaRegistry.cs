@@ -1,4 +1,5 @@
 using System.Text.Json;
+using StreamCoord.Events;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Topics;
@@ -80,6 +81,8 @@ internal sealed class SchemaRegistry(
             [TopicConfigs.MinInsyncReplicas] = factor == 2 ? "1" : $"{Math.Max(2, (factor + 1) / 2)}",
             [TopicConfigs.MaxMessageBytes] = $"{16 * 1024 * 1024}",
         };
+        // The first caller may be at its limit of partitions.
+        Origin.Current = new("schema-registry", "unknown", "internal");
         TopicReply reply = await topic.Topic.Create(new CreateTopicRequest(1, factor, configs, ValidateOnly: false));
         reply = reply.Error == ErrorCode.TopicAlreadyExists ? await topic.Topic.Describe() : reply;
         topic.Check(reply.Error, reply.Message);

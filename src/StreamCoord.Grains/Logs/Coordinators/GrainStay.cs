@@ -2,27 +2,41 @@ using StreamCoord.Memory;
 
 namespace StreamCoord.Grains.Coordinators;
 
-/// <summary>Ends an idle grain that holds nothing, unless <see cref="IdleGrains"/> has room for it. Used in that grain's turns.</summary>
-internal sealed class GrainStay(IGrainBase grain, ClientLimits? limits)
+/// <summary>Offers a grain that holds nothing to <see cref="IdleGrains"/>. Its fields are used in that grain's turns.</summary>
+internal sealed class GrainStay(IGrainBase grain, ClientLimits? limits) : IIdleGrain
 {
     // A deactivation would make new calls wait for these, and a join can last minutes.
     private int _pendingCount;
-    private bool _isKept;
+    private bool _holdsNothing;
+    private bool _isListed;
 
     public void BeginCall() => _pendingCount++;
 
     public void EndCall(bool holdsNothing)
     {
-        if (--_pendingCount > 0 || !holdsNothing || _isKept)
+        _pendingCount--;
+        Report(holdsNothing);
+    }
+
+    public void Report(bool holdsNothing)
+    {
+        _holdsNothing = holdsNothing;
+        if (holdsNothing && !_isListed)
         {
-            return;
-        }
-        _isKept = limits?.IdleGrains.TryKeep() != false;
-        if (!_isKept)
-        {
-            grain.DeactivateOnIdle();
+            _isListed = true;
+            limits?.IdleGrains.Add(this);
         }
     }
+
+    public void Evict() =>
+        grain.GrainContext.Scheduler.QueueAction(() =>
+        {
+            _isListed = false;
+            if (_holdsNothing && _pendingCount == 0)
+            {
+                grain.DeactivateOnIdle();
+            }
+        });
 
     /// <summary>Runs a call of a grain that only forwards to a coordinator.</summary>
     public async Task<T> ForwardAsync<T>(Func<Task<T>> call, Func<ErrorCode, string, T> refuse)

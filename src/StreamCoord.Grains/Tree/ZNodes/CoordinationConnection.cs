@@ -17,6 +17,8 @@ internal sealed class CoordinationConnection : ICoordinationConnection, IWatcher
 {
     private const int HeldEventsMax = 100_000;
 
+    private const int PrunedMin = 64;
+
     private readonly CoordinationService _service;
     private readonly Outbox _outbox;
     private readonly WatchAllowance _allowance;
@@ -39,8 +41,11 @@ internal sealed class CoordinationConnection : ICoordinationConnection, IWatcher
     // True while RunAsync drains _line. New requests must then be queued.
     private bool _isRunning;
 
-    // The size of _armed after the last pruning, at least 64. The next pruning is at twice this size. Guarded by the tree's Gate.
-    private int _prunedCount = 64;
+    // The size of _armed after the last pruning. The next pruning is at twice this size. Guarded by the tree's Gate.
+    private int _prunedCount = PrunedMin;
+
+    // The events and removals since the last pruning, each of which may have ended a watch. Guarded by the tree's Gate.
+    private int _endedCount;
 
     // Set before disposal takes the tree's Gate, so that no watch is added after the cleanup.
     private volatile bool _isDisposed;
@@ -84,6 +89,7 @@ internal sealed class CoordinationConnection : ICoordinationConnection, IWatcher
         {
             _outbox.Event(watchEvent);
         }
+        CountEnded();
     }
 
     /// <inheritdoc/>
@@ -141,7 +147,11 @@ internal sealed class CoordinationConnection : ICoordinationConnection, IWatcher
         });
 
     /// <inheritdoc/>
-    public void RemoveWatches(long tag, string path, WatchKinds kinds) => Answer(tag, path, tree => tree.Disarm(path, this, kinds));
+    public void RemoveWatches(long tag, string path, WatchKinds kinds) => Answer(tag, path, tree =>
+        {
+            CountEnded();
+            return tree.Disarm(path, this, kinds);
+        });
 
     /// <inheritdoc/>
     public void CheckWatches(long tag, string path, WatchKinds kinds) => Answer(tag, path, tree => tree.HasWatch(path, this, kinds));
@@ -160,7 +170,7 @@ internal sealed class CoordinationConnection : ICoordinationConnection, IWatcher
                     .Distinct()
             )
             {
-                if (await _service.TryPinAsync(Caller, path) is { } refusal)
+                if (await _service.TryPinAsync(Caller, path, isMoving: true) is { } refusal)
                 {
                     // Clients ignore this reply, and would wait for events that never come.
                     _outbox.Break(refusal.Message!);
@@ -182,7 +192,7 @@ internal sealed class CoordinationConnection : ICoordinationConnection, IWatcher
                     {
                         _outbox.EventReplayed(slot, new WatchEvent(due, step.Path, tree.Applied));
                     }
-                    else if (Arm(tree, tree.Project(step.Path), step.Kind) is { } refusal)
+                    else if (Arm(tree, tree.Project(step.Path), step.Kind, isMoving: true) is { } refusal)
                     {
                         _outbox.Break(refusal.Message!);
                     }
@@ -438,9 +448,10 @@ internal sealed class CoordinationConnection : ICoordinationConnection, IWatcher
     }
 
     // Returns null unless the watch is refused.
-    private ZNodeReply? Arm(ZNodeTree tree, ZNodeProjection projection, WatchKinds kinds)
+    private ZNodeReply? Arm(ZNodeTree tree, ZNodeProjection projection, WatchKinds kinds, bool isMoving = false)
     {
-        string? refusal = _isDisposed || _armed.Contains(projection.Path) ? null : _allowance.TryExceed(Caller.Origin, _armed.Count);
+        string? refusal =
+            _isDisposed || _armed.Contains(projection.Path) ? null : _allowance.TryExceed(Caller.Origin, _armed.Count, isMoving);
         if (_isDisposed || refusal is not null)
         {
             tree.Forgo(projection);
@@ -450,12 +461,26 @@ internal sealed class CoordinationConnection : ICoordinationConnection, IWatcher
         _armed.Add(projection.Path);
         if (_armed.Count > 2 * _prunedCount)
         {
-            // Drop the paths whose watches have fired.
-            _armed.RemoveWhere(path => !tree.HasWatch(path, this, WatcherSet.AllKinds));
-            _prunedCount = Math.Max(64, _armed.Count);
-            _allowance.ShrinkTo(_armed.Count);
+            Prune();
         }
         return null;
+    }
+
+    // A connection at its limit adds no path, so only this gives its watches back.
+    private void CountEnded()
+    {
+        if (_armed.Count > PrunedMin && ++_endedCount > _armed.Count / 2)
+        {
+            Prune();
+        }
+    }
+
+    // Drops the paths whose watches have ended.
+    private void Prune()
+    {
+        _armed.RemoveWhere(path => !_service.Tree.HasWatch(path, this, WatcherSet.AllKinds));
+        (_prunedCount, _endedCount) = (Math.Max(PrunedMin, _armed.Count), 0);
+        _allowance.ShrinkTo(_armed.Count);
     }
 
     private void Answer(long tag, string path, Func<ZNodeTree, bool> ask) => Enqueue(tag, async slot =>

@@ -180,13 +180,13 @@ internal sealed class CoordinationService(
     public void Write(PendingWrite write) => lane.Write(write);
 
     /// <summary>Prepares a path for a watch, or returns why the caller cannot watch another path.</summary>
-    public async Task<ZNodeReply?> TryPinAsync(ZNodeCaller caller, string path)
+    public async Task<ZNodeReply?> TryPinAsync(ZNodeCaller caller, string path, bool isMoving = false)
     {
         // The service's own watches have no origin.
         if (
             caller.Origin is { } origin
             && !IsInMemory(path)
-            && limits?.WatchedPaths.TryAdd($"session {caller.Session} of {ClientLimits.NameOf(origin)}") is { } refusal
+            && limits?.WatchedPaths.TryAdd($"session {caller.Session} of {ClientLimits.NameOf(origin)}", 1, isMoving) is { } refusal
         )
         {
             return ZNodeReply.Refused(ZNodeError.QuotaExceeded, refusal, AppliedZxid);

@@ -15,13 +15,14 @@ internal sealed class WatchAllowance(ClientLimit? limit)
     /// <summary>Makes room for one watch more than the connection has, or returns why there is none.</summary>
     /// <param name="origin">The client; null for the service, which has no limit.</param>
     /// <param name="used">The paths that the connection watches.</param>
-    public string? TryExceed(Origin? origin, int used)
+    /// <param name="isMoving">Whether the client had the watch on its last connection.</param>
+    public string? TryExceed(Origin? origin, int used, bool isMoving)
     {
         if (used < _count || origin is null || limit is null)
         {
             return null;
         }
-        string? refusal = limit.TryAdd(_client ??= ClientLimits.NameOf(origin), BlockSize);
+        string? refusal = limit.TryAdd(_client ??= ClientLimits.NameOf(origin), BlockSize, isMoving);
         _count += refusal is null ? BlockSize : 0;
         return refusal;
     }

@@ -1,6 +1,7 @@
 using Orleans.Concurrency;
 using StreamCoord.Coordination.Tree;
 using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.Coordinators;
 using StreamCoord.Memory;
 using StreamCoord.ZNodes;
 
@@ -19,7 +20,9 @@ internal sealed class ZNodeGrain(TreeFeed feed, RecordLookup records, ClientLimi
 {
     private ZNodeProjection? _projection;
     private Task? _loading;
-    private bool _isKept;
+
+    // Null while the znode has always existed.
+    private GrainStay? _stay;
 
     /// <inheritdoc/>
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
@@ -54,6 +57,7 @@ internal sealed class ZNodeGrain(TreeFeed feed, RecordLookup records, ClientLimi
     public Task Pin()
     {
         DelayDeactivation(Timeout.InfiniteTimeSpan);
+        _stay?.Report(holdsNothing: false);
         return LoadAsync();
     }
 
@@ -67,11 +71,8 @@ internal sealed class ZNodeGrain(TreeFeed feed, RecordLookup records, ClientLimi
             exists = feed.Tree.FindStatForWatch(_projection!.Path) is not null;
         }
         // A lock watches a new path at each turn, and never comes back to it.
-        _isKept = _isKept || (!exists && limits?.IdleGrains.TryKeep() != false);
-        if (!exists && !_isKept)
-        {
-            DeactivateOnIdle();
-        }
+        _stay ??= exists ? null : new(this, limits);
+        _stay?.Report(holdsNothing: !exists);
         return Task.CompletedTask;
     }
 
