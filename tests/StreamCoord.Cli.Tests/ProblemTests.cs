@@ -187,8 +187,11 @@ public sealed class ProblemTests : IAsyncDisposable
         await StartAsync(("Tls:CertificatePath", certificate), ("Tls:KeyPath", key), ("Http:SecureEndpoint", "127.0.0.1:0"));
 
         await UntilListedAsync("certificate-expires");
+        await File.WriteAllTextAsync(key, "", TestContext.Current.CancellationToken);
+        await UntilListedAsync("certificate-unusable");
         authority.Issue("CN=silo", certificate, key, DateTimeOffset.UtcNow.AddDays(20)).Dispose();
         await UntilGoneAsync("certificate-expires");
+        await UntilGoneAsync("certificate-unusable");
 
         await RunAsync("produce orders", "a");
         _faults.RefuseWrites = true;

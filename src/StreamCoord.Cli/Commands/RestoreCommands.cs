@@ -133,6 +133,7 @@ internal static class RestoreCommands
                 ["partitions"] = backup.PartitionCount,
             },
             $"Restored {backup.PartitionCount} partitions from {names[0]}. Start a silo with --data {directory}"
+                + (BackupManifest.Read(backup.Manifest.Span).Secured ? " --secure --secrets DIRECTORY" : "")
                 + (backup.NeedsTier ? " and the original cluster's --tier" : "")
         );
         return ExitCodes.Done;

@@ -73,6 +73,12 @@ internal static class TableCommands
             new JsonObject(readers.Select(each => KeyValuePair.Create(each.Engine, (JsonNode?)each.Lines))),
             string.Join("\n\n", readers.Select(each => $"{each.Engine}:\n{each.Lines}")).Split('\n')
         );
+        if (call.Gateway.Authorities is { } authorities)
+        {
+            call.Terminal.Note(
+                $"The reader must trust '{authorities}'. If ACLs apply, add a login: credential=\"USER:PASSWORD\" in PyIceberg."
+            );
+        }
         return ExitCodes.Done;
     }
 

@@ -66,7 +66,11 @@ public sealed class SecureStartTests : IDisposable
             await RunAsync($"cluster backup {archive}");
         }
         Directory.Delete(Data, recursive: true);
-        (await Tool.RunAsync(["backups", "restore", archive, "--data", Data])).Done();
+        Assert.Contains(
+            "--secure",
+            (await Tool.RunAsync(["backups", "restore", archive, "--data", Data])).Done().Out,
+            StringComparison.Ordinal
+        );
 
         for (int attempt = 0; attempt < 2; attempt++)
         {
@@ -74,6 +78,9 @@ public sealed class SecureStartTests : IDisposable
             Assert.Contains("is of a secured cluster", refusal.Message, StringComparison.Ordinal);
         }
 
+        await Assert.ThrowsAsync<StreamCoordStartException>(() =>
+            InProcessSilo.StartAsync(Data, Secure, $"--StreamCoord:Security:Directory={_directory.Combine("mistyped")}")
+        );
         await using ITestSilo restored = await InProcessSilo.StartAsync(Data, Secure);
         await ClientProgram.RunAsync(["hello"], "kcat", "-F", await SaveSettingsAsync("librdkafka"), "-P", "-t", "orders");
     }

@@ -30,6 +30,10 @@ internal sealed partial class TlsCertificates : IDisposable, IProblemSource
     private static readonly TimeSpan NoticeTime = TimeSpan.FromDays(14);
 
     private static readonly ProblemKind Expiring = new("certificate-expires", SubjectKinds.Cluster, "Clients refuse an expired one.");
+    private static readonly ProblemKind Unusable = new("certificate-unusable", SubjectKinds.Cluster, "The silo would not start again.")
+    {
+        HasNames = true,
+    };
 
     private readonly TlsSettings _settings;
     private readonly TimeProvider _time;
@@ -45,6 +49,9 @@ internal sealed partial class TlsCertificates : IDisposable, IProblemSource
 
     // The thumbprint of the last certificate warned about. Used at startup and by reloads, without a lock.
     private string? _reported;
+
+    // Why the last reload has failed, or null.
+    private string? _failure;
 
     // 1 while a reload runs, so that a slow reload cannot overwrite a newer one. Updated with Interlocked.
     private int _isReloading;
@@ -66,7 +73,9 @@ internal sealed partial class TlsCertificates : IDisposable, IProblemSource
     /// <summary>The certificate that new connections get.</summary>
     public X509Certificate2 Current => Volatile.Read(ref _current).Server.TargetCertificate;
 
-    public IEnumerable<ClusterProblem> Problems =>
+    public IEnumerable<ClusterProblem> Problems => [.. Expiry, .. Unusable.OfEach("", [_failure])];
+
+    private IEnumerable<ClusterProblem> Expiry =>
         NotAfter - _time.GetUtcNow() is var left && left < NoticeTime
             ?
             [
@@ -165,8 +174,11 @@ internal sealed partial class TlsCertificates : IDisposable, IProblemSource
         return new Material(
             settings.CertificatePath is null
                 ? await RenewAsync(settings.Issuer!, hosts, now, current)
-                : await ReadAsync("Tls:CertificatePath", settings.CertificatePath, content =>
-                    CertificateFiles.ReadOwn(content, key, settings.KeyPassword)
+                : await ReadAsync(
+                    "Tls:CertificatePath",
+                    settings.CertificatePath,
+                    content => CertificateFiles.ReadOwn(content, key, settings.KeyPassword),
+                    settings.KeyPath
                 ),
             new CertificateTrust(
                 settings is { ClientCaPath: { } path, ChecksClients: true }
@@ -199,7 +211,7 @@ internal sealed partial class TlsCertificates : IDisposable, IProblemSource
         );
     }
 
-    private static async Task<T> ReadAsync<T>(string option, string path, Func<byte[], T> parse)
+    private static async Task<T> ReadAsync<T>(string option, string path, Func<byte[], T> parse, string? keyPath = null)
     {
         try
         {
@@ -207,7 +219,8 @@ internal sealed partial class TlsCertificates : IDisposable, IProblemSource
         }
         catch (Exception failure) when (IsUnreadable(failure))
         {
-            throw new IOException($"The file of StreamCoord:{option}, '{path}', cannot be used: {failure.Message}", failure);
+            string with = keyPath is null ? "" : $" with the key '{keyPath}'";
+            throw new IOException($"The file of StreamCoord:{option}, '{path}', cannot be used{with}: {failure.Message}", failure);
         }
     }
 
@@ -258,6 +271,7 @@ internal sealed partial class TlsCertificates : IDisposable, IProblemSource
                 return;
             }
             Volatile.Write(ref _current, material);
+            _failure = null;
             if (isOther)
             {
                 LogReloaded(_logger, read.Subject, read.NotAfter.ToUniversalTime());
@@ -268,7 +282,11 @@ internal sealed partial class TlsCertificates : IDisposable, IProblemSource
         }
         catch (Exception failure) when (IsUnreadable(failure))
         {
-            LogKept(_logger, failure.Message);
+            // A log file in the same directory would cause the next reload.
+            if (Interlocked.Exchange(ref _failure, failure.Message) != failure.Message)
+            {
+                LogKept(_logger, failure.Message);
+            }
         }
         finally
         {

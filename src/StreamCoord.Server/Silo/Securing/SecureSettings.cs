@@ -186,8 +186,11 @@ internal sealed class SecureSettings
         bool needsAdministrator = settings.Text(SuperUsersKey) is null;
         if ((needsSecret || needsAdministrator || settings.Text("Tls:CertificatePath") is null) && !Directory.Exists(files.Root))
         {
+            string data = NodeOptions.Read(settings).DataDirectory;
+            bool namesOldFiles =
+                File.Exists(Path.Combine(data, RestoredBackup.FileName)) && files.Root != Path.Combine(data, SecurityFiles.DefaultName);
             // A new CA would lock out all clients, and the files may only be on a volume that is not mounted.
-            if (!isStandalone || File.Exists(Path.Combine(NodeOptions.Read(settings).DataDirectory, MarkerName)))
+            if (!isStandalone || namesOldFiles || File.Exists(Path.Combine(data, MarkerName)))
             {
                 throw new StartRefusedException(
                     $"There are no security files in '{files.Root}'. Set StreamCoord:{DirectoryKey} to their directory. "

@@ -22,7 +22,12 @@ internal sealed record SecurityFiles(string Root)
     public string Password => Path.Combine(Root, "admin.password");
 
     public static string ReadSecret(string path) =>
-        File.ReadAllText(path).Trim() is { Length: > 0 } text ? text : throw new IOException($"'{path}' is empty.");
+        File.ReadAllText(path).Trim() switch
+        {
+            "" => throw new IOException($"'{path}' is empty."),
+            var text when text.Contains('\uFFFD', StringComparison.Ordinal) => throw new IOException($"'{path}' is not UTF-8."),
+            var text => text,
+        };
 
     /// <summary>Creates all files or none, by renaming their directory. Fails if it exists.</summary>
     public void Create(DateTimeOffset now)
