@@ -18,9 +18,6 @@ public interface IGroup
     /// <summary>True if the group has members or pending member ids.</summary>
     bool HasMembers { get; }
 
-    /// <summary>Whether a member has one of these ids, so that its join adds none.</summary>
-    bool Has(string memberId, string? instanceId);
-
     /// <summary>
     /// The latest time for the next <see cref="Advance"/>, in milliseconds since 1970, or <see cref="long.MaxValue"/>. May be earlier than
     /// any actual deadline.

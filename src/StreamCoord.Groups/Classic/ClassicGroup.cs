@@ -93,7 +93,7 @@ public sealed class ClassicGroup : IGroup
     /// <inheritdoc/>
     public bool HasMembers => _members.Count + _announced.Count > 0;
 
-    /// <inheritdoc/>
+    /// <summary>Whether a member has one of these ids, so that its join adds none.</summary>
     public bool Has(string memberId, string? instanceId) => (_members.Find(memberId) ?? _members.FindInstance(instanceId)) is not null;
 
     /// <inheritdoc/>

@@ -56,7 +56,7 @@ public sealed class ConsumerGroup : IGroup
     /// <inheritdoc/>
     public bool HasMembers => _members.Count > 0;
 
-    /// <inheritdoc/>
+    /// <summary>Whether a member has one of these ids, so that its join adds none.</summary>
     public bool Has(string memberId, string? instanceId) =>
         _members.Find(memberId) is not null || _members.Statics.Find(instanceId) is not null;
 

@@ -66,7 +66,7 @@ internal sealed class StreamsGroup(string groupId, StreamsGroupOptions options) 
 
     public bool HasMembers => Stored.Members.Count > 0;
 
-    /// <inheritdoc/>
+    /// <summary>Whether a member has one of these ids, so that its join adds none.</summary>
     public bool Has(string memberId, string? instanceId) =>
         Stored.Members.ContainsKey(memberId) || _members.Statics.Find(instanceId) is not null;
 

@@ -117,21 +117,25 @@ public sealed class LeakTests(ITestOutputHelper output) : IAsyncLifetime
         );
 
     [Fact]
-    public Task Members_AreRefused() =>
-        LeakAsync<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse>(
-            "group members",
-            1,
-            id =>
-                new()
-                {
-                    GroupId = $"leak-{id % 200}",
-                    MemberId = $"{id}",
-                    RebalanceTimeoutMs = 600_000,
-                    SubscribedTopicNames = ["steady"],
-                    TopicPartitions = [],
-                },
-            response => response.ErrorCode
+    public async Task Members_AreRefused_ButThoseThatHaveJoinedCanJoinAgain()
+    {
+        await LeakAsync<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse>("group members", 1, Join, response =>
+            response.ErrorCode
         );
+
+        await using KafkaClient client = await KafkaClient.ConnectAsync(_silo.Kafka, "leaker");
+        Assert.Equal(0, (await client.AskAsync<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse>(Join(0), 1)).ErrorCode);
+
+        static ConsumerGroupHeartbeatRequest Join(int id) =>
+            new()
+            {
+                GroupId = $"leak-{id % 200}",
+                MemberId = $"{id}",
+                RebalanceTimeoutMs = 600_000,
+                SubscribedTopicNames = ["steady"],
+                TopicPartitions = [],
+            };
+    }
 
     [Fact]
     public Task Partitions_AreRefused() =>

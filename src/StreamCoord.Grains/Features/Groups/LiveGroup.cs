@@ -110,8 +110,9 @@ internal sealed partial class LiveGroup
 
     public bool HasMembers => _group.HasMembers;
 
-    /// <inheritdoc cref="IGroup.Has"/>
-    public bool Has(string memberId, string? instanceId) => _group.Has(memberId, instanceId);
+    /// <inheritdoc cref="ClassicGroup.Has"/>
+    public bool Has(string memberId, string? instanceId) =>
+        _consumers?.Group.Has(memberId, instanceId) ?? _streams?.Group.Has(memberId, instanceId) ?? _classic.Has(memberId, instanceId);
 
     /// <summary>Null for a group of another type.</summary>
     public StreamsGroup? Streams => _streams?.Group;
