@@ -139,7 +139,12 @@ public sealed class StoreOwnerTests : IDisposable
         Assert.Contains("Unexplained: 1 object", await rolledBack.RunAsync("tier unexplained"));
         await rolledBack.RunAsync("tier unexplained --delete");
         await rolledBack.RunAsync("topics delete doomed");
-        await Poll.UntilAsync(async () => ListObjects("*").Any(file => file.Contains("trash")) && await ProblemsOfAsync(rolledBack) is "");
+        await Poll.UntilAsync(() => ListObjects("*").Any(file => file.Contains("trash")));
+        // Every site has authorization without logins.
+        await Poll.ForAsync(
+            () => ProblemsOfAsync(rolledBack),
+            problems => problems.Split('\n') is [var only] && only.Contains("has open ports")
+        );
 
         Assert.Contains("is intact", (await VerifyAsync(newer)).Done().Out);
         await rolledBack.RunAsync("tier release-backups");
