@@ -261,12 +261,20 @@ internal static partial class LogRecovery
 
     private static void NoteEpoch(LogContext context, OpenLog log, Segment segment, BatchScanner scanner, ref Offset previous)
     {
-        if (log.Epochs.Recover(scanner.Header.LeaderEpoch, scanner.Header.BaseOffset, previous) is { } damaged)
+        // When an idle log opens again, this process still knows its epochs, also that of the last batch.
+        Offset offset = scanner.Header.BaseOffset;
+        LeaderEpoch known = offset < log.FlushedOffset ? log.Owner.EpochBefore(scanner.Header.NextOffset) : LeaderEpoch.Unknown;
+        if (known != LeaderEpoch.Unknown && known != scanner.Header.LeaderEpoch)
         {
-            Offset to = damaged == scanner.Header.BaseOffset ? scanner.NextOffset : scanner.Header.BaseOffset;
+            log.Epochs.Append(known, offset);
+            NoteDamage(context, log, new(offset, scanner.NextOffset, segment.FileName, scanner.Position, "The leader epoch has changed."));
+        }
+        else if (log.Epochs.Recover(scanner.Header.LeaderEpoch, offset, previous) is { } damaged)
+        {
+            Offset to = damaged == offset ? scanner.NextOffset : offset;
             NoteDamage(context, log, new DamagedRange(damaged, to, segment.FileName, scanner.Position, "The leader epoch decreases."));
         }
-        previous = scanner.Header.BaseOffset;
+        previous = offset;
     }
 
     private static void NoteDamage(LogContext context, OpenLog log, DamagedRange damage)

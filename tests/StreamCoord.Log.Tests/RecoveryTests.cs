@@ -9,6 +9,21 @@ namespace StreamCoord.Log.Tests;
 public sealed class RecoveryTests
 {
     [Fact]
+    public async Task TheEpochOfTheLastBatch_ThatChangesWhileTheLogIsIdle_IsDamage()
+    {
+        const int EpochEnd = 16;
+        await using LogHarness harness = await LogHarness.StartAsync();
+        await harness.AppendAsync(harness.Record("a"));
+        LeaderEpoch written = harness.Log.EpochBefore(new Offset(1));
+        await Poll.UntilAsync(() => harness.Log.CloseIfIdleAsync(TimeSpan.Zero));
+        harness.Simulated.FlipBit(harness.Simulated.Find(".log")[0], EpochEnd - 1, bit: 7);
+
+        await harness.AppendAsync(harness.Record("b"));
+
+        Assert.Equal((written, Offset.Zero), (harness.Log.EpochBefore(new Offset(1)), harness.Log.DamagedFrom));
+    }
+
+    [Fact]
     public async Task Open_AfterACutAtEveryByte_KeepsTheWholeBatchesBeforeIt()
     {
         await using LogHarness harness = await LogHarness.StartAsync();
