@@ -14,6 +14,9 @@ public sealed class CertificateTrust(X509Certificate2Collection? trusted)
 {
     private const X509ChainStatusFlags Unrooted = X509ChainStatusFlags.PartialChain | X509ChainStatusFlags.UntrustedRoot;
 
+    /// <summary>Whether to download a missing issuer, as a browser does. Only for a web server that the operator has chosen.</summary>
+    internal bool DownloadsIssuers { get; init; }
+
     /// <summary>Trusts the certificates in a file, or the CAs of the system for null.</summary>
     public static CertificateTrust Load(string? path) => new(path is null ? null : CertificateFiles.ReadAll(File.ReadAllBytes(path)));
 
@@ -73,7 +76,7 @@ public sealed class CertificateTrust(X509Certificate2Collection? trusted)
     private X509ChainPolicy CreatePolicy()
     {
 #pragma warning disable RS0030 // This is the replacement that the ban names.
-        var policy = new X509ChainPolicy { RevocationMode = X509RevocationMode.NoCheck, DisableCertificateDownloads = true };
+        var policy = new X509ChainPolicy { RevocationMode = X509RevocationMode.NoCheck, DisableCertificateDownloads = !DownloadsIssuers };
 #pragma warning restore RS0030
         if (trusted is not null)
         {

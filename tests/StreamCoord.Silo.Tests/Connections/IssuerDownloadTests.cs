@@ -53,6 +53,24 @@ public sealed class IssuerDownloadTests : IDisposable
         Assert.False(_issuer.Pending());
     }
 
+    [Fact]
+    public async Task TheIssuerOfAnOpenIdProvider_IsDownloaded_ButNotTrustedForThat()
+    {
+        CancellationToken stop = TestContext.Current.CancellationToken;
+        Issue("silo");
+        await using ITestSilo provider = await _silos.StartAsync("data", "--StreamCoord:Kafka:Security=Ssl");
+        using HttpClient http = OpenIdKeys.CreateClient();
+        http.Timeout = Timeout.InfiniteTimeSpan;
+
+        Task<string> fetching = http.GetStringAsync($"https://{provider.Kafka}/", stop);
+        Task<Socket> downloading = _issuer.AcceptSocketAsync(stop).AsTask();
+
+        Assert.Same(downloading, await Task.WhenAny(fetching, downloading));
+        _issuer.Stop();
+        (await downloading).Dispose();
+        Assert.IsType<AuthenticationException>((await Assert.ThrowsAsync<HttpRequestException>(() => fetching)).InnerException);
+    }
+
     private (string Certificate, string Key) Issue(string name)
     {
         using var authority = new TestAuthority("CN=Unknown") { Url = $"http://{_issuer.LocalEndpoint}/ca.cer" };

@@ -32,7 +32,7 @@ internal sealed partial class OpenIdKeys(OAuthSettings settings, TimeProvider ti
 
     /// <summary>Creates a client that limits the time and size of the provider's responses.</summary>
     public static HttpClient CreateClient() =>
-        new(new SocketsHttpHandler { SslOptions = new CertificateTrust(null).Apply(new()) })
+        new(new SocketsHttpHandler { SslOptions = new CertificateTrust(null) { DownloadsIssuers = true }.Apply(new()) })
         {
             Timeout = ProviderTimeout,
             MaxResponseContentBufferSize = DocumentBytesMax,
