@@ -123,7 +123,7 @@ internal static class RestoreCommands
         }
         if (backup.Damage is { } damage)
         {
-            call.Terminal.Error.WriteLine($"{names[0]} is damaged. {damage} The silo logs the records that it cannot read.");
+            call.Terminal.Note($"{names[0]} is damaged. {damage} The silo logs the records that it cannot read.");
         }
         call.Print(
             new JsonObject

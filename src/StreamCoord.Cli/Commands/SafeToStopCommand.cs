@@ -26,7 +26,7 @@ internal static class SafeToStopCommand
         {
             if (printed != (printed = string.Join(' ', safety.Obstacles)))
             {
-                await call.Terminal.Error.WriteLineAsync($"Waiting: {printed}");
+                call.Terminal.Note($"Waiting: {printed}");
             }
             await Task.Delay(PollInterval, TimeProvider.System, call.Stop);
         }

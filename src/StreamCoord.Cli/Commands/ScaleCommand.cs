@@ -51,7 +51,7 @@ internal static class ScaleCommand
         {
             if (wait != printed)
             {
-                await call.Terminal.Error.WriteLineAsync(printed = wait);
+                call.Terminal.Note(printed = wait);
             }
             await Task.Delay(PollInterval, TimeProvider.System, call.Stop);
             await RequireDrainedAsync(call, leaving);
