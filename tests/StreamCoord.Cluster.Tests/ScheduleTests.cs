@@ -17,6 +17,9 @@ public sealed class ScheduleTests(SharedCluster shared, ITestOutputHelper output
     private const int SchedulesByDefault = 5;
     private const int SchedulesInTurn = 5;
 
+    // Fewer than 20: connections that a fault has ended must not keep counting against the limit.
+    private const string FewSiloConnections = @"streamcoord_limits_used\{[^}]*silo_connections[^}]*\} 1?\d\b";
+
     private static readonly int? Asked = int.TryParse(
         Environment.GetEnvironmentVariable("STREAMCOORD_SCHEDULES"),
         NumberStyles.None,
@@ -62,6 +65,8 @@ public sealed class ScheduleTests(SharedCluster shared, ITestOutputHelper output
             await cluster.SetBalancingAsync(isOn: false);
             await Task.WhenAll(traffic.CheckAsync(), tiered.CheckAsync());
             Assert.DoesNotContain("lacks committed records", logs.Text, StringComparison.Ordinal);
+            Assert.DoesNotContain("Too many silo connections", logs.Text, StringComparison.Ordinal);
+            await Task.WhenAll(cluster.Nodes.Select(node => TestCluster.AwaitAnswerAsync(node, "/metrics", FewSiloConnections)));
             await traffic.CheckDisksAsync();
             await disks.MoveBackAsync();
         });

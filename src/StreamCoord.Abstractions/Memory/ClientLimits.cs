@@ -29,7 +29,7 @@ internal sealed class ClientLimits(long heapBytes, long socketsMax, TimeProvider
 
     public ClientLimit TransactionalIds { get; } = new("transactional ids", heapBytes / (12 * KiB), MoreMemory, time);
 
-    public ClientLimit Groups { get; } = new("groups", heapBytes / (32 * KiB), MoreMemory, time);
+    public ClientLimit Groups { get; init; } = new("groups", heapBytes / (32 * KiB), MoreMemory, time);
 
     public ClientLimit Members { get; } = new("group members", heapBytes / (32 * KiB), MoreMemory, time);
 
@@ -41,7 +41,7 @@ internal sealed class ClientLimits(long heapBytes, long socketsMax, TimeProvider
 
     public ClientLimit Partitions { get; } = new("partitions", heapBytes / (24 * KiB), MoreMemory, time);
 
-    public IdleGrains IdleGrains { get; } = new(Math.Max(1_000, heapBytes / (16 * KiB)));
+    public IdleGrains IdleGrains { get; init; } = new(Math.Max(1_000, heapBytes / (16 * KiB)));
 
     public IEnumerable<ClientLimit> All =>
         [Connections, SiloConnections, Producers, TransactionalIds, Groups, Members, Sessions, WatchedPaths, Watches, Partitions];

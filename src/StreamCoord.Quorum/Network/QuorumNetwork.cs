@@ -156,7 +156,8 @@ internal sealed class QuorumNetwork : IQuorumNetwork, IAsyncDisposable
         IPEndPoint endpoint = IPEndPoint.TryParse(address, out IPEndPoint? parsed)
             ? parsed
             : throw new InvalidDataException("invalid address");
-        using CancellationTokenSource limit = LimitHandshake();
+        using var timeout = new CancellationTokenSource(HandshakeTimeout, _time);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, _stop.Token);
         var socket = new Socket(endpoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try
         {
@@ -171,13 +172,6 @@ internal sealed class QuorumNetwork : IQuorumNetwork, IAsyncDisposable
             socket.Dispose();
             throw;
         }
-    }
-
-    private CancellationTokenSource LimitHandshake()
-    {
-        var limit = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
-        limit.CancelAfter(HandshakeTimeout);
-        return limit;
     }
 
     private Hello Remember(Hello peer)
@@ -223,7 +217,8 @@ internal sealed class QuorumNetwork : IQuorumNetwork, IAsyncDisposable
         Guid? sender = null;
         try
         {
-            using CancellationTokenSource limit = LimitHandshake();
+            using var timeout = new CancellationTokenSource(HandshakeTimeout, _time);
+            using var limit = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, _stop.Token);
             await using NetworkStream plain = Threads.Adopt(Tune(socket));
             await using Stream stream = _security is null ? plain : await _security.AcceptAsync(plain, limit.Token);
             Hello peer = Remember(await Frames.ReadHelloAsync(stream, limit.Token));

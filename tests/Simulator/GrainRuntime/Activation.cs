@@ -4,7 +4,7 @@ using Orleans.Serialization.Invocation;
 namespace StreamCoord.Simulator.GrainRuntime;
 
 /// <summary>One instance of a grain. Calls wait while it activates or deactivates, and running calls delay its end.</summary>
-internal sealed class Activation : IGrainContext
+internal sealed class Activation : IGrainContext, IWorkItemScheduler
 {
     private readonly SimulatedSilo _silo;
     private readonly GrainClass _class;
@@ -46,7 +46,7 @@ internal sealed class Activation : IGrainContext
 
     IGrainLifecycle IGrainContext.ObservableLifecycle => throw NotSimulated.Member();
 
-    IWorkItemScheduler IGrainContext.Scheduler => throw NotSimulated.Member();
+    IWorkItemScheduler IGrainContext.Scheduler => this;
 
     public void Receive(GrainCall call)
     {
@@ -74,6 +74,12 @@ internal sealed class Activation : IGrainContext
         _ending ??= deactivationReason;
         Proceed();
     }
+
+    public void QueueAction(Action action) => QueueTask(new Task(action));
+
+    public void QueueAction(Action<object> action, object state) => QueueAction(() => action(state));
+
+    public void QueueTask(Task task) => task.Start(_turns);
 
     public object? GetTarget() => GrainInstance;
 

@@ -67,7 +67,13 @@ internal static class Requests
     }
 
     /// <summary>Commits an offset of partition 0 without being a member.</summary>
-    public static Task CommitAsync(this KafkaClient client, string group, Guid topicId, long offset) =>
+    public static Task<(OffsetCommitResponse Response, ErrorCode Error)> CommitAsync(
+        this KafkaClient client,
+        string group,
+        Guid topicId,
+        long offset,
+        params ErrorCode[] expected
+    ) =>
         client.AskAsync<OffsetCommitResponse>(
             Route.Group(group),
             new OffsetCommitRequest
@@ -76,7 +82,8 @@ internal static class Requests
                 Topics = [new() { TopicId = topicId, Partitions = [new() { CommittedOffset = offset }] }],
             },
             10,
-            response => Retrying(response.Topics[0].Partitions[0].ErrorCode, ErrorCode.UnknownTopicId)
+            response => Retrying(response.Topics[0].Partitions[0].ErrorCode, ErrorCode.UnknownTopicId),
+            expected
         );
 
     /// <summary>Waits until no transaction has a pending offset for the partition. Returns -1 if it has no committed one.</summary>

@@ -21,6 +21,7 @@ using StreamCoord.Grains.Topics;
 using StreamCoord.Grains.ZNodes;
 using StreamCoord.Groups;
 using StreamCoord.Log;
+using StreamCoord.Memory;
 using StreamCoord.Security;
 using StreamCoord.Simulator.Disks;
 using StreamCoord.Simulator.Features;
@@ -59,6 +60,13 @@ internal sealed class BrokerSilo : SimulatedSilo
             Describe(cluster.Setup.HasDatabase ? new DatabaseStore(store) : store)
         );
         services.AddSingleton<TableThreads>(_ => new TableTurns(new DiskThread(process, machine.Drive)));
+        services.AddSingleton(
+            new ClientLimits(heapBytes: 1 << 30, socketsMax: 10_000, process)
+            {
+                Groups = new("groups", cluster.Setup.HasFewGroups ? 20 : 10_000, "raise the limit", process),
+                IdleGrains = new(cluster.Setup.IdleGrainsMax),
+            }
+        );
         Services = Build(services.AddSingleton<IdSource>(cluster.World.NewGuid), disk, store);
     }
 

@@ -45,6 +45,12 @@ internal sealed record Setup
     /// <summary>True if whole silos take scheduled backups, one of which is restored in the end.</summary>
     public bool HasBackups { get; init; }
 
+    /// <summary>Whether a silo holds so few groups that a client reaches the limit.</summary>
+    public bool HasFewGroups { get; init; }
+
+    /// <summary>How many grains that hold nothing stay active on a silo.</summary>
+    public int IdleGrainsMax { get; init; }
+
     /// <summary>The backup that the first node's disk holds; null in a new cluster.</summary>
     public BackupManifest? Restored { get; init; }
 
@@ -133,6 +139,8 @@ internal sealed record Setup
             Flushes = true,
             Feature = world.Chance(30) ? FeatureKind.Tier : FeatureKind.None,
             HasBackups = world.Chance(20),
+            HasFewGroups = world.Chance(6),
+            IdleGrainsMax = world.Pick(3, 1_000, 1_000),
         };
     }
 

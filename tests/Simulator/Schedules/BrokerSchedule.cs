@@ -38,7 +38,10 @@ internal sealed class BrokerSchedule : ISchedule
             (new TableReader(Cluster), Cluster.Setup.Feature == FeatureKind.Tier ? 50 : 0),
             (new OrderedWriter(Cluster), Cluster.Setup.HasBackups ? 70 : 0),
         ];
-        _clients = [.. all.Where(each => world.Chance(each.Percent)).DefaultIfEmpty(all[0]).Select(each => each.Workload)];
+        // All clients have one address, so the others would share the leak's refusals.
+        _clients = Cluster.Setup.HasFewGroups
+            ? [new GroupLeak(Cluster)]
+            : [.. all.Where(each => world.Chance(each.Percent)).DefaultIfEmpty(all[0]).Select(each => each.Workload)];
         _operator =
             world.Chance(70) ? new Operator(Cluster)
             : world.Chance(60) ? new Maintainer(Cluster)

@@ -176,6 +176,10 @@ public sealed class RunningClusterTests : IAsyncDisposable
             await _silos[silo].StopAsync();
             await _silos[silo].DisposeAsync();
             await StartAsync(silo, optionsOf(silo));
+            if (silo == 0 && optionsOf(silo).Contains("--secure"))
+            {
+                await AwaitReportAsync("The silos disagree on Authorization:ReportOnly");
+            }
         }
     }
 

@@ -41,6 +41,8 @@ internal sealed class LedConsumerGroupGrain(
 
     private GrainStay Stay => field ??= new(this, limits);
 
+    private bool HoldsNothing => _live is null || (_dueMs == long.MaxValue && IsNew(_live));
+
     private string GroupId => NodeKey.Parse(this.GetPrimaryKeyString()).Key;
 
     private string IdIsTaken => $"Group '{GroupId}' is a share group. Use another id for consumers.";
@@ -265,7 +267,7 @@ internal sealed class LedConsumerGroupGrain(
         }
         finally
         {
-            Stay.EndCall(holdsNothing: _live is null || (_dueMs == long.MaxValue && IsNew(_live)));
+            Stay.EndCall(HoldsNothing);
         }
     }
 
@@ -315,6 +317,7 @@ internal sealed class LedConsumerGroupGrain(
         {
             live.Advance();
         }
+        Stay.Report(HoldsNothing);
         return Task.CompletedTask;
     }
 }
