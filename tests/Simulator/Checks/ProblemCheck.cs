@@ -1,13 +1,10 @@
 using StreamCoord.Problems;
-using StreamCoord.Simulator.Workloads;
 
 namespace StreamCoord.Simulator.Checks;
 
 /// <summary>The list of problems must explain every client that is stuck, and must end with the faults. This needs no model.</summary>
 internal sealed class ProblemCheck(Cluster cluster)
 {
-    public int ExplainedCount { get; private set; }
-
     /// <summary>Describes a silo that has not started, or lists something critical or a missing replica. Null if there is none.</summary>
     public string? FindUnhealthy() =>
         cluster
@@ -20,20 +17,19 @@ internal sealed class ProblemCheck(Cluster cluster)
             .FirstOrDefault(found => found is not null);
 
     /// <summary>An operator may ask any silo that runs, and is called only for a critical problem.</summary>
-    public async Task RequireExplainedAsync(Workload stuck)
+    public async Task<string?> FindUnexplainedAsync()
     {
         foreach (SimulatedSilo silo in cluster.Serving)
         {
             Task<IReadOnlyList<ClusterProblem>> listing = silo.Get<IClusterProblems>().ListAsync();
             await Task.WhenAny(listing, cluster.World.DelayAsync(5_000));
             IReadOnlyList<ClusterProblem> listed = listing.IsCompleted ? await listing : [];
-            stuck.Client.Require(
-                listed.Any(problem => problem.Kind.IsCritical) || !silo.Process.IsAlive,
-                $"It is stuck at {stuck.Client.LastAttempt}, but {silo.Machine} lists nothing critical: "
-                    + $"[{string.Join(", ", listed.Select(problem => problem.Kind.Name).Distinct())}]."
-            );
-            ExplainedCount++;
+            if (silo.Process.IsAlive && !listed.Any(problem => problem.Kind.IsCritical))
+            {
+                return $"{silo.Machine} lists nothing critical: [{string.Join(", ", listed.Select(problem => problem.Kind.Name).Distinct())}].";
+            }
         }
+        return null;
     }
 
     private static bool IsSerious(ClusterProblem problem) =>

@@ -61,7 +61,7 @@ internal sealed class BrokerSchedule : ISchedule
             ("uploads", Cluster.Bucket.UploadCount),
             ("long faults", _longFaults.Count),
             ("healed clusters", _longFaults.HealedCount),
-            ("explained outages", _problems.ExplainedCount),
+            ("explained outages", _longFaults.ExplainedCount),
         ];
 
     public async Task RunAsync()

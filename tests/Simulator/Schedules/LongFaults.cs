@@ -17,6 +17,8 @@ internal sealed class LongFaults(Cluster cluster, ProblemCheck problems, Workloa
 
     public int Count { get; private set; }
 
+    public int ExplainedCount { get; private set; }
+
     public int HealedCount { get; private set; }
 
     public async Task RunAnyAsync()
@@ -67,10 +69,14 @@ internal sealed class LongFaults(Cluster cluster, ProblemCheck problems, Workloa
         Array.ForEach(machines[..2], Harm);
         await _world.DelayAsync(NoticeMs);
         Dictionary<Workload, int> before = clients.ToDictionary(client => client, client => client.RoundCount);
-        await _world.DelayAsync(LongFaultMs);
+        await _world.DelayAsync(LongFaultMs - NoticeMs);
+        // Not at the end: a full disk can free itself, and the problem is then gone before the client has finished its round.
+        string? unexplained = await problems.FindUnexplainedAsync();
+        await _world.DelayAsync(NoticeMs);
         if (Array.Find(clients, client => client.RoundCount == before[client] && !client.CreatesTopics) is { } stuck)
         {
-            await problems.RequireExplainedAsync(stuck);
+            stuck.Client.Require(unexplained is null, $"It is stuck at {stuck.Client.LastAttempt}, but {unexplained}");
+            ExplainedCount++;
         }
     }
 
