@@ -42,6 +42,8 @@ public sealed class CoordinatorWriterTests
     public async Task NoOtherWriter_ReachesACoordinatorsLog()
     {
         await using TreeSilo silo = await GroupSilo.StartAsync();
+        // Without the topic, the coordinator itself would soon write a tombstone for the offset.
+        await silo.CreateTopicAsync("t");
         await new GroupClient(silo.Grains, "g").CommitAsync(1);
         PartitionReplica replica = await silo.FindReplicaAsync(GroupHosting.ConsumerOffsetsId);
         IPartitionGrain transactions = silo.Grains.GetGrain<IPartitionGrain>(
