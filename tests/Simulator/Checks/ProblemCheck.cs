@@ -26,12 +26,15 @@ internal sealed class ProblemCheck(Cluster cluster)
             IReadOnlyList<ClusterProblem> listed = listing.IsCompleted ? await listing : [];
             if (silo.Process.IsAlive && !listed.Any(problem => problem.Kind.IsCritical))
             {
-                return $"{silo.Machine} lists nothing critical: [{string.Join(", ", listed.Select(problem => problem.Kind.Name).Distinct())}].";
+                IEnumerable<string> kinds = listed.Select(problem => problem.Kind.Name).Distinct();
+                return $"{silo.Machine} lists nothing critical: [{string.Join(", ", kinds)}].";
             }
         }
         return null;
     }
 
-    private static bool IsSerious(ClusterProblem problem) =>
-        problem.Kind is { IsCritical: true } or { Name: "broker-down" or "topic-under-replicated" };
+    // A client that leaks groups is rightly reported, also on a healthy cluster.
+    private bool IsSerious(ClusterProblem problem) =>
+        !(cluster.Setup.HasFewGroups && problem.Kind.Name == "client-limit")
+        && problem.Kind is { IsCritical: true } or { Name: "broker-down" or "topic-under-replicated" };
 }
