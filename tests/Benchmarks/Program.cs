@@ -12,6 +12,7 @@ using StreamCoord.Benchmarks.Log;
 using StreamCoord.Benchmarks.Processing;
 using StreamCoord.Benchmarks.Security;
 using StreamCoord.Benchmarks.Silo;
+using StreamCoord.Benchmarks.Steady;
 using StreamCoord.Benchmarks.Streams;
 using StreamCoord.Benchmarks.Tables;
 using StreamCoord.Benchmarks.Tiering;
@@ -103,8 +104,10 @@ static async Task<int> RunAsync(string[] args)
             return Comparison.Run(ZooKeeperWorkloads.Suite, args[1..]);
         case "compare-cluster":
             return await ClusterComparison.RunAsync(args[1..]);
-        case "bare-replicas" when args is [_, string text, string directory] && ushort.TryParse(text, out ushort port):
-            BareReplicas.Run(port, directory);
+        case "steady":
+            return await SteadyComparison.RunAsync(args[1..]);
+        case "bare-replicas" when args is [_, string text, string directory, string count] && ushort.TryParse(text, out ushort port):
+            BareReplicas.Run(port, directory, int.Parse(count, CultureInfo.InvariantCulture));
             return 0;
         case "client" when args.Length > 1:
             await ClientLoad.RunAsync(args[1]);
@@ -166,6 +169,7 @@ static async Task<int> RunAsync(string[] args)
                 null-kafka PORT          a server for compare-kafka that stores nothing, to show the client's limit
                 compare-zookeeper OPTIONS   the same over the ZooKeeper protocol
                 compare-cluster OPTIONS  builds, Kafka, ZooKeeper and the machine's limit, with three replicas; see its --help
+                steady OPTIONS           the same servers at fixed rates: CPU time, and latency from producer to consumer; see its --help
                 compaction SILO          produce latency while 1 GB is compacted
                 client SILO [DIRECTORY]  produce and consume with the client library, outside and inside a silo
                 keys SILO                produce with and without a key index; lookups in ten million keys; conditional writes

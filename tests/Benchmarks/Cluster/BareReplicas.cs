@@ -18,10 +18,10 @@ internal static class BareReplicas
 {
     private const int GroupBytesMax = 4 * 1024 * 1024;
 
-    public static ServerProcess Start()
+    public static ServerProcess Start(int replicaCount)
     {
         var server = new ServerProcess(
-            $"exec dotnet '{typeof(BareReplicas).Assembly.Location}' bare-replicas {{port}} '{{data}}'",
+            $"exec dotnet '{typeof(BareReplicas).Assembly.Location}' bare-replicas {{port}} '{{data}}' {replicaCount}",
             "Kafka"
         );
         server.Start(endpoint => new KafkaLink(endpoint).Dispose());
@@ -29,9 +29,9 @@ internal static class BareReplicas
     }
 
     /// <summary>Serves one connection at a time, until the process is killed.</summary>
-    public static void Run(int port, string directory)
+    public static void Run(int port, string directory, int replicaCount)
     {
-        NetworkStream[] followers = [StartFollower(directory), StartFollower(directory)];
+        NetworkStream[] followers = [.. Enumerable.Range(1, replicaCount - 1).Select(_ => StartFollower(directory))];
         using var listener = new TcpListener(IPAddress.Loopback, port);
         listener.Start();
         while (true)

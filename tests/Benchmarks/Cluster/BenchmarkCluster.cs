@@ -26,24 +26,32 @@ internal sealed partial class BenchmarkCluster(string assembly) : IBrokerCluster
     /// <summary>Further options for the silos that start from now on.</summary>
     public string[] Options { get; set; } = [];
 
+    /// <summary>The options that differ between nodes.</summary>
+    public Func<int, string[]> OptionsOf { get; init; } = _ => [];
+
     public int[] ProcessIds => [.. _silos.OfType<SiloProcess>().Select(silo => silo.Id)];
 
     public static async Task<BenchmarkCluster> StartAsync(string assembly, bool usesDatabase, params string[] options)
     {
         var cluster = new BenchmarkCluster(Path.GetFullPath(assembly)) { Options = options };
+        await cluster.CreateAsync(usesDatabase);
+        return cluster;
+    }
+
+    public async Task CreateAsync(bool usesDatabase)
+    {
         if (usesDatabase)
         {
-            string database = await cluster._server.CreateDatabaseAsync(
+            string database = await _server.CreateDatabaseAsync(
                 typeof(Database)
                     .Assembly.GetManifestResourceNames()
                     .Where(name => name.StartsWith(ScriptFolder, StringComparison.Ordinal))
                     .Order(StringComparer.Ordinal)
                     .Select(ReadScript)
             );
-            cluster._store = $"--StreamCoord:Cluster:ConnectionString={PostgreSqlServer.Pooled(database)}";
+            _store = $"--StreamCoord:Cluster:ConnectionString={PostgreSqlServer.Pooled(database)}";
         }
-        await cluster.StartAllAsync();
-        return cluster;
+        await StartAllAsync();
     }
 
     public SiloProcess Silo(int node) => _silos[node - 1]!;
@@ -62,7 +70,7 @@ internal sealed partial class BenchmarkCluster(string assembly) : IBrokerCluster
             assembly,
             SiloPlace.Loopback,
             data,
-            [_store, $"--StreamCoord:NodeId={node}", .. endpoint, .. Options]
+            [_store, $"--StreamCoord:NodeId={node}", .. endpoint, .. Options, .. OptionsOf(node)]
         );
         await Silo(node).AwaitServingAsync(data);
     }

@@ -1,35 +1,25 @@
 using System.CommandLine;
 using StreamCoord.Benchmarks.Machine;
 using StreamCoord.Benchmarks.Measuring;
-using StreamCoord.TestSupport;
-using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Benchmarks.Cluster;
 
 /// <summary>
 /// Compares clusters, which run at the same time and take short turns at each load, because the machine's speed changes within seconds.
-/// CPU time excludes PostgreSQL. Owns the servers.
+/// CPU time excludes PostgreSQL.
 /// </summary>
-internal sealed class ClusterComparison(int turns, TimeSpan warmUp) : IAsyncDisposable
+internal sealed class ClusterComparison(List<Contender> servers, int turns, TimeSpan warmUp)
 {
     private static readonly TimeSpan Duration = TimeSpan.FromSeconds(0.5);
     private static readonly TimeSpan FirstPeriod = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan IdlePeriod = TimeSpan.FromSeconds(4);
 
-    private readonly Stack<object> _owned = new();
-    private readonly List<Contender> _servers = [];
     private readonly ResultTable _table = new();
 
     /// <summary>Parses the options, prints the table and returns the exit code.</summary>
     public static Task<int> RunAsync(string[] arguments)
     {
-        Argument<string[]> servers = new("servers")
-        {
-            Arity = ArgumentArity.OneOrMore,
-            Description =
-                "SILO for three silos, one:SILO for a standalone silo, 'bare' for the machine's limit, 'zookeeper' or 'kafka'. "
-                + "SILO can also be a published 'streamcoord'.",
-        };
+        Argument<string[]> servers = new("servers") { Arity = ArgumentArity.OneOrMore, Description = Contenders.Usage };
         Option<string> only = new("--only")
         {
             Description =
@@ -43,10 +33,22 @@ internal sealed class ClusterComparison(int turns, TimeSpan warmUp) : IAsyncDisp
         command.SetAction(
             async (parsed, _) =>
             {
-                await using var comparison = new ClusterComparison(parsed.GetValue(turns), TimeSpan.FromSeconds(parsed.GetValue(warmUp)));
+                await using var contenders = new Contenders();
+                var comparison = new ClusterComparison(
+                    contenders.All,
+                    parsed.GetValue(turns),
+                    TimeSpan.FromSeconds(parsed.GetValue(warmUp))
+                );
                 foreach (string server in parsed.GetRequiredValue(servers))
                 {
-                    comparison._servers.Add(await comparison.StartAsync(server, parsed.GetValue(database)));
+                    if (await contenders.AddAsync(server, parsed.GetValue(database)) is { Cluster: BenchmarkCluster } started)
+                    {
+                        comparison._table.Add(
+                            "Start, server CPU s",
+                            started.Name,
+                            new ProcessTree(started.ProcessIds).CpuTime().TotalSeconds
+                        );
+                    }
                 }
                 string[] prefixes = (parsed.GetValue(only) ?? "").Split(',');
                 await comparison.MeasureAsync(name => prefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal)));
@@ -55,50 +57,9 @@ internal sealed class ClusterComparison(int turns, TimeSpan warmUp) : IAsyncDisp
         return command.Parse(arguments).InvokeAsync(new InvocationConfiguration { EnableDefaultExceptionHandler = false });
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        while (_owned.TryPop(out object? server))
-        {
-            await ((server as IAsyncDisposable)?.DisposeAsync() ?? default);
-            (server as IDisposable)?.Dispose();
-        }
-    }
-
-    private async Task<Contender> StartAsync(string server, bool usesDatabase)
-    {
-        switch (server.Split(':', 2))
-        {
-            case ["bare"]:
-                ServerProcess bare = Own(BareReplicas.Start());
-                return new Contender("Bare", [.. bare.Tree.Ids()]) { Bare = bare.Endpoint };
-            case ["zookeeper"]:
-                return await Own(new ZooKeeperEnsemble()).StartAsync("ZooKeeper");
-            case ["kafka"]:
-                return await Own(new KafkaBrokers()).StartAsync("Kafka");
-            case ["one", string assembly]:
-                SiloProcess.Assembly = Path.GetFullPath(assembly);
-                SiloProcess silo = Own(await SiloProcess.StartAsync(Own(new TemporaryDirectory()).Path));
-                return new Contender($"Silo {_servers.Count + 1}", [silo.Id]) { Kafka = silo.Kafka, ZooKeeper = [silo.ZooKeeper] };
-            default:
-                BenchmarkCluster cluster = Own(await BenchmarkCluster.StartAsync(server, usesDatabase));
-                await cluster.AwaitHealthyAsync();
-                string name = $"Cluster {_servers.Count(each => each.Cluster is BenchmarkCluster) + 1}";
-                _table.Add("Start, server CPU s", name, new ProcessTree(cluster.ProcessIds).CpuTime().TotalSeconds);
-                return new Contender(name, cluster.ProcessIds)
-                {
-                    Cluster = cluster,
-                    MakeFollowerAsync = cluster.MakeFollowerAsync,
-                    Kafka = cluster.Silo(1).Kafka,
-                    ZooKeeper = ZooKeeperEnsemble.LeaderFirst(
-                        Enumerable.Range(1, BenchmarkCluster.NodeCount).Select(node => cluster.Silo(node).ZooKeeper)
-                    ),
-                };
-        }
-    }
-
     private async Task MeasureAsync(Func<string, bool> isSelected)
     {
-        _servers.FindAll(_ => isSelected("first")).ForEach(MeasureFirstSeconds);
+        servers.FindAll(_ => isSelected("first")).ForEach(MeasureFirstSeconds);
         foreach (ClusterWorkload load in ClusterWorkloads.All.Where(load => isSelected(load.Name)))
         {
             Alternate(load);
@@ -106,14 +67,14 @@ internal sealed class ClusterComparison(int turns, TimeSpan warmUp) : IAsyncDisp
         // The first periods let the work that the loads have left end.
         for (int turn = -5; turn < turns && isSelected("idle"); turn++)
         {
-            List<TimeSpan> before = _servers.ConvertAll(CpuTimeOf);
+            List<TimeSpan> before = servers.ConvertAll(CpuTimeOf);
             await Task.Delay(IdlePeriod);
-            foreach ((Contender server, TimeSpan since) in _servers.Zip(before).Where(_ => turn >= 0))
+            foreach ((Contender server, TimeSpan since) in servers.Zip(before).Where(_ => turn >= 0))
             {
                 _table.Add("Idle, % of a core", server.Name, 100 * ((CpuTimeOf(server) - since) / IdlePeriod));
             }
         }
-        foreach (Contender server in _servers.Where(_ => isSelected("sick")))
+        foreach (Contender server in servers.Where(_ => isSelected("sick")))
         {
             await SickFollower.MeasureAsync(server, warmUp, _table);
         }
@@ -140,7 +101,7 @@ internal sealed class ClusterComparison(int turns, TimeSpan warmUp) : IAsyncDisp
     {
         List<(Contender Server, Turn Turn)> prepared =
         [
-            .. from server in _servers let turn = load.Prepare(server) where turn is not null select (server, turn),
+            .. from server in servers let turn = load.Prepare(server) where turn is not null select (server, turn),
         ];
         // Sessions would expire while the other servers have one long turn each.
         for (TimeSpan spent = default; spent < warmUp; spent += 2 * Duration)
@@ -151,6 +112,7 @@ internal sealed class ClusterComparison(int turns, TimeSpan warmUp) : IAsyncDisp
         {
             foreach ((Contender server, Turn turn) in prepared)
             {
+                turn.Reset?.Invoke();
                 PageCache.PrepareFor(load.Unit is "MB" or "records" ? Duration : default);
                 (double units, Cost cost) = Cost.Of(new ProcessTree(server.ProcessIds), () => turn.Run(Limit.FromNow(Duration)));
                 _table.Add($"{load.Row}, {load.Unit}/s", server.Name, units / cost.Elapsed.TotalSeconds);
@@ -164,12 +126,5 @@ internal sealed class ClusterComparison(int turns, TimeSpan warmUp) : IAsyncDisp
             }
         }
         prepared.ForEach(each => each.Turn.Client?.Dispose());
-    }
-
-    private T Own<T>(T server)
-        where T : notnull
-    {
-        _owned.Push(server);
-        return server;
     }
 }

@@ -14,12 +14,18 @@ namespace StreamCoord.Benchmarks.Cluster;
 internal sealed record ClusterWorkload(string Name, string Row, string Unit, Func<Contender, Turn?> Prepare);
 
 /// <summary>A prepared load. <c>Run</c> returns the units that it has completed. Owns the client.</summary>
-internal sealed record Turn(Func<Limit, double> Run, IDisposable? Client = null);
+internal sealed record Turn(Func<Limit, double> Run, IDisposable? Client = null)
+{
+    /// <summary>Runs before each turn, and is not measured.</summary>
+    public Action? Reset { get; init; }
+}
 
 /// <summary>A column of the comparison. It has the endpoints of the protocols that it serves.</summary>
-internal sealed record Contender(string Name, int[] ProcessIds)
+internal sealed record Contender(string Name, int[] ProcessIds, int ReplicaCount = BenchmarkCluster.NodeCount)
 {
     public string? Kafka { get; init; }
+
+    public string? KafkaTls { get; init; }
 
     /// <summary>The endpoint of <see cref="BareReplicas"/>.</summary>
     public string? Bare { get; init; }
@@ -46,6 +52,8 @@ internal static class ClusterWorkloads
         Produce("1m", "1 MB batches", "MB", partitions: 1, 1_000_000, inFlight: 5),
         Produce("lone", "One small batch in flight", "requests", partitions: 1, batchBytes: 0, inFlight: 1),
         Produce("wide", "48 partitions, 1 KiB batches", "MB", partitions: 48, 1024, inFlight: 5),
+        new("backlog", "Cached backlog", "MB", server => server.Kafka is null ? null : PrepareBacklog(server, "backlog", isCold: false)),
+        new("cold", "Backlog from the disk", "MB", server => server.Kafka is null ? null : PrepareBacklog(server, "cold", isCold: true)),
         new("librdkafka", "librdkafka 1 KiB", "records", server => server.Kafka is null ? null : PrepareLibrdkafka(server)),
         new("transactions", "One producer", "transactions", server => server.Kafka is null ? null : PrepareTransactions(server)),
         new("commits", "One consumer", "commits", server => server.Kafka is null ? null : PrepareCommits(server)),
@@ -112,6 +120,12 @@ internal static class ClusterWorkloads
                     TaskCreationOptions.LongRunning
                 );
         });
+
+    private static Turn PrepareBacklog(Contender server, string topic, bool isCold)
+    {
+        var backlog = new Backlog(server, topic);
+        return new Turn(_ => backlog.Read() / 1e6) { Reset = isCold ? backlog.Evict : null };
+    }
 
     private static Turn PrepareLibrdkafka(Contender server)
     {
@@ -202,7 +216,7 @@ internal static class ClusterWorkloads
             client
         );
 
-    private static void EnsureTopic(Contender server, string name, int partitions)
+    public static void EnsureTopic(Contender server, string name, int partitions)
     {
         if (server.Cluster is { } cluster)
         {

@@ -5,7 +5,7 @@ using StreamCoord.Benchmarks.Measuring;
 namespace StreamCoord.Benchmarks.Kafka;
 
 /// <summary>
-/// A producer or consumer for partition 0 of a topic. Calls the system's librdkafka (Debian: librdkafka1) directly, because a managed
+/// A producer or consumer for a topic. Calls the system's librdkafka (Debian: librdkafka1) directly, because a managed
 /// wrapper's work per record would limit the result. Owns the native handles. Not thread-safe.
 /// </summary>
 internal sealed unsafe partial class Librdkafka : IDisposable
@@ -14,11 +14,19 @@ internal sealed unsafe partial class Librdkafka : IDisposable
     private const int TimeoutMs = 30_000;
     private const int RecordsPerCall = 1_000;
 
+    private const int AnyPartition = -1;
+    private const int CopyAndBlock = 2 | 4;
+    private const long EndOffset = -1;
+
     private readonly nint _client;
     private readonly nint _topic;
 
     // Pinned, because librdkafka reads it until the records are delivered.
     private readonly byte[] _value;
+
+    // Receives the records of all partitions, after StartAtEnd.
+    private nint _queue;
+    private int _startedCount;
 
     private Librdkafka(ClientType type, string endpoint, string topic, int valueBytes, params (string, string)[] settings)
     {
@@ -41,8 +49,19 @@ internal sealed unsafe partial class Librdkafka : IDisposable
         Consumer,
     }
 
-    public static Librdkafka Producer(string endpoint, string topic, int valueBytes) =>
-        new(ClientType.Producer, endpoint, topic, valueBytes, ("linger.ms", "5"));
+    public static Librdkafka Producer(string endpoint, string topic, int valueBytes, params (string, string)[] settings) =>
+        new(ClientType.Producer, endpoint, topic, valueBytes, [("linger.ms", "5"), .. settings]);
+
+    /// <summary>Returns a consumer at the end of every partition, for <see cref="TryReceive"/>.</summary>
+    public static Librdkafka StartAtEnd(string endpoint, string topic, int partitionCount, params (string, string)[] settings)
+    {
+        var consumer = new Librdkafka(ClientType.Consumer, endpoint, topic, valueBytes: 0, settings);
+        for (consumer._queue = NewQueue(consumer._client); consumer._startedCount < partitionCount; consumer._startedCount++)
+        {
+            Check("Starting the consumer", StartQueueing(consumer._topic, consumer._startedCount, EndOffset, consumer._queue));
+        }
+        return consumer;
+    }
 
     /// <summary>Raises the queue limits, because librdkafka stops fetching for up to a second when it reaches one.</summary>
     public static Librdkafka Consumer(string endpoint, string topic) =>
@@ -96,8 +115,36 @@ internal sealed unsafe partial class Librdkafka : IDisposable
         return count;
     }
 
+    /// <summary>Queues a record that begins with a timestamp. Without a partition, its key chooses one.</summary>
+    public void Send(int key, long timestamp, int partition = AnyPartition)
+    {
+        MemoryMarshal.Write(_value, timestamp);
+        Check("Producing", ProduceOne(_topic, partition, CopyAndBlock, _value, _value.Length, &key, sizeof(int), 0));
+    }
+
+    /// <summary>Returns the next record that <see cref="Send"/> has written, or null after 100 ms.</summary>
+    public (int Partition, long Timestamp)? TryReceive()
+    {
+        Message* message = ConsumeOne(_queue, timeoutMs: 100);
+        if (message is null)
+        {
+            return null;
+        }
+        (int, long)? record = message->Error == 0 ? (message->Partition, *(long*)message->Value) : null;
+        DestroyMessage(message);
+        return record;
+    }
+
     public void Dispose()
     {
+        while (_startedCount > 0)
+        {
+            Check("Stopping the consumer", StopConsuming(_topic, --_startedCount));
+        }
+        if (_queue != 0)
+        {
+            DestroyQueue(_queue);
+        }
         DestroyTopic(_topic);
         DestroyClient(_client);
     }
@@ -158,6 +205,33 @@ internal sealed unsafe partial class Librdkafka : IDisposable
 
     [LibraryImport(Library, EntryPoint = "rd_kafka_destroy")]
     private static partial void DestroyClient(nint client);
+
+    [LibraryImport(Library, EntryPoint = "rd_kafka_produce")]
+    private static partial int ProduceOne(
+        nint topic,
+        int partition,
+        int flags,
+        Span<byte> value,
+        nint valueBytes,
+        int* key,
+        nint keyBytes,
+        nint opaque
+    );
+
+    [LibraryImport(Library, EntryPoint = "rd_kafka_queue_new")]
+    private static partial nint NewQueue(nint client);
+
+    [LibraryImport(Library, EntryPoint = "rd_kafka_consume_start_queue")]
+    private static partial int StartQueueing(nint topic, int partition, long offset, nint queue);
+
+    [LibraryImport(Library, EntryPoint = "rd_kafka_consume_queue")]
+    private static partial Message* ConsumeOne(nint queue, int timeoutMs);
+
+    [LibraryImport(Library, EntryPoint = "rd_kafka_message_destroy")]
+    private static partial void DestroyMessage(Message* message);
+
+    [LibraryImport(Library, EntryPoint = "rd_kafka_queue_destroy")]
+    private static partial void DestroyQueue(nint queue);
 
     private record struct Progress(long Records, int Error);
 

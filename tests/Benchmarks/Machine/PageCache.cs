@@ -13,12 +13,14 @@ internal static class PageCache
     private const double BytesPerSecond = 1.2e9;
 
     /// <summary>Uses and frees enough memory for the writes of a measurement. The file is deleted before it is written to disk.</summary>
-    public static void PrepareFor(TimeSpan duration)
+    public static void PrepareFor(TimeSpan duration) => PrepareFor((long)(BytesPerSecond * duration.TotalSeconds));
+
+    public static void PrepareFor(long sizeBytes)
     {
         using var directory = new TemporaryDirectory();
         using SafeFileHandle file = File.OpenHandle(directory.Combine("memory"), FileMode.CreateNew, FileAccess.Write);
         byte[] bytes = new byte[1024 * 1024];
-        for (long position = 0; position < BytesPerSecond * duration.TotalSeconds; position += bytes.Length)
+        for (long position = 0; position < sizeBytes; position += bytes.Length)
         {
             RandomAccess.Write(file, bytes, position);
         }

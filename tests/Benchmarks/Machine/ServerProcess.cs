@@ -32,7 +32,7 @@ internal sealed partial class ServerProcess : IDisposable
     {
         DataDirectory = Directory.CreateDirectory(_directory.Combine("data")).FullName;
         int[] ports = FindFreePorts();
-        Endpoint = $"127.0.0.1:{ports[0]}";
+        (Endpoint, SecondEndpoint) = ($"127.0.0.1:{ports[0]}", $"127.0.0.1:{ports[1]}");
         _command = ExpandSilo(command, protocol).Replace("{data}", DataDirectory, StringComparison.Ordinal);
         foreach ((string placeholder, int port) in PortPlaceholders.Zip(ports))
         {
@@ -45,6 +45,9 @@ internal sealed partial class ServerProcess : IDisposable
     }
 
     public string Endpoint { get; }
+
+    /// <summary>The address of <c>{port2}</c>.</summary>
+    public string SecondEndpoint { get; }
 
     public string DataDirectory { get; }
 
