@@ -157,10 +157,7 @@ public static class KafkaGateway
         // These are not HTTP connections, so a client may offer any ALPN protocol.
         listen.Protocols = HttpProtocols.None;
         IServiceProvider services = listen.ApplicationServices;
-        if (!(endpoint?.Security ?? services.GetRequiredService<KafkaGatewayOptions>().Security).HasTls())
-        {
-            services.GetRequiredService<PolledTransport>().Claim(listen.EndPoint);
-        }
+        services.GetRequiredService<PolledTransport>().Claim(listen.EndPoint);
         ConnectionGate gate = services.GetRequiredService<ConnectionGate>();
         listen.Use(next => connection => gate.PassAsync(connection, next));
         encrypt(listen);

@@ -2,6 +2,7 @@ using System.Net;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 using Microsoft.Extensions.Logging;
 using StreamCoord.Gateway.Kafka.Clients;
 using StreamCoord.Gateway.Kafka.Dispatch;
@@ -48,10 +49,12 @@ internal sealed partial class KafkaConnectionHandler(
             LogNobody(logger, clientHost);
             return;
         }
-        Stream? polled = (connection.Transport as PolledConnection)?.Stream;
+        // The pipes would only add a copy.
+        Stream? direct = connection.Features.Get<ISslStreamFeature>()?.SslStream
+            ?? (Stream?)(connection.Transport as PolledConnection)?.Stream;
         using var served = new KafkaConnection(
-            polled ?? connection.Transport.Input.AsStream(),
-            polled ?? connection.Transport.Output.AsStream(),
+            direct ?? connection.Transport.Input.AsStream(),
+            direct ?? connection.Transport.Output.AsStream(),
             new ClientSession(clientHost, principal, listener, security) { Port = (connection.RemoteEndPoint as IPEndPoint)?.Port ?? 0 },
             apis,
             options,

@@ -7,7 +7,7 @@ using StreamCoord.Sockets;
 
 namespace StreamCoord.Gateway.Kafka.Connections;
 
-/// <summary>The Kestrel transport that serves plaintext Kafka listeners on <see cref="NetworkThreads"/>. Thread-safe.</summary>
+/// <summary>The Kestrel transport that serves Kafka listeners on <see cref="NetworkThreads"/>. Thread-safe.</summary>
 internal sealed class PolledTransport(IOptions<SocketTransportOptions> options, TimeProvider time)
     : IConnectionListenerFactory,
         IConnectionListenerFactorySelector
