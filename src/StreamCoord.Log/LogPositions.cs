@@ -1,5 +1,7 @@
 using StreamCoord.Log.Epochs;
 using StreamCoord.Log.Producers;
+using StreamCoord.Log.Reading;
+using StreamCoord.Partitions;
 
 namespace StreamCoord.Log;
 
@@ -63,6 +65,23 @@ internal sealed class LogPositions
     /// <summary>The high watermark: consumers read only below it.</summary>
     public Offset HighWatermark => new(Interlocked.Read(ref _highWatermark));
 
+    /// <summary>
+    /// The high watermark, once <see cref="Signal"/> has reported it. A fetch that follows an acknowledgment then finds the records.
+    /// </summary>
+    public Offset SignaledHighWatermark
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return HighWatermark;
+            }
+        }
+    }
+
+    /// <summary>Raised under the lock when the readable start, the last stable offset or the high watermark changes.</summary>
+    public PartitionSignal Signal { get; } = new();
+
     /// <summary>The last stable offset: no transaction below it is open.</summary>
     public Offset LastStable => new(Interlocked.Read(ref _lastStable));
 
@@ -103,7 +122,11 @@ internal sealed class LogPositions
     public Task WaitAsync(CancellationToken cancellationToken) => _waiters.WaitAsync(cancellationToken);
 
     /// <summary>Wakes all waiters so that they check their condition again.</summary>
-    public void Wake() => _waiters.Wake();
+    public void Wake()
+    {
+        _waiters.Wake();
+        WokenFetches.Add(Signal.Raise());
+    }
 
     /// <summary>
     /// Initializes the high watermark when the log is first opened. Without a commit limit, all records are committed. With a limit below
@@ -117,6 +140,7 @@ internal sealed class LogPositions
             Offset committed = Offset.Max(log.StartOffset, Offset.Min(log.EndOffset, CommitLimit));
             Interlocked.Exchange(ref _highWatermark, committed.Value);
             _uncertainEnd = committed < log.EndOffset ? log.EndOffset : Offset.None;
+            WokenFetches.Add(Signal.Raise());
         }
     }
 
@@ -133,6 +157,7 @@ internal sealed class LogPositions
             Interlocked.Exchange(ref _highWatermark, Math.Min(_highWatermark, end.Value));
             Interlocked.Exchange(ref _flushed, Math.Min(_flushed, end.Value));
             Interlocked.Exchange(ref _end, Math.Min(_end, end.Value));
+            WokenFetches.Add(Signal.Raise());
             return isMoved;
         }
     }
@@ -148,6 +173,7 @@ internal sealed class LogPositions
         lock (_gate)
         {
             isMoved = log.EndOffset != End || log.FlushedOffset != Flushed;
+            bool isStartMoved = log.ReadableStart != ReadableStart;
             Interlocked.Exchange(ref _readableStart, log.ReadableStart.Value);
             Interlocked.Exchange(ref _start, log.StartOffset.Value);
             Interlocked.Exchange(ref _end, log.EndOffset.Value);
@@ -160,7 +186,7 @@ internal sealed class LogPositions
                 log.Producers.Undecided.Inherit(_undecided, log.EndOffset);
                 _undecided = log.Producers.Undecided;
             }
-            isRaised = Advance();
+            isRaised = Advance(isStartMoved);
         }
         if (isRaised)
         {
@@ -176,7 +202,7 @@ internal sealed class LogPositions
         lock (_gate)
         {
             Interlocked.Exchange(ref _commitLimit, commitLimit.Value);
-            isRaised = Advance();
+            isRaised = Advance(isStartMoved: false);
         }
         if (isRaised)
         {
@@ -185,7 +211,7 @@ internal sealed class LogPositions
     }
 
     // Returns true if more records became readable. Offsets below the log start count as committed, regardless of the commit limit.
-    private bool Advance()
+    private bool Advance(bool isStartMoved)
     {
         if (_undecided is null)
         {
@@ -199,7 +225,10 @@ internal sealed class LogPositions
         }
         Offset stable = FindStable();
         isRaised |= stable > LastStable;
-        Interlocked.Exchange(ref _lastStable, stable.Value);
+        if (Interlocked.Exchange(ref _lastStable, stable.Value) != stable.Value || isRaised || isStartMoved)
+        {
+            WokenFetches.Add(Signal.Raise());
+        }
         return isRaised;
     }
 

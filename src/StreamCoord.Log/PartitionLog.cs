@@ -87,6 +87,7 @@ public sealed partial class PartitionLog
         (_context, Directory, _config) = (context, directory, config);
         Health = new LogHealth(context.Time);
         _flusher = new LogFlusher(context, this);
+        Signal.Wanted = _flusher.Want;
         _follower = new LogFollower(context, this, _flusher);
         _queries = new LogQueries(context, this);
         var writer = new GroupWriter(context, this, _flusher);
@@ -422,7 +423,7 @@ public sealed partial class PartitionLog
         IsolationLevel isolation = IsolationLevel.ReadUncommitted,
         int batchBytesMax = int.MaxValue
     ) =>
-        _queries.TryReadTail(from, maxBytes, isolation) is { } newest ? Task.FromResult(newest)
+        _queries.TryReadCached(from, maxBytes, isolation) is { } cached ? Task.FromResult(cached)
         : HasTier || IsRemote(from) ? _queries.ReadAnyTierAsync(from, maxBytes, isolation, batchBytesMax)
         : ReadFromDiskAsync(from, maxBytes, isolation, batchBytesMax);
 
@@ -461,6 +462,12 @@ public sealed partial class PartitionLog
         }
         return wait;
     }
+
+    /// <summary>Raised when the offsets that a reader sees change, and when the log stops serving.</summary>
+    public PartitionSignal Signal => Positions.Signal;
+
+    /// <summary>Makes waiting fetches check the partition again, after a change that the log does not know of. Does not block.</summary>
+    public void RaiseSignal() => WokenFetches.Add(Signal.Raise());
 
     /// <summary>The exclusive end offset for readers at the given isolation level.</summary>
     public Offset ReadableEnd(IsolationLevel isolation) => isolation == IsolationLevel.ReadCommitted ? LastStableOffset : HighWatermark;
@@ -765,7 +772,7 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>Acknowledges the appends below the high watermark. Any thread.</summary>
-    internal void SettleCommitted() => Term.Uncommitted.Settle(Positions.HighWatermark, Positions.ReadableStart);
+    internal void SettleCommitted() => Term.Uncommitted.Settle(Positions.SignaledHighWatermark, Positions.ReadableStart);
 
     /// <summary>Runs a disk operation. If it fails, truncates the log to a known good offset and rethrows.</summary>
     internal void GuardDisk(Offset endBefore, Action action)

@@ -1,8 +1,11 @@
 using System.Globalization;
+using System.Security.Cryptography.X509Certificates;
 using StreamCoord.Gateway.Kafka.Tests.Client;
+using StreamCoord.Logins;
 using StreamCoord.Protocol.Kafka.Messages;
 using StreamCoord.TestSupport;
 using StreamCoord.TestSupport.Processes;
+using StreamCoord.TestSupport.Security;
 
 namespace StreamCoord.Gateway.Kafka.Tests;
 
@@ -41,6 +44,60 @@ public sealed class RequestCostTests
         Assert.InRange(fetch.FileCalls, 1, 16);
         // Linux counts the bytes of sendfile as written, but not those of send.
         Assert.InRange(fetch.WrittenBytes, 3 * batch.Length, 7 * batch.Length);
+    }
+
+    /// <summary>
+    /// A record for four waiting readers of 200 partitions needs no pool thread, and is read once. Without a session, most of the memory is
+    /// for the partitions that each request names.
+    /// </summary>
+    [Theory]
+    [InlineData(false, true, 40_000)]
+    [InlineData(true, true, 50_000)]
+    [InlineData(false, false, 200_000)]
+    [RunsIn(TestTier.Gate)]
+    public async Task ARecordForWaitingReaders_StaysWithinItsBudget(bool usesTls, bool hasSessions, int allocatedBytesMax)
+    {
+        const int Partitions = 200;
+        using var directory = new TemporaryDirectory();
+        using var authority = new TestAuthority();
+        using X509Certificate2 certificate = authority.Issue("CN=silo", directory.Combine("silo.pem"), directory.Combine("silo.key"));
+        string[] tls =
+        [
+            "--StreamCoord:Kafka:Security=Ssl",
+            $"--StreamCoord:Tls:CertificatePath={directory.Combine("silo.pem")}",
+            $"--StreamCoord:Tls:KeyPath={directory.Combine("silo.key")}",
+        ];
+        await using SiloProcess silo = await SiloProcess.StartAsync(
+            directory.Combine("data"),
+            [$"--StreamCoord:Topics:DefaultPartitions={Partitions}", "--StreamCoord:Log:WalBytes=0", .. usesTls ? tls : []]
+        );
+        KafkaClient[] clients = await Task.WhenAll(
+            Enumerable
+                .Range(0, 5)
+                .Select(_ =>
+                    usesTls
+                        ? KafkaClient.ConnectAsync(
+                            silo.Kafka,
+                            new CertificateTrust([certificate]).Apply(new() { TargetHost = "localhost" })
+                        )
+                        : KafkaClient.ConnectAsync(silo.Kafka)
+                )
+        );
+        await clients[0].CreateTopicAsync("costs");
+        TailReader[] readers = [.. clients[1..].Select(client => new TailReader(client, "costs", Partitions, hasSessions))];
+        ProduceRequest producing = Requests.Produce("costs", Requests.Batch("v"));
+
+        Cost cost = await MeasureAsync(
+            silo,
+            () => Task.WhenAll([.. readers.Select(reader => reader.FetchAsync(int.MaxValue)), clients[0].ProduceAsync(producing)]),
+            step: 100
+        );
+
+        await Task.WhenAll(clients.Select(client => client.DisposeAsync().AsTask()));
+        TestContext.Current.TestOutputHelper?.WriteLine($"{cost}");
+        Assert.InRange(cost.AllocatedBytes, 1, allocatedBytesMax);
+        Assert.InRange(cost.WorkItems, 0, 0.9);
+        Assert.InRange(cost.FileCalls, 1, 4.5);
     }
 
     /// <summary>The budget for work items is for the silos' timers. A push through Orleans takes several on each side.</summary>
@@ -96,14 +153,13 @@ public sealed class RequestCostTests
     }
 
     // Startup and background work only add to the counters, so the lowest value of several rounds is the request's own.
-    private static async Task<Cost> MeasureAsync(SiloProcess silo, Func<Task> request)
+    private static async Task<Cost> MeasureAsync(SiloProcess silo, Func<Task> request, int step = 500)
     {
-        const int Step = 500;
         List<double[]> rounds = [];
         double[]? before = null;
-        for (int count = Step; rounds.Count < 4; count += Step)
+        for (int count = step; rounds.Count < 4; count += step)
         {
-            for (int i = 0; i < Step; i++)
+            for (int i = 0; i < step; i++)
             {
                 await request();
             }

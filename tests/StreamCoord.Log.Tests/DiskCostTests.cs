@@ -35,6 +35,21 @@ public sealed class DiskCostTests
     }
 
     [Fact]
+    public async Task ACachedBacklog_NeedsNoDiskThread()
+    {
+        await using LogHarness harness = await StartAsync();
+        for (int i = 0; i < 100; i++)
+        {
+            await harness.AppendAsync(harness.Record(new string('v', 5_000)));
+        }
+        harness.Io.Reads.Dispose();
+
+        using RecordData data = (await harness.Log.ReadAsync(new Offset(10), 300_000, IsolationLevel.ReadCommitted)).Data;
+
+        Assert.InRange(data.Bytes.Length, 290_000, 300_000);
+    }
+
+    [Fact]
     public async Task LocatingAMegabyte_CopiesOnlyHeadersAndIndexEntries()
     {
         await using LogHarness harness = await StartAsync();

@@ -8,7 +8,7 @@ namespace StreamCoord.Log.Tests;
 public sealed class TailReadTests
 {
     [Fact]
-    public async Task TheNewest_IsReadAtOnce_AndWhatIsOlder_ByTheDisksThreads()
+    public async Task TheNewest_IsReadAtOnce_AndWhatIsNotCached_ByTheDisksThreads()
     {
         await using LogHarness harness = await LogHarness.StartAsync();
         for (int i = 0; i < 100; i++)
@@ -20,6 +20,7 @@ public sealed class TailReadTests
         Task holding = harness.Io.Reads.RunAsync(held.Wait);
 
         Task<FetchReply> newest = harness.Log.ReadAsync(new Offset(99), 1_000);
+        harness.Simulated.IsCached = false;
         Task<FetchReply> older = harness.Log.ReadAsync(new Offset(10), 1_000);
 
         Assert.True(newest.IsCompletedSuccessfully);

@@ -1,4 +1,5 @@
 using StreamCoord.ClientMetrics;
+using StreamCoord.Gateway.Kafka.Fetching;
 using StreamCoord.Security;
 
 namespace StreamCoord.Gateway.Kafka.Clients;
@@ -11,6 +12,9 @@ internal sealed class ClientSession
 {
     private readonly KafkaSecurity _security;
     private string? _name;
+
+    // Null while a fetch has it. Swapped atomically.
+    private FullFetches? _fetches;
 
     /// <summary>Creates the session for a new connection.</summary>
     /// <param name="host">Its address.</param>
@@ -56,6 +60,12 @@ internal sealed class ClientSession
 
     /// <summary>Whether the connection has opened a share session. Set by its read loop.</summary>
     public bool IsShareConsumer { get; set; }
+
+    /// <summary>Returns what the last fetch without a session has left. The caller keeps or disposes it.</summary>
+    public FullFetches TakeFetches() => Interlocked.Exchange(ref _fetches, null) ?? new();
+
+    /// <summary>Replaces what the next fetch takes. The connection passes null after its last request has ended.</summary>
+    public void KeepFetches(FullFetches? fetches) => Interlocked.Exchange(ref _fetches, fetches)?.Dispose();
 
     /// <summary>The connection's in-flight appends.</summary>
     public SequencedAppends Appends { get; } = new();

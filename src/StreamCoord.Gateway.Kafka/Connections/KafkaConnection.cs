@@ -58,6 +58,7 @@ internal sealed partial class KafkaConnection(
     /// <inheritdoc/>
     public void Dispose()
     {
+        client.KeepFetches(null);
         _drain.Dispose();
         _stop.Dispose();
     }

@@ -36,18 +36,15 @@ internal sealed class FetchPlanner(FetchSessions sessions, TopicIdLookup topicId
             return FetchPlan.Refused(ErrorCode.FetchSessionTopicIdError);
         }
         IReadOnlyList<FetchTarget> changed = await FindTargetsAsync(request, usesTopicIds);
-        if (
-            session.TryUpdate(request.SessionEpoch, changed, request.ForgottenTopicsData.SelectMany(KeysOf), sessions.NowMs)
-            is not { } targets
-        )
+        if (!session.TryUpdate(request.SessionEpoch, changed, request.ForgottenTopicsData.SelectMany(KeysOf), sessions.NowMs))
         {
             return FetchPlan.Refused(ErrorCode.InvalidFetchSessionEpoch);
         }
-        if (targets.Count == 0 || !sessions.MayKeep(session))
+        if (session.Count == 0 || !sessions.MayKeep(session))
         {
             sessions.End(session.Id);
         }
-        return new FetchPlan(ErrorCode.None, targets, session, BeginsSession: false);
+        return new FetchPlan(ErrorCode.None, [], session, BeginsSession: false);
     }
 
     private static IEnumerable<(string Topic, Guid TopicId, int Partition)> KeysOf(FetchRequest.ForgottenTopic topic) =>
@@ -59,15 +56,15 @@ internal sealed class FetchPlanner(FetchSessions sessions, TopicIdLookup topicId
             usesTopicIds && request.Topics.Count > 0
                 ? await topicIds.FindNamesAsync(request.Topics.Select(topic => topic.TopicId))
                 : new Dictionary<Guid, string>();
-        return
-        [
-            .. request.Topics.SelectMany(topic =>
-                topic.Partitions.Select(partition =>
-                    usesTopicIds
-                        ? new FetchTarget(names.GetValueOrDefault(topic.TopicId), topic.TopicId, partition)
-                        : new FetchTarget(topic.Topic, Guid.Empty, partition)
-                )
-            ),
-        ];
+        List<FetchTarget> targets = new(request.Topics.Sum(topic => topic.Partitions.Count));
+        foreach (FetchRequest.FetchTopic topic in request.Topics)
+        {
+            (string? name, Guid id) = usesTopicIds ? (names.GetValueOrDefault(topic.TopicId), topic.TopicId) : (topic.Topic, Guid.Empty);
+            for (int i = 0; i < topic.Partitions.Count; i++)
+            {
+                targets.Add(new FetchTarget(name, id, topic.Partitions[i]));
+            }
+        }
+        return targets;
     }
 }

@@ -13,6 +13,7 @@ namespace StreamCoord.Gateway.Kafka.Fetching;
 internal sealed class FetchReader(
     ILocalPartitions locals,
     ILocalFollowers followers,
+    IPartitionSignals signals,
     PartitionLeaders leaders,
     PreferredReplicas preferred,
     FetchLimits limits,
@@ -25,20 +26,19 @@ internal sealed class FetchReader(
 
     /// <summary>Returns the final pass over the partitions. The caller disposes it or takes ownership of its memory.</summary>
     /// <param name="request">The fetch request.</param>
-    /// <param name="targets">The partitions to read.</param>
+    /// <param name="partitions">The partitions to read.</param>
     /// <param name="client">The requesting client.</param>
     /// <param name="stopping">Ends the wait and returns the available data.</param>
-    public async Task<FetchRound> ReadAsync(
-        FetchRequest request,
-        IReadOnlyList<FetchTarget> targets,
-        FetchClient client,
-        CancellationToken stopping
-    )
+    public async Task<FetchRound> ReadAsync(FetchRequest request, FetchSet partitions, FetchClient client, CancellationToken stopping)
     {
         long started = time.GetTimestamp();
+        IsolationLevel isolation = request.IsolationLevel == 0 ? IsolationLevel.ReadUncommitted : IsolationLevel.ReadCommitted;
         while (true)
         {
-            FetchRound round = await ReadOnceAsync(request, targets, client);
+            long pass = partitions.BeginPass(isolation, client, (long)time.GetElapsedTime(0).TotalMilliseconds);
+            (FetchTarget, FetchSlot)[] due = partitions.ListDue();
+            var round = new FetchRound(limits.BytesMaxOf(request, client), isolation, due.Length);
+            await FillAsync(round, due, client);
             // A fetch that does not wait for new records still gets those in the tier, unless it has others.
             bool needsTier = round is { Downloads: not null, SizeBytes: 0 };
             TimeSpan left =
@@ -46,6 +46,7 @@ internal sealed class FetchReader(
             if (
                 (round.Reaches(request.MinBytes) && !needsTier)
                 || round.IsUrgent
+                || partitions.IsDisposed
                 || left <= TimeSpan.Zero
                 || stopping.IsCancellationRequested
             )
@@ -53,36 +54,31 @@ internal sealed class FetchReader(
                 return round;
             }
             round.Dispose();
-            await WaitAsync(round, client, left, stopping);
+            round.Signals.ForEach(static signal => signal.Wanted?.Invoke());
+            Task changed = round.HasUnwatched ? Task.CompletedTask : partitions.WaitAsync(pass);
+            // Timers round down, and would end a wait of less than a millisecond at once.
+            await (round.Downloads is null ? changed : Task.WhenAny([changed, .. round.Downloads]))
+                .WaitAsync(TimeSpan.FromMilliseconds(Math.Ceiling(left.TotalMilliseconds)), time, stopping)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
-    private async Task<FetchRound> ReadOnceAsync(FetchRequest request, IReadOnlyList<FetchTarget> targets, FetchClient client)
+    private async ValueTask FillAsync(FetchRound round, (FetchTarget, FetchSlot)[] due, FetchClient client)
     {
-        var round = new FetchRound(
-            limits.BytesMaxOf(request, client),
-            request.IsolationLevel == 0 ? IsolationLevel.ReadUncommitted : IsolationLevel.ReadCommitted
-        );
         try
         {
-            foreach (FetchTarget target in targets)
+            foreach ((FetchTarget target, FetchSlot slot) in due)
             {
-                ErrorCode refusal = await CheckAsync(target, client);
-                if (refusal != ErrorCode.None)
+                if (slot.FindQuiet(target) is { } answer)
                 {
-                    round.Take(target, Refuse(refusal));
-                }
-                else if (Refer(target, client) is var (node, range))
-                {
-                    round.Refer(target, node, range);
+                    round.Answers.Add((target, answer));
                 }
                 else
                 {
-                    round.Take(target, await ReadAsync(target, round, client));
+                    await AddAsync(round, target, slot, client);
                 }
             }
             limits.Count(round);
-            return round;
         }
         catch
         {
@@ -90,6 +86,41 @@ internal sealed class FetchReader(
             throw;
         }
     }
+
+    private async ValueTask AddAsync(FetchRound round, FetchTarget target, FetchSlot slot, FetchClient client)
+    {
+        FetchSlot.Watch? watch = slot.Begin(target, signals.Find(target.Partition));
+        if (await CheckAsync(target, client) is not ErrorCode.None and var refusal)
+        {
+            round.Take(target, Refuse(refusal));
+            return;
+        }
+        if (Refer(target, client) is var (node, range))
+        {
+            round.Refer(target, node, range);
+            return;
+        }
+        FetchReply reply = await ReadAsync(target, round, client);
+        round.Take(target, reply);
+        // Looked up again, because the replica may have been replaced just before the watch began.
+        if (watch is null || signals.Find(target.Partition) != watch.Signal)
+        {
+            round.HasUnwatched = true;
+        }
+        else if (IsAtEnd(target, reply, round.Isolation) && signals.StaysReadable(target.Partition, FetchSet.QuietMsMax))
+        {
+            watch.KeepQuiet(round.Answers[^1].Answer);
+            watch.Signal.Wanted?.Invoke();
+        }
+        else
+        {
+            round.Signals.Add(watch.Signal);
+        }
+    }
+
+    private static bool IsAtEnd(FetchTarget target, FetchReply reply, IsolationLevel isolation) =>
+        reply.Error == ErrorCode.None
+        && target.Wanted.FetchOffset >= (isolation == IsolationLevel.ReadCommitted ? reply.LastStableOffset : reply.HighWatermark).Value;
 
     private ValueTask<ErrorCode> CheckAsync(FetchTarget target, FetchClient client)
     {
@@ -111,7 +142,7 @@ internal sealed class FetchReader(
             ? (node, range)
             : null;
 
-    private async Task<FetchReply> ReadAsync(FetchTarget target, FetchRound round, FetchClient client)
+    private async ValueTask<FetchReply> ReadAsync(FetchTarget target, FetchRound round, FetchClient client)
     {
         (TopicPartition partition, var from) = (target.Partition, new Offset(target.Wanted.FetchOffset));
         (int maxBytes, bool needsOnlyOffsets) = (round.Allow(target), round.IsFull);
@@ -156,26 +187,4 @@ internal sealed class FetchReader(
     private ILocalFollowers? FollowersFor(FetchClient client) => client.ReadsFollowers ? followers : null;
 
     private static FetchReply Refuse(ErrorCode error) => new(error, null, RecordData.Empty, Offset.None, Offset.None, Offset.None);
-
-    private async Task WaitAsync(FetchRound round, FetchClient client, TimeSpan left, CancellationToken stopping)
-    {
-        using var timeout = new CancellationTokenSource(left, time);
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stopping);
-        List<Task> waits = [.. round.Downloads ?? []];
-        foreach ((TopicPartition partition, Offset end) in round.Ends)
-        {
-            // If the partition is no longer served here, end the wait immediately.
-            waits.Add(
-                locals.TryWait(partition, end, round.Isolation, stop.Token)
-                    ?? FollowersFor(client)?.TryWait(partition, end, round.Isolation, stop.Token)
-                    ?? Task.CompletedTask
-            );
-        }
-        if (waits.Count == 0)
-        {
-            waits.Add(Task.Delay(left, time, stop.Token));
-        }
-        await (await Task.WhenAny(waits)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await stop.CancelAsync();
-    }
 }

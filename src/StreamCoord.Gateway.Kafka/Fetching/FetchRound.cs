@@ -6,7 +6,8 @@ namespace StreamCoord.Gateway.Kafka.Fetching;
 /// <summary>The result of one pass over a fetch's partitions. Owns the data until it is disposed. Not thread-safe.</summary>
 /// <param name="bytesMax">The response size limit. The first batch may exceed it (KIP-74).</param>
 /// <param name="isolation">The isolation level.</param>
-internal sealed class FetchRound(int bytesMax, IsolationLevel isolation) : IDisposable
+/// <param name="partitionCount">The number of partitions in the pass.</param>
+internal sealed class FetchRound(int bytesMax, IsolationLevel isolation, int partitionCount) : IDisposable
 {
     // What the partitions have to read, each up to its own limit.
     private long _availableBytes;
@@ -18,13 +19,16 @@ internal sealed class FetchRound(int bytesMax, IsolationLevel isolation) : IDisp
     private bool _cannotGrow;
 
     /// <summary>The partition responses, in plan order.</summary>
-    public List<(FetchTarget Target, PartitionAnswer Answer)> Answers { get; } = [];
+    public List<(FetchTarget Target, PartitionAnswer Answer)> Answers { get; } = new(partitionCount);
 
     /// <summary>The isolation level.</summary>
     public IsolationLevel Isolation => isolation;
 
-    /// <summary>The readable end offset of each partition during this pass.</summary>
-    public List<(TopicPartition Partition, Offset End)> Ends { get; } = [];
+    /// <summary>The signals of the partitions that this pass has read, and that are not quiet.</summary>
+    public List<PartitionSignal> Signals { get; } = [];
+
+    /// <summary>True if a partition arrived on this silo during the pass, so that its changes would go unnoticed.</summary>
+    public bool HasUnwatched { get; set; }
 
     /// <summary>The downloads from the tier that partitions are waiting for; null if there are none.</summary>
     public List<Task>? Downloads { get; set; }
@@ -69,10 +73,6 @@ internal sealed class FetchRound(int bytesMax, IsolationLevel isolation) : IDisp
         IsUrgent |= !isReadable;
         Measure(target, reply);
         Owned.Add(reply.Data);
-        if (isReadable)
-        {
-            Ends.Add((target.Partition, isolation == IsolationLevel.ReadCommitted ? reply.LastStableOffset : reply.HighWatermark));
-        }
         Answers.Add(
             (
                 target,

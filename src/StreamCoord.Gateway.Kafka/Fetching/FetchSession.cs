@@ -7,14 +7,16 @@ namespace StreamCoord.Gateway.Kafka.Fetching;
 /// Partitions that returned records move to the end, so that the others are served first next time. <see cref="Epoch"/> is always positive
 /// and wraps to 1.
 /// </remarks>
-internal sealed class FetchSession
+internal sealed class FetchSession : FetchSet
 {
-    private readonly Lock _gate = new();
+    // Gate guards the map, its values and the two fields below.
+    private readonly Dictionary<(string Topic, Guid TopicId, int Partition), Reported> _partitions = [];
 
-    // The partitions in fetch order. _gate guards the map and its values.
-    private readonly OrderedDictionary<(string Topic, Guid TopicId, int Partition), Reported> _partitions = [];
+    // The partitions that are not quiet, or whose answer the client has not received. A response needs no others.
+    private readonly List<Reported> _due = [];
+    private long _lastRank;
 
-    // The epoch expected in the next request. Guarded by _gate.
+    // The epoch expected in the next request. Guarded by Gate.
     private int _epoch = 1;
 
     /// <summary>Creates a session with the partitions of a full fetch.</summary>
@@ -23,7 +25,7 @@ internal sealed class FetchSession
         (Id, UsesTopicIds, CreatedMs, LastUsedMs) = (id, usesTopicIds, nowMs, nowMs);
         foreach (FetchTarget target in targets)
         {
-            _partitions[KeyOf(target)] = new Reported(target);
+            Put(target);
         }
     }
 
@@ -43,7 +45,7 @@ internal sealed class FetchSession
     {
         get
         {
-            lock (_gate)
+            lock (Gate)
             {
                 return _partitions.Count;
             }
@@ -55,50 +57,60 @@ internal sealed class FetchSession
     {
         get
         {
-            lock (_gate)
+            lock (Gate)
             {
                 return _epoch;
             }
         }
     }
 
-    /// <summary>Applies an incremental request and returns the partitions to read; null if the request has the wrong epoch.</summary>
+    protected override IEnumerable<FetchSlot> Slots => _partitions.Values;
+
+    /// <summary>Applies an incremental request. Returns false if it has the wrong epoch.</summary>
     /// <param name="epoch">The request's epoch.</param>
     /// <param name="changed">The partitions to add or update.</param>
     /// <param name="forgotten">The partitions to remove.</param>
     /// <param name="nowMs">The current time, in monotonic milliseconds.</param>
-    public IReadOnlyList<FetchTarget>? TryUpdate(
+    public bool TryUpdate(
         int epoch,
         IEnumerable<FetchTarget> changed,
         IEnumerable<(string Topic, Guid TopicId, int Partition)> forgotten,
         long nowMs
     )
     {
-        lock (_gate)
+        List<Reported> removed = [];
+        lock (Gate)
         {
             if (epoch != _epoch)
             {
-                return null;
+                return false;
             }
             _epoch = _epoch == int.MaxValue ? 1 : _epoch + 1;
             LastUsedMs = nowMs;
             foreach (FetchTarget target in changed)
             {
-                (string, Guid, int) key = KeyOf(target);
-                if (_partitions.TryGetValue(key, out Reported? reported))
-                {
-                    reported.Target = target;
-                }
-                else
-                {
-                    _partitions.Add(key, new Reported(target));
-                }
+                Put(target);
             }
             foreach ((string, Guid, int) key in forgotten)
             {
-                _partitions.Remove(key);
+                if (_partitions.Remove(key, out Reported? reported))
+                {
+                    (reported.IsForgotten, BytesMax) = (true, BytesMax - reported.Target.BytesMax);
+                    removed.Add(reported);
+                }
             }
-            return [.. _partitions.Values.Select(reported => reported.Target)];
+        }
+        removed.ForEach(reported => reported.Dispose());
+        return true;
+    }
+
+    public override (FetchTarget Target, FetchSlot Slot)[] ListDue()
+    {
+        lock (Gate)
+        {
+            _due.RemoveAll(static reported => !(reported.IsDue = !reported.IsForgotten && !reported.IsSettled));
+            _due.Sort(static (first, second) => first.Rank.CompareTo(second.Rank));
+            return [.. _due.Select(static reported => (reported.Target, (FetchSlot)reported))];
         }
     }
 
@@ -108,7 +120,7 @@ internal sealed class FetchSession
         bool keepsOrder = false
     )
     {
-        lock (_gate)
+        lock (Gate)
         {
             List<(FetchTarget, PartitionAnswer)> news = [];
             foreach ((FetchTarget target, PartitionAnswer answer) in answers)
@@ -121,11 +133,12 @@ internal sealed class FetchSession
                 if (reported.IsNews(answer))
                 {
                     news.Add((target, answer));
+                    // A concurrent fetch may have settled it with another answer.
+                    MakeDue(reported);
                 }
                 if (answer.Records is { Length: > 0 } && !keepsOrder)
                 {
-                    _partitions.Remove(key);
-                    _partitions.Add(key, reported);
+                    reported.Rank = ++_lastRank;
                 }
             }
             return news;
@@ -135,8 +148,32 @@ internal sealed class FetchSession
     private static (string Topic, Guid TopicId, int Partition) KeyOf(FetchTarget target) =>
         (target.TopicId == Guid.Empty ? target.Topic ?? "" : "", target.TopicId, target.Wanted.Partition);
 
+    protected override void MakeDue(FetchSlot slot)
+    {
+        if (slot is Reported { IsDue: false } reported)
+        {
+            reported.IsDue = true;
+            _due.Add(reported);
+        }
+    }
+
+    private void Put(FetchTarget target)
+    {
+        if (_partitions.TryGetValue(KeyOf(target), out Reported? reported))
+        {
+            BytesMax -= reported.Target.BytesMax;
+            reported.Target = target;
+        }
+        else
+        {
+            _partitions.Add(KeyOf(target), reported = new Reported(this, target) { Rank = ++_lastRank });
+        }
+        BytesMax += target.BytesMax;
+        MakeDue(reported);
+    }
+
     /// <summary>A partition and the offsets last sent to the client.</summary>
-    private sealed class Reported(FetchTarget target)
+    private sealed class Reported(FetchSession session, FetchTarget target) : FetchSlot(session)
     {
         private const long Never = -2;
 
@@ -146,19 +183,27 @@ internal sealed class FetchSession
 
         public FetchTarget Target { get; set; } = target;
 
+        /// <summary>Lower ranks fill the response first.</summary>
+        public long Rank { get; set; }
+
+        public bool IsDue { get; set; }
+
+        public bool IsForgotten { get; set; }
+
+        public bool IsSettled => FindQuiet(Target) is { } quiet && HasSentOffsetsOf(quiet);
+
         public bool IsNews(PartitionAnswer answer)
         {
             bool hasError = answer.ErrorCode != 0;
-            bool isNews =
-                hasError
-                || answer.Records is { Length: > 0 }
-                || answer.PreferredReadReplica >= 0
-                || (answer.HighWatermark, answer.LastStableOffset, answer.LogStartOffset) != (_highWatermark, _lastStable, _logStart);
+            bool isNews = hasError || answer.Records is { Length: > 0 } || answer.PreferredReadReplica >= 0 || !HasSentOffsetsOf(answer);
             // After an error, always include the partition in the next response.
             (_highWatermark, _lastStable, _logStart) = hasError
                 ? (Never, Never, Never)
                 : (answer.HighWatermark, answer.LastStableOffset, answer.LogStartOffset);
             return isNews;
         }
+
+        private bool HasSentOffsetsOf(PartitionAnswer answer) =>
+            (answer.HighWatermark, answer.LastStableOffset, answer.LogStartOffset) == (_highWatermark, _lastStable, _logStart);
     }
 }

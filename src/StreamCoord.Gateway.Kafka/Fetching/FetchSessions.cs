@@ -70,7 +70,8 @@ internal sealed class FetchSessions(KafkaGatewayOptions options, TimeProvider ti
     {
         lock (_gate)
         {
-            _sessions.Remove(id);
+            _sessions.Remove(id, out FetchSession? ended);
+            ended?.Dispose();
         }
     }
 
@@ -92,7 +93,7 @@ internal sealed class FetchSessions(KafkaGatewayOptions options, TimeProvider ti
             {
                 return false;
             }
-            _sessions.Remove(evicted.Id);
+            End(evicted.Id);
         }
         return true;
     }

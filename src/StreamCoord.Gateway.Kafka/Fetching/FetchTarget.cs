@@ -10,4 +10,7 @@ internal sealed record FetchTarget(string? Topic, Guid TopicId, FetchRequest.Fet
 {
     /// <summary>The partition.</summary>
     public TopicPartition Partition => new(Topic ?? "", Wanted.Partition);
+
+    /// <summary>The size limit that the client has set for the partition.</summary>
+    public int BytesMax => Math.Max(Wanted.PartitionMaxBytes, 0);
 }

@@ -45,9 +45,10 @@ internal sealed class FetchHandler(
         {
             return Task.FromResult(Answer(new FetchResponse { ErrorCode = (short)plan.Error }, context, []));
         }
+        FetchSet partitions = plan.Session ?? (FetchSet)context.Client.TakeFetches().Begin(plan.Targets, context.Access);
         // Reserve in request order: responses are sent in that order, and only sending one frees memory for the next.
-        long bytesMax = MostBytes(request, plan.Targets);
-        return AnswerAsync(request, plan, context, context.Answers.TakeAsync(bytesMax), bytesMax);
+        long bytesMax = Math.Min(Math.Clamp(request.MaxBytes, 0, options.FetchBytesMax), partitions.BytesMax);
+        return AnswerAsync(request, plan, partitions, context, context.Answers.TakeAsync(bytesMax), bytesMax);
     }
 
     private static FetchRequest Read(ReadOnlyMemory<byte> body, short version)
@@ -59,15 +60,10 @@ internal sealed class FetchHandler(
     private static KafkaResponse Answer(FetchResponse response, KafkaRequestContext context, IReadOnlyList<IDisposable> owned) =>
         new(response, context.Version, FetchResponse.IsFlexible(context.Version), owned);
 
-    private long MostBytes(FetchRequest request, IReadOnlyList<FetchTarget> targets) =>
-        Math.Min(
-            Math.Clamp(request.MaxBytes, 0, options.FetchBytesMax),
-            targets.Sum(target => (long)Math.Max(target.Wanted.PartitionMaxBytes, 0))
-        );
-
     private async Task<KafkaResponse> AnswerAsync(
         FetchRequest request,
         FetchPlan plan,
+        FetchSet partitions,
         KafkaRequestContext context,
         Task granted,
         long bytesMax
@@ -75,19 +71,22 @@ internal sealed class FetchHandler(
     {
         await granted;
         var room = new Room(context.Answers, bytesMax);
+        bool isRepeated = false;
         try
         {
             FetchClient client = FetchClient.Of(request, context.Version, context.Access, context.Throttle.FetchBytesMax) with
             {
                 SendsFiles = context.SendsFiles,
             };
-            FetchRound round = await fetching.ReadAsync(request, plan.Targets, client, context.Stopping);
+            FetchRound round = await fetching.ReadAsync(request, partitions, client, context.Stopping);
             if (!context.Throttle.TryFetch(round.SizeBytes))
             {
                 round.Dispose();
                 return Answer(new FetchResponse { SessionId = plan.Session?.Id ?? FetchSessions.None }, context, [room]);
             }
             (int sessionId, IReadOnlyList<(FetchTarget Target, PartitionAnswer Answer)> reported) = Report(plan, round, context.Version);
+            // A request with errors may name any number of partitions that do not exist.
+            isRepeated = sessionId == FetchSessions.None && !round.IsUrgent;
             return Answer(
                 new FetchResponse
                 {
@@ -103,6 +102,17 @@ internal sealed class FetchHandler(
         {
             room.Dispose();
             throw;
+        }
+        finally
+        {
+            if (isRepeated && partitions is FullFetches { IsWorthKeeping: true } kept)
+            {
+                context.Client.KeepFetches(kept);
+            }
+            else
+            {
+                (partitions as FullFetches)?.Dispose();
+            }
         }
     }
 

@@ -3,8 +3,8 @@ using StreamCoord.Threads;
 namespace StreamCoord.Log.Appending;
 
 /// <summary>
-/// The appends that a thread answered while it held locks. A disk thread can resume their callers afterwards, which saves waking a pool
-/// thread. Not thread-safe.
+/// The appends that a thread answered while it held locks, and the fetches that they woke. A disk thread can resume their callers
+/// afterwards, which saves waking a pool thread. Not thread-safe.
 /// </summary>
 internal sealed class AnsweredAppends : IThreadPoolWorkItem
 {
@@ -12,10 +12,10 @@ internal sealed class AnsweredAppends : IThreadPoolWorkItem
     [ThreadStatic]
     private static AnsweredAppends? _collecting;
 
-    private readonly List<PendingAppend> _appends = [];
+    private readonly List<IThreadPoolWorkItem> _appends = [];
 
     /// <summary>Collects an answered append if this thread is collecting. Otherwise, a pool thread resumes its caller.</summary>
-    public static void Add(PendingAppend append)
+    public static void Add(IThreadPoolWorkItem append)
     {
         if (_collecting is { } answered)
         {

@@ -145,9 +145,10 @@ internal sealed partial class GroupWriter(LogContext context, PartitionLog owner
     // An acks=all append is done below the high watermark, which waits for the flush if the topic requires that.
     private void Acknowledge(IReadOnlyList<PendingAppend> group)
     {
+        Offset committed = owner.Positions.SignaledHighWatermark;
         foreach (PendingAppend append in group)
         {
-            if (!append.IsAnswered && (append.Acks != RequiredAcks.All || append.LastOffset < owner.HighWatermark))
+            if (!append.IsAnswered && (append.Acks != RequiredAcks.All || append.LastOffset < committed))
             {
                 if (append.Acks == RequiredAcks.Leader && owner.Config.IndexesKeys)
                 {

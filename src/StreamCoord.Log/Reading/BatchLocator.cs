@@ -42,6 +42,10 @@ internal static class BatchLocator
             : null;
     }
 
+    /// <summary>Finds where the batch with an offset seems to begin. The caller holds a reference to the segment, and checks the batch.</summary>
+    public static TailMark? TryFindStart(Segment segment, Offset from) =>
+        segment.IsOpen && TrySeek(segment, from, segment.SizeBytes) is { } start ? new TailMark(start.Offset, start.Position) : null;
+
     // Finds the last batch boundary within both limits, by following the headers from the nearest index entry.
     private static Boundary? TrySeek(Segment segment, Offset offsetMax, int positionMax)
     {

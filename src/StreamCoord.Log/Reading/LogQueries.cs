@@ -60,18 +60,22 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
         }
     }
 
-    /// <summary>The non-blocking fast path for a fetch at or near the log end. Returns null if the read needs an I/O thread.</summary>
-    public FetchReply? TryReadTail(Offset from, int maxBytes, IsolationLevel isolation)
+    /// <summary>The non-blocking fast path for a fetch from the page cache. Returns null if the read needs an I/O thread.</summary>
+    public FetchReply? TryReadCached(Offset from, int maxBytes, IsolationLevel isolation)
     {
         if (owner.UseIfOpen() is not { } log || RangeOf(log, from, isolation) is not { IsValid: true } range)
         {
             return null;
         }
-        if ((from >= range.Readable ? ReadOutcome.Nothing : LogReader.TryReadTail(log, from, range.Readable, maxBytes)) is not { } outcome)
+        if ((from >= range.Readable ? ReadOutcome.Nothing : SharedTails.TryRead(log, from, range.Readable, maxBytes)) is not { } outcome)
         {
             return null;
         }
-        if (FindEndOfEmpty(outcome.Data, range) is not null)
+        bool needsAborted = range.IsCommitted && outcome.Data.Bytes.Length > 0;
+        if (
+            FindEndOfEmpty(outcome.Data, range) is not null
+            || (needsAborted && AbortedSearch.TryFindLoaded(log, from, outcome.Next) is null)
+        )
         {
             outcome.Data.Dispose();
             return null;
@@ -140,8 +144,10 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
             return null;
         }
         Offset end = owner.EndOffset;
+        // A follower that is further behind must not take the time of the thread that reads the responses of the others.
         return from >= end ? ReplicaRead.Nothing
-            : LogReader.TryReadTail(log, from, end, maxBytes, windowBytesMax: maxBytes) is { } outcome ? ForReplica(outcome.Data)
+            : log.Segments is not [.., var active] || active.FindTail(from) is null ? null
+            : LogReader.TryReadCached(log, from, end, maxBytes) is { } outcome ? ForReplica(outcome.Data)
             : null;
     }
 

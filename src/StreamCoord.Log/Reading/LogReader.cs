@@ -28,8 +28,8 @@ internal readonly record struct ReadOutcome(RecordData Data, DamagedRange? Damag
 /// </summary>
 internal static class LogReader
 {
-    /// <summary>The most data that a fetch reads and validates on the caller's thread: about 30 microseconds of work.</summary>
-    private const int TailBytesMax = 128 * 1_024;
+    /// <summary>The most data that a fetch reads and validates on the caller's thread: about 200 microseconds of work.</summary>
+    private const int CachedBytesMax = 1_024 * 1_024;
 
     // More than this between two index entries means that entries are missing, or that the batch itself takes long to read.
     private const int IndexedBytesMax = 256 * 1_024;
@@ -118,17 +118,31 @@ internal static class LogReader
     }
 
     /// <summary>
-    /// The fast path for readers at the log end: reads recent batches from the page cache. Never blocks, so any thread may call it. Returns
-    /// null if a regular read is needed.
+    /// Reads batches that are in the page cache, so that their readers never queue behind those who wait for the disk. Never blocks, so any
+    /// thread may call it. Returns null if a regular read is needed.
     /// </summary>
-    public static ReadOutcome? TryReadTail(OpenLog log, Offset from, Offset limit, int maxBytes, int windowBytesMax = TailBytesMax)
+    public static ReadOutcome? TryReadCached(OpenLog log, Offset from, Offset limit, int maxBytes)
     {
-        if (from >= limit || log.Segments is not [.., Segment active] || active.FindTail(from) is not { } mark)
+        if (from >= limit || log.SegmentsFrom(from) is not [Segment segment, ..] || !segment.TryAcquire())
         {
             return null;
         }
-        int windowBytes = Math.Min(maxBytes, active.SizeBytes - mark.Position);
-        if (windowBytes <= 0 || windowBytes > windowBytesMax || !active.TryAcquire())
+        try
+        {
+            return (segment.FindTail(from) ?? BatchLocator.TryFindStart(segment, from)) is { } start
+                ? TryReadFrom(start, new BatchRules(log, segment, Config: null), from, limit, maxBytes)
+                : null;
+        }
+        finally
+        {
+            segment.Release();
+        }
+    }
+
+    private static ReadOutcome? TryReadFrom(TailMark start, BatchRules rules, Offset from, Offset limit, int maxBytes)
+    {
+        int windowBytes = Math.Min(maxBytes, rules.Segment.SizeBytes - start.Position);
+        if (windowBytes is <= 0 or > CachedBytesMax)
         {
             return null;
         }
@@ -136,14 +150,16 @@ internal static class LogReader
         try
         {
             Span<byte> bytes = buffer.Memory.Span[..windowBytes];
-            // If earlier batches took a part of the window, a regular read may return more.
+            // A gap before the first batch may hide a damaged one. If earlier batches took a part of the window, a regular read returns more.
             if (
-                active.TryReadCached(bytes, mark.Position)
-                && WalkBatches(bytes, new BatchRules(log, active, Config: null), (from, limit), mark.BaseOffset, maxBytes)
-                    is { KeptBytes: > 0 } walk
+                rules.Segment.TryReadCached(bytes, start.Position)
+                && BatchHeader.TryRead(bytes, out BatchHeader first)
+                && first.BaseOffset == start.BaseOffset
+                && WalkBatches(bytes, rules, (from, limit), start.BaseOffset, maxBytes) is { KeptBytes: > 0 } walk
                 && (walk.SkippedBytes == 0 || walk.NextOffset >= limit)
             )
             {
+                rules.Segment.Validated.Add(start.Position + walk.SkippedBytes, start.Position + walk.SkippedBytes + walk.KeptBytes);
                 return Take(ref buffer, walk);
             }
             return null;
@@ -151,7 +167,6 @@ internal static class LogReader
         finally
         {
             buffer?.Dispose();
-            active.Release();
         }
     }
 

@@ -9,20 +9,24 @@ namespace StreamCoord.Gateway.Kafka.Tests.Client;
 /// <summary>
 /// A fake follower replica for any partition. It has no records and starts at offset 0. The test sets its high watermark.
 /// </summary>
-internal sealed class FakeFollowers : ILocalFollowers
+internal sealed class FakeFollowers : ILocalFollowers, IPartitionSignals
 {
     private static readonly ClusterIdentity Self = new("c", new NodeId(1), default);
 
-    private TaskCompletionSource _moved = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly PartitionSignal _signal = new();
     private long _committed;
 
-    private FakeFollowers(bool exists) => Exists = exists;
+    private FakeFollowers(bool exists) => (Exists, _signal.Wanted) = (exists, () => Waited.TrySetResult());
 
     /// <summary>A silo without follower replicas.</summary>
-    public static FakeFollowers None { get; } = new(exists: false);
+    public static FakeFollowers None => new(exists: false);
 
     /// <summary>Whether the replica exists.</summary>
     public bool Exists { get; set; }
+
+    public bool KeepsLease { get; set; } = true;
+
+    public TimeProvider Time { get; set; } = TimeProvider.System;
 
     /// <summary>The log end offset.</summary>
     public Offset End { get; set; } = Offset.Zero;
@@ -40,8 +44,15 @@ internal sealed class FakeFollowers : ILocalFollowers
     public void Commit(long offset)
     {
         Interlocked.Exchange(ref _committed, offset);
-        Interlocked.Exchange(ref _moved, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
+        Raise();
     }
+
+    /// <summary>Tells the fetches that a partition has changed.</summary>
+    public void Raise() => _signal.Raise()?.ForEach(wait => wait.SetResult());
+
+    public PartitionSignal? Find(TopicPartition partition) => _signal;
+
+    public bool StaysReadable(TopicPartition partition, int durationMs) => KeepsLease;
 
     /// <summary>Creates a fetch reader for node 1 that looks up leaders in the given partitions.</summary>
     public FetchReader ReaderOf(ILocalPartitions locals, KafkaGatewayOptions? options = null, PreferredReplicas? preferred = null)
@@ -50,11 +61,12 @@ internal sealed class FakeFollowers : ILocalFollowers
         return new FetchReader(
             locals,
             this,
+            this,
             new PartitionLeaders(locals, this, null!, Self),
             preferred ?? new PreferredReplicas(null!, null!, Self, used),
             new FetchLimits(used, new RequestMemory(1_000_000_000, RequestMemory.DefaultPatience)),
             new ZNodeOptions(),
-            TimeProvider.System
+            Time
         );
     }
 
@@ -91,12 +103,5 @@ internal sealed class FakeFollowers : ILocalFollowers
             )
             : null;
 
-    public Task? TryWait(TopicPartition partition, Offset above, IsolationLevel isolation, CancellationToken cancellationToken)
-    {
-        Task moved = _moved.Task;
-        Waited.TrySetResult();
-        return TryGetRange(partition) is not { } range ? null
-            : range.HighWatermark > above ? Task.CompletedTask
-            : moved.WaitAsync(cancellationToken);
-    }
+    public Task? TryWait(TopicPartition partition, Offset above, IsolationLevel isolation, CancellationToken cancellationToken) => null;
 }

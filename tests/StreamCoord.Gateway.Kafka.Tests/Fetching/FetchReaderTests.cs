@@ -17,18 +17,21 @@ public sealed class FetchReaderTests
     public async Task FetchThatWaits_IsAnswered_WhenLeadershipGoes()
     {
         var partitions = new LosablePartition();
-        FetchReader reader = FakeFollowers.None.ReaderOf(partitions);
+        FakeFollowers signals = FakeFollowers.None;
+        using var fetches = new FullFetches();
+        FetchReader reader = signals.ReaderOf(partitions);
         FetchRequest request = Requests.Fetch("t", 0, maxWaitMs: int.MaxValue);
         FetchTarget[] targets = [new("t", Guid.Empty, request.Topics[0].Partitions[0])];
         Task<FetchRound> fetch = reader.ReadAsync(
             request,
-            targets,
+            fetches.Begin(targets, new FullAccess()),
             new FetchClient(new FullAccess(), long.MaxValue, ReadsFollowers: true, ""),
             TestContext.Current.CancellationToken
         );
-        await partitions.IsWaitedFor;
+        await signals.Waited.Task;
 
         partitions.Lose();
+        signals.Raise();
 
         using FetchRound round = await fetch;
         Assert.Equal(ErrorCode.NotLeaderOrFollower, (ErrorCode)round.Answers.Single().Answer.ErrorCode);
@@ -50,14 +53,9 @@ public sealed class FetchReaderTests
     /// <summary>An empty partition that node 1 leads until it loses it to node 2.</summary>
     private sealed class LosablePartition : ILocalPartitions
     {
-        private readonly TaskCompletionSource _moved = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        private readonly TaskCompletionSource _waited = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        private bool IsLost { get; set; }
 
-        public Task IsWaitedFor => _waited.Task;
-
-        private bool IsLost => _moved.Task.IsCompleted;
-
-        public void Lose() => _moved.SetResult();
+        public void Lose() => IsLost = true;
 
         public PartitionLeader? FindLeader(TopicPartition partition) =>
             IsLost ? new PartitionLeader(new NodeId(2), new LeaderEpoch(5)) : new PartitionLeader(new NodeId(1), new LeaderEpoch(4));
@@ -77,10 +75,6 @@ public sealed class FetchReaderTests
         public PartitionRange? TryGetRange(TopicPartition partition) =>
             IsLost ? null : new(Offset.Zero, Offset.Zero, Offset.Zero, new LeaderEpoch(4));
 
-        public Task? TryWait(TopicPartition partition, Offset above, IsolationLevel isolation, CancellationToken cancellationToken)
-        {
-            _waited.TrySetResult();
-            return IsLost ? null : _moved.Task;
-        }
+        public Task? TryWait(TopicPartition partition, Offset above, IsolationLevel isolation, CancellationToken cancellationToken) => null;
     }
 }

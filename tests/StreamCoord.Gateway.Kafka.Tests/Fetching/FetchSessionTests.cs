@@ -31,7 +31,8 @@ public sealed class FetchSessionTests
                 wanted.Add(added);
                 wanted.Remove(forgotten);
                 told.Remove(forgotten);
-                IReadOnlyList<FetchTarget> targets = session.TryUpdate(epoch, [Target(added)], [("t", Guid.Empty, forgotten)], epoch)!;
+                Assert.True(session.TryUpdate(epoch, [Target(added)], [("t", Guid.Empty, forgotten)], epoch));
+                FetchTarget[] targets = [.. session.ListDue().Select(due => due.Target)];
                 Assert.True(wanted.SetEquals(targets.Select(target => target.Wanted.Partition)), $"seed {seed}");
                 Hear(
                     session.Report(targets.Select(target => (target, Answer(target, broker[target.Wanted.Partition], random.Next(2) == 0))))
@@ -68,7 +69,7 @@ public sealed class FetchSessionTests
             (Target(1), Answer(Target(1), 5, hasRecords: false)),
             (Target(2), Answer(Target(2), 5, hasRecords: false)),
         ]);
-        Assert.Equal([1, 2, 0], session.TryUpdate(1, [], [], 0)!.Select(target => target.Wanted.Partition));
+        Assert.Equal([1, 2, 0], session.ListDue().Select(due => due.Target.Wanted.Partition));
     }
 
     [Fact]
@@ -101,9 +102,9 @@ public sealed class FetchSessionTests
     public void Epoch_MustBeTheNextOne_AndBeginsAgainWithOne()
     {
         var session = new FetchSession(7, false, [Target(0)], 0);
-        Assert.Null(session.TryUpdate(2, [], [], 0));
-        Assert.NotNull(session.TryUpdate(1, [], [], 0));
-        Assert.Null(session.TryUpdate(1, [], [], 0));
+        Assert.False(session.TryUpdate(2, [], [], 0));
+        Assert.True(session.TryUpdate(1, [], [], 0));
+        Assert.False(session.TryUpdate(1, [], [], 0));
         Assert.Equal(2, session.Epoch);
     }
 
@@ -115,7 +116,7 @@ public sealed class FetchSessionTests
         FetchSession second = sessions.TryBegin(false, [Target(0)])!;
         Assert.Null(sessions.TryBegin(false, [Target(0)]));
         _time.Advance(TimeSpan.FromMinutes(3));
-        Assert.NotNull(second.TryUpdate(1, [], [], sessions.NowMs));
+        Assert.True(second.TryUpdate(1, [], [], sessions.NowMs));
         FetchSession third = sessions.TryBegin(false, [Target(0)])!;
         Assert.Null(sessions.Find(first.Id));
         Assert.Same(second, sessions.Find(second.Id));

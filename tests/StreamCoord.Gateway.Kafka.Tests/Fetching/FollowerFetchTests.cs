@@ -218,9 +218,10 @@ public sealed class FollowerFetchTests
 
     private static async Task<PartitionAnswer> FetchAsync(FetchReader reader, FetchClient client, FetchRequest request)
     {
+        using var fetches = new FullFetches();
         using FetchRound round = await reader.ReadAsync(
             request,
-            [new("t", Guid.Empty, request.Topics[0].Partitions[0])],
+            fetches.Begin([new("t", Guid.Empty, request.Topics[0].Partitions[0])], client.Access),
             client,
             TestContext.Current.CancellationToken
         );
@@ -228,7 +229,7 @@ public sealed class FollowerFetchTests
     }
 
     /// <summary>A partition led by another node.</summary>
-    private class LedByNobody : ILocalPartitions
+    internal class LedByNobody : ILocalPartitions
     {
         public PartitionLeader? FindLeader(TopicPartition partition) => new PartitionLeader(new NodeId(2), new LeaderEpoch(5));
 

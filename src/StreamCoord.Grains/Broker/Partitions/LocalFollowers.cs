@@ -79,7 +79,7 @@ internal sealed class LocalFollowers(ReplicaRegistry replicas, ITopicNames names
         };
 
     // Excludes a replica that is the leader or about to become it.
-    private PartitionReplica? Find(TopicPartition partition) =>
+    public PartitionReplica? Find(TopicPartition partition) =>
         names.FindId(partition.Topic) is { } topicId
         && replicas.TryFind(topicId, partition.Partition) is { MayLead: false, IsRemoved: false, Row.HasOneCopy: false } replica
             ? replica

@@ -108,7 +108,7 @@ internal sealed class LocalPartitions(IGrainFactory grains, LeadershipCache rows
     /// <inheritdoc/>
     public void SendReaders(TopicPartition partition, NodeId node) => Find(partition)?.UnderGate(leader => leader.ReadFrom(node));
 
-    private PartitionReplica? Find(TopicPartition partition) =>
+    public PartitionReplica? Find(TopicPartition partition) =>
         _replicas.TryGetValue(partition, out PartitionReplica? replica) && replica.IsLeading ? replica : null;
 
     private PartitionReplica? FindReadable(TopicPartition partition) =>

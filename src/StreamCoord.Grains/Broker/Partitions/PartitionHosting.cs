@@ -63,7 +63,9 @@ public static class PartitionHosting
         services.AddSingleton<PartitionServices>();
         services.AddSingleton<ILocalPartitions>(provider => provider.GetRequiredService<LocalPartitions>());
         services.AddSingleton<ICopyProgress>(provider => provider.GetRequiredService<LocalPartitions>());
-        services.AddSingleton<ILocalFollowers, LocalFollowers>();
+        services.AddSingleton<LocalFollowers>();
+        services.AddSingleton<ILocalFollowers>(provider => provider.GetRequiredService<LocalFollowers>());
+        services.AddSingleton<IPartitionSignals, PartitionSignals>();
         services.AddParticipant<PartitionMaintenance>();
         return services;
     }

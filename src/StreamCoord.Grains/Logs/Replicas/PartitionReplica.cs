@@ -510,6 +510,7 @@ internal sealed partial class PartitionReplica : IDisposable
             _follower?.TableSays(row.LeaderEpoch, row.LeaderNode == Self.Node, row.InSync.MayLead(Self));
             Settle();
         }
+        Log.RaiseSignal();
         _pushes.ContinueAll();
     }
 
@@ -579,6 +580,7 @@ internal sealed partial class PartitionReplica : IDisposable
         _pushes.ContinueAll();
         if (change is not null)
         {
+            Log.RaiseSignal();
             _ = ChangeAsync(change);
         }
     }
@@ -631,6 +633,7 @@ internal sealed partial class PartitionReplica : IDisposable
         }
         EndTerm();
         Wake();
+        Log.RaiseSignal();
         await _turn.WaitAsync();
         _turn.Release();
     }
@@ -753,6 +756,15 @@ internal sealed partial class PartitionReplica : IDisposable
         }
     }
 
+    /// <summary>True if the lease lasts so long without a renewal. Whatever can end it sooner raises the log's signal.</summary>
+    internal bool KeepsLease(int durationMs)
+    {
+        using (_gate.Enter())
+        {
+            return !Log.NeedsEpoch && _leader?.HoldsLease(_context.Clock.NowMs + durationMs) == true;
+        }
+    }
+
     private void EndTerm() => Interlocked.Exchange(ref _term, null)?.End();
 
     private void AdoptOptions()
@@ -820,6 +832,7 @@ internal sealed partial class PartitionReplica : IDisposable
             leader.ReplicateTo(_row.Replicas, _context.Clock.NowMs);
             Settle();
         }
+        Log.RaiseSignal();
         if (!_isAlone)
         {
             LogLeads(_context.Logger, Self.Node, TopicId, Partition, won.LeaderEpoch);

@@ -1,4 +1,3 @@
-using System.Buffers;
 using StreamCoord.Log;
 using StreamCoord.Partitions;
 using StreamCoord.Replication;
@@ -9,20 +8,14 @@ namespace StreamCoord.Grains.Replicas;
 /// Batches that a leader has read for one follower, and that others can get too. Their memory returns to the pool when every share has been
 /// disposed. Thread-safe.
 /// </summary>
-internal sealed class SharedRead : IMemoryOwner<byte>
+internal sealed class SharedRead
 {
     // A leader never truncates its log, so the batches are current for as long as the term lasts.
     private readonly LeaderReplica _term;
     private readonly Offset _from;
+    private readonly SharedRecords<ReplicaRead> _records;
 
-    // Guards the two fields below.
-    private readonly Lock _lock = new();
-    private ReplicaRead? _read;
-    private int _shareCount;
-
-    private SharedRead(LeaderReplica term, Offset from, ReplicaRead read) => (_term, _from, _read) = (term, from, read);
-
-    Memory<byte> IMemoryOwner<byte>.Memory => _read!.Data.Bytes;
+    private SharedRead(LeaderReplica term, Offset from, ReplicaRead read) => (_term, _from, _records) = (term, from, new(read.Data, read));
 
     /// <summary>Takes over a read, and replaces it with the first share.</summary>
     public static SharedRead Begin(LeaderReplica term, Offset from, ref ReplicaRead read)
@@ -33,29 +26,6 @@ internal sealed class SharedRead : IMemoryOwner<byte>
     }
 
     /// <summary>Returns null if these are not the batches asked for, or if all shares have been disposed.</summary>
-    public ReplicaRead? TryShare(LeaderReplica term, Offset from, int bytesMax)
-    {
-        lock (_lock)
-        {
-            if (_read is null || term != _term || from != _from || _read.Data.Bytes.Length > bytesMax)
-            {
-                return null;
-            }
-            _shareCount++;
-            return _read with { Data = new RecordData(this, _read.Data.Bytes.Length) };
-        }
-    }
-
-    // Called once by each share.
-    void IDisposable.Dispose()
-    {
-        lock (_lock)
-        {
-            if (--_shareCount == 0)
-            {
-                _read!.Data.Dispose();
-                _read = null;
-            }
-        }
-    }
+    public ReplicaRead? TryShare(LeaderReplica term, Offset from, int bytesMax) =>
+        term == _term && from == _from && _records.TryShare(bytesMax) is var (data, read) ? read with { Data = data } : null;
 }

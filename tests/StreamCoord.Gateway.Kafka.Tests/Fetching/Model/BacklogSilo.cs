@@ -31,14 +31,19 @@ public sealed class BacklogSilo : IAsyncLifetime
     }
 
     /// <summary>Creates a topic. Each partition gets batches with values of the given sizes: first those for the tier, if any.</summary>
-    internal async Task<ModelBatch[][]> CreateAsync(string topic, int segmentBytes, IReadOnlyList<(int[] Remote, int[] Local)> partitions)
+    internal async Task<ModelBatch[][]> CreateAsync(
+        string topic,
+        int segmentBytes,
+        IReadOnlyList<(int[] Remote, int[] Local)> partitions,
+        bool flushes = false
+    )
     {
         bool isTiered = partitions.Any(partition => partition.Remote.Length > 0);
         Dictionary<string, string> configs = new()
         {
             ["segment.bytes"] = $"{segmentBytes}",
             ["retention.ms"] = "-1",
-            ["flush.messages"] = "1000000",
+            ["flush.messages"] = flushes ? "1" : "1000000",
             ["remote.storage.enable"] = isTiered ? "true" : "false",
             ["local.retention.bytes"] = isTiered ? "0" : "-2",
         };

@@ -33,6 +33,45 @@ public sealed class FetchModelTests(BacklogSilo silo) : IClassFixture<BacklogSil
         );
     }
 
+    /// <summary>The waits have no timeout, so a missed wake-up hangs. There are more readers than one thread resumes.</summary>
+    [Theory]
+    [InlineData("flushed")]
+    [InlineData("unflushed")]
+    public async Task ReadersAtTheTail_MissNoWakeUp_AndSeeWhatWasAcknowledged(string topic)
+    {
+        var random = new Random(TestSeed.Next());
+        await silo.CreateAsync(topic, 201_000, [.. Enumerable.Repeat<(int[], int[])>(([], []), Partitions)], flushes: topic == "flushed");
+        KafkaClient[] clients = await Task.WhenAll(Enumerable.Range(0, 43).Select(_ => KafkaClient.ConnectAsync(silo.Kafka)));
+        TailReader[] readers = [.. clients[3..].Select((client, index) => new TailReader(client, topic, Partitions, index % 2 == 0))];
+        long[] ends = new long[Partitions];
+        for (int round = 0; round < TestSeed.Repetitions(200); round++)
+        {
+            short acks = (short)(random.Next(4) == 0 ? 1 : -1);
+            int[] written = [.. Enumerable.Range(0, random.Next(1, 4)).Select(_ => random.Next(Partitions))];
+            Array.ForEach(written, partition => ends[partition]++);
+            Task waiting = Task.WhenAll(readers[2..].Select(reader => ReadToEndAsync(reader, int.MaxValue)));
+
+            await Task.WhenAll(
+                written.Zip(clients, (partition, client) =>
+                    client.ProduceAsync(Requests.Produce(topic, Requests.Batch(new string('v', Size(random, 100_000))), acks, partition))
+                )
+            );
+
+            await Task.WhenAll([waiting, .. readers[..2].Select(reader => ReadToEndAsync(reader, acks == 1 ? int.MaxValue : 0))]);
+        }
+        await Task.WhenAll(clients.Select(client => client.DisposeAsync().AsTask()));
+
+        async Task ReadToEndAsync(TailReader reader, int maxWaitMs)
+        {
+            while (!reader.Positions.SequenceEqual(ends))
+            {
+                long before = reader.Positions.Sum();
+                await reader.FetchAsync(maxWaitMs);
+                Assert.True(reader.Positions.Sum() > before, "A fetch has returned no records, although there are some.");
+            }
+        }
+    }
+
     [Fact]
     public async Task AMinimumAboveWhatOneReadReturns_IsNotWaitedFor()
     {

@@ -1,0 +1,44 @@
+using System.Runtime.InteropServices;
+using StreamCoord.Gateway.Kafka.Clients;
+using StreamCoord.Security;
+
+namespace StreamCoord.Gateway.Kafka.Fetching;
+
+/// <summary>The partitions of a connection whose fetches have no session, as those of librdkafka. One fetch uses it at a time.</summary>
+internal sealed class FullFetches : FetchSet
+{
+    // Clients rotate the order of the partitions, and leave some out for a while.
+    private readonly Dictionary<string, Dictionary<int, FetchSlot>> _topics = [];
+    private (FetchTarget Target, FetchSlot Slot)[] _current = [];
+    private int _slotCount;
+
+    protected override IEnumerable<FetchSlot> Slots => _topics.Values.SelectMany(slots => slots.Values);
+
+    /// <summary>A full response has every partition of the request.</summary>
+    public override (FetchTarget Target, FetchSlot Slot)[] ListDue() => _current;
+
+    /// <summary>Takes the partitions of the next fetch.</summary>
+    public FullFetches Begin(IReadOnlyList<FetchTarget> targets, IAccess access)
+    {
+        (_current, BytesMax) = (_current.Length == targets.Count ? _current : new (FetchTarget, FetchSlot)[targets.Count], 0);
+        for (int i = 0; i < targets.Count; )
+        {
+            string? topic = targets[i].Topic;
+            bool isAllowed = topic is not null && access.Quiet.AllowsTopic(AclOperation.Read, topic);
+            Dictionary<int, FetchSlot> slots = CollectionsMarshal.GetValueRefOrAddDefault(_topics, topic ?? "", out _) ??= [];
+            for (; i < targets.Count && targets[i] is var target && target.Topic == topic; i++)
+            {
+                FetchSlot slot = CollectionsMarshal.GetValueRefOrAddDefault(slots, target.Wanted.Partition, out bool isKnown) ??= new(this);
+                (_current[i], _slotCount, BytesMax) = ((target, slot), _slotCount + (isKnown ? 0 : 1), BytesMax + target.BytesMax);
+                if (!isAllowed)
+                {
+                    slot.Expire();
+                }
+            }
+        }
+        return this;
+    }
+
+    /// <summary>False if it mostly has partitions that the client no longer fetches.</summary>
+    public bool IsWorthKeeping => _slotCount <= 2 * _current.Length;
+}

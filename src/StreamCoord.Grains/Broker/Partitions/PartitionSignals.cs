@@ -1,0 +1,12 @@
+using StreamCoord.Partitions;
+
+namespace StreamCoord.Grains.Partitions;
+
+/// <inheritdoc cref="IPartitionSignals"/>
+internal sealed class PartitionSignals(LocalPartitions leaders, LocalFollowers followers) : IPartitionSignals
+{
+    public PartitionSignal? Find(TopicPartition partition) => (leaders.Find(partition) ?? followers.Find(partition))?.Log.Signal;
+
+    public bool StaysReadable(TopicPartition partition, int durationMs) =>
+        leaders.Find(partition)?.KeepsLease(durationMs) ?? followers.Find(partition) is not null;
+}
