@@ -136,11 +136,13 @@ internal sealed partial class BenchmarkCluster(string assembly) : IBrokerCluster
             ? int.Parse(line.Groups[1].Value, CultureInfo.InvariantCulture)
             : null;
 
+    public async Task PauseBalancerAsync() => (await Silo(1).Http.PostAsync("/v1/balance:pause", null)).EnsureSuccessStatusCode();
+
     /// <summary>Restarts a silo other than node 1 and the tree's leader, so that it leads nothing. Returns its process id.</summary>
     public async Task<int> MakeFollowerAsync()
     {
         int node = FindLeader("__znodes") == NodeCount ? NodeCount - 1 : NodeCount;
-        (await Silo(1).Http.PostAsync("/v1/balance:pause", null)).EnsureSuccessStatusCode();
+        await PauseBalancerAsync();
         await StopAsync(node);
         await StartAsync(node);
         await AwaitHealthyAsync();

@@ -40,6 +40,7 @@ internal sealed class KafkaBrokers : IBrokerCluster, IDisposable
             export LOG_DIR={data} KAFKA_HEAP_OPTS=-Xmx1g KAFKA_JMX_OPTS=-XX:-ManagementServer
             printf '%s\n' process.roles=broker,controller node.id={{node}} log.dirs={data}/logs controller.listener.names=CONTROLLER \
                 listeners=PLAINTEXT://127.0.0.1:{port},CONTROLLER://127.0.0.1:{{controllers[node - 1]}}{{tls}} \
+                listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SSL:SSL \
                 controller.quorum.voters={{string.Join(',', controllers.Select((port, i) => $"{i + 1}@127.0.0.1:{port}"))}} \
                 min.insync.replicas={{inSync}} transaction.state.log.min.isr={{inSync}} auto.leader.rebalance.enable=false \
                 offsets.topic.replication.factor={{replicas}} transaction.state.log.replication.factor={{replicas}} \

@@ -12,6 +12,9 @@ internal sealed class SteadyComparison(Contenders servers, int turns, int warmUp
     private const int LatencyMsMax = 50;
     private const int Refinements = 2;
 
+    /// <summary>The first load also compiles the code that all of them share.</summary>
+    private const int FirstWarmUpFactor = 5;
+
     private readonly ResultTable _table = new();
 
     /// <summary>Parses the options, prints the table and returns the exit code.</summary>
@@ -33,7 +36,9 @@ internal sealed class SteadyComparison(Contenders servers, int turns, int warmUp
                 await using var contenders = new Contenders();
                 foreach (string server in parsed.GetRequiredValue(servers))
                 {
-                    await contenders.AddAsync(server, usesDatabase: false);
+                    // Like Kafka's, the leaders stay where they are.
+                    Contender added = await contenders.AddAsync(server, usesDatabase: false);
+                    await ((added.Cluster as BenchmarkCluster)?.PauseBalancerAsync() ?? Task.CompletedTask);
                 }
                 new SteadyComparison(contenders, parsed.GetValue(turns), parsed.GetValue(warmUp), parsed.GetValue(limit)).Measure(loads);
             }
@@ -67,7 +72,7 @@ internal sealed class SteadyComparison(Contenders servers, int turns, int warmUp
             [
                 .. servers.All.Where(server => (server.Kafka ?? server.Bare) is not null).Select(server => Connect(load, server)),
             ];
-            Alternate(load, entrants);
+            Alternate(load, entrants, load == loads[0] ? FirstWarmUpFactor * warmUpSeconds : warmUpSeconds);
             foreach (Entrant entrant in entrants.Where(each => findsLimit && each.Server.Bare is null))
             {
                 _table.Add($"{load.Name}, highest rate", entrant.Server.Name, FindLimit(entrant));
@@ -92,11 +97,11 @@ internal sealed class SteadyComparison(Contenders servers, int turns, int warmUp
         return new Entrant(server, clients, server.ReplicaCount == 1 ? load.Rate : load.Rate / 4, cold);
     }
 
-    private void Alternate(SteadyLoad load, List<Entrant> entrants)
+    private void Alternate(SteadyLoad load, List<Entrant> entrants, int untimedSeconds)
     {
         // Compilers count calls, so the servers can warm up at the same time.
         List<Entrant> compiled = entrants.FindAll(entrant => entrant.Server.Bare is null);
-        for (int second = 0; second < warmUpSeconds; second++)
+        for (int second = 0; second < untimedSeconds; second++)
         {
             Task.WaitAll(
                 compiled.ConvertAll(each =>
