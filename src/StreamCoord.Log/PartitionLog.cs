@@ -422,10 +422,11 @@ public sealed partial class PartitionLog
         int maxBytes,
         IsolationLevel isolation = IsolationLevel.ReadUncommitted,
         int batchBytesMax = int.MaxValue
-    ) =>
-        _queries.TryReadCached(from, maxBytes, isolation) is { } cached ? Task.FromResult(cached)
-        : HasTier || IsRemote(from) ? _queries.ReadAnyTierAsync(from, maxBytes, isolation, batchBytesMax)
-        : ReadFromDiskAsync(from, maxBytes, isolation, batchBytesMax);
+    ) => _queries.ReadAsync(from, maxBytes, isolation, batchBytesMax, resumesInline: false);
+
+    /// <summary>Reads like <see cref="ReadAsync"/>. The caller may resume on a disk thread, so it must not block.</summary>
+    public Task<FetchReply> ReadInlineAsync(Offset from, int maxBytes, IsolationLevel isolation, int batchBytesMax) =>
+        _queries.ReadAsync(from, maxBytes, isolation, batchBytesMax, resumesInline: true);
 
     /// <summary>Starts the download that a read of an offset needs, and returns it. Null if the read would not wait for the tier.</summary>
     public Task? TryDownload(Offset from) =>
@@ -903,9 +904,6 @@ public sealed partial class PartitionLog
             return true;
         }
     }
-
-    private Task<FetchReply> ReadFromDiskAsync(Offset from, int maxBytes, IsolationLevel isolation, int batchBytesMax) =>
-        _context.Io.Reads.RunAsync(() => _queries.Read(from, maxBytes, isolation, batchBytesMax));
 
     private Task<AppendReply> EnqueueAsync(Memory<byte> bytes, RequiredAcks acks, AppendOrigin origin) =>
         RequiresEpoch && origin.OnlyEpoch is null

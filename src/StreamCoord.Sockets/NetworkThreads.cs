@@ -10,12 +10,13 @@ namespace StreamCoord.Sockets;
 /// </summary>
 /// <remarks>
 /// Any thread takes any socket, one event at a time, so a slow request delays no other connection. Up to half of the threads may be
-/// borrowed for disk writes.
+/// borrowed for disk writes. Further threads can be on <see cref="Standby"/>.
 /// </remarks>
-internal sealed class NetworkThreads(string name, int threadCount)
+internal sealed class NetworkThreads(string name, int threadCount, int standbyCount = 0)
 {
     private readonly ConcurrentDictionary<int, PolledStream> _streams = new();
     private readonly SpareThreads _spare = new(threadCount / 2);
+    private readonly Standby? _standby = standbyCount > 0 ? new(threadCount) : null;
 
     // Guards the start of the threads, which may fail for lack of file descriptors and is then repeated.
     private readonly Lock _starting = new();
@@ -49,7 +50,7 @@ internal sealed class NetworkThreads(string name, int threadCount)
             if (_epoll is null)
             {
                 _epoll = new Epoll();
-                for (int i = 0; i < threadCount; i++)
+                for (int i = 0; i < threadCount + standbyCount; i++)
                 {
                     new Thread(Run) { Name = $"{name}-{i}", IsBackground = true }.UnsafeStart();
                 }
@@ -62,14 +63,20 @@ internal sealed class NetworkThreads(string name, int threadCount)
     {
         while (true)
         {
-            ResumeNext();
+            _standby?.AwaitNeed();
+            do
+            {
+                ResumeNext();
+            } while (_standby?.TryRetire() != true);
         }
     }
 
     // A method of its own, so that a waiting thread does not keep the last connection alive.
     private void ResumeNext()
     {
+        _standby?.BeginWait();
         (int id, Readiness ready) = _epoll!.Wait();
+        _standby?.EndWait();
         _spare.Offer();
         _streams.GetValueOrDefault(id)?.Resume(ready);
         _spare.RunBorrowed();

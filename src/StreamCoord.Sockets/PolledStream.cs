@@ -13,6 +13,9 @@ internal sealed class PolledStream : NetworkStream, IGatheringStream
     /// <summary>After this many reads without a wait, the connection queues for a thread again, so that it cannot starve others.</summary>
     private const int ReadsInTurnMax = 64;
 
+    /// <summary>A read of a frame's length, or an empty one, takes this much from the socket. A small frame then needs one call.</summary>
+    private const int AheadBytes = 4 * 1024;
+
     private readonly Epoll _epoll;
     private readonly int _id;
     private readonly Action _disposed;
@@ -23,8 +26,12 @@ internal sealed class PolledStream : NetworkStream, IGatheringStream
     private TaskCompletionSource? _writable;
     private bool _isDisposed;
 
-    // Used only by the reader.
+    // Used only by the reader. _ahead has a pooled array only while it has bytes.
     private int _readsInTurn;
+    private ArraySegment<byte> _ahead;
+
+    // True if the last receive left the socket empty.
+    private bool _isDrained;
 
     public PolledStream(Socket socket, Epoll epoll, int id, Action disposed)
         : base(socket, ownsSocket: true)
@@ -38,7 +45,9 @@ internal sealed class PolledStream : NetworkStream, IGatheringStream
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        int? count = ++_readsInTurn > ReadsInTurnMax ? null : TryReceiveExpected(buffer.Span);
+        // Another look at an empty socket pays only before a flush, which a request that has just arrived can share.
+        bool waitsFirst = _ahead.Count == 0 && (++_readsInTurn > ReadsInTurnMax || (_isDrained && !SpareThreads.IsBorrowed));
+        int? count = waitsFirst ? null : TryReceiveExpected(buffer.Span);
         while (count is null)
         {
             _readsInTurn = 0;
@@ -47,6 +56,9 @@ internal sealed class PolledStream : NetworkStream, IGatheringStream
         }
         return count.Value;
     }
+
+    /// <summary>Returns the next byte without taking it, or 0 at the end. Call it after an empty read.</summary>
+    public byte Peek() => _ahead.Count > 0 ? _ahead[0] : default;
 
     public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
@@ -144,13 +156,38 @@ internal sealed class PolledStream : NetworkStream, IGatheringStream
 
     private int? TryReceive(Span<byte> buffer)
     {
+        if (_ahead.Count == 0)
+        {
+            if (buffer.Length > sizeof(int))
+            {
+                return TryReceiveDirectly(buffer);
+            }
+            byte[] array = ByteArrays.Rent(AheadBytes);
+            int? received = TryReceiveDirectly(array);
+            if (received is not > 0)
+            {
+                ByteArrays.Return(array);
+                return received;
+            }
+            _ahead = new(array, 0, received.Value);
+        }
+        int count = Math.Min(buffer.Length, _ahead.Count);
+        _ahead.AsSpan(0, count).CopyTo(buffer);
+        if ((_ahead = _ahead[count..]).Count == 0)
+        {
+            ByteArrays.Return(_ahead.Array!);
+            _ahead = default;
+        }
+        return count < buffer.Length && !_isDrained ? count + (TryReceiveDirectly(buffer[count..]) ?? 0) : count;
+    }
+
+    private int? TryReceiveDirectly(Span<byte> buffer)
+    {
         try
         {
-            SocketError error;
-            int count = buffer.IsEmpty
-                ? Socket.Receive([0], SocketFlags.Peek, out error)
-                : Socket.Receive(buffer, SocketFlags.None, out error);
-            return Check(Math.Min(count, buffer.Length), error);
+            int? count = Check(Socket.Receive(buffer, SocketFlags.None, out SocketError error), error);
+            _isDrained = count != buffer.Length;
+            return count;
         }
         catch (ObjectDisposedException closed)
         {

@@ -1,6 +1,7 @@
 namespace StreamCoord.Partitions;
 
 /// <summary>Lets this silo's gateways read local partitions without a grain call. Thread-safe.</summary>
+/// <remarks>The caller of a fetch may resume on a disk thread, so it must not block.</remarks>
 public interface IReadablePartitions
 {
     /// <summary>Fetches like <see cref="IPartitionGrain.Fetch"/>, without waiting. Null if the partition is not readable here.</summary>

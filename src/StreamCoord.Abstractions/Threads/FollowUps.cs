@@ -34,6 +34,18 @@ internal static class FollowUps
         return scope;
     }
 
+    /// <summary>Resumes after the work that this thread has collected so far, or at once if it is not collecting.</summary>
+    public static Task AfterOthersAsync()
+    {
+        if (!_isCollecting)
+        {
+            return Task.CompletedTask;
+        }
+        var turn = new Turn();
+        Add(turn);
+        return turn.Task;
+    }
+
     private static void RunCollected()
     {
         try
@@ -52,6 +64,11 @@ internal static class FollowUps
                 Add(left.Dequeue());
             }
         }
+    }
+
+    private sealed class Turn : TaskCompletionSource, IThreadPoolWorkItem
+    {
+        public void Execute() => SetResult();
     }
 
     /// <summary>Ends <see cref="Collect"/>.</summary>

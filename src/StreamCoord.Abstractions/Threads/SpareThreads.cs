@@ -31,6 +31,9 @@ internal sealed class SpareThreads(int borrowedMax)
     /// <summary>True if <see cref="TryBorrow"/> may succeed on this thread.</summary>
     public static bool IsOffered => _offering is not null;
 
+    /// <summary>True if this thread will write to the disk after its current event.</summary>
+    public static bool IsBorrowed => _work is not null;
+
     /// <summary>True while this thread should keep reading, because the work for which it is borrowed expects more requests.</summary>
     public static bool ExpectsMore() => _work?.ExpectsMore() == true;
 

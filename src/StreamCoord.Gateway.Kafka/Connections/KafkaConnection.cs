@@ -6,6 +6,7 @@ using StreamCoord.Gateway.Kafka.Dispatch;
 using StreamCoord.Memory;
 using StreamCoord.Protocol.Kafka;
 using StreamCoord.Sockets;
+using StreamCoord.Threads;
 
 namespace StreamCoord.Gateway.Kafka.Connections;
 
@@ -223,6 +224,8 @@ internal sealed partial class KafkaConnection(
                         await Task.Yield();
                     }
                 }
+                // A send wakes the client, which may take this core. So the other responses of this thread are prepared first.
+                await FollowUps.AfterOthersAsync();
                 await writer.FlushAsync();
             }
         }
@@ -250,6 +253,11 @@ internal sealed partial class KafkaConnection(
     // Flushes only before it waits, so responses that are ready together share one send.
     private async ValueTask WriteAsync(ResponseWriter writer, PendingAnswer answer)
     {
+        if (!answer.Response.IsCompletedSuccessfully)
+        {
+            // The same round may complete this response too.
+            await FollowUps.AfterOthersAsync();
+        }
         if (!answer.Response.IsCompletedSuccessfully)
         {
             await writer.FlushAsync();

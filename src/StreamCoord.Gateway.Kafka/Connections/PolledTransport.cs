@@ -12,8 +12,10 @@ internal sealed class PolledTransport(IOptions<SocketTransportOptions> options, 
     : IConnectionListenerFactory,
         IConnectionListenerFactorySelector
 {
-    // More threads than cores, so that some are free while others validate large batches.
-    private static readonly NetworkThreads Threads = new("kafka-net", Math.Min(2 * Environment.ProcessorCount + 2, 64));
+    private static readonly int ThreadCount = Math.Clamp(Environment.ProcessorCount, 2, 32);
+
+    // Those on standby take over while the others validate large batches.
+    private static readonly NetworkThreads Threads = new("kafka-net", ThreadCount, standbyCount: ThreadCount + 2);
 
     // Compared by reference, because several listeners may ask for any free port.
     private readonly ConditionalWeakTable<EndPoint, EndPoint> _claimed = [];

@@ -89,7 +89,7 @@ internal sealed class FetchReader(
 
     private async ValueTask AddAsync(FetchRound round, FetchTarget target, FetchSlot slot, FetchClient client)
     {
-        FetchSlot.Watch? watch = slot.Begin(target, signals.Find(target.Partition));
+        FetchSlot.Watch? watch = slot.Begin(signals.Find(target.Partition));
         if (await CheckAsync(target, client) is not ErrorCode.None and var refusal)
         {
             round.Take(target, Refuse(refusal));
@@ -107,9 +107,12 @@ internal sealed class FetchReader(
         {
             round.HasUnwatched = true;
         }
-        else if (IsAtEnd(target, reply, round.Isolation) && signals.StaysReadable(target.Partition, FetchSet.QuietMsMax))
+        else if (
+            reply is { Error: ErrorCode.None, Backlog: FetchBacklog.None }
+            && signals.StaysReadable(target.Partition, FetchSet.QuietMsMax)
+        )
         {
-            watch.KeepQuiet(round.Answers[^1].Answer);
+            watch.KeepQuiet(target, reply, round.Isolation);
             watch.Signal.Wanted?.Invoke();
         }
         else
@@ -117,10 +120,6 @@ internal sealed class FetchReader(
             round.Signals.Add(watch.Signal);
         }
     }
-
-    private static bool IsAtEnd(FetchTarget target, FetchReply reply, IsolationLevel isolation) =>
-        reply.Error == ErrorCode.None
-        && target.Wanted.FetchOffset >= (isolation == IsolationLevel.ReadCommitted ? reply.LastStableOffset : reply.HighWatermark).Value;
 
     private ValueTask<ErrorCode> CheckAsync(FetchTarget target, FetchClient client)
     {

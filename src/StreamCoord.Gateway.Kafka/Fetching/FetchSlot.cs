@@ -4,7 +4,7 @@ using PartitionAnswer = StreamCoord.Protocol.Kafka.Messages.FetchResponse.Partit
 namespace StreamCoord.Gateway.Kafka.Fetching;
 
 /// <summary>
-/// A partition in a <see cref="FetchSet"/>. It is quiet if its last read found no records and nothing has changed since. Thread-safe.
+/// A partition in a <see cref="FetchSet"/>. It is quiet if its reader has reached the end, and nothing has changed since. Thread-safe.
 /// </summary>
 internal class FetchSlot(FetchSet owner) : IDisposable
 {
@@ -16,13 +16,13 @@ internal class FetchSlot(FetchSet owner) : IDisposable
 
     private FetchSet Owner => owner;
 
-    /// <summary>Returns the last read's answer if another read would repeat it.</summary>
+    /// <summary>Returns the answer, if it is known without a read.</summary>
     public PartitionAnswer? FindQuiet(FetchTarget target) => Volatile.Read(ref _watch)?.FindQuiet(target);
 
     /// <summary>Begins a read. Do not hold the owner's lock.</summary>
-    public Watch? Begin(FetchTarget target, PartitionSignal? signal)
+    public Watch? Begin(PartitionSignal? signal)
     {
-        Watch? watch = signal is null ? null : new Watch(this, target, signal);
+        Watch? watch = signal is null ? null : new Watch(this, signal);
         Interlocked.Exchange(ref _watch, watch)?.End();
         if (_isDisposed)
         {
@@ -45,22 +45,40 @@ internal class FetchSlot(FetchSet owner) : IDisposable
     internal sealed class Watch : IPartitionWatcher
     {
         private readonly FetchSlot _slot;
-        private readonly (long Offset, int Epoch) _position;
         private readonly LinkedListNode<IPartitionWatcher> _added;
+
+        // Set once, before _quiet.
+        private (long Offset, int Epoch) _position;
         private volatile PartitionAnswer? _quiet;
         private volatile bool _isExpired;
 
-        public Watch(FetchSlot slot, FetchTarget target, PartitionSignal signal)
+        public Watch(FetchSlot slot, PartitionSignal signal)
         {
-            (_slot, _position, Signal) = (slot, PositionOf(target), signal);
+            (_slot, Signal) = (slot, signal);
             _added = signal.Add(this);
         }
 
         public PartitionSignal Signal { get; }
 
-        public PartitionAnswer? FindQuiet(FetchTarget target) => !_isExpired && _position == PositionOf(target) ? _quiet : null;
+        public PartitionAnswer? FindQuiet(FetchTarget target) =>
+            !_isExpired && _quiet is { } quiet && _position == (target.Wanted.FetchOffset, target.Wanted.CurrentLeaderEpoch) ? quiet : null;
 
-        public void KeepQuiet(PartitionAnswer answer) => _quiet = answer;
+        /// <summary>Prepares the answer to the next fetch, which asks for the end that this read has found.</summary>
+        public void KeepQuiet(FetchTarget target, FetchReply reply, IsolationLevel isolation)
+        {
+            bool isCommitted = isolation == IsolationLevel.ReadCommitted;
+            Offset end = isCommitted ? reply.LastStableOffset : reply.HighWatermark;
+            _position = (Math.Max(target.Wanted.FetchOffset, end.Value), target.Wanted.CurrentLeaderEpoch);
+            _quiet = new PartitionAnswer
+            {
+                PartitionIndex = target.Wanted.Partition,
+                HighWatermark = reply.HighWatermark.Value,
+                LastStableOffset = reply.LastStableOffset.Value,
+                LogStartOffset = reply.LogStartOffset.Value,
+                AbortedTransactions = isCommitted ? [] : null,
+                Records = ReadOnlyMemory<byte>.Empty,
+            };
+        }
 
         public void Expire() => _isExpired = true;
 
@@ -71,7 +89,5 @@ internal class FetchSlot(FetchSet owner) : IDisposable
             Expire();
             return _slot.Owner.NoteChange(_slot);
         }
-
-        private static (long, int) PositionOf(FetchTarget target) => (target.Wanted.FetchOffset, target.Wanted.CurrentLeaderEpoch);
     }
 }

@@ -42,7 +42,7 @@ internal static class BatchLocator
             : null;
     }
 
-    /// <summary>Finds where the batch with an offset seems to begin. The caller holds a reference to the segment, and checks the batch.</summary>
+    /// <summary>Finds where the batch with an offset seems to begin. The caller holds the segment, and checks the batch.</summary>
     public static TailMark? TryFindStart(Segment segment, Offset from) =>
         segment.IsOpen && TrySeek(segment, from, segment.SizeBytes) is { } start ? new TailMark(start.Offset, start.Position) : null;
 

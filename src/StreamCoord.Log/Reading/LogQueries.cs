@@ -13,7 +13,20 @@ namespace StreamCoord.Log.Reading;
 internal sealed class LogQueries(LogContext context, PartitionLog owner)
 {
     /// <summary>See <see cref="PartitionLog.ReadAsync"/>.</summary>
-    public FetchReply Read(Offset from, int maxBytes, IsolationLevel isolation, int batchBytesMax)
+    public Task<FetchReply> ReadAsync(Offset from, int maxBytes, IsolationLevel isolation, int batchBytesMax, bool resumesInline) =>
+        TryReadCached(from, maxBytes, isolation) is { } cached ? Task.FromResult(cached)
+        : owner.HasTier || owner.IsRemote(from) ? ReadAnyTierAsync(from, maxBytes, isolation, batchBytesMax, resumesInline)
+        : ReadFromDiskAsync(from, maxBytes, isolation, batchBytesMax, resumesInline);
+
+    private Task<FetchReply> ReadFromDiskAsync(
+        Offset from,
+        int maxBytes,
+        IsolationLevel isolation,
+        int batchBytesMax,
+        bool resumesInline
+    ) => context.Io.Reads.RunAsync(() => Read(from, maxBytes, isolation, batchBytesMax), resumesInline);
+
+    private FetchReply Read(Offset from, int maxBytes, IsolationLevel isolation, int batchBytesMax)
     {
         while (true)
         {
@@ -61,7 +74,7 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
     }
 
     /// <summary>The non-blocking fast path for a fetch from the page cache. Returns null if the read needs an I/O thread.</summary>
-    public FetchReply? TryReadCached(Offset from, int maxBytes, IsolationLevel isolation)
+    private FetchReply? TryReadCached(Offset from, int maxBytes, IsolationLevel isolation)
     {
         if (owner.UseIfOpen() is not { } log || RangeOf(log, from, isolation) is not { IsValid: true } range)
         {
@@ -163,13 +176,19 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
     }
 
     /// <summary>Reads from this disk. The tier serves what is below the local start, or damaged here.</summary>
-    public async Task<FetchReply> ReadAnyTierAsync(Offset from, int maxBytes, IsolationLevel isolation, int batchBytesMax)
+    private async Task<FetchReply> ReadAnyTierAsync(
+        Offset from,
+        int maxBytes,
+        IsolationLevel isolation,
+        int batchBytesMax,
+        bool resumesInline
+    )
     {
         while (true)
         {
             if (!owner.IsRemote(from))
             {
-                FetchReply local = await context.Io.Reads.RunAsync(() => Read(from, maxBytes, isolation, batchBytesMax));
+                FetchReply local = await ReadFromDiskAsync(from, maxBytes, isolation, batchBytesMax, resumesInline);
                 bool hasLeftTheDisk =
                     local.Error == ErrorCode.OffsetOutOfRange && local.LogStartOffset <= from && from <= local.HighWatermark;
                 if (!hasLeftTheDisk && !(local.Error == ErrorCode.CorruptMessage && from < owner.TieredEnd))

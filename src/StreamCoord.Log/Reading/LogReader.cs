@@ -142,7 +142,7 @@ internal static class LogReader
     private static ReadOutcome? TryReadFrom(TailMark start, BatchRules rules, Offset from, Offset limit, int maxBytes)
     {
         int windowBytes = Math.Min(maxBytes, rules.Segment.SizeBytes - start.Position);
-        if (windowBytes is <= 0 or > CachedBytesMax)
+        if (windowBytes is <= 0 or > CachedBytesMax || rules.Segment.FollowsMiss(start.Position, windowBytes))
         {
             return null;
         }
@@ -150,7 +150,7 @@ internal static class LogReader
         try
         {
             Span<byte> bytes = buffer.Memory.Span[..windowBytes];
-            // A gap before the first batch may hide a damaged one. If earlier batches took a part of the window, a regular read returns more.
+            // A gap before the first batch may hide a damaged one. If earlier batches took some of the window, a regular read gets more.
             if (
                 rules.Segment.TryReadCached(bytes, start.Position)
                 && BatchHeader.TryRead(bytes, out BatchHeader first)

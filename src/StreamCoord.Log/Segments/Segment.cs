@@ -15,6 +15,9 @@ internal sealed class Segment(ILogDisk disk, string directory, Offset baseOffset
 {
     private const int TailMarksMax = 16;
 
+    // A read that finds only some of its pages in the cache is repeated, so a large one is made in steps.
+    private const int CachedStepBytes = 128 * 1024;
+
     // Guards the lazy opening of _log and _index, and serializes EnsureSealed. Held during disk I/O.
     private readonly Lock _files = new();
 
@@ -41,6 +44,9 @@ internal sealed class Segment(ILogDisk disk, string directory, Offset baseOffset
 
     // True once EnsureSealed has loaded MaxTimestampMs. Guarded by _files.
     private bool _isSealLoaded;
+
+    // The end of the last large read that needed the disk. Only a hint; any thread.
+    private volatile int _missedTo;
 
     public Offset BaseOffset { get; } = baseOffset;
 
@@ -166,7 +172,21 @@ internal sealed class Segment(ILogDisk disk, string directory, Offset baseOffset
     }
 
     /// <summary>See <see cref="ILogFile.Read"/>.</summary>
-    public int Read(Span<byte> buffer, long position) => TryReadCached(buffer, position) ? buffer.Length : Log.Read(buffer, position);
+    public int Read(Span<byte> buffer, long position)
+    {
+        for (int at = 0; at < buffer.Length; at += CachedStepBytes)
+        {
+            if (!TryReadCached(buffer.Slice(at, Math.Min(CachedStepBytes, buffer.Length - at)), position + at))
+            {
+                _missedTo = buffer.Length > CachedStepBytes ? (int)position + buffer.Length : _missedTo;
+                return at + Log.Read(buffer[at..], position + at);
+            }
+        }
+        return buffer.Length;
+    }
+
+    /// <summary>True if a read of this range continues one that needed the disk, and so will probably need it too.</summary>
+    public bool FollowsMiss(int position, int sizeBytes) => _missedTo is > 0 and var end && position <= end && end - position < sizeBytes;
 
     /// <summary>See <see cref="ILogFile.TryReadCached"/>.</summary>
     public bool TryReadCached(Span<byte> buffer, long position) => NoteCached(Log.TryReadCached(buffer, position));

@@ -41,10 +41,10 @@ internal abstract class IoThreads : IDisposable
     /// <summary>Lets a moment pass, while running work waits for more appends.</summary>
     public virtual void Yield() => Thread.Yield();
 
-    /// <summary>Queues a function; its result or exception comes through the task, whose continuations run elsewhere.</summary>
-    public Task<T> RunAsync<T>(Func<T> function)
+    /// <summary>Queues a function. Its caller resumes elsewhere, unless it asks for this thread and will not block.</summary>
+    public Task<T> RunAsync<T>(Func<T> function, bool resumesInline = false)
     {
-        var work = new FunctionWork<T>(function);
+        var work = new FunctionWork<T>(function, resumesInline);
         Post(work);
         return work.Task;
     }
@@ -60,9 +60,11 @@ internal abstract class IoThreads : IDisposable
     /// <summary>Rejects new work, and finishes what is queued.</summary>
     public abstract void Dispose();
 
-    private sealed class FunctionWork<T>(Func<T> function) : IIoWork
+    private sealed class FunctionWork<T>(Func<T> function, bool resumesInline) : IIoWork
     {
-        private readonly TaskCompletionSource<T> _completion = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        private readonly TaskCompletionSource<T> _completion = new(
+            resumesInline ? TaskCreationOptions.None : TaskCreationOptions.RunContinuationsAsynchronously
+        );
 
         public Task<T> Task => _completion.Task;
 

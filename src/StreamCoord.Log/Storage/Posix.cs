@@ -18,9 +18,11 @@ internal static partial class Posix
     private const int InvalidArgumentError = 22;
     private const int UnknownControlError = 25;
     private const int MacNotSupportedError = 45;
+    private const int CacheStatCall = 451;
     private const int CurrentDirectory = -100;
     private const uint BirthTimeField = 0x800;
 
+    private static readonly bool HasCacheStat = Environment.OSVersion.Version >= new Version(6, 5);
     private static readonly int OpenFilesResource = OperatingSystem.IsLinux() ? 7 : 8;
 
     public static SafeFileHandle OpenDirectory(string path)
@@ -72,6 +74,12 @@ internal static partial class Posix
         long start = position / pageBytes * pageBytes;
         nint lengthBytes = (nint)(position - start + sizeBytes);
         int count = (int)((lengthBytes + pageBytes - 1) / pageBytes);
+        // cachestat, from Linux 6.5, needs no mapping. It has the same number on all 64-bit processors, and its first result is the count.
+        Span<long> counts = stackalloc long[5];
+        if (HasCacheStat && CountCached(CacheStatCall, handle, [start, lengthBytes], counts, flags: 0) == 0)
+        {
+            return counts[0] == count;
+        }
         Span<byte> pages = count <= 4096 ? stackalloc byte[count] : new byte[count];
         nint address = Map(0, lengthBytes, NoAccess, SharedMapping, handle, start);
         if (address == -1)
@@ -165,6 +173,9 @@ internal static partial class Posix
 
     [LibraryImport("libc", EntryPoint = "sendfile", SetLastError = true)]
     private static partial nint SendFile(SafeSocketHandle socket, SafeFileHandle handle, ref long position, nint sizeBytes);
+
+    [LibraryImport("libc", EntryPoint = "syscall")]
+    private static partial nint CountCached(nint call, SafeFileHandle handle, ReadOnlySpan<long> range, Span<long> counts, nint flags);
 
     [LibraryImport("libc", EntryPoint = "mmap")]
     private static partial nint Map(nint address, nint lengthBytes, int access, int flags, SafeFileHandle handle, long position);

@@ -57,7 +57,7 @@ internal sealed class LocalFollowers(ReplicaRegistry replicas, ITopicNames names
         {
             return Ahead(log, from, log.HighWatermark, log.StartOffset);
         }
-        FetchReply reply = await log.ReadAsync(from, maxBytes, isolation, batchBytesMax);
+        FetchReply reply = await log.ReadInlineAsync(from, maxBytes, isolation, batchBytesMax);
         // Checked after the read, because the log may have grown. Only the leader knows whether an offset beyond this log's end exists.
         return reply.Error == ErrorCode.OffsetOutOfRange && from > reply.HighWatermark && from <= log.EndOffset
             ? Ahead(log, from, reply.HighWatermark, reply.LogStartOffset)

@@ -68,7 +68,7 @@ internal sealed class LocalPartitions(IGrainFactory grains, LeadershipCache rows
         FindReadable(partition) is { } replica
             ? PartitionFailures.GuardAsync(
                 partition,
-                () => replica.Log.ReadAsync(from, maxBytes, isolation, batchBytesMax),
+                () => replica.Log.ReadInlineAsync(from, maxBytes, isolation, batchBytesMax),
                 PartitionFailures.RefuseFetch
             )
             : null;

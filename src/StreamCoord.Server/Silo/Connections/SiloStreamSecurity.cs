@@ -5,6 +5,7 @@ using System.Security.Authentication;
 using StreamCoord.Quorum.Network;
 using StreamCoord.Silo.Hosting;
 using StreamCoord.Silo.Options;
+using StreamCoord.Sockets;
 
 namespace StreamCoord.Silo.Connections;
 
@@ -21,10 +22,8 @@ internal sealed class SiloStreamSecurity(OrleansSettings settings, TlsCertificat
     public async Task<Stream> AcceptAsync(NetworkStream connection, CancellationToken cancellationToken)
     {
         // A plaintext connection begins with the high byte of a short frame's length. The empty read waits until it has arrived.
-        byte[] first = new byte[1];
         _ = await connection.ReadAsync(Memory<byte>.Empty, cancellationToken);
-        connection.Socket.Receive(first, SocketFlags.Peek);
-        if (first[0] == 0)
+        if (((connection as PolledStream)?.Peek() ?? Peek(connection.Socket)) == 0)
         {
             return settings.TakesPlaintext ? connection : throw new AuthenticationException("The connection does not use TLS.");
         }
@@ -38,6 +37,13 @@ internal sealed class SiloStreamSecurity(OrleansSettings settings, TlsCertificat
                 throw new AuthenticationException("The peer does not know the cluster secret.");
             }
         });
+    }
+
+    private static byte Peek(Socket socket)
+    {
+        Span<byte> first = [0];
+        socket.Receive(first, SocketFlags.Peek);
+        return first[0];
     }
 
     // The two sides take turns, so the pipe never reads past the end of the proof.
