@@ -6,7 +6,7 @@ using StreamCoord.Benchmarks.Measuring;
 namespace StreamCoord.Benchmarks.Steady;
 
 /// <summary>Compares servers at fixed rates. They take turns, because the machine's speed changes within seconds.</summary>
-internal sealed class SteadyComparison(Contenders servers, int turns, int warmUpSeconds, bool findsLimit)
+internal sealed class SteadyComparison(Contenders servers, int turns, int warmUpSeconds, string[] limited)
 {
     private const int TurnSeconds = 2;
     private const int LatencyMsMax = 50;
@@ -25,13 +25,22 @@ internal sealed class SteadyComparison(Contenders servers, int turns, int warmUp
         Option<string> only = new("--only") { DefaultValueFactory = _ => names, Description = "The loads, separated by commas." };
         Option<int> turns = new("--turns") { DefaultValueFactory = _ => 5, Description = "How often each load is measured." };
         Option<int> warmUp = new("--warm-up") { DefaultValueFactory = _ => 20, Description = "The seconds before a load's turns." };
-        Option<bool> limit = new("--limit") { Description = $"Also find the highest rate that keeps p99 under {LatencyMsMax} ms." };
-        RootCommand command = new("Compares servers at fixed rates.") { servers, only, turns, warmUp, limit };
+        Option<string> limit = new("--limit")
+        {
+            Description = $"The loads for which to find the highest rate with p99 under {LatencyMsMax} ms.",
+        };
+        Option<int> scale = new("--scale") { DefaultValueFactory = _ => 1, Description = "Multiplies the rates." };
+        RootCommand command = new("Compares servers at fixed rates.") { servers, only, turns, warmUp, limit, scale };
         command.SetAction(
             async (parsed, _) =>
             {
                 SteadyLoad[] loads = Array.ConvertAll(parsed.GetRequiredValue(only).Split(','), name =>
-                    Array.Find(SteadyLoad.All, load => load.Name == name) ?? throw new UsageException($"'{name}' is not one of {names}.")
+                    Array.Find(SteadyLoad.All, load => load.Name == name) is { } found
+                        ? found with
+                        {
+                            Rate = found.Rate * parsed.GetValue(scale),
+                        }
+                        : throw new UsageException($"'{name}' is not one of {names}.")
                 );
                 await using var contenders = new Contenders();
                 foreach (string server in parsed.GetRequiredValue(servers))
@@ -40,7 +49,12 @@ internal sealed class SteadyComparison(Contenders servers, int turns, int warmUp
                     Contender added = await contenders.AddAsync(server, usesDatabase: false);
                     await ((added.Cluster as BenchmarkCluster)?.PauseBalancerAsync() ?? Task.CompletedTask);
                 }
-                new SteadyComparison(contenders, parsed.GetValue(turns), parsed.GetValue(warmUp), parsed.GetValue(limit)).Measure(loads);
+                new SteadyComparison(
+                    contenders,
+                    parsed.GetValue(turns),
+                    parsed.GetValue(warmUp),
+                    parsed.GetValue(limit)?.Split(',') ?? []
+                ).Measure(loads);
             }
         );
         return command.Parse(arguments).InvokeAsync(new InvocationConfiguration { EnableDefaultExceptionHandler = false });
@@ -73,7 +87,7 @@ internal sealed class SteadyComparison(Contenders servers, int turns, int warmUp
                 .. servers.All.Where(server => (server.Kafka ?? server.Bare) is not null).Select(server => Connect(load, server)),
             ];
             Alternate(load, entrants, load == loads[0] ? FirstWarmUpFactor * warmUpSeconds : warmUpSeconds);
-            foreach (Entrant entrant in entrants.Where(each => findsLimit && each.Server.Bare is null))
+            foreach (Entrant entrant in entrants.Where(each => limited.Contains(load.Name) && each.Server.Bare is null))
             {
                 _table.Add($"{load.Name}, highest rate", entrant.Server.Name, FindLimit(entrant));
             }
