@@ -46,7 +46,7 @@ internal sealed class PolledStream : NetworkStream, IGatheringStream
     {
         cancellationToken.ThrowIfCancellationRequested();
         // Another look at an empty socket pays only before a flush, which a request that has just arrived can share.
-        bool waitsFirst = _ahead.Count == 0 && (++_readsInTurn > ReadsInTurnMax || (_isDrained && !SpareThreads.IsBorrowed));
+        bool waitsFirst = (++_readsInTurn > ReadsInTurnMax || (_isDrained && !SpareThreads.IsBorrowed)) && _ahead.Count == 0;
         int? count = waitsFirst ? null : TryReceiveExpected(buffer.Span);
         while (count is null)
         {

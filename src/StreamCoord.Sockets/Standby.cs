@@ -1,8 +1,8 @@
 namespace StreamCoord.Sockets;
 
 /// <summary>
-/// Keeps some of the <see cref="NetworkThreads"/> away from the sockets until all others are held up. Each event wakes a waiting thread, and
-/// more threads than cores would only interrupt each other. Thread-safe, and lives as long as they do.
+/// Keeps some of the <see cref="NetworkThreads"/> away from the sockets until all others are held up. Each event wakes a waiting thread,
+/// and more threads than cores would only interrupt each other. Thread-safe, and lives as long as they do.
 /// </summary>
 /// <param name="workingMin">How many threads always take events.</param>
 internal sealed class Standby(int workingMin)

@@ -39,6 +39,45 @@ public sealed class PolledStreamTests : IDisposable
     }
 
     [Fact]
+    public async Task ReadsOfAnySize_GetWhatWasReadAhead_InOrder_AndThenTheEnd()
+    {
+        var random = new Random(TestSeed.Next());
+        byte[] sent = new byte[1 << 20];
+        random.NextBytes(sent);
+        byte[] received = new byte[sent.Length];
+        Task writing = _client.WriteAsync(sent, Cancelled).AsTask();
+
+        for (int at = 0; at < sent.Length; )
+        {
+            int size = Math.Min(sent.Length - at, random.Next(1 << random.Next(15)));
+            at += await _server.ReadAsync(received.AsMemory(at, size), Cancelled);
+            Assert.True(size > 0 || ((PolledStream)_server).Peek() == sent[at]);
+        }
+        await writing;
+        _client.Socket.Shutdown(SocketShutdown.Send);
+
+        Assert.True(sent.AsSpan().SequenceEqual(received));
+        Assert.Equal(0, await _server.ReadAsync(new byte[4], Cancelled));
+    }
+
+    [Fact]
+    public async Task ThreadsOnStandby_Join_EachTimeThatAllOthersAreHeldUp()
+    {
+        var threads = new NetworkThreads("test-standby", threadCount: 1, standbyCount: 3);
+        for (int round = 0; round < 5; round++)
+        {
+            (NetworkStream Client, NetworkStream Server)[] pairs = [.. Enumerable.Range(0, 4).Select(_ => Connect(threads))];
+            using var all = new Barrier(pairs.Length);
+            Task<bool>[] meeting = Array.ConvertAll(pairs, pair => AfterReadAsync(pair.Server, () => all.SignalAndWait(Limit)));
+
+            Array.ForEach(pairs, pair => pair.Client.Dispose());
+
+            Assert.All(await Task.WhenAll(meeting), Assert.True);
+            Array.ForEach(pairs, pair => pair.Server.Dispose());
+        }
+    }
+
+    [Fact]
     public async Task AGatheredWrite_ThatDoesNotFitTheSocket_ArrivesWhole()
     {
         var random = new Random(TestSeed.Next());
@@ -142,12 +181,13 @@ public sealed class PolledStreamTests : IDisposable
             {
                 client.WriteByte(1);
                 _ = server.Socket.Poll(Limit, SelectMode.SelectRead);
-                return ReadBytewiseAsync(busy, 1_000);
+                return ReadBytewiseAsync(busy, 5_000);
             });
 
-            await busyClient.WriteAsync(new byte[1_000], Cancelled);
+            // More than the stream reads ahead.
+            await busyClient.WriteAsync(new byte[5_000], Cancelled);
 
-            Assert.InRange(await unread.WaitAsync(Limit, Cancelled), 1, 1_000);
+            Assert.InRange(await unread.WaitAsync(Limit, Cancelled), 1, 5_000);
             await await reading;
         }
     }

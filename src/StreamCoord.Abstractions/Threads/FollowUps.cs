@@ -6,6 +6,13 @@ namespace StreamCoord.Threads;
 /// </summary>
 internal static class FollowUps
 {
+    /// <summary>Encrypting and sending this much takes about half a millisecond.</summary>
+    private const int SentBytesMax = 512 * 1024;
+
+    // What the work of this thread's outermost scope has sent.
+    [ThreadStatic]
+    private static long _sentBytes;
+
     [ThreadStatic]
     private static Queue<IThreadPoolWorkItem>? _collected;
 
@@ -46,6 +53,9 @@ internal static class FollowUps
         return turn.Task;
     }
 
+    /// <summary>False if a collecting thread should leave this send to the pool, because writes or pushes are waiting for it.</summary>
+    public static bool MaySend(long sizeBytes) => !_isCollecting || (_sentBytes += sizeBytes) <= SentBytesMax;
+
     private static void RunCollected()
     {
         try
@@ -57,7 +67,7 @@ internal static class FollowUps
         }
         finally
         {
-            _isCollecting = false;
+            (_isCollecting, _sentBytes) = (false, 0);
             // Left by an exception.
             while (_collected is { Count: > 0 } left)
             {

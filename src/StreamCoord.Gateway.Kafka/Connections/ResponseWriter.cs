@@ -5,6 +5,7 @@ using StreamCoord.Memory;
 using StreamCoord.Partitions;
 using StreamCoord.Protocol.Kafka;
 using StreamCoord.Sockets;
+using StreamCoord.Threads;
 
 namespace StreamCoord.Gateway.Kafka.Connections;
 
@@ -31,6 +32,10 @@ internal sealed class ResponseWriter(Stream output, RequestMemory memory, TimePr
     {
         using var writer = new KafkaWriter();
         response.Write(writer, correlationId);
+        if (!FollowUps.MaySend(writer.Length))
+        {
+            await Task.Yield();
+        }
         await MakeRoomAsync(sizeof(int));
         BinaryPrimitives.WriteInt32BigEndian(Reserve(sizeof(int)).Span, checked((int)writer.Length));
         foreach (ReadOnlyMemory<byte> part in writer.Parts)

@@ -6,6 +6,22 @@ namespace StreamCoord.Abstractions.Tests.Threads;
 public sealed class FollowUpsTests
 {
     [Fact]
+    public void ACollectingThread_DelaysSends_AndLeavesLargeOnesToThePool()
+    {
+        const int SizeBytes = 300_000;
+        for (int i = 0; i < 2; i++)
+        {
+            Task turn;
+            using (FollowUps.Collect())
+            {
+                turn = FollowUps.AfterOthersAsync();
+                Assert.Equal((false, true, false), (turn.IsCompleted, FollowUps.MaySend(SizeBytes), FollowUps.MaySend(SizeBytes)));
+            }
+            Assert.True(turn.IsCompleted && FollowUps.AfterOthersAsync().IsCompleted && FollowUps.MaySend(10 * SizeBytes));
+        }
+    }
+
+    [Fact]
     public void Work_RunsInOrder_AtTheEndOfTheOutermostScope()
     {
         List<string> ran = [];

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Replication;
+using StreamCoord.Threads;
 
 namespace StreamCoord.Grains.Replicas;
 
@@ -10,6 +11,9 @@ namespace StreamCoord.Grains.Replicas;
 /// </summary>
 internal sealed class ReplicaTicks
 {
+    // Their heartbeats share one call to each node. Other pushes to that node wait until it has left.
+    private const int ReplicasPerCall = 128;
+
     // The lease period and the heartbeat interval are the same for all partitions.
     private static readonly ReplicationOptions Timing = new();
 
@@ -83,7 +87,16 @@ internal sealed class ReplicaTicks
                 replica.Wake();
             }
         }
-        for (int left = _due.Count; left > 0 && _due.TryDequeue(out PartitionReplica? replica); left--)
+        for (int left = _due.Count; left > 0; left -= ReplicasPerCall)
+        {
+            TickTogether(Math.Min(left, ReplicasPerCall), work);
+        }
+    }
+
+    private void TickTogether(int count, Action<PartitionReplica> work)
+    {
+        using FollowUps.Scope scope = FollowUps.Collect();
+        for (int left = count; left > 0 && _due.TryDequeue(out PartitionReplica? replica); left--)
         {
             if (replica.IsRemoved)
             {

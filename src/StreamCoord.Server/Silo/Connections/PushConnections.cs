@@ -1,4 +1,5 @@
 using System.IO.Pipelines;
+using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
@@ -68,11 +69,11 @@ internal sealed class PushConnections(IServiceProvider services, SiloStreamSecur
         }
         var leader = SiloAddress.FromUtf8String(await pipes.Input.ReadExactlyAsync(head[KeyBytes], limit));
         await pipes.Output.WriteAsync(new byte[1], limit);
-        // The pipes are empty now. Without TLS, they would only add a copy.
-        Stream? plain = (pipes as PolledConnection)?.Stream;
+        // The pipes are empty now. They would only add a copy.
+        Stream? direct = connection.Features.Get<SslStream>() ?? (Stream?)(pipes as PolledConnection)?.Stream;
         var channel = new FrameChannel(
-            plain ?? pipes.Input.AsStream(),
-            plain ?? pipes.Output.AsStream(),
+            direct ?? pipes.Input.AsStream(),
+            direct ?? pipes.Output.AsStream(),
             () => connection.Abort(new ConnectionAbortedException()),
             services.GetRequiredService<Serializer>()
         );

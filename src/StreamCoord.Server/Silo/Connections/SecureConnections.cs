@@ -110,17 +110,16 @@ internal static partial class SecureConnections
             LocalServerCertificateSelector = (_, _) => certificates.Current,
             RemoteCertificateMode = RemoteCertificateMode.NoCertificate,
             OnAuthenticateAsServer = (connection, options) =>
-                connection.Features.Set(
-                    new ShownCertificate(
-                        certificates
-                            .Apply(
-                                (SslServerAuthenticationOptions)options.SslServerAuthenticationOptions,
-                                clients,
-                                connection.RemoteEndPoint
-                            )
-                            .RawData
-                    )
-                ),
+            {
+                var tls = (SslServerAuthenticationOptions)options.SslServerAuthenticationOptions;
+                connection.Features.Set(new ShownCertificate(certificates.Apply(tls, clients, connection.RemoteEndPoint).RawData));
+                // Pushes read the stream past Orleans' pipe, and only this callback is given it. Without client authentication, none is set.
+                tls.RemoteCertificateValidationCallback ??= (stream, certificate, _, _) =>
+                {
+                    connection.Features.Set((SslStream)stream);
+                    return certificate is null;
+                };
+            },
         };
 
     private static TlsOptions ForOtherSilos() =>
