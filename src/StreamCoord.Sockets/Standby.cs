@@ -5,7 +5,9 @@ namespace StreamCoord.Sockets;
 /// and more threads than cores would only interrupt each other. Thread-safe, and lives as long as they do.
 /// </summary>
 /// <param name="workingMin">How many threads always take events.</param>
+#pragma warning disable CA1001 // Its threads use the event until the process ends.
 internal sealed class Standby(int workingMin)
+#pragma warning restore CA1001
 {
     /// <summary>If no thread has come back for so long, another one joins.</summary>
     private const int PatienceMs = 4;

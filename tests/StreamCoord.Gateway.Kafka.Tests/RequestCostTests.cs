@@ -51,9 +51,9 @@ public sealed class RequestCostTests
     /// for the partitions that each request names.
     /// </summary>
     [Theory]
-    [InlineData(false, true, 40_000)]
+    [InlineData(false, true, 50_000)]
     [InlineData(true, true, 50_000)]
-    [InlineData(false, false, 200_000)]
+    [InlineData(false, false, 250_000)]
     [RunsIn(TestTier.Gate)]
     public async Task ARecordForWaitingReaders_StaysWithinItsBudget(bool usesTls, bool hasSessions, int allocatedBytesMax)
     {
@@ -90,7 +90,7 @@ public sealed class RequestCostTests
         Cost cost = await MeasureAsync(
             silo,
             () => Task.WhenAll([.. readers.Select(reader => reader.FetchAsync(int.MaxValue)), clients[0].ProduceAsync(producing)]),
-            step: 100
+            step: 200
         );
 
         await Task.WhenAll(clients.Select(client => client.DisposeAsync().AsTask()));

@@ -1,5 +1,4 @@
 using StreamCoord.Simulator.Kafka;
-using StreamCoord.Simulator.Machines;
 
 namespace StreamCoord.Simulator.Workloads;
 

@@ -113,7 +113,7 @@ internal static partial class SecureConnections
             {
                 var tls = (SslServerAuthenticationOptions)options.SslServerAuthenticationOptions;
                 connection.Features.Set(new ShownCertificate(certificates.Apply(tls, clients, connection.RemoteEndPoint).RawData));
-                // Pushes read the stream past Orleans' pipe, and only this callback is given it. Without client authentication, none is set.
+                // Pushes read the stream past Orleans' pipe, and only this callback is given it.
                 tls.RemoteCertificateValidationCallback ??= (stream, certificate, _, _) =>
                 {
                     connection.Features.Set((SslStream)stream);
