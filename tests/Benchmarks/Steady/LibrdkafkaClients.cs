@@ -18,7 +18,7 @@ internal sealed class LibrdkafkaClients : ISteadyClients
     // What the readers have yet to receive: first a record of each partition, then those of a run.
     private readonly CountdownEvent _missing;
 
-    // One for each reader. Run replaces them while no timed record is under way.
+    // One for each reader. Run replaces them while no timed record is in flight.
     private volatile Latencies[] _latencies = [];
     private volatile bool _isStopping;
 
