@@ -28,7 +28,13 @@ internal sealed class ClientLimit(string noun, long max, string remedy, TimeProv
 
     public string Noun => noun;
 
-    public long Max => max;
+    public long Max => Math.Min(max, Cap?.Read() ?? max);
+
+    /// <summary>A second bound, which can change, and how an operator raises it. Read with the lock.</summary>
+    public (Func<long> Read, string Remedy)? Cap { get; init; }
+
+    /// <summary>Is told what is added, and with a negative count what is released. Called with the lock.</summary>
+    public Action<long>? Counted { get; init; }
 
     /// <summary>Counts what the silo holds. Null if each thing is given back with <see cref="Release"/>.</summary>
     public Func<long>? Measure { get; set; }
@@ -36,7 +42,9 @@ internal sealed class ClientLimit(string noun, long max, string remedy, TimeProv
     /// <summary>Is told the reason of each refusal.</summary>
     public Action<string>? Refused { get; set; }
 
-    private long SharedMax => max / 5 * 4;
+    private long SharedMax => Max / 5 * 4;
+
+    private string Remedy => Cap is { } cap && Max < max ? cap.Remedy : remedy;
 
     /// <summary>Adds things of a client, or returns why it cannot have them.</summary>
     /// <param name="client">Who wants them.</param>
@@ -50,19 +58,20 @@ internal sealed class ClientLimit(string noun, long max, string remedy, TimeProv
         {
             double share = _shares.GetValueOrDefault(client);
             long ceiling =
-                isMoving ? max / 2 * 3
-                : share + count > max / 10.0 ? SharedMax
-                : max;
+                isMoving ? Max / 2 * 3
+                : share + count > Max / 10.0 ? SharedMax
+                : Max;
             if (_count + count <= ceiling || TryOverdraw(share, count))
             {
                 (_count, _shares[client]) = (_count + count, share + count);
+                Counted?.Invoke(count);
                 ForgetSmallShares();
                 return null;
             }
             (_refusedCount, _refusedAt) = (_refusedCount + 1, time.GetTimestamp());
             reason =
                 $"Too many {noun}: {client} has about {share:F0} of this silo's {_count}, and cannot have {count} more. "
-                + $"Look for a leak in the client, or {remedy}.";
+                + $"Look for a leak in the client, or {Remedy}.";
         }
         Refused?.Invoke(reason);
         return reason;
@@ -73,6 +82,7 @@ internal sealed class ClientLimit(string noun, long max, string remedy, TimeProv
         lock (_lock)
         {
             _count -= count;
+            Counted?.Invoke(-count);
             if (_shares.Remove(client, out double share) && share > count)
             {
                 _shares[client] = share - count;
@@ -85,8 +95,8 @@ internal sealed class ClientLimit(string noun, long max, string remedy, TimeProv
         Refresh();
         lock (_lock)
         {
-            bool isRefusing = _count >= max / 2 && _refusedAt is { } at && time.GetElapsedTime(at) < RefusalMemory;
-            if (!isRefusing && _count < max / 10 * 7)
+            bool isRefusing = _count >= Max / 2 && _refusedAt is { } at && time.GetElapsedTime(at) < RefusalMemory;
+            if (!isRefusing && _count < Max / 10 * 7)
             {
                 return new(_count, _refusedCount, IsRefusing: false, Warning: null);
             }
@@ -94,14 +104,14 @@ internal sealed class ClientLimit(string noun, long max, string remedy, TimeProv
                 _shares.Values.Sum() < _count / 10.0 ? " Most are from before its start, from other silos or from a mirror."
                 : _shares.Count > 0 && _shares.MaxBy(each => each.Value) is var (client, share) ? $" About {share:F0} are from {client}."
                 : "";
-            return new(_count, _refusedCount, isRefusing, $"holds {_count} of at most {max} {noun}.{most} Look for a leak, or {remedy}.");
+            return new(_count, _refusedCount, isRefusing, $"holds {_count} of at most {Max} {noun}.{most} Look for a leak, or {Remedy}.");
         }
     }
 
     // What is loaded, replicated or mirrored cannot be refused, and can fill the last fifth too. The smallest clients then go on.
     private bool TryOverdraw(double share, long count)
     {
-        bool isAllowed = Measure is not null && share + count <= max / 100.0 && _overdrawnCount + count <= max / 10;
+        bool isAllowed = Measure is not null && share + count <= Max / 100.0 && _overdrawnCount + count <= Max / 10;
         _overdrawnCount += isAllowed ? count : 0;
         return isAllowed;
     }
@@ -122,7 +132,7 @@ internal sealed class ClientLimit(string noun, long max, string remedy, TimeProv
         }
         lock (_lock)
         {
-            if (_measuredAt is { } at && time.GetElapsedTime(at) < (_count < max / 2 ? MeasureInterval : TightMeasureInterval))
+            if (_measuredAt is { } at && time.GetElapsedTime(at) < (_count < Max / 2 ? MeasureInterval : TightMeasureInterval))
             {
                 return;
             }
@@ -131,7 +141,7 @@ internal sealed class ClientLimit(string noun, long max, string remedy, TimeProv
         long count = measure();
         lock (_lock)
         {
-            (_count, _overdrawnCount) = (count, Math.Clamp(count - max, 0, _overdrawnCount));
+            (_count, _overdrawnCount) = (count, Math.Clamp(count - Max, 0, _overdrawnCount));
             if (_shares.Values.Sum() is var added && added > count)
             {
                 _shares.Keys.ToList().ForEach(client => _shares[client] *= count / added);

@@ -4,9 +4,9 @@ namespace StreamCoord.Memory;
 
 /// <summary>What clients can make a silo hold, each with a bound from its memory. They are sized for one leak at a time.</summary>
 /// <param name="heapBytes">The memory that the bounds are derived from.</param>
-/// <param name="socketsMax">The file descriptors that are left for clients.</param>
+/// <param name="sockets">The file descriptors that are left for clients.</param>
 /// <param name="time">The clock.</param>
-internal sealed class ClientLimits(long heapBytes, long socketsMax, TimeProvider time)
+internal sealed class ClientLimits(long heapBytes, SocketShare sockets, TimeProvider time)
 {
     private const string MoreMemory = "give the silo more memory, or raise Memory:ClientLimitsPercent";
     private const string MoreFiles = "raise the silo's limit of open files (ulimit -n)";
@@ -14,15 +14,10 @@ internal sealed class ClientLimits(long heapBytes, long socketsMax, TimeProvider
     private const int ConnectionBytes = 64 * KiB;
 
     public ClientLimit Connections { get; } =
-        new(
-            "connections",
-            Math.Min(socketsMax, heapBytes / ConnectionBytes),
-            socketsMax < heapBytes / ConnectionBytes ? MoreFiles : MoreMemory,
-            time
-        );
+        new("connections", heapBytes / ConnectionBytes, MoreMemory, time) { Cap = (sockets.ReadMax, MoreFiles), Counted = sockets.Add };
 
     /// <summary>Apart from <see cref="Connections"/>, so that clients cannot keep silos out.</summary>
-    public ClientLimit SiloConnections { get; } = new("silo connections", Math.Clamp(socketsMax / 2, 150, 4_000), MoreFiles, time);
+    public ClientLimit SiloConnections { get; } = new("silo connections", Math.Clamp(sockets.Min / 2, 150, 4_000), MoreFiles, time);
 
     /// <summary>An id counts once for each partition that it has written to.</summary>
     public ClientLimit Producers { get; } = new("producer ids", heapBytes / (2 * KiB), MoreMemory, time);
@@ -56,3 +51,8 @@ internal sealed class ClientLimits(long heapBytes, long socketsMax, TimeProvider
     public static string NameOf(Origin? origin) =>
         origin is null || origin == Origin.Unknown ? "an unnamed client" : $"{origin.User} at {origin.Address}";
 }
+
+/// <param name="Min">The descriptors that clients can always have.</param>
+/// <param name="ReadMax">Returns those that they can have at present.</param>
+/// <param name="Add">Is told of each one that is taken or given back.</param>
+internal sealed record SocketShare(long Min, Func<long> ReadMax, Action<long>? Add = null);

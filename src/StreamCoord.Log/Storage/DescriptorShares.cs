@@ -1,17 +1,37 @@
 namespace StreamCoord.Log.Storage;
 
-/// <summary>Divides the process's file descriptors, so that neither logs nor clients can take those of the other.</summary>
-public static class DescriptorShares
+/// <summary>Divides a process's file descriptors between logs and clients. Each has a share of its own. Thread-safe.</summary>
+/// <param name="limit">The process's limit of open files.</param>
+public sealed class DescriptorShares(long limit)
 {
     /// <summary>For the runtime's libraries, the quorum, other silos, and the logs that open while others are being closed.</summary>
     private const int ReserveMin = 600;
 
-    private static readonly long Limit = OperatingSystem.IsWindows() ? int.MaxValue : Posix.ReadFileLimit();
-    private static readonly long Shared = Math.Max(Limit - Math.Max(ReserveMin, Limit / 50), Limit / 4);
+    /// <summary>Logs lend none of so many, because they would be closed and opened all the time.</summary>
+    private const int KeptForLogsMin = 1_000;
 
-    /// <summary>Beyond this many open files, idle logs are closed.</summary>
-    public static long ForLogs => Shared / 5 * 3;
+    private readonly long _shared = Math.Max(limit - Math.Max(ReserveMin, limit / 50), limit / 4);
 
-    /// <summary>The most connections of clients.</summary>
-    public static long ForClients => Shared - ForLogs;
+    // Both updated atomically.
+    private long _files;
+    private long _connections;
+
+    /// <summary>The descriptors of this process.</summary>
+    public static DescriptorShares Process { get; } = new(OperatingSystem.IsWindows() ? int.MaxValue : Posix.ReadFileLimit());
+
+    /// <summary>True if idle logs must be closed.</summary>
+    public bool HasTooManyFiles => Volatile.Read(ref _files) > Math.Min(ForLogs, _shared - Volatile.Read(ref _connections));
+
+    /// <summary>The connections that clients can always have.</summary>
+    public long ForClients => _shared - ForLogs;
+
+    /// <summary>The most connections at present. Clients borrow what the logs do not use.</summary>
+    public long ConnectionsMax => _shared - Math.Min(ForLogs, Math.Max(Volatile.Read(ref _files), Math.Max(_shared / 4, KeptForLogsMin)));
+
+    private long ForLogs => _shared / 5 * 3;
+
+    /// <summary>Counts connections that were opened, or closed if the count is negative.</summary>
+    public void AddConnections(long count) => Interlocked.Add(ref _connections, count);
+
+    internal void AddFiles(long count) => Interlocked.Add(ref _files, count);
 }

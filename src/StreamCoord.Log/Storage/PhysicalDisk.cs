@@ -7,9 +7,6 @@ namespace StreamCoord.Log.Storage;
 /// <summary>The operating system's file system.</summary>
 public sealed class PhysicalDisk : ILogDisk
 {
-    // The files opened and not yet disposed. Updated atomically.
-    private int _openFiles;
-
     // The parent of the last directory created, which is durable. Saves listing a topic's partitions for each new one.
     private volatile string? _lastParent;
 
@@ -23,7 +20,7 @@ public sealed class PhysicalDisk : ILogDisk
     public bool IsWatched => true;
 
     /// <inheritdoc/>
-    public bool IsNearFileLimit => Volatile.Read(ref _openFiles) > DescriptorShares.ForLogs;
+    public bool IsNearFileLimit => DescriptorShares.Process.HasTooManyFiles;
 
     /// <inheritdoc/>
     public ILogFile Open(string path) =>
@@ -233,7 +230,7 @@ public sealed class PhysicalDisk : ILogDisk
 
     private PhysicalFile Track(SafeFileHandle handle)
     {
-        Interlocked.Increment(ref _openFiles);
+        DescriptorShares.Process.AddFiles(1);
         return new PhysicalFile(this, handle);
     }
 
@@ -318,7 +315,7 @@ public sealed class PhysicalDisk : ILogDisk
         {
             if (!handle.IsClosed)
             {
-                Interlocked.Decrement(ref disk._openFiles);
+                DescriptorShares.Process.AddFiles(-1);
                 handle.Dispose();
             }
         }

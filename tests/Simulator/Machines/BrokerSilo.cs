@@ -61,7 +61,7 @@ internal sealed class BrokerSilo : SimulatedSilo
         );
         services.AddSingleton<TableThreads>(_ => new TableTurns(new DiskThread(process, machine.Drive)));
         services.AddSingleton(
-            new ClientLimits(heapBytes: 1 << 30, socketsMax: 10_000, process)
+            new ClientLimits(heapBytes: 1 << 30, new SocketShare(10_000, () => 10_000), process)
             {
                 Groups = new("groups", cluster.Setup.HasFewGroups ? 20 : 10_000, "raise the limit", process),
                 IdleGrains = new(cluster.Setup.IdleGrainsMax),

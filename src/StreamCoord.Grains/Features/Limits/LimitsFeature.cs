@@ -14,9 +14,10 @@ internal sealed class LimitsFeature : IFeature
     public void AddServices(IServiceCollection services, BrokerSetup setup)
     {
         long heapBytes = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 100 * setup.OptionsOf<LimitOptions>().Percent;
+        DescriptorShares shares = DescriptorShares.Process;
         services.AddSingleton(provider => new ClientLimits(
             heapBytes,
-            DescriptorShares.ForClients,
+            new SocketShare(shares.ForClients, () => shares.ConnectionsMax, shares.AddConnections),
             provider.GetRequiredService<TimeProvider>()
         ));
         services.AddReportingParticipant<LimitWatch>();
