@@ -5,8 +5,9 @@ using StreamCoord.TestSupport;
 
 namespace StreamCoord.Gateway.Kafka.Tests.Security;
 
+/// <summary>Has its own silo, because other tests can use up the denials that a silo records in a minute.</summary>
 [RunsIn(TestTier.Gate)]
-public sealed class DenialTests(SecureSiloFixture fixture)
+public sealed class DenialTests(SecureSiloFixture fixture) : IClassFixture<SecureSiloFixture>
 {
     [Fact]
     public async Task ABatchedLookupOfCoordinators_RecordsOnlyTheKeysThatItNames()
