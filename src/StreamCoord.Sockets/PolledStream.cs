@@ -26,7 +26,7 @@ internal sealed class PolledStream : NetworkStream, IGatheringStream
     private TaskCompletionSource? _writable;
     private bool _isDisposed;
 
-    // Used only by the reader. _ahead has a pooled array only while it has bytes.
+    // Changed only by the reader, and not while it waits. _ahead has a pooled array only while it has bytes.
     private int _readsInTurn;
     private ArraySegment<byte> _ahead;
 
@@ -41,12 +41,18 @@ internal sealed class PolledStream : NetworkStream, IGatheringStream
         epoll.Add(socket.SafeHandle, id);
     }
 
+    // A reader that has read ahead only waits for its turn. Room to write brings that about, even if nothing more arrives.
+    private Readiness ReaderNeeds =>
+        _readable is null ? Readiness.None
+        : _ahead.Count > 0 ? Readiness.Read | Readiness.Write
+        : Readiness.Read;
+
     /// <summary>Reads what has arrived. With an empty buffer, waits until there is something to read.</summary>
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
         cancellationToken.ThrowIfCancellationRequested();
         // Another look at an empty socket pays only before a flush, which a request that has just arrived can share.
-        bool waitsFirst = (++_readsInTurn > ReadsInTurnMax || (_isDrained && !SpareThreads.IsBorrowed)) && _ahead.Count == 0;
+        bool waitsFirst = ++_readsInTurn > ReadsInTurnMax || (_isDrained && !SpareThreads.IsBorrowed && _ahead.Count == 0);
         int? count = waitsFirst ? null : TryReceiveExpected(buffer.Span);
         while (count is null)
         {
@@ -93,7 +99,7 @@ internal sealed class PolledStream : NetworkStream, IGatheringStream
         TaskCompletionSource? writer;
         lock (_lock)
         {
-            reader = (ready & Readiness.Read) == 0 ? null : Interlocked.Exchange(ref _readable, null);
+            reader = (ready & ReaderNeeds) == 0 ? null : Interlocked.Exchange(ref _readable, null);
             writer = (ready & Readiness.Write) == 0 ? null : Interlocked.Exchange(ref _writable, null);
             Arm();
         }
@@ -236,7 +242,7 @@ internal sealed class PolledStream : NetworkStream, IGatheringStream
 
     private void Arm()
     {
-        Readiness wanted = (_readable is null ? Readiness.None : Readiness.Read) | (_writable is null ? Readiness.None : Readiness.Write);
+        Readiness wanted = ReaderNeeds | (_writable is null ? Readiness.None : Readiness.Write);
         if (wanted != Readiness.None && !_isDisposed)
         {
             _epoll.Arm(Socket.SafeHandle, _id, wanted);

@@ -176,18 +176,18 @@ public sealed class PolledStreamTests : IDisposable
         await using (client)
         await using (server)
         {
-            Task<int> unread = AfterReadAsync(server, () => busy.Socket.Available);
+            int readCount = 0;
+            Task<int> readBefore = AfterReadAsync(server, () => readCount);
             Task<Task> reading = AfterReadAsync(busy, () =>
             {
                 client.WriteByte(1);
                 _ = server.Socket.Poll(Limit, SelectMode.SelectRead);
-                return ReadBytewiseAsync(busy, 5_000);
+                return ReadBytewiseAsync(busy, 1_000, () => readCount++);
             });
 
-            // More than the stream reads ahead.
-            await busyClient.WriteAsync(new byte[5_000], Cancelled);
+            await busyClient.WriteAsync(new byte[1_000], Cancelled);
 
-            Assert.InRange(await unread.WaitAsync(Limit, Cancelled), 1, 5_000);
+            Assert.InRange(await readBefore.WaitAsync(Limit, Cancelled), 1, 64);
             await await reading;
         }
     }
@@ -271,11 +271,12 @@ public sealed class PolledStreamTests : IDisposable
         return next();
     }
 
-    private static async Task ReadBytewiseAsync(Stream stream, int count)
+    private static async Task ReadBytewiseAsync(Stream stream, int count, Action? read = null)
     {
         for (int i = 0; i < count; i++)
         {
             await stream.ReadExactlyAsync(new byte[1]).ConfigureAwait(false);
+            read?.Invoke();
         }
     }
 
