@@ -68,6 +68,7 @@ public sealed class KafkaGatewayOptions
     public int FetchSessionsMax { get; init; } = 1_000;
 
     /// <summary>Maximum partitions in all fetch sessions. Default 200,000, about 50 MB.</summary>
+    /// <remarks>The connections without a session may together watch as many between their fetches.</remarks>
     [Option("Kafka:FetchSessionPartitionsMax", min: 0, max: 100_000_000)]
     public int FetchSessionPartitionsMax { get; init; } = 200_000;
 

@@ -1,7 +1,6 @@
 namespace StreamCoord.Partitions;
 
 /// <summary>Lets this silo's gateways read local partitions without a grain call. Thread-safe.</summary>
-/// <remarks>The caller of a fetch may resume on a disk thread, so it must not block.</remarks>
 public interface IReadablePartitions
 {
     /// <summary>Fetches like <see cref="IPartitionGrain.Fetch"/>, without waiting. Null if the partition is not readable here.</summary>
@@ -13,6 +12,15 @@ public interface IReadablePartitions
     /// </summary>
     Task<FetchReply>? TryFetch(TopicPartition partition, Offset from, int maxBytes, int batchBytesMax, IsolationLevel isolation) =>
         TryFetch(partition, from, maxBytes, isolation);
+
+    /// <summary>The same, but the caller may resume on a disk thread, so it must not block.</summary>
+    internal Task<FetchReply>? TryFetchInline(
+        TopicPartition partition,
+        Offset from,
+        int maxBytes,
+        int batchBytesMax,
+        IsolationLevel isolation
+    ) => TryFetch(partition, from, maxBytes, batchBytesMax, isolation);
 
     /// <summary>
     /// Fetches without reading the batches: the reply's data is <see cref="FileRecords"/>. Null if the fetch needs a regular read.

@@ -102,7 +102,7 @@ internal sealed class FetchReader(
         }
         FetchReply reply = await ReadAsync(target, round, client);
         round.Take(target, reply);
-        // Looked up again, because the replica may have been replaced just before the watch began.
+        // Looked up again, because the replica may have been replaced just before the watch began. Any later change expires the watch.
         if (watch is null || signals.Find(target.Partition) != watch.Signal)
         {
             round.HasUnwatched = true;
@@ -178,8 +178,8 @@ internal sealed class FetchReader(
 
         // The partition may have moved since the leadership check.
         Task<FetchReply> FetchAsync(int bytes, int batchBytes) =>
-            locals.TryFetch(partition, from, bytes, batchBytes, round.Isolation)
-            ?? FollowersFor(client)?.TryFetch(partition, from, bytes, batchBytes, round.Isolation)
+            locals.TryFetchInline(partition, from, bytes, batchBytes, round.Isolation)
+            ?? FollowersFor(client)?.TryFetchInline(partition, from, bytes, batchBytes, round.Isolation)
             ?? Task.FromResult(Refuse(ErrorCode.NotLeaderOrFollower));
     }
 

@@ -20,6 +20,9 @@ internal sealed class FetchSessions(KafkaGatewayOptions options, TimeProvider ti
     // The sessions by id. Guarded by _gate, which is taken before a session's own lock.
     private readonly Dictionary<int, FetchSession> _sessions = [];
 
+    // Guarded by _gate.
+    private long _sessionlessCount;
+
     /// <summary>The monotonic time in milliseconds, used for session age.</summary>
     public long NowMs => (long)time.GetElapsedTime(0, time.GetTimestamp()).TotalMilliseconds;
 
@@ -77,6 +80,21 @@ internal sealed class FetchSessions(KafkaGatewayOptions options, TimeProvider ti
 
     /// <summary>Whether the session, on its own, is within the partition limit for all sessions.</summary>
     public bool MayKeep(FetchSession session) => session.Count <= options.FetchSessionPartitionsMax;
+
+    /// <summary>Counts the partitions that connections without a session watch between fetches. A negative count always succeeds.</summary>
+    public bool TryAddSessionless(int partitionCount)
+    {
+        if (partitionCount == 0)
+        {
+            return true;
+        }
+        lock (_gate)
+        {
+            bool fits = _sessionlessCount + partitionCount <= options.FetchSessionPartitionsMax;
+            _sessionlessCount += fits ? partitionCount : 0;
+            return fits;
+        }
+    }
 
     private bool TryMakeRoom(int partitionCount)
     {

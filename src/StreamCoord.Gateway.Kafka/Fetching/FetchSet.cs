@@ -69,7 +69,7 @@ internal abstract class FetchSet : IDisposable
         }
     }
 
-    public void Dispose()
+    public virtual void Dispose()
     {
         (FetchSlot[] slots, TaskCompletionSource? wait) = ([], null);
         lock (Gate)

@@ -11,6 +11,7 @@ internal sealed class FullFetches : FetchSet
     private readonly Dictionary<string, Dictionary<int, FetchSlot>> _topics = [];
     private (FetchTarget Target, FetchSlot Slot)[] _current = [];
     private int _slotCount;
+    private (FetchSessions? Sessions, int Count) _counted;
 
     protected override IEnumerable<FetchSlot> Slots => _topics.Values.SelectMany(slots => slots.Values);
 
@@ -39,6 +40,21 @@ internal sealed class FullFetches : FetchSet
         return this;
     }
 
-    /// <summary>False if it mostly has partitions that the client no longer fetches.</summary>
-    public bool IsWorthKeeping => _slotCount <= 2 * _current.Length;
+    /// <summary>False if it mostly has partitions that are no longer fetched, names one twice, or the silo keeps too many.</summary>
+    public bool TryKeep(FetchSessions sessions)
+    {
+        if (_slotCount > 2 * _current.Length || _slotCount < _current.Length || !sessions.TryAddSessionless(_slotCount - _counted.Count))
+        {
+            return false;
+        }
+        _counted = (sessions, _slotCount);
+        return true;
+    }
+
+    public override void Dispose()
+    {
+        _counted.Sessions?.TryAddSessionless(-_counted.Count);
+        _counted = default;
+        base.Dispose();
+    }
 }

@@ -105,7 +105,7 @@ internal sealed class FetchHandler(
         }
         finally
         {
-            if (isRepeated && partitions is FullFetches { IsWorthKeeping: true } kept)
+            if (isRepeated && partitions is FullFetches kept && kept.TryKeep(sessions))
             {
                 context.Client.KeepFetches(kept);
             }

@@ -95,6 +95,20 @@ public sealed class QuietPartitionTests : IDisposable
         Assert.False(changed.IsCompleted);
     }
 
+    [Fact]
+    public void ConnectionsWithoutSessions_ShareALimit_AndKeepNoDuplicates()
+    {
+        var sessions = new FetchSessions(new KafkaGatewayOptions { FetchSessionPartitionsMax = Count }, _time);
+        using var other = new FullFetches();
+
+        Assert.False(_full.Begin([.. _targets, .. _targets], _client.Access).TryKeep(sessions));
+        Assert.True(_full.Begin(_targets, _client.Access).TryKeep(sessions));
+        Assert.True(_full.Begin(_targets, _client.Access).TryKeep(sessions));
+        Assert.False(other.Begin(_targets, _client.Access).TryKeep(sessions));
+        _full.Dispose();
+        Assert.True(other.TryKeep(sessions));
+    }
+
     private Task<FetchRound> FetchAllAsync() => FetchAsync(_full.Begin(_targets, _client.Access));
 
     private Task<FetchRound> FetchAsync(FetchSet partitions)

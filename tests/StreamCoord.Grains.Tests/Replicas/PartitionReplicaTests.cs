@@ -52,6 +52,44 @@ public sealed class PartitionReplicaTests
     }
 
     [Fact]
+    public async Task Leader_PromisesQuietReaders_NoMoreThanItsLease()
+    {
+        await using ReplicaTrio trio = await ReplicaTrio.StartAsync();
+        TrioNode leader = trio.Nodes[0];
+        await trio.UntilAsync(() => leader.Replica.KeepsLease(1_000), tick: true);
+        trio.Cut(leader, trio.Nodes[1]);
+        trio.Cut(leader, trio.Nodes[2]);
+
+        trio.Advance(ReplicaTrio.LeaseMs - 1_000);
+
+        Assert.Null(leader.Replica.CheckRead());
+        Assert.False(leader.Replica.KeepsLease(1_000));
+    }
+
+    [Theory]
+    [InlineData("handover")]
+    [InlineData("removal")]
+    [InlineData("term")]
+    public async Task Leader_TellsQuietReaders_OfAChangeOfItsRole(string change)
+    {
+        await using ReplicaTrio trio = await ReplicaTrio.StartAsync();
+        PartitionReplica leader = trio.Nodes[0].Replica;
+        var watcher = new Watcher();
+        leader.Log.Signal.Add(watcher);
+
+        Task changing = change switch
+        {
+            "handover" => leader.ResignAsync(TimeSpan.FromSeconds(1)),
+            "removal" => leader.RemoveAsync(),
+            _ => leader.ResumeAsync(),
+        };
+        await trio.UntilAsync(() => changing.IsCompleted, tick: true);
+        await changing;
+
+        Assert.True(watcher.IsTold);
+    }
+
+    [Fact]
     public async Task WhatAnotherLed_IsNotTakenOver_WhileTheOtherMayBeStartingToo()
     {
         await using ReplicaTrio trio = await ReplicaTrio.StartAsync();
@@ -295,5 +333,16 @@ public sealed class PartitionReplicaTests
         Assert.Equal(ErrorCode.None, (await leader.Replica.Log.DeleteRecordsAsync(new Offset(2))).Error);
 
         await trio.UntilAsync(() => trio.Nodes.All(node => node.Replica.Log.StartOffset == new Offset(2)), tick: true);
+    }
+
+    private sealed class Watcher : IPartitionWatcher
+    {
+        public bool IsTold { get; private set; }
+
+        public TaskCompletionSource? NoteChange()
+        {
+            IsTold = true;
+            return null;
+        }
     }
 }

@@ -14,6 +14,15 @@ internal sealed class LocalFollowers(ReplicaRegistry replicas, ITopicNames names
 
     /// <inheritdoc/>
     public Task<FetchReply>? TryFetch(TopicPartition partition, Offset from, int maxBytes, int batchBytesMax, IsolationLevel isolation) =>
+        PoolHop.After(TryFetchInline(partition, from, maxBytes, batchBytesMax, isolation));
+
+    public Task<FetchReply>? TryFetchInline(
+        TopicPartition partition,
+        Offset from,
+        int maxBytes,
+        int batchBytesMax,
+        IsolationLevel isolation
+    ) =>
         Find(partition) is { } replica
             ? PartitionFailures.GuardAsync(
                 partition,

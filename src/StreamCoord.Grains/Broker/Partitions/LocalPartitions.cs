@@ -65,6 +65,15 @@ internal sealed class LocalPartitions(IGrainFactory grains, LeadershipCache rows
 
     /// <inheritdoc/>
     public Task<FetchReply>? TryFetch(TopicPartition partition, Offset from, int maxBytes, int batchBytesMax, IsolationLevel isolation) =>
+        PoolHop.After(TryFetchInline(partition, from, maxBytes, batchBytesMax, isolation));
+
+    public Task<FetchReply>? TryFetchInline(
+        TopicPartition partition,
+        Offset from,
+        int maxBytes,
+        int batchBytesMax,
+        IsolationLevel isolation
+    ) =>
         FindReadable(partition) is { } replica
             ? PartitionFailures.GuardAsync(
                 partition,
