@@ -17,6 +17,9 @@ internal sealed class WriteAheadDisk(ILogDisk disk, string directory, WriteAhead
     /// <summary>A segment is flushed in the background after this many bytes, so that no later flush has much to write.</summary>
     private const int BackgroundFlushBytes = LargeFiles.StepBytes;
 
+    /// <summary>With several segments it happens sooner, because a checkpoint flushes them all at once, and appends wait for that.</summary>
+    private const int BackgroundFlushBytesMin = 256 * 1024;
+
     /// <summary>If that has not happened after this many, its writer flushes it.</summary>
     private const int UnflushedBytesMax = 2 * BackgroundFlushBytes;
 
@@ -147,7 +150,7 @@ internal sealed class WriteAheadDisk(ILogDisk disk, string directory, WriteAhead
             }
             // Also if the bytes are in the log: the next checkpoint would not write pages that a failed one left clean.
             wal.Segments.ThrowIfFailed(name);
-            if (!isInLog || (end - _flushedTo >= BackgroundFlushBytes && wal.TryFlushInBackground(name)))
+            if (!isInLog || (IsBackgroundFlushDue(end - _flushedTo) && wal.TryFlushInBackground(name)))
             {
                 _flushedTo = end;
             }
@@ -157,6 +160,10 @@ internal sealed class WriteAheadDisk(ILogDisk disk, string directory, WriteAhead
         public bool TryShareFlush() => (_shared ??= TryAdd(_durableTo, _end))?.End == _end;
 
         public void Dispose() => file.Dispose();
+
+        private bool IsBackgroundFlushDue(long unflushedBytes) =>
+            unflushedBytes >= BackgroundFlushBytes
+            || (unflushedBytes >= BackgroundFlushBytesMin && unflushedBytes * wal.Segments.Count >= UnflushedBytesMax);
 
         private WalCommit? TryAdd(long from, long end) =>
             from != Unknown && end > from && end - from <= AppendBytesMax && end - _flushedTo <= UnflushedBytesMax

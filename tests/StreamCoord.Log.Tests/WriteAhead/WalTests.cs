@@ -189,6 +189,28 @@ public sealed class WalTests : IDisposable
         Assert.Equal(1 + (flushedCount * sizeBytes), FlushedBytes(process));
     }
 
+    [Theory]
+    [InlineData(8, MiB / 2)]
+    [InlineData(40, MiB / 4)]
+    public async Task OneOfManySegments_IsFlushedSooner_SoThatCheckpointsAreShort(int segmentCount, int dueBytes)
+    {
+        using var process = new WalHarness(new SimulatedDisk(), sizeBytes: 5 * MiB);
+        using ILogFile file = await OpenBusyAsync(process);
+        AppendMany(file, dueBytes - WriteAheadDisk.AppendBytesMax);
+        for (int i = 1; process.Wal.Segments.Count < segmentCount; i++)
+        {
+            Assert.True(process.Wal.Segments.TryAdd($"other-{i}.log", isBusy: true));
+        }
+        Append(file, "c");
+        await process.SettleAsync();
+        Assert.Equal(1, FlushedBytes(process));
+
+        AppendMany(file, WriteAheadDisk.AppendBytesMax);
+        await process.SettleAsync();
+
+        Assert.Equal(2 + dueBytes, FlushedBytes(process));
+    }
+
     [Fact]
     public async Task AWriter_FlushesItsSegmentOnlyAfterFourMegabytes_WhileTheBackgroundIsBusy()
     {
