@@ -422,11 +422,11 @@ public sealed partial class PartitionLog
         int maxBytes,
         IsolationLevel isolation = IsolationLevel.ReadUncommitted,
         int batchBytesMax = int.MaxValue
-    ) => _queries.ReadAsync(from, maxBytes, isolation, batchBytesMax, resumesInline: false);
+    ) => _queries.ReadAsync(from, maxBytes, isolation, batchBytesMax, ReadMode.Pooled);
 
-    /// <summary>Reads like <see cref="ReadAsync"/>. The caller may resume on a disk thread, so it must not block.</summary>
-    public Task<FetchReply> ReadInlineAsync(Offset from, int maxBytes, IsolationLevel isolation, int batchBytesMax) =>
-        _queries.ReadAsync(from, maxBytes, isolation, batchBytesMax, resumesInline: true);
+    /// <summary>Reads like <see cref="ReadAsync"/>, in a way that may save a thread switch or a copy.</summary>
+    public Task<FetchReply> FetchAsync(Offset from, int maxBytes, IsolationLevel isolation, int batchBytesMax, ReadMode mode) =>
+        _queries.ReadAsync(from, maxBytes, isolation, batchBytesMax, mode);
 
     /// <summary>Starts the download that a read of an offset needs, and returns it. Null if the read would not wait for the tier.</summary>
     public Task? TryDownload(Offset from) =>

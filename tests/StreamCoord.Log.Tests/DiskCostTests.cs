@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using StreamCoord.Partitions;
 
 namespace StreamCoord.Log.Tests;
@@ -61,6 +62,27 @@ public sealed class DiskCostTests
         Assert.InRange(data.Bytes.Length, 990_000, 1_000_000);
         Assert.InRange(harness.Simulated.CallCount - calls, 1, 8);
         Assert.InRange(harness.Simulated.ReadBytes - bytes, 1, 17_000);
+    }
+
+    [Theory]
+    [InlineData(ReadMode.InlineOrFiles, true)]
+    [InlineData(ReadMode.Inline, false)]
+    public async Task AnUncheckedBacklog_IsCopiedOnlyForItsCheck(ReadMode mode, bool isFile)
+    {
+        await using LogHarness harness = await StartAsync();
+        await Task.WhenAll(Enumerable.Range(0, 100).Select(_ => harness.AppendAsync(harness.Record(new string('v', 5_000)))));
+        await harness.Log.CloseAsync();
+        await harness.Log.RecoverAsync();
+        Assert.Null(harness.Log.TryLocate(new Offset(10), 300_000, default));
+        long before = harness.Simulated.ReadBytes;
+
+        using RecordData data = (await harness.Log.FetchAsync(new Offset(10), 300_000, default, int.MaxValue, mode)).Data;
+        // This may be a disk thread, for which the harness waits at its end.
+        await Task.Yield();
+
+        Assert.InRange(data.Bytes.Length, 290_000, 300_000);
+        Assert.InRange(harness.Simulated.ReadBytes - before, 300_000, 400_000);
+        Assert.Equal(isFile, MemoryMarshal.TryGetMemoryManager<byte, FileRecords>(data.Bytes, out _));
     }
 
     [Fact]

@@ -13,13 +13,14 @@ public interface IReadablePartitions
     Task<FetchReply>? TryFetch(TopicPartition partition, Offset from, int maxBytes, int batchBytesMax, IsolationLevel isolation) =>
         TryFetch(partition, from, maxBytes, isolation);
 
-    /// <summary>The same, but the caller may resume on a disk thread, so it must not block.</summary>
-    internal Task<FetchReply>? TryFetchInline(
+    /// <summary>The same, for a caller that copes with more.</summary>
+    internal Task<FetchReply>? TryFetch(
         TopicPartition partition,
         Offset from,
         int maxBytes,
         int batchBytesMax,
-        IsolationLevel isolation
+        IsolationLevel isolation,
+        ReadMode mode
     ) => TryFetch(partition, from, maxBytes, batchBytesMax, isolation);
 
     /// <summary>

@@ -167,6 +167,7 @@ internal sealed class FetchReader(
         {
             return located;
         }
+        ReadMode mode = client.SendsFiles ? ReadMode.InlineOrFiles : ReadMode.Inline;
         // Only the first batch of the whole response may exceed a limit (KIP-74).
         bool isFirst = round.SizeBytes == 0;
         FetchReply reply = await FetchAsync(Math.Max(maxBytes, 1), isFirst ? RequestMemory.BatchBytesMax : maxBytes);
@@ -178,8 +179,8 @@ internal sealed class FetchReader(
 
         // The partition may have moved since the leadership check.
         Task<FetchReply> FetchAsync(int bytes, int batchBytes) =>
-            locals.TryFetchInline(partition, from, bytes, batchBytes, round.Isolation)
-            ?? FollowersFor(client)?.TryFetchInline(partition, from, bytes, batchBytes, round.Isolation)
+            locals.TryFetch(partition, from, bytes, batchBytes, round.Isolation, mode)
+            ?? FollowersFor(client)?.TryFetch(partition, from, bytes, batchBytes, round.Isolation, mode)
             ?? Task.FromResult(Refuse(ErrorCode.NotLeaderOrFollower));
     }
 

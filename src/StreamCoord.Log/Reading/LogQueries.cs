@@ -13,20 +13,15 @@ namespace StreamCoord.Log.Reading;
 internal sealed class LogQueries(LogContext context, PartitionLog owner)
 {
     /// <summary>See <see cref="PartitionLog.ReadAsync"/>.</summary>
-    public Task<FetchReply> ReadAsync(Offset from, int maxBytes, IsolationLevel isolation, int batchBytesMax, bool resumesInline) =>
-        TryReadCached(from, maxBytes, isolation) is { } cached ? Task.FromResult(cached)
-        : owner.HasTier || owner.IsRemote(from) ? ReadAnyTierAsync(from, maxBytes, isolation, batchBytesMax, resumesInline)
-        : ReadFromDiskAsync(from, maxBytes, isolation, batchBytesMax, resumesInline);
+    public Task<FetchReply> ReadAsync(Offset from, int maxBytes, IsolationLevel isolation, int batchBytesMax, ReadMode mode) =>
+        TryReadCached(from, maxBytes, isolation, mode) is { } cached ? Task.FromResult(cached)
+        : owner.HasTier || owner.IsRemote(from) ? ReadAnyTierAsync(from, maxBytes, isolation, batchBytesMax, mode)
+        : ReadFromDiskAsync(from, maxBytes, isolation, batchBytesMax, mode);
 
-    private Task<FetchReply> ReadFromDiskAsync(
-        Offset from,
-        int maxBytes,
-        IsolationLevel isolation,
-        int batchBytesMax,
-        bool resumesInline
-    ) => context.Io.Reads.RunAsync(() => Read(from, maxBytes, isolation, batchBytesMax), resumesInline);
+    private Task<FetchReply> ReadFromDiskAsync(Offset from, int maxBytes, IsolationLevel isolation, int batchBytesMax, ReadMode mode) =>
+        context.Io.Reads.RunAsync(() => Read(from, maxBytes, isolation, batchBytesMax, mode), resumesInline: mode != ReadMode.Pooled);
 
-    private FetchReply Read(Offset from, int maxBytes, IsolationLevel isolation, int batchBytesMax)
+    private FetchReply Read(Offset from, int maxBytes, IsolationLevel isolation, int batchBytesMax, ReadMode mode)
     {
         while (true)
         {
@@ -52,6 +47,10 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
                 from = from >= log.StartOffset ? next : from;
                 continue;
             }
+            if (TrySwapForFile(outcome.Data, from, isolation, mode) is { } located)
+            {
+                return located;
+            }
             FetchReply reply = Reply(log, outcome, range);
             if (IfStillLocal(log, from, reply) is null)
             {
@@ -74,7 +73,7 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
     }
 
     /// <summary>The non-blocking fast path for a fetch from the page cache. Returns null if the read needs an I/O thread.</summary>
-    private FetchReply? TryReadCached(Offset from, int maxBytes, IsolationLevel isolation)
+    private FetchReply? TryReadCached(Offset from, int maxBytes, IsolationLevel isolation, ReadMode mode)
     {
         if (owner.UseIfOpen() is not { } log || RangeOf(log, from, isolation) is not { IsValid: true } range)
         {
@@ -93,7 +92,22 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
             outcome.Data.Dispose();
             return null;
         }
-        return IfStillLocal(log, from, Reply(log, outcome, range));
+        return TrySwapForFile(outcome.Data, from, isolation, mode) ?? IfStillLocal(log, from, Reply(log, outcome, range));
+    }
+
+    // A read has loaded and checked the pages, so they can be sent without a second copy.
+    private FetchReply? TrySwapForFile(RecordData read, Offset from, IsolationLevel isolation, ReadMode mode)
+    {
+        if (
+            mode != ReadMode.InlineOrFiles
+            || read.Bytes.Length < BatchLocator.RangeBytesMin
+            || TryLocate(from, read.Bytes.Length, isolation) is not { } located
+        )
+        {
+            return null;
+        }
+        read.Dispose();
+        return located;
     }
 
     /// <summary>See <see cref="PartitionLog.TryLocate"/>.</summary>
@@ -176,19 +190,13 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
     }
 
     /// <summary>Reads from this disk. The tier serves what is below the local start, or damaged here.</summary>
-    private async Task<FetchReply> ReadAnyTierAsync(
-        Offset from,
-        int maxBytes,
-        IsolationLevel isolation,
-        int batchBytesMax,
-        bool resumesInline
-    )
+    private async Task<FetchReply> ReadAnyTierAsync(Offset from, int maxBytes, IsolationLevel isolation, int batchBytesMax, ReadMode mode)
     {
         while (true)
         {
             if (!owner.IsRemote(from))
             {
-                FetchReply local = await ReadFromDiskAsync(from, maxBytes, isolation, batchBytesMax, resumesInline);
+                FetchReply local = await ReadFromDiskAsync(from, maxBytes, isolation, batchBytesMax, mode);
                 bool hasLeftTheDisk =
                     local.Error == ErrorCode.OffsetOutOfRange && local.LogStartOffset <= from && from <= local.HighWatermark;
                 if (!hasLeftTheDisk && !(local.Error == ErrorCode.CorruptMessage && from < owner.TieredEnd))

@@ -14,19 +14,20 @@ internal sealed class LocalFollowers(ReplicaRegistry replicas, ITopicNames names
 
     /// <inheritdoc/>
     public Task<FetchReply>? TryFetch(TopicPartition partition, Offset from, int maxBytes, int batchBytesMax, IsolationLevel isolation) =>
-        PoolHop.After(TryFetchInline(partition, from, maxBytes, batchBytesMax, isolation));
+        TryFetch(partition, from, maxBytes, batchBytesMax, isolation, ReadMode.Pooled);
 
-    public Task<FetchReply>? TryFetchInline(
+    public Task<FetchReply>? TryFetch(
         TopicPartition partition,
         Offset from,
         int maxBytes,
         int batchBytesMax,
-        IsolationLevel isolation
+        IsolationLevel isolation,
+        ReadMode mode
     ) =>
         Find(partition) is { } replica
             ? PartitionFailures.GuardAsync(
                 partition,
-                () => ReadAsync(replica, from, maxBytes, isolation, batchBytesMax),
+                () => ReadAsync(replica, from, maxBytes, isolation, batchBytesMax, mode),
                 PartitionFailures.RefuseFetch
             )
             : null;
@@ -58,7 +59,8 @@ internal sealed class LocalFollowers(ReplicaRegistry replicas, ITopicNames names
         Offset from,
         int maxBytes,
         IsolationLevel isolation,
-        int batchBytesMax = int.MaxValue
+        int batchBytesMax = int.MaxValue,
+        ReadMode mode = ReadMode.Pooled
     )
     {
         PartitionLog log = replica.Log;
@@ -66,7 +68,7 @@ internal sealed class LocalFollowers(ReplicaRegistry replicas, ITopicNames names
         {
             return Ahead(log, from, log.HighWatermark, log.StartOffset);
         }
-        FetchReply reply = await log.ReadInlineAsync(from, maxBytes, isolation, batchBytesMax);
+        FetchReply reply = await log.FetchAsync(from, maxBytes, isolation, batchBytesMax, mode);
         // Checked after the read, because the log may have grown. Only the leader knows whether an offset beyond this log's end exists.
         return reply.Error == ErrorCode.OffsetOutOfRange && from > reply.HighWatermark && from <= log.EndOffset
             ? Ahead(log, from, reply.HighWatermark, reply.LogStartOffset)

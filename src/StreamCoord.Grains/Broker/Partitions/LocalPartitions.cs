@@ -65,19 +65,20 @@ internal sealed class LocalPartitions(IGrainFactory grains, LeadershipCache rows
 
     /// <inheritdoc/>
     public Task<FetchReply>? TryFetch(TopicPartition partition, Offset from, int maxBytes, int batchBytesMax, IsolationLevel isolation) =>
-        PoolHop.After(TryFetchInline(partition, from, maxBytes, batchBytesMax, isolation));
+        TryFetch(partition, from, maxBytes, batchBytesMax, isolation, ReadMode.Pooled);
 
-    public Task<FetchReply>? TryFetchInline(
+    public Task<FetchReply>? TryFetch(
         TopicPartition partition,
         Offset from,
         int maxBytes,
         int batchBytesMax,
-        IsolationLevel isolation
+        IsolationLevel isolation,
+        ReadMode mode
     ) =>
         FindReadable(partition) is { } replica
             ? PartitionFailures.GuardAsync(
                 partition,
-                () => replica.Log.ReadInlineAsync(from, maxBytes, isolation, batchBytesMax),
+                () => replica.Log.FetchAsync(from, maxBytes, isolation, batchBytesMax, mode),
                 PartitionFailures.RefuseFetch
             )
             : null;
