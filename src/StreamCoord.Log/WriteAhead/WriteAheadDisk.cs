@@ -17,10 +17,10 @@ internal sealed class WriteAheadDisk(ILogDisk disk, string directory, WriteAhead
     /// <summary>A segment is flushed in the background after this many bytes, so that no later flush has much to write.</summary>
     private const int BackgroundFlushBytes = LargeFiles.StepBytes;
 
-    /// <summary>With several segments it happens sooner, because a checkpoint flushes them all at once, and appends wait for that.</summary>
+    /// <summary>Several segments are flushed sooner, because appends wait while a checkpoint flushes them all.</summary>
     private const int BackgroundFlushBytesMin = 256 * 1024;
 
-    /// <summary>If that has not happened after this many, its writer flushes it.</summary>
+    /// <summary>If a segment is not flushed after this many, its writer flushes it.</summary>
     private const int UnflushedBytesMax = 2 * BackgroundFlushBytes;
 
     public bool IsNearFileLimit => disk.IsNearFileLimit;
