@@ -237,8 +237,9 @@ internal static class LogReader
                 }
                 position += walk.SkippedBytes;
                 expected = walk.NextOffset;
-                // A batch that would end beyond the segment has a damaged length.
-                if (walk.Problem || (walk.NeededBytes > windowBytes && position + walk.NeededBytes > sizeBytes))
+                // The batch would end beyond the segment, or the file has ended before the window.
+                bool isCut = walk.NeededBytes > windowBytes ? position + walk.NeededBytes > sizeBytes : walk.SkippedBytes == 0;
+                if (walk.Problem || isCut)
                 {
                     (DamagedRange damage, long next) = DescribeDamage(segment, rules, position, sizeBytes, expected);
                     if (damage.To > from)
@@ -250,7 +251,9 @@ internal static class LogReader
                 }
                 else if (walk.NeededBytes > windowBytes)
                 {
-                    if (walk.NeededBytes > size.BatchBytesMax)
+                    // The batch before a gap is read only to check its end, so the reader needs no memory for it.
+                    bool isSkipped = rules.AllowGaps && EndsBy(buffer.Memory.Span[walk.SkippedBytes..read], from);
+                    if (walk.NeededBytes > size.BatchBytesMax && !isSkipped)
                     {
                         return ReadOutcome.Nothing with { NeededBytes = walk.NeededBytes };
                     }
@@ -300,12 +303,12 @@ internal static class LogReader
         while (start.BaseOffset < from && position + BatchLayout.HeaderSizeBytes <= segment.SizeBytes)
         {
             window = window.Length >= BatchLayout.HeaderSizeBytes ? window : buffer[..segment.Read(buffer, position)];
-            if (!BatchHeader.TryRead(window, out BatchHeader header) || header.BaseOffset < expected)
+            if (!BatchHeader.TryRead(window, out BatchHeader header) || header.BaseOffset != expected)
             {
                 break;
             }
             start = new IndexEntry(expected, (int)position, -1);
-            if (header.NextOffset > from || header.BaseOffset > expected)
+            if (header.NextOffset > from)
             {
                 break;
             }
@@ -359,6 +362,12 @@ internal static class LogReader
     private static bool Overlaps(in BatchHeader header, ReadOnlySpan<byte> following) =>
         BatchHeader.TryRead(following, out BatchHeader next) && next.BaseOffset < header.NextOffset;
 
+    private static bool EndsBy(ReadOnlySpan<byte> bytes, Offset offset) =>
+        BatchHeader.TryRead(bytes, out BatchHeader header) && header.NextOffset <= offset;
+
+    private static bool Adjoins(in BatchHeader header, ReadOnlySpan<byte> following) =>
+        BatchHeader.TryRead(following, out BatchHeader next) && next.BaseOffset == header.NextOffset;
+
     private static Walk WalkBatches(
         ReadOnlySpan<byte> bytes,
         BatchRules rules,
@@ -394,8 +403,8 @@ internal static class LogReader
             {
                 return new Walk(skipped, at - skipped, expected, 0, true, false);
             }
-            // Skip a corrupt batch before the requested offset, as long as its length leads to the next batch.
-            if (!sound && !(header.NextOffset <= from && header.BaseOffset == expected && !Overlaps(header, rest)))
+            // Skip a corrupt batch before the requested offset only if the next batch confirms its end, which may be what is damaged.
+            if (!sound && !(at == skipped && header.NextOffset <= from && header.BaseOffset == expected && Adjoins(header, rest)))
             {
                 return new Walk(skipped, at - skipped, expected, 0, false, true);
             }
