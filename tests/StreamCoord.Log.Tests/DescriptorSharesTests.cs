@@ -27,11 +27,12 @@ public sealed class DescriptorSharesTests
         ClientLimit connections = ConnectionsOf(shares);
         Assert.Null(connections.TryAdd("a", 11_000));
 
-        shares.AddFiles(8_401);
+        shares.AddFiles(5_651);
 
         Assert.True(shares.HasTooManyFiles);
         connections.Release("a");
         Assert.False(shares.HasTooManyFiles);
+        Assert.Null(connections.TryAdd("small", 1_000));
     }
 
     private static ClientLimit ConnectionsOf(DescriptorShares shares) =>

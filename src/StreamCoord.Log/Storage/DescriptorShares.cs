@@ -19,14 +19,14 @@ public sealed class DescriptorShares(long limit)
     /// <summary>The descriptors of this process.</summary>
     public static DescriptorShares Process { get; } = new(OperatingSystem.IsWindows() ? int.MaxValue : Posix.ReadFileLimit());
 
-    /// <summary>True if idle logs must be closed.</summary>
-    public bool HasTooManyFiles => Volatile.Read(ref _files) > Math.Min(ForLogs, _shared - Volatile.Read(ref _connections));
+    /// <summary>True if idle logs must be closed. They leave the last fifth of the connections, which is for small clients.</summary>
+    public bool HasTooManyFiles => Volatile.Read(ref _files) > WithinLogShare(_shared - (Volatile.Read(ref _connections) * 5 / 4));
 
     /// <summary>The connections that clients can always have.</summary>
     public long ForClients => _shared - ForLogs;
 
     /// <summary>The most connections at present. Clients borrow what the logs do not use.</summary>
-    public long ConnectionsMax => _shared - Math.Min(ForLogs, Math.Max(Volatile.Read(ref _files), Math.Max(_shared / 4, KeptForLogsMin)));
+    public long ConnectionsMax => _shared - WithinLogShare(Volatile.Read(ref _files));
 
     private long ForLogs => _shared / 5 * 3;
 
@@ -34,4 +34,6 @@ public sealed class DescriptorShares(long limit)
     public void AddConnections(long count) => Interlocked.Add(ref _connections, count);
 
     internal void AddFiles(long count) => Interlocked.Add(ref _files, count);
+
+    private long WithinLogShare(long files) => Math.Min(ForLogs, Math.Max(files, Math.Max(_shared / 4, KeptForLogsMin)));
 }
