@@ -59,6 +59,9 @@ internal interface IPartitionSignals
     /// <summary>Returns null unless the partition has its leader or a readable follower here.</summary>
     PartitionSignal? Find(TopicPartition partition);
 
+    /// <summary>Returns the id of the topic that this replica belongs to, which changes if the name is used again.</summary>
+    TopicId? FindTopicId(TopicPartition partition);
+
     /// <summary>True if the partition stays readable for so long, unless its signal is raised. A lease ends without a signal.</summary>
     bool StaysReadable(TopicPartition partition, int durationMs);
 }

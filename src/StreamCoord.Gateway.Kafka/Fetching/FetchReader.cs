@@ -101,6 +101,12 @@ internal sealed class FetchReader(
             return;
         }
         FetchReply reply = await ReadAsync(target, round, client);
+        // A session or a waiting fetch keeps the name that its id once had.
+        if (target.TopicId != Guid.Empty && signals.FindTopicId(target.Partition) is { } current && current.Value != target.TopicId)
+        {
+            reply.Data.Dispose();
+            reply = Refuse(ErrorCode.InconsistentTopicId);
+        }
         round.Take(target, reply);
         // Looked up again, because the replica may have been replaced just before the watch began. Any later change expires the watch.
         if (watch is null || signals.Find(target.Partition) != watch.Signal)

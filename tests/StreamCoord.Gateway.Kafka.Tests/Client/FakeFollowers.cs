@@ -52,6 +52,8 @@ internal sealed class FakeFollowers : ILocalFollowers, IPartitionSignals
 
     public PartitionSignal? Find(TopicPartition partition) => _signal;
 
+    public TopicId? FindTopicId(TopicPartition partition) => null;
+
     public bool StaysReadable(TopicPartition partition, int durationMs) => KeepsLease;
 
     /// <summary>Creates a fetch reader for node 1 that looks up leaders in the given partitions.</summary>

@@ -110,11 +110,13 @@ public sealed class FetchTests(SiloFixture fixture) : TopicTests(fixture)
     public async Task Topic_Recreated_IsNotTheOneThatWasDeleted()
     {
         FetchRequest old = await FullAsync(ById, 0);
+        var next = new FetchRequest { SessionId = (await FetchAsync(old, ById)).SessionId, SessionEpoch = 1 };
         var delete = new DeleteTopicsRequest { TopicNames = [TopicName] };
         Assert.Equal(0, (await Client.AskAsync<DeleteTopicsRequest, DeleteTopicsResponse>(delete, 5)).Responses.Single().ErrorCode);
         await Client.CreateTopicAsync(TopicName);
         Assert.Equal((short)ErrorCode.UnknownTopicId, Single(await FetchAsync(old, ById)).ErrorCode);
         Assert.Equal(0, Single(await FetchAsync(await FullAsync(ById, 0), ById)).ErrorCode);
+        Assert.Equal((short)ErrorCode.InconsistentTopicId, Single(await FetchAsync(next, ById)).ErrorCode);
     }
 
     [Fact]

@@ -7,6 +7,8 @@ internal sealed class PartitionSignals(LocalPartitions leaders, LocalFollowers f
 {
     public PartitionSignal? Find(TopicPartition partition) => (leaders.Find(partition) ?? followers.Find(partition))?.Log.Signal;
 
+    public TopicId? FindTopicId(TopicPartition partition) => (leaders.Find(partition) ?? followers.Find(partition))?.TopicId;
+
     public bool StaysReadable(TopicPartition partition, int durationMs) =>
         leaders.Find(partition)?.KeepsLease(durationMs) ?? followers.Find(partition) is not null;
 }
