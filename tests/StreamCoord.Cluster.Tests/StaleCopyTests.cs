@@ -71,6 +71,9 @@ public sealed class StaleCopyTests(PostgreSqlServer server)
             await Task.WhenAll(cluster.Nodes.Select(node => node.TerminateAsync()));
 
             await RecoverTool.RunAsync("--data", cluster.Node(2).DataDirectory);
+            // The other two would continue their quorum if they started first.
+            cluster.Node(2).Start();
+            await Poll.UntilAsync(() => cluster.Node(2).Output.Contains("table is being recovered", StringComparison.Ordinal));
             cluster.StartAll();
             await cluster.AwaitWholeAsync();
 
