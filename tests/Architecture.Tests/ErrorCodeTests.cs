@@ -5,12 +5,6 @@ namespace StreamCoord.Architecture.Tests;
 /// <summary>Every error code is named in a test. This does not check that the test causes the error.</summary>
 public sealed partial class ErrorCodeTests
 {
-    /// <summary>The codes that no test names, with the reason.</summary>
-    private static readonly Dictionary<string, string> Unnamed = new()
-    {
-        ["InconsistentTopicId"] = "never returned: a topic with another id is reported as unknown",
-    };
-
     [Fact]
     public void EveryErrorCode_IsNamedInATest()
     {
@@ -27,7 +21,7 @@ public sealed partial class ErrorCodeTests
                 .Select(match => match.Groups[1].Value),
         ];
 
-        Assert.Equal(Unnamed.Keys.Order(), codes.Where(code => !mentioned.Contains(code)).Order());
+        Assert.Empty(codes.Except(mentioned));
     }
 
     [GeneratedRegex(@"^    (\w+) = -?\d+,", RegexOptions.Multiline)]
