@@ -1,3 +1,4 @@
+using StreamCoord.Log.Segments;
 using System.Buffers.Binary;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
@@ -25,6 +26,8 @@ public sealed class DamagedReadTests
         {
             harness.Simulated.FlipBit(path, damagedAt + (bit / 8), bit % 8);
             await CheckReadsAsync(harness, intactCount: 2 * RecordsEach, $"bit {bit}");
+            await CheckReadsAsync(harness, intactCount: 2 * RecordsEach, $"bit {bit}", maxBytes: damagedAt / 2);
+            await CheckReadsAsync(harness, intactCount: 2 * RecordsEach, $"bit {bit}", maxBytes: 1);
             harness.Simulated.FlipBit(path, damagedAt + (bit / 8), bit % 8);
         }
     }
@@ -47,7 +50,32 @@ public sealed class DamagedReadTests
     public async Task TheCheckOfTheBatchBeforeAGap_DoesNotCountAgainstTheReadersLimit()
     {
         await using LogHarness harness = await LogHarness.StartFollowerAsync(("cleanup.policy", "compact"));
-        foreach ((long offset, int sizeBytes) in new[] { (0, 20_000), (5, 10) })
+        await FollowAsync(harness, (0, 20_000), (5, 10));
+
+        using RecordData data = (await harness.Log.ReadAsync(new Offset(1), 1_000, batchBytesMax: 1_000)).Data;
+
+        Assert.True(BatchHeader.TryRead(data.Bytes.Span, out BatchHeader first));
+        Assert.Equal(5, first.BaseOffset.Value);
+    }
+
+    [Fact]
+    public async Task ARaisedOffset_InASegmentWithGaps_CostsAScanOnlyItsBatch()
+    {
+        await using LogHarness harness = await LogHarness.StartFollowerAsync(("cleanup.policy", "compact"));
+        await FollowAsync(harness, (0, 10), (5, 10), (7, 10), (9, 10));
+        string path = harness.Simulated.Find(".log").Single();
+        harness.Simulated.FlipBit(path, (harness.Simulated.Read(path).Length / 4) + 6, 0);
+        using Storage.ILogFile file = harness.Simulated.Open(path);
+        using var scanner = new BatchScanner(file, null, 0, file.LengthBytes, Offset.Zero, new(new Offset(1_000), GapsAllowed: true));
+
+        (ScanResult, long)[] steps = [.. Enumerable.Range(0, 4).Select(_ => (scanner.Next(), scanner.NextOffset.Value))];
+
+        Assert.Equal([(ScanResult.Batch, 1), (ScanResult.Damage, 7), (ScanResult.Batch, 8), (ScanResult.Batch, 10)], steps);
+    }
+
+    private static async Task FollowAsync(LogHarness harness, params (long Offset, int SizeBytes)[] batches)
+    {
+        foreach ((long offset, int sizeBytes) in batches)
         {
             byte[] batch = [.. TestRecord.Batch(harness.Record(new string('v', sizeBytes), "key")).Bytes.Span];
             BinaryPrimitives.WriteInt64BigEndian(batch, offset);
@@ -55,11 +83,6 @@ public sealed class DamagedReadTests
             await harness.Log.FollowAsync(new() { Batches = batch, MustFlush = true });
         }
         harness.Log.CommitLimit = harness.Log.EndOffset;
-
-        using RecordData data = (await harness.Log.ReadAsync(new Offset(1), 1_000, batchBytesMax: 1_000)).Data;
-
-        Assert.True(BatchHeader.TryRead(data.Bytes.Span, out BatchHeader first));
-        Assert.Equal(5, first.BaseOffset.Value);
     }
 
     private static async Task<LogHarness> StartAsync(string policy)
@@ -72,11 +95,11 @@ public sealed class DamagedReadTests
         return harness;
     }
 
-    private static async Task CheckReadsAsync(LogHarness harness, long intactCount, string damage)
+    private static async Task CheckReadsAsync(LogHarness harness, long intactCount, string damage, int maxBytes = 10_000)
     {
         for (Offset from = Offset.Zero; from < harness.Log.EndOffset; from += 1)
         {
-            FetchReply reply = await harness.Log.ReadAsync(from, 10_000);
+            FetchReply reply = await harness.Log.ReadAsync(from, maxBytes);
             using RecordData data = reply.Data;
             bool isRight = BatchHeader.TryRead(data.Bytes.Span, out BatchHeader first)
                 ? first.BaseOffset <= from && from < first.NextOffset

@@ -101,11 +101,12 @@ internal sealed class FetchReader(
             return;
         }
         FetchReply reply = await ReadAsync(target, round, client);
-        // A session or a waiting fetch keeps the name that its id once had.
-        if (target.TopicId != Guid.Empty && signals.FindTopicId(target.Partition) is { } current && current.Value != target.TopicId)
+        // A session or a waiting fetch keeps the name that its id once had. If the replica has gone, nothing says whose records these are.
+        TopicId? current = target.TopicId == Guid.Empty ? null : signals.FindTopicId(target.Partition);
+        if (target.TopicId != Guid.Empty && current?.Value != target.TopicId && (current is not null || reply.Error == ErrorCode.None))
         {
             reply.Data.Dispose();
-            reply = Refuse(ErrorCode.InconsistentTopicId);
+            reply = Refuse(current is null ? ErrorCode.NotLeaderOrFollower : ErrorCode.InconsistentTopicId);
         }
         round.Take(target, reply);
         // Looked up again, because the replica may have been replaced just before the watch began. Any later change expires the watch.

@@ -130,7 +130,7 @@ internal static class LogReader
         try
         {
             return (segment.FindTail(from) ?? BatchLocator.TryFindStart(segment, from)) is { } start
-                ? TryReadFrom(start, new BatchRules(log, segment, Config: null), from, limit, maxBytes)
+                ? TryReadFrom(start, new BatchRules(log, segment, Config: null, MayBlock: false), from, limit, maxBytes)
                 : null;
         }
         finally
@@ -155,7 +155,7 @@ internal static class LogReader
                 rules.Segment.TryReadCached(bytes, start.Position)
                 && BatchHeader.TryRead(bytes, out BatchHeader first)
                 && first.BaseOffset == start.BaseOffset
-                && WalkBatches(bytes, rules, (from, limit), start.BaseOffset, maxBytes) is { KeptBytes: > 0 } walk
+                && WalkBatches(bytes, start.Position, rules, (from, limit), start.BaseOffset, maxBytes) is { KeptBytes: > 0 } walk
                 && (walk.SkippedBytes == 0 || walk.NextOffset >= limit)
             )
             {
@@ -189,7 +189,7 @@ internal static class LogReader
                 segment.Read(bytes, start.Position) == bytes.Length
                 && BatchHeader.TryRead(bytes, out BatchHeader first)
                 && first.BaseOffset == start.BaseOffset
-                && WalkBatches(bytes, rules, (offset, rules.Log.EndOffset), start.BaseOffset, maxBytes: 1) is { KeptBytes: > 0 } walk
+                && WalkBatches(bytes, start.Position, rules, (offset, rules.Log.EndOffset), start.BaseOffset, maxBytes: 1) is { KeptBytes: > 0 } walk
                 ? Take(ref buffer, walk)
                 : null;
         }
@@ -220,7 +220,7 @@ internal static class LogReader
             while (position < sizeBytes)
             {
                 int read = segment.Read(buffer.Memory.Span[..(int)Math.Min(windowBytes, sizeBytes - position)], position);
-                Walk walk = WalkBatches(buffer.Memory.Span[..read], rules, (from, limit), expected, size.MaxBytes);
+                Walk walk = WalkBatches(buffer.Memory.Span[..read], position, rules, (from, limit), expected, size.MaxBytes);
                 if (walk.KeptBytes > Math.Max(size.MaxBytes, size.BatchBytesMax))
                 {
                     return ReadOutcome.Nothing with { NeededBytes = walk.KeptBytes };
@@ -334,7 +334,7 @@ internal static class LogReader
     }
 
     /// <summary>What a segment's batches are checked against, beyond their CRCs.</summary>
-    private readonly record struct BatchRules(OpenLog Log, Segment Segment, LogConfig? Config)
+    private readonly record struct BatchRules(OpenLog Log, Segment Segment, LogConfig? Config, bool MayBlock = true)
     {
         // The configuration keeps a compacted log readable if its state file is lost.
         public bool AllowGaps => Segment.BaseOffset < Log.GapsBelow || Config is { Compacts: true } or { Mirror: not null };
@@ -359,8 +359,23 @@ internal static class LogReader
         bool Problem
     );
 
-    private static bool Overlaps(in BatchHeader header, ReadOnlySpan<byte> following) =>
-        BatchHeader.TryRead(following, out BatchHeader next) && next.BaseOffset < header.NextOffset;
+    // Reads the following header if the window ends before it.
+    private static bool IsGapPlausible(in BatchHeader header, Offset expected, BatchRules rules, ReadOnlySpan<byte> following, long position)
+    {
+        Segment segment = rules.Segment;
+        if (!rules.AllowGaps || header.BaseOffset < expected || header.NextOffset > segment.NextOffset)
+        {
+            return false;
+        }
+        if (following.Length >= BatchLayout.HeaderSizeBytes || position + BatchLayout.HeaderSizeBytes > segment.SizeBytes)
+        {
+            return !ScanRules.ContradictsGap(header, expected, following);
+        }
+        Span<byte> next = stackalloc byte[BatchLayout.HeaderSizeBytes];
+        return rules.MayBlock
+            ? !ScanRules.ContradictsGap(header, expected, next[..segment.Read(next, position)])
+            : segment.TryReadCached(next, position) && !ScanRules.ContradictsGap(header, expected, next);
+    }
 
     private static bool EndsBy(ReadOnlySpan<byte> bytes, Offset offset) =>
         BatchHeader.TryRead(bytes, out BatchHeader header) && header.NextOffset <= offset;
@@ -370,6 +385,7 @@ internal static class LogReader
 
     private static Walk WalkBatches(
         ReadOnlySpan<byte> bytes,
+        long position,
         BatchRules rules,
         (Offset From, Offset Limit) range,
         Offset expected,
@@ -394,7 +410,7 @@ internal static class LogReader
             ReadOnlySpan<byte> rest = bytes[(at + header.SizeBytes)..];
             bool fits =
                 header.BaseOffset == expected
-                || (rules.AllowGaps && header.BaseOffset > expected && header.NextOffset <= limit && !Overlaps(header, rest));
+                || (header.NextOffset <= limit && IsGapPlausible(header, expected, rules, rest, position + at + header.SizeBytes));
             bool sound =
                 fits
                 && rules.Log.Epochs.Allows(header.LeaderEpoch, header.BaseOffset)

@@ -171,6 +171,11 @@ internal sealed class BatchScanner : IDisposable
                     : $"The batch has offset {header.BaseOffset}; expected {expected}.";
             return false;
         }
+        if (header.BaseOffset > expected && ScanRules.ContradictsGap(header, expected, ReadHeaderAfter(position, header.SizeBytes)))
+        {
+            problem = $"The batch has offset {header.BaseOffset}, so it overlaps the next batch.";
+            return false;
+        }
         ReadOnlyMemory<byte> bytes = Buffered(position, header.SizeBytes);
         BatchProblem found = BatchValidator.CheckStored(bytes.Span);
         Header = header;
@@ -187,6 +192,13 @@ internal sealed class BatchScanner : IDisposable
     {
         int sizeBytes = (int)Math.Min(BatchLayout.HeaderSizeBytes, _end - position);
         return BatchHeader.TryRead(Buffered(position, sizeBytes).Span, out header);
+    }
+
+    // Buffers the batch too, so that it is not read twice.
+    private ReadOnlySpan<byte> ReadHeaderAfter(long position, int sizeBytes)
+    {
+        ReadOnlySpan<byte> bytes = Buffered(position, (int)Math.Min((long)sizeBytes + BatchLayout.HeaderSizeBytes, _end - position)).Span;
+        return bytes[Math.Min(sizeBytes, bytes.Length)..];
     }
 
     private ReadOnlyMemory<byte> Buffered(long position, int sizeBytes)

@@ -1,3 +1,4 @@
+using StreamCoord.Records;
 using StreamCoord.Log.Epochs;
 
 namespace StreamCoord.Log.Segments;
@@ -6,4 +7,14 @@ namespace StreamCoord.Log.Segments;
 /// <param name="Limit">The offset that no batch may exceed: the segment's end offset, if known.</param>
 /// <param name="GapsAllowed">True in a segment that was compacted, where offsets may be missing between batches.</param>
 /// <param name="Epochs">The epoch history to check against; null to trust the batch headers.</param>
-internal readonly record struct ScanRules(Offset Limit, bool GapsAllowed, LeaderEpochHistory? Epochs = null);
+internal readonly record struct ScanRules(Offset Limit, bool GapsAllowed, LeaderEpochHistory? Epochs = null)
+{
+    /// <summary>
+    /// The CRC does not cover a batch's base offset, so damage to it looks like a gap. Returns true if the following batch reveals that: it
+    /// overlaps this batch, and would not if there were no gap.
+    /// </summary>
+    public static bool ContradictsGap(in BatchHeader header, Offset expected, ReadOnlySpan<byte> following) =>
+        BatchHeader.TryRead(following, out BatchHeader next)
+        && next.BaseOffset < header.NextOffset
+        && next.BaseOffset.Value > expected.Value + header.LastOffsetDelta;
+}
