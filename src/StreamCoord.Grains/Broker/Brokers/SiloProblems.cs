@@ -4,6 +4,7 @@ using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Health;
 using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Replicas;
+using StreamCoord.Grains.ZNodes;
 using StreamCoord.Problems;
 
 namespace StreamCoord.Grains.Brokers;
@@ -15,12 +16,14 @@ internal sealed class SiloProblems(
     MetadataStart start,
     DatabaseOutage outage,
     DiskWatch disk,
+    SessionHeartbeats heartbeats,
     ReplicaProblems? replicas = null,
     QuorumHealth? quorum = null
 ) : IProblemSource
 {
     private const int DiskFreePercentMin = 10;
     private const string Status = "cluster status";
+    private const string NoSequencer = "This silo cannot reach a working leader of the znode tree. Check the other silos and the network.";
 
     private static readonly ProblemKind NotReady = new("silo-not-ready", SubjectKinds.Broker, "Clients must use other silos.", true);
     private static readonly ProblemKind Outage = new("store-unreachable", SubjectKinds.Cluster, "No leader can change meanwhile.", true);
@@ -30,6 +33,7 @@ internal sealed class SiloProblems(
         "That silo stores no new records.",
         true
     );
+    private static readonly ProblemKind Tree = new("tree-unavailable", SubjectKinds.Broker, "Znodes and topics cannot be changed.", true);
     private static readonly ProblemKind Disk = new("disk", SubjectKinds.Broker, "That disk needs attention.");
     private static readonly ProblemKind Filling = new("disk-filling", SubjectKinds.Broker, "A full disk refuses producers.");
     private static readonly ProblemKind Waiting = new("replica-waits", SubjectKinds.Broker, "Those partitions are not whole.", true);
@@ -40,6 +44,7 @@ internal sealed class SiloProblems(
             .. Refusing.OfEach(nodes.Self, [disk.Stall, disk.Failure, disk.Refusal], Status),
             .. NotReady.OfEach(nodes.Self, checks.Select(check => check.Problem).Append(start.Awaited), Status),
             .. Outage.OfEach("", [quorum?.BlamesDisk == true ? null : outage.Describe()], Status),
+            .. Tree.OfEach(nodes.Self, [heartbeats.IsOutage ? NoSequencer : null], Status),
             .. Disk.OfEach(nodes.Self, disk.Warnings, Status),
             .. Waiting.OfEach(nodes.Self, replicas?.Describe() ?? [], Status),
             .. Voter.OfEach("", quorum?.Problems ?? [], Status),

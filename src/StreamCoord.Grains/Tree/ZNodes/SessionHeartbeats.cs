@@ -30,6 +30,9 @@ internal sealed partial class SessionHeartbeats(
     /// <summary>How often a persistent failure is logged.</summary>
     private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(30);
 
+    // Longer than a failover takes.
+    private static readonly TimeSpan OutagePatience = TimeSpan.FromSeconds(20);
+
     private readonly TimeSpan _contactMax = TimeSpan.FromMilliseconds(options.SessionTimeoutMsMin / 3);
 
     // The last contact with the sequencer. Accessed only by the background loop.
@@ -39,6 +42,8 @@ internal sealed partial class SessionHeartbeats(
     private string? _loggedReason;
     private long _loggedAt;
 
+    private volatile bool _isOutage;
+
     // The sessions with a heartbeat not yet forwarded. Any thread may add to it.
     private readonly ConcurrentDictionary<SessionId, bool> _touched = new();
 
@@ -47,6 +52,9 @@ internal sealed partial class SessionHeartbeats(
 
     /// <summary>The open coordination connections on this silo.</summary>
     public ConnectionSet Connections { get; } = new();
+
+    /// <summary>True while the sequencer of a cluster has not responded for a long time.</summary>
+    public bool IsOutage => _isOutage;
 
     /// <summary>Records a heartbeat.</summary>
     public void Touch(SessionId session)
@@ -92,12 +100,13 @@ internal sealed partial class SessionHeartbeats(
         try
         {
             await SendAsync().WaitAsync(_contactMax, time, stoppingToken);
-            (_contactTimestamp, _loggedReason) = (time.GetTimestamp(), null);
+            (_contactTimestamp, _loggedReason, _isOutage) = (time.GetTimestamp(), null, false);
         }
 #pragma warning disable CA1031 // A failed round or a cancelled call must not stop the loop. Every round fails during shutdown.
         catch (Exception exception) when (exception is not OperationCanceledException || !stoppingToken.IsCancellationRequested)
 #pragma warning restore CA1031
         {
+            _isOutage = nodes is not LoneNode && time.GetElapsedTime(_contactTimestamp) > OutagePatience;
             Log(exception.Message);
             BreakIfCutOff();
         }
