@@ -1,5 +1,5 @@
-using StreamCoord.Log.Segments;
 using System.Buffers.Binary;
+using StreamCoord.Log.Segments;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
 

@@ -189,7 +189,8 @@ internal static class LogReader
                 segment.Read(bytes, start.Position) == bytes.Length
                 && BatchHeader.TryRead(bytes, out BatchHeader first)
                 && first.BaseOffset == start.BaseOffset
-                && WalkBatches(bytes, start.Position, rules, (offset, rules.Log.EndOffset), start.BaseOffset, maxBytes: 1) is { KeptBytes: > 0 } walk
+                && WalkBatches(bytes, start.Position, rules, (offset, rules.Log.EndOffset), start.BaseOffset, maxBytes: 1)
+                    is { KeptBytes: > 0 } walk
                 ? Take(ref buffer, walk)
                 : null;
         }
@@ -360,7 +361,13 @@ internal static class LogReader
     );
 
     // Reads the following header if the window ends before it.
-    private static bool IsGapPlausible(in BatchHeader header, Offset expected, BatchRules rules, ReadOnlySpan<byte> following, long position)
+    private static bool IsGapPlausible(
+        in BatchHeader header,
+        Offset expected,
+        BatchRules rules,
+        ReadOnlySpan<byte> following,
+        long position
+    )
     {
         Segment segment = rules.Segment;
         if (!rules.AllowGaps || header.BaseOffset < expected || header.NextOffset > segment.NextOffset)

@@ -1,5 +1,5 @@
-using StreamCoord.Records;
 using StreamCoord.Log.Epochs;
+using StreamCoord.Records;
 
 namespace StreamCoord.Log.Segments;
 
