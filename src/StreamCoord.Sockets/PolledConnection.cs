@@ -31,6 +31,24 @@ internal sealed class PolledConnection : DefaultConnectionContext, IDuplexPipe
 
     public PipeWriter Output { get; }
 
+    /// <summary>Asks Linux whether the peer has closed the connection. A read would notice that only after all earlier bytes.</summary>
+    public bool HasPeerClosed()
+    {
+        const int TcpInfo = 11;
+        const byte Established = 1;
+        Span<byte> state = stackalloc byte[1];
+        try
+        {
+            return OperatingSystem.IsLinux()
+                && Stream.Socket.GetRawSocketOption((int)SocketOptionLevel.Tcp, TcpInfo, state) == 1
+                && state[0] != Established;
+        }
+        catch (ObjectDisposedException)
+        {
+            return true;
+        }
+    }
+
     public override void Abort(ConnectionAbortedException abortReason)
     {
         _ = _aborted.CancelAsync();

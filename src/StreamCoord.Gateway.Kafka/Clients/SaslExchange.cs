@@ -90,15 +90,17 @@ internal sealed class SaslExchange(
         {
             throw new KafkaFormatException($"The client's SASL session expired after {_lifetimeMs} ms without reauthentication.");
         }
-        if (_exists?.Invoke() == false)
+        if (FindRevocation() is { } reason)
         {
-            throw new KafkaFormatException($"The client's user '{_user}' was deleted.");
-        }
-        if (DelegationId is { } id && !users.Delegations!.IsValid(id))
-        {
-            throw new KafkaFormatException($"The client's delegation token {id} has expired or was revoked.");
+            throw new KafkaFormatException(reason);
         }
     }
+
+    /// <summary>Says why the login no longer counts, or null. A request that has waited asks again before it returns records.</summary>
+    public string? FindRevocation() =>
+        _exists?.Invoke() == false ? $"The client's user '{_user}' was deleted."
+        : DelegationId is { } id && !users.Delegations!.IsValid(id) ? $"The client's delegation token {id} has expired or was revoked."
+        : null;
 
     /// <summary>Begins an exchange.</summary>
     /// <param name="mechanism">The mechanism that the client wants.</param>

@@ -56,6 +56,12 @@ internal sealed partial class KafkaConnection(
     // The end of throttling, relative to _connectedTimestamp. Volatile: raised by the write loop, read by the read loop.
     private double _throttledUntilMs;
 
+    /// <summary>Set for a transport that does not signal a close by itself.</summary>
+    public Func<bool>? HasPeerClosed { get; init; }
+
+    // Long, because a producer with acks=0 may close its socket while a slow disk holds up its last requests.
+    private static TimeSpan PeerCheckInterval => TimeSpan.FromSeconds(10);
+
     /// <inheritdoc/>
     public void Dispose()
     {
@@ -124,8 +130,22 @@ internal sealed partial class KafkaConnection(
                 await ((Task)answer.Response).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
             // Not cancelable: the write loop releases the frame, and it always empties the queue.
-            await _answers.Writer.WriteAsync(answer, CancellationToken.None);
+            await (_answers.Writer.TryWrite(answer) ? Task.CompletedTask : QueueAsync(answer));
             frames.FrameBytesMax = client.Sasl.IsPending ? options.SaslMessageBytesMax : options.RequestBytesMax;
+        }
+    }
+
+    // Nothing is read while the queue is full, so the long poll that holds it up would outlive a client that has left.
+    private async Task QueueAsync(PendingAnswer answer)
+    {
+        Task queuing = _answers.Writer.WriteAsync(answer, CancellationToken.None).AsTask();
+        while (!queuing.IsCompleted)
+        {
+            await queuing.WaitAsync(PeerCheckInterval, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!queuing.IsCompleted && HasPeerClosed?.Invoke() == true)
+            {
+                Cancel(_drain);
+            }
         }
     }
 

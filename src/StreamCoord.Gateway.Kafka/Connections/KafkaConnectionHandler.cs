@@ -61,7 +61,10 @@ internal sealed partial class KafkaConnectionHandler(
             memory,
             time,
             logger
-        );
+        )
+        {
+            HasPeerClosed = connection is PolledConnection polled ? polled.HasPeerClosed : null,
+        };
         CancellationToken draining = connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested
             ?? CancellationToken.None;
         // Responses are in order, so one request that hangs would hold up the client. Another silo can serve it.

@@ -36,6 +36,20 @@ internal sealed class FetchPlanner(FetchSessions sessions, TopicIdLookup topicId
             return FetchPlan.Refused(ErrorCode.FetchSessionTopicIdError);
         }
         IReadOnlyList<FetchTarget> changed = await FindTargetsAsync(request, usesTopicIds);
+        // The client does not repeat a partition whose id this silo has learnt late, or whose topic has returned under another name.
+        if (usesTopicIds && session.ListFailed() is [_, ..] failed)
+        {
+            IReadOnlyDictionary<Guid, string> names = await topicIds.FindNamesAsync(failed.Select(target => target.TopicId));
+            changed =
+            [
+                .. failed.Select(target => new FetchTarget(
+                    names.GetValueOrDefault(target.TopicId) ?? target.Topic,
+                    target.TopicId,
+                    target.Wanted
+                )),
+                .. changed,
+            ];
+        }
         if (!session.TryUpdate(request.SessionEpoch, changed, request.ForgottenTopicsData.SelectMany(KeysOf), sessions.NowMs))
         {
             return FetchPlan.Refused(ErrorCode.InvalidFetchSessionEpoch);

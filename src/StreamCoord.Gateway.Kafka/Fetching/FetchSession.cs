@@ -145,6 +145,17 @@ internal sealed class FetchSession : FetchSet
         }
     }
 
+    /// <summary>Lists the partitions whose last answer was an error.</summary>
+    public FetchTarget[] ListFailed()
+    {
+        lock (Gate)
+        {
+            return _due.Exists(IsFailed) ? [.. _due.Where(IsFailed).Select(reported => reported.Target)] : [];
+        }
+
+        static bool IsFailed(Reported reported) => reported is { HasFailed: true, IsForgotten: false };
+    }
+
     private static (string Topic, Guid TopicId, int Partition) KeyOf(FetchTarget target) =>
         (target.TopicId == Guid.Empty ? target.Topic ?? "" : "", target.TopicId, target.Wanted.Partition);
 
@@ -190,11 +201,13 @@ internal sealed class FetchSession : FetchSet
 
         public bool IsForgotten { get; set; }
 
+        public bool HasFailed { get; private set; }
+
         public bool IsSettled => FindQuiet(Target) is { } quiet && HasSentOffsetsOf(quiet);
 
         public bool IsNews(PartitionAnswer answer)
         {
-            bool hasError = answer.ErrorCode != 0;
+            bool hasError = HasFailed = answer.ErrorCode != 0;
             bool isNews = hasError || answer.Records is { Length: > 0 } || answer.PreferredReadReplica >= 0 || !HasSentOffsetsOf(answer);
             // After an error, always include the partition in the next response.
             (_highWatermark, _lastStable, _logStart) = hasError

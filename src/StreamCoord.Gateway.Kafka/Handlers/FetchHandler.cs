@@ -79,7 +79,7 @@ internal sealed class FetchHandler(
                 SendsFiles = context.SendsFiles,
             };
             FetchRound round = await fetching.ReadAsync(request, partitions, client, context.Stopping);
-            if (!context.Throttle.TryFetch(round.SizeBytes))
+            if ((round.SizeBytes > 0 && context.Client.Sasl.FindRevocation() is not null) || !context.Throttle.TryFetch(round.SizeBytes))
             {
                 round.Dispose();
                 return Answer(new FetchResponse { SessionId = plan.Session?.Id ?? FetchSessions.None }, context, [room]);

@@ -1,9 +1,11 @@
+using StreamCoord.Gateway.Kafka.Clients;
 using StreamCoord.Gateway.Kafka.Dispatch;
 using StreamCoord.Gateway.Kafka.Shares;
 using StreamCoord.Groups;
 using StreamCoord.Memory;
 using StreamCoord.Protocol.Kafka;
 using StreamCoord.Protocol.Kafka.Messages;
+using StreamCoord.Security;
 using StreamCoord.Shares;
 
 namespace StreamCoord.Gateway.Kafka.Handlers;
@@ -66,6 +68,17 @@ internal sealed class ShareFetchHandler(
         List<ShareTarget> all = await targets.ResolveAsync([.. fetched.Union(named)], context.Access);
         GroupReply[] results = await targets.AcknowledgeAsync(session, all, sent, request.IsRenewAck);
         IReadOnlyList<TakenRecords> taken = await TakeAsync(session, all[..fetched.Length], request, context);
+        if (taken.Any(each => !MayStillRead(context, session.GroupId, each.Partition.Topic)))
+        {
+            // This gives the records to the other members. The client's next request gets the usual refusal.
+            taken.ToList().ForEach(each => each.Data.Dispose());
+            await sessions.CloseAsync(session);
+            return await RefuseAsync(
+                new(ErrorCode.ShareSessionNotFound, "A permission was revoked while the fetch waited."),
+                request,
+                context
+            );
+        }
         Dictionary<SharePartitionId, TakenRecords> byPartition = taken.ToDictionary(each => each.Partition);
         var response = new ShareFetchResponse
         {
@@ -145,6 +158,11 @@ internal sealed class ShareFetchHandler(
             []
         );
     }
+
+    private static bool MayStillRead(KafkaRequestContext context, string group, string topic) =>
+        context.Client.Sasl.FindRevocation() is null
+        && context.Access.AllowsGroup(AclOperation.Read, group)
+        && context.Access.AllowsTopic(AclOperation.Read, topic);
 
     private static string? Check(ShareFetchRequest request, bool acknowledges) =>
         request switch

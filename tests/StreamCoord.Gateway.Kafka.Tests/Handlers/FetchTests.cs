@@ -1,5 +1,6 @@
 using StreamCoord.Gateway.Kafka.Tests.Client;
 using StreamCoord.Protocol.Kafka.Messages;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Gateway.Kafka.Tests.Handlers;
 
@@ -117,6 +118,20 @@ public sealed class FetchTests(SiloFixture fixture) : TopicTests(fixture)
         Assert.Equal((short)ErrorCode.UnknownTopicId, Single(await FetchAsync(old, ById)).ErrorCode);
         Assert.Equal(0, Single(await FetchAsync(await FullAsync(ById, 0), ById)).ErrorCode);
         Assert.Equal((short)ErrorCode.InconsistentTopicId, Single(await FetchAsync(next, ById)).ErrorCode);
+    }
+
+    [Fact, RunsIn(TestTier.Soak)]
+    public async Task LongPoll_OfAClientThatHasLeft_Ends_EvenIfItsRequestsAreNoLongerRead()
+    {
+        await Client.SendAsync(Requests.Fetch(TopicName, 0, maxWaitMs: 600_000), ByName);
+        for (int i = 0; i < 100; i++)
+        {
+            await Client.SendAsync(new ApiVersionsRequest(), 0);
+        }
+
+        Client.EndSending();
+
+        await Poll.UntilAsync(() => Client.IsClosed, limit: TimeSpan.FromSeconds(20));
     }
 
     [Fact]
