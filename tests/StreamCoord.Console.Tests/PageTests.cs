@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Microsoft.Playwright;
 using StreamCoord.Client;
 using StreamCoord.WebConsole.Tests.Browsing;
@@ -76,7 +77,8 @@ public sealed class PageTests(SampleCluster sample)
         await tab.PressAsync("/", "g", "z");
         await tab.ShowsAsync("Nothing matches the filter.");
         await tab.PressAsync("Backspace", "Backspace", "i", "n", "v");
-        await Expect(tab.Rows("Topics")).ToHaveCountAsync(1);
+        // The list of an earlier keystroke may have one row too, and would be replaced while the row is chosen.
+        await Expect(tab.Rows("Topics")).ToHaveTextAsync([new Regex("invoices")]);
         await tab.PressAsync("Escape", "j", "Enter");
         await tab.ShowsAsync("12.50 EUR");
 
