@@ -31,7 +31,8 @@ internal sealed partial class KafkaConnection(
 {
     private const int RequestsMax = 64;
 
-    // _drain stops reading and ends long polls; _stop also stops writing. Any thread may cancel them.
+    // _endPolls ends long polls; _drain also stops reading; _stop also stops writing. Any thread may cancel them.
+    private readonly CancellationTokenSource _endPolls = new();
     private readonly CancellationTokenSource _drain = new();
     private readonly CancellationTokenSource _stop = new();
 
@@ -59,13 +60,13 @@ internal sealed partial class KafkaConnection(
     /// <summary>Set for a transport that does not signal a close by itself.</summary>
     public Func<bool>? HasPeerClosed { get; init; }
 
-    // Long, because a producer with acks=0 may close its socket while a slow disk holds up its last requests.
     private static TimeSpan PeerCheckInterval => TimeSpan.FromSeconds(10);
 
     /// <inheritdoc/>
     public void Dispose()
     {
         client.KeepFetches(null);
+        _endPolls.Dispose();
         _drain.Dispose();
         _stop.Dispose();
     }
@@ -75,6 +76,10 @@ internal sealed partial class KafkaConnection(
     /// <param name="closed">Signals that the connection is closed.</param>
     public async Task RunAsync(CancellationToken draining, CancellationToken closed)
     {
+        using CancellationTokenRegistration polling = _drain.Token.UnsafeRegister(
+            state => Cancel(((KafkaConnection)state!)._endPolls),
+            this
+        );
         using CancellationTokenRegistration finishing = draining.UnsafeRegister(state => Cancel(((KafkaConnection)state!)._drain), this);
         using CancellationTokenRegistration ending = closed.UnsafeRegister(state => ((KafkaConnection)state!).Stop(), this);
         await using ITimer idle = time.CreateTimer(
@@ -144,7 +149,8 @@ internal sealed partial class KafkaConnection(
             await queuing.WaitAsync(PeerCheckInterval, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (!queuing.IsCompleted && HasPeerClosed?.Invoke() == true)
             {
-                Cancel(_drain);
+                // Reading continues: a producer with acks=0 may close its socket while a slow disk holds up its last requests.
+                Cancel(_endPolls);
             }
         }
     }
@@ -202,7 +208,7 @@ internal sealed partial class KafkaConnection(
             client,
             throttle,
             _answerBytes,
-            _drain.Token
+            _endPolls.Token
         )
         {
             SendsFiles = output is PolledStream,

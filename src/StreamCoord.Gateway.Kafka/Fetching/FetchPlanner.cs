@@ -39,11 +39,10 @@ internal sealed class FetchPlanner(FetchSessions sessions, TopicIdLookup topicId
         // The client does not repeat a partition whose id this silo has learnt late, or whose topic has returned under another name.
         if (usesTopicIds && session.ListFailed() is [_, ..] failed)
         {
-            IReadOnlyDictionary<Guid, string> names = await topicIds.FindNamesAsync(failed.Select(target => target.TopicId));
             changed =
             [
                 .. failed.Select(target => new FetchTarget(
-                    names.GetValueOrDefault(target.TopicId) ?? target.Topic,
+                    topicIds.FindCachedName(target.TopicId) ?? target.Topic,
                     target.TopicId,
                     target.Wanted
                 )),

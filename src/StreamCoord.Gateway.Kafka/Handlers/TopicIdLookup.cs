@@ -12,11 +12,7 @@ internal sealed class TopicIdLookup(ITopicNames names, IGrainFactory grains)
         List<Guid> missing = [];
         foreach (Guid topicId in topicIds.Distinct())
         {
-            // The cached name outlasts a deletion briefly, and may belong to the next topic by then. The partitions do not.
-            if (
-                names.FindName(new TopicId(topicId)) is { } name
-                && (TopicName.IsInternal(name) || names.Contains(new TopicPartition(name, 0)))
-            )
+            if (FindCachedName(topicId) is { } name)
             {
                 found.Add(topicId, name);
             }
@@ -35,6 +31,15 @@ internal sealed class TopicIdLookup(ITopicNames names, IGrainFactory grains)
         }
         return found;
     }
+
+    /// <summary>Returns the name of a topic that this silo knows, or null. Asks no other silo.</summary>
+    public string? FindCachedName(Guid topicId) =>
+        // The cached name outlasts a deletion briefly, and may belong to the next topic by then. The partitions do not.
+        names.FindName(new TopicId(topicId))
+            is { } name
+        && (TopicName.IsInternal(name) || names.Contains(new TopicPartition(name, 0)))
+            ? name
+            : null;
 
     private async Task<IReadOnlyList<TopicDescription>> ListAsync()
     {

@@ -134,6 +134,22 @@ public sealed class FetchTests(SiloFixture fixture) : TopicTests(fixture)
         await Poll.UntilAsync(() => Client.IsClosed, limit: TimeSpan.FromSeconds(20));
     }
 
+    [Fact, RunsIn(TestTier.Soak)]
+    public async Task UnacknowledgedWrites_OfAClientThatHasLeft_AreAllAppended_AfterItsRequestsWereHeldUp()
+    {
+        const int Count = 150;
+        await Client.SendAsync(Requests.Fetch(TopicName, 0, maxWaitMs: 600_000, minBytes: 1_000_000), ByName);
+        for (int i = 0; i < Count; i++)
+        {
+            await Client.SendAsync(Requests.Produce(TopicName, Requests.Batch(new string('a', 300)), acks: 0), Requests.ProduceVersion);
+        }
+
+        Client.EndSending();
+
+        await using KafkaClient reader = await Fixture.ConnectAsync();
+        await Poll.UntilAsync(async () => (await reader.FetchAsync(Requests.Fetch(TopicName, 0))).HighWatermark == Count);
+    }
+
     [Fact]
     public async Task Produce_ByIdentity_PutsTheBatchAtTheEnd()
     {

@@ -47,6 +47,28 @@ public sealed class DelegationTokenTests(SecureSiloFixture fixture)
     }
 
     [Fact]
+    public async Task AFetch_ThatWaitsWhileItsTokenIsRevoked_GetsNoRecords()
+    {
+        (string topic, string signal) = (fixture.NewName(), fixture.NewName());
+        await using KafkaClient admin = await fixture.LogInAsync("admin");
+        await admin.CreateTopicAsync(topic);
+        await admin.CreateTopicAsync(signal);
+        CreateDelegationTokenResponse token = await admin.CreateTokenAsync();
+        await using KafkaClient job = await fixture.ConnectAsync();
+        Assert.Equal(ErrorCode.None, await job.TryLogInAsync(token, "SCRAM-SHA-256"));
+        await admin.FetchAsync(Requests.Fetch(topic, 0));
+        int waiting = await job.SendAsync(Requests.Fetch(topic, 0, maxWaitMs: 600_000), Requests.FetchVersion);
+        // Requests start in order, so this record shows that the fetch has been admitted.
+        await job.SendAsync(Requests.Produce(signal, Requests.Batch("a")), Requests.ProduceVersion);
+        await Poll.UntilAsync(async () => (await admin.FetchAsync(Requests.Fetch(signal, 0))).HighWatermark == 1);
+
+        Assert.Equal(ErrorCode.None, await admin.ExpireAsync(token, -1));
+        await admin.ProduceAsync(Requests.Produce(topic, Requests.Batch("secret")));
+
+        Assert.Empty((await job.ReceiveAsync<FetchResponse>(waiting, Requests.FetchVersion)).Responses);
+    }
+
+    [Fact]
     public async Task AToken_AndAPassword_CannotStandInForEachOther()
     {
         await using KafkaClient alice = await fixture.LogInAsync("alice");
