@@ -133,6 +133,49 @@ public sealed class StaleCopyTests(PostgreSqlServer server)
             Assert.False(Directory.Exists(Path.Combine(cluster.Node(2).DataDirectory, "logs", late, "0")));
         });
 
+    [Fact]
+    public Task ARecovery_FromASiloThatWasOutOfSync_KeepsEveryPartition_AndTheGroupsOffsets() =>
+        RunAsync(async cluster =>
+        {
+            const string Offsets = """{"offsets":[{"topic":"forked","partition":0,"offset":1}]}""";
+            string[] groups = ["billing", "shipping", "audit"];
+            await cluster.CreateTopicAsync("forked", 1);
+            await WriteAsync(cluster, "shared");
+            foreach (string group in groups)
+            {
+                await cluster.SendUntilAsync(HttpMethod.Post, $"/v1/groups/{group}/offsets", Offsets, HttpStatusCode.NoContent);
+            }
+            await cluster.SendUntilAsync(
+                HttpMethod.Post,
+                $"{await cluster.FindClusterPathAsync()}/topics",
+                """{"topic_name":"single","partitions_count":6,"replication_factor":1}""",
+                HttpStatusCode.Created
+            );
+            await cluster.AwaitWholeAsync();
+            int partitionCount = (await cluster.ReadRowsAsync()).Count;
+            await cluster.Node(1).TerminateAsync();
+            await cluster.KillAllAsync();
+            cluster.Node(2).Wipe();
+            cluster.Node(3).Wipe();
+
+            await new MajorityLoss(cluster, cluster.Node(1)).RecoverAsync();
+
+            Assert.Equal(partitionCount, (await cluster.ReadRowsAsync()).Count);
+            foreach (string group in groups)
+            {
+                await TestCluster.AwaitAnswerAsync(cluster.Node(1), $"/v1/groups/{group}/lags", "forked");
+            }
+            for (int partition = 0; partition < 6; partition++)
+            {
+                await cluster.SendUntilAsync(
+                    HttpMethod.Put,
+                    $"/v1/topics/single/records:import?partition={partition}",
+                    "a",
+                    HttpStatusCode.OK
+                );
+            }
+        });
+
     private static async Task WriteAsync(TestCluster cluster, string text)
     {
         await cluster.SendUntilAsync(HttpMethod.Put, "/v1/topics/forked/records:import", text, HttpStatusCode.OK);

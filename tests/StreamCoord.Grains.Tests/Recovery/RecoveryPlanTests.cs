@@ -73,6 +73,35 @@ public sealed class RecoveryPlanTests
         Assert.Equal([(Topic, 0)], plan.Lost);
     }
 
+    [Theory]
+    [InlineData("3,1", "3,1")]
+    [InlineData("3", "1,3")]
+    public void ALostPartition_StartsEmpty_SoThatItsTopicKeepsThePartitionCount(string replicas, string recovered)
+    {
+        RecoveryReport.Row row = Row(4, [3], replicas: replicas);
+        RecoveryReport survivor = Report(1, row, epoch: 1, end: 10) with
+        {
+            Rows = [row with { Replicas = "3,1" }, row with { Partition = 1 }],
+        };
+
+        RecoveryPlan plan = RecoveryPlan.Decide([survivor], new HashSet<NodeId> { new(3) });
+
+        Assert.Equal([0, 1], plan.Table.Select(each => each.Partition));
+        LeadershipRow emptied = Assert.Single(plan.Emptied);
+        Assert.Equal(recovered, NodeList.Format(emptied.Replicas));
+        Assert.Equal([Replicas[0]], emptied.InSync.Members);
+        Assert.True(UncleanEpochs.Contains(emptied.LeaderEpoch));
+    }
+
+    [Fact]
+    public void AnAddedPartition_ThatAFollowerHasNotStoredYet_IsNotTakenForDeleted()
+    {
+        RecoveryReport.Row row = Row(4, [1, 2]);
+        RecoveryReport leader = Report(1, row, epoch: 1, end: 10) with { Rows = [row, row with { Partition = 1 }] };
+
+        Assert.Equal(2, RecoveryPlan.Decide([leader, Report(2, row, epoch: 1, end: 10)], Nobody).Rows.Count);
+    }
+
     [Fact]
     public void PartitionThatWasNeverWritten_IsNotLost()
     {

@@ -73,7 +73,7 @@ internal sealed class QuorumRecoveryTable(QuorumMember quorum) : IRecoveryTable
                 }
                 writes.AddRange([
                     .. LeadershipRows.All(state).Select(LeadershipRows.Delete),
-                    .. plan.Rows.Select(LeadershipRows.Put),
+                    .. plan.Table.Select(LeadershipRows.Put),
                     .. ClearReports(state),
                     new Write(Table, Without, null),
                     new Write(Table, Outcome, plan.Describe()),

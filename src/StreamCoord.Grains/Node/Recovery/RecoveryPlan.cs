@@ -6,7 +6,7 @@ namespace StreamCoord.Grains.Recovery;
 
 /// <summary>The leadership table reconstructed from the silos' data directories. Immutable.</summary>
 /// <param name="Missing">The nodes that still have to report. If there are any, the rest of the plan is empty.</param>
-/// <param name="Rows">The table.</param>
+/// <param name="Rows">The rows of the partitions that have survived.</param>
 /// <param name="Elected">The number of partitions given to the replica with the newest log because an in-sync replica was lost.</param>
 /// <param name="Lost">The partitions with no replica on a surviving node.</param>
 internal sealed record RecoveryPlan(
@@ -18,6 +18,15 @@ internal sealed record RecoveryPlan(
 {
     /// <summary>The number of partitions whose logs conflict with the leadership table, and how their records are handled.</summary>
     public (int Count, string Text) Contradicted { get; init; } = (0, "");
+
+    /// <summary>The rows with which the lost partitions start again, empty.</summary>
+    public IReadOnlyList<LeadershipRow> Emptied { get; init; } = [];
+
+    /// <summary>
+    /// The whole table. It must not omit a lost partition: the number of a topic's rows decides which partition has a key, such as the
+    /// offsets of a group.
+    /// </summary>
+    public IEnumerable<LeadershipRow> Table => Rows.Concat(Emptied);
 
     /// <summary>Computes the plan. Pure.</summary>
     /// <param name="reports">The reports received so far, one per node.</param>
@@ -46,7 +55,7 @@ internal sealed record RecoveryPlan(
             .ToDictionary(report => report.Replica, Known.Of);
         var missing = new SortedSet<int>();
         List<LeadershipRow> rows = [];
-        List<(TopicId, int)> lost = [];
+        List<LeadershipRow> lost = [];
         int elected = 0;
         var histories = new Histories([.. reports.Where(report => known.ContainsKey(report.Replica))], kept);
         foreach (
@@ -86,24 +95,21 @@ internal sealed record RecoveryPlan(
             }
             else if (FindNewestLog(row, known) is { } newest)
             {
-                // The operator has accepted the loss, so a lost node that returns after all must truncate its log.
-                rows.Add(
-                    row with
-                    {
-                        LeaderEpoch = UncleanEpochs.After(row.LeaderEpoch),
-                        InSync = new InSyncSet([newest], row.InSync.Version + 1),
-                    }
-                );
+                rows.Add(Elect(row, newest));
                 elected++;
             }
             else
             {
-                lost.Add((row.TopicId, row.Partition));
+                lost.Add(row);
             }
         }
         return missing.Count > 0
             ? new RecoveryPlan([.. missing.Select(node => new NodeId(node))], [], 0, [])
-            : new RecoveryPlan([], rows, elected, lost) { Contradicted = (histories.ChosenCount, histories.Describe()) };
+            : new RecoveryPlan([], rows, elected, [.. lost.Select(row => (row.TopicId, row.Partition))])
+            {
+                Emptied = known.Count == 0 ? [] : [.. lost.Select(row => StartEmpty(row, known.Keys))],
+                Contradicted = (histories.ChosenCount, histories.Describe()),
+            };
     }
 
     public string Describe()
@@ -113,7 +119,7 @@ internal sealed record RecoveryPlan(
                 ? ""
                 : string.Create(
                     CultureInfo.InvariantCulture,
-                    $" {Lost.Count} lost all their replicas: "
+                    $" {Lost.Count} start empty, because no remaining node has a log of them: "
                         + $"{string.Join(", ", Lost.Take(20).Select(partition => $"{partition.TopicId}/{partition.Partition}"))}"
                         + $"{(Lost.Count > 20 ? " and others" : "")}."
                 );
@@ -122,6 +128,22 @@ internal sealed record RecoveryPlan(
             $"{Rows.Count} partitions: {Rows.Count - Elected - Contradicted.Count} unchanged, "
                 + $"{Elected} led by the replica with the newest log, because an in-sync replica was lost.{lost}{Contradicted.Text}"
         );
+    }
+
+    // The operator has accepted the loss, so a lost node that returns after all must truncate its log.
+    private static LeadershipRow Elect(LeadershipRow row, ReplicaId leader) =>
+        row with
+        {
+            LeaderEpoch = UncleanEpochs.After(row.LeaderEpoch),
+            InSync = new InSyncSet([leader], row.InSync.Version + 1),
+        };
+
+    // The lost nodes stay assigned, because a replica saves the records that it truncates, but not a log that it is relieved of.
+    private static LeadershipRow StartEmpty(LeadershipRow row, IEnumerable<ReplicaId> survivors)
+    {
+        ReplicaId leader = survivors.OrderByDescending(row.Keeps).ThenBy(replica => replica.Node.Value).First();
+        Assignment assignment = row.Replicas.Contains(leader.Node) ? row.Assignment : Assignment.Of([leader.Node, .. row.Replicas]);
+        return Elect(row, leader) with { Assignment = assignment };
     }
 
     private static ReplicaId? FindNewestLog(LeadershipRow row, Dictionary<ReplicaId, Known> known)
@@ -144,13 +166,15 @@ internal sealed record RecoveryPlan(
 
     private sealed record Known(Dictionary<(TopicId, int), LeadershipRow> Rows, Dictionary<(TopicId, int), RecoveryReport.Log> Logs)
     {
+        private HashSet<TopicId> Topics { get; } = [.. Rows.Values.Select(row => row.TopicId)];
+
         public static Known Of(RecoveryReport report) =>
             new(
                 report.Rows.Select(row => row.ToRow()).ToDictionary(row => (row.TopicId, row.Partition)),
                 report.Logs.ToDictionary(log => (new TopicId(log.TopicId), log.Partition))
             );
 
-        public bool HasDeleted(LeadershipRow row) =>
-            !Rows.ContainsKey((row.TopicId, row.Partition)) && !Logs.ContainsKey((row.TopicId, row.Partition));
+        // A node that has other rows of the topic has only not stored this one yet.
+        public bool HasDeleted(LeadershipRow row) => !Topics.Contains(row.TopicId) && !Logs.ContainsKey((row.TopicId, row.Partition));
     }
 }

@@ -72,7 +72,7 @@ internal sealed class RecoveryTable(Database database) : IRecoveryTable
                 );
                 return progress;
             }
-            await WriteAsync(connection, clusterId, identity, plan.Rows, plan.Describe());
+            await WriteAsync(connection, clusterId, identity, plan.Table, plan.Describe());
             return null;
         });
 
