@@ -6,6 +6,7 @@
 #   tests/simulate.sh --seed 17 --trace    one schedule, with its faults and the silos' logs
 #   tests/simulate.sh --keys               with a key index, and writers that compete for its keys
 #   tests/simulate.sh --brokers            whole silos, and Kafka clients with transactions, groups, queues and topics
+#   tests/simulate.sh --undo               whole silos, and topics that are deleted, return and are purged
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 

@@ -27,6 +27,8 @@ namespace StreamCoord.Api;
 [JsonSerializable(typeof(Page<TableSummary>))]
 [JsonSerializable(typeof(TableDetail))]
 [JsonSerializable(typeof(TableVerification))]
+[JsonSerializable(typeof(UndoList))]
+[JsonSerializable(typeof(UndoPlan))]
 [JsonSerializable(typeof(TierSummary))]
 [JsonSerializable(typeof(TierVerification))]
 [JsonSerializable(typeof(UnexplainedObjects))]

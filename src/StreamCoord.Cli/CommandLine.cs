@@ -171,6 +171,7 @@ internal static class CommandLine
                     (ProduceCommand.Create(), ProduceCommand.RunAsync),
                     (ConsumeCommand.Create(), WhileRead(ConsumeCommand.RunAsync)),
                     (GetCommand.Create(), GetCommand.RunAsync),
+                    (UndoCommand.Create(), UndoCommand.RunAsync),
                     SearchCommands.Search(),
                 ]
             )

@@ -15,6 +15,7 @@ using StreamCoord.Gateway.Http.Schemas;
 using StreamCoord.Gateway.Http.Security;
 using StreamCoord.Gateway.Http.Tables;
 using StreamCoord.Gateway.Http.Topics;
+using StreamCoord.Gateway.Http.Undo;
 using StreamCoord.Gateway.Http.V2;
 using StreamCoord.Gateway.Http.ZNodes;
 using StreamCoord.Memory;
@@ -60,6 +61,7 @@ public static class HttpGateway
         services.AddRecordRoutes();
         services.AddTopicRoutes();
         services.AddTableRoutes();
+        services.AddUndoRoutes();
         services.AddGroupRoutes();
         services.AddClusterRoutes();
         services.AddSecurityRoutes();
@@ -130,6 +132,7 @@ public static class HttpGateway
         app.MapMirrorRoutes();
         app.MapTierRoutes();
         app.MapTableRoutes();
+        app.MapUndoRoutes();
         app.MapClusterRoutes();
         app.MapClientRoutes();
         app.MapSecurityRoutes();

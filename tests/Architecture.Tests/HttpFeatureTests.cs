@@ -24,6 +24,7 @@ public sealed class HttpFeatureTests
         "Security",
         "ZNodes",
         "Explanations",
+        "Undo",
         "V2",
     ];
 

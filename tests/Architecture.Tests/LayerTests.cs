@@ -22,6 +22,7 @@ public sealed partial class LayerTests
         "Features/Tiering",
         "Features/Tables",
         "Features/Backups",
+        "Features/Undo",
         "Features/Figures",
         "Features/Limits",
         "Features/Problems",

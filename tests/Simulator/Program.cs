@@ -9,6 +9,8 @@ var failures = new Option<int>("--failures") { Description = "Stop after this ma
 var trace = new Option<bool>("--trace") { Description = "Print the faults, the leadership table's changes and the silos' logs." };
 var keys = new Option<bool>("--keys") { Description = "Give the topic a key index, and let writers compete for its keys." };
 var brokers = new Option<bool>("--brokers") { Description = "Run whole silos, and Kafka clients with transactions, groups and topics." };
+var undo = new Option<bool>("--undo") { Description = "Run whole silos, and a client that deletes topics and undoes that." };
+Option<bool>[] kinds = [keys, brokers, undo];
 var command = new RootCommand("Runs StreamCoord's production code on simulated machines. A seed repeats a schedule exactly.")
 {
     seed,
@@ -17,12 +19,13 @@ var command = new RootCommand("Runs StreamCoord's production code on simulated m
     trace,
     keys,
     brokers,
+    undo,
 };
 command.Validators.Add(given =>
 {
-    if (given.GetValue(keys) && given.GetValue(brokers))
+    if (kinds.Count(given.GetValue) > 1)
     {
-        given.AddError("Give only one of --keys and --brokers.");
+        given.AddError("Give only one of --keys, --brokers and --undo.");
     }
 });
 command.SetAction(given =>
@@ -31,8 +34,7 @@ command.SetAction(given =>
         given.GetValue(count) ?? (given.GetValue(seed) is null ? 100 : 1),
         given.GetValue(failures),
         given.GetValue(trace),
-        given.GetValue(keys),
-        given.GetValue(brokers)
+        kinds.FirstOrDefault(given.GetValue)?.Name
     ).Run()
 );
 return command.Parse(args).Invoke();

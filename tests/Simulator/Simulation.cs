@@ -5,7 +5,7 @@ using StreamCoord.Simulator.Schedules;
 namespace StreamCoord.Simulator;
 
 /// <summary>Runs the schedules of consecutive seeds, and prints their results.</summary>
-internal sealed class Simulation(int firstSeed, int count, int failuresMax, bool isTraced, bool hasKeys, bool hasBrokers)
+internal sealed class Simulation(int firstSeed, int count, int failuresMax, bool isTraced, string? kind)
 {
     private readonly Dictionary<string, long> _activity = [];
     private readonly HashSet<Meter> _meters = [];
@@ -40,7 +40,9 @@ internal sealed class Simulation(int firstSeed, int count, int failuresMax, bool
         {
             _seed = unchecked(firstSeed + _runCount);
             var world = new World(_seed, isTraced ? Console.Out : null);
-            ISchedule schedule = hasBrokers ? new BrokerSchedule(world) : new Schedule(world, hasKeys);
+            ISchedule schedule = kind is "--brokers" or "--undo"
+                ? new BrokerSchedule(world, undoes: kind == "--undo")
+                : new Schedule(world, kind == "--keys");
             world.After(0, () => world.Spawn(schedule.RunAsync));
             yield return (world, () => schedule.IsOver);
 
@@ -74,10 +76,6 @@ internal sealed class Simulation(int firstSeed, int count, int failuresMax, bool
     {
         _failureCount++;
         Console.WriteLine($"Seed {_seed} fails: {failure}");
-        string kind =
-            hasBrokers ? " --brokers"
-            : hasKeys ? " --keys"
-            : "";
-        Console.WriteLine($"  To repeat it: tests/simulate.sh --seed {_seed}{kind} --trace");
+        Console.WriteLine($"  To repeat it: tests/simulate.sh --seed {_seed}{(kind is null ? "" : $" {kind}")} --trace");
     }
 }

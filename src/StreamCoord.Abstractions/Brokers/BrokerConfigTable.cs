@@ -13,6 +13,7 @@ public static class BrokerConfigTable
 #pragma warning disable CS1591 // Each constant is documented in its definition below.
     public const string AutoCreateTopics = "auto.create.topics.enable";
     public const string DefaultReplicationFactor = "default.replication.factor";
+    public const string DeleteTopics = "delete.topic.enable";
     public const string FollowerThrottledRate = "follower.replication.throttled.rate";
     public const string LeaderThrottledRate = "leader.replication.throttled.rate";
     public const string Partitions = "num.partitions";
@@ -25,13 +26,8 @@ public static class BrokerConfigTable
         Number(DefaultReplicationFactor, 1, short.MaxValue, "The default replication factor."),
         Number(FollowerThrottledRate, 0, long.MaxValue, "Bytes per second that a broker's throttled followers may receive."),
         Number(LeaderThrottledRate, 0, long.MaxValue, "Bytes per second that a broker's throttled leaders may send."),
-        new(AutoCreateTopics, BrokerConfigUse.Changeable, "Creates topics on first use.")
-        {
-            CheckValue = value =>
-                value.Trim().ToLowerInvariant() is "true" or "false"
-                    ? null
-                    : $"'{value}' is not a valid value for {AutoCreateTopics}, which takes true or false.",
-        },
+        Flag(AutoCreateTopics, "Creates topics on first use."),
+        Flag(DeleteTopics, "Whether topics can be deleted. Only for the whole cluster."),
         Option("advertised.listeners", "Kafka:AdvertisedListeners"),
         Option("authorizer.class.name", "Authorization:Enabled"),
         Option("auto.leader.rebalance.enable", "Topics:LeaderBalanceIntervalMs"),
@@ -158,7 +154,6 @@ public static class BrokerConfigTable
             "delete.records.purgatory.purge.interval.requests fetch.purgatory.purge.interval.requests "
                 + "producer.purgatory.purge.interval.requests"
         ),
-        .. Refused("Topics can always be deleted.", "delete.topic.enable"),
         .. Refused("The assignors are `uniform` and `range`.", "group.consumer.assignors"),
         .. Refused(
             "No equivalent.",
@@ -319,6 +314,15 @@ public static class BrokerConfigTable
                         $"Use option `Topics:Defaults` (or `{topic.BrokerNames[0].Name}`, which is dynamic)."
                     )
         );
+
+    private static BrokerConfigDefinition Flag(string name, string note) =>
+        new(name, BrokerConfigUse.Changeable, note)
+        {
+            CheckValue = value =>
+                value.Trim().ToLowerInvariant() is "true" or "false"
+                    ? null
+                    : $"'{value}' is not a valid value for {name}, which takes true or false.",
+        };
 
     private static BrokerConfigDefinition Number(string name, long min, long max, string documentation) =>
         new(name, BrokerConfigUse.Changeable, documentation)

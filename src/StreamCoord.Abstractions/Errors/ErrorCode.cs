@@ -209,6 +209,9 @@ public enum ErrorCode : short
     /// <summary>The request's epoch is not the next one of its fetch session; the client begins a new one.</summary>
     InvalidFetchSessionEpoch = 71,
 
+    /// <summary>The cluster has <c>delete.topic.enable=false</c>.</summary>
+    TopicDeletionDisabled = 73,
+
     /// <summary>The caller's leader epoch is older than the current one.</summary>
     FencedLeaderEpoch = 74,
 

@@ -1,7 +1,8 @@
 namespace StreamCoord.Events;
 
 /// <summary>The client that made a request.</summary>
-public sealed record Origin(string User, string Address, string Listener)
+[GenerateSerializer, Immutable, Alias("StreamCoord.Origin")]
+public sealed record Origin([property: Id(0)] string User, [property: Id(1)] string Address, [property: Id(2)] string Listener)
 {
     /// <summary>The user of a client that has not authenticated.</summary>
     public const string Anonymous = "ANONYMOUS";

@@ -24,6 +24,9 @@ public sealed record RecordedEvent(string Kind, string Name, string Text)
     /// <summary>The topic that an event of a group names, for authorization.</summary>
     public string? Topic { get; init; }
 
+    /// <summary>The id that this topic had, so that offsets are never put back into another topic of its name.</summary>
+    public Guid? TopicId { get; init; }
+
     /// <summary>The znode transactions, as pairs of numbers: the distance from the end of the previous run, and the run's length.</summary>
     public IReadOnlyList<long>? Zxids { get; init; }
 

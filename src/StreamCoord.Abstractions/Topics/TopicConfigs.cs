@@ -55,8 +55,10 @@ public static class TopicConfigs
     public const string KeyIndex = "streamcoord.key.index";
     public const string LeaderRacks = "streamcoord.leader.racks";
     public const string Mirror = "streamcoord.mirror";
+    public const string Protected = "streamcoord.protected";
     public const string Table = "streamcoord.table";
     public const string TableRetentionMs = "streamcoord.table.retention.ms";
+    public const string UndoMs = "streamcoord.undo.ms";
     public const string ZNodesPath = "streamcoord.znodes.path";
     public const string UncleanLeaderElectionEnable = "unclean.leader.election.enable";
 #pragma warning restore CS1591
@@ -145,6 +147,7 @@ public static class TopicConfigs
         {
             Form = ("the name of a mirror, or empty", name => name.Length == 0 || TopicName.Check(name) is null),
         },
+        new(Protected, TopicConfigType.Boolean, "false", 0, 0, [], "Whether deletion, truncation and a shorter retention are refused."),
         Words(
             Table,
             TopicConfigType.Word,
@@ -153,6 +156,7 @@ public static class TopicConfigs
             "Writes the records into an Iceberg table: one row for each record, or for each key."
         ),
         Long(TableRetentionMs, -1, -1, Unlimited, "How long an append table keeps its rows; -1 for no limit."),
+        Long(UndoMs, 0, 0, 365 * TimeSpan.MillisecondsPerDay, "How long a deleted topic can return. New clusters default to 24 hours."),
         new(ZNodesPath, TopicConfigType.Word, "", 0, 0, [], "If set, the topic is a read-only change feed of this subtree."),
         Never(UncleanLeaderElectionEnable, "An out-of-sync replica never leads automatically."),
     ]);
@@ -240,6 +244,7 @@ public static class TopicConfigs
             or CompressionType
             or CompressionZstdLevel
             or CommitRule
+            or UndoMs
             or MinInsyncReplicas
             or UncleanLeaderElectionEnable => [new(name)],
             DeleteRetentionMs or MaxCompactionLagMs or MinCompactionLagMs => [new($"log.cleaner.{name}")],

@@ -62,11 +62,18 @@ public sealed record TopicUsage(
     /// <summary>What adding partitions would break for its key index or upsert table, or null.</summary>
     public string? GrowthWarning { get; init; }
 
+    /// <summary>For how many milliseconds a deletion could be undone; 0 if it would be permanent.</summary>
+    public long UndoMs { get; init; }
+
     /// <summary>Says what deleting the topic destroys, and whom it affects.</summary>
     public IEnumerable<string> DescribeDeletion() =>
         [
-            $"This permanently deletes {(Records is null ? "all records" : Counted.Of(Records, "record"))} ({DescribeSize()}).",
+            $"This {(UndoMs > 0 ? "" : "permanently ")}deletes "
+                + $"{(Records is null ? "all records" : Counted.Of(Records, "record"))} ({DescribeSize()}).",
             .. DescribeTableDeletion(),
+            .. UndoMs > 0
+                ? [$"That can be undone for {Amounts.Duration(UndoMs / 1_000.0)}, unless a disk runs short."]
+                : Array.Empty<string>(),
             .. Readers.Select(reader => $"It is read by {reader.Description}."),
             .. Writers.Select(writer => $"It is written by {writer.Description}."),
         ];

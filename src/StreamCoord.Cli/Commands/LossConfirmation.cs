@@ -33,9 +33,11 @@ internal static class LossConfirmation
     }
 
     /// <inheritdoc cref="RequireAsync(Invocation, ApiRoute{RecordLoss}, JsonObject)"/>
-    public static async Task RequireAsync(Invocation call, string warning)
+    public static async Task RequireAsync(Invocation call, string warning, Option<bool>? yes = null)
     {
-        if (!await (call.Terminal with { ReadKey = call.Value(Yes) ? null : call.Terminal.ReadKey }).ConfirmAsync(warning, call.Stop))
+        if (
+            !await (call.Terminal with { ReadKey = call.Value(yes ?? Yes) ? null : call.Terminal.ReadKey }).ConfirmAsync(warning, call.Stop)
+        )
         {
             throw new CliException(ExitCodes.Refused, "Nothing was changed.");
         }

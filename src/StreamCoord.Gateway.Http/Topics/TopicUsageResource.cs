@@ -9,11 +9,18 @@ using StreamCoord.Security;
 using StreamCoord.Shares;
 using StreamCoord.Tables;
 using StreamCoord.Topics;
+using StreamCoord.Undo;
 
 namespace StreamCoord.Gateway.Http.Topics;
 
 /// <summary>Joins what the capabilities know about a topic into one picture.</summary>
-internal sealed class TopicUsageResource(IGrainFactory grains, TimeProvider time, ISchemaRegistry? registry = null, ITables? tables = null)
+internal sealed class TopicUsageResource(
+    IGrainFactory grains,
+    TimeProvider time,
+    ISchemaRegistry? registry = null,
+    ITables? tables = null,
+    IUndoPeriod? undo = null
+)
 {
     // The picture is still useful while a leader is down.
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(500);
@@ -41,6 +48,7 @@ internal sealed class TopicUsageResource(IGrainFactory grains, TimeProvider time
         )
         {
             TableRows = tableRows,
+            UndoMs = undo is null ? 0 : await undo.FindMsAsync(topic.TopicId, topic.Configs),
             GrowthWarning = MovedKeys.Describe(topic.Configs) is { } effect
                 ? $"With more partitions, most keys move to another one. {effect}"
                 : null,
@@ -62,6 +70,7 @@ internal sealed class TopicUsageResource(IGrainFactory grains, TimeProvider time
             ("znode-changes", TopicConfigs.Value(configs, TopicConfigs.ZNodesPath) != ""),
             ("dead-letters", TopicConfigs.Value(configs, TopicConfigs.AcceptsDeadLetters) == "true"),
             ("key-index", TopicConfigs.HasKeyIndex(configs)),
+            ("protected", TopicConfigs.Value(configs, TopicConfigs.Protected) == "true"),
             ("schema", SubjectsOf(summary.Name).Any()),
         ];
         return summary with { Traits = [.. traits.Where(trait => trait.Applies).Select(trait => trait.Name)] };

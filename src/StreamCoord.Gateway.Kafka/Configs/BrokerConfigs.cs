@@ -61,7 +61,6 @@ internal sealed class BrokerConfigs
                 Plain(defaults.ReauthenticateMs),
                 "SASL session lifetime; 0 for unlimited."
             ),
-            new("delete.topic.enable", TopicConfigType.Boolean, True, True, "Topic deletion is always enabled."),
             Number(
                 "fetch.max.bytes",
                 options.FetchBytesMax,
@@ -139,6 +138,7 @@ internal sealed class BrokerConfigs
                     .Append(
                         Changeable(BrokerConfigTable.AutoCreateTopics, TopicConfigType.Boolean, Flag(_topics.AutoCreate), True, settings)
                     )
+                    .Append(Changeable(BrokerConfigTable.DeleteTopics, TopicConfigType.Boolean, True, True, settings))
                     .Concat(TopicConfigs.All.SelectMany(definition => OfTopics(definition, settings)))
                     .Concat(OnlyIfSet(settings))
                     .OrderBy(config => config.Name, StringComparer.Ordinal),

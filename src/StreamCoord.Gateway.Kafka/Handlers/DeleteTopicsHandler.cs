@@ -10,6 +10,7 @@ namespace StreamCoord.Gateway.Kafka.Handlers;
 /// <summary>Deletes topics, by name or by id.</summary>
 internal sealed class DeleteTopicsHandler(IGrainFactory grains) : ApiHandler<DeleteTopicsRequest, DeleteTopicsResponse>
 {
+    private const short FirstVersionWithDisabledError = 3;
     private const short FirstStrictVersion = 5;
 
     /// <inheritdoc/>
@@ -86,7 +87,10 @@ internal sealed class DeleteTopicsHandler(IGrainFactory grains) : ApiHandler<Del
             Name = name,
             TopicId = (topicId ?? found.Topic?.TopicId)?.Value ?? default,
             ErrorCode = (short)(
-                topicId is not null && reply.Error == ErrorCode.UnknownTopicOrPartition ? ErrorCode.UnknownTopicId : reply.Error
+                topicId is not null && reply.Error == ErrorCode.UnknownTopicOrPartition ? ErrorCode.UnknownTopicId
+                : reply.Error == ErrorCode.TopicDeletionDisabled && context.Version < FirstVersionWithDisabledError
+                    ? ErrorCode.InvalidRequest
+                : reply.Error
             ),
             ErrorMessage = reply.Message,
         };

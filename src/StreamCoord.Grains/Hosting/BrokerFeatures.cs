@@ -22,6 +22,7 @@ using StreamCoord.Grains.Tables;
 using StreamCoord.Grains.Tiering;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Grains.Transactions;
+using StreamCoord.Grains.Undo;
 
 namespace StreamCoord.Grains.Hosting;
 
@@ -46,11 +47,12 @@ internal static class BrokerFeatures
         new BalancingFeature(),
         new TransactionsFeature(),
         new BackupsFeature(),
+        new UndoFeature(),
     ];
 
     /// <summary>The capabilities of this version.</summary>
     public static CapabilitySet Capabilities { get; } =
-        new([Capability.MajorityCommit, Capability.KeyIndex, .. All.SelectMany(feature => feature.Capabilities)]);
+        new([Capability.MajorityCommit, Capability.KeyIndex, Capability.Undo, .. All.SelectMany(feature => feature.Capabilities)]);
 
     /// <summary>Returns the features' option objects, for a <see cref="BrokerSetup"/>.</summary>
     public static object[] ReadOptions(IOptionReader reader) => [.. All.Select(feature => feature.ReadOptions(reader)).OfType<object>()];

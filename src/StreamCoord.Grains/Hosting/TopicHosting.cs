@@ -13,6 +13,7 @@ using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Startup;
 using StreamCoord.Grains.Storage;
 using StreamCoord.Log;
+using StreamCoord.Undo;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Grains.Topics;
@@ -72,6 +73,9 @@ public static class TopicHosting
         );
         silo.Services.AddSingleton<ITopicRule, CapabilityTopicRule>();
         silo.Services.AddSingleton<ITopicRule, SchemaTopicRules>();
+        silo.Services.AddSingleton<ITopicRule, GuardTopicRule>().AddSingleton<IUndoPeriod, UndoPeriod>();
+        silo.Services.AddSingleton<DeletedTopicStore>().AddSingleton<DeletedTopicCache>().AddSingleton<DeletionSteps>();
+        silo.Services.AddSingleton<TopicRemoval>().AddSingleton<TopicReturn>();
         silo.Services.AddSingleton<ReplicaMoves>();
         silo.Services.AddSingleton<PinnedPartitions>();
         foreach (IFeature feature in BrokerFeatures.All)

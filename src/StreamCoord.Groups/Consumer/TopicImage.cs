@@ -47,7 +47,9 @@ public sealed class TopicImage
         {
             return this;
         }
-        ImmutableDictionary<TopicId, ImageTopic> byId = before is null ? _byId : _byId.Remove(before.TopicId);
+        // A topic that has returned under another name may be listed under that one already.
+        ImmutableDictionary<TopicId, ImageTopic> byId =
+            before is null || Find(before.TopicId) != before ? _byId : _byId.Remove(before.TopicId);
         return topic is null
             ? new TopicImage(Version + 1, _byName.Remove(name), byId)
             : new TopicImage(Version + 1, _byName.SetItem(name, topic), byId.SetItem(topic.TopicId, topic));

@@ -59,6 +59,9 @@ public sealed class GroupOffsets
         return FindWhereAll(IsHidden);
     }
 
+    /// <summary>Ends <see cref="Hide"/> for a topic that returns.</summary>
+    public void Show((string Name, TopicId Id) topic) => _deleted.Remove(topic);
+
     /// <summary>The offset of a partition, or null.</summary>
     public CommittedOffset? Find(TopicPartition partition) =>
         _committed.TryGetValue(partition, out Stored? stored) && !IsHidden(partition, stored) ? stored.Committed : null;

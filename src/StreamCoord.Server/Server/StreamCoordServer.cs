@@ -6,6 +6,7 @@ using StreamCoord.Silo;
 using StreamCoord.Silo.Hosting;
 using StreamCoord.Silo.Options;
 using StreamCoord.Silo.Securing;
+using StreamCoord.Topics;
 
 namespace StreamCoord.Server;
 
@@ -157,6 +158,8 @@ public sealed class StreamCoordServer : IAsyncDisposable
         }
         // Otherwise each new consumer group waits for more members before its first assignment.
         settings.TryAdd("Groups:InitialRebalanceDelayMs", "0");
+        // A test expects a deletion to free the disk. Of two values for one name, the later counts.
+        settings["Topics:Defaults"] = $"{TopicConfigs.UndoMs}=0; {settings.GetValueOrDefault("Topics:Defaults")}";
         return new ConfigurationBuilder()
             .AddInMemoryCollection(
                 settings.Select(setting => new KeyValuePair<string, string?>($"StreamCoord:{setting.Key}", setting.Value))

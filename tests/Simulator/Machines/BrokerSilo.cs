@@ -27,6 +27,7 @@ using StreamCoord.Simulator.Disks;
 using StreamCoord.Simulator.Features;
 using StreamCoord.Simulator.GrainRuntime;
 using StreamCoord.Tables;
+using StreamCoord.Topics;
 using StreamCoord.Transactions;
 using StreamCoord.ZNodes;
 
@@ -153,7 +154,12 @@ internal sealed class BrokerSilo : SimulatedSilo
                 IntervalMs = 5_000,
                 HealAfterMs = 12_000,
             },
-            new TopicOptions { DefaultReplicationFactor = 3, AutoCreate = false },
+            new TopicOptions
+            {
+                DefaultReplicationFactor = 3,
+                AutoCreate = false,
+                Defaults = new Dictionary<string, string> { [TopicConfigs.UndoMs] = "0" },
+            },
             new GroupOptions { OffsetsPartitions = CoordinatorPartitions },
             new TransactionOptions { StatePartitions = CoordinatorPartitions },
             // The samples include the real process's CPU time and memory.

@@ -17,7 +17,7 @@ internal sealed class BrokerSchedule : ISchedule
     private readonly Workload[] _clients;
     private readonly Workload _operator;
 
-    public BrokerSchedule(World world)
+    public BrokerSchedule(World world, bool undoes)
     {
         _world = world;
         Cluster = new Cluster(world, Setup.DrawWithBrokers(world));
@@ -39,8 +39,9 @@ internal sealed class BrokerSchedule : ISchedule
             (new OrderedWriter(Cluster), Cluster.Setup.HasBackups ? 70 : 0),
         ];
         // All clients have one address, so the others would share the leak's refusals.
-        _clients = Cluster.Setup.HasFewGroups
-            ? [new GroupLeak(Cluster)]
+        _clients =
+            undoes ? [new UndoneTopic(Cluster)]
+            : Cluster.Setup.HasFewGroups ? [new GroupLeak(Cluster)]
             : [.. all.Where(each => world.Chance(each.Percent)).DefaultIfEmpty(all[0]).Select(each => each.Workload)];
         _operator =
             world.Chance(70) ? new Operator(Cluster)

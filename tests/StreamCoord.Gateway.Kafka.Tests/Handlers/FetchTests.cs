@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using StreamCoord.Gateway.Kafka.Tests.Client;
 using StreamCoord.Protocol.Kafka.Messages;
 using StreamCoord.TestSupport;
@@ -58,6 +59,35 @@ public sealed class FetchTests(SiloFixture fixture) : TopicTests(fixture)
             (short)ErrorCode.FetchSessionIdNotFound,
             (await FetchAsync(new FetchRequest { SessionId = full.SessionId, SessionEpoch = 3 }, version)).ErrorCode
         );
+    }
+
+    [Fact]
+    public async Task Session_FindsATopic_ThatReturnsUnderAnotherName()
+    {
+        CancellationToken stop = TestContext.Current.CancellationToken;
+        await Client.ProduceAsync(Requests.Produce(TopicName, Requests.Batch("a")));
+        (int session, int epoch) = ((await FetchAsync(await FullAsync(ById, 0), ById)).SessionId, 1);
+        await Client.AskAsync<DeleteTopicsRequest, DeleteTopicsResponse>(new() { TopicNames = [TopicName] }, 5);
+        Assert.NotEqual(0, (await NextAsync()).ErrorCode);
+
+        JsonArray changes = JsonNode.Parse(await Fixture.Silo.Http.GetStringAsync("/v1/undo?kind=topic", stop))!["items"]!.AsArray();
+        JsonNode? id = changes.Single(change => (string?)change!["subject"]!["name"] == TopicName)!["id"];
+        (await Fixture.Silo.Http.PostAsync($"/v1/undo/{id}?as={Fixture.NewTopic()}", null, stop)).EnsureSuccessStatusCode();
+
+        await Poll.ForAsync(NextAsync, answer => answer is { ErrorCode: 0, Records.Length: > 0 });
+
+        async Task<FetchResponse.PartitionData> NextAsync() =>
+            Single(
+                await FetchAsync(
+                    new FetchRequest
+                    {
+                        SessionId = session,
+                        SessionEpoch = epoch++,
+                        MaxBytes = 1_000_000,
+                    },
+                    ById
+                )
+            );
     }
 
     [Fact]

@@ -52,7 +52,12 @@ internal sealed class BaseNodes(ServiceTree tree, ClusterIdentity identity, IClu
     public async Task CompleteAsync()
     {
         // A tree that already has topics was migrated from an older cluster.
-        if (store.IsShared && await tree.ListAsync(TopicPaths.Topics) is [])
+        bool isNew = await tree.ListAsync(TopicPaths.Topics) is [];
+        if (isNew)
+        {
+            await CreateAsync(BrokerPaths.UndoFromStart, []);
+        }
+        if (isNew && store.IsShared)
         {
             await CreateAsync(BrokerPaths.BalancedFromStart, Encoding.UTF8.GetBytes(identity.ClusterId));
             await CreateAsync(BrokerPaths.MajorityFromStart, []);

@@ -17,6 +17,9 @@ internal static class BrokerPaths
     /// <summary>Exists in a cluster that was created by a version that commits on a majority, which is then its default.</summary>
     public const string MajorityFromStart = "/streamcoord/majority-from-start";
 
+    /// <summary>Exists if the cluster began with a version that keeps deleted topics, which is then its default.</summary>
+    public const string UndoFromStart = "/streamcoord/undo-from-start";
+
     /// <summary>The path of a running broker's ephemeral znode.</summary>
     public static string Of(NodeId node) => $"{Ids}/{node}";
 }

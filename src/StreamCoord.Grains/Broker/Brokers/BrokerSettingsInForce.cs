@@ -38,6 +38,9 @@ internal sealed class BrokerSettingsInForce(TopicOptions options)
     /// <summary>Whether a topic is created on first use.</summary>
     public bool AutoCreate => Find(BrokerConfigTable.AutoCreateTopics) is { } value ? bool.Parse(value) : options.AutoCreate;
 
+    /// <summary>Whether topics can be deleted.</summary>
+    public bool DeletesTopics => Find(BrokerConfigTable.DeleteTopics) is not { } value || bool.Parse(value);
+
     /// <summary>Whether topics commit on a majority unless they say otherwise; null until the tree has been read.</summary>
     public bool? CommitsOnMajority => Loaded.IsCompleted ? Find(TopicConfigs.CommitRule) == CommitRules.Majority : null;
 
@@ -46,17 +49,23 @@ internal sealed class BrokerSettingsInForce(TopicOptions options)
     /// <param name="shared">Those of the cluster.</param>
     /// <param name="isMajorityFromStart">Whether <see cref="BrokerPaths.MajorityFromStart"/> exists; null until all are read.</param>
     /// <param name="isIncomplete">Whether some are not understood.</param>
+    /// <param name="isUndoFromStart">Whether <see cref="BrokerPaths.UndoFromStart"/> exists.</param>
     public void Set(
         IReadOnlyDictionary<string, string> own,
         IReadOnlyDictionary<string, string> shared,
         bool? isMajorityFromStart = null,
-        bool isIncomplete = false
+        bool isIncomplete = false,
+        bool isUndoFromStart = false
     )
     {
         Dictionary<string, string> defaults = new(options.Defaults);
         if (isMajorityFromStart == true)
         {
             defaults.TryAdd(TopicConfigs.CommitRule, CommitRules.Majority);
+        }
+        if (isUndoFromStart)
+        {
+            defaults.TryAdd(TopicConfigs.UndoMs, $"{TimeSpan.MillisecondsPerDay}");
         }
         _snapshot = new(new BrokerSettings(own, shared, defaults), IsComplete: isMajorityFromStart is not null && !isIncomplete);
         if (isMajorityFromStart is not null)

@@ -30,6 +30,9 @@ internal sealed class BrokerSettingsStore : IBrokerSettings, ILifecycleParticipa
     /// </summary>
     private const string Rule = "<commit-rule>";
 
+    /// <summary>The znode name of the cluster's settings for deleting topics, which are apart for the same reason.</summary>
+    private const string Deletion = "<deletion>";
+
     private const int AttemptsMax = 10;
 
     private readonly BrokerSettingsInForce _inForce;
@@ -41,6 +44,7 @@ internal sealed class BrokerSettingsStore : IBrokerSettings, ILifecycleParticipa
 
     // Null until the configs of this broker and of the cluster have been read once. Set before a refresh, which then applies it.
     private bool? _isMajorityFromStart;
+    private bool _isUndoFromStart;
 
     public BrokerSettingsStore(
         BrokerSettingsInForce inForce,
@@ -76,22 +80,29 @@ internal sealed class BrokerSettingsStore : IBrokerSettings, ILifecycleParticipa
     /// <inheritdoc/>
     public async Task<ConfigReply> AlterAsync(NodeId? broker, IReadOnlyList<ConfigChange> changes, bool validateOnly)
     {
-        ILookup<bool, ConfigChange> isRule = changes.ToLookup(change => change.Name == TopicConfigs.CommitRule);
-        if (broker is not null && isRule[true].Any(change => change.Value is not null))
+        if (broker is not null)
         {
-            return new ConfigReply(
-                ErrorCode.InvalidConfig,
-                $"{TopicConfigs.CommitRule} cannot be set for one broker. Set it for the cluster, or for a topic."
-            );
+            return changes.FirstOrDefault(change => change.Value is not null && ZNodeOf(change.Name) != All) is { Name: var name }
+                ? new ConfigReply(
+                    ErrorCode.InvalidConfig,
+                    $"{name} cannot be set for one broker. Set it for the cluster{(TopicConfigs.Find(name) is null ? "" : ", or for a topic")}."
+                )
+                : await AlterAsync($"{broker}", changes, validateOnly);
         }
-        if (broker is not null || !isRule.Contains(true))
+        ILookup<string, ConfigChange> byZNode = changes.ToLookup(change => ZNodeOf(change.Name));
+        // Several znodes are all checked first, so that a refusal changes none.
+        bool[] passes = byZNode.Count > 1 && !validateOnly ? [true, false] : [validateOnly];
+        foreach (bool onlyChecks in passes)
         {
-            return await AlterAsync(broker?.ToString() ?? All, changes, validateOnly);
+            foreach (IGrouping<string, ConfigChange> znode in byZNode)
+            {
+                if (await AlterAsync(znode.Key, [.. znode], onlyChecks) is { Error: not ErrorCode.None } refusal)
+                {
+                    return refusal;
+                }
+            }
         }
-        // The rule is checked first, so that a refusal changes neither znode.
-        ConfigReply reply = await AlterAsync(Rule, [.. isRule[true]], validateOnly: true);
-        reply = reply.Error == ErrorCode.None && isRule.Contains(false) ? await AlterAsync(All, [.. isRule[false]], validateOnly) : reply;
-        return reply.Error == ErrorCode.None && !validateOnly ? await AlterAsync(Rule, [.. isRule[true]], validateOnly) : reply;
+        return ConfigReply.Done;
     }
 
     /// <inheritdoc/>
@@ -120,6 +131,14 @@ internal sealed class BrokerSettingsStore : IBrokerSettings, ILifecycleParticipa
         _loading.Dispose();
         _folder.Dispose();
     }
+
+    private static string ZNodeOf(string config) =>
+        config switch
+        {
+            TopicConfigs.CommitRule => Rule,
+            TopicConfigs.UndoMs or BrokerConfigTable.DeleteTopics => Deletion,
+            _ => All,
+        };
 
     private static BrokerConfig[] Describe(TopicOptions topics, TopicOptions topicDefaults, LogOptions logs, LogOptions logDefaults)
     {
@@ -188,8 +207,11 @@ internal sealed class BrokerSettingsStore : IBrokerSettings, ILifecycleParticipa
                 CapabilityUse[] uses =
                 [
                     .. _capabilities.Own.OfTopic(changed.Except(present).Where(config => config.Value == CommitRules.Majority)),
+                    .. from config in changed.Except(present)
+                    where name == Deletion
+                    select Capability.Undo.For($"{config.Key}={config.Value}"),
                 ];
-                if (_inForce.CommitsOnMajority != true && _capabilities.FindObstacle(uses) is { } obstacle)
+                if ((name == Deletion || _inForce.CommitsOnMajority != true) && _capabilities.FindObstacle(uses) is { } obstacle)
                 {
                     return new ConfigReply(ErrorCode.InvalidConfig, obstacle);
                 }
@@ -201,7 +223,7 @@ internal sealed class BrokerSettingsStore : IBrokerSettings, ILifecycleParticipa
                         _events?.Changed(
                             "Configured",
                             SubjectKinds.Broker,
-                            name == Rule ? All : name,
+                            name is Rule or Deletion ? All : name,
                             RecordedEvent.Lines(present),
                             RecordedEvent.Lines(changed)
                         );
@@ -240,20 +262,27 @@ internal sealed class BrokerSettingsStore : IBrokerSettings, ILifecycleParticipa
         await _folder.RefreshAsync(_self);
         await _folder.RefreshAsync(All);
         await _folder.RefreshAsync(Rule);
+        await _folder.RefreshAsync(Deletion);
+        _isUndoFromStart = (await tree.RequestAsync(ZNodeCaller.Service, new ExistsOperation(BrokerPaths.UndoFromStart))).IsOk;
         _isMajorityFromStart = (await tree.RequestAsync(ZNodeCaller.Service, new ExistsOperation(markerPath))).IsOk;
         await _folder.RefreshAsync(All);
     }
 
     private void Adopt(string name)
     {
-        if (name is All or Rule || name == _self)
+        if (name is All or Rule or Deletion || name == _self)
         {
-            Dictionary<string, string> shared = _folder.Find(Rule).UnionBy(_folder.Find(All), config => config.Key).ToDictionary();
+            Dictionary<string, string> shared = _folder
+                .Find(Rule)
+                .Concat(_folder.Find(Deletion))
+                .UnionBy(_folder.Find(All), config => config.Key)
+                .ToDictionary();
             _inForce.Set(
                 _folder.Find(_self),
                 shared,
                 _isMajorityFromStart,
-                isIncomplete: _folder.FindStored(_self).IsIncomplete || _folder.FindStored(All).IsIncomplete
+                isIncomplete: _folder.FindStored(_self).IsIncomplete || _folder.FindStored(All).IsIncomplete,
+                _isUndoFromStart
             );
         }
     }

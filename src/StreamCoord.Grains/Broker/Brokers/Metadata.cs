@@ -50,6 +50,7 @@ internal sealed class Metadata(
             await start.RetryAsync(watch.StartAsync, _stopping.Token);
             await start.RetryAsync(CheckCapabilitiesAsync, _stopping.Token);
             await start.RetryAsync(parts.Security.LoadAsync, _stopping.Token);
+            await start.RetryAsync(parts.Deleted.LoadAsync, _stopping.Token);
             start.Complete();
         }
 #pragma warning disable CA1031 // Every failure must reach the waiters.
@@ -91,9 +92,12 @@ internal sealed class Metadata(
 }
 
 /// <summary>The subscribers to the metadata watch. They must exist before its first event.</summary>
-internal sealed class MetadataServices(ConfigFollower configs, SecurityFollower security, Controller controller) : IDisposable
+internal sealed class MetadataServices(ConfigFollower configs, SecurityFollower security, Controller controller, DeletedTopicCache deleted)
+    : IDisposable
 {
     public SecurityFollower Security => security;
+
+    public DeletedTopicCache Deleted => deleted;
 
     /// <inheritdoc/>
     public void Dispose()
@@ -101,5 +105,6 @@ internal sealed class MetadataServices(ConfigFollower configs, SecurityFollower 
         configs.Dispose();
         security.Dispose();
         controller.Dispose();
+        deleted.Dispose();
     }
 }

@@ -22,6 +22,7 @@ internal sealed partial class MetadataWatch(ICoordination tree, ZNodeOptions opt
         (InternalTopicConfigs.Root, WatchKinds.PersistentRecursive),
         (TopicPaths.Topics, WatchKinds.PersistentRecursive),
         (TopicPaths.Deletions, WatchKinds.PersistentRecursive),
+        (TopicPaths.Decisions, WatchKinds.PersistentRecursive),
         (BrokerPaths.Ids, WatchKinds.PersistentRecursive),
         (BrokerPaths.Controller, WatchKinds.PersistentRecursive),
         (BrokerPaths.Subscriptions, WatchKinds.PersistentRecursive),

@@ -1,3 +1,4 @@
+using StreamCoord.Brokers;
 using StreamCoord.Groups;
 using StreamCoord.Topics;
 
@@ -20,6 +21,17 @@ internal sealed record Capability(string Name, string Remedy)
     /// <summary>An older leader ignores conditions.</summary>
     public static Capability KeyIndex { get; } =
         new("streamcoord-key-index", $"Remove {TopicConfigs.KeyIndex} from all topics.") { TopicSettings = [TopicConfigs.KeyIndex] };
+
+    /// <summary>An older silo ignores the guards, and serves a kept topic under its former name.</summary>
+    public static Capability Undo { get; } =
+        new(
+            "streamcoord-undo",
+            $"Purge the deleted topics that 'streamcoord undo' lists. Remove {TopicConfigs.UndoMs}, {TopicConfigs.Protected} and "
+                + $"{BrokerConfigTable.DeleteTopics} from the cluster and all topics."
+        )
+        {
+            TopicSettings = [TopicConfigs.UndoMs, TopicConfigs.Protected],
+        };
 
     public string[] TopicSettings { get; init; } = [];
 

@@ -93,6 +93,7 @@ internal sealed class LocalFollowers(ReplicaRegistry replicas, ITopicNames names
     public PartitionReplica? Find(TopicPartition partition) =>
         names.FindId(partition.Topic) is { } topicId
         && replicas.TryFind(topicId, partition.Partition) is { MayLead: false, IsRemoved: false, Row.HasOneCopy: false } replica
+        && replica.IsOf(partition.Topic)
             ? replica
             : null;
 }

@@ -38,7 +38,9 @@ internal sealed class LocalPartitions(IGrainFactory grains, LeadershipCache rows
 
     /// <inheritdoc/>
     public PartitionLeader? FindLeader(TopicPartition partition) =>
-        _topics.TryGetValue(partition.Topic, out TopicId topicId) && rows.Find(topicId, partition.Partition) is { } row
+        _topics.TryGetValue(partition.Topic, out TopicId topicId)
+        && IsNamed(topicId, partition.Topic)
+        && rows.Find(topicId, partition.Partition) is { } row
             ? new PartitionLeader(row.LeaderNode ?? row.InSync.Members[0].Node, row.LeaderEpoch)
             : null;
 
@@ -118,8 +120,13 @@ internal sealed class LocalPartitions(IGrainFactory grains, LeadershipCache rows
     /// <inheritdoc/>
     public void SendReaders(TopicPartition partition, NodeId node) => Find(partition)?.UnderGate(leader => leader.ReadFrom(node));
 
+    /// <inheritdoc cref="TopicBindings.Allows"/>
+    public bool IsNamed(TopicId topicId, string topic) => rows.Bindings.Allows(topicId, topic);
+
     public PartitionReplica? Find(TopicPartition partition) =>
-        _replicas.TryGetValue(partition, out PartitionReplica? replica) && replica.IsLeading ? replica : null;
+        _replicas.TryGetValue(partition, out PartitionReplica? replica) && replica.IsLeading && replica.IsOf(partition.Topic)
+            ? replica
+            : null;
 
     private PartitionReplica? FindReadable(TopicPartition partition) =>
         Find(partition) is { } replica && replica.CheckRead() is null ? replica : null;

@@ -35,6 +35,8 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain,
     /// <summary>Whether calls may be forwarded to another silo.</summary>
     protected virtual bool PassesOn => true;
 
+    private bool HasLostName => _topicId is { } topicId && !parts.Locals.IsNamed(topicId, _partition.Topic);
+
     /// <inheritdoc/>
     public override Task OnActivateAsync(CancellationToken cancellationToken)
     {
@@ -149,6 +151,14 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain,
                 if (replica.Log.Config.Mirror is { } mirror)
                 {
                     return new DeleteRecordsReply(ErrorCode.PolicyViolation, MirrorMessages.ReadOnly(mirror), Offset.None);
+                }
+                if (replica.Settings.IsProtected)
+                {
+                    return new DeleteRecordsReply(
+                        ErrorCode.PolicyViolation,
+                        Protection.Refuse(_partition.Topic, "delete its records"),
+                        Offset.None
+                    );
                 }
                 Offset start = replica.Log.StartOffset;
                 DeleteRecordsReply reply = await replica.Log.DeleteRecordsAsync(before);
@@ -331,16 +341,18 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain,
     // For reads: a leader that cannot start a new epoch because its disk is full still serves them.
     private async ValueTask<Access> ServeAsync()
     {
-        Access access = _replica is { IsLeading: true } leading ? Access.To(leading) : await LeadAsync();
+        Access access = _replica is { IsLeading: true } leading && !HasLostName ? Access.To(leading) : await LeadAsync();
         return access.Replica?.CheckRead() is var (error, message) ? Access.Refused(error, message) : access;
     }
 
     private ValueTask<Access> LeadAsync() =>
-        _replica is { IsLeading: true, Log.NeedsEpoch: false } leading ? new(Access.To(leading)) : LeadAsync(isNewTerm: false);
+        _replica is { IsLeading: true, Log.NeedsEpoch: false } leading && !HasLostName
+            ? new(Access.To(leading))
+            : LeadAsync(isNewTerm: false);
 
     private async ValueTask<Access> LeadAsync(bool isNewTerm)
     {
-        if (_topicId is null || _replica is { IsRemoved: true })
+        if (_topicId is null || _replica is { IsRemoved: true } || HasLostName)
         {
             await LoadTopicAsync();
         }
@@ -350,6 +362,11 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain,
                 ErrorCode.UnknownTopicOrPartition,
                 $"There is no partition {_partition.Partition} of a topic '{_partition.Topic}'."
             );
+        }
+        if (HasLostName)
+        {
+            // The topic may just have returned. A coordinator would take an unknown topic for one that needs no marker.
+            return Access.Refused(ErrorCode.NotLeaderOrFollower, $"{_partition} was just deleted or restored. Refresh metadata and retry.");
         }
         try
         {

@@ -15,6 +15,10 @@ internal interface ITopicKeeperGrain : IGrainWithStringKey
     [Alias("FinishDeletion")]
     Task<TopicReply> FinishDeletion();
 
+    /// <summary>Gives this name to the kept topic with that <see cref="DeletedTopic.Id"/>.</summary>
+    [Alias("Undelete")]
+    Task<TopicReply> Undelete(string id);
+
     /// <summary>
     /// Writes the state znode of one partition, of those that have none (<see cref="Publication.Missing"/>), or of all
     /// (<see cref="Publication.All"/>). Returns the topic, or <see cref="ErrorCode.UnknownTopicOrPartition"/>.

@@ -116,7 +116,7 @@ internal sealed class InternalTopicConfigs : ILifecycleParticipant<ISiloLifecycl
         Topics.Configure(topic, configs);
         if (Topics.Find(topic) is var (topicId, _))
         {
-            _replicas.ApplyInternal(topicId);
+            _replicas.Reapply(topicId);
         }
     }
 }

@@ -28,6 +28,7 @@ internal sealed partial class ReplicaConfigs : BackgroundJob
     private readonly IClusterNodes _nodes;
     private readonly InternalTopics _internalTopics;
     private readonly TopicStore _store;
+    private readonly DeletedTopicCache _deleted;
     private readonly BrokerSettingsInForce _settings;
     private readonly CapabilityGate _capabilities;
     private readonly ChangeFeeds _feeds;
@@ -54,6 +55,7 @@ internal sealed partial class ReplicaConfigs : BackgroundJob
         IClusterNodes nodes,
         InternalTopics internalTopics,
         TopicStore store,
+        DeletedTopicCache deleted,
         BrokerSettingsInForce settings,
         CapabilityGate capabilities,
         ChangeFeeds feeds,
@@ -65,6 +67,8 @@ internal sealed partial class ReplicaConfigs : BackgroundJob
     {
         (_replicas, _rows, _nodes, _internalTopics, _store) = (replicas, rows, nodes, internalTopics, store);
         (_settings, _capabilities, _feeds, _start, _names, _logger) = (settings, capabilities, feeds, tree.Start, names, logger);
+        _deleted = deleted;
+        deleted.Changed += topic => Reapply(topic.TopicId);
         replicas.Added += OnAdded;
         tree.Watch.Changed += OnChanged;
         tree.Watch.Interrupted += OnInterrupted;
@@ -117,8 +121,8 @@ internal sealed partial class ReplicaConfigs : BackgroundJob
         await (isTreeUp && replica.CheckConfigured() is not null ? refreshing : Task.CompletedTask);
     }
 
-    /// <summary>Applies an internal topic's definition, after its overrides have changed.</summary>
-    public void ApplyInternal(TopicId topicId)
+    /// <summary>Applies the configuration of an internal or deleted topic, after it has changed.</summary>
+    public void Reapply(TopicId topicId)
     {
         using (_lock.Enter())
         {
@@ -193,7 +197,7 @@ internal sealed partial class ReplicaConfigs : BackgroundJob
         {
             if (stored is not null && _byRecord.GetValueOrDefault(TopicPaths.Record(name)) == known)
             {
-                _byId.Remove(known.Topic?.TopicId ?? default);
+                Unlist(known);
                 known.Read(stored.TopicId, stored.Configs, stored.ConfigZxid, isSynced && isWatched && interruptions == _interruptions);
                 _byId[known.Topic!.Value.TopicId] = known;
                 Apply(known.Topic.Value.TopicId);
@@ -221,7 +225,7 @@ internal sealed partial class ReplicaConfigs : BackgroundJob
                 // A topic of the same name may already have been read.
                 if (change.Type == WatchEventType.Deleted && known.Topic is not null && !known.IsCurrent)
                 {
-                    _byId.Remove(topicId);
+                    Unlist(known);
                     _byRecord.Remove(change.Path);
                 }
             }
@@ -245,7 +249,7 @@ internal sealed partial class ReplicaConfigs : BackgroundJob
     {
         using (_lock.Enter())
         {
-            foreach (TopicId topicId in _byId.Keys.Concat(_internalTopics.Ids))
+            foreach (TopicId topicId in _byId.Keys.Concat(_internalTopics.Ids).Concat(_deleted.Kept.Select(topic => topic.TopicId)))
             {
                 Apply(topicId);
             }
@@ -267,11 +271,27 @@ internal sealed partial class ReplicaConfigs : BackgroundJob
         return broker.IsComplete && !own.IsIncomplete ? settings : settings.WithoutDeletion();
     }
 
-    // This and the two below require the lock.
+    // Nothing changes a deleted topic's records, so that it returns as it was.
+    private (TopicSettings Config, bool IsCurrent)? FindDeleted(TopicId topicId) =>
+        _deleted.Find(topicId) is { } topic
+            ? (ParseStored(topic.Configs).WithoutDeletion() with { ZNodesPath = null }, topic.IsKept)
+            : null;
+
+    // This and the three below require the lock.
+    private void Unlist(KnownConfig known)
+    {
+        // The topic may have returned under another name.
+        if (known.Topic is var (topicId, _) && _byId.GetValueOrDefault(topicId) == known)
+        {
+            _byId.Remove(topicId);
+        }
+    }
+
     private (TopicSettings Config, bool IsCurrent)? Find(TopicId topicId) =>
         _internalTopics.Find(topicId) is { } definition ? (Parse(definition.Configs), true)
-        : _byId.GetValueOrDefault(topicId) is { Topic: { } topic } known ? (ParseStored(topic.Configs), known.IsCurrent)
-        : null;
+        : _byId.GetValueOrDefault(topicId) is { Topic: { } topic } known && !_rows.Bindings.IsHidden(topicId)
+            ? (ParseStored(topic.Configs), known.IsCurrent)
+        : FindDeleted(topicId);
 
     private void Apply(TopicId topicId)
     {

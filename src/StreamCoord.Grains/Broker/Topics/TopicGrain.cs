@@ -22,7 +22,7 @@ namespace StreamCoord.Grains.Topics;
 /// No transaction spans the tree and the table, so each change is ordered to be resumable after a crash.
 /// <para>Creation writes the znodes atomically, then the rows. The topic exists once the znodes do, and activation creates any missing
 /// rows.</para>
-/// <para>Deletion writes a request znode, removes the partitions and rows, then atomically removes the znodes and the request. While the
+/// <para>Deletion writes a request znode, keeps or purges the partitions, then atomically removes the znodes and the request. While the
 /// request exists, the next change, a timer in the next activation or the controller resumes the deletion.</para>
 /// <para>A failed write deactivates the grain, because its state may then differ from the tree.</para>
 /// </remarks>
@@ -32,6 +32,8 @@ internal sealed partial class TopicGrain(
     TopicPlaces places,
     ReplicaMoves moves,
     PinnedPartitions pins,
+    TopicRemoval removal,
+    TopicReturn returns,
     BrokerSettingsInForce settings,
     InternalTopicConfigs internalTopics,
     ReplicaConfigs thisNode,
@@ -44,9 +46,6 @@ internal sealed partial class TopicGrain(
     ClientLimits? limits = null
 ) : Grain, ITopicGrain, ITopicKeeperGrain, IMirroredTopicGrain
 {
-    /// <summary>The maximum number of concurrent calls to partitions.</summary>
-    private const int PartitionCallsMax = 64;
-
     private const int ConfigureAttemptsMax = 10;
 
     private static readonly TimeSpan DeletionRetry = TimeSpan.FromSeconds(30);
@@ -233,6 +232,23 @@ internal sealed partial class TopicGrain(
         });
     }
 
+    public Task<TopicReply> Undelete(string id) =>
+        ChangeAsync(async () =>
+        {
+            if (await returns.TryAsync(id, Name) is { } refusal)
+            {
+                return refusal;
+            }
+            await DiscoverAsync();
+            if (_topic is { } topic)
+            {
+                events?.TopicChanged("Undid the deletion of", null, topic);
+                await NotifyPartitionsAsync();
+            }
+            return TopicReply.Done(_topic);
+        });
+
+    /// <inheritdoc/>
     public Task<TopicReply> Publish(ControllerTerm term, int partition)
     {
         return ChangeExistingAsync(async topic =>
@@ -307,6 +323,7 @@ internal sealed partial class TopicGrain(
             {
                 return refusal;
             }
+            configs = Protection.Pin(configs, settings.Current.Complete(configs));
             TopicDescription present = Refresh(topic) with { Configs = _stored.Configs };
             if (
                 await CheckRulesAsync(new TopicChange.Configure(present, configs, settings.Current.Complete(configs), isByMirror)) is
@@ -470,6 +487,7 @@ internal sealed partial class TopicGrain(
             return refusal;
         }
         Dictionary<string, string> configs = TopicConfigs.Clean(request.Configs);
+        configs = Protection.Pin(configs, settings.Current.Complete(configs));
         if (
             await CheckRulesAsync(new TopicChange.Configure(Topic: null, configs, settings.Current.Complete(configs), isByMirror)) is
             { } refused
@@ -698,7 +716,7 @@ internal sealed partial class TopicGrain(
             // These partition grains are on this silo, whichever silo leads. They open its unused replicas, so that jobs see the change.
             await Task.WhenAll(
                 thisNode.RefreshAsync(Name),
-                ForEachPartitionAsync(topic.Partitions.Count, partition => partition.Reconfigure()),
+                GrainFactory.ForEachPartitionAsync(Name, topic.Partitions.Count, partition => partition.Reconfigure()),
                 otherNodes.RefreshAsync(Name)
             );
         }
@@ -718,23 +736,15 @@ internal sealed partial class TopicGrain(
         }
         _stored = _stored! with { IsBeingDeleted = true };
         _topic = null;
-        await FinishDeletionAsync();
+        await FinishDeletionAsync(audited is null ? null : Origin.Current);
         return TopicReply.Done(null);
     }
 
-    private async Task FinishDeletionAsync()
+    private async Task FinishDeletionAsync(Origin? by = null)
     {
         if (IsBeingDeleted)
         {
-            StoredTopic stored = _stored!;
-            await ForEachPartitionAsync(stored.PartitionCount, partition => partition.Remove(stored.TopicId));
-            foreach (ITopicRule rule in rules)
-            {
-                await rule.DeleteAsync(stored.TopicId);
-            }
-            await places.DeleteAsync(stored.TopicId);
-            await pins.ReleaseAsync(stored.TopicId);
-            await store.DeleteAsync(Name, stored);
+            await removal.FinishAsync(Name, _stored!, by);
             (_stored, _topic) = (null, null);
         }
     }
@@ -745,16 +755,6 @@ internal sealed partial class TopicGrain(
         if (_stored is null)
         {
             DeactivateOnIdle();
-        }
-    }
-
-    private async Task ForEachPartitionAsync(int partitionCount, Func<IPartitionGrain, Task> call)
-    {
-        foreach (int[] partitions in Enumerable.Range(0, partitionCount).Chunk(PartitionCallsMax))
-        {
-            await Task.WhenAll(
-                partitions.Select(i => call(GrainFactory.GetGrain<IPartitionGrain>(new TopicPartition(Name, i).ToString())))
-            );
         }
     }
 

@@ -10,6 +10,7 @@ internal static class TopicPaths
     public const string Configs = ConfigRoot + "/topics";
     public const string Deletions = "/admin/delete_topics";
     public const string Records = "/streamcoord/topics";
+    public const string Decisions = "/streamcoord/deleted-topics";
 
     public static string Topic(string name) => $"{Topics}/{name}";
 
@@ -17,6 +18,9 @@ internal static class TopicPaths
 
     /// <summary>Exists while the topic's deletion is pending.</summary>
     public static string Deletion(string name) => $"{Deletions}/{name}";
+
+    /// <summary>Holds a <see cref="DeletedTopic"/>.</summary>
+    public static string Decision(string id) => $"{Decisions}/{id}";
 
     /// <summary>Colliding names map to the same path, so only one of them can be used.</summary>
     public static string Record(string name) => $"{Records}/{TopicName.Fold(name)}";

@@ -23,6 +23,9 @@ internal sealed class TopicStore(ServiceTree tree, IEnumerable<ITopicRule> rules
     /// <summary>Lets any client set a topic's configuration, as in Kafka.</summary>
     private static readonly IReadOnlyList<AclEntry> Writable = [new(ZNodePermissions.Read | ZNodePermissions.Write, "world", "anyone")];
 
+    /// <summary>Guards a write. One that got no response can arrive much later, when another topic has this name.</summary>
+    public static CheckOperation StillExists(string name, StoredTopic topic) => new(TopicPaths.Topic(name)) { Czxid = topic.Czxid };
+
     /// <summary>Waits until this silo's tree has applied every acknowledged write.</summary>
     public Task SyncAsync() => tree.SyncAsync();
 
@@ -57,7 +60,13 @@ internal sealed class TopicStore(ServiceTree tree, IEnumerable<ITopicRule> rules
         {
             stored = await rule.ProtectAsync(name, stored);
         }
-        return stored;
+        // Once a deletion is decided, no rule can stop it, because logs may be gone.
+        return stored.IsBeingDeleted
+            ? stored
+            : stored with
+            {
+                IsBeingDeleted = await ExistsAsync(TopicPaths.Decision(DeletedTopic.IdOf(stored.Czxid))),
+            };
     }
 
     /// <summary>Whether the schema registry writes the topic. Sees every registry write that has completed.</summary>
@@ -77,7 +86,7 @@ internal sealed class TopicStore(ServiceTree tree, IEnumerable<ITopicRule> rules
     /// <summary>
     /// Creates the topic's znodes in one transaction, after creating the config parents if needed. Returns
     /// <see cref="ZNodeError.NodeExists"/> if the name or a colliding one is taken, or <see cref="ZNodeError.BadArguments"/> if the topic
-    /// is too large for a znode.
+    /// is too large for a znode. The transaction includes <paramref name="others"/>, and returns their <see cref="ZNodeError.BadVersion"/>.
     /// </summary>
     /// <exception cref="TreeRefusedException">
     /// The outcome is not known; or /config is a user's ephemeral znode, which can have no children.
@@ -86,7 +95,8 @@ internal sealed class TopicStore(ServiceTree tree, IEnumerable<ITopicRule> rules
         string name,
         TopicId topicId,
         IReadOnlyList<IReadOnlyList<NodeId>> assignment,
-        IReadOnlyDictionary<string, string> configs
+        IReadOnlyDictionary<string, string> configs,
+        params WriteOperation[] others
     )
     {
         await capabilities.RecordAsync(capabilities.Own.OfTopic(configs));
@@ -95,6 +105,7 @@ internal sealed class TopicStore(ServiceTree tree, IEnumerable<ITopicRule> rules
             new CreateOperation(TopicPaths.Record(name), TopicRecordNode.Write(name, configs), ReadOnly),
             new CreateOperation(TopicPaths.Topic(name), TopicNode.Write(topicId, [.. assignment.Select(Assignment.Of)]), ReadOnly),
             new CreateOperation(TopicPaths.Config(name), TopicConfigNode.Write(configs), Writable),
+            .. others,
         ];
         ZNodeReply reply = await WriteAsync(creates);
         if (reply.Error == ZNodeError.NoNode)
@@ -102,7 +113,7 @@ internal sealed class TopicStore(ServiceTree tree, IEnumerable<ITopicRule> rules
             await CreateConfigParentsAsync();
             reply = await WriteAsync(creates);
         }
-        return reply.Error is ZNodeError.NodeExists or ZNodeError.BadArguments ? reply : Require(reply);
+        return reply.Error is ZNodeError.NodeExists or ZNodeError.BadArguments or ZNodeError.BadVersion ? reply : Require(reply);
     }
 
     /// <summary>Adds partitions. Returns <see cref="ZNodeError.BadArguments"/> if the topic would be too large for a znode.</summary>
@@ -154,7 +165,7 @@ internal sealed class TopicStore(ServiceTree tree, IEnumerable<ITopicRule> rules
         return reply.Error == ZNodeError.BadVersion ? reply : Require(reply);
     }
 
-    /// <summary>Writes a persistent deletion request, which survives the requester's session. The deletion is then irreversible.</summary>
+    /// <summary>Writes a persistent deletion request, which survives the requester's session.</summary>
     public async Task BeginDeletionAsync(string name, StoredTopic topic)
     {
         string path = TopicPaths.Deletion(name);
@@ -192,6 +203,10 @@ internal sealed class TopicStore(ServiceTree tree, IEnumerable<ITopicRule> rules
             }
         }
     }
+
+    /// <summary>Returns the transaction that requested a deletion, or zero.</summary>
+    public async Task<Zxid> FindRequestAsync(string name) =>
+        (await tree.RequestAsync(ZNodeCaller.Service, new ExistsOperation(TopicPaths.Deletion(name)))).Stat?.Czxid ?? Zxid.Zero;
 
     /// <summary>Removes a deletion request that has no topic to delete.</summary>
     public async Task DropRequestAsync(string name)
@@ -278,9 +293,6 @@ internal sealed class TopicStore(ServiceTree tree, IEnumerable<ITopicRule> rules
             ? new WrittenConfig(record.Config, null, reply.Stat!.Value.Version, reply.Stat.Value.Mzxid)
             : new WrittenConfig(null, "It does not exist.", WriteOperation.AnyVersion, Zxid.Zero);
     }
-
-    // A write that got no response can arrive much later, when another topic has this name.
-    private static CheckOperation StillExists(string name, StoredTopic topic) => new(TopicPaths.Topic(name)) { Czxid = topic.Czxid };
 
     private static ReadOnlyMemory<byte> DataOf(ZNodeReply node) => node.Data ?? ReadOnlyMemory<byte>.Empty;
 

@@ -78,7 +78,9 @@ internal sealed class BalanceSurvey(
             return new Findings([], halt, []);
         }
         Dictionary<NodeId, LoadReport> reports = await CollectReportsAsync(roster);
-        var rows = cache.All.Where(row => images.FindName(row.TopicId) is not null).ToDictionary(row => (row.TopicId, row.Partition));
+        var rows = cache
+            .All.Where(row => images.FindName(row.TopicId) is not null || cache.Bindings.IsHidden(row.TopicId))
+            .ToDictionary(row => (row.TopicId, row.Partition));
         PartitionLoad[] partitions = await DescribeAsync(rows.Values, reports);
         IEnumerable<NodeLoad> loads =
             from node in roster.States.Keys.Union(partitions.SelectMany(partition => partition.Replicas))

@@ -21,6 +21,9 @@ internal sealed partial class DeletedTopicOffsets : ILifecycleParticipant<ISiloL
     private readonly WorkQueue<(string Topic, long CommittedUntilMs)> _deleted;
     private readonly CancellationTokenSource _stopping = new();
 
+    // The topics whose offsets may not be saved yet, and when their deletion was seen. Only the image's events use it, one at a time.
+    private readonly Dictionary<string, long> _leaving = [];
+
     public DeletedTopicOffsets(
         TopicImages topics,
         OffsetsPartitions partitions,
@@ -31,7 +34,8 @@ internal sealed partial class DeletedTopicOffsets : ILifecycleParticipant<ISiloL
     {
         (_topics, _partitions, _grains, _time, _logger) = (topics, partitions, grains, time, logger);
         _deleted = new WorkQueue<(string, long)>(ForgetAsync, time, logger);
-        topics.Deleted += topic => _deleted.Add((topic, NowMs));
+        topics.Refreshed += OnRefreshed;
+        topics.Deleted += OnDeleted;
     }
 
     private long NowMs => _time.GetUtcNow().ToUnixTimeMilliseconds();
@@ -48,6 +52,26 @@ internal sealed partial class DeletedTopicOffsets : ILifecycleParticipant<ISiloL
     {
         _deleted.Dispose();
         _stopping.Dispose();
+    }
+
+    private void OnRefreshed(string topic, StoredTopic? stored)
+    {
+        if (stored is { IsBeingDeleted: true })
+        {
+            _leaving.TryAdd(topic, NowMs);
+        }
+        else if (_leaving.Remove(topic, out long deletedMs))
+        {
+            _deleted.Add((topic, deletedMs));
+        }
+    }
+
+    private void OnDeleted(string topic)
+    {
+        if (!_leaving.ContainsKey(topic))
+        {
+            _deleted.Add((topic, NowMs));
+        }
     }
 
     /// <summary>Finds the topics that were deleted while this silo was not watching.</summary>

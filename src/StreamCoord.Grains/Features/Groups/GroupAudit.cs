@@ -1,5 +1,9 @@
+using System.Globalization;
+using StreamCoord.Clocks;
 using StreamCoord.Events;
+using StreamCoord.Grains.Events;
 using StreamCoord.Groups;
+using StreamCoord.Topics;
 
 namespace StreamCoord.Grains.Groups;
 
@@ -7,20 +11,36 @@ namespace StreamCoord.Grains.Groups;
 /// Records the changes of one group's offsets. In Kafka's protocol, a reset looks like the commit of a consumer that assigns its own
 /// partitions. So a commit without a member counts if it moves backward, or if its client has not committed recently. Not thread-safe.
 /// </summary>
-internal sealed class GroupAudit(string groupId, IEventLog events)
+internal sealed class GroupAudit(string groupId, IEventLog events, ITopicNames topics, TimeProvider time)
 {
     private const int RecentMs = 10 * 60_000;
     private const int ClientsMax = 1_000;
 
+    /// <summary>The length of a line without its topic.</summary>
+    private const int NumberCharsMax = 34;
+
     // The monotonic time of each client's last commit without a member.
     private readonly Dictionary<Origin, long> _committedMs = [];
+
+    /// <summary>Reads the offsets by partition from an event's state.</summary>
+    public static Dictionary<int, Offset> Parse(string? state) =>
+        (state ?? "")
+            .Split('\n', StringSplitOptions.RemoveEmptyEntries)
+            .Select(line => line.Split('='))
+            .ToDictionary(
+                parts => int.Parse(parts[0][(parts[0].LastIndexOf('/') + 1)..], CultureInfo.InvariantCulture),
+                parts => new Offset(long.Parse(parts[1], CultureInfo.InvariantCulture))
+            );
+
+    /// <summary>The group's consumers are members, so the next commit without one is a reset.</summary>
+    public void MemberCommitted() => _committedMs.Clear();
 
     public void Committed(IReadOnlyList<FetchedOffset> before, IReadOnlyList<FetchedOffset> after, bool isReset, long nowMs)
     {
         Origin origin = Origin.Current;
         bool isRegular =
             origin.Listener == Origin.Grains || (_committedMs.TryGetValue(origin, out long lastMs) && nowMs - lastMs < RecentMs);
-        if (_committedMs.Count == ClientsMax)
+        if (isReset || _committedMs.Count == ClientsMax)
         {
             _committedMs.Clear();
         }
@@ -33,7 +53,10 @@ internal sealed class GroupAudit(string groupId, IEventLog events)
         }
     }
 
-    /// <summary>Records one event for each topic that differs, so that each can be shown to those who may describe the topic.</summary>
+    /// <summary>
+    /// Records events for each topic that differs, so that each can be shown to those who may describe the topic. An undo reads them, so
+    /// they have the same time, and each is short enough not to be cut.
+    /// </summary>
     public void Record(
         string action,
         IReadOnlyList<FetchedOffset> before,
@@ -41,15 +64,22 @@ internal sealed class GroupAudit(string groupId, IEventLog events)
         EventPartition partition = EventPartition.Changes
     )
     {
-        ILookup<string, FetchedOffset> current = after.ToLookup(offset => offset.Partition.Topic);
-        foreach (IGrouping<string, FetchedOffset> topic in before.GroupBy(offset => offset.Partition.Topic))
+        ILookup<TopicPartition, FetchedOffset> current = after.ToLookup(offset => offset.Partition);
+        long nowMs = time.Read().NowMs;
+        IEnumerable<FetchedOffset[]> parts = before
+            .DistinctBy(offset => offset.Partition)
+            .GroupBy(offset => offset.Partition.Topic)
+            .SelectMany(topic => topic.Chunk(Math.Max(1, EventLog.StateCharsMax / (topic.Key.Length + NumberCharsMax))));
+        foreach (FetchedOffset[] part in parts)
         {
             var change = new RecordedEvent(SubjectKinds.Group, groupId, action)
             {
+                TimestampMs = nowMs,
                 Origin = Origin.Current,
-                Topic = topic.Key,
-                Before = Describe(topic),
-                After = Describe(current[topic.Key]),
+                Topic = part[0].Partition.Topic,
+                TopicId = topics.FindId(part[0].Partition.Topic)?.Value,
+                Before = Describe(part),
+                After = Describe(part.SelectMany(offset => current[offset.Partition].Take(1))),
             };
             if (change.Before != change.After)
             {

@@ -56,6 +56,7 @@ internal sealed class GroupsFeature : IFeature
         services.AddSingleton(new GroupConfigs(options));
         services.AddSingleton<ITopicNames>(provider => provider.GetRequiredService<TopicImages>());
         services.AddSingleton<OffsetTopics>();
+        services.AddSingleton<KeptOffsets>().AddSingleton<INamedTopicState>(provider => provider.GetRequiredService<KeptOffsets>());
         services.AddSingleton<GroupServices>();
         services.AddSingleton<IResetPlanner, ResetPlanner>();
         services.AddSingleton<ICapabilityUser, TopicCapabilities>().AddSingleton<ICapabilityUser, GroupCapabilities>();

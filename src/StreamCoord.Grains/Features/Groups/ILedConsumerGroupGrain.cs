@@ -25,4 +25,11 @@ internal interface ILedConsumerGroupGrain : IConsumerGroupGrain
     /// <inheritdoc cref="IStreamsGroupGrain.Describe"/>
     [Alias("DescribeStreams")]
     Task<StreamsGroupDescription> DescribeStreams();
+
+    /// <summary>
+    /// Stores saved offsets of one topic that returns, also if the group has members. A partition that has an offset in that topic keeps
+    /// it, so a late call is harmless.
+    /// </summary>
+    [Alias("ReturnOffsets")]
+    Task<OffsetsReply> ReturnOffsets(CommitOffsetsRequest request);
 }

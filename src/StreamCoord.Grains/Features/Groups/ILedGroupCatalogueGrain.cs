@@ -10,4 +10,8 @@ internal interface ILedGroupCatalogueGrain : IGrainWithStringKey
     /// <summary>Lists the groups and their states.</summary>
     [Alias("List")]
     Task<ListGroupsReply> List();
+
+    /// <summary>Lists the committed offsets of those groups in a topic.</summary>
+    [Alias("ListOffsets")]
+    Task<NodeOffsets> ListOffsets(string topic, TopicId topicId);
 }

@@ -39,6 +39,9 @@ internal sealed class LedConsumerGroupGrain(
     // The monotonic time that the timer is set for, or long.MaxValue if it is not set.
     private long _dueMs = long.MaxValue;
 
+    // Counts the returns of offsets. A commit whose topic was not found before one of them would replace a returned offset.
+    private int _returns;
+
     private GrainStay Stay => field ??= new(this, limits);
 
     private bool HoldsNothing => _live is null || (_dueMs == long.MaxValue && IsNew(_live));
@@ -118,6 +121,12 @@ internal sealed class LedConsumerGroupGrain(
 
     public Task<OffsetsReply> CommitOffsets(CommitOffsetsRequest request) =>
         CommitAsync(request, (live, topicIds) => live.CommitAsync(request, topicIds));
+
+    public Task<OffsetsReply> ReturnOffsets(CommitOffsetsRequest request)
+    {
+        _returns++;
+        return CommitAsync(request, (live, topicIds) => live.ReturnAsync(request, topicIds));
+    }
 
     public Task<OffsetsReply> CommitTransactionOffsets(CommitTransactionOffsetsRequest request) =>
         CommitAsync(request.Commit, async (live, topicIds) =>
@@ -209,8 +218,11 @@ internal sealed class LedConsumerGroupGrain(
     {
         try
         {
+            int returns = _returns;
             IReadOnlyDictionary<string, TopicId?> topicIds = await around.OffsetTopics.IdentifyAsync(request);
-            return await RunAsync(live => commit(Admit(live, isNewMember: false), topicIds), OffsetsReply.Refused);
+            return returns != _returns
+                ? await CommitAsync(request, commit)
+                : await RunAsync(live => commit(Admit(live, isNewMember: false), topicIds), OffsetsReply.Refused);
         }
         catch (CoordinatorUnavailableException exception)
         {

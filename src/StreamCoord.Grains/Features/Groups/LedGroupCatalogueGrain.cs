@@ -29,4 +29,38 @@ internal sealed class LedGroupCatalogueGrain(OffsetsPartitions partitions, TimeP
         }
         return new ListGroupsReply(ErrorCode.None, null, groups) { Partitions = led };
     }
+
+    /// <inheritdoc/>
+    public async Task<NodeOffsets> ListOffsets(string topic, TopicId topicId)
+    {
+        List<SavedOffset> found = [];
+        (IReadOnlyList<int> led, IReadOnlyList<CoordinatorPartition<OffsetsTerm>> used) = await partitions.FindLedAsync();
+        try
+        {
+            OffsetsTerm[] terms = await Task.WhenAll(used.Select(partition => partition.GetTermAsync()));
+            foreach (StoredGroup stored in terms.SelectMany(term => term.Groups))
+            {
+                lock (stored.Gate)
+                {
+                    found.AddRange(
+                        from each in stored.Offsets.All
+                        where each.Key.Topic == topic && (each.Value.TopicId ?? topicId) == topicId
+                        select new SavedOffset(
+                            stored.GroupId,
+                            each.Key.Partition,
+                            each.Value.Offset.Value,
+                            each.Value.LeaderEpoch.Value,
+                            each.Value.Metadata
+                        )
+                    );
+                }
+            }
+            return terms.All(term => term.HoldsLease) ? new([.. found], [.. led]) : new([], []);
+        }
+        catch (CoordinatorUnavailableException)
+        {
+            // The caller notices that partitions are missing.
+            return new([], []);
+        }
+    }
 }

@@ -58,6 +58,9 @@ internal sealed partial class LiveGroup
     // The commits among those. The stored state does not show them yet, and a tombstone would be written after them.
     private readonly HashSet<KeyValuePair<TopicPartition, CommittedOffset?>[]> _committing = [];
 
+    // Counts the calls of ReturnAsync. A topic that was found deleted before one of them may be back.
+    private int _returns;
+
     // The last request token issued.
     private long _lastToken;
 
@@ -73,7 +76,7 @@ internal sealed partial class LiveGroup
     {
         (_term, _stored, _changed) = (term, term.Find(groupId), changed);
         (_options, _around, _time, _logger) = (context.Options, context.Around, context.Time, context.Logger);
-        (_audit, _committedMs) = (_around.Events is { } events ? new GroupAudit(groupId, events) : null, NowMs);
+        (_audit, _committedMs) = (_around.Events is { } events ? new GroupAudit(groupId, events, _around.Topics, _time) : null, NowMs);
         _offsets = new StoredOffsets(groupId, _stored, _options);
         _classic = _stored.Metadata is { } metadata
             ? new ClassicGroup(groupId, _options, ToSteady(metadata), NowMs)
@@ -264,10 +267,37 @@ internal sealed partial class LiveGroup
 
     /// <summary>Hides and deletes the offsets of deleted topics. Checks the topics of the given partitions, or all.</summary>
     /// <exception cref="CoordinatorUnavailableException">It is unknown whether a topic was deleted.</exception>
-    public async ValueTask<GroupReply> ForgetDeletedTopicsAsync(IReadOnlyList<TopicPartition>? partitions = null) =>
-        await _around.OffsetTopics.FindDeletedAsync(_stored.ListTopics(partitions)) is [_, ..] deleted
-            ? await DeleteUnlessCommittingAsync(_offsets.Hide(deleted))
-            : GroupReply.Done;
+    public async ValueTask<GroupReply> ForgetDeletedTopicsAsync(IReadOnlyList<TopicPartition>? partitions = null)
+    {
+        int returns = _returns;
+        IReadOnlyList<(string, TopicId)> deleted = await _around.OffsetTopics.FindDeletedAsync(_stored.ListTopics(partitions));
+        return deleted.Count == 0 ? GroupReply.Done
+            : returns != _returns ? await ForgetDeletedTopicsAsync(partitions)
+            : await DeleteUnlessCommittingAsync(_offsets.Hide(deleted));
+    }
+
+    /// <inheritdoc cref="ILedConsumerGroupGrain.ReturnOffsets"/>
+    public async Task<OffsetsReply> ReturnAsync(CommitOffsetsRequest request, IReadOnlyDictionary<string, TopicId?> topicIds)
+    {
+        _returns++;
+        (string Name, TopicId Id) topic = (request.Offsets[0].Partition.Topic, request.Offsets[0].TopicId!.Value);
+        (PartitionOutcome[] outcomes, KeyValuePair<TopicPartition, CommittedOffset?>[] accepted) = _offsets.Accept(
+            request,
+            topicIds,
+            Now.NowMs
+        );
+        if (_group.State == GroupState.Dead || _committing.Any(offsets => offsets.Any(offset => offset.Value?.TopicId == topic.Id)))
+        {
+            return OffsetsReply.Refused(ErrorCode.CoordinatorLoadInProgress, $"Group '{_group.GroupId}' is being changed. Try again.");
+        }
+        accepted = [.. accepted.Where(offset => _offsets.FindTopicId(offset.Key) != topic.Id)];
+        GroupReply written = Outcome(await WriteCommitAsync(accepted, records => _term.AppendAsync(records, at =>
+                {
+                    _offsets.Apply(accepted, at);
+                    _offsets.Show(topic);
+                })));
+        return new OffsetsReply(written.Error, written.Message, outcomes);
+    }
 
     public async Task<OffsetsReply> CommitAsync(CommitOffsetsRequest request, IReadOnlyDictionary<string, TopicId?> topicIds)
     {
@@ -289,7 +319,11 @@ internal sealed partial class LiveGroup
             await WriteCommitAsync(accepted, records => _term.AppendAsync(records, at => _offsets.Apply(accepted, at)))
         );
         _committedMs = NowMs;
-        if (before is not null && written.Error == ErrorCode.None)
+        if (before is null)
+        {
+            _audit?.MemberCommitted();
+        }
+        else if (written.Error == ErrorCode.None)
         {
             _audit?.Committed(before, OffsetsOf([.. before.Select(offset => offset.Partition)]), request.IsReset, _committedMs);
         }

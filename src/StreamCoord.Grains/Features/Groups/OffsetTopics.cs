@@ -10,17 +10,25 @@ namespace StreamCoord.Grains.Groups;
 /// Decides which topic an offset belongs to, although a name can be deleted and used again (ADR 0052). One per silo; thread-safe.
 /// </summary>
 /// <remarks>
-/// This silo's image of the topics can lag. But a deletion removes the topic's leadership rows from every running silo before it frees the
-/// name, so an id that still has a row is current. Every other case is read from the tree after a sync, and throws
+/// This silo's image of the topics can lag. But a deletion hides the topic, or removes its rows, on every running silo before it frees the
+/// name, so a visible id that still has a row is current. Every other case is read from the tree after a sync, and throws
 /// <see cref="CoordinatorUnavailableException"/> if that fails.
 /// </remarks>
-internal sealed class OffsetTopics(TopicImages images, TopicStore store, LeadershipCache rows, TimeProvider time)
+internal sealed class OffsetTopics(
+    TopicImages images,
+    TopicStore store,
+    DeletedTopicCache deletions,
+    LeadershipCache rows,
+    TimeProvider time
+)
 {
     private static readonly TimeSpan SyncLimit = TimeSpan.FromSeconds(5);
 
     /// <summary>True if the topic is known to exist. Reads only memory.</summary>
     public bool IsCurrent((string Name, TopicId Id) topic) =>
-        rows.Find(topic.Id, 0) is not null && (images.FindId(topic.Name) == topic.Id || !images.Ready.IsCompleted);
+        rows.Find(topic.Id, 0) is not null
+        && rows.Bindings.Allows(topic.Id, topic.Name)
+        && (images.FindId(topic.Name) == topic.Id || !images.Ready.IsCompleted);
 
     /// <summary>Returns the <see cref="CommittedOffset.TopicId"/> for each name in a commit.</summary>
     public async ValueTask<IReadOnlyDictionary<string, TopicId?>> IdentifyAsync(CommitOffsetsRequest request)
@@ -65,9 +73,10 @@ internal sealed class OffsetTopics(TopicImages images, TopicStore store, Leaders
         try
         {
             await syncing.WaitAsync(SyncLimit, time);
+            // A topic has its offsets until they are saved and its name is free, and gets them back just before it returns.
             return TopicRules.CheckName(name) is not null ? null
-                : await store.ReadAsync(name) is { IsBeingDeleted: false } topic ? topic.TopicId
-                : CommittedOffset.NoTopic;
+                : await store.ReadAsync(name) is { } topic ? topic.TopicId
+                : deletions.FindReturning(name) ?? CommittedOffset.NoTopic;
         }
         catch (TopicZNodeException)
         {

@@ -38,6 +38,24 @@ internal sealed class StoredOffsets(string groupId, StoredGroup stored, GroupOpt
         }
     }
 
+    /// <inheritdoc cref="GroupOffsets.Show"/>
+    public void Show((string Name, TopicId Id) topic)
+    {
+        lock (stored.Gate)
+        {
+            stored.Offsets.Show(topic);
+        }
+    }
+
+    /// <summary>Returns the topic that a partition's committed offset belongs to, or null.</summary>
+    public TopicId? FindTopicId(TopicPartition partition)
+    {
+        lock (stored.Gate)
+        {
+            return stored.Offsets.Find(partition)?.TopicId;
+        }
+    }
+
     /// <inheritdoc cref="GroupOffsets.OfTopic"/>
     public IReadOnlyList<TopicPartition> OfTopic(string topic, long committedUntilMs)
     {

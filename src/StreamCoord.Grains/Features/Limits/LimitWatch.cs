@@ -52,7 +52,8 @@ internal sealed partial class LimitWatch(
         // These two read one number each, which needs no lock.
         limits.Sessions.Measure = () => feed.Tree.Sessions.Count;
         limits.WatchedPaths.Measure = () => feed.Tree.WatchedPathCount;
-        limits.Partitions.Measure = () => replicas.Rows.All.Count(row => row.Replicas.Contains(identity.NodeId));
+        limits.Partitions.Measure = () =>
+            replicas.Rows.All.Count(row => row.Replicas.Contains(identity.NodeId) && !replicas.Rows.Bindings.IsHidden(row.TopicId));
         foreach (ClientLimit limit in limits.All)
         {
             var throttle = new RefusalLogThrottle(time);

@@ -148,6 +148,10 @@ internal sealed class TableCatalog(TableServices services, TableTopics topics, T
     public async Task<bool> DeleteAsync(string topic)
     {
         await services.Nodes.SyncAsync();
+        if (Protection.IsOn((await store.ReadAsync(topic))?.Configs))
+        {
+            throw new OperationRefusedException(ErrorCode.PolicyViolation, Protection.Refuse(topic, "delete its table"));
+        }
         if (await FindAsync(topic) is not (var found, _, _) || !await services.Nodes.DeleteAsync(found.TopicId, isTopicDeleted: false))
         {
             return false;

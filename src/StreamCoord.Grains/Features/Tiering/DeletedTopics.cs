@@ -7,7 +7,7 @@ using StreamCoord.ZNodes;
 namespace StreamCoord.Grains.Tiering;
 
 /// <summary>Turns the deletion of a topic into deletions of its objects. Its mere absence deletes nothing. Thread-safe.</summary>
-internal sealed class DeletedTopics(TierTree tree, ServiceTree topicTree, TierServices services)
+internal sealed class DeletedTopics(TierTree tree, ServiceTree topicTree, DeletedTopicStore kept, TierServices services)
 {
     /// <summary>Records the decision. It does not need the tier, so a topic can be deleted while that is down.</summary>
     public Task RecordAsync(TopicId topicId) =>
@@ -63,6 +63,12 @@ internal sealed class DeletedTopics(TierTree tree, ServiceTree topicTree, TierSe
         {
             TopicId? present = (await services.Topics.ReadAsync(name))?.TopicId;
             unknown.RemoveAll(each => each.TopicId == present);
+        }
+        // After the topics: one that is deleted or returns meanwhile has a record here.
+        foreach (string id in unknown.Count == 0 ? [] : await kept.ListAsync())
+        {
+            TopicId? recorded = (await kept.FindAsync(id))?.TopicId;
+            unknown.RemoveAll(each => each.TopicId == recorded);
         }
         IReadOnlyList<string> deleted = await tree.ListAsync(TierTree.DeletedTopics);
         return [.. unknown.Where(each => !deleted.Contains($"{each.TopicId}")).Intersect(await services.Catalog.ListAsync())];

@@ -12,6 +12,7 @@ namespace StreamCoord.Grains.Transactions;
 internal sealed partial class TransactionMarkers(
     IGrainFactory grains,
     TransactionPartitions partitions,
+    DeletedTopicMarkers deleted,
     DatabaseOutage outage,
     TimeProvider time,
     ILogger<TransactionMarkers> logger
@@ -43,8 +44,14 @@ internal sealed partial class TransactionMarkers(
             term.CoordinatorEpoch
         );
         Outcome[] outcomes = await Task.WhenAll(
-            decided.Partitions.Select(partition => WriteAsync(transactionalId, partition, marker, term))
+            decided.Partitions.Select(partition => RetryAsync(transactionalId, partition, () => WriteByNameAsync(partition, marker), term))
         );
+        // Listed afterwards, so that it has every topic that lost its name before its marker arrived.
+        IEnumerable<Task<Outcome>> former =
+            from partition in decided.Partitions
+            from topicId in deleted.ListFormer(partition.Topic, decided)
+            select RetryAsync(transactionalId, partition, () => deleted.WriteAsync(topicId, partition, marker), term);
+        outcomes = [.. outcomes, .. await Task.WhenAll(former)];
         if (outcomes.Contains(Outcome.MayArriveAgain))
         {
             await FenceAsync(transactionalId, term);
@@ -76,12 +83,17 @@ internal sealed partial class TransactionMarkers(
         await Task.WhenAll(decided.Select(id => grains.GetGrain<ITransactionGrain>(id).Maintain()));
     }
 
-    private async Task<Outcome> WriteAsync(string transactionalId, TopicPartition partition, ProducerMarker marker, TransactionsTerm term)
+    private async Task<Outcome> RetryAsync(
+        string transactionalId,
+        TopicPartition partition,
+        Func<Task<MarkerReply>> write,
+        TransactionsTerm term
+    )
     {
         (TimeSpan pause, Outcome success) = (FirstPause, Outcome.Written);
         while (!term.HasEnded)
         {
-            MarkerReply reply = await TryWriteAsync(partition, marker);
+            MarkerReply reply = await TryWriteAsync(write);
             switch (reply.Error)
             {
                 // No marker is needed if the topic was deleted or a newer epoch has fenced the producer.
@@ -99,11 +111,19 @@ internal sealed partial class TransactionMarkers(
         return Outcome.Interrupted;
     }
 
-    private async Task<MarkerReply> TryWriteAsync(TopicPartition partition, ProducerMarker marker)
+    private async Task<MarkerReply> WriteByNameAsync(TopicPartition partition, ProducerMarker marker)
+    {
+        MarkerReply reply = await grains.GetGrain<IPartitionGrain>(partition.ToString()).WriteMarker(marker);
+        return reply.Error == ErrorCode.UnknownTopicOrPartition && await deleted.IsUndecidedAsync(partition.Topic)
+            ? new(ErrorCode.LeaderNotAvailable, "The topic is being deleted.")
+            : reply;
+    }
+
+    private static async Task<MarkerReply> TryWriteAsync(Func<Task<MarkerReply>> write)
     {
         try
         {
-            return await grains.GetGrain<IPartitionGrain>(partition.ToString()).WriteMarker(marker);
+            return await write();
         }
 #pragma warning disable CA1031 // The marker must be retried after any failure.
         catch (Exception exception)

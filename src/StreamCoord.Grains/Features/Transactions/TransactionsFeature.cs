@@ -36,7 +36,7 @@ internal sealed class TransactionsFeature : IFeature
         );
         services.AddSingleton<IProducerIds>(provider => provider.GetRequiredService<ProducerIds>());
         services.AddParticipant<ProducerIds>();
-        services.AddSingleton<TransactionMarkers>();
+        services.AddSingleton<TransactionMarkers>().AddSingleton<DeletedTopicMarkers>();
         services.AddSingleton<TransactionVotes>();
         services.AddParticipant<TransactionPartitions>();
         services.AddParticipant<TransactionMaintenance>();

@@ -14,10 +14,12 @@ internal sealed partial class EventLog(IGrainFactory grains, TimeProvider time, 
         ILifecycleParticipant<ISiloLifecycle>,
         IDisposable
 {
+    public const int StateCharsMax = 16_384;
+
     private const int ListedChangesMax = 50_000;
     private const int ListedOthersMax = 10_000;
     private const int NameCharsMax = 1_024;
-    private const int StateCharsMax = 16_384;
+
     private static readonly TimeSpan Linger = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(3);
 
@@ -81,15 +83,9 @@ internal sealed partial class EventLog(IGrainFactory grains, TimeProvider time, 
     /// <summary>Returns who made the transactions, of which none is older than a time. Leaves out what cannot be read in time.</summary>
     public async Task<IReadOnlyDictionary<Zxid, Origin>> FindAuthorsAsync(Zxid[] zxids, long sinceMs)
     {
-        Collecting?.Invoke();
         ConcurrentDictionary<Zxid, Origin> authors = [];
         Zxid[] sorted = [.. zxids.Order()];
-        await Task.WhenAll(
-                _stores[(int)EventPartition.Routine].ScanAsync(sinceMs, Visit),
-                _stores[(int)EventPartition.Changes].ScanAsync(sinceMs, Visit)
-            )
-            .WaitAsync(ReadTimeout, time)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await ScanAsync(sinceMs, Visit).WaitAsync(ReadTimeout, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return authors;
 
         void Visit(RecordedEvent recorded)
@@ -99,6 +95,17 @@ internal sealed partial class EventLog(IGrainFactory grains, TimeProvider time, 
                 authors[zxid] = recorded.Origin!;
             }
         }
+    }
+
+    /// <summary>Visits the changes since a time, beyond those that are listed. Visits may be concurrent, and may repeat an event.</summary>
+    /// <exception cref="IOException">A partition is unavailable.</exception>
+    public Task ScanAsync(long sinceMs, Action<RecordedEvent> visit)
+    {
+        Collecting?.Invoke();
+        return Task.WhenAll(
+            _stores[(int)EventPartition.Routine].ScanAsync(sinceMs, visit),
+            _stores[(int)EventPartition.Changes].ScanAsync(sinceMs, visit)
+        );
     }
 
     // Stops while the silo can still call grains.

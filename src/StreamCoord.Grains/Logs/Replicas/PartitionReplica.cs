@@ -205,6 +205,9 @@ internal sealed partial class PartitionReplica : IDisposable
 
     private ReplicaId Self => _context.Self;
 
+    /// <inheritdoc cref="TopicBindings.Allows"/>
+    public bool IsOf(string topic) => _context.Rows.Bindings.Allows(TopicId, topic);
+
     /// <summary>Applies the topic's configuration. Only the silo's owner of configurations calls this.</summary>
     public void Configure(TopicSettings settings, bool isCurrent)
     {
@@ -639,6 +642,13 @@ internal sealed partial class PartitionReplica : IDisposable
     }
 
     /// <inheritdoc/>
+    /// <summary>Wakes the readers and ends the work of features, because the topic has lost its name. Replication continues.</summary>
+    public void Interrupt()
+    {
+        EndTerm();
+        Log.RaiseSignal();
+    }
+
     public void Dispose() => _turn.Dispose();
 
     /// <summary>Makes the order of a set of replicas depend on their partitions alone, so that a simulation can be repeated.</summary>

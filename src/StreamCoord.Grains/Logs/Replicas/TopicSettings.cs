@@ -20,6 +20,9 @@ internal sealed record TopicSettings(LogConfig Log)
     /// <summary>Whether <c>streamcoord.table</c> is on.</summary>
     public bool HasTable { get; init; }
 
+    /// <summary>Whether <c>streamcoord.protected</c> is on.</summary>
+    public bool IsProtected { get; init; }
+
     /// <summary><c>streamcoord.znodes.path</c>; null for none.</summary>
     public string? ZNodesPath { get; init; }
 
@@ -54,6 +57,7 @@ internal sealed record TopicSettings(LogConfig Log)
             CommitsOnMajority = configs.TryGetValue(TopicConfigs.CommitRule, out string? rule) ? rule == CommitRules.Majority : null,
             FencePath = PathOf(TopicConfigs.FencePath),
             HasTable = TopicConfigs.Value(configs, TopicConfigs.Table) != TableModes.Off,
+            IsProtected = bool.Parse(TopicConfigs.Value(configs, TopicConfigs.Protected)),
             ZNodesPath = PathOf(TopicConfigs.ZNodesPath),
             KeySubjectStrategy = StrategyOf(TopicConfigs.KeySchemaValidation, TopicConfigs.KeySubjectNameStrategy),
             ValueSubjectStrategy = StrategyOf(TopicConfigs.ValueSchemaValidation, TopicConfigs.ValueSubjectNameStrategy),

@@ -26,6 +26,9 @@ internal sealed class LeadershipCache
     /// <summary>Which replicas of a row this silo takes for learners.</summary>
     public ReplicaRoles Roles { get; init; } = ReplicaRoles.Default;
 
+    /// <summary>The names of the topics whose rows have outlasted a deletion.</summary>
+    public TopicBindings Bindings { get; } = new();
+
     /// <summary>A counter that increases whenever rows are cached or removed.</summary>
     public long Changes => Interlocked.Read(ref _changes);
 
@@ -96,6 +99,7 @@ internal sealed class LeadershipCache
                 _deleted.Remove(_deletedOrder.Dequeue());
             }
             Forget(topicId);
+            Bindings.Remove(topicId);
         }
     }
 

@@ -137,6 +137,8 @@ internal sealed class SharePartitionGrain(ShareServices services) : Grain, IShar
         PartitionDescription log = await Log.Describe();
         ShareException.ThrowIfFailed(log.Error, log.Message);
         PartitionReplica? replica = await services.Replicas.FindAsync(_partition.TopicId, _partition.Partition);
+        // The name may belong to another topic by now, while this one is kept for an undo.
+        replica = replica?.IsOf(_partition.Topic) == true ? replica : null;
         var term = new ShareTerm(_groupId, _partition, await FindTermAsync(replica) ?? throw ShareTerm.NotLeader(_partition), services);
         term.RequireLease();
         ShareSnapshot? stored = await term.OpenAsync(null);

@@ -20,6 +20,9 @@ internal sealed class ImportPlan(ZNodeTree tree, ZNodeOptions options, ZNodeCall
     private long _dataBytes;
     private long _rootChars;
 
+    /// <summary>Whether a znode that exists is left as it is and gets the missing children, instead of failing the import.</summary>
+    public bool Merges { get; init; }
+
     public StepBuffer Steps { get; } = new(changes => new WriteCopies(changes));
 
     public PublishImport Publication => new(_shared);
@@ -47,6 +50,7 @@ internal sealed class ImportPlan(ZNodeTree tree, ZNodeOptions options, ZNodeCall
             case PathUse.Reserved:
                 AddRoot(_reserved, path);
                 break;
+            case PathUse.Free when Merges && !_held.Covers(path) && Exists(path):
             case PathUse.Shared when Exists(path):
                 _shared[path] = znode.ChildrenCreated;
                 break;

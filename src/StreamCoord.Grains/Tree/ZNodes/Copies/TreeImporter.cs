@@ -17,10 +17,20 @@ internal sealed class TreeImporter(CopyCalls calls, TreeFeed feed, ZNodeOptions 
     /// <summary>Adds znodes that come from this tree, so its zxids need not rise.</summary>
     public Task DuplicateAsync(IAsyncEnumerable<WholeZNode> znodes) => RunAsync(ZNodeCaller.Service, null, znodes, isDryRun: false);
 
-    private async Task<ImportOutcome> RunAsync(ZNodeCaller caller, Zxid? sourceZxid, IAsyncEnumerable<WholeZNode> znodes, bool isDryRun)
+    /// <summary>Adds those deleted znodes of this tree that are still missing.</summary>
+    public Task<ImportOutcome> MergeAsync(ZNodeCaller caller, IEnumerable<WholeZNode> znodes, bool isDryRun) =>
+        RunAsync(caller, null, znodes.ToAsyncEnumerable(), isDryRun, merges: true);
+
+    private async Task<ImportOutcome> RunAsync(
+        ZNodeCaller caller,
+        Zxid? sourceZxid,
+        IAsyncEnumerable<WholeZNode> znodes,
+        bool isDryRun,
+        bool merges = false
+    )
     {
         await calls.PrepareAsync();
-        var plan = new ImportPlan(feed.Tree, options, caller, sourceZxid);
+        var plan = new ImportPlan(feed.Tree, options, caller, sourceZxid) { Merges = merges };
         string? import = null;
         Task writing = Task.CompletedTask;
         try

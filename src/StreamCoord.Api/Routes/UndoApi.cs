@@ -1,0 +1,17 @@
+using StreamCoord.Api.Models;
+using static System.Net.Http.HttpMethod;
+
+namespace StreamCoord.Api;
+
+/// <summary>Changes that can be undone.</summary>
+internal static class UndoApi
+{
+    public static ApiRoute<UndoList> List(string? kind = null) => new(Get, "/v1/undo", ("kind", kind));
+
+    public static ApiRoute<UndoPlan> Plan(string id, string? name = null) => new(Get, $"/v1/undo/{id}", ("as", name));
+
+    public static ApiRoute<UndoPlan> Run(string id, string? name, bool overwrites) =>
+        new(Post, $"/v1/undo/{id}", ("as", name), ("overwrite", overwrites ? "true" : null));
+
+    public static ApiRoute Purge(string id) => new(Delete, $"/v1/undo/{id}");
+}

@@ -1,0 +1,107 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using StreamCoord.Api;
+using StreamCoord.Api.Models;
+using StreamCoord.Cli.Output;
+using StreamCoord.Problems;
+
+namespace StreamCoord.Cli.Commands;
+
+/// <summary>Lists, undoes and purges deletions and resets.</summary>
+internal static class UndoCommand
+{
+    private static readonly Argument<string?> Id = new("id")
+    {
+        Description = "The change to undo. Without it, the changes are listed.",
+        Arity = ArgumentArity.ZeroOrOne,
+    };
+
+    private static readonly Option<string?> As = new("--as") { Description = "Another name for the topic." };
+    private static readonly Option<bool> DryRun = new("--dry-run") { Description = "Only show what would happen." };
+    private static readonly Option<bool> Overwrite = new("--overwrite") { Description = "Also replace offsets that were committed since." };
+    private static readonly Option<bool> Purge = new("--purge") { Description = "Delete the kept topic permanently instead." };
+    private static readonly Option<bool> Yes = new("--yes", "-y") { Description = "Do not ask." };
+
+    public static Command Create() =>
+        new("undo", "Bring back a deleted topic, a group's offsets or a subtree of znodes.") { Id, As, DryRun, Overwrite, Purge, Yes };
+
+    public static Task<int> RunAsync(Invocation call) =>
+        (call.Value(Id), call.Value(Purge), ShapesUndo: call.Value(As) is not null || call.Value(Overwrite) || call.Value(DryRun)) switch
+        {
+            (null, false, false) => ListAsync(call),
+            (null, _, _) => throw CliException.Usage("Give the id of a change. 'streamcoord undo' lists them."),
+            (_, true, true) => throw CliException.Usage("--purge cannot be combined with --as, --overwrite or --dry-run."),
+            ({ } id, true, _) => PurgeAsync(call, id),
+            ({ } id, false, _) => UndoAsync(call, id),
+        };
+
+    private static async Task<int> ListAsync(Invocation call)
+    {
+        UndoList list = await call.SendAsync(UndoApi.List());
+        call.Print(list.Items, () =>
+        {
+            if (list is ([], []))
+            {
+                call.Out.WriteLine("There is nothing to undo.");
+                return;
+            }
+            var columns = new Columns("ID", "TIME", "CHANGE", "BY", "UNTIL");
+            foreach (UndoableChange change in list.Items)
+            {
+                columns.Add(
+                    change.Id,
+                    Show(change.Timestamp),
+                    change.Description,
+                    change.Actor?.Describe() ?? "unknown",
+                    Show(change.Until)
+                );
+            }
+            columns.WriteTo(call.Out);
+        });
+        return list.Gaps.Count == 0 ? ExitCodes.Done : throw new CliException(ExitCodes.Refused, string.Join(' ', list.Gaps));
+    }
+
+    private static async Task<int> UndoAsync(Invocation call, string id)
+    {
+        UndoPlan plan = await call.SendAsync(UndoApi.Plan(id, call.Value(As)));
+        string[] lines = [.. plan.Effects.Append(plan.Overwrites).OfType<string>().Select(ForeignText.OneLine)];
+        if (call.Value(DryRun))
+        {
+            call.Print(plan, lines);
+            return ExitCodes.Done;
+        }
+        bool hasAsked = await ConfirmAsync(call, string.Join(call.Out.NewLine, lines));
+        bool overwrites = call.Value(Overwrite) || (hasAsked && plan.Overwrites is not null);
+        if (plan.Overwrites is not null && !overwrites)
+        {
+            throw new CliException(ExitCodes.Refused, "Nothing was changed. To replace the newer offsets, add --overwrite.");
+        }
+        UndoPlan done = await call.SendAsync(UndoApi.Run(id, plan.Name, overwrites));
+        call.Print(done, ForeignText.OneLine($"Restored {done.Change.Subject.Kind} {done.Name}."));
+        return ExitCodes.Done;
+    }
+
+    private static async Task<int> PurgeAsync(Invocation call, string id)
+    {
+        // For any other id, the silo explains the refusal.
+        if (
+            (await call.SendAsync(UndoApi.List(kind: "topic"))).Items.FirstOrDefault(change => change.Id == id) is
+            { Subject.Name: var topic }
+        )
+        {
+            await ConfirmAsync(call, $"This permanently deletes the records of the deleted topic {topic}.");
+        }
+        await call.SendAsync(UndoApi.Purge(id));
+        call.Print(new JsonObject { ["purged"] = id }, $"Purged {id}.");
+        return ExitCodes.Done;
+    }
+
+    /// <summary>Returns whether a person has agreed, and false in a script.</summary>
+    private static async Task<bool> ConfirmAsync(Invocation call, string warning)
+    {
+        await LossConfirmation.RequireAsync(call, warning, Yes);
+        return !call.Value(Yes) && call.Terminal.ReadKey is not null;
+    }
+
+    private static string Show(long timestampMs) => $"{DateTimeOffset.FromUnixTimeMilliseconds(timestampMs):u}";
+}

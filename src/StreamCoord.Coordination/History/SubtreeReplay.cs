@@ -1,0 +1,101 @@
+using System.Text;
+using StreamCoord.Coordination.Acls;
+using StreamCoord.Coordination.Tree;
+using StreamCoord.ZNodes;
+using StreamCoord.ZNodes.Copies;
+
+namespace StreamCoord.Coordination.History;
+
+/// <summary>Rebuilds the znodes of a recursive deletion from the tree's log, which it reads from the start. Not thread-safe.</summary>
+public sealed class SubtreeReplay(DeletionRun run, long bytesMax)
+{
+    private const int OverheadBytes = 300;
+
+    private readonly byte[] _root = Encoding.UTF8.GetBytes(run.Root);
+    private readonly Dictionary<string, WholeZNode> _existing = [];
+
+    // Apart from the znodes, because compaction can leave a znode's counters before its data.
+    private readonly Dictionary<string, ChildCounters> _counters = [];
+    private readonly SortedDictionary<string, WholeZNode> _deleted = new(StringComparer.Ordinal);
+    private long _sizeBytes;
+
+    /// <summary>Takes the next record.</summary>
+    /// <exception cref="CopyRefusedException">The subtree is too large, or some of it is compacted.</exception>
+    public void Apply(LoggedRecord record)
+    {
+        ReadOnlySpan<byte> name = record.Key[2..];
+        if (record.Offset > run.Last || !name.StartsWith(_root) || name[_root.Length..] is not ([] or [(byte)'/', ..]))
+        {
+            return;
+        }
+        string path = Encoding.UTF8.GetString(name);
+        switch ((TreeRecordKind)record.Key[0], record.Value.IsEmpty)
+        {
+            case (TreeRecordKind.Node, true):
+                Delete(path, isOfRun: record.Offset >= run.First);
+                break;
+            case (TreeRecordKind.Node, false):
+                Write(
+                    TreeRecordCodec.ReadNode(record.Value, null, out _).ToWhole(path, default) with
+                    {
+                        Data = TreeRecords.DataOf(record.Value),
+                    }
+                );
+                break;
+            case (TreeRecordKind.Acl, false) when _existing.TryGetValue(path, out WholeZNode? znode):
+                (IReadOnlyList<AclEntry> acl, int aversion) = TreeRecordCodec.ReadAcl(record.Value, null);
+                _existing[path] = znode with { Acl = acl, Aversion = aversion };
+                break;
+            case (TreeRecordKind.Counters, false):
+                _counters[path] = TreeRecordCodec.ReadCounters(record.Value);
+                break;
+        }
+    }
+
+    /// <summary>Returns the znodes as they were last, parents first, without the ephemeral ones.</summary>
+    /// <exception cref="CopyRefusedException">The caller could not read one of them, or the deletion is compacted.</exception>
+    public IReadOnlyList<WholeZNode> Finish(ZNodeCaller caller)
+    {
+        WholeZNode[] znodes = [.. _deleted.Values.Where(znode => !new NodeOwner(znode.Owner).IsEphemeral)];
+        return !_deleted.ContainsKey(run.Root) ? throw Compacted()
+            : znodes.All(znode => AclRules.Allows(znode.Acl, ZNodePermissions.Read, caller.Identities)) ? znodes
+            : throw new CopyRefusedException(
+                ZNodeError.NoAuth,
+                $"An ACL in the deleted subtree {run.Root} does not give the caller the permission Read."
+            );
+    }
+
+    private static long SizeOf(WholeZNode? znode) =>
+        znode is null ? 0 : OverheadBytes + (2L * znode.Path.Length) + (znode.Data?.Length ?? 0);
+
+    private void Write(WholeZNode znode)
+    {
+        _sizeBytes += SizeOf(znode) - SizeOf(_existing.GetValueOrDefault(znode.Path));
+        _existing[znode.Path] =
+            _sizeBytes <= bytesMax ? znode : throw Refuse($"had more than the {bytesMax >> 20} MiB that an undo can hold");
+    }
+
+    private void Delete(string path, bool isOfRun)
+    {
+        _existing.Remove(path, out WholeZNode? znode);
+        _counters.Remove(path, out ChildCounters counters);
+        if (!isOfRun || _deleted.ContainsKey(path))
+        {
+            // A znode that an app has created again during the deletion does not replace the original.
+            _sizeBytes -= SizeOf(znode);
+            return;
+        }
+        _deleted[path] = znode is null
+            ? throw Compacted()
+            : znode with
+            {
+                ChildrenCreated = counters.Cversion,
+                Pzxid = Zxid.Max(counters.Pzxid, znode.Czxid),
+            };
+    }
+
+    private CopyRefusedException Compacted() => Refuse("is not completely in the history any more");
+
+    private CopyRefusedException Refuse(string reason) =>
+        new(ZNodeError.BadArguments, $"The subtree {run.Root} {reason}. Use 'streamcoord backups restore --path'.");
+}

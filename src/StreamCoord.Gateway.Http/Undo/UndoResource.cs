@@ -1,0 +1,142 @@
+using StreamCoord.Api.Models;
+using StreamCoord.Events;
+using StreamCoord.Gateway.Http.ZNodes;
+using StreamCoord.Security;
+using StreamCoord.Undo;
+using StreamCoord.ZNodes;
+using StreamCoord.ZNodes.Copies;
+
+namespace StreamCoord.Gateway.Http.Undo;
+
+/// <summary>Lists and undoes changes. A caller sees those whose subjects it may describe, and undoes those that it may read.</summary>
+internal sealed class UndoResource(IEnumerable<IUndoer> undoers, ZNodeRequests znodes, TimeProvider time)
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+
+    public async Task<UndoList> ListAsync(HttpContext context)
+    {
+        string kind = RequestParameters.Choice(context, "kind", "all", SubjectKinds.Topic, SubjectKinds.Group, SubjectKinds.ZNode);
+        List<UndoableChange> changes = [];
+        List<string> gaps = [];
+        foreach (IUndoer undoer in undoers.Where(each => kind == "all" || each.Kind == kind))
+        {
+            try
+            {
+                changes.AddRange((await ListAsync(context, undoer)).Select(mistake => Show(undoer, mistake)));
+            }
+            catch (RequestException failure) when (failure.Error.Status == StatusCodes.Status503ServiceUnavailable)
+            {
+                gaps.Add(failure.Error.Detail);
+            }
+        }
+        return new([.. changes.OrderByDescending(change => change.Timestamp)], gaps);
+    }
+
+    public Task<UndoPlan> PlanAsync(HttpContext context) => PrepareAsync(context, _ => Task.CompletedTask);
+
+    public Task<UndoPlan> RunAsync(HttpContext context) =>
+        PrepareAsync(context, undo =>
+            undo.Overwrites is { } newer && RequestParameters.Choice(context, "overwrite", "false", "true") == "false"
+                ? throw new RequestException(GatewayErrors.ConditionFailed($"{newer} To confirm that, add overwrite=true."))
+                : undo.RunAsync()
+        );
+
+    public async Task PurgeAsync(HttpContext context)
+    {
+        (IUndoer undoer, Mistake mistake) = await FindAsync(context);
+        RequireTopics(context, AclOperation.Delete, mistake);
+        await undoer.PurgeAsync(mistake);
+        context.Response.StatusCode = StatusCodes.Status204NoContent;
+    }
+
+    private static UndoableChange Show(IUndoer undoer, Mistake mistake) =>
+        new(
+            mistake.Id,
+            new(undoer.Kind, mistake.Name),
+            mistake.Description,
+            mistake.AtMs,
+            mistake.UntilMs,
+            mistake.By is { } by ? HttpOrigins.ToActor(by) : null
+        );
+
+    private static void RequireTopics(HttpContext context, AclOperation operation, Mistake mistake)
+    {
+        foreach (string topic in mistake.Topics)
+        {
+            context.RequireTopic(operation, topic);
+        }
+    }
+
+    private async Task<UndoPlan> PrepareAsync(HttpContext context, Func<PreparedUndo, Task> then)
+    {
+        (IUndoer undoer, Mistake mistake) = await FindAsync(context);
+        string? name = RequestParameters.Query(context, "as");
+        RequireTopics(context, AclOperation.Read, mistake);
+        if (undoer.Kind == SubjectKinds.Topic)
+        {
+            context.RequireCreation(name ?? mistake.Name);
+        }
+        else if (name is not null && name != mistake.Name)
+        {
+            throw new RequestException(
+                GatewayErrors.InvalidRequest($"A {undoer.Kind} returns under its own name. Only a topic takes 'as'.")
+            );
+        }
+        else if (undoer.Kind == SubjectKinds.Group)
+        {
+            context.RequireGroup(AclOperation.Read, mistake.Name);
+        }
+        try
+        {
+            PreparedUndo undo = await undoer.PrepareAsync(mistake, name, await znodes.CallerAsync(context), context.RequestAborted);
+            if (undo.Name != mistake.Name)
+            {
+                context.RequireCreation(undo.Name);
+            }
+            await then(undo);
+            return new(Show(undoer, mistake), undo.Name, undo.Effects, undo.Overwrites);
+        }
+        catch (CopyRefusedException refusal)
+        {
+            throw new RequestException(ZNodeErrors.Of(refusal.Error, refusal.Message));
+        }
+        catch (IOException failure)
+        {
+            throw new RequestException(GatewayErrors.Unavailable(failure.Message));
+        }
+    }
+
+    private async Task<(IUndoer, Mistake)> FindAsync(HttpContext context)
+    {
+        string id = RequestParameters.Route(context, "id");
+        return
+            undoers.FirstOrDefault(each => id.StartsWith(each.Kind[0])) is { } undoer
+            && (await ListAsync(context, undoer)).FirstOrDefault(each => each.Id == id) is { } mistake
+            ? (undoer, mistake)
+            : throw new RequestException(
+                GatewayErrors.NotFound(
+                    $"There is no change '{id}' to undo. It may have been undone, purged or expired. 'streamcoord undo' lists the ids."
+                )
+            );
+    }
+
+    private async Task<IEnumerable<Mistake>> ListAsync(HttpContext context, IUndoer undoer)
+    {
+        ZNodeCaller caller = await znodes.CallerAsync(context);
+        using var limit = new CancellationTokenSource(Patience, time);
+        try
+        {
+            return (await undoer.ListAsync(caller, limit.Token)).Where(mistake =>
+                mistake.Topics.All(topic => context.AllowsTopic(AclOperation.Describe, topic))
+                && (undoer.Kind != SubjectKinds.Group || context.AllowsGroup(AclOperation.Describe, mistake.Name))
+            );
+        }
+        catch (Exception failure) when (failure is IOException or OperationCanceledException or OrleansException or TimeoutException)
+        {
+            string reason = failure is OperationCanceledException ? "Their history was not read in time." : failure.Message;
+            throw new RequestException(
+                GatewayErrors.Unavailable($"The changes of {undoer.Kind}s cannot be listed now. {reason} Try again.")
+            );
+        }
+    }
+}

@@ -1,0 +1,51 @@
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
+using StreamCoord.Security;
+
+namespace StreamCoord.Gateway.Http.Undo;
+
+/// <summary>The routes that list, undo and purge changes.</summary>
+internal static class UndoRoutes
+{
+    private const string Tag = "Undo";
+    private const string One = "/v1/undo/{id}";
+
+    private static readonly ApiParameter NewName = new(
+        "as",
+        "query",
+        "A topic's new name. Default: its old one, or NAME-restored if that is taken."
+    );
+
+    public static void AddUndoRoutes(this IServiceCollection services) => services.AddOnDemand<UndoResource>();
+
+    public static void MapUndoRoutes(this IEndpointRouteBuilder routes)
+    {
+        routes.MapQuery(
+            "/v1/undo",
+            context => context.WithEvents<UndoResource>().ListAsync(context),
+            Tag,
+            "List what can be undone, newest first",
+            new ApiParameter("kind", "query", "Only topic, group or znode.")
+        );
+        routes.MapQuery(One, context => context.WithEvents<UndoResource>().PlanAsync(context), Tag, "Preview an undo", NewName);
+        routes.MapModel(
+            "POST",
+            One,
+            context => context.WithEvents<UndoResource>().RunAsync(context),
+            Tag,
+            "Undo a change",
+            new CallerNeeded(),
+            NewName,
+            new ApiParameter("overwrite", "query", "true also replaces newer offsets.")
+        );
+        routes.Map(
+            "DELETE",
+            One,
+            context => context.WithEvents<UndoResource>().PurgeAsync(context),
+            Tag,
+            "Purge a deleted topic",
+            new CallerNeeded(),
+            new ApiAnswer(StatusCodes.Status204NoContent, null, "Its records are deleted.")
+        );
+    }
+}

@@ -1,0 +1,50 @@
+using Orleans.Concurrency;
+using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.Jobs;
+using StreamCoord.Grains.Partitions;
+using StreamCoord.Grains.Replicas;
+using StreamCoord.Partitions;
+using StreamCoord.Transactions;
+
+namespace StreamCoord.Grains.Topics;
+
+/// <summary>Reaches the deleted topics on a node, which have no name to be reached by. Key: the node.</summary>
+[Alias("StreamCoord.INodeDeletionsGrain")]
+internal interface INodeDeletionsGrain : IGrainWithStringKey
+{
+    /// <summary>Hides or shows a topic. Needs neither the tree nor the disk. Late and duplicate calls are harmless.</summary>
+    [Alias("Announce")]
+    Task Announce(DeletedTopic topic);
+
+    /// <summary>Ends a transaction in a partition that this node leads, which the transaction knows by its former name.</summary>
+    [Alias("WriteMarker")]
+    Task<MarkerReply> WriteMarker(TopicId topicId, TopicPartition partition, ProducerMarker marker);
+}
+
+/// <inheritdoc cref="INodeDeletionsGrain"/>
+[Reentrant, NodePlacement, GrainType("node-deletions")]
+internal sealed class NodeDeletionsGrain(DeletedTopicCache cache, ReplicaRegistry replicas, LeaderAppends appends)
+    : Grain,
+        INodeDeletionsGrain
+{
+    public Task Announce(DeletedTopic topic)
+    {
+        cache.Announce(topic);
+        return Task.CompletedTask;
+    }
+
+    public async Task<MarkerReply> WriteMarker(TopicId topicId, TopicPartition partition, ProducerMarker marker)
+    {
+        if (await replicas.FindAsync(topicId, partition.Partition) is not { MayLead: true } replica)
+        {
+            return new(ErrorCode.NotLeaderOrFollower, $"Node {replicas.Self} does not lead the deleted partition {partition}.");
+        }
+        return await Attempts.TryAsync(() => replica.LeadAsync(isNewTerm: false)) is { } failure
+            ? new(ErrorCode.NotLeaderOrFollower, failure)
+            : await PartitionFailures.GuardAsync(
+                partition,
+                () => appends.WriteMarkerAsync(partition, replica, marker),
+                (error, message) => new MarkerReply(error, message)
+            );
+    }
+}

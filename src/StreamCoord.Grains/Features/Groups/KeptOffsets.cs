@@ -1,0 +1,103 @@
+using System.Text.Json;
+using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.Coordinators;
+using StreamCoord.Grains.Replicas;
+using StreamCoord.Grains.Topics;
+using StreamCoord.Groups;
+using StreamCoord.ZNodes;
+
+namespace StreamCoord.Grains.Groups;
+
+/// <summary>Saves the groups' offsets in a deleted topic, and restores them when it returns. Thread-safe.</summary>
+internal sealed class KeptOffsets(
+    DeletedTopicStore store,
+    CoordinatorCoverage coverage,
+    CoordinatorLocator coordinators,
+    IClusterNodes nodes,
+    IGrainFactory grains,
+    ZNodeOptions options
+) : INamedTopicState
+{
+    private const string Kind = "offsets";
+
+    /// <summary>That many offsets fit into a batch, even with the longest metadata.</summary>
+    private const int CommitOffsetsMax = 200;
+
+    public async Task SaveAsync(DeletedTopic topic)
+    {
+        NodeId[] asked = [.. nodes.Alive.Select(replica => replica.Node).Append(nodes.Self).Distinct()];
+        NodeOffsets[] replies = await Task.WhenAll(
+            asked.Select(node => grains.GetGrain<ILedGroupCatalogueGrain>(NodeKey.Of(node, "")).ListOffsets(topic.Name, topic.TopicId))
+        );
+        var searched = asked.Zip(replies).ToDictionary(each => each.First, IReadOnlyList<int>? (each) => each.Second.Searched);
+        if (coverage.FindGap(CoordinatorTopics.ConsumerOffsets, searched) is { } gap)
+        {
+            throw new IOException(gap);
+        }
+        await AttachAsync(topic, [.. replies.SelectMany(reply => reply.Offsets)]);
+    }
+
+    public async Task RestoreAsync(DeletedTopic topic)
+    {
+        foreach (IGrouping<string, SavedOffset> group in await ReadAsync(topic))
+        {
+            IEnumerable<OffsetToCommit> all = group.Select(saved => new OffsetToCommit(
+                new(topic.NewName!, saved.Partition),
+                new(saved.Offset),
+                new(saved.LeaderEpoch),
+                saved.Metadata
+            )
+            {
+                TopicId = topic.TopicId,
+            });
+            foreach (OffsetToCommit[] offsets in all.Chunk(CommitOffsetsMax))
+            {
+                await RestoreAsync(group.Key, offsets);
+            }
+        }
+    }
+
+    /// <summary>Returns the saved offsets by group. If a repeated deletion has saved one twice, the later counts.</summary>
+    public async Task<ILookup<string, SavedOffset>> ReadAsync(DeletedTopic topic)
+    {
+        Dictionary<(string, int), SavedOffset> latest = [];
+        await foreach (ReadOnlyMemory<byte> json in store.ReadAttachedAsync(topic, Kind))
+        {
+            foreach (SavedOffset saved in JsonSerializer.Deserialize(json.Span, SavedOffsetJson.Default.SavedOffsetArray)!)
+            {
+                latest[(saved.Group, saved.Partition)] = saved;
+            }
+        }
+        return latest.Values.ToLookup(saved => saved.Group);
+    }
+
+    private async Task AttachAsync(DeletedTopic topic, SavedOffset[] offsets)
+    {
+        byte[] json = JsonSerializer.SerializeToUtf8Bytes(offsets, SavedOffsetJson.Default.SavedOffsetArray);
+        if (json.Length > options.DataBytesMax / 2 && offsets.Length > 1)
+        {
+            await AttachAsync(topic, offsets[..(offsets.Length / 2)]);
+            await AttachAsync(topic, offsets[(offsets.Length / 2)..]);
+        }
+        else if (offsets.Length > 0)
+        {
+            await store.AttachAsync(topic, Kind, json);
+        }
+    }
+
+    private async Task RestoreAsync(string groupId, OffsetToCommit[] offsets)
+    {
+        OffsetsReply reply = await grains
+            .GetGrain<ILedConsumerGroupGrain>(NodeKey.Of(coordinators.OfCoordinator(CoordinatorTopics.ConsumerOffsets, groupId), groupId))
+            .ReturnOffsets(new(CommitOffsetsRequest.NoGeneration, "", null, -1, offsets));
+        // A share group has taken the id, so there is no group to return them to.
+        if (reply.Error != ErrorCode.GroupIdNotFound)
+        {
+            OperationRefusedException.ThrowIfFailed(reply.Error, reply.Message);
+            OperationRefusedException.ThrowIfFailed(
+                reply.Partitions.Select(each => each.Error).FirstOrDefault(error => error != ErrorCode.None),
+                null
+            );
+        }
+    }
+}

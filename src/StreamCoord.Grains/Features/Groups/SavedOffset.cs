@@ -1,0 +1,23 @@
+using System.Text.Json.Serialization;
+using StreamCoord.Grains.Brokers;
+
+namespace StreamCoord.Grains.Groups;
+
+/// <summary>A group's offset in a partition of a deleted topic. Stored as JSON.</summary>
+[GenerateSerializer, Immutable, Alias("StreamCoord.SavedOffset")]
+internal sealed record SavedOffset(
+    [property: Id(0)] string Group,
+    [property: Id(1)] int Partition,
+    [property: Id(2)] long Offset,
+    [property: Id(3)] int LeaderEpoch,
+    [property: Id(4)] string Metadata
+);
+
+/// <summary>The offsets that one node has, and the partitions of <c>__consumer_offsets</c> that it has searched.</summary>
+[GenerateSerializer, Immutable, Alias("StreamCoord.NodeOffsets")]
+internal sealed record NodeOffsets([property: Id(0)] SavedOffset[] Offsets, [property: Id(1)] int[] Searched);
+
+/// <summary>The JSON of saved offsets.</summary>
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]
+[JsonSerializable(typeof(SavedOffset[]))]
+internal sealed partial class SavedOffsetJson : JsonSerializerContext;

@@ -1,0 +1,48 @@
+using StreamCoord.Clocks;
+using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.Replicas;
+using StreamCoord.Grains.Topics;
+using StreamCoord.Groups.Transactions;
+using StreamCoord.Partitions;
+using StreamCoord.Transactions;
+
+namespace StreamCoord.Grains.Transactions;
+
+/// <summary>
+/// Ends transactions in topics that were deleted but can return. A transaction knows its partitions by name, so it would stay open there,
+/// and block read_committed consumers after the undo. Thread-safe.
+/// </summary>
+internal sealed class DeletedTopicMarkers(
+    DeletedTopicCache deleted,
+    TopicStore store,
+    ReplicaRegistry replicas,
+    IGrainFactory grains,
+    TimeProvider time
+)
+{
+    /// <summary>An earlier coordinator may have noted the transaction's start by another clock. A needless marker is harmless.</summary>
+    private const long ClockSkewMs = 60_000;
+
+    /// <summary>True while a topic is unknown to clients, but this silo cannot tell yet whether it is kept.</summary>
+    public async Task<bool> IsUndecidedAsync(string topic)
+    {
+        await store.SyncAsync();
+        return await store.ReadAsync(topic) is { IsBeingDeleted: true } stored && deleted.Find(DeletedTopic.IdOf(stored.Czxid)) is null;
+    }
+
+    /// <summary>Lists the topics that may have had a name during a transaction. Reads only memory.</summary>
+    public IEnumerable<TopicId> ListFormer(string name, TransactionImage transaction) =>
+        from topic in deleted.All
+        where topic.Name == name && topic.State != DeletionState.Purging
+        where
+            deleted.AgeOf(topic).TotalMilliseconds
+            <= Math.Max(transaction.TimeoutMs, time.Read().AgeMs(transaction.StartedMs)) + ClockSkewMs
+        select topic.TopicId;
+
+    public async Task<MarkerReply> WriteAsync(TopicId topicId, TopicPartition partition, ProducerMarker marker) =>
+        await replicas.FindRowAsync(topicId, partition.Partition) is { } row
+            ? await grains
+                .GetGrain<INodeDeletionsGrain>(NodeKey.Of(row.LeaderNode ?? row.InSync.Members[0].Node, ""))
+                .WriteMarker(topicId, partition, marker)
+            : new(ErrorCode.UnknownTopicOrPartition, null);
+}

@@ -1,0 +1,42 @@
+using StreamCoord.Grains.Topics;
+using StreamCoord.Log.Space;
+
+namespace StreamCoord.Grains.Undo;
+
+/// <summary>Chooses the kept topics that must give way early. Pure.</summary>
+internal static class PurgeRules
+{
+    public const int KeptMax = 1_000;
+
+    /// <summary>Returns the topic to purge for a disk, or null. The largest goes first, so that the most can still be undone.</summary>
+    /// <param name="disk">This silo's disk.</param>
+    /// <param name="kept">What each kept topic has on it.</param>
+    public static DeletedTopic? ForDisk(DiskUsage disk, IReadOnlyList<(DeletedTopic Topic, long SizeBytes)> kept)
+    {
+        // A disk can be nearly full for months, and purging small topics would not change that.
+        long toleratedBytes = disk.Level switch
+        {
+            DiskLevel.Normal => long.MaxValue,
+            DiskLevel.Low => disk.FreeBytes / 100,
+            _ => 0,
+        };
+        return kept.Sum(each => each.SizeBytes) > toleratedBytes ? kept.MaxBy(each => each.SizeBytes).Topic : null;
+    }
+
+    /// <summary>Returns the oldest topics beyond what a silo keeps. Their partitions do not count toward its limit, but add a quarter.</summary>
+    /// <param name="kept">The kept topics, with the number of their replicas on this silo.</param>
+    /// <param name="partitionsMax">The silo's limit.</param>
+    public static IEnumerable<DeletedTopic> ForLimits(IEnumerable<(DeletedTopic Topic, int ReplicaCount)> kept, long partitionsMax)
+    {
+        (int topics, long replicas) = (0, 0);
+        foreach ((DeletedTopic topic, int count) in kept.OrderByDescending(each => each.Topic.DeletedMs))
+        {
+            (topics, replicas) = (topics + 1, replicas + count);
+            // The latest stays, however large it is.
+            if (topics > KeptMax || (topics > 1 && count > 0 && replicas > partitionsMax / 4))
+            {
+                yield return topic;
+            }
+        }
+    }
+}

@@ -1,0 +1,117 @@
+using StreamCoord.Events;
+using StreamCoord.Grains.Brokers;
+using StreamCoord.Grains.Events;
+using StreamCoord.Grains.Groups;
+using StreamCoord.Grains.Replicas;
+using StreamCoord.Grains.Topics;
+using StreamCoord.Topics;
+using StreamCoord.Undo;
+using StreamCoord.ZNodes;
+
+namespace StreamCoord.Grains.Undo;
+
+/// <summary>Lets deleted topics return.</summary>
+internal sealed class TopicUndoer(
+    DeletedTopicCache cache,
+    DeletedTopicStore deleted,
+    TopicStore store,
+    TopicRemoval removal,
+    KeptOffsets offsets,
+    BrokerSettingsInForce settings,
+    EventLog events,
+    IGrainFactory grains
+) : IUndoer
+{
+    /// <summary>Leaves room for a suffix.</summary>
+    private const int StemCharsMax = 230;
+
+    public string Kind => SubjectKinds.Topic;
+
+    public async Task<IReadOnlyList<Mistake>> ListAsync(ZNodeCaller caller, CancellationToken stop)
+    {
+        DeletedTopic[] kept = [.. cache.Kept];
+        DeletedTopic[] requested = [.. kept.Where(topic => topic.By is null)];
+        IReadOnlyDictionary<Zxid, Origin>? authors =
+            requested.Length == 0
+                ? null
+                : await events.FindAuthorsAsync(
+                    [.. requested.Select(topic => new Zxid(topic.RequestZxid))],
+                    requested.Min(topic => topic.DeletedMs) - TimeSpan.MillisecondsPerMinute
+                );
+        return
+        [
+            .. kept.Select(topic => new Mistake(
+                $"{Kind[0]}{topic.Id}",
+                topic.Name,
+                $"Deleted topic {topic.Name}",
+                topic.DeletedMs,
+                topic.DeletedMs + topic.KeepMs,
+                topic.By ?? authors?.GetValueOrDefault(new Zxid(topic.RequestZxid))
+            )
+            {
+                Topics = [topic.Name],
+            }),
+        ];
+    }
+
+    public async Task<PreparedUndo> PrepareAsync(Mistake mistake, string? newName, ZNodeCaller caller, CancellationToken stop)
+    {
+        DeletedTopic topic = await RequireKeptAsync(mistake);
+        await removal.EnsureNameFreedAsync(topic);
+        await store.SyncAsync();
+        string name = newName ?? await FindFreeNameAsync(topic.Name);
+        if ((TopicRules.CheckName(name) ?? TopicReturn.CheckFree(await store.FindNameAsync(name))) is { } refusal)
+        {
+            throw new OperationRefusedException(refusal.Error, refusal.Message);
+        }
+        int groupCount = (await offsets.ReadAsync(topic)).Count;
+        return new(name, [.. Describe(topic, name, isChosen: newName is not null, groupCount)], async () =>
+        {
+            TopicReply reply = await grains.GetGrain<ITopicKeeperGrain>(name).Undelete(topic.Id);
+            OperationRefusedException.ThrowIfFailed(reply.Error, reply.Message);
+        });
+    }
+
+    public async Task PurgeAsync(Mistake mistake)
+    {
+        if (!await removal.TryPurgeAsync(await RequireKeptAsync(mistake)))
+        {
+            throw new OperationRefusedException(
+                ErrorCode.RequestTimedOut,
+                $"The deleted topic '{mistake.Name}' has just been changed. Try again."
+            );
+        }
+        ((IEventLog)events).Changed("Purged the deleted", Kind, mistake.Name);
+    }
+
+    private IEnumerable<string> Describe(DeletedTopic topic, string name, bool isChosen, int groupCount)
+    {
+        yield return $"Topic {topic.Name} returns with its records in {topic.PartitionCount} partition(s), its configuration, "
+            + $"and the offsets of {groupCount} group(s).";
+        if (name != topic.Name)
+        {
+            yield return $"{(isChosen ? "It" : "Its name is taken, so it")} will be called {name}. ACLs and schema subjects stay with the old name.";
+        }
+        if (TopicSettings.From(settings.Current.Complete(topic.Configs)).Log.Deletes)
+        {
+            yield return "Its retention applies again, also to records that have expired since the deletion.";
+        }
+    }
+
+    private async Task<DeletedTopic> RequireKeptAsync(Mistake mistake)
+    {
+        DeletedTopic? topic = await deleted.FindLatestAsync(mistake.Id[1..]);
+        TopicReply refusal = TopicReturn.Refuse(topic);
+        return topic is { IsKept: true } ? topic : throw new OperationRefusedException(refusal.Error, refusal.Message);
+    }
+
+    private async Task<string> FindFreeNameAsync(string former)
+    {
+        string name = former;
+        for (int number = 1; await store.FindNameAsync(name) is not null; number++)
+        {
+            name = $"{former[..Math.Min(former.Length, StemCharsMax)]}-restored{(number == 1 ? "" : $"-{number}")}";
+        }
+        return name;
+    }
+}

@@ -1,0 +1,141 @@
+using System.Text.Json.Nodes;
+using StreamCoord.Cli.Tests.Mirrors;
+using StreamCoord.Cli.Tests.Tables;
+using StreamCoord.Cli.Tests.Tiering;
+using StreamCoord.Client;
+using StreamCoord.Client.Producing;
+using StreamCoord.TestSupport;
+using StreamCoord.Topics;
+
+namespace StreamCoord.Cli.Tests.Undo;
+
+public sealed class TopicUndoTests(UndoSite fixture) : IClassFixture<UndoSite>
+{
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    private Site Site => fixture.Site;
+
+    [Theory]
+    [InlineData("by-tool", "topics delete by-tool")]
+    [InlineData("by-znode", "znodes create /admin/delete_topics/by-znode")]
+    public async Task ADeletedTopic_Returns_WithItsRecordsConfigsAndOffsets(string topic, string deletion)
+    {
+        await Site.RunAsync($"topics create {topic} -c retention.ms=123456789");
+        await Site.WriteAsync(topic, "a b c");
+        await Site.CommitAsync(topic + "-readers", topic, 2);
+
+        await Site.RunAsync(deletion);
+
+        await Poll.ForAsync(() => Site.OffsetAsync(topic + "-readers", topic), offset => offset == -1);
+        Assert.Equal(ErrorCode.UnknownTopicOrPartition, (await Site.Partition(topic).Describe()).Error);
+        Assert.Matches($"Deleted topic {topic} .*127.0.0.1", await Site.RunAsync("undo"));
+        Assert.Equal($"Restored topic {topic}.\n", await Site.UndoAsync(topic));
+        await Site.WriteAsync(topic, "d");
+        Assert.Equal("0:a 1:b 2:c 3:d", await Site.ReadAsync(topic));
+        Assert.Equal(2, await Site.OffsetAsync(topic + "-readers", topic));
+        Assert.Contains("123456789", await Site.RunAsync($"topics describe {topic}"), StringComparison.Ordinal);
+        Assert.Empty(await Site.ListUndoAsync(topic));
+    }
+
+    [Fact]
+    public async Task ATopicWhoseNameIsTaken_ReturnsUnderAnother_WithTheTransactionThatEndedMeanwhile()
+    {
+        await Site.RunAsync("topics create taken");
+        await Site.CommitAsync("takers", "taken", 1);
+        await using Producer producer = Site.Server.Client.CreateProducer(new() { TransactionalId = "taken" });
+        await using ProducerTransaction transaction = await producer.BeginTransactionAsync(Stop);
+        await producer.ProduceAsync("taken", OutgoingRecord.Of(null, "old"), Stop);
+        await Site.RunAsync("topics delete taken");
+        await Site.RunAsync("topics create taken");
+        await Site.WriteAsync("taken", "new");
+        await Site.CommitAsync("takers", "taken", 0);
+        await transaction.CommitAsync(Stop);
+
+        Assert.Contains(
+            "exists already",
+            await Site.RefusalOfAsync($"undo {await Site.FindUndoAsync("taken")} --as taken"),
+            StringComparison.Ordinal
+        );
+        Assert.Equal("Restored topic taken-restored.\n", await Site.UndoAsync("taken"));
+
+        await Poll.ForAsync(() => Site.ReadAsync("taken-restored"), read => read == "0:old");
+        Assert.Equal("0:new", await Site.ReadAsync("taken"));
+        Assert.Equal((0, 1), (await Site.OffsetAsync("takers", "taken"), await Site.OffsetAsync("takers", "taken-restored")));
+    }
+
+    [Theory]
+    [InlineData("purged", 86_400_000)]
+    [InlineData("expired", 1)]
+    [InlineData("never-kept", 0)]
+    public async Task APurgedTopic_LeavesNoFiles_AndSparesItsSuccessor(string topic, int undoMs)
+    {
+        await Site.RunAsync($"topics create {topic} -c streamcoord.undo.ms={undoMs}");
+        await Site.WriteAsync(topic, "old");
+        string log = Path.Combine(
+            Site.Server.DataDirectory,
+            "logs",
+            $"{(await Site.Group<ITopicGrain>(topic).Describe()).Topic!.TopicId}",
+            "0"
+        );
+        Assert.True(Directory.Exists(log));
+        await Site.RunAsync($"topics delete {topic}");
+        await Site.RunAsync($"topics create {topic}");
+        await Site.WriteAsync(topic, "new");
+
+        await (undoMs > 1 ? Site.UndoAsync(topic, "--purge") : Task.CompletedTask);
+
+        await Poll.UntilAsync(() => !Directory.Exists(log));
+        Assert.Empty(await Site.ListUndoAsync(topic));
+        Assert.Equal("0:new", await Site.ReadAsync(topic));
+    }
+
+    [Theory]
+    [InlineData("jobs", "jobs")]
+    [InlineData("tasks", "tasks-old")]
+    public async Task AQueue_Continues_WhereItWas(string topic, string name)
+    {
+        await Site.RunAsync($"topics create {topic}");
+        await Site.RunAsync($"queues create {topic}-workers --topic {topic}");
+        await Site.WriteAsync(topic, "first second");
+        await Site.RunAsync($"queues cancel {topic}-workers {topic}:0:0");
+        await Site.RunAsync($"topics delete {topic}");
+        await Site.RunAsync($"queues describe {topic}-workers");
+
+        await Site.UndoAsync(topic, $"--as {name}");
+
+        string taken = await Site.RunAsync($"queues take {topic}-workers {name}");
+        Assert.Equal(
+            (false, true),
+            (taken.Contains("first", StringComparison.Ordinal), taken.Contains("second", StringComparison.Ordinal))
+        );
+    }
+
+    [Fact, RunsIn(TestTier.Soak)]
+    public async Task TheTierAndTheTable_Return_AlsoAfterARestart()
+    {
+        using TemporaryDirectory tier = new(),
+            data = new();
+        await using (Site before = await UndoSite.StartAsync(tier.Path, data.Path))
+        {
+            await before.RunAsync($"topics create cold {TieredSite.NothingLocal} -c streamcoord.table=append");
+            await before.WriteAsync("cold", "a b");
+            await Poll.ForAsync(() => before.RunAsync("tables list"), list => list.Contains("running", StringComparison.Ordinal));
+            Assert.Equal("0:a 1:b", await before.QueryAsync("cold"));
+            await TieredSite.AwaitLocalStartAsync(before, "cold", 2);
+            await before.RunAsync("topics delete cold");
+        }
+        await using Site site = await UndoSite.StartAsync(tier.Path, data.Path);
+        await site.RunAsync("tier unexplained --delete");
+
+        await site.UndoAsync("cold", "--as warm");
+
+        await site.WriteAsync("warm", "c");
+        Assert.Equal("0:a 1:b 2:c", await site.ReadAsync("warm"));
+        Assert.Equal("0:a 1:b 2:c", await site.QueryAsync("warm"));
+        await site.RunAsync("topics delete warm");
+        await site.UndoAsync("warm");
+        await site.WriteAsync("warm", "d");
+        Assert.Equal("0:a 1:b 2:c 3:d", await site.QueryAsync("warm"));
+        await TieredSite.AwaitLocalStartAsync(site, "warm", 4);
+    }
+}

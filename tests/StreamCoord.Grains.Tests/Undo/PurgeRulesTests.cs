@@ -1,0 +1,47 @@
+using StreamCoord.Grains.Topics;
+using StreamCoord.Grains.Undo;
+using StreamCoord.Log.Space;
+
+namespace StreamCoord.Grains.Tests.Undo;
+
+public sealed class PurgeRulesTests
+{
+    [Theory]
+    [InlineData(DiskLevel.Normal, 1_000_000, null)]
+    [InlineData(DiskLevel.Low, 50, null)]
+    [InlineData(DiskLevel.Low, 500, "2")]
+    [InlineData(DiskLevel.Full, 50, "2")]
+    public void TheLargestTopic_GivesWay_IfThatHelpsTheDisk(DiskLevel level, long sizeBytes, string? purged) =>
+        Assert.Equal(
+            purged,
+            PurgeRules
+                .ForDisk(new(level, TotalBytes: 100_000, FreeBytes: 10_000, ReserveBytes: 0), [(Topic(1), 1), (Topic(2), sizeBytes)])
+                ?.Id
+        );
+
+    [Fact]
+    public void TheOldestTopics_GiveWayToTheLimits_ButNotTheLatest_NorOneOnOtherSilos()
+    {
+        Assert.Equal(
+            ["2"],
+            PurgeRules.ForLimits([(Topic(1), 0), (Topic(2), 1), (Topic(3), 90)], partitionsMax: 100).Select(topic => topic.Id)
+        );
+        Assert.Equal(
+            "0",
+            Assert.Single(PurgeRules.ForLimits(Enumerable.Range(0, PurgeRules.KeptMax + 1).Select(i => (Topic(i), 1)), long.MaxValue)).Id
+        );
+    }
+
+    private static DeletedTopic Topic(int number) =>
+        new()
+        {
+            Id = $"{number}",
+            Name = "t",
+            Uuid = Guid.Empty,
+            PartitionCount = 1,
+            Configs = [],
+            State = DeletionState.Kept,
+            DeletedMs = number,
+            KeepMs = 1,
+        };
+}
