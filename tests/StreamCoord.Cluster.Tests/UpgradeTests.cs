@@ -187,6 +187,7 @@ public sealed class UpgradeTests(SharedCluster shared, PostgreSqlServer server, 
             await CheckNewTopicConfigAsync(cluster, node, "remote.storage.enable", needsTier: true);
             await CheckNewTopicConfigAsync(cluster, node, "streamcoord.delete.finished.jobs");
             await CheckNewTopicConfigAsync(cluster, node, "streamcoord.key.index");
+            await CheckNewTopicConfigAsync(cluster, node, "streamcoord.protected");
             await CheckNewTopicConfigAsync(cluster, node, "streamcoord.table", "append", needsTier: true);
             await CheckQueuesAsync(cluster, node);
             await CheckTokensAndSubscriptionsAsync(cluster, node, isUpgrade);

@@ -6,7 +6,7 @@ using StreamCoord.ZNodes.Copies;
 
 namespace StreamCoord.Coordination.Tests.History;
 
-/// <summary>A script has +path for a creation, ~path for an ephemeral znode, !path for a secret one, -path for a deletion, and pause.</summary>
+/// <summary>In a script, + creates a znode, ~ an ephemeral one and ! a secret one, and - deletes one.</summary>
 public sealed class DeletionHistoryTests
 {
     private static readonly ZNodeCaller Anyone = new(SessionId.None, []);

@@ -85,7 +85,8 @@ internal sealed class BrokerSettingsStore : IBrokerSettings, ILifecycleParticipa
             return changes.FirstOrDefault(change => change.Value is not null && ZNodeOf(change.Name) != All) is { Name: var name }
                 ? new ConfigReply(
                     ErrorCode.InvalidConfig,
-                    $"{name} cannot be set for one broker. Set it for the cluster{(TopicConfigs.Find(name) is null ? "" : ", or for a topic")}."
+                    $"{name} cannot be set for one broker. Set it for the cluster"
+                        + (TopicConfigs.Find(name) is null ? "." : ", or for a topic.")
                 )
                 : await AlterAsync($"{broker}", changes, validateOnly);
         }

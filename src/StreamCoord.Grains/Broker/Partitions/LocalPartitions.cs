@@ -38,9 +38,7 @@ internal sealed class LocalPartitions(IGrainFactory grains, LeadershipCache rows
 
     /// <inheritdoc/>
     public PartitionLeader? FindLeader(TopicPartition partition) =>
-        _topics.TryGetValue(partition.Topic, out TopicId topicId)
-        && IsNamed(topicId, partition.Topic)
-        && rows.Find(topicId, partition.Partition) is { } row
+        _topics.TryGetValue(partition.Topic, out TopicId topicId) && rows.FindNamed(topicId, partition) is { } row
             ? new PartitionLeader(row.LeaderNode ?? row.InSync.Members[0].Node, row.LeaderEpoch)
             : null;
 

@@ -98,7 +98,7 @@ internal sealed partial class TopicImages : ITopicNames, ILifecycleParticipant<I
             return null;
         }
         List<PartitionAssignment> partitions = new(topic.PartitionCount);
-        while (_rows.Find(topic.TopicId, partitions.Count) is { } row)
+        while (_rows.FindNamed(topic.TopicId, new(name, partitions.Count)) is { } row)
         {
             partitions.Add(PartitionAssignments.Of(row));
         }
@@ -111,7 +111,7 @@ internal sealed partial class TopicImages : ITopicNames, ILifecycleParticipant<I
     public bool Contains(TopicPartition partition) =>
         _current.Find(partition.Topic) is { } topic
         && partition.Partition < topic.PartitionCount
-        && _rows.Find(topic.TopicId, partition.Partition) is not null;
+        && _rows.FindNamed(topic.TopicId, partition) is not null;
 
     /// <inheritdoc/>
     public void Participate(ISiloLifecycle lifecycle) => lifecycle.StartInBackground(nameof(TopicImages), LoadAsync, _changed.Dispose);

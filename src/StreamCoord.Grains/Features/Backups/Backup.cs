@@ -53,8 +53,8 @@ internal sealed partial class Backup(
                 time,
                 uploaded
             ).RunAsync(cancellationToken);
-            // A partition is read by its name, which may belong to another topic by now. A deletion removes the rows before that.
-            if (cut.End > (uploaded?.End ?? cut.Start) && rows.Find(cut.TopicId, cut.Partition.Partition) is null)
+            // A partition is read by its name, which may belong to another topic by now.
+            if (cut.End > (uploaded?.End ?? cut.Start) && rows.FindNamed(cut.TopicId, cut.Partition) is null)
             {
                 throw new BackupFailedException($"Topic '{cut.Partition.Topic}' was deleted during the backup. Take the backup again.");
             }

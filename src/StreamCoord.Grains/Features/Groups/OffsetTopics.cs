@@ -26,9 +26,7 @@ internal sealed class OffsetTopics(
 
     /// <summary>True if the topic is known to exist. Reads only memory.</summary>
     public bool IsCurrent((string Name, TopicId Id) topic) =>
-        rows.Find(topic.Id, 0) is not null
-        && rows.Bindings.Allows(topic.Id, topic.Name)
-        && (images.FindId(topic.Name) == topic.Id || !images.Ready.IsCompleted);
+        rows.FindNamed(topic.Id, new(topic.Name, 0)) is not null && (images.FindId(topic.Name) == topic.Id || !images.Ready.IsCompleted);
 
     /// <summary>Returns the <see cref="CommittedOffset.TopicId"/> for each name in a commit.</summary>
     public async ValueTask<IReadOnlyDictionary<string, TopicId?>> IdentifyAsync(CommitOffsetsRequest request)

@@ -56,7 +56,11 @@ internal sealed class TablePartitions(TableTopic topic, TableServices services) 
         T reply = default!;
         IPartitionGrain grain = services.Grains.GetGrain<IPartitionGrain>(new TopicPartition(topic.Name, partition).ToString());
         return await Attempts.TryAsync(async () => reply = await call(grain).WaitAsync(timeout, services.Time)) is { } failure
-            ? refuse(ErrorCode.LeaderNotAvailable, $"Its leader did not respond. {failure}")
-            : reply;
+                ? refuse(ErrorCode.LeaderNotAvailable, $"Its leader did not respond. {failure}")
+            : HasItsName() ? reply
+            : refuse(ErrorCode.UnknownTopicOrPartition, "The topic was deleted.");
     }
+
+    // The table of a deleted topic can return, so it must not get the records of the next topic of that name.
+    private bool HasItsName() => services.Images.Contains(new(topic.Name, 0)) && services.Images.FindId(topic.Name) == topic.TopicId;
 }

@@ -23,7 +23,7 @@ internal static class PurgeRules
         return kept.Sum(each => each.SizeBytes) > toleratedBytes ? kept.MaxBy(each => each.SizeBytes).Topic : null;
     }
 
-    /// <summary>Returns the oldest topics beyond what a silo keeps. Their partitions do not count toward its limit, but add a quarter.</summary>
+    /// <summary>Returns the oldest topics beyond what a silo keeps. They may add a quarter to its limit of partitions.</summary>
     /// <param name="kept">The kept topics, with the number of their replicas on this silo.</param>
     /// <param name="partitionsMax">The silo's limit.</param>
     public static IEnumerable<DeletedTopic> ForLimits(IEnumerable<(DeletedTopic Topic, int ReplicaCount)> kept, long partitionsMax)

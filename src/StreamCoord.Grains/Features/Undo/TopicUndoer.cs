@@ -90,7 +90,8 @@ internal sealed class TopicUndoer(
             + $"and the offsets of {groupCount} group(s).";
         if (name != topic.Name)
         {
-            yield return $"{(isChosen ? "It" : "Its name is taken, so it")} will be called {name}. ACLs and schema subjects stay with the old name.";
+            yield return $"{(isChosen ? "It" : "Its name is taken, so it")} will be called {name}. "
+                + "ACLs and schema subjects stay with the old name.";
         }
         if (TopicSettings.From(settings.Current.Complete(topic.Configs)).Log.Deletes)
         {

@@ -42,6 +42,10 @@ internal sealed class LeadershipCache
     public LeadershipRow? Find(TopicId topicId, int partition) =>
         _topics.TryGetValue(topicId, out TopicRows? topic) ? topic.Rows.GetValueOrDefault(partition) : null;
 
+    /// <summary>A partition's row, or null if its topic has lost that name. Every live silo knows so before the name is free.</summary>
+    public LeadershipRow? FindNamed(TopicId topicId, TopicPartition partition) =>
+        Bindings.Allows(topicId, partition.Topic) ? Find(topicId, partition.Partition) : null;
+
     /// <summary>A topic's rows in partition order.</summary>
     public IReadOnlyList<LeadershipRow> RowsOf(TopicId topicId) =>
         _topics.TryGetValue(topicId, out TopicRows? topic) ? [.. topic.Rows.Values.OrderBy(row => row.Partition)] : [];

@@ -1,0 +1,48 @@
+using System.Net;
+using StreamCoord.Cluster.Tests.Running;
+using StreamCoord.TestSupport.Databases;
+
+namespace StreamCoord.Cluster.Tests;
+
+public sealed class UndoTests(PostgreSqlServer server)
+{
+    [Fact]
+    public async Task ADeletedTopic_OutlastsTheLossOfItsLeadersDisk_AndARestartOfAll()
+    {
+        const string Offsets = """{"offsets":[{"topic":"orders","partition":0,"offset":1}]}""";
+        await using TestCluster cluster = await TestCluster.StartAsync(server, TestCluster.SelectedStore ?? StoreKind.Quorum);
+        string topicId = await cluster.CreateTopicAsync("orders", 1);
+        await cluster.SendUntilAsync(HttpMethod.Put, "/v1/topics/orders/records:import", "precious", HttpStatusCode.OK);
+        await cluster.SendUntilAsync(HttpMethod.Post, "/v1/groups/billing/offsets", Offsets, HttpStatusCode.NoContent);
+        await cluster.SendUntilAsync(
+            HttpMethod.Delete,
+            $"{await cluster.FindClusterPathAsync()}/topics/orders",
+            null,
+            HttpStatusCode.NoContent
+        );
+
+        ClusterNode leader = await cluster.FindLeaderAsync(topicId, 0);
+        await leader.KillAsync();
+        leader.Wipe();
+        leader.Start();
+        await cluster.AwaitWholeAsync();
+        await cluster.KillAllAsync();
+        cluster.StartAll();
+        await cluster.AwaitWholeAsync();
+
+        string segment = Directory.GetFiles(Path.Combine(leader.DataDirectory, "logs", topicId, "0"), "*.log").Single();
+        Assert.Contains("precious", await File.ReadAllTextAsync(segment, TestContext.Current.CancellationToken), StringComparison.Ordinal);
+        HttpAnswer list = await cluster.SendUntilAsync(HttpMethod.Get, "/v1/undo?kind=topic", null, HttpStatusCode.OK);
+        await cluster.SendUntilAsync(
+            HttpMethod.Post,
+            $"/v1/undo/{list.Json.GetProperty("items")[0].GetProperty("id")}",
+            null,
+            HttpStatusCode.OK
+        );
+        foreach (ClusterNode node in cluster.Nodes)
+        {
+            await TestCluster.AwaitAnswerAsync(node, "/v1/topics/orders/partitions/0/records/0?decode=readable", "precious");
+            await TestCluster.AwaitAnswerAsync(node, "/v1/groups/billing/lags", "orders");
+        }
+    }
+}
