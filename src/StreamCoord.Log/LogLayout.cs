@@ -49,4 +49,8 @@ public static class LogLayout
 
     /// <summary>The name of the file with the producer state at an offset.</summary>
     public static string SnapshotName(Offset offset) => SegmentFileName.Snapshot(offset);
+
+    /// <summary>Reads a state file. The records between the two offsets are only in the tier. Null if the file is damaged.</summary>
+    public static (Offset Start, Offset LocalStart)? StartsIn(byte[] state) =>
+        LogState.TryParse(state) is { } read ? (read.RemoteStart ?? read.StartOffset, read.StartOffset) : null;
 }

@@ -53,12 +53,16 @@ internal sealed record LogState(Offset StartOffset, Offset CleanedTo, Offset Gap
     }
 
     /// <summary>Null when the file is missing or damaged.</summary>
-    public static LogState? TryRead(ILogDisk disk, string directory)
+    public static LogState? TryRead(ILogDisk disk, string directory) =>
+        Decode(CheckedFile.TryRead(disk, Path.Combine(directory, FileName), Kind, VersionWithTier, out ushort version), version);
+
+    /// <summary>Null when the file's bytes are damaged.</summary>
+    public static LogState? TryParse(byte[] bytes) =>
+        Decode(CheckedFile.TryParse(bytes, FileName, Kind, VersionWithTier, out ushort version), version);
+
+    private static LogState? Decode(byte[]? content, ushort version)
     {
-        if (
-            CheckedFile.TryRead(disk, Path.Combine(directory, FileName), Kind, VersionWithTier, out ushort version)
-            is not { Length: >= OldFixedSizeBytes } content
-        )
+        if (content is not { Length: >= OldFixedSizeBytes })
         {
             return null;
         }

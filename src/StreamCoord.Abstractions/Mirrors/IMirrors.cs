@@ -1,3 +1,5 @@
+using StreamCoord.Backups;
+
 namespace StreamCoord.Mirrors;
 
 /// <summary>Manages the mirrors of other clusters. Thread-safe. Changes are durable. Calls throw <see cref="MirrorException"/>.</summary>
@@ -76,6 +78,8 @@ public static class MirrorMessages
 {
     /// <summary>The message of <see cref="ErrorCode.PolicyViolation"/> for a write.</summary>
     public static string ReadOnly(string mirror) =>
-        $"The topic is read-only, because the mirror '{mirror}' copies it. "
-        + $"Write to the source, or run 'streamcoord mirror promote {mirror}'.";
+        RestoreMark.IdIn(mirror) is not null
+            ? RestoreMark.ReadOnly
+            : $"The topic is read-only, because the mirror '{mirror}' copies it. "
+                + $"Write to the source, or run 'streamcoord mirror promote {mirror}'.";
 }

@@ -17,11 +17,21 @@ public sealed class SourceImage(long bytesMax)
     private readonly HashSet<string> _importMarkers = [];
     private long _sizeBytes;
 
+    private Func<string, bool> IsWanted { get; init; } = _ => true;
+
+    /// <summary>Creates an image of some paths of a whole tree. It always has the root, which no record creates.</summary>
+    public static SourceImage OfPaths(Func<string, bool> isWanted, long bytesMax)
+    {
+        var image = new SourceImage(bytesMax) { IsWanted = isWanted };
+        image.Apply(new WholeZNode { Path = ZNodePath.Root, Data = [] });
+        return image;
+    }
+
     /// <summary>Applies the next batch.</summary>
     /// <exception cref="CopyRefusedException">The image has outgrown its memory.</exception>
     public void Apply(SourceTransaction transaction)
     {
-        foreach (CopiedChange change in transaction.Changes)
+        foreach (CopiedChange change in transaction.Changes.Where(each => IsWanted(each.Path)))
         {
             _sizeBytes -= SizeAt(change.Path);
             Apply(change);

@@ -5,8 +5,8 @@ using StreamCoord.ZNodes.Copies;
 
 namespace StreamCoord.Coordination.Copies;
 
-/// <summary>What one batch of another cluster's znode log means for some subtrees. Pure; not thread-safe.</summary>
-public sealed class SourceTransaction(SubtreeSet subtrees, Offset offset, Offset nextOffset)
+/// <summary>What one batch of another cluster's znode log means for some subtrees, or for all if null. Pure; not thread-safe.</summary>
+public sealed class SourceTransaction(SubtreeSet? subtrees, Offset offset, Offset nextOffset)
 {
     private readonly List<CopiedChange> _changes = [];
 
@@ -44,11 +44,11 @@ public sealed class SourceTransaction(SubtreeSet subtrees, Offset offset, Offset
         {
             (Zxid, IsHidden) = (TreeRecordCodec.ReadZxid(value), TreeRecordCodec.IsHidden(value));
         }
-        else if (subtrees.Covers(path) && Decode(kind, path, value) is { } change)
+        else if ((subtrees?.Covers(path) ?? !CopyPaths.Contains(path)) && Decode(kind, path, value) is { } change)
         {
             _changes.Add(change);
         }
-        else if (kind == TreeRecordKind.Node && CopyPaths.RootPublishedBy(path) is { } root && subtrees.Overlaps(root))
+        else if (kind == TreeRecordKind.Node && CopyPaths.RootPublishedBy(path) is { } root && subtrees?.Overlaps(root) != false)
         {
             ImportMarkers.Add((path, !value.IsEmpty));
         }

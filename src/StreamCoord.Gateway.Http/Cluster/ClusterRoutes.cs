@@ -38,6 +38,7 @@ internal static class ClusterRoutes
         MapConfigs(routes);
         MapQuorum(routes);
         routes.MapBalanceRoutes();
+        routes.MapRestoreRoutes();
         MapBackups(routes);
         MapFigures(routes);
         MapCommands(routes);

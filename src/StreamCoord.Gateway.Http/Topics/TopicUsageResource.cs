@@ -1,5 +1,6 @@
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
+using StreamCoord.Backups;
 using StreamCoord.Events;
 using StreamCoord.Figures;
 using StreamCoord.Gateway.Http.Schemas;
@@ -83,7 +84,11 @@ internal sealed class TopicUsageResource(
     {
         IReadOnlyDictionary<string, string> configs = topic.Configs;
         bool maySee = context.AllowsCluster(AclOperation.Describe) || context.AllowsTopic(AclOperation.DescribeConfigs, topic.Name);
-        if (configs.GetValueOrDefault(TopicConfigs.Mirror) is { Length: > 0 } mirror)
+        if (RestoreMark.IdOf(configs) is not null)
+        {
+            yield return new(null, "a restore from a backup");
+        }
+        else if (configs.GetValueOrDefault(TopicConfigs.Mirror) is { Length: > 0 } mirror)
         {
             yield return maySee ? new(new(SubjectKinds.Mirror, mirror), $"mirror '{mirror}'") : new(null, "a mirror");
         }

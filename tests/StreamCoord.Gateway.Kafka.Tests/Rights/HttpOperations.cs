@@ -109,6 +109,10 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
         PUT /v3/clusters/{cluster}/broker-configs/{config}: AlterConfigs Cluster
         DELETE /v3/clusters/{cluster}/broker-configs/{config}: AlterConfigs Cluster
         POST /v1/backups: Alter Cluster
+        GET /v1/topics/{topic}/restore: Alter Cluster
+        PUT /v1/topics/{topic}/restore: Alter Cluster
+        POST /v1/topics/{topic}/restore/partitions/{partition}: Alter Cluster
+        POST /v1/topics/{topic}/restore:finish: Alter Cluster
         POST /v1/tree/import: Alter Cluster
         GET /v3/clusters/{cluster}/topics/{topic}/partitions/{partition}/offset: Describe Topic
         GET /v3/clusters/{cluster}/topics/{topic}/partitions/{partition}/replicas: Describe Topic

@@ -2,18 +2,21 @@ using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Backups;
 using StreamCoord.Grains.Startup;
 using StreamCoord.Grains.Tiering;
+using StreamCoord.Grains.Topics;
 
 namespace StreamCoord.Grains.Backups;
 
 /// <summary>Takes backups. Its jobs run only if backups are scheduled, or the data directory was restored. Requires tiering.</summary>
 internal sealed class BackupsFeature : IFeature
 {
-    public void AddToEveryHost(IServiceCollection services) => services.AddSingleton<PartitionEnds>().AddSingleton<IBackups, Backups>();
+    public void AddToEveryHost(IServiceCollection services) =>
+        services.AddSingleton<PartitionEnds>().AddSingleton<IBackups, Backups>().AddSingleton<ITopicRule, RestoreTopicRule>();
 
     public void AddServices(IServiceCollection services, BrokerSetup setup)
     {
         BackupManifest? restored = setup.Find<BackupManifest>();
         services.AddSingleton<IStoreOwnership, StoreOwnership>();
+        services.AddSingleton<ITopicRestores, TopicRestores>();
         if (setup.Find<TierSetup>() is not null)
         {
             services.AddSingleton<TierBackups>();

@@ -6,8 +6,10 @@ namespace StreamCoord.Grains.Transactions;
 /// <summary>The coordinator's side of <see cref="TransactionVote"/>, in which a znode decides a transaction. Thread-safe.</summary>
 internal sealed class TransactionVotes(ICoordination tree, ZNodeOptions options)
 {
+    public const string ParentPath = "/streamcoord/votes";
+
     // Any client that knows a vote's path can vote, but clients cannot list the paths.
-    private readonly string _parent = options.ServiceRoot.ToAbsolute("/streamcoord/votes");
+    private readonly string _parent = options.ServiceRoot.ToAbsolute(ParentPath);
     private static readonly AclEntry[] CreateOnly = [new(ZNodePermissions.Create, "world", "anyone")];
 
     private volatile bool _hasParent;

@@ -28,6 +28,9 @@ internal sealed partial class BackupReader(IBackupStore store, string name)
     /// <summary>Receives the relative path and the content of each log file. The content is valid only during the call.</summary>
     public Action<string, ReadOnlyMemory<byte>> Extract { get; init; } = (_, _) => { };
 
+    /// <summary>Like <see cref="Extract"/>. Reading pauses, and the content stays valid, until the task completes.</summary>
+    public Func<string, ReadOnlyMemory<byte>, Task> ExtractAsync { get; init; } = (_, _) => Task.CompletedTask;
+
     [GeneratedRegex($@"^{LogLayout.Root}/[A-Za-z0-9_-]+/[0-9]+/([0-9]+\.(log|snapshot)|(?<state>{LogLayout.StateFileName}))\z")]
     private static partial Regex LogFile { get; }
 
@@ -134,6 +137,7 @@ internal sealed partial class BackupReader(IBackupStore store, string name)
             if (log.Success)
             {
                 TakeLogFile(entry.Name, content, log.Groups["state"].Success);
+                await ExtractAsync(entry.Name, content);
             }
             else
             {

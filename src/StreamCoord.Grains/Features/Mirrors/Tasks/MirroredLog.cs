@@ -37,8 +37,9 @@ internal sealed record MirroredLog(TopicPartition Name, LeaderTerm Term)
     /// <summary>
     /// Aborts the open transactions, which no coordinator here would end, and clears the producer state, because this cluster hands out the
     /// same producer ids. Idempotent. Returns the number of transactions.
+    /// Those of the <paramref name="committed"/> producers are committed.
     /// </summary>
-    public async Task<int> SealAsync(long nowMs)
+    public async Task<int> SealAsync(long nowMs, params long[] committed)
     {
         Offset end = Log.EndOffset;
         if (end == Offset.Zero)
@@ -51,20 +52,17 @@ internal sealed record MirroredLog(TopicPartition Name, LeaderTerm Term)
             return 0;
         }
         using var batches = new PooledBuffer();
-        int aborted = 0;
+        int ended = 0;
         foreach (ProducerDescription open in (await Log.ReadProducersAsync()).Where(each => each.OpenTransactionFrom != Offset.None))
         {
-            using RecordData marker = new TransactionMarker(IsCommit: false, open.CoordinatorEpoch).ToBatch(
-                open.ProducerId,
-                open.Epoch,
-                nowMs
-            );
-            BatchPatch.SetBaseOffset(marker.Bytes.Span, end + aborted++);
+            var outcome = new TransactionMarker(IsCommit: committed.Contains(open.ProducerId), open.CoordinatorEpoch);
+            using RecordData marker = outcome.ToBatch(open.ProducerId, open.Epoch, nowMs);
+            BatchPatch.SetBaseOffset(marker.Bytes.Span, end + ended++);
             batches.Write(marker.Bytes.Span);
         }
-        MirrorBatches.WriteProducerReset(end + aborted, nowMs, batches);
+        MirrorBatches.WriteProducerReset(end + ended, nowMs, batches);
         await AppendAsync(batches.WrittenMemory, end);
-        return aborted;
+        return ended;
     }
 
     /// <summary>

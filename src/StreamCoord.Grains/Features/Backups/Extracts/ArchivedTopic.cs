@@ -1,0 +1,34 @@
+using StreamCoord.Log.Tiering;
+
+namespace StreamCoord.Grains.Backups;
+
+/// <summary>What a backup has of one topic. Immutable.</summary>
+/// <param name="Id">The original's id.</param>
+/// <param name="Configs">The original's own configs.</param>
+/// <param name="Partitions">Indexed by partition number.</param>
+/// <param name="CommittedProducers">The producers whose transactions were committed, but may lack their markers.</param>
+internal sealed record ArchivedTopic(
+    TopicId Id,
+    IReadOnlyDictionary<string, string> Configs,
+    IReadOnlyList<ArchivedPartition> Partitions,
+    long[] CommittedProducers
+);
+
+/// <summary>What a backup has of one partition. Immutable.</summary>
+/// <param name="Key">The original partition.</param>
+/// <param name="Start">The first offset.</param>
+/// <param name="LocalStart">The records below this offset are only in the tier.</param>
+/// <param name="End">The end offset, exclusive.</param>
+/// <param name="Uploaded">What the tier had of it, if anything.</param>
+/// <param name="Segments">Its files in the archive, in order.</param>
+internal sealed record ArchivedPartition(
+    TierPartition Key,
+    Offset Start,
+    Offset LocalStart,
+    Offset End,
+    TierManifest? Uploaded,
+    IReadOnlyList<ArchivedSegment> Segments
+);
+
+/// <summary>A segment, its position among those of the archive, and the CRC-32C of its verified content. Immutable.</summary>
+internal sealed record ArchivedSegment(string Name, int Position, int SizeBytes, uint Crc);

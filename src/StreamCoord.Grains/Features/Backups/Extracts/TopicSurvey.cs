@@ -1,0 +1,70 @@
+using StreamCoord.Grains.Topics;
+using StreamCoord.Log;
+using StreamCoord.Log.Tiering;
+using StreamCoord.Records;
+using StreamCoord.ZNodes.Copies;
+
+namespace StreamCoord.Grains.Backups;
+
+/// <summary>
+/// Collects what the restore of one topic needs, while an archive is verified. Only the manifest at the archive's end tells the topic's id,
+/// so it notes the files of all topics. Pure; not thread-safe.
+/// </summary>
+internal sealed class TopicSurvey
+{
+    private readonly Dictionary<string, (Offset Start, Offset LocalStart)?> _starts = [];
+    private readonly List<ArchivedSegment> _segments = [];
+    private readonly string _recordPath;
+    private readonly ArchivedTree _tree;
+    private readonly ArchivedTransactions _transactions;
+
+    public TopicSurvey(string topic, long znodeBytesMax)
+    {
+        _recordPath = TopicPaths.Record(topic);
+        _tree = new(path => path.EndsWith(_recordPath, StringComparison.Ordinal) || ArchivedTransactions.IsVote(path), znodeBytesMax);
+        _transactions = new(topic);
+    }
+
+    public ArchivedManifests Manifests { get; } = new();
+
+    /// <summary>Takes the archive's files in their order.</summary>
+    public void Take(string file, ReadOnlyMemory<byte> content)
+    {
+        if (ArchivedLog.IsSegment(file))
+        {
+            _segments.Add(new ArchivedSegment(file, _segments.Count, content.Length, Crc32C.Compute(content.Span)));
+            _tree.Take(file, content);
+            _transactions.Take(file, content);
+            Manifests.Take(file, content);
+        }
+        else if (file.EndsWith(LogLayout.StateFileName, StringComparison.Ordinal))
+        {
+            _starts[DirectoryOf(file)] = LogLayout.StartsIn(content.ToArray()) ?? throw new InvalidDataException($"'{file}' is damaged.");
+        }
+    }
+
+    /// <summary>Describes the topic, after the last file of an intact archive.</summary>
+    public async Task<ArchivedTopic> DescribeAsync(BackupManifest.Topic listed)
+    {
+        var id = new TopicId(listed.TopicId);
+        ILookup<string, ArchivedSegment> segments = _segments.ToLookup(segment => DirectoryOf(segment.Name));
+        List<ArchivedPartition> partitions = [];
+        foreach ((int number, BackupManifest.Partition partition) in listed.Partitions.Index())
+        {
+            (var key, string directory) = (new TierPartition(id, number), LogLayout.DirectoryOf(id, number));
+            // Unlike the manifest's start, these reflect the records that were deleted while the backup was written.
+            (Offset start, Offset localStart) = _starts.GetValueOrDefault(directory) ?? (Offset.Zero, Offset.Zero);
+            TierManifest? uploaded = await Manifests.ReadAsync(key);
+            start = Offset.Max(start, Offset.Min(new(uploaded?.Start ?? 0), localStart));
+            partitions.Add(new ArchivedPartition(key, start, localStart, new(partition.End), uploaded, [.. segments[directory]]));
+        }
+        return new ArchivedTopic(id, ReadConfigs(), partitions, _transactions.ListCommitted(_tree.ByPath));
+    }
+
+    private static string DirectoryOf(string file) => file[..file.LastIndexOf('/')];
+
+    private IReadOnlyDictionary<string, string> ReadConfigs() =>
+        _tree.ByPath.TryGetValue(_tree.Service.ToAbsolute(_recordPath), out WholeZNode? stored)
+            ? TopicRecordNode.Read(stored.Path, stored.Data).Config
+            : new Dictionary<string, string>();
+}
