@@ -1,8 +1,10 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Text.Json.Nodes;
+using StreamCoord.Api.Models;
 using StreamCoord.Cli.Backups;
 using StreamCoord.Cli.Output;
+using StreamCoord.Cli.ZNodes;
 using StreamCoord.Grains.Backups;
 using StreamCoord.Silo;
 using StreamCoord.Silo.Backups;
@@ -10,7 +12,7 @@ using StreamCoord.Silo.Options;
 
 namespace StreamCoord.Cli.Commands;
 
-/// <summary>Lists, verifies and restores stored backups, without a running silo.</summary>
+/// <summary>Lists, verifies and restores stored backups. Only the restore of one topic or subtree needs a running silo.</summary>
 internal static class RestoreCommands
 {
     private static readonly Argument<string> Location = new("location") { Description = "A directory, or s3://bucket/prefix." };
@@ -18,10 +20,18 @@ internal static class RestoreCommands
     {
         Description = "An archive, as a file or s3://bucket/prefix/name.tar. A directory or prefix selects its newest backup.",
     };
-    private static readonly Option<DirectoryInfo> Data = new("--data")
+    private static readonly Option<DirectoryInfo?> Data = new("--data")
     {
-        Description = "The data directory, which must be new or empty.",
-        Required = true,
+        Description = "Restore everything into this data directory, which must be new or empty.",
+    };
+    private static readonly Option<string?> Topic = new("--topic") { Description = "Restore this topic into the running cluster." };
+    private static readonly Option<string?> Subtree = new("--path")
+    {
+        Description = "Restore this znode and all below it into the running cluster.",
+    };
+    private static readonly Option<string?> As = new("--as")
+    {
+        Description = "The new name of the topic, or the new path. It must not exist. Default: the original.",
     };
     private static readonly Option<bool> Every = new("--all") { Description = "Verify every backup in the directory or prefix." };
     private static readonly Option<bool> AcceptDamage = new("--accept-damage")
@@ -59,7 +69,17 @@ internal static class RestoreCommands
                     VerifyAsync
                 ),
                 (
-                    new Command("restore", "Unpack a backup into an empty data directory.") { Source, Data, AcceptDamage, Config },
+                    new Command("restore", "Restore a backup into an empty data directory, or a topic or znodes into a cluster.")
+                    {
+                        Source,
+                        Data,
+                        Topic,
+                        Subtree,
+                        As,
+                        Tier,
+                        AcceptDamage,
+                        Config,
+                    },
                     RestoreAsync
                 ),
             ]
@@ -90,8 +110,7 @@ internal static class RestoreCommands
     private static async Task<int> VerifyAsync(Invocation call)
     {
         (IBackupStore store, string[] names) = await FindAsync(call, call.Value(Every));
-        string? tier = call.Value(Tier) ?? TierSettings.ReadLocation(ReadSettings(call));
-        var verifier = new BackupVerifier(store, tier is null ? store : OpenStore(call, tier), call.Value(Quick));
+        var verifier = new BackupVerifier(store, OpenTier(call, store), call.Value(Quick));
         JsonArray json = [];
         int code = ExitCodes.Done;
         foreach (string name in names)
@@ -112,9 +131,49 @@ internal static class RestoreCommands
         return code;
     }
 
-    private static async Task<int> RestoreAsync(Invocation call)
+    private static Task<int> RestoreAsync(Invocation call) =>
+        (call.Value(Data), call.Value(Topic), call.Value(Subtree)) switch
+        {
+            (null, _, _) when call.Value(AcceptDamage) => throw CliException.Usage("--accept-damage needs --data."),
+            (_, null, _) when call.Value(Tier) is not null => throw CliException.Usage("--tier needs --topic."),
+            (_, null, null) when call.Value(As) is not null => throw CliException.Usage("--as needs --topic or --path."),
+            ({ } data, null, null) => UnpackAsync(call, data.FullName),
+            (null, { } topic, null) => RestoreTopicAsync(call, topic, call.Value(As) ?? topic),
+            (null, null, { } path) => RestoreSubtreeAsync(call, SubtreeMove.Parse(path, call.Value(As))),
+            _ => throw CliException.Usage("Specify one of --data, --topic and --path."),
+        };
+
+    private static async Task<int> RestoreTopicAsync(Invocation call, string topic, string target)
     {
-        string directory = call.Value(Data)!.FullName;
+        if ((TopicName.Check(topic) ?? TopicName.Check(target)) is { } problem)
+        {
+            throw CliException.Usage(problem);
+        }
+        if (TopicName.IsInternal(topic))
+        {
+            throw CliException.Usage($"'{topic}' is an internal topic. Restore znodes with --path, or everything with --data.");
+        }
+        var cluster = new RestoreCalls(call, target);
+        // Asked first, so that a taken name or a missing permission is reported before the archive is read.
+        TopicRestoreStatus? unfinished = await cluster.FindUnfinishedAsync();
+        (IBackupStore store, string[] names) = await FindAsync(call, takesAll: unfinished is not null);
+        string name = Array.Find(names, each => unfinished is not null && RestoreId.BeganWith(unfinished.Id, each)) ?? names[^1];
+        await new TopicRestore(call, new SourceArchive(call, store, name), () => OpenTier(call, store), cluster).RunAsync(
+            topic,
+            unfinished
+        );
+        return ExitCodes.Done;
+    }
+
+    private static async Task<int> RestoreSubtreeAsync(Invocation call, SubtreeMove move)
+    {
+        (IBackupStore store, string[] names) = await FindAsync(call, takesAll: false);
+        await new SubtreeRestore(call, new SourceArchive(call, store, names[0]), move).RunAsync();
+        return ExitCodes.Done;
+    }
+
+    private static async Task<int> UnpackAsync(Invocation call, string directory)
+    {
         (IBackupStore store, string[] names) = await FindAsync(call, takesAll: false);
         BackupContents backup;
         using (var progress = new ArchiveProgress(call.Terminal, "Restoring"))
@@ -167,6 +226,9 @@ internal static class RestoreCommands
 
     private static async Task<StoredBackup[]> ListInOrderAsync(Invocation call, IBackupStore store) =>
         [.. (await store.ListAsync(call.Stop)).OrderBy(backup => backup.ClusterId, StringComparer.Ordinal).ThenBy(backup => backup.Number)];
+
+    private static IBackupStore OpenTier(Invocation call, IBackupStore archives) =>
+        (call.Value(Tier) ?? TierSettings.ReadLocation(ReadSettings(call))) is { } tier ? OpenStore(call, tier) : archives;
 
     private static SettingsReader ReadSettings(Invocation call) =>
         new(ConfigurationSources.Read(new Dictionary<string, string?> { [Flag.ConfigKey] = call.Value(Config) }));

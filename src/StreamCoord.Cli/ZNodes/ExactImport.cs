@@ -4,6 +4,7 @@ using StreamCoord.Api.Models;
 using StreamCoord.Cli.Http;
 using StreamCoord.Cli.Output;
 using StreamCoord.Cli.ZooKeeper.Files;
+using StreamCoord.ZNodes.Copies;
 
 namespace StreamCoord.Cli.ZNodes;
 
@@ -20,14 +21,30 @@ internal sealed class ExactImport(Invocation call, SubtreeMove move, bool isDryR
             progress.Show($"Reading {dataDirectory}");
             StoredState state = await DataDirectory.ReadAsync(dataDirectory, logDirectory, call.Stop);
             var selection = StoredSelection.Of(state.ZNodes, move);
-            int count = selection.ZNodes.Count;
-            using var body = new ZNodeContent(selection.ZNodes, sent => progress.Show($"Sent {sent} of {count} znodes"));
-            body.Headers.ContentType = new MediaTypeHeaderValue("application/x-ndjson");
-            // A refused login then arrives before the upload, instead of breaking it.
-            call.Gateway.Headers.ExpectContinue = true;
-            ZNodeImportResult result = await call.SendAsync(ZNodeApi.Import(state.Zxid.ToString(), count, isDryRun), body);
+            Print(state, selection, await SendAsync(call, selection.ZNodes, state.Zxid, isDryRun, progress));
+        }
+        finally
+        {
             progress.Clear();
-            Print(state, selection, result);
+        }
+    }
+
+    /// <summary>Imports znodes, each before its children, and erases the progress afterwards.</summary>
+    public static async Task<ZNodeImportResult> SendAsync(
+        Invocation call,
+        IReadOnlyList<WholeZNode> znodes,
+        Zxid zxid,
+        bool isDryRun,
+        ProgressLine progress
+    )
+    {
+        using var body = new ZNodeContent(znodes, sent => progress.Show($"Sent {sent} of {znodes.Count} znodes"));
+        body.Headers.ContentType = new MediaTypeHeaderValue("application/x-ndjson");
+        // A refused login then arrives before the upload, instead of breaking it.
+        call.Gateway.Headers.ExpectContinue = true;
+        try
+        {
+            return await call.SendAsync(ZNodeApi.Import(zxid.ToString(), znodes.Count, isDryRun), body);
         }
         finally
         {

@@ -61,8 +61,8 @@ internal static class SequencePlan
         return plan;
     }
 
-    // int.MaxValue is ignored because it has no successor.
-    private static int NumberOf(string name) =>
+    /// <summary>The sequence number that a name ends with, or -1. int.MaxValue is ignored because it has no successor.</summary>
+    public static int NumberOf(string name) =>
         name.Length >= Digits
         && int.TryParse(name.AsSpan(name.Length - Digits), NumberStyles.None, CultureInfo.InvariantCulture, out int number)
         && number < int.MaxValue

@@ -1,0 +1,68 @@
+using System.Net;
+using System.Net.Http.Json;
+using StreamCoord.Api;
+using StreamCoord.Api.Models;
+using StreamCoord.Grains.Backups;
+
+namespace StreamCoord.Cli.Backups;
+
+/// <summary>The requests that restore into one topic. Each can be repeated, so it is retried while a leader changes. Stateless.</summary>
+internal sealed class RestoreCalls(Invocation call, string topic)
+{
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan RetryLimit = TimeSpan.FromMinutes(1);
+
+    public string TargetName => topic;
+
+    /// <summary>Returns the unfinished restore, or null if the name is free. Fails if another topic has the name.</summary>
+    public Task<TopicRestoreStatus?> FindUnfinishedAsync() => RetryAsync(() => call.FindAsync(RestoreApi.Describe(topic)));
+
+    public Task<TopicRestoreStatus> BeginAsync(string id, ArchivedTopic source) =>
+        RetryAsync(() =>
+            call.SendAsync(RestoreApi.Begin(topic), BodyOf(new TopicRestoreStart(id, source.Partitions.Count, source.Configs)))
+        );
+
+    public Task AppendAsync(TopicRestoreStatus restore, int partition, Offset from, ReadOnlyMemory<byte> batches)
+    {
+        // A refusal, such as that of too large a batch, then arrives before the upload, instead of breaking it.
+        call.Gateway.Headers.ExpectContinue = true;
+        return RetryAsync(() =>
+            call.SendAsync(
+                RestoreApi.Append(topic, partition, restore.TopicId, from.Value),
+                new ReadOnlyMemoryContent(batches) { Headers = { ContentType = new("application/octet-stream") } }
+            )
+        );
+    }
+
+    public Task FinishAsync(TopicRestoreStatus restore, ArchivedTopic source)
+    {
+        var finish = new TopicRestoreFinish(
+            [.. source.Partitions.Select(each => each.Start.Value)],
+            [.. source.Partitions.Select(each => each.End.Value)],
+            source.CommittedProducers
+        );
+        return RetryAsync(() => call.SendAsync(RestoreApi.Finish(topic, restore.TopicId), BodyOf(finish)));
+    }
+
+    private static JsonContent BodyOf<T>(T model) => JsonContent.Create(model, ApiJson.Of<T>());
+
+    private async Task<T> RetryAsync<T>(Func<Task<T>> send)
+    {
+        TimeProvider time = call.Terminal.Time;
+        long began = time.GetTimestamp();
+        while (true)
+        {
+            try
+            {
+                return await send();
+            }
+            catch (CliException refusal)
+                when (refusal.Status is HttpStatusCode.ServiceUnavailable or HttpStatusCode.TooManyRequests
+                    && time.GetElapsedTime(began) < RetryLimit
+                )
+            {
+                await Task.Delay(RetryDelay, time, call.Stop);
+            }
+        }
+    }
+}

@@ -1,0 +1,155 @@
+using StreamCoord.Api;
+using StreamCoord.Api.Models;
+using StreamCoord.Grains.Backups;
+using StreamCoord.Log.Tiering;
+using StreamCoord.Records;
+
+namespace StreamCoord.Cli.Backups;
+
+/// <summary>
+/// Copies one topic from an archive and its tier into the running cluster. The new topic's logs are the only record of the progress, so
+/// any machine can resume. Used once.
+/// </summary>
+/// <param name="call">The command context.</param>
+/// <param name="archive">The source.</param>
+/// <param name="openTier">Called only if some of the topic's records are not in the archive.</param>
+/// <param name="cluster">The target.</param>
+internal sealed class TopicRestore(Invocation call, SourceArchive archive, Func<IObjectStore> openTier, RestoreCalls cluster)
+{
+    public async Task RunAsync(string topic, TopicRestoreStatus? unfinished)
+    {
+        var survey = new TopicSurvey(topic, SourceArchive.ZNodeBytesMax);
+        BackupManifest backup = await archive.VerifyAsync(survey.Take);
+        ArchivedTopic source = await survey.DescribeAsync(
+            backup.Topics.FirstOrDefault(each => each.Name == topic)
+                ?? throw new CliException(
+                    ExitCodes.Refused,
+                    $"{archive.Name} has no topic '{topic}'. Check --topic, or name an older archive from 'streamcoord backups list'."
+                )
+        );
+        string id = RestoreId.Of(archive.Name, backup.BackupId, source.Id, unfinished?.Id);
+        ArchivedPartition[] tiered = [.. source.Partitions.Where(each => each.Start < each.LocalStart)];
+        using Tier? tier = tiered is [] ? null : new Tier(openTier(), survey.Manifests, new TierOptions(), call.Terminal.Time);
+        foreach (ArchivedPartition partition in tiered)
+        {
+            await RequireObjectsAsync(tier!, partition);
+        }
+
+        TopicRestoreStatus restore = await cluster.BeginAsync(id, source);
+        try
+        {
+            await CopyAsync(source, tier, restore);
+            await cluster.FinishAsync(restore, source);
+        }
+        catch
+        {
+            call.Terminal.Note(
+                $"The restore of '{cluster.TargetName}' is unfinished. Run the same command to resume, or delete the topic."
+            );
+            throw;
+        }
+        Print(topic, source, isResumed: unfinished is not null);
+    }
+
+    private async Task RequireObjectsAsync(Tier tier, ArchivedPartition partition)
+    {
+        IReadOnlyList<string> problems =
+            partition.Uploaded is { } uploaded && uploaded.End >= partition.LocalStart.Value
+                ? await new TierVerifier(tier, partition.Key) { IsQuick = true }.RunAsync(
+                    uploaded with
+                    {
+                        Start = partition.Start.Value,
+                    },
+                    call.Stop
+                )
+                : ["The backup does not list their objects."];
+        if (problems is [var first, ..])
+        {
+            throw new CliException(
+                ExitCodes.Refused,
+                $"The records of partition {partition.Key.Partition} below offset {partition.LocalStart} are only in the tier. "
+                    + $"{TierException.WithoutRemedy(first)} Nothing was restored."
+            );
+        }
+    }
+
+    private async Task CopyAsync(ArchivedTopic source, Tier? tier, TopicRestoreStatus restore)
+    {
+        var sender = new BatchSender(restore.Ends, (partition, from, batches) => cluster.AppendAsync(restore, partition, from, batches));
+        ArchivedPartition[] incomplete = [.. source.Partitions.Where(each => sender.EndOf(each.Key.Partition) < each.End)];
+        ArchivedPartition[] tiered = [.. incomplete.Where(each => NextOf(each) < each.LocalStart)];
+        long sizeBytes =
+            tiered.Sum(each => each.Uploaded!.Entries.Where(entry => entry.Next > NextOf(each).Value).Sum(entry => entry.SizeBytes))
+            + incomplete.SelectMany(each => each.Segments).Sum(segment => (long)segment.SizeBytes);
+        long readBytes = 0;
+        using var progress = new ArchiveProgress(call.Terminal, "Restoring");
+
+        foreach (ArchivedPartition partition in tiered)
+        {
+            await foreach (
+                ReadOnlyMemory<byte> batch in TierScan.ReadAsync(
+                    tier!,
+                    partition.Uploaded!,
+                    NextOf(partition),
+                    partition.LocalStart,
+                    call.Stop
+                )
+            )
+            {
+                await AddAsync(partition.Key.Partition, batch);
+            }
+        }
+        await archive.ReadAsync(incomplete, AddAsync);
+        foreach (ArchivedPartition partition in incomplete)
+        {
+            // A log whose last records were deleted must still end where it did. For any other, the sender drops this.
+            await sender.AddAsync(partition.Key.Partition, MirrorBatches.Filler(partition.End + -1, 1));
+        }
+        await sender.FlushAsync();
+
+        Offset NextOf(ArchivedPartition partition) => Offset.Max(partition.Start, sender.EndOf(partition.Key.Partition));
+
+        async Task AddAsync(int partition, ReadOnlyMemory<byte> batches)
+        {
+            await sender.AddAsync(partition, batches);
+            progress.Show(readBytes += batches.Length, sizeBytes);
+        }
+    }
+
+    private void Print(string topic, ArchivedTopic source, bool isResumed)
+    {
+        string[] flags =
+        [
+            .. RestoredConfigs
+                .ChangesBackTo(source.Configs)
+                .Select(change => change.Value is null ? $"--delete-config {change.Name}" : $"-c {Quote($"{change.Name}={change.Value}")}"),
+        ];
+        string[] advice = flags is []
+            ? []
+            :
+            [
+                "Retention and compaction are off, so it keeps all records. To give it the original's settings, run:",
+                $"  streamcoord topics alter {cluster.TargetName} {string.Join(' ', flags)}",
+            ];
+        call.Print(
+            new
+            {
+                archive.Name,
+                SourceTopic = topic,
+                Topic = cluster.TargetName,
+                Partitions = source.Partitions.Count,
+                Resumed = isResumed,
+                OriginalConfigs = source.Configs,
+            },
+            advice.Prepend(
+                $"Restored topic '{cluster.TargetName}' with {Counted.Of(source.Partitions.Count, "partition")} from {archive.Name}."
+            )
+        );
+    }
+
+    // Clients choose some values, such as paths, and the user pastes them into a shell.
+    private static string Quote(string word) =>
+        word.All(each => char.IsAsciiLetterOrDigit(each) || "=.,:/_-".Contains(each))
+            ? word
+            : $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+}
