@@ -58,6 +58,15 @@ if [[ ! -x $python/bin/python ]] && command -v micromamba >/dev/null; then
     micromamba create -q -y -p "$python" -c conda-forge python=3.12 python-confluent-kafka=2.14 fastavro jsonschema protobuf \
         googleapis-common-protos httpx authlib cachetools attrs orjson requests >/dev/null || exit 1
 fi
+# Microsoft's emulator of Azure Blob Storage. Later versions need Node 22.
+readonly azurite=~/.cache/streamcoord/azurite
+[[ -e $azurite/node_modules/.bin/azurite-blob ]] ||
+    npm install --silent --ignore-scripts --no-audit --no-fund --prefix "$azurite" azurite@3.35.0 || exit 1
+# Debian's cryptography is too old for chunked encryption. Without a current one, the comparison with it is skipped.
+readonly cryptography=~/.cache/streamcoord/cryptography
+if [[ ! -x $cryptography/bin/python ]] && command -v micromamba >/dev/null; then
+    micromamba create -q -y -p "$cryptography" -c conda-forge python=3.12 cryptography=50 >/dev/null || exit 1
+fi
 # Debian has no Helm. Without it, the tests of the chart are skipped.
 readonly helm=~/.cache/streamcoord/helm
 if [[ ! -x $helm/bin/helm ]] && ! command -v helm >/dev/null && command -v micromamba >/dev/null; then

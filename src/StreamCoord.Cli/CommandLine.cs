@@ -1,10 +1,12 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using StreamCoord.Cli.Arguments;
+using StreamCoord.Cli.Backups;
 using StreamCoord.Cli.Commands;
 using StreamCoord.Cli.Http;
 using StreamCoord.Cli.Output;
 using StreamCoord.Problems;
+using StreamCoord.Silo;
 using StreamCoord.Silo.Securing;
 
 namespace StreamCoord.Cli;
@@ -197,7 +199,9 @@ internal static class CommandLine
         Add(root, QuotaCommands.All());
         Command cluster = Add(root, ClusterCommands.All());
         Add(cluster, BalanceCommands.All());
-        Add(root, RestoreCommands.All());
+        Command backups = Add(root, RestoreCommands.All());
+        backups.Options.Add(Stores.KeyFileOption);
+        Add(backups, EncryptionCommands.All());
         Add(root, BenchCommands.All());
         Add(root, DebugCommands.All());
         root.Subcommands.Add(CompletionCommand.Create());
@@ -233,6 +237,11 @@ internal static class CommandLine
         {
             terminal.Error.WriteLine(string.Join('\n', exception.Message.Split('\n').Select(ForeignText.OneLine)));
             return exception.ExitCode;
+        }
+        catch (StartRefusedException wrongOption)
+        {
+            terminal.Error.WriteLine(wrongOption.Message);
+            return ExitCodes.Usage;
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {

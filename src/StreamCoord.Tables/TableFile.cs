@@ -21,6 +21,9 @@ internal sealed partial record TableFile(long Number, int Run, string Nonce, int
     /// <summary>The names of files to delete, one per line.</summary>
     public const string Trash = "trash";
 
+    /// <summary>The <see cref="TableFolder.KeyMark"/> with which it was named.</summary>
+    public string Mark { get; init; } = "";
+
     /// <summary>Takes a name, or a path that ends with one. Returns null for any other text.</summary>
     public static TableFile? TryParse(string path) =>
         Pattern().Match(path[(path.LastIndexOf('/') + 1)..]) is { Success: true, Groups: var parts }
@@ -30,8 +33,11 @@ internal sealed partial record TableFile(long Number, int Run, string Nonce, int
                 int.Parse(parts[2].ValueSpan, CultureInfo.InvariantCulture),
                 parts[3].Value,
                 sizeBytes,
-                parts[5].Value
+                parts[6].Value
             )
+            {
+                Mark = parts[5].Value,
+            }
             : null;
 
     public static TableFile Parse(string path) => TryParse(path) ?? throw new FormatException($"'{path}' is not a table's file.");
@@ -39,9 +45,10 @@ internal sealed partial record TableFile(long Number, int Run, string Nonce, int
     /// <summary>Returns the path by which readers know it.</summary>
     public string In(string location) => $"{location}/{(Extension == Parquet ? "data" : "metadata")}/{this}";
 
-    public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Number:D8}-{Run}-{Nonce}-{SizeBytes}.{Extension}");
+    public override string ToString() =>
+        string.Create(CultureInfo.InvariantCulture, $"{Number:D8}-{Run}-{Nonce}-{SizeBytes}.{Mark}{Extension}");
 
-    [GeneratedRegex(@"^([0-9]{8,18})-([0-9]{1,9})-([0-9a-f]{8})-([0-9]{1,10})\.([a-z]+(?:\.[a-z]+){0,2})\z")]
+    [GeneratedRegex(@"^([0-9]{8,18})-([0-9]{1,9})-([0-9a-f]{8})-([0-9]{1,10})\.(enc\.)?([a-z]+(?:\.[a-z]+){0,2})\z")]
     private static partial Regex Pattern();
 
     private sealed class Converter : JsonConverter<TableFile>

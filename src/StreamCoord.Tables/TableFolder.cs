@@ -10,6 +10,9 @@ internal sealed class TableFolder(IObjectStore store, string prefix)
     /// <summary>How many requests a task with many files makes at once.</summary>
     public const int Concurrency = 16;
 
+    /// <inheritdoc cref="IObjectStore.KeyMark"/>
+    public string KeyMark => store.KeyMark;
+
     public Task PutAsync(TableFile file, byte[] content, CancellationToken stop) => store.PutAsync(prefix + file, content, stop);
 
     public Task ReadAsync(TableFile file, long position, Memory<byte> target, CancellationToken stop) =>

@@ -19,6 +19,7 @@ public sealed partial class LayerTests
         "Features/Shares",
         "Features/SchemaStore",
         "Features/Mirrors",
+        "Features/Encryption",
         "Features/Tiering",
         "Features/Tables",
         "Features/Backups",

@@ -12,6 +12,9 @@ public interface IBackup : IAsyncDisposable
     /// <summary>About the most that the archive will hold; 0 if that is unknown.</summary>
     long ExpectedBytes => 0;
 
+    /// <summary>Whether the archive is written encrypted.</summary>
+    bool IsEncrypted => false;
+
     /// <summary>
     /// Writes a tar archive of a data directory that a silo can start from. The manifest comes last, so a truncated archive is detected.
     /// </summary>

@@ -4,7 +4,9 @@ using System.Text.Json.Nodes;
 using StreamCoord.Api;
 using StreamCoord.Cli.Backups;
 using StreamCoord.Grains.Backups;
+using StreamCoord.Grains.Encryption;
 using StreamCoord.Log.Storage;
+using StreamCoord.Log.Tiering;
 using StreamCoord.Silo.Backups;
 
 namespace StreamCoord.Cli.Commands;
@@ -14,11 +16,17 @@ internal static class BackupCommand
 {
     private static readonly Argument<FileInfo> File = new("file") { Description = "The backup file, which must not exist." };
 
-    public static Command Create() => new("backup", "Write a point-in-time backup of the running cluster.") { File };
+    private static readonly Option<string?> Keys = new("--key-file")
+    {
+        Description = "The cluster's key file, with which an encrypted backup is verified.",
+    };
+
+    public static Command Create() => new("backup", "Write a point-in-time backup of the running cluster.") { File, Keys };
 
     public static async Task<int> RunAsync(Invocation call)
     {
         FileInfo file = call.Value(File);
+        KeyRing keys = Stores.ReadKeys(call.Value(Keys));
         using HttpResponseMessage response = await call.Gateway.OpenAsync(ClusterApi.Backup(), call.Stop);
         FileStream target = PrivateFile.Create(file.FullName);
         try
@@ -29,7 +37,16 @@ internal static class BackupCommand
                 PrivateFile.Flush(target);
             }
             new PhysicalDisk().FlushDirectory(file.DirectoryName!);
-            await VerifyAsync(call, file);
+            await VerifyAsync(call, file, keys);
+        }
+        catch (MissingKeyException missing)
+        {
+            // The job that downloads backups need not be able to read them. A wrong key is a mistake, but says nothing about the file.
+            if (keys.Newest is not null)
+            {
+                throw new CliException(ExitCodes.Refused, $"The backup was kept, but not verified. {missing.Message}");
+            }
+            call.Terminal.Note("The backup is encrypted, and was not verified. To verify it, add --key-file.");
         }
         catch
         {
@@ -67,10 +84,11 @@ internal static class BackupCommand
         }
     }
 
-    private static async Task VerifyAsync(Invocation call, FileInfo file)
+    private static async Task VerifyAsync(Invocation call, FileInfo file, KeyRing keys)
     {
         using var progress = new ArchiveProgress(call.Terminal, "Verifying");
-        var reader = new BackupReader(new DirectoryStore(file.DirectoryName!), file.Name) { Progress = progress.Show };
+        EncryptedStore store = Stores.Decrypt(call, new DirectoryStore(file.DirectoryName!), keys);
+        var reader = new BackupReader(store, file.Name) { Progress = progress.Show };
         if (await reader.FindProblemAsync(call.Stop) is { } problem)
         {
             throw new CliException(

@@ -16,7 +16,7 @@ internal sealed class BackupResource(IBackups backups, ClusterIdentity cluster, 
         }
         await using IBackup backup = reply.Backup;
         events?.Changed("Started a backup of", SubjectKinds.Cluster, cluster.ClusterId, after: $"zxid={backup.Zxid}");
-        context.Response.ContentType = "application/x-tar";
+        context.Response.ContentType = backup.IsEncrypted ? "application/octet-stream" : "application/x-tar";
         context.Response.Headers.ContentDisposition = $"attachment; filename=\"streamcoord-{backup.Zxid}.tar\"";
         context.Response.Headers["X-Zxid"] = backup.Zxid.ToString();
         await backup.WriteAsync(context.Response.Body, context.RequestAborted);

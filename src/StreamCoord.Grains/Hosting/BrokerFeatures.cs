@@ -6,6 +6,7 @@ using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.ClientMetrics;
 using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.Encryption;
 using StreamCoord.Grains.Events;
 using StreamCoord.Grains.Figures;
 using StreamCoord.Grains.Groups;
@@ -36,6 +37,7 @@ internal static class BrokerFeatures
         new SchemaStoreFeature(),
         new GroupsFeature(),
         new SharesFeature(),
+        new EncryptionFeature(),
         new TieringFeature(),
         new MirrorsFeature(),
         new TablesFeature(),

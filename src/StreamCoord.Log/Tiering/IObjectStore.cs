@@ -6,6 +6,11 @@ namespace StreamCoord.Log.Tiering;
 /// </summary>
 public interface IObjectStore
 {
+    /// <summary>
+    /// What a writer puts into a new key, before its extension. An encrypting store accepts no plain object under a key with its mark.
+    /// </summary>
+    string KeyMark => "";
+
     /// <summary>Stores an object, which appears whole or not at all. Durable on completion.</summary>
     Task PutAsync(string key, ArraySegment<byte> content, CancellationToken stop);
 

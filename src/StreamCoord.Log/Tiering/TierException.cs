@@ -16,6 +16,7 @@ public sealed class TierException(string message, Exception? cause = null) : IOE
     /// <summary>Removes the general advice from a message about a missing or damaged object, for a caller that knows better.</summary>
     public static string WithoutRemedy(string message) => message.Replace($" {Remedy}", "", StringComparison.Ordinal);
 
-    internal static TierException Damaged(string key, string where) =>
+    /// <summary>Reports an object whose bytes have changed.</summary>
+    public static TierException Damaged(string key, string where) =>
         new($"The tier's object '{key}' is damaged {where}. {Remedy}") { IsDamage = true };
 }

@@ -1,3 +1,4 @@
+using StreamCoord.Log.Tiering;
 using StreamCoord.Tables.Iceberg;
 using StreamCoord.Tables.Parquet;
 using StreamCoord.Tables.Upserts;
@@ -51,6 +52,10 @@ internal sealed class TableVerifier(TableFolder folder, Func<Action, Task> compu
         catch (FileNotFoundException missing)
         {
             _problems.Add($"The file {missing.FileName} is missing.");
+        }
+        catch (TierException damage) when (damage.IsDamage)
+        {
+            _problems.Add(TierException.WithoutRemedy(damage.Message));
         }
         // The libraries have no common exception for malformed input.
         catch (Exception damage) when (damage is EndOfStreamException or not (IOException or OperationCanceledException))

@@ -44,7 +44,7 @@ internal sealed class Committer(TableContext context, TableState state, int vers
 
     public TableFile NameFile(int sizeBytes, string extension)
     {
-        var file = new TableFile(_nextFile++, State.Run, _nonce, sizeBytes, extension);
+        var file = new TableFile(_nextFile++, State.Run, _nonce, sizeBytes, extension) { Mark = Folder.KeyMark };
         _unsettled.Add(file);
         return file;
     }

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Microsoft.Extensions.Configuration;
 using StreamCoord.Backups;
 using StreamCoord.Grains.Backups;
+using StreamCoord.Grains.Encryption;
 using StreamCoord.Log.Storage;
 using StreamCoord.Log.Tiering;
 using StreamCoord.Silo.Backups;
@@ -22,6 +23,7 @@ public sealed class BackupRunTests : IDisposable
     private BackupProgress _progress = new();
     private Ledger _ledger = new();
     private byte[]? _content;
+    private FixedKeys? _keys;
 
     public BackupRunTests() => _settings = Read(_directory.Path, []);
 
@@ -148,6 +150,44 @@ public sealed class BackupRunTests : IDisposable
             Assert.Contains("no older backup was deleted", _progress.Error, StringComparison.Ordinal);
             Assert.Equal(year, Files().Count());
         }
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task WithAWrongKey_NoArchiveIsDeleted_UntilTheRightOneReturnsOrIsAbandoned(bool isAbandoned)
+    {
+        (var right, var wrong) = (EncryptionKey.Generate(), EncryptionKey.Generate());
+        _keys = new(new([right], []));
+        await RunAsync();
+        _keys = new(new([wrong], []));
+        _clock.Set(Year);
+        await RunAsync();
+        for (int count = 3; count <= 4; count++)
+        {
+            _clock.Set(Year);
+            await Assert.ThrowsAsync<BackupFailedException>(() => RunAsync());
+            Assert.Contains($"needs the key {right.Id}", _progress.Error, StringComparison.Ordinal);
+            Assert.Equal(count, Files().Count());
+        }
+
+        _keys = new(isAbandoned ? new([wrong], [right.Id]) : new([right, wrong], []));
+        await RunAsync();
+
+        Assert.Equal(2, Files().Count());
+    }
+
+    [Fact]
+    public async Task AnUnverifiedArchiveWhoseKeyIsMissing_IsKept()
+    {
+        _keys = new(new([EncryptionKey.Generate()], []));
+        await Assert.ThrowsAsync<IOException>(() => RunAsync(saves: 3));
+        _keys = new(KeyRing.Empty);
+
+        await Assert.ThrowsAsync<BackupFailedException>(() => RunAsync());
+
+        Assert.Contains("no key is given", _progress.Error, StringComparison.Ordinal);
+        Assert.Single(Files());
     }
 
     [Fact]
@@ -308,9 +348,10 @@ public sealed class BackupRunTests : IDisposable
     {
         await using var source = new Source(_content ??= await SampleArchive.BuildAsync(200_000), fails);
         var claim = new StoreClaim(_settings.Target, _ledger, _clock, "The target", "a test");
-        return await new BackupRun(_settings, source, "ours", _progress, SaveAsync, _clock, claim) { IsRestored = isRestored }.RunAsync(
-            Cancelled
-        );
+        return await new BackupRun(_settings, source, "ours", _progress, SaveAsync, _clock, claim, keys: _keys)
+        {
+            IsRestored = isRestored,
+        }.RunAsync(Cancelled);
 
         Task SaveAsync(BackupProgress progress) =>
             saves-- > 0 ? Task.FromResult(_progress = progress) : Task.FromException(new IOException("No longer the controller."));

@@ -11,6 +11,9 @@ public sealed class S3Server : IAsyncDisposable
     /// <summary>The reason to skip a test if MinIO is missing.</summary>
     public const string Missing = "MinIO is not installed. Put minio on the PATH, or install micromamba and run tests/install.sh.";
 
+    /// <summary>The name of the server's only KMS key.</summary>
+    public const string KmsKey = "test-key";
+
     private const string Key = "tester";
     private const string Secret = "not/a+real-secret";
 
@@ -40,6 +43,7 @@ public sealed class S3Server : IAsyncDisposable
                     ["HOME"] = _directory.Path,
                     ["MINIO_ROOT_USER"] = Key,
                     ["MINIO_ROOT_PASSWORD"] = Secret,
+                    ["MINIO_KMS_SECRET_KEY"] = $"{KmsKey}:{Convert.ToBase64String(new byte[32])}",
                     ["MINIO_UPDATE"] = "off",
                     ["MINIO_CALLHOME_ENABLE"] = "off",
                     ["MINIO_BROWSER"] = "off",

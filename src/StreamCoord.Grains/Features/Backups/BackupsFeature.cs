@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Backups;
+using StreamCoord.Grains.Encryption;
 using StreamCoord.Grains.Startup;
 using StreamCoord.Grains.Tiering;
 using StreamCoord.Grains.Topics;
@@ -9,8 +10,15 @@ namespace StreamCoord.Grains.Backups;
 /// <summary>Takes backups. Its jobs run only if backups are scheduled, or the data directory was restored. Requires tiering.</summary>
 internal sealed class BackupsFeature : IFeature
 {
-    public void AddToEveryHost(IServiceCollection services) =>
-        services.AddSingleton<PartitionEnds>().AddSingleton<IBackups, Backups>().AddSingleton<ITopicRule, RestoreTopicRule>();
+    public void AddToEveryHost(IServiceCollection services)
+    {
+        services.AddSingleton<PartitionEnds>().AddSingleton<Backups>().AddSingleton<ITopicRule, RestoreTopicRule>();
+        services.AddSingleton<IBackups>(provider =>
+            provider.GetService<IKeySource>() is { } keys
+                ? new EncryptedBackups(provider.GetRequiredService<Backups>(), keys)
+                : provider.GetRequiredService<Backups>()
+        );
+    }
 
     public void AddServices(IServiceCollection services, BrokerSetup setup)
     {

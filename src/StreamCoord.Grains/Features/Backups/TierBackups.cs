@@ -9,7 +9,7 @@ namespace StreamCoord.Grains.Backups;
 /// Takes backups that refer to the uploaded records instead of copying them. The manifests are znodes, so the backup has those of its
 /// instant. Thread-safe.
 /// </summary>
-internal sealed class TierBackups(IBackups backups, Tier tier, TierCatalog catalog, TierFolder folder, TierPins pins, TierAudit audit)
+internal sealed class TierBackups(Backups backups, Tier tier, TierCatalog catalog, TierFolder folder, TierPins pins, TierAudit audit)
 {
     // Why the last backup lacks the producer state of a partition, or null. Backups run one at a time.
     private volatile string? _gap;

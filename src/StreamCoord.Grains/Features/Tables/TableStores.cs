@@ -1,3 +1,4 @@
+using StreamCoord.Grains.Encryption;
 using StreamCoord.Grains.Tiering;
 using StreamCoord.Log;
 using StreamCoord.Log.Space;
@@ -22,7 +23,8 @@ internal sealed class TableStores(
     LogManager logs,
     TierPins pins,
     TierSetup? tier = null,
-    TierFolder? folder = null
+    TierFolder? folder = null,
+    IKeySource? keys = null
 ) : ITableStores
 {
     public const string NoTier =
@@ -39,6 +41,8 @@ internal sealed class TableStores(
 
     // A restored or replaced data directory has another incarnation, and lacks the files.
     private readonly string _localOwner = $"{LocalPrefix}{identity.Incarnation.Value:n}";
+
+    private readonly IObjectStore? _tierStore = tier is null ? null : EncryptedObjects.Around(tier.Store, keys);
 
     public bool HasTier => tier is not null;
 
@@ -68,7 +72,7 @@ internal sealed class TableStores(
 
     public TableFolder Open(string owner, string table) =>
         !IsLocal(owner)
-            ? new(tier?.Store ?? throw new TableException(InTier), $"{owner}/tables/{table}/")
+            ? new(_tierStore ?? throw new TableException(InTier), $"{owner}/tables/{table}/")
             // A standalone silo that was restored finds nothing in another owner's folder, and builds the table again.
             : new(IsOnOtherSilo(owner) ? throw new TableException(OnOtherSilo) : local.Store, $"{table}.{owner}/");
 

@@ -4,7 +4,7 @@ namespace StreamCoord.Grains.Tiering;
 
 /// <summary>A silo's tier, as its options and its data directory define it. Immutable.</summary>
 /// <param name="Location">The directory or bucket, for messages.</param>
-/// <param name="Store">Its objects.</param>
+/// <param name="Store">Its objects as they are stored. Only claims and markers, which are never encrypted, use it directly.</param>
 /// <param name="Options">The options.</param>
 /// <param name="RestoredZxid">The last transaction of the backup that this data directory was restored from, or 0.</param>
 /// <param name="RememberOwner">Stores the cluster's folder in the data directory, so that the next startup can check the location.</param>

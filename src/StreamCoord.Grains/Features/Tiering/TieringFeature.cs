@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using StreamCoord.Grains.Encryption;
 using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Startup;
 using StreamCoord.Grains.Topics;
@@ -23,7 +24,7 @@ internal sealed class TieringFeature : IFeature
             services.AddSingleton(tier).AddSingleton<TierFolder>().AddSingleton<TierCatalog>().AddSingleton<TierServices>();
             services.AddSingleton<DeletedTopics>().AddSingleton<TierAudit>().AddSingleton<TierLimits>();
             services.AddSingleton(provider => new Tier(
-                tier.Store,
+                EncryptedObjects.Around(tier.Store, provider.GetService<IKeySource>()),
                 provider.GetRequiredService<TierCatalog>(),
                 tier.Options,
                 provider.GetRequiredService<TimeProvider>()

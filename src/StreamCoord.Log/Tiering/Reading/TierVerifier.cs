@@ -34,6 +34,7 @@ public sealed class TierVerifier(Tier tier, TierPartition partition)
     }
 
     /// <summary>Returns the first problems.</summary>
+    /// <exception cref="TierException">This silo lacks the key of an object.</exception>
     public async Task<IReadOnlyList<string>> RunAsync(CancellationToken stop)
     {
         await tier.Catalog.SyncAsync();
@@ -66,7 +67,7 @@ public sealed class TierVerifier(Tier tier, TierPartition partition)
                     return false;
                 }
             }
-            catch (TierException problem) when (problem.IsDamage || !_isFixed)
+            catch (TierException problem) when (problem.IsDamage || !(_isFixed || problem.InnerException is MissingKeyException))
             {
                 if (
                     !_isFixed

@@ -29,6 +29,10 @@ internal sealed partial class BucketStore(IAmazonS3 client, string bucket, strin
     [GeneratedRegex("^[sS]3://(?<bucket>[a-z0-9][a-z0-9.-]{1,61}[a-z0-9])(/(?<prefix>.*))?$")]
     private static partial Regex Location { get; }
 
+    private ServerSideEncryptionMethod? Encryption { get; init; }
+
+    private string? KmsKeyId { get; init; }
+
     /// <summary>Parses <c>s3://bucket/prefix</c>.</summary>
     /// <exception cref="StartRefusedException">The location is invalid. The message omits it, because it may contain keys.</exception>
     public static BucketStore Parse(string location, S3Settings settings, string use = "backup")
@@ -43,7 +47,11 @@ internal sealed partial class BucketStore(IAmazonS3 client, string bucket, strin
                 string.Concat(folders.Select(folder => $"{folder}/")),
                 settings.StallTimeout
             )
-            : throw new StartRefusedException($"The {use} location must be a directory, or s3://bucket/prefix with a valid bucket name.");
+            {
+                Encryption = settings.ServerSideEncryption is { } method ? ServerSideEncryptionMethod.FindValue(method) : null,
+                KmsKeyId = settings.KmsKeyId,
+            }
+            : throw new StartRefusedException($"The {use} location must be {StoreLocation.Forms}, with a valid bucket name.");
     }
 
     /// <summary>
@@ -64,7 +72,14 @@ internal sealed partial class BucketStore(IAmazonS3 client, string bucket, strin
     public async Task WriteAsync(string name, Stream content, long expectedBytes, CancellationToken stop)
     {
         string key = prefix + name;
-        string upload = (await CallAsync(client.InitiateMultipartUploadAsync(bucket, key, stop), stop)).UploadId;
+        var initiation = new InitiateMultipartUploadRequest
+        {
+            BucketName = bucket,
+            Key = key,
+            ServerSideEncryptionMethod = Encryption,
+            ServerSideEncryptionKeyManagementServiceKeyId = KmsKeyId,
+        };
+        string upload = (await CallAsync(client.InitiateMultipartUploadAsync(initiation, stop), stop)).UploadId;
         List<PartETag> parts = [];
         (byte[] buffer, int partBytes) = (new byte[PartBytesMin], ChoosePartBytes(expectedBytes));
         for (int number = 1; ; number++)
@@ -174,6 +189,8 @@ internal sealed partial class BucketStore(IAmazonS3 client, string bucket, strin
                 Key = prefix + key,
                 InputStream = new MemoryStream(content.Array!, content.Offset, content.Count, writable: false),
                 MD5Digest = DigestOf(content),
+                ServerSideEncryptionMethod = Encryption,
+                ServerSideEncryptionKeyManagementServiceKeyId = KmsKeyId,
                 UseChunkEncoding = false,
             };
             request.StreamTransferProgress += (_, _) => progressed();

@@ -169,6 +169,7 @@ internal static class SiloApplication
             new DirectoryBirth(new PhysicalDisk().FindBirthTime(directory), options.Cluster.IsStandalone),
             new LocalTables(new DirectoryStore(tables), options.Cluster.IsStandalone, Directory.Exists(tables)),
             new KerberosInitiatorFactory((keys, principal) => new GssInitiator(keys, principal)),
+            resources.Encryption,
             resources.Tier,
             options.Backup,
             resources.Restored,

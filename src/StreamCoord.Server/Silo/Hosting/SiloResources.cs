@@ -1,11 +1,13 @@
 using StreamCoord.Grains.Backups;
 using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.Encryption;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.QuorumStore;
 using StreamCoord.Grains.Storage;
 using StreamCoord.Grains.Tiering;
 using StreamCoord.Grains.ZNodes;
 using StreamCoord.Security;
+using StreamCoord.Silo.Backups;
 using StreamCoord.Silo.Connections;
 using StreamCoord.Silo.Data;
 using StreamCoord.Silo.Options;
@@ -39,6 +41,8 @@ internal sealed class SiloResources : IAsyncDisposable
 
     /// <summary>The data directory's view of the shared leadership table; null for a standalone silo.</summary>
     public KnownLeadership? Known { get; private set; }
+
+    public EncryptionSetup Encryption { get; private set; } = null!;
 
     /// <summary>Null without a tier.</summary>
     public TierSetup? Tier { get; private set; }
@@ -74,7 +78,13 @@ internal sealed class SiloResources : IAsyncDisposable
             }
             // The checks before the lock is taken give advice that would harm a running silo.
             DirectoryLock.RequireFree(options.Node.DataDirectory);
-            resources.Tier = await TierEntry.EnterAsync(options.Tier, options.Node.DataDirectory, cancellationToken);
+            resources.Encryption = KeyFile.Open(options.KeyFilePath);
+            resources.Tier = await TierEntry.EnterAsync(
+                options.Tier,
+                options.Node.DataDirectory,
+                hasKeys: resources.Encryption.Keys.Newest is not null,
+                cancellationToken
+            );
             resources.Restored = FindRestored(options, starting);
             var wait = new StartupWait(starting, cancellationToken);
             await (options.Cluster.UsesQuorum ? resources.EnterQuorumAsync(wait) : resources.EnterDatabaseAsync(wait));

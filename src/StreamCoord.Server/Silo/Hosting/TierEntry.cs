@@ -3,6 +3,7 @@ using System.Text;
 using Amazon.S3;
 using StreamCoord.Grains.Backups;
 using StreamCoord.Grains.Tiering;
+using StreamCoord.Silo.Backups;
 using StreamCoord.Silo.Data;
 using StreamCoord.Silo.Options;
 
@@ -17,13 +18,17 @@ internal static class TierEntry
     // Names the cluster's folder, once the silo has used the tier.
     private const string FileName = "tier";
 
+    // Follows the name while the silo has keys. A release that does not read capabilities then finds no such folder, and does not start.
+    private const string EncryptedNote = " (encrypted, which needs a newer version)";
+
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
     /// <exception cref="StartRefusedException">The tier is wrong, or missing although the data needs it.</exception>
-    public static async Task<TierSetup?> EnterAsync(TierSettings? settings, string dataDirectory, CancellationToken stop)
+    public static async Task<TierSetup?> EnterAsync(TierSettings? settings, string dataDirectory, bool hasKeys, CancellationToken stop)
     {
         string path = Path.Combine(dataDirectory, FileName);
-        string? used = File.Exists(path) ? (await File.ReadAllTextAsync(path, stop)).Trim() : null;
+        string? stored = File.Exists(path) ? (await File.ReadAllTextAsync(path, stop)).Trim() : null;
+        (string? used, string note) = (stored?.Replace(EncryptedNote, "", StringComparison.Ordinal), hasKeys ? EncryptedNote : "");
         BackupManifest? restoring = RestoredBackup.Find(dataDirectory)?.Manifest;
         if (settings is null)
         {
@@ -38,6 +43,7 @@ internal static class TierEntry
                 : null;
         }
         await ProbeAsync(settings, used ?? restoring?.Tier, mayBeDown: used is not null, stop);
+        await (used is null || stored == used + note ? Task.CompletedTask : RememberAsync(used));
         return new TierSetup(
             settings.Location,
             settings.Store,
@@ -51,7 +57,7 @@ internal static class TierEntry
 
         Task RememberAsync(string owner) =>
             Task.Factory.StartNew(
-                () => AtomicFile.Write(path, Encoding.UTF8.GetBytes($"{owner}\n")),
+                () => AtomicFile.Write(path, Encoding.UTF8.GetBytes($"{owner}{note}\n")),
                 CancellationToken.None,
                 TaskCreationOptions.LongRunning,
                 TaskScheduler.Default
@@ -82,6 +88,7 @@ internal static class TierEntry
         {
             if (
                 !mayBeDown
+                || failure is StoreRefusedException
                 || failure.InnerException
                     is UnauthorizedAccessException
                         or AmazonS3Exception { StatusCode: < HttpStatusCode.RequestTimeout }

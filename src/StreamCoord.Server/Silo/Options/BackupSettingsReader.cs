@@ -9,14 +9,17 @@ internal static class BackupSettingsReader
     private const string ScheduleKey = "Backup:Schedule";
     private const string TargetKey = "Backup:Target";
 
+    public static string? ReadTarget(SettingsReader settings) => settings.Text(TargetKey, accepted: StoreLocation.Forms);
+
     /// <summary>Returns null if no backups are scheduled.</summary>
     /// <exception cref="StartRefusedException">A value is wrong.</exception>
     public static BackupSettings? Read(SettingsReader settings)
     {
         string? schedule = settings.Text(ScheduleKey, accepted: "a cron expression");
-        string? target = settings.Text(TargetKey, accepted: "a directory, or s3://bucket/prefix");
+        string? target = ReadTarget(settings);
         int keep = settings.Number("Backup:Keep", 7, 0, 100_000);
-        S3Settings s3 = S3Settings.Read(settings);
+        // They are valid options without a target too, because the tool reads the same file.
+        _ = (S3Settings.Read(settings), AzureSettings.Read(settings));
         if (schedule is null)
         {
             return target is null
@@ -34,7 +37,7 @@ internal static class BackupSettingsReader
                 ),
             Target = StoreLocation.Open(
                 location ?? throw SettingsReader.Refuse(ScheduleKey, schedule, $"it needs StreamCoord:{TargetKey}"),
-                s3
+                settings
             ),
             Keep = keep,
             Location = location,

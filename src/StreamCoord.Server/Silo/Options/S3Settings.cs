@@ -8,6 +8,8 @@ namespace StreamCoord.Silo.Options;
 internal sealed class S3Settings
 {
     private const int RetriesMax = 3;
+    private const string NoEncryption = "none";
+    private const string Kms = "aws:kms";
 
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromMinutes(10);
 
@@ -29,6 +31,12 @@ internal sealed class S3Settings
     /// <summary><c>Backup:S3:UseCredentialChain</c>: lets the AWS SDK find the keys, such as those of the machine's role.</summary>
     public bool UsesCredentialChain { get; init; }
 
+    /// <summary><c>Backup:S3:ServerSideEncryption</c>: how the bucket is asked to encrypt each upload.</summary>
+    public string? ServerSideEncryption { get; init; }
+
+    /// <summary><c>Backup:S3:KmsKeyId</c>: the KMS key with which the bucket encrypts; it makes aws:kms the default.</summary>
+    public string? KmsKeyId { get; init; }
+
     /// <summary>AWS_SESSION_TOKEN, if the access key is also from the environment.</summary>
     public string? SessionToken { get; init; }
 
@@ -36,6 +44,12 @@ internal sealed class S3Settings
     public static S3Settings Read(SettingsReader settings)
     {
         string? key = settings.Text("Backup:S3:AccessKeyId")?.Trim();
+        string? kmsKey = settings.Text("Backup:S3:KmsKeyId")?.Trim();
+        string encryption = settings.Word(
+            "Backup:S3:ServerSideEncryption",
+            kmsKey is null ? NoEncryption : Kms,
+            [NoEncryption, "AES256", Kms, $"{Kms}:dsse"]
+        );
         return new S3Settings
         {
             Endpoint = settings.Text("Backup:S3:Endpoint", accepted: "a URL")
@@ -46,6 +60,8 @@ internal sealed class S3Settings
             SecretAccessKey = settings.Text("Backup:S3:SecretAccessKey")?.Trim() ?? Variable("AWS_SECRET_ACCESS_KEY"),
             StallTimeout = TimeSpan.FromMilliseconds(settings.Number("Backup:S3:StallTimeoutMs", 30_000, 100, 3_600_000)),
             UsesCredentialChain = settings.Flag("Backup:S3:UseCredentialChain", false),
+            ServerSideEncryption = encryption == NoEncryption ? null : encryption,
+            KmsKeyId = kmsKey,
             SessionToken = key is null ? Variable("AWS_SESSION_TOKEN") : null,
         };
     }
@@ -65,6 +81,10 @@ internal sealed class S3Settings
         if (Region.Length == 0 || !Region.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_'))
         {
             throw SettingsReader.Refuse("Backup:S3:Region", Region, "expected a name such as eu-west-1");
+        }
+        if (KmsKeyId is not null && ServerSideEncryption?.StartsWith(Kms, StringComparison.Ordinal) != true)
+        {
+            throw SettingsReader.Refuse("Backup:S3:KmsKeyId", KmsKeyId, $"it needs StreamCoord:Backup:S3:ServerSideEncryption={Kms}");
         }
         var config = new AmazonS3Config
         {

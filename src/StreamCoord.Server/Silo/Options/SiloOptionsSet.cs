@@ -10,6 +10,7 @@ using StreamCoord.Grains.Topics;
 using StreamCoord.Log;
 using StreamCoord.Schemas.Registry;
 using StreamCoord.Security;
+using StreamCoord.Silo.Backups;
 using StreamCoord.Silo.Securing;
 using StreamCoord.Topics;
 using StreamCoord.ZNodes;
@@ -47,6 +48,9 @@ internal sealed class SiloOptionsSet
 
     /// <summary>Null without a tier.</summary>
     public required TierSettings? Tier { get; init; }
+
+    /// <summary><c>Backup:KeyFile</c>: a file with the keys that encrypt backups and the tier; changes to it need no restart.</summary>
+    public required string? KeyFilePath { get; init; }
 
     public required MemoryOptions Memory { get; init; }
 
@@ -115,6 +119,7 @@ internal sealed class SiloOptionsSet
             Memory = settings.Bind(new MemoryOptions()),
             Tier = TierSettings.Read(settings),
             Backup = BackupSettingsReader.Read(settings),
+            KeyFilePath = KeyFile.ReadPath(settings),
             Tls = tls,
             Secure = SecureSettings.Read(settings),
             OAuth = oauth,

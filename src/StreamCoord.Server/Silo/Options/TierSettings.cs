@@ -4,7 +4,7 @@ using StreamCoord.Silo.Backups;
 namespace StreamCoord.Silo.Options;
 
 /// <summary>
-/// The options of tiered storage. A bucket is reached with the same <see cref="S3Settings"/> as that of backups. Immutable.
+/// The options of tiered storage. Its store is reached with the same options as that of backups. Immutable.
 /// </summary>
 internal sealed class TierSettings
 {
@@ -15,8 +15,7 @@ internal sealed class TierSettings
 
     public required TierOptions Options { get; init; }
 
-    public static string? ReadLocation(SettingsReader settings) =>
-        settings.Text("Tier:Location", accepted: "a directory, or s3://bucket/prefix");
+    public static string? ReadLocation(SettingsReader settings) => settings.Text("Tier:Location", accepted: StoreLocation.Forms);
 
     /// <summary>Returns null without a tier.</summary>
     /// <exception cref="StartRefusedException">A value is wrong.</exception>
@@ -27,7 +26,7 @@ internal sealed class TierSettings
             ? new TierSettings
             {
                 Location = location,
-                Store = StoreLocation.Open(location, S3Settings.Read(settings), "tier"),
+                Store = StoreLocation.Open(location, settings, "tier"),
                 Options = options,
             }
             : null;

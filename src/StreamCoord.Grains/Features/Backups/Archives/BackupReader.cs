@@ -3,6 +3,7 @@ using System.IO.Pipelines;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using StreamCoord.Log;
+using StreamCoord.Log.Tiering;
 using StreamCoord.Records;
 
 namespace StreamCoord.Grains.Backups;
@@ -101,7 +102,7 @@ internal sealed partial class BackupReader(IBackupStore store, string name)
             : $"'{file}' is damaged at byte {batches.ConsumedBytes}: {batches.Problem.Describe()}";
     }
 
-    // Passes failures to the reader, as a type that it cannot mistake for damage.
+    // Passes the store's failures to the reader, as a type that it cannot mistake for damage. Decryption finds real damage.
     private async Task DownloadAsync(PipeWriter writer, CancellationToken stop)
     {
         try
@@ -111,7 +112,8 @@ internal sealed partial class BackupReader(IBackupStore store, string name)
         }
         catch (Exception failure)
         {
-            await writer.CompleteAsync(failure is OperationCanceledException ? failure : new IOException(failure.Message));
+            bool isKept = failure is OperationCanceledException or MissingKeyException or InvalidDataException;
+            await writer.CompleteAsync(isKept ? failure : new IOException(failure.Message));
         }
     }
 

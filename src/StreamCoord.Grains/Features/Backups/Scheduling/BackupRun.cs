@@ -1,5 +1,6 @@
 using System.IO.Pipelines;
 using StreamCoord.Backups;
+using StreamCoord.Grains.Encryption;
 using StreamCoord.Log.Tiering;
 
 namespace StreamCoord.Grains.Backups;
@@ -16,7 +17,8 @@ internal sealed class BackupRun(
     Func<BackupProgress, Task> save,
     TimeProvider time,
     StoreClaim claim,
-    TierBackups? tiered = null
+    TierBackups? tiered = null,
+    IKeySource? keys = null
 )
 {
     private static readonly TimeSpan AbortLimit = TimeSpan.FromSeconds(5);
@@ -24,7 +26,7 @@ internal sealed class BackupRun(
     // The operator may have chosen a new target, so the report of a vanished one ends by itself.
     private static readonly TimeSpan VanishedReportTime = TimeSpan.FromDays(1);
 
-    private readonly IBackupStore _store = settings.Target;
+    private readonly IBackupStore _store = keys is null ? settings.Target : new EncryptedStore(settings.Target, keys);
     private BackupProgress _progress = progress;
 
     /// <summary>Whether the cluster was restored from a backup.</summary>
@@ -53,6 +55,7 @@ internal sealed class BackupRun(
                 await VerifyAsync(newest, stored.Find(backup => backup.Name != newest), stop);
             }
             StoredBackup[] old = settings.Keep == 0 ? [] : [.. stored.Skip(settings.Keep)];
+            await (old is [] ? Task.CompletedTask : RequireKeysAsync([stored[0], .. old], stop));
             await (name is null && old is [] ? Task.CompletedTask : DeleteOldAsync(old, stop));
             await (tiered?.Pins.MarkMissingAsync(stored.Select(backup => backup.Name).ToHashSet()) ?? Task.CompletedTask);
             await save(_progress with { Error = null });
@@ -101,6 +104,15 @@ internal sealed class BackupRun(
             _progress = _progress with { Pending = null, LastSuccess = completed?.TakenAt ?? _progress.LastSuccess };
             // A target without this cluster's claim may be the directory beneath a missing mount.
             await (completed is null && isTargetKnown ? DeleteAsync(pending, stop) : Task.CompletedTask);
+        }
+    }
+
+    // With a wrong key file, the old archives may be the only ones that the right file opens.
+    private async Task RequireKeysAsync(StoredBackup[] archives, CancellationToken stop)
+    {
+        if (_store is EncryptedStore encrypted && await encrypted.FindMissingKeyAsync(archives, stop) is { } missing)
+        {
+            throw new BackupFailedException($"No older backup was deleted, because {missing}");
         }
     }
 

@@ -1,9 +1,9 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
-using StreamCoord.Backups;
 using StreamCoord.Events;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.Encryption;
 using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Tiering;
 using StreamCoord.Log.Tiering;
@@ -15,12 +15,13 @@ namespace StreamCoord.Grains.Backups;
 internal sealed partial class ScheduledBackups(
     BackupTarget target,
     ClaimLedger ledger,
-    IBackups backups,
+    Backups backups,
     Controller controller,
     Readiness readiness,
     TimeProvider time,
     ILogger<ScheduledBackups> logger,
-    TierBackups? tiered = null
+    TierBackups? tiered = null,
+    IKeySource? keys = null
 ) : ControllerJob<BackupProgress>(Schedule, controller, target.OpenProgress(), time, logger), IProblemSource
 {
     // Shutdown waits, so that an interrupted upload is aborted.
@@ -85,7 +86,7 @@ internal sealed partial class ScheduledBackups(
         }
         try
         {
-            var run = new BackupRun(target.Settings, backups, target.ClusterId, progress, save, Time, target.Claim, tiered)
+            var run = new BackupRun(target.Settings, backups, target.ClusterId, progress, save, Time, target.Claim, tiered, keys)
             {
                 IsRestored = target.IsRestored,
             };
