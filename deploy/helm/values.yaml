@@ -33,6 +33,9 @@ toolResources: {}
 # An existing service account for the silos, such as one with a cloud role. Empty for the default account.
 serviceAccountName: ""
 
+# Further labels of the silos' pods, such as azure.workload.identity/use: "true".
+podLabels: {}
+
 # The family of the pods' first address: IPv4 or IPv6.
 ipFamily: IPv4
 
@@ -69,14 +72,17 @@ backup:
   # A cron expression, in UTC. Empty for no backups.
   schedule: ""
   keep: 7
-  # Either s3://bucket/prefix, and a secret whose keys are AWS_ACCESS_KEY_ID and other AWS variables,
+  # Either s3://bucket/prefix or azure://container/prefix, and a secret whose keys are variables, such as AWS_ACCESS_KEY_ID or
+  # AZURE_STORAGE_CONNECTION_STRING,
   bucket: ""
   existingSecret: ""
   # or a volume claim that all pods can write.
   existingClaim: ""
+  # A secret with keys, the file of "streamcoord backups add-key". It encrypts all backups and the tier.
+  existingKeySecret: ""
 
 tier:
-  # s3://bucket/prefix for tiered topics, reached with backup.existingSecret. It also takes backups that have no other place.
+  # A bucket or container for tiered topics, reached with backup.existingSecret. It also takes backups that have no other place.
   bucket: ""
 
 postgresql:

@@ -170,6 +170,32 @@ public sealed partial class HelmTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task AContainer_TheKeys_AndLabels_ReachThePods()
+    {
+        HelmRelease release = await HelmRelease.RenderAsync(
+            _cluster.PathOf("chart"),
+            "tier.bucket=azure://old/a",
+            "backup.existingKeySecret=ring",
+            "podLabels.team=data",
+            @"podLabels.app\.kubernetes\.io/name=other"
+        );
+        release.Objects.Add(
+            new V1Secret
+            {
+                Metadata = new() { Name = "ring" },
+                Data = new Dictionary<string, byte[]> { ["keys"] = [.. "a key"u8] },
+            }
+        );
+
+        Dictionary<string, string> environment = release.EnvironmentOf(release.Silo, 0);
+        IDictionary<string, string> labels = release.One<V1StatefulSet>().Spec.Template.Metadata.Labels;
+
+        Assert.Equal("azure://old/a", environment[$"{Prefix}Tier__Location"]);
+        Assert.Equal("a key", await File.ReadAllTextAsync(environment[$"{Prefix}Backup__KeyFile"], TestContext.Current.CancellationToken));
+        Assert.Equal(("data", "streamcoord"), (labels["team"], labels["app.kubernetes.io/name"]));
+    }
+
+    [Fact]
     public async Task ATier_AlsoTakesTheBackups()
     {
         HelmRelease release = await HelmRelease.RenderAsync(_cluster.PathOf("chart"), "tier.bucket=s3://old/a", "backup.schedule=@hourly");

@@ -108,6 +108,9 @@ Kerberos:KeytabPath: /kerberos/keytab
 Tier:Location: {{ quote . }}
 {{- end }}
 {{- with .Values.backup }}
+{{- if .existingKeySecret }}
+Backup:KeyFile: /backup-keys/keys
+{{- end }}
 {{- if .schedule }}
 {{- if or (and .bucket .existingClaim) (not (or .bucket .existingClaim $tier)) }}
 {{- fail "backup.schedule needs one place for the backups. Set either backup.bucket or backup.existingClaim." }}

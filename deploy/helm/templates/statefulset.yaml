@@ -21,7 +21,7 @@ spec:
     matchLabels: {{- include "streamcoord.selector" . | nindent 6 }}
   template:
     metadata:
-      labels: {{- include "streamcoord.selector" . | nindent 8 }}
+      labels: {{- merge (include "streamcoord.selector" . | fromYaml) (.Values.podLabels | default dict) | toYaml | nindent 8 }}
     spec:
       {{- include "streamcoord.pod" . | nindent 6 }}
       {{- include "streamcoord.account" . | nindent 6 }}
@@ -108,6 +108,9 @@ spec:
             {{- if (.Values.kerberos).existingConfigMap }}
             - {name: krb5, mountPath: /etc/krb5.conf, subPath: krb5.conf, readOnly: true}
             {{- end }}
+            {{- if .Values.backup.existingKeySecret }}
+            - {name: backup-keys, mountPath: /backup-keys, readOnly: true}
+            {{- end }}
             {{- if .Values.backup.existingClaim }}
             - {name: backups, mountPath: /backups}
             {{- end }}
@@ -122,6 +125,10 @@ spec:
         {{- with (.Values.kerberos).existingConfigMap }}
         - name: krb5
           configMap: {name: {{ quote . }}}
+        {{- end }}
+        {{- with .Values.backup.existingKeySecret }}
+        - name: backup-keys
+          secret: {secretName: {{ quote . }}, defaultMode: 288}
         {{- end }}
         {{- with .Values.backup.existingClaim }}
         - name: backups
