@@ -69,7 +69,11 @@ static async Task<int> RunAsync(string[] args)
             await MirrorLoad.RunAsync(args[1]);
             return 0;
         case "tier" when args.Length > 2:
-            await (args[2] == "large" ? LargeTierLoad.RunAsync(args[1]) : TierLoad.RunAsync(args[1], args[2]));
+            await (
+                args[2] == "large"
+                    ? LargeTierLoad.RunAsync(args[1])
+                    : TierLoad.RunAsync(args[1], args[2], args.Length > 3 ? int.Parse(args[3], CultureInfo.InvariantCulture) : 5)
+            );
             return 0;
         case "queue-delays":
             await QueueDelays.RunAsync();
@@ -153,7 +157,7 @@ static async Task<int> RunAsync(string[] args)
                 silo SILO                startup, memory and import over HTTP
                 queues SILO              100 share consumers on one partition
                 mirror SILO              a backlog, the lag, and 1,000 quiet partitions
-                tier SILO PART           directory, bucket or slow-bucket: rates and latencies; large: a partition of 20 GB
+                tier SILO PART [ROUNDS]  directory, bucket or slow-bucket: rates and latencies; large: a partition of 20 GB
                 queue-delays             a million waiting records
                 console-pages SILO       the first page, the idle cost and ten live pages, in Chromium
                 console-api SILO         search in a million records; lists of 10,000 topics and groups

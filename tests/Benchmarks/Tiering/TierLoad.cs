@@ -11,16 +11,15 @@ using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Benchmarks.Tiering;
 
-/// <summary>Measures one silo's uploads and cold reads beside those of the bare store, and what uploads cost a producer.</summary>
+/// <summary>Measures uploads and cold reads when plain, encrypted and on the bare store, and what uploads cost a producer.</summary>
 internal sealed class TierLoad(SiloProcess silo, IObjectStore bare)
 {
-    private const int Rounds = 5;
     private const int BacklogMegabytes = 1_072;
     private const int Objects = 16;
     private const int ObjectBytes = 64 * 1024 * 1024;
     private const int RangeBytes = 4 * 1024 * 1024;
 
-    public static async Task RunAsync(string assembly, string part)
+    public static async Task RunAsync(string assembly, string part, int rounds)
     {
         SiloProcess.Assembly = Path.GetFullPath(assembly);
         using var directory = new TemporaryDirectory();
@@ -41,17 +40,24 @@ internal sealed class TierLoad(SiloProcess silo, IObjectStore bare)
             Region = "us-east-1",
             StallTimeout = TimeSpan.FromMinutes(1),
         };
-        await using SiloProcess silo = await SiloProcess.StartAsync(
-            directory.Combine("data"),
-            [.. settings.Select(pair => $"--StreamCoord:{pair.Key}={pair.Value}")]
+        string[] options = [.. settings.Select(pair => $"--StreamCoord:{pair.Key}={pair.Value}")];
+        KeyFile.AddKey(directory.Combine("keys"));
+        await using SiloProcess silo = await SiloProcess.StartAsync(directory.Combine("data"), options);
+        await using SiloProcess encrypting = await SiloProcess.StartAsync(
+            directory.Combine("encrypting"),
+            [.. options, $"--StreamCoord:Backup:KeyFile={directory.Combine("keys")}"]
         );
-        var load = new TierLoad(silo, StoreLocation.Open(settings["Tier:Location"], s3));
-        for (int round = 0; round < Rounds; round++)
+        IObjectStore store = StoreLocation.Open(settings["Tier:Location"], s3);
+        (var load, var encrypted) = (new TierLoad(silo, store), new TierLoad(encrypting, store));
+        for (int round = 0; round < rounds; round++)
         {
-            await load.MeasureBacklogAsync();
+            (double plainUpload, double plainRead) = await load.MeasureBacklogAsync("Silo");
+            (double upload, double read) = await encrypted.MeasureBacklogAsync("Encrypted");
+            Console.WriteLine($"Encrypted of plain: upload {upload / plainUpload:P0}; read {read / plainRead:P0}");
             await load.MeasureBareAsync();
         }
-        await (link is null ? load.MeasureProducerAsync() : Task.CompletedTask);
+        await encrypting.StopAsync();
+        await (link is null ? load.MeasureProducerAsync(rounds) : Task.CompletedTask);
     }
 
     // 30 MB/s for ten seconds.
@@ -67,7 +73,7 @@ internal sealed class TierLoad(SiloProcess silo, IObjectStore bare)
         return latencies;
     }
 
-    private async Task MeasureBacklogAsync()
+    private async Task<(double Upload, double Read)> MeasureBacklogAsync(string label)
     {
         using var topic = new TieredTopic(silo, "backlog");
         topic.Fill(BacklogMegabytes);
@@ -90,11 +96,13 @@ internal sealed class TierLoad(SiloProcess silo, IObjectStore bare)
             seeks.Add(watch.Elapsed);
         }
         long sought = await CountRequestsAsync();
+        double read = topic.Read();
         Console.WriteLine(
-            $"Silo: upload {upload:N0} MB/s, {uploaded - before} PUTs; read {topic.Read():N0} MB/s, "
+            $"{label}: upload {upload:N0} MB/s, {uploaded - before} PUTs; read {read:N0} MB/s, "
                 + $"{await CountRequestsAsync() - sought} GETs; seek {seeks.PercentileMs(50):N1} ms, {sought - uploaded} GETs for {Objects}"
         );
         await topic.DeleteAsync();
+        return (upload, read);
     }
 
     // The requests of one partition: one upload at a time, and eight downloads.
@@ -121,7 +129,7 @@ internal sealed class TierLoad(SiloProcess silo, IObjectStore bare)
         double Rate() => (double)Objects * ObjectBytes / watch.Elapsed.TotalMicroseconds;
     }
 
-    private async Task MeasureProducerAsync()
+    private async Task MeasureProducerAsync(int rounds)
     {
         using TieredTopic plain = new(silo, "plain"),
             tiered = new(silo, "tiered");
@@ -129,7 +137,7 @@ internal sealed class TierLoad(SiloProcess silo, IObjectStore bare)
         tiered.Fill(1);
         await tiered.TierAsync(localBytes: -2);
         await ProduceAsync(plain);
-        for (int round = 0; round < Rounds; round++)
+        for (int round = 0; round < rounds; round++)
         {
             (await ProduceAsync(plain)).Report("Produce without tiering");
             (await ProduceAsync(tiered)).Report("Produce with tiering");
