@@ -98,7 +98,7 @@ public sealed partial class DocumentTests
     [GeneratedRegex(@"^\| `(?<name>[\w:]+)`", RegexOptions.Multiline)]
     private static partial Regex OptionRow();
 
-    [GeneratedRegex("(`(?!StreamCoord)|StreamCoord(:|__))(?<name>[A-Z][A-Za-z]+(:|__)[A-Z][A-Za-z]+)")]
+    [GeneratedRegex("(`(?!StreamCoord)|StreamCoord(:|__))(?<name>[A-Z][A-Za-z]+((:|__)[A-Z][A-Za-z]+)+)")]
     private static partial Regex Option();
 
     [GeneratedRegex(@"(?<=^\| [^|\n]*)(?<name>(/v[13]|…)/[^\s`]+)", RegexOptions.Multiline)]
