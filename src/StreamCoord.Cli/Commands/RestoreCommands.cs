@@ -6,8 +6,6 @@ using StreamCoord.Cli.Backups;
 using StreamCoord.Cli.Output;
 using StreamCoord.Cli.ZNodes;
 using StreamCoord.Grains.Backups;
-using StreamCoord.Silo;
-using StreamCoord.Silo.Backups;
 using StreamCoord.Silo.Options;
 
 namespace StreamCoord.Cli.Commands;
@@ -15,7 +13,7 @@ namespace StreamCoord.Cli.Commands;
 /// <summary>Lists, verifies and restores stored backups. Only the restore of one topic or subtree needs a running silo.</summary>
 internal static class RestoreCommands
 {
-    private static readonly Argument<string> Location = new("location") { Description = "A directory, or s3://bucket/prefix." };
+    private static readonly Argument<string> Location = new("location") { Description = "A directory, or an s3:// or azure:// location." };
     private static readonly Argument<string> Source = new("source")
     {
         Description = "An archive, as a file or s3://bucket/prefix/name.tar. A directory or prefix selects its newest backup.",
@@ -48,7 +46,7 @@ internal static class RestoreCommands
     };
     private static readonly Option<string?> Config = new("--config")
     {
-        Description = "A silo's configuration file with the Backup:S3 options. Default: streamcoord.json and the AWS_* variables.",
+        Description = "A silo's configuration file with the Backup options. Default: streamcoord.json and the environment.",
     };
 
     public static CommandGroup All() =>
@@ -233,18 +231,5 @@ internal static class RestoreCommands
     private static SettingsReader ReadSettings(Invocation call) =>
         new(ConfigurationSources.Read(new Dictionary<string, string?> { [Flag.ConfigKey] = call.Value(Config) }));
 
-    private static IBackupStore OpenStore(Invocation call, string location)
-    {
-        try
-        {
-            IBackupStore store = StoreLocation.Open(location, S3Settings.Read(ReadSettings(call)));
-            return store is DirectoryStore && !Directory.Exists(location)
-                ? throw new CliException(ExitCodes.Refused, $"'{location}' does not exist.")
-                : store;
-        }
-        catch (StartRefusedException refusal)
-        {
-            throw CliException.Usage(refusal.Message);
-        }
-    }
+    private static EncryptedStore OpenStore(Invocation call, string location) => Stores.Open(call, location, ReadSettings(call));
 }

@@ -25,6 +25,7 @@ internal sealed class TopicUsageResource(
 {
     // The picture is still useful while a leader is down.
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan CountPatience = TimeSpan.FromSeconds(5);
 
     public async Task<TopicUsage> GetAsync(HttpContext context)
     {
@@ -42,7 +43,7 @@ internal sealed class TopicUsageResource(
             [.. owners, .. WritersOf(view, name), .. owners.Length > 0 ? [] : await FindProducersAsync(context, view, topic)],
             [.. ReadersOf(view, name), .. HiddenReadersOf(context, view.Snapshot, name), .. UnknownReadersOf(view.Snapshot)],
             [.. SubjectsOf(name).Where(context.MayRead)],
-            figures?.Logs.Sum(log => log!.End - log.Start),
+            figures?.Logs.Sum(log => log!.End - log.Start) is var records && records == 0 ? await CountRecordsAsync(topic) : records,
             figures?.SizeBytes,
             TierConfigs.IsEnabled(topic.Configs) ? (await TierRoutes.ListAsync(context, topic)).Sum(each => each.RemoteBytes) : null,
             context.AllowsTopic(AclOperation.DescribeConfigs, name) ? PolicyOf(described.EffectiveConfigs ?? topic.Configs) : "Unknown."
@@ -165,6 +166,16 @@ internal sealed class TopicUsageResource(
             : "Records are kept forever.";
     }
 
+    // The figures can be a second old, and the tool deletes an empty topic without asking.
+    private async Task<long?> CountRecordsAsync(TopicDescription topic)
+    {
+        PartitionDescription[]? logs = await TryAsync(
+            topic.Partitions.SelectAsync(each => TopicLookup.Leader(grains, topic.Name, each.Partition).Describe()),
+            CountPatience
+        );
+        return logs?.All(log => log.Error == ErrorCode.None) == true ? logs.Sum(log => log.HighWatermark - log.LogStartOffset) : null;
+    }
+
     private async Task<long?> CountTableRowsAsync(string topic)
     {
         try
@@ -223,11 +234,11 @@ internal sealed class TopicUsageResource(
         ];
     }
 
-    private async Task<T?> TryAsync<T>(Task<T> call)
+    private async Task<T?> TryAsync<T>(Task<T> call, TimeSpan? patience = null)
         where T : class
     {
         call.Ignore();
-        await ((Task)call).WaitAsync(Patience, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await ((Task)call).WaitAsync(patience ?? Patience, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return call.IsCompletedSuccessfully ? await call : null;
     }
 }

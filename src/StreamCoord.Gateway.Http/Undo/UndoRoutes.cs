@@ -1,6 +1,5 @@
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
-using StreamCoord.Security;
 
 namespace StreamCoord.Gateway.Http.Undo;
 

@@ -7,7 +7,6 @@ using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Storage;
 using StreamCoord.Memory;
-using StreamCoord.Partitions;
 using StreamCoord.Replication;
 using StreamCoord.Topics;
 using StreamCoord.ZNodes;

@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization;
-using StreamCoord.Grains.Brokers;
 
 namespace StreamCoord.Grains.Groups;
 

@@ -4,7 +4,6 @@ using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Groups.Transactions;
 using StreamCoord.Partitions;
-using StreamCoord.Transactions;
 
 namespace StreamCoord.Grains.Transactions;
 

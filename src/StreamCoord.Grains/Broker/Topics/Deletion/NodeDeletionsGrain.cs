@@ -4,7 +4,6 @@ using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Partitions;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Partitions;
-using StreamCoord.Transactions;
 
 namespace StreamCoord.Grains.Topics;
 

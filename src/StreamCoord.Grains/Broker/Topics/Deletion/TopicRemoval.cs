@@ -1,7 +1,6 @@
 using StreamCoord.Clocks;
 using StreamCoord.Events;
 using StreamCoord.Grains.Capabilities;
-using StreamCoord.Partitions;
 using StreamCoord.Topics;
 using StreamCoord.Undo;
 
