@@ -45,6 +45,15 @@ public sealed class KeyFileTests : IDisposable
     }
 
     [Fact]
+    public void AMistypedKey_IsNoticedByTheIdBesideIt()
+    {
+        string id = KeyFile.AddKey(Keys).Id;
+        File.WriteAllText(Keys, $"{Convert.ToBase64String(new byte[32])} # {id}");
+
+        Assert.Contains($"Line 1 is not the key {id}", Assert.Throws<StartRefusedException>(() => KeyFile.Open(Keys)).Message);
+    }
+
+    [Fact]
     public void ASilo_NeverCreatesTheFile()
     {
         Assert.Throws<StartRefusedException>(() => KeyFile.Open(Keys));

@@ -15,9 +15,9 @@ internal sealed record KeyRing(IReadOnlyList<EncryptionKey> Keys, IReadOnlyList<
     public static KeyRing Parse(string text)
     {
         (List<EncryptionKey> keys, List<string> abandoned) = ([], []);
-        foreach ((int index, string line) in text.Split('\n').Index())
+        foreach ((int index, string line) in text.ReplaceLineEndings("\n").Split('\n').Index())
         {
-            switch (line.Split('#')[0].Split([' ', '\t', '\r'], StringSplitOptions.RemoveEmptyEntries))
+            switch (line.Split('#')[0].Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries))
             {
                 case []:
                     break;
@@ -25,7 +25,13 @@ internal sealed record KeyRing(IReadOnlyList<EncryptionKey> Keys, IReadOnlyList<
                     abandoned.Add(id);
                     break;
                 case [var encoded] when TryDecode(encoded) is { } key:
-                    keys.Add(key);
+                    keys.Add(
+                        FindNamedId(line) is { } named && named != key.Id
+                            ? throw new FormatException(
+                                $"Line {index + 1} is not the key {named} that its comment names. Look for a typing error."
+                            )
+                            : key
+                    );
                     break;
                 default:
                     throw new FormatException($"Line {index + 1} is neither a key of 32 bytes in Base64, nor 'abandon' and a key's id.");
@@ -57,6 +63,12 @@ internal sealed record KeyRing(IReadOnlyList<EncryptionKey> Keys, IReadOnlyList<
                         : "which the key file lacks. Add that key's line, or use the right file."
                 )
         );
+
+    private static string? FindNamedId(string line) =>
+        line.Split('#', StringSplitOptions.TrimEntries) is [_, { Length: 2 * EncryptionKey.IdBytes } id]
+        && id.All(char.IsAsciiHexDigitLower)
+            ? id
+            : null;
 
     private static EncryptionKey? TryDecode(string encoded)
     {
