@@ -9,6 +9,8 @@ namespace StreamCoord.Cli.Backups;
 /// <summary>The requests that restore into one topic. Each can be repeated, so it is retried while a leader changes. Stateless.</summary>
 internal sealed class RestoreCalls(Invocation call, string topic)
 {
+    private const int SilentAttemptsMax = 8;
+
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan RetryLimit = TimeSpan.FromMinutes(1);
 
@@ -50,7 +52,7 @@ internal sealed class RestoreCalls(Invocation call, string topic)
     {
         TimeProvider time = call.Terminal.Time;
         long began = time.GetTimestamp();
-        while (true)
+        for (int attempt = 1; ; attempt++)
         {
             try
             {
@@ -61,6 +63,10 @@ internal sealed class RestoreCalls(Invocation call, string topic)
                     && time.GetElapsedTime(began) < RetryLimit
                 )
             {
+                if (attempt == SilentAttemptsMax)
+                {
+                    call.Terminal.Note($"Retrying for up to a minute. {refusal.Message}");
+                }
                 await Task.Delay(RetryDelay, time, call.Stop);
             }
         }

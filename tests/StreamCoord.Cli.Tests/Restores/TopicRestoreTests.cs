@@ -141,6 +141,7 @@ public sealed class TopicRestoreTests(TieredSite shared) : RestoreTest(shared)
         string newer = Files.Combine("streamcoord-ours-000002-20200102T000000Z.tar");
         await Site.WriteAsync(Name, "newer");
         await Site.RunAsync($"cluster backup {newer}");
+        Assert.Contains("only a part", await Site.RefusalOfAsync($"backups restore {newer} --topic {Copy} --as {Copy}-2"));
         Assert.Contains("from another backup", await Site.RefusalOfAsync($"backups restore {newer} --topic {Name} --as {Copy}"));
         await Site.RunAsync(Restore);
         Assert.Equal(written, await Site.ReadAsync(Copy));
