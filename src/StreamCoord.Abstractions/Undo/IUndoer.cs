@@ -14,7 +14,7 @@ internal interface IUndoer
 
     Task<IReadOnlyList<Mistake>> ListAsync(ZNodeCaller caller, CancellationToken stop);
 
-    /// <summary>Works out an undo without changing anything. Only a topic can get a new name.</summary>
+    /// <summary>Works out an undo without changing anything. A topic or a subtree can get a new name.</summary>
     Task<PreparedUndo> PrepareAsync(Mistake mistake, string? newName, ZNodeCaller caller, CancellationToken stop);
 
     /// <summary>Deletes what is kept for an undo.</summary>

@@ -174,9 +174,31 @@ internal static class TopicCommands
         {
             throw new CliException(ExitCodes.Refused, "Nothing was deleted.");
         }
+        string[]? earlier = await ListUndoIdsAsync(call, topic);
         await call.SendAsync(v3 => v3.RemoveTopic(topic));
         call.Print(new JsonObject { ["deleted"] = topic }, $"Deleted topic {topic}.");
+        if (earlier is not null && await ListUndoIdsAsync(call, topic) is { } ids)
+        {
+            call.Terminal.Note(
+                ids.Except(earlier).FirstOrDefault() is { } id ? $"To bring it back: streamcoord undo {id}" : "It was not kept for an undo."
+            );
+        }
         return ExitCodes.Done;
+    }
+
+    // Null if the silo does not tell, as an older one.
+    private static async Task<string[]?> ListUndoIdsAsync(Invocation call, string topic)
+    {
+        try
+        {
+            return await call.SendAsync(UndoApi.List(kind: "topic")) is (var changes, [])
+                ? [.. changes.Where(change => change.Subject.Name == topic).Select(change => change.Id)]
+                : null;
+        }
+        catch (CliException)
+        {
+            return null;
+        }
     }
 
     // Null for a topic that is missing, or that is empty and unused. Not every client is known, so records are reason enough to ask.

@@ -16,7 +16,7 @@ internal static class UndoCommand
         Arity = ArgumentArity.ZeroOrOne,
     };
 
-    private static readonly Option<string?> As = new("--as") { Description = "Another name for the topic." };
+    private static readonly Option<string?> As = new("--as") { Description = "Another name for the topic, or path for the subtree." };
     private static readonly Option<bool> DryRun = new("--dry-run") { Description = "Only show what would happen." };
     private static readonly Option<bool> Overwrite = new("--overwrite") { Description = "Also replace offsets that were committed since." };
     private static readonly Option<bool> Purge = new("--purge") { Description = "Delete the kept topic permanently instead." };

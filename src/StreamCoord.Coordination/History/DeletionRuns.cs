@@ -5,10 +5,17 @@ namespace StreamCoord.Coordination.History;
 /// <summary>A recursive deletion: the tombstones of a znode and its descendants in a range of the log. Immutable.</summary>
 /// <param name="Root">The topmost znode.</param>
 /// <param name="First">The offset of the first tombstone.</param>
-/// <param name="Last">The offset of the root's tombstone.</param>
+/// <param name="Last">The offset of the last one.</param>
 /// <param name="FirstMs">The time of the first tombstone.</param>
-/// <param name="Zxid">The transaction that deleted the root.</param>
-public sealed record DeletionRun(string Root, Offset First, Offset Last, long FirstMs, Zxid Zxid);
+/// <param name="Zxid">The transaction of the last one.</param>
+public sealed record DeletionRun(string Root, Offset First, Offset Last, long FirstMs, Zxid Zxid)
+{
+    /// <summary>True if the deletion stopped before its root, as when it was interrupted.</summary>
+    public bool IsPartial { get; init; }
+
+    /// <summary>Identifies it, and is higher for a later one.</summary>
+    public long Number => (2 * Last.Value) + (IsPartial ? 1 : 0);
+}
 
 /// <summary>Finds recursive deletions in the records of the tree's log. No I/O; not thread-safe.</summary>
 /// <remarks>
@@ -22,6 +29,9 @@ public sealed class DeletionRuns(Func<string, bool> isListed)
     public const int PauseMsMax = 30_000;
 
     private const int RunsMax = 10_000;
+
+    /// <summary>A streak that has gained so much credit counts even if the parent stays.</summary>
+    private const int PartialCountMin = 10;
 
     // A deleted child adds 1 to a streak's credit, and a created one costs more. The initial credit lets a deletion outlast a few.
     private const int InitialCredit = 8;
@@ -75,7 +85,8 @@ public sealed class DeletionRuns(Func<string, bool> isListed)
         if (_streaks.Remove(run.Root, out Streak? children) && nowMs - children.LastMs <= PauseMsMax)
         {
             run = run with { First = children.Start.First, FirstMs = children.Start.FirstMs };
-            children.Runs.ForEach(last => _runs.Remove(last));
+            children.Runs.ForEach(number => _runs.Remove(number));
+            _runs.Remove(children.Partial);
             List(run);
         }
         else if (isTransient)
@@ -88,12 +99,19 @@ public sealed class DeletionRuns(Func<string, bool> isListed)
             _streaks[parent] = streak = new Streak { Start = run };
         }
         streak.Add(run, nowMs);
+        if (streak.Credit >= InitialCredit + PartialCountMin && parent != "/")
+        {
+            DeletionRun partial = streak.Start with { Root = parent, Last = run.Last, Zxid = run.Zxid, IsPartial = true };
+            _runs.Remove(streak.Partial);
+            streak.Partial = partial.Number;
+            List(partial);
+        }
         Sweep(nowMs);
     }
 
     private void List(DeletionRun run)
     {
-        if (isListed(run.Root) && _runs.TryAdd(run.Last.Value, run) && _runs.Count > RunsMax)
+        if (isListed(run.Root) && _runs.TryAdd(run.Number, run) && _runs.Count > RunsMax)
         {
             _runs.Remove(_runs.Keys.First());
         }
@@ -121,15 +139,18 @@ public sealed class DeletionRuns(Func<string, bool> isListed)
 
         public long Credit { get; set; } = InitialCredit;
 
-        /// <summary>The keys of the children's runs, which the parent's would replace.</summary>
+        /// <summary>The numbers of the children's runs, which the parent's would replace.</summary>
         public List<long> Runs { get; } = [];
+
+        /// <summary>The number under which the streak itself is listed, or 0.</summary>
+        public long Partial { get; set; }
 
         public void Add(DeletionRun child, long nowMs)
         {
             (Start, LastMs, Credit) = (child.First < Start.First ? child : Start, nowMs, Credit + 1);
             if (child.First != child.Last)
             {
-                Runs.Add(child.Last.Value);
+                Runs.Add(child.Number);
             }
         }
     }

@@ -17,7 +17,11 @@ public sealed class SubtreeReplay(DeletionRun run, long bytesMax)
     // Apart from the znodes, because compaction can leave a znode's counters before its data.
     private readonly Dictionary<string, ChildCounters> _counters = [];
     private readonly SortedDictionary<string, WholeZNode> _deleted = new(StringComparer.Ordinal);
+    private readonly SortedSet<string> _replaced = new(StringComparer.Ordinal);
     private long _sizeBytes;
+
+    /// <summary>The paths that were deleted more than once. The log cannot tell which znode the user wants, so the last returns.</summary>
+    public IReadOnlyCollection<string> Replaced => _replaced;
 
     /// <summary>Takes the next record.</summary>
     /// <exception cref="CopyRefusedException">The subtree is too large, or some of it is compacted.</exception>
@@ -57,7 +61,7 @@ public sealed class SubtreeReplay(DeletionRun run, long bytesMax)
     public IReadOnlyList<WholeZNode> Finish(ZNodeCaller caller)
     {
         WholeZNode[] znodes = [.. _deleted.Values.Where(znode => !new NodeOwner(znode.Owner).IsEphemeral)];
-        return !_deleted.ContainsKey(run.Root) ? throw Compacted()
+        return !run.IsPartial && !_deleted.ContainsKey(run.Root) ? throw Compacted()
             : znodes.All(znode => AclRules.Allows(znode.Acl, ZNodePermissions.Read, caller.Identities)) ? znodes
             : throw new CopyRefusedException(
                 ZNodeError.NoAuth,
@@ -79,11 +83,15 @@ public sealed class SubtreeReplay(DeletionRun run, long bytesMax)
     {
         _existing.Remove(path, out WholeZNode? znode);
         _counters.Remove(path, out ChildCounters counters);
-        if (!isOfRun || _deleted.ContainsKey(path))
+        if (!isOfRun)
         {
-            // A znode that an app has created again during the deletion does not replace the original.
             _sizeBytes -= SizeOf(znode);
             return;
+        }
+        if (_deleted.TryGetValue(path, out WholeZNode? earlier))
+        {
+            _sizeBytes -= SizeOf(earlier);
+            _replaced.Add(path);
         }
         _deleted[path] = znode is null
             ? throw Compacted()

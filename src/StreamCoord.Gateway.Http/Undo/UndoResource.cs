@@ -76,11 +76,9 @@ internal sealed class UndoResource(IEnumerable<IUndoer> undoers, ZNodeRequests z
         {
             context.RequireCreation(name ?? mistake.Name);
         }
-        else if (name is not null && name != mistake.Name)
+        else if (undoer.Kind == SubjectKinds.Group && name is not null && name != mistake.Name)
         {
-            throw new RequestException(
-                GatewayErrors.InvalidRequest($"A {undoer.Kind} returns under its own name. Only a topic takes 'as'.")
-            );
+            throw new RequestException(GatewayErrors.InvalidRequest("Offsets return to their own group. Leave out 'as'."));
         }
         else if (undoer.Kind == SubjectKinds.Group)
         {
@@ -89,7 +87,7 @@ internal sealed class UndoResource(IEnumerable<IUndoer> undoers, ZNodeRequests z
         try
         {
             PreparedUndo undo = await undoer.PrepareAsync(mistake, name, await znodes.CallerAsync(context), context.RequestAborted);
-            if (undo.Name != mistake.Name)
+            if (undoer.Kind == SubjectKinds.Topic)
             {
                 context.RequireCreation(undo.Name);
             }

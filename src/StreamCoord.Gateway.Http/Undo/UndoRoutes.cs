@@ -9,11 +9,7 @@ internal static class UndoRoutes
     private const string Tag = "Undo";
     private const string One = "/v1/undo/{id}";
 
-    private static readonly ApiParameter NewName = new(
-        "as",
-        "query",
-        "A topic's new name. Default: its old one, or NAME-restored if that is taken."
-    );
+    private static readonly ApiParameter NewName = new("as", "query", "Another name for a topic, or path for a subtree.");
 
     public static void AddUndoRoutes(this IServiceCollection services) => services.AddOnDemand<UndoResource>();
 

@@ -2,8 +2,6 @@ using StreamCoord.Events;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Protocol.Kafka.Messages;
 using StreamCoord.Simulator.Kafka;
-using StreamCoord.Simulator.Machines;
-using StreamCoord.Simulator.Runtime;
 using StreamCoord.Topics;
 using StreamCoord.Undo;
 using StreamCoord.ZNodes;

@@ -35,6 +35,7 @@ public sealed class GuardTests(UndoSite fixture) : IClassFixture<UndoSite>
         await RequestByZNodeAsync("ledger");
 
         Assert.Contains("retention.ms=604800000", await Site.RunAsync("topics describe ledger"), StringComparison.Ordinal);
+        Assert.Contains("min.compaction.lag.ms=0", await Site.RunAsync("topics describe ledger"), StringComparison.Ordinal);
         Assert.Equal("0:a", await Site.ReadAsync("ledger"));
         await Site.RunAsync("topics alter ledger -c retention.ms=-1");
         await Site.RunAsync("topics alter ledger -c streamcoord.protected=false");

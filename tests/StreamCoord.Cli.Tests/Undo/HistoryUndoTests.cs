@@ -61,6 +61,8 @@ public sealed class HistoryUndoTests(UndoSite fixture) : IClassFixture<UndoSite>
     [Fact]
     public async Task ASubtree_Returns_WithItsDataAndVersions()
     {
+        await Site.RunAsync("znodes create /app/db/main replaced -p");
+        await Site.RunAsync("znodes delete /app/db/main");
         await Site.RunAsync("znodes create /app/db/main a -p");
         await Site.RunAsync("znodes set /app/db/main b");
         await Site.RunAsync("znodes create /application other");
@@ -86,8 +88,11 @@ public sealed class HistoryUndoTests(UndoSite fixture) : IClassFixture<UndoSite>
         await Site.RunAsync("znodes deleteall /queue");
         await Site.RunAsync("znodes create /queue new");
 
+        await Site.UndoAsync("/queue", "--as /old-queue");
         await Site.UndoAsync("/queue");
 
+        Assert.Empty(await Site.ListUndoAsync("/queue"));
+        Assert.Equal("old", (await Site.RunAsync("znodes get /old-queue")).Trim());
         Assert.Equal("new", (await Site.RunAsync("znodes get /queue")).Trim());
         Assert.Contains("job-0000000003", await Site.RunAsync("znodes create /queue/job- a -s"), StringComparison.Ordinal);
     }

@@ -1,9 +1,7 @@
-using System.Text.Json.Nodes;
 using StreamCoord.Cli.Tests.Mirrors;
 using StreamCoord.Cli.Tests.Tables;
 using StreamCoord.Cli.Tests.Tiering;
 using StreamCoord.Client;
-using StreamCoord.Client.Producing;
 using StreamCoord.TestSupport;
 using StreamCoord.Topics;
 

@@ -22,6 +22,16 @@ public sealed class DeletionHistoryTests
     public void ADeletion_HasTheZNodesThatWentTogether(string script, string expected) =>
         Assert.Equal(expected, string.Join(' ', Undo(script)));
 
+    [Theory]
+    [InlineData("", 12)]
+    [InlineData(" -/a", 13)]
+    public void ManyDeletedChildren_AreOneDeletion_WithOrWithoutTheirParent(string end, int expected)
+    {
+        string children = string.Join(' ', Enumerable.Range(0, 12).Select(i => $"+/a/{i}"));
+
+        Assert.Equal(expected, Undo($"+/a {children} {children.Replace('+', '-')}{end}").Length);
+    }
+
     [Fact]
     public void TheFinishedItemsOfABusyQueue_DoNotAllReturn()
     {

@@ -1,13 +1,7 @@
 using System.Net;
-using System.Net.Http.Json;
-using System.Text;
 using System.Text.Json.Nodes;
 using StreamCoord.Gateway.Kafka.Tests.Client;
-using StreamCoord.Protocol.Kafka.Messages;
 using StreamCoord.Security;
-using StreamCoord.TestSupport;
-using StreamCoord.TestSupport.InProcess;
-using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Gateway.Kafka.Tests.Rights;
 

@@ -1,4 +1,3 @@
-using StreamCoord.Grains.Topics;
 using StreamCoord.Grains.Undo;
 using StreamCoord.Log.Space;
 
@@ -10,12 +9,16 @@ public sealed class PurgeRulesTests
     [InlineData(DiskLevel.Normal, 1_000_000, null)]
     [InlineData(DiskLevel.Low, 50, null)]
     [InlineData(DiskLevel.Low, 500, "2")]
+    [InlineData(DiskLevel.Full, 5, null)]
     [InlineData(DiskLevel.Full, 50, "2")]
     public void TheLargestTopic_GivesWay_IfThatHelpsTheDisk(DiskLevel level, long sizeBytes, string? purged) =>
         Assert.Equal(
             purged,
             PurgeRules
-                .ForDisk(new(level, TotalBytes: 100_000, FreeBytes: 10_000, ReserveBytes: 0), [(Topic(1), 1), (Topic(2), sizeBytes)])
+                .ForDisk(
+                    new(level, TotalBytes: 100_000, FreeBytes: 10_000, ReserveBytes: 0) { MissingBytes = 60 },
+                    [(Topic(1), 1), (Topic(2), sizeBytes)]
+                )
                 ?.Id
         );
 

@@ -13,12 +13,12 @@ internal static class PurgeRules
     /// <param name="kept">What each kept topic has on it.</param>
     public static DeletedTopic? ForDisk(DiskUsage disk, IReadOnlyList<(DeletedTopic Topic, long SizeBytes)> kept)
     {
-        // A disk can be nearly full for months, and purging small topics would not change that.
+        // A purge cannot be taken back, so it must make a difference. A disk can be nearly full for months.
         long toleratedBytes = disk.Level switch
         {
             DiskLevel.Normal => long.MaxValue,
             DiskLevel.Low => disk.FreeBytes / 100,
-            _ => 0,
+            _ => disk.MissingBytes / 2,
         };
         return kept.Sum(each => each.SizeBytes) > toleratedBytes ? kept.MaxBy(each => each.SizeBytes).Topic : null;
     }

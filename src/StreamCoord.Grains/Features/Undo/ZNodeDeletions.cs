@@ -7,7 +7,6 @@ using StreamCoord.Partitions;
 using StreamCoord.Records;
 using StreamCoord.Security;
 using StreamCoord.ZNodes;
-using StreamCoord.ZNodes.Copies;
 
 namespace StreamCoord.Grains.Undo;
 
@@ -37,13 +36,18 @@ internal sealed class ZNodeDeletions(TreeFeed feed, TreeLog log, ZNodeOptions op
                 {
                     _next = await VisitAsync(_next, _runs.Apply, stop);
                 }
-                return _runs.Found.Where(run => run.FirstMs > sinceMs).Take(ListedMax).ToArray();
+                // A queue that is drained again and again must not fill the list.
+                return _runs
+                    .Found.Where(run => run.FirstMs > sinceMs)
+                    .DistinctBy(run => (run.Root, run.IsPartial ? 0 : run.Number))
+                    .Take(ListedMax)
+                    .ToArray();
             },
             stop
         );
 
-    /// <inheritdoc cref="SubtreeReplay.Finish"/>
-    public Task<IReadOnlyList<WholeZNode>> ReplayAsync(DeletionRun run, ZNodeCaller caller, CancellationToken stop) =>
+    /// <summary>Reads the log up to the end of a deletion.</summary>
+    public Task<SubtreeReplay> ReplayAsync(DeletionRun run, CancellationToken stop) =>
         InTurnAsync(
             async () =>
             {
@@ -52,7 +56,7 @@ internal sealed class ZNodeDeletions(TreeFeed feed, TreeLog log, ZNodeOptions op
                 {
                     next = await VisitAsync(next, replay.Apply, stop);
                 }
-                return replay.Finish(caller);
+                return replay;
             },
             stop
         );

@@ -18,6 +18,7 @@ internal sealed class ZNodeUndoer(
     ZNodeOptions options
 ) : IUndoer
 {
+    private const string Undid = "Undid the deletion of";
     private const int DescribedMax = 10;
 
     public string Kind => SubjectKinds.ZNode;
@@ -25,7 +26,11 @@ internal sealed class ZNodeUndoer(
     public async Task<IReadOnlyList<Mistake>> ListAsync(ZNodeCaller caller, CancellationToken stop)
     {
         await tree.SyncAsync().WaitAsync(stop);
-        DeletionRun[] runs = [.. (await deletions.ListAsync(stop)).Where(run => !HasReturned(run) && inspector.MaySee(caller, run.Root))];
+        HashSet<string?> undone = await ListUndoneAsync();
+        DeletionRun[] runs =
+        [
+            .. (await deletions.ListAsync(stop)).Where(run => !undone.Contains(IdOf(run)) && inspector.MaySee(caller, run.Root)),
+        ];
         IReadOnlyDictionary<Zxid, Origin>? authors =
             runs.Length == 0 ? null : await events.FindAuthorsAsync([.. runs.Select(run => run.Zxid)], runs.Min(run => run.FirstMs));
         return
@@ -33,7 +38,7 @@ internal sealed class ZNodeUndoer(
             .. runs.Select(run => new Mistake(
                 IdOf(run),
                 run.Root,
-                $"Deleted subtree {run.Root}",
+                $"Deleted {(run.IsPartial ? "children of" : "subtree")} {run.Root}",
                 run.FirstMs,
                 run.FirstMs + Math.Min(options.HistoryMs, 365 * TimeSpan.MillisecondsPerDay),
                 authors?.GetValueOrDefault(run.Zxid)
@@ -45,35 +50,42 @@ internal sealed class ZNodeUndoer(
     {
         DeletionRun run = Array.Find(await deletions.ListAsync(stop), each => IdOf(each) == mistake.Id)
             ?? throw new OperationRefusedException(ErrorCode.InvalidRequest, $"The deletion {mistake.Id} has just expired.");
-        IReadOnlyList<WholeZNode> znodes = await deletions.ReplayAsync(run, caller, stop);
+        SubtreeReplay replay = await deletions.ReplayAsync(run, stop);
+        string root = newName ?? run.Root;
+        WholeZNode[] znodes = [.. replay.Finish(caller).Select(znode => znode with { Path = root + znode.Path[run.Root.Length..] })];
         (long count, long dataBytes, _, IReadOnlyList<string> existing, _) = await importer.MergeAsync(caller, znodes, isDryRun: true);
         if (count == 0)
         {
-            throw new CopyRefusedException(
-                ZNodeError.NodeExists,
-                $"All znodes of {run.Root} exist again. To get the old ones, delete them first."
-            );
+            throw new CopyRefusedException(ZNodeError.NodeExists, $"All these znodes exist in {root}. Give another path with --as.");
         }
         List<string> effects =
         [
-            $"The subtree {run.Root} gets back {count} znode(s) with {dataBytes} bytes of data. Ephemeral znodes do not return.",
+            $"The subtree {root} gets back {count} znode(s) with {dataBytes} bytes of data. Ephemeral znodes do not return.",
         ];
         if (existing.Count > 0)
         {
-            effects.Add(
-                $"{existing.Count} znode(s) exist again, and keep their newer data and ACL: "
-                    + $"{string.Join(", ", existing.Take(DescribedMax))}{(existing.Count > DescribedMax ? " and others" : "")}."
-            );
+            effects.Add($"These exist again and keep their newer data, unless you give another path with --as: {Name(existing)}.");
         }
-        return new(run.Root, effects, async () =>
+        if (replay.Replaced.Count > 0)
+        {
+            effects.Add($"These were deleted more than once, and return as they were last. Check their history: {Name(replay.Replaced)}.");
+        }
+        return new(root, effects, async () =>
         {
             await importer.MergeAsync(caller, znodes, isDryRun: false);
-            ((IEventLog)events).Changed("Undid the deletion of", Kind, run.Root);
+            ((IEventLog)events).Changed(Undid, Kind, root, after: root == run.Root ? mistake.Id : null);
         });
     }
 
-    private string IdOf(DeletionRun run) => $"{Kind[0]}{run.Last.Value:x}";
+    private static string Name(IReadOnlyCollection<string> paths) =>
+        string.Join(", ", paths.Take(DescribedMax)) + (paths.Count > DescribedMax ? $" and {paths.Count - DescribedMax} more" : "");
 
-    // A znode returns with its czxid.
-    private bool HasReturned(DeletionRun run) => inspector.FindStat(ZNodeCaller.Service, run.Root)?.Czxid < run.Zxid;
+    private string IdOf(DeletionRun run) => $"{Kind[0]}{run.Number:x}";
+
+    private async Task<HashSet<string?>> ListUndoneAsync() =>
+        [
+            .. (await events.ReadAsync(EventPartition.Changes))
+                .Where(each => each.Kind == Kind && each.Text == Undid)
+                .Select(each => each.After),
+        ];
 }

@@ -14,7 +14,13 @@ internal static class Protection
         TopicConfigs.TableRetentionMs,
     ];
 
-    private static readonly string[] Pinned = [TopicConfigs.CleanupPolicy, TopicConfigs.RetentionMs, TopicConfigs.RetentionBytes];
+    private static readonly string[] Pinned =
+    [
+        TopicConfigs.CleanupPolicy,
+        TopicConfigs.MinCompactionLagMs,
+        TopicConfigs.RetentionMs,
+        TopicConfigs.RetentionBytes,
+    ];
 
     public static bool IsOn(IReadOnlyDictionary<string, string>? configs) => configs?.GetValueOrDefault(TopicConfigs.Protected) == "true";
 

@@ -46,7 +46,7 @@ internal sealed class ImportPlan(ZNodeTree tree, ZNodeOptions options, ZNodeCall
         switch (PathUses.Of(path, options.ServiceRoot))
         {
             case PathUse.Reserved when _count == 0 && _shared.Count == 0:
-                throw new CopyRefusedException(ZNodeError.BadArguments, $"The path {path} is the service's. Choose another with --to.");
+                throw new CopyRefusedException(ZNodeError.BadArguments, $"The path {path} is the service's. Choose another.");
             case PathUse.Reserved:
                 AddRoot(_reserved, path);
                 break;
