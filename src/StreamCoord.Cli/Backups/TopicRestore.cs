@@ -1,6 +1,5 @@
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
-using StreamCoord.Backups;
 using StreamCoord.Grains.Backups;
 using StreamCoord.Log.Tiering;
 using StreamCoord.Records;
@@ -28,14 +27,6 @@ internal sealed class TopicRestore(Invocation call, SourceArchive archive, Func<
                     $"{archive.Name} has no topic '{topic}'. Check --topic, or name an older archive from 'streamcoord backups list'."
                 )
         );
-        if (RestoreMark.IdOf(source.Configs) is not null)
-        {
-            throw new CliException(
-                ExitCodes.Refused,
-                $"{archive.Name} has only a part of topic '{topic}', which was being restored at the time. "
-                    + "Name another archive from 'streamcoord backups list'."
-            );
-        }
         string id = RestoreId.Of(archive.Name, backup.BackupId, source.Id, unfinished?.Id);
         ArchivedPartition[] tiered = [.. source.Partitions.Where(each => each.Start < each.LocalStart)];
         using Tier? tier = tiered is [] ? null : new Tier(openTier(), survey.Manifests, new TierOptions(), call.Terminal.Time);

@@ -74,6 +74,8 @@ internal sealed class UndoResource(IEnumerable<IUndoer> undoers, ZNodeRequests z
         RequireTopics(context, AclOperation.Read, mistake);
         if (undoer.Kind == SubjectKinds.Topic)
         {
+            // Under another name, the topic is moved, so a mere reader would take it from its owner.
+            context.RequireCreation(mistake.Name);
             context.RequireCreation(name ?? mistake.Name);
         }
         else if (undoer.Kind == SubjectKinds.Group && name is not null && name != mistake.Name)

@@ -55,7 +55,14 @@ public sealed class HistoryUndoTests(UndoSite fixture) : IClassFixture<UndoSite>
         await Site.RunAsync("groups delete wide");
         await Site.RunAsync($"topics delete {topic}");
         await Site.RunAsync($"topics create {topic}");
-        await Poll.ForAsync(() => Site.ListUndoAsync("wide"), ids => ids.Length == 0);
+        await Poll.ForAsync(
+            async () => await Site.TryAsync($"undo {await Site.FindUndoAsync("wide")} --dry-run"),
+            result => result.Error.Contains("Undo its deletion first", StringComparison.Ordinal)
+        );
+        await Site.UndoAsync(topic, "--as narrow");
+        await Poll.ForAsync(() => Site.TryAsync("topics list --long"), result => result.Out.Contains("narrow", StringComparison.Ordinal));
+        await Site.UndoAsync("wide");
+        Assert.Equal((-1, 0), (await Site.OffsetAsync("wide", topic), await Site.OffsetAsync("wide", "narrow")));
     }
 
     [Fact]

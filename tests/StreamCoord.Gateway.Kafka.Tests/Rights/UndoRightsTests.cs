@@ -12,7 +12,7 @@ public sealed class UndoRightsTests(SecureSiloFixture fixture)
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task ATopic_NeedsReadOnItsOldName_AndCreateOnItsNewOne()
+    public async Task ATopic_NeedsReadOnItsOldName_AndCreateOnBoth()
     {
         (string old, string renamed) = (fixture.NewName(), fixture.NewName());
         await using KafkaClient admin = await fixture.LogInAsync("admin");
@@ -25,7 +25,9 @@ public sealed class UndoRightsTests(SecureSiloFixture fixture)
         await admin.AllowAsync("User:bob", old, KafkaOperations.Topic(AclOperation.Describe));
         Assert.Equal(HttpStatusCode.Forbidden, await SendAsync("bob", HttpMethod.Post, $"{route}?as={renamed}"));
         await admin.AllowAsync("User:bob", old, KafkaOperations.Topic(AclOperation.Read));
-        Assert.Equal(HttpStatusCode.Forbidden, await SendAsync("bob", HttpMethod.Post, route));
+        Assert.Equal(HttpStatusCode.Forbidden, await SendAsync("bob", HttpMethod.Post, $"{route}?as={renamed}"));
+        await admin.AllowAsync("User:bob", old, KafkaOperations.Topic(AclOperation.Create));
+        Assert.Equal(HttpStatusCode.Forbidden, await SendAsync("bob", HttpMethod.Post, $"{route}?as={fixture.NewName()}"));
         Assert.Equal(HttpStatusCode.Forbidden, await SendAsync("bob", HttpMethod.Delete, route));
         Assert.Equal(HttpStatusCode.OK, await SendAsync("bob", HttpMethod.Post, $"{route}?as={renamed}"));
     }

@@ -17,7 +17,7 @@ internal interface ITopicKeeperGrain : IGrainWithStringKey
 
     /// <summary>Gives this name to the kept topic with that <see cref="DeletedTopic.Id"/>.</summary>
     [Alias("Undelete")]
-    Task<TopicReply> Undelete(string id);
+    Task<TopicReply> Undelete(string id, Dictionary<string, string> overrides);
 
     /// <summary>
     /// Writes the state znode of one partition, of those that have none (<see cref="Publication.Missing"/>), or of all

@@ -231,10 +231,10 @@ internal sealed partial class TopicGrain(
         });
     }
 
-    public Task<TopicReply> Undelete(string id) =>
+    public Task<TopicReply> Undelete(string id, Dictionary<string, string> overrides) =>
         ChangeAsync(async () =>
         {
-            if (await returns.TryAsync(id, Name) is { } refusal)
+            if (await returns.TryAsync(id, Name, overrides) is { } refusal)
             {
                 return refusal;
             }

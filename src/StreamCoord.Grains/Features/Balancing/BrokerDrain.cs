@@ -22,6 +22,7 @@ internal sealed class BrokerDrain(
     InternalTopics internalTopics,
     IClusterManifestProvider manifests,
     ITopicNames names,
+    DeletedTopicCache deleted,
     BalancePolicyStore? policies = null,
     IEventLog? events = null
 ) : IBrokerDrain
@@ -119,7 +120,10 @@ internal sealed class BrokerDrain(
         string[] topics =
         [
             .. from row in rows
-            group row by names.FindName(row.TopicId) ?? $"{row.TopicId}" into topic
+            group row by names.FindName(row.TopicId)
+                ?? (
+                    deleted.Find(row.TopicId) is { } kept ? $"the deleted topic {kept.Name} (see 'streamcoord undo')" : $"{row.TopicId}"
+                ) into topic
             orderby TopicName.IsInternal(topic.Key), topic.Key
             select topic.Count() == 1 ? $"{topic.Key}-{topic.First().Partition}" : $"{topic.Count()} of {topic.Key}",
         ];

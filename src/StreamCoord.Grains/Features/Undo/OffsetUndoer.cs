@@ -3,6 +3,7 @@ using StreamCoord.Clocks;
 using StreamCoord.Events;
 using StreamCoord.Grains.Events;
 using StreamCoord.Grains.Groups;
+using StreamCoord.Grains.Topics;
 using StreamCoord.Groups;
 using StreamCoord.Topics;
 using StreamCoord.Undo;
@@ -11,7 +12,8 @@ using StreamCoord.ZNodes;
 namespace StreamCoord.Grains.Undo;
 
 /// <summary>Puts back the offsets that a reset or a deletion has replaced. Reads them from what <see cref="GroupAudit"/> records.</summary>
-internal sealed class OffsetUndoer(EventLog events, ITopicNames topics, IGrainFactory grains, TimeProvider time) : IUndoer
+internal sealed class OffsetUndoer(EventLog events, ITopicNames topics, DeletedTopicCache deleted, IGrainFactory grains, TimeProvider time)
+    : IUndoer
 {
     private const long PeriodMs = TimeSpan.MillisecondsPerDay;
     private const string Undid = "Undid a change of";
@@ -44,6 +46,13 @@ internal sealed class OffsetUndoer(EventLog events, ITopicNames topics, IGrainFa
         if (replaced.Length == 0)
         {
             throw new OperationRefusedException(ErrorCode.InvalidRequest, $"The change {mistake.Id} has just expired, or has been undone.");
+        }
+        if (Array.Find(replaced, each => topics.FindName(each.TopicId) is null) is { Partition.Topic: var missing })
+        {
+            throw new OperationRefusedException(
+                ErrorCode.InvalidRequest,
+                $"Some of these offsets belong to the deleted topic '{missing}'. Undo its deletion first, or purge it."
+            );
         }
         IConsumerGroupGrain group = grains.GetGrain<IConsumerGroupGrain>(GroupKey.Of(mistake.Name));
         FetchOffsetsReply fetched = await group.FetchOffsets([.. replaced.Select(each => each.Partition)]);
@@ -117,7 +126,10 @@ internal sealed class OffsetUndoer(EventLog events, ITopicNames topics, IGrainFa
             where recorded.TopicId is not null
             group recorded by (recorded.Name, recorded.Text, recorded.TimestampMs, recorded.Origin) into change
             let id = $"{Kind[0]}{change.Min(part => part.Id):n}"[..11]
-            let parts = change.Where(part => topics.FindId(part.Topic!)?.Value == part.TopicId).ToArray()
+            let parts = change
+                .Select(part => part with { Topic = FindName(new(part.TopicId!.Value)) })
+                .Where(part => part.Topic is not null)
+                .ToArray()
             where !undone.Contains(id) && parts.Any(part => !string.IsNullOrEmpty(part.Before))
             let key = change.Key
             select (
@@ -128,6 +140,10 @@ internal sealed class OffsetUndoer(EventLog events, ITopicNames topics, IGrainFa
                 parts
             );
     }
+
+    // A topic may have returned under another name, or may still return.
+    private string? FindName(TopicId topicId) =>
+        topics.FindName(topicId) ?? deleted.Kept.FirstOrDefault(topic => topic.TopicId == topicId)?.Name;
 
     private sealed record Replaced(TopicPartition Partition, TopicId TopicId, Offset Before, Offset After);
 }

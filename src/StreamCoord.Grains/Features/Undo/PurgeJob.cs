@@ -105,7 +105,7 @@ internal sealed partial class PurgeJob(
 
     private async Task ResumeReturnAsync(DeletedTopic topic)
     {
-        TopicReply reply = await grains.GetGrain<ITopicKeeperGrain>(topic.NewName!).Undelete(topic.Id);
+        TopicReply reply = await grains.GetGrain<ITopicKeeperGrain>(topic.NewName!).Undelete(topic.Id, topic.Overrides ?? []);
         if (reply.Error is ErrorCode.TopicAlreadyExists or ErrorCode.UnknownTopicOrPartition)
         {
             // It cannot succeed, so the topic is kept as before.

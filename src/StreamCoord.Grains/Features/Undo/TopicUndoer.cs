@@ -1,9 +1,10 @@
+using StreamCoord.Clocks;
 using StreamCoord.Events;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Events;
 using StreamCoord.Grains.Groups;
-using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Topics;
+using StreamCoord.Schemas;
 using StreamCoord.Topics;
 using StreamCoord.Undo;
 using StreamCoord.ZNodes;
@@ -19,7 +20,9 @@ internal sealed class TopicUndoer(
     KeptOffsets offsets,
     BrokerSettingsInForce settings,
     EventLog events,
-    IGrainFactory grains
+    ISchemaRegistry schemas,
+    IGrainFactory grains,
+    TimeProvider time
 ) : IUndoer
 {
     /// <summary>Leaves room for a suffix.</summary>
@@ -64,12 +67,30 @@ internal sealed class TopicUndoer(
         {
             throw new OperationRefusedException(refusal.Error, refusal.Message);
         }
+        (string Name, string Value, string Notice)[] changes =
+        [
+            .. ReturnRules.Adjust(
+                settings.Current.Complete(topic.Configs),
+                time.Read().AgeMs(topic.DeletedMs),
+                await FindMissingSubjectAsync(topic, name)
+            ),
+        ];
         int groupCount = (await offsets.ReadAsync(topic)).Count;
-        return new(name, [.. Describe(topic, name, isChosen: newName is not null, groupCount)], async () =>
-        {
-            TopicReply reply = await grains.GetGrain<ITopicKeeperGrain>(name).Undelete(topic.Id);
-            OperationRefusedException.ThrowIfFailed(reply.Error, reply.Message);
-        });
+        return new(
+            name,
+            [.. Describe(topic, name, isChosen: newName is not null, groupCount), .. changes.Select(change => change.Notice)],
+            async () =>
+            {
+                TopicReply reply = await grains
+                    .GetGrain<ITopicKeeperGrain>(name)
+                    .Undelete(topic.Id, changes.ToDictionary(change => change.Name, change => change.Value));
+                OperationRefusedException.ThrowIfFailed(reply.Error, reply.Message);
+                if (name != topic.Name)
+                {
+                    ((IEventLog)events).Changed("Renamed the deleted", Kind, topic.Name, $"name={topic.Name}", $"name={name}");
+                }
+            }
+        );
     }
 
     public async Task PurgeAsync(Mistake mistake)
@@ -84,7 +105,7 @@ internal sealed class TopicUndoer(
         ((IEventLog)events).Changed("Purged the deleted", Kind, mistake.Name);
     }
 
-    private IEnumerable<string> Describe(DeletedTopic topic, string name, bool isChosen, int groupCount)
+    private static IEnumerable<string> Describe(DeletedTopic topic, string name, bool isChosen, int groupCount)
     {
         yield return $"Topic {topic.Name} returns with its records in {topic.PartitionCount} partition(s), its configuration, "
             + $"and the offsets of {groupCount} group(s).";
@@ -93,11 +114,15 @@ internal sealed class TopicUndoer(
             yield return $"{(isChosen ? "It" : "Its name is taken, so it")} will be called {name}. "
                 + "ACLs and schema subjects stay with the old name.";
         }
-        if (TopicSettings.From(settings.Current.Complete(topic.Configs)).Log.Deletes)
-        {
-            yield return "Its retention applies again, also to records that have expired since the deletion.";
-        }
     }
+
+    private async Task<string?> FindMissingSubjectAsync(DeletedTopic topic, string name) =>
+        topic.Configs.ContainsKey(TopicConfigs.Table)
+        && (await schemas.SyncAsync()).Subjects is var subjects
+        && subjects.ContainsKey($"{topic.Name}-value")
+        && !subjects.ContainsKey($"{name}-value")
+            ? $"{name}-value"
+            : null;
 
     private async Task<DeletedTopic> RequireKeptAsync(Mistake mistake)
     {

@@ -60,6 +60,10 @@ internal sealed record DeletedTopic
     [Id(10)]
     public long RequestZxid { get; init; }
 
+    /// <summary>The configs that it gets in place of its own when it returns.</summary>
+    [Id(13)]
+    public Dictionary<string, string>? Overrides { get; init; }
+
     /// <summary>The version of the record's znode.</summary>
     [Id(11), JsonIgnore]
     public int Version { get; init; }

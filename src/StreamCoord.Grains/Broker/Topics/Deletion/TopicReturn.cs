@@ -13,7 +13,7 @@ internal sealed class TopicReturn(TopicStore store, DeletedTopicStore deleted, D
     private const long RememberedMs = TimeSpan.MillisecondsPerDay;
 
     /// <summary>Returns null on success. For the grain of the new name, after the deletion has freed the old one.</summary>
-    public async Task<TopicReply?> TryAsync(string id, string name)
+    public async Task<TopicReply?> TryAsync(string id, string name, Dictionary<string, string> overrides)
     {
         DeletedTopic? topic = await deleted.FindLatestAsync(id);
         if (topic is not { IsKept: true } || await places.ReadAsync(topic.TopicId) is not [_, ..] rows)
@@ -30,7 +30,8 @@ internal sealed class TopicReturn(TopicStore store, DeletedTopicStore deleted, D
             return taken;
         }
         bool hasReturned =
-            await deleted.TryReplaceAsync(topic with { State = DeletionState.Returning, NewName = name }) is { } returning
+            await deleted.TryReplaceAsync(topic with { State = DeletionState.Returning, NewName = name, Overrides = overrides })
+                is { } returning
             && await TryCreateAsync(returning, rows);
         return hasReturned ? null : Refuse(await deleted.FindLatestAsync(id));
     }
@@ -66,7 +67,7 @@ internal sealed class TopicReturn(TopicStore store, DeletedTopicStore deleted, D
             topic.NewName!,
             topic.TopicId,
             [.. rows.Select(row => row.Assignment.Target)],
-            topic.Configs,
+            topic.Overrides!.UnionBy(topic.Configs, config => config.Key).ToDictionary(),
             DeletedTopicStore.Replace(returned)
         );
         await (reply.IsOk ? steps.TryAnnounceAsync(returned with { Version = topic.Version + 1, Zxid = reply.Zxid }) : Task.CompletedTask);

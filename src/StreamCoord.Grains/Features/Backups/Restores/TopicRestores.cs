@@ -27,6 +27,14 @@ internal sealed class TopicRestores(
 
     public async Task<RestoreProgress> BeginAsync(string topic, string id, int partitionCount, IReadOnlyDictionary<string, string> configs)
     {
+        if (RestoreMark.IdOf(configs) is not null)
+        {
+            throw new OperationRefusedException(
+                ErrorCode.InvalidRequest,
+                "The backup has only a part of this topic, which was being restored at the time. "
+                    + "Name another archive from 'streamcoord backups list'."
+            );
+        }
         TopicDescription found = (await grains.GetGrain<ITopicGrain>(topic).Describe()).Topic
             ?? await CreateAsync(topic, id, partitionCount, configs);
         return RestoreMark.IdOf(found.Configs) == id && found.Partitions.Count == partitionCount
