@@ -49,7 +49,8 @@ public sealed class GuardTests(UndoSite fixture) : IClassFixture<UndoSite>
         await Site.RunAsync("topics create stays");
         await SetAsync("false");
 
-        await Assert.ThrowsAsync<DeleteTopicsException>(() => admin.DeleteTopicsAsync(["stays"]));
+        DeleteTopicsException refusal = await Assert.ThrowsAsync<DeleteTopicsException>(() => admin.DeleteTopicsAsync(["stays"]));
+        Assert.Equal((int)ErrorCode.TopicDeletionDisabled, (int)refusal.Results[0].Error.Code);
         Assert.Contains("Topic deletion is disabled", await Site.RefusalOfAsync("topics delete stays"), StringComparison.Ordinal);
         await RequestByZNodeAsync("stays");
 

@@ -3,7 +3,7 @@ using StreamCoord.Events;
 
 namespace StreamCoord.Grains.Topics;
 
-/// <summary>What has become of a deleted topic. The last two are final.</summary>
+/// <summary>The states of a deleted topic. The last two are final.</summary>
 internal enum DeletionState
 {
     /// <summary>Its logs exist, and are replicated.</summary>
