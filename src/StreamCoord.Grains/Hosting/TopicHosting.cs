@@ -13,7 +13,6 @@ using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Startup;
 using StreamCoord.Grains.Storage;
 using StreamCoord.Log;
-using StreamCoord.Undo;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Grains.Topics;
@@ -73,7 +72,7 @@ public static class TopicHosting
         );
         silo.Services.AddSingleton<ITopicRule, CapabilityTopicRule>();
         silo.Services.AddSingleton<ITopicRule, SchemaTopicRules>();
-        silo.Services.AddSingleton<ITopicRule, GuardTopicRule>().AddSingleton<IUndoPeriod, UndoPeriod>();
+        silo.Services.AddSingleton<ITopicRule, GuardTopicRule>();
         silo.Services.AddSingleton<DeletedTopicStore>().AddSingleton<DeletedTopicCache>().AddSingleton<DeletionSteps>();
         silo.Services.AddSingleton<TopicRemoval>().AddSingleton<TopicReturn>();
         silo.Services.AddSingleton<ReplicaMoves>();

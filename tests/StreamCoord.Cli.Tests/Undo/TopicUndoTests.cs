@@ -1,3 +1,5 @@
+using Microsoft.Extensions.DependencyInjection;
+using StreamCoord.Backups;
 using StreamCoord.Cli.Tests.Mirrors;
 using StreamCoord.Cli.Tests.Tables;
 using StreamCoord.Cli.Tests.Tiering;
@@ -26,6 +28,7 @@ public sealed class TopicUndoTests(UndoSite fixture) : IClassFixture<UndoSite>
 
         await Poll.ForAsync(() => Site.OffsetAsync(topic + "-readers", topic), offset => offset == -1);
         Assert.Equal(ErrorCode.UnknownTopicOrPartition, (await Site.Partition(topic).Describe()).Error);
+        await Site.FindUndoAsync(topic);
         Assert.Matches($"Deleted topic {topic} .*127.0.0.1", await Site.RunAsync("undo"));
         Assert.Equal($"Restored topic {topic}.\n", await Site.UndoAsync(topic));
         await Site.WriteAsync(topic, "d");
@@ -108,6 +111,21 @@ public sealed class TopicUndoTests(UndoSite fixture) : IClassFixture<UndoSite>
         );
     }
 
+    [Fact]
+    public async Task ABackup_DoesNotStoreTheNextTopicsRecords_UnderTheIdOfAKeptOne()
+    {
+        await Site.RunAsync("topics create copied");
+        await Site.WriteAsync("copied", "old");
+        await using IBackup backup = (await Site.Server.Services.GetRequiredService<IBackups>().BeginAsync()).Backup!;
+        await Site.RunAsync("topics delete copied");
+        await Site.RunAsync("topics create copied");
+        await Site.WriteAsync("copied", "new");
+
+        BackupFailedException failure = await Assert.ThrowsAsync<BackupFailedException>(() => backup.WriteAsync(Stream.Null, Stop));
+
+        Assert.StartsWith("Topic 'copied' was deleted", failure.Message, StringComparison.Ordinal);
+    }
+
     [Fact, RunsIn(TestTier.Soak)]
     public async Task TheTierAndTheTable_Return_AlsoAfterARestart()
     {
@@ -118,7 +136,7 @@ public sealed class TopicUndoTests(UndoSite fixture) : IClassFixture<UndoSite>
             await before.RunAsync($"topics create cold {TieredSite.NothingLocal} -c streamcoord.table=append");
             await before.WriteAsync("cold", "a b");
             await Poll.ForAsync(() => before.RunAsync("tables list"), list => list.Contains("running", StringComparison.Ordinal));
-            Assert.Equal("0:a 1:b", await before.QueryAsync("cold"));
+            await Poll.ForAsync(() => before.QueryAsync("cold"), rows => rows == "0:a 1:b");
             await TieredSite.AwaitLocalStartAsync(before, "cold", 2);
             await before.RunAsync("topics delete cold");
         }
@@ -129,11 +147,11 @@ public sealed class TopicUndoTests(UndoSite fixture) : IClassFixture<UndoSite>
 
         await site.WriteAsync("warm", "c");
         Assert.Equal("0:a 1:b 2:c", await site.ReadAsync("warm"));
-        Assert.Equal("0:a 1:b 2:c", await site.QueryAsync("warm"));
+        await Poll.ForAsync(() => site.QueryAsync("warm"), rows => rows == "0:a 1:b 2:c");
         await site.RunAsync("topics delete warm");
         await site.UndoAsync("warm");
         await site.WriteAsync("warm", "d");
-        Assert.Equal("0:a 1:b 2:c 3:d", await site.QueryAsync("warm"));
+        await Poll.ForAsync(() => site.QueryAsync("warm"), rows => rows == "0:a 1:b 2:c 3:d");
         await TieredSite.AwaitLocalStartAsync(site, "warm", 4);
     }
 }

@@ -58,7 +58,7 @@ internal sealed class PartitionSilo : IAsyncDisposable
                 silo.Services.Configure<LogOptions>(options => (options.AppendThreads, options.ReadThreads) = (1, 1));
                 silo.Services.AddPartitions("/data");
                 silo.Services.AddZNodes("/data", new ZNodeOptions());
-                silo.AddTopics(_database, new TopicOptions { Defaults = new Dictionary<string, string> { [TopicConfigs.UndoMs] = "0" } });
+                silo.AddTopics(_database, new TopicOptions());
                 silo.AddBrokers();
                 silo.AddZNodes();
                 Extension(silo);

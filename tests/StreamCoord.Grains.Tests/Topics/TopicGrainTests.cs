@@ -9,15 +9,7 @@ public abstract class TopicGrainTests(IDatabaseSource source) : IAsyncLifetime
 {
     private TopicSilo _silo = null!;
 
-    public async ValueTask InitializeAsync() =>
-        _silo = await TopicSilo.StartAsync(
-            source,
-            new TopicOptions
-            {
-                DefaultPartitions = 2,
-                Defaults = new Dictionary<string, string> { [TopicConfigs.UndoMs] = "0" },
-            }
-        );
+    public async ValueTask InitializeAsync() => _silo = await TopicSilo.StartAsync(source, new TopicOptions { DefaultPartitions = 2 });
 
     public async ValueTask DisposeAsync()
     {

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Startup;
+using StreamCoord.Grains.Topics;
 using StreamCoord.Undo;
 
 namespace StreamCoord.Grains.Undo;
@@ -12,6 +13,8 @@ internal sealed class UndoFeature : IFeature
     {
         services.AddSingleton<IUndoer, TopicUndoer>().AddSingleton<IUndoer, OffsetUndoer>().AddSingleton<IUndoer, ZNodeUndoer>();
         services.AddSingleton<ZNodeDeletions>().AddSingleton<ICapabilityUser, UndoCapability>();
+        // A host without the job has no period either, because it would keep its deleted topics forever.
+        services.AddSingleton<IUndoPeriod, UndoPeriod>();
         services.AddReportingParticipant<PurgeJob>();
     }
 }

@@ -15,13 +15,13 @@ internal sealed class TopicRemoval(
     TopicStore store,
     DeletedTopicStore deleted,
     DeletionSteps steps,
-    IUndoPeriod period,
     CapabilityGate capabilities,
     TopicPlaces places,
     PinnedPartitions pins,
     IEnumerable<ITopicRule> rules,
     IGrainFactory grains,
-    TimeProvider time
+    TimeProvider time,
+    IUndoPeriod? period = null
 )
 {
     /// <summary>Keeps or purges a topic whose deletion is requested, and frees its name. For the topic's grain.</summary>
@@ -62,7 +62,7 @@ internal sealed class TopicRemoval(
 
     private async Task<DeletedTopic> DecideAsync(string name, StoredTopic stored, Origin? by)
     {
-        long keepMs = await period.FindMsAsync(stored.TopicId, stored.Configs);
+        long keepMs = period is null ? 0 : await period.FindMsAsync(stored.TopicId, stored.Configs);
         await capabilities.RecordAsync(keepMs > 0 ? [UndoPeriod.Use] : []);
         return new DeletedTopic
         {
