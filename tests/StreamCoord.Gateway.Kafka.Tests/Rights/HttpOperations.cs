@@ -21,10 +21,10 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
         POST /v1/topics/{topic}/records:stream: Read Topic
         PUT /v1/topics/{topic}/records:import: Write Topic
         POST /v1/topics/{topic}/records:import: Write Topic
-        GET /v1/undo: login
-        GET /v1/undo/{id}: login
-        POST /v1/undo/{id}: login
-        DELETE /v1/undo/{id}: login
+        GET /v1/undo: open
+        GET /v1/undo/{id}: open
+        POST /v1/undo/{id}: open
+        DELETE /v1/undo/{id}: open
         GET /v3/clusters: open
         GET /v3/clusters/{cluster}: open
         GET /v3/clusters/{cluster}/topics: shown Describe Topic

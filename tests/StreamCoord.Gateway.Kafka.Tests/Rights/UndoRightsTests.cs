@@ -22,6 +22,8 @@ public sealed class UndoRightsTests(SecureSiloFixture fixture)
         await admin.AllowAsync("User:bob", renamed, KafkaOperations.Topic(AclOperation.Create));
 
         Assert.Equal(HttpStatusCode.NotFound, await SendAsync("bob", HttpMethod.Post, $"{route}?as={renamed}"));
+        Assert.Equal(HttpStatusCode.NotFound, await SendAsync(null, HttpMethod.Post, route));
+        Assert.Equal(HttpStatusCode.NotFound, await SendAsync(null, HttpMethod.Delete, route));
         await admin.AllowAsync("User:bob", old, KafkaOperations.Topic(AclOperation.Describe));
         Assert.Equal(HttpStatusCode.Forbidden, await SendAsync("bob", HttpMethod.Post, $"{route}?as={renamed}"));
         await admin.AllowAsync("User:bob", old, KafkaOperations.Topic(AclOperation.Read));
@@ -62,7 +64,7 @@ public sealed class UndoRightsTests(SecureSiloFixture fixture)
         return $"/v1/undo/{changes.Single(change => (string?)change!["subject"]!["name"] == name)!["id"]}";
     }
 
-    private async Task<HttpStatusCode> SendAsync(string user, HttpMethod method, string path, string? json = null)
+    private async Task<HttpStatusCode> SendAsync(string? user, HttpMethod method, string path, string? json = null)
     {
         using HttpClient http = fixture.CreateHttp(user);
         using var request = new HttpRequestMessage(method, path)
