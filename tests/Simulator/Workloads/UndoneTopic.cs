@@ -1,5 +1,7 @@
 using StreamCoord.Events;
 using StreamCoord.Grains.Topics;
+using StreamCoord.Log;
+using StreamCoord.Log.Space;
 using StreamCoord.Protocol.Kafka.Messages;
 using StreamCoord.Simulator.Kafka;
 using StreamCoord.Topics;
@@ -14,6 +16,10 @@ namespace StreamCoord.Simulator.Workloads;
 /// </summary>
 internal sealed class UndoneTopic(Cluster cluster) : Workload(cluster, "undone", pauseMs: 300)
 {
+    private const int SampleMs = 100;
+
+    // When a silo last knew of a disk that is short of space or failing.
+    private double _shortMs = double.MinValue;
     private int _returnedCount;
     private int _successorCount;
     private int _transactionCount;
@@ -30,6 +36,18 @@ internal sealed class UndoneTopic(Cluster cluster) : Workload(cluster, "undone",
 
     private string Topic => $"{Name}-{RoundCount}";
 
+    protected override Task PrepareAsync()
+    {
+        World.Spawn(async () =>
+        {
+            for (; !HasEnded; await World.DelayAsync(SampleMs))
+            {
+                _shortMs = Client.Cluster.Machines.Any(KnowsOfShortDisk) ? World.NowMs : _shortMs;
+            }
+        });
+        return Task.CompletedTask;
+    }
+
     protected override async Task RunRoundAsync()
     {
         (bool expires, bool isPurged) = (World.Chance(10), World.Chance(15));
@@ -38,6 +56,7 @@ internal sealed class UndoneTopic(Cluster cluster) : Workload(cluster, "undone",
         Func<Task>? moveBack = await MaybeMoveAwayAsync(new(Topic, 0));
         await (moveBack?.Invoke() ?? Task.CompletedTask);
 
+        double deletedMs = World.NowMs;
         // A deletion that got no response may still arrive, so its name is then not used again.
         bool isNameSafe = await DeleteAsync(topic);
         bool hasSuccessor = isNameSafe && World.Chance(40);
@@ -47,7 +66,10 @@ internal sealed class UndoneTopic(Cluster cluster) : Workload(cluster, "undone",
         string? returned = await UndoAsync(DeletedTopic.IdOf(topic.Czxid), isNameSafe ? null : $"{Topic}-again", isPurged);
         bool? hasCommitted = await ending;
 
-        Client.Require(returned is not null || expires || isPurged, $"{Topic} was purged without a reason.");
+        Client.Require(
+            returned is not null || expires || isPurged || _shortMs >= deletedMs - SampleMs,
+            $"{Topic} was purged without a reason."
+        );
         if (returned is not null)
         {
             await RequireAsync(returned, 1, hasCommitted);
@@ -80,6 +102,13 @@ internal sealed class UndoneTopic(Cluster cluster) : Workload(cluster, "undone",
             return false;
         }
     }
+
+    private bool KnowsOfShortDisk(Machine machine) =>
+        machine.Silo is { Process.HasStarted: true } silo
+        && (
+            silo.Get<LogManager>().Space.Level != DiskLevel.Normal
+            || Client.Cluster.Machines.Any(other => silo.Get<DiskWatch>().IsRefusing(other.Node))
+        );
 
     // The value is the topic's only record, and the group's offset.
     private async Task<StoredTopic> CreateAsync(long value, (string, string)[] configs)
