@@ -77,14 +77,16 @@ internal sealed class CatalogResource(LoginTickets tickets, UserDirectory users)
         (bool isErrors, string topic) = (NamespaceOf(context) == Errors, await ResolveAsync(context));
         LoadedTable table = await context.CallTablesAsync(tables => tables.LoadAsync(topic, isErrors, context.RequestAborted))
             ?? throw TableCalls.NoTable(topic);
+        // The location ends with the topic's name, which may be a former one, and the table's id.
+        string location = JsonElement.Parse(table.Metadata.Span, new() { MaxDepth = int.MaxValue }).GetProperty("location").GetString()!;
         context.Response.Headers.CacheControl = "no-store";
         await JsonReply.WriteAsync(context, StatusCodes.Status200OK, json =>
         {
             json.WriteStartObject();
-            json.WriteString("metadata-location", table.MetadataLocation);
+            json.WriteString("metadata-location", $"{location}/metadata/{Path.GetFileName(table.MetadataLocation)}");
             json.WritePropertyName("metadata");
             json.WriteRawValue(table.Metadata.Span, skipInputValidation: true);
-            WriteConfig(json, context, topic, table.IsFresh);
+            WriteConfig(json, context, location.Split('/')[^2], table.IsFresh);
             json.WriteEndObject();
         });
     }

@@ -17,8 +17,7 @@ internal sealed class TableFileResource(RequestMemory memory, TimeProvider time)
     public async Task GetAsync(HttpContext context)
     {
         (string table, string name) = (RequestParameters.Route(context, "table"), RequestParameters.Route(context, "file"));
-        TableFileReader file = await context.CallTablesAsync(tables => tables.OpenFileAsync(RequestParameters.Topic(context), table, name))
-            ?? throw Missing(name);
+        TableFileReader file = await context.CallTablesAsync(tables => OpenAsync(context, tables, table, name)) ?? throw Missing(name);
         (long from, long to, bool isPartial) = RangeOf(context.Request, file.SizeBytes);
         bool isHead = HttpMethods.IsHead(context.Request.Method);
         // For HEAD, one byte proves that the file exists.
@@ -91,5 +90,18 @@ internal sealed class TableFileResource(RequestMemory memory, TimeProvider time)
         (response.ContentType, response.ContentLength) = ("application/octet-stream", sizeBytes);
         (response.Headers.AcceptRanges, response.Headers.ETag, response.Headers.LastModified) = ("bytes", $"\"{name}\"", Modified);
         response.Headers.ContentRange = range?.ToString();
+    }
+
+    // Paths have the name that the topic had when its table began. It has another if it has returned from a deletion.
+    private static async Task<TableFileReader?> OpenAsync(HttpContext context, ITables tables, string table, string name)
+    {
+        if (await tables.OpenFileAsync(RequestParameters.Topic(context), table, name) is { } file)
+        {
+            return file;
+        }
+        TableFileReader?[] others = await (await tables.ListAsync())
+            .Where(context.TopicReading())
+            .SelectAsync(topic => tables.OpenFileAsync(topic, table, name));
+        return Array.Find(others, other => other is not null);
     }
 }
