@@ -113,6 +113,9 @@ static async Task<int> RunAsync(string[] args)
         case "bare-replicas" when args is [_, string text, string directory, string count] && ushort.TryParse(text, out ushort port):
             BareReplicas.Run(port, directory, int.Parse(count, CultureInfo.InvariantCulture));
             return 0;
+        case "undo" when args.Length > 1:
+            await UndoLoad.RunAsync(args[1]);
+            return 0;
         case "client" when args.Length > 1:
             await ClientLoad.RunAsync(args[1]);
             await ClientLoad.RunInsideAsync(args.Length > 2 ? args[2] : Path.GetTempPath());
@@ -175,6 +178,7 @@ static async Task<int> RunAsync(string[] args)
                 compare-cluster OPTIONS  builds, Kafka, ZooKeeper and the machine's limit, with three replicas; see its --help
                 steady OPTIONS           the same servers at fixed rates: CPU time, and latency from producer to consumer; see its --help
                 compaction SILO          produce latency while 1 GB is compacted
+                undo SILO                the undo of a deleted topic of 10 GB
                 client SILO [DIRECTORY]  produce and consume with the client library, outside and inside a silo
                 keys SILO                produce with and without a key index; lookups in ten million keys; conditional writes
                 tables SILO              Iceberg tables from backlogs of Avro records; acknowledged to visible

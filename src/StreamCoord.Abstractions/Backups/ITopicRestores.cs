@@ -10,7 +10,13 @@ internal interface ITopicRestores
     Task<RestoreProgress> DescribeAsync(string topic);
 
     /// <summary>Creates the topic read-only, or finds the unfinished restore with the same id. The configs are the original's.</summary>
-    Task<RestoreProgress> BeginAsync(string topic, string id, int partitionCount, IReadOnlyDictionary<string, string> configs);
+    Task<RestoreProgress> BeginAsync(
+        string topic,
+        string id,
+        int partitionCount,
+        long sizeBytes,
+        IReadOnlyDictionary<string, string> configs
+    );
 
     /// <summary>Appends the batches that the log lacks, at their own offsets. The log must have reached <paramref name="from"/>.</summary>
     Task AppendAsync(TopicPartition partition, TopicId topicId, Offset from, Memory<byte> batches);

@@ -3,7 +3,8 @@ namespace StreamCoord.Api.Models;
 /// <summary>Begins to restore a topic from a backup.</summary>
 /// <param name="Id">40 lower-case hexadecimal digits that identify the source. Only the same id resumes the restore.</param>
 /// <param name="Configs">The original topic's own configs. Those that would delete records are not applied.</param>
-public sealed record TopicRestoreStart(string? Id, int Partitions, IReadOnlyDictionary<string, string>? Configs);
+/// <param name="SizeBytes">The size of the batches. A new restore is refused if they cannot fit.</param>
+public sealed record TopicRestoreStart(string? Id, int Partitions, IReadOnlyDictionary<string, string>? Configs, long SizeBytes = 0);
 
 /// <summary>An unfinished restore of a topic.</summary>
 /// <param name="TopicId">Later requests name it, so that they cannot reach another topic of the same name.</param>

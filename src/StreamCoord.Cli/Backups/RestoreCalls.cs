@@ -21,7 +21,17 @@ internal sealed class RestoreCalls(Invocation call, string topic)
 
     public Task<TopicRestoreStatus> BeginAsync(string id, ArchivedTopic source) =>
         RetryAsync(() =>
-            call.SendAsync(RestoreApi.Begin(topic), BodyOf(new TopicRestoreStart(id, source.Partitions.Count, source.Configs)))
+            call.SendAsync(
+                RestoreApi.Begin(topic),
+                BodyOf(
+                    new TopicRestoreStart(
+                        id,
+                        source.Partitions.Count,
+                        source.Configs,
+                        source.Partitions.Sum(each => each.CountBytesFrom(each.Start))
+                    )
+                )
+            )
         );
 
     public Task AppendAsync(TopicRestoreStatus restore, int partition, Offset from, ReadOnlyMemory<byte> batches)

@@ -78,9 +78,7 @@ internal sealed class TopicRestore(Invocation call, SourceArchive archive, Func<
         var sender = new BatchSender(restore.Ends, (partition, from, batches) => cluster.AppendAsync(restore, partition, from, batches));
         ArchivedPartition[] incomplete = [.. source.Partitions.Where(each => sender.EndOf(each.Key.Partition) < each.End)];
         ArchivedPartition[] tiered = [.. incomplete.Where(each => NextOf(each) < each.LocalStart)];
-        long sizeBytes =
-            tiered.Sum(each => each.Uploaded!.Entries.Where(entry => entry.Next > NextOf(each).Value).Sum(entry => entry.SizeBytes))
-            + incomplete.SelectMany(each => each.Segments).Sum(segment => (long)segment.SizeBytes);
+        long sizeBytes = incomplete.Sum(each => each.CountBytesFrom(NextOf(each)));
         long readBytes = 0;
         using var progress = new ArchiveProgress(call.Terminal, "Restoring");
 

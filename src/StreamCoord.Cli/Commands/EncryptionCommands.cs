@@ -106,6 +106,10 @@ internal static class EncryptionCommands
     private static async Task<int> DecryptAsync(Invocation call)
     {
         (string source, string path) = (call.Value(Source), call.Value(Target).FullName);
+        if (!File.Exists(source) && !source.EndsWith(".tar", StringComparison.Ordinal))
+        {
+            throw CliException.Usage($"'{source}' is not an archive. Name one from 'streamcoord backups list'.");
+        }
         string name = Path.GetFileName(source);
         EncryptedStore store = Stores.Open(call, name == source ? "." : source[..^name.Length], ReadSettings(call));
         FileStream file = PrivateFile.Create(path);

@@ -165,12 +165,25 @@ internal static class GroupCommands
                 (string topic, int partition) = (assigned.TopicName, assigned.PartitionId);
                 if (!committed.Contains((topic, partition)))
                 {
-                    long end = await TopicCommands.FindOffsetAsync(call, topic, partition, "latest");
+                    long? end = await FindEndAsync(call, topic, partition);
                     rows.Add(new PartitionRow(topic, partition, CurrentOffset: null, end, Lag: null, member.ConsumerId, member.ClientId));
                 }
             }
         }
         return [.. rows.OrderBy(row => row.TopicName, StringComparer.Ordinal).ThenBy(row => row.PartitionId)];
+    }
+
+    // A member keeps a deleted partition until the next rebalance.
+    private static async Task<long?> FindEndAsync(Invocation call, string topic, int partition)
+    {
+        try
+        {
+            return await TopicCommands.FindOffsetAsync(call, topic, partition, "latest");
+        }
+        catch (CliException refusal) when (refusal.Status == HttpStatusCode.NotFound)
+        {
+            return null;
+        }
     }
 
     private static Task<KafkaConsumerAssignment[]> ListAssignmentsAsync(Invocation call, string group, KafkaConsumer member) =>
@@ -316,7 +329,7 @@ internal static class GroupCommands
         string TopicName,
         int PartitionId,
         long? CurrentOffset,
-        long LogEndOffset,
+        long? LogEndOffset,
         long? Lag,
         string ConsumerId,
         string ClientId

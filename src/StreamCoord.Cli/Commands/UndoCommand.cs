@@ -84,12 +84,13 @@ internal static class UndoCommand
     private static async Task<int> PurgeAsync(Invocation call, string id)
     {
         // For any other id, the silo explains the refusal.
-        if (
-            (await call.SendAsync(UndoApi.List(kind: "topic"))).Items.FirstOrDefault(change => change.Id == id) is
-            { Subject.Name: var topic }
-        )
+        if ((await call.SendAsync(UndoApi.List(kind: "topic"))).Items.FirstOrDefault(change => change.Id == id) is { } kept)
         {
-            await ConfirmAsync(call, $"This permanently deletes the records of the deleted topic {topic}.");
+            await ConfirmAsync(
+                call,
+                $"This permanently deletes the records of the topic {kept.Subject.Name} that was deleted at {Show(kept.Timestamp)}. "
+                    + $"'streamcoord undo {id} --dry-run' shows its size."
+            );
         }
         await call.SendAsync(UndoApi.Purge(id));
         call.Print(new JsonObject { ["purged"] = id }, $"Purged {id}.");

@@ -27,7 +27,7 @@ internal static class RestoreRoutes
             Tag,
             "Create a read-only topic to restore into, or resume its restore",
             alter,
-            new ApiBody(["application/json"], "id (40 hexadecimal digits that identify the source), partitions and configs.")
+            new ApiBody(["application/json"], "id (40 hexadecimal digits that identify the source), partitions, configs and size_bytes.")
         );
         routes.Map(
             "POST",
@@ -61,9 +61,12 @@ internal static class RestoreRoutes
     {
         string topic = RequestParameters.WritableTopic(context);
         TopicRestoreStart body = await JsonBody.ReadAsync(context, ApiJson.Default.TopicRestoreStart);
+        // So bounded, it can be multiplied by any replication factor.
+        long sizeBytes = Math.Clamp(body.SizeBytes, 0, long.MaxValue / short.MaxValue);
         return RestoreMark.IsId(body.Id)
             ? ModelOf(
-                await RestoresOf(context).BeginAsync(topic, body.Id!, body.Partitions, body.Configs ?? new Dictionary<string, string>())
+                await RestoresOf(context)
+                    .BeginAsync(topic, body.Id!, body.Partitions, sizeBytes, body.Configs ?? new Dictionary<string, string>())
             )
             : throw Invalid($"The body needs an 'id' of {RestoreMark.IdLength} lower-case hexadecimal digits.");
     }

@@ -69,6 +69,9 @@ public sealed class GroupOffsets
     /// <summary>Whether an open transaction has committed an offset for the partition.</summary>
     public bool IsUnstable(TopicPartition partition) => _pending.Values.Any(offsets => offsets.ContainsKey(partition));
 
+    /// <summary>Whether an open transaction has committed an offset for a topic.</summary>
+    public bool IsUnstable(string topic) => _pending.Values.Any(offsets => offsets.Keys.Any(partition => partition.Topic == topic));
+
     /// <summary>Applies a durable commit, or a deletion if null.</summary>
     /// <param name="partition">The partition.</param>
     /// <param name="committed">The offset.</param>

@@ -32,6 +32,7 @@ internal sealed class TierLoad(SiloProcess silo, IObjectStore bare)
             settings["Backup:S3:Endpoint"] = link.Url;
         }
         settings["Tier:Location"] = bucket is null ? directory.Combine("tier") : "s3://backups/tier";
+        settings["Topics:Defaults"] = "streamcoord.undo.ms=0";
         var s3 = new S3Settings
         {
             Endpoint = settings.GetValueOrDefault("Backup:S3:Endpoint"),

@@ -18,7 +18,7 @@ internal sealed class UndoneTopic(Cluster cluster) : Workload(cluster, "undone",
 {
     private const int SampleMs = 100;
 
-    // When a silo last knew of a disk that is short of space or failing.
+    // When a silo last was short of space, or knew of several disks that refuse records.
     private double _shortMs = double.MinValue;
     private int _returnedCount;
     private int _successorCount;
@@ -107,7 +107,7 @@ internal sealed class UndoneTopic(Cluster cluster) : Workload(cluster, "undone",
         machine.Silo is { Process.HasStarted: true } silo
         && (
             silo.Get<LogManager>().Space.Level != DiskLevel.Normal
-            || Client.Cluster.Machines.Any(other => silo.Get<DiskWatch>().IsRefusing(other.Node))
+            || Client.Cluster.Machines.Count(other => silo.Get<DiskWatch>().IsRefusing(other.Node)) > 1
         );
 
     // The value is the topic's only record, and the group's offset.

@@ -136,6 +136,7 @@ public sealed class TopicRestoreTests(TieredSite shared) : RestoreTest(shared)
         await WatchedTool.InterruptAsync(Site.Server.HttpAddress, Restore);
 
         Assert.Equal(2, (await Site.Partition(Copy).Describe()).HighWatermark.Value);
+        await Poll.ForAsync(ListProblemsAsync, problems => problems.Contains(Copy, StringComparison.Ordinal));
         Assert.Contains("being restored", await Site.RefusalOfAsync($"produce {Copy}", "early\n"));
         await Site.RefusalOfAsync($"topics alter {Copy} --delete-config streamcoord.mirror");
         string newer = Files.Combine("streamcoord-ours-000002-20200102T000000Z.tar");
@@ -145,6 +146,26 @@ public sealed class TopicRestoreTests(TieredSite shared) : RestoreTest(shared)
         Assert.Contains("from another backup", await Site.RefusalOfAsync($"backups restore {newer} --topic {Name} --as {Copy}"));
         await Site.RunAsync(Restore);
         Assert.Equal(written, await Site.ReadAsync(Copy));
+    }
+
+    [Fact]
+    public async Task ATopicThatCannotFit_IsNotCreated()
+    {
+        using var http = new HttpClient { BaseAddress = Site.Server.HttpAddress };
+
+        using HttpResponseMessage refusal = await http.PutAsJsonAsync(
+            $"/v1/topics/{Copy}/restore",
+            new
+            {
+                id = new string('a', 40),
+                partitions = 1,
+                size_bytes = long.MaxValue,
+            },
+            Stop
+        );
+
+        Assert.Contains("the disks lack", await refusal.Content.ReadAsStringAsync(Stop));
+        Assert.DoesNotContain(Copy, await Site.RunAsync("topics list"));
     }
 
     [Fact]
@@ -292,5 +313,12 @@ public sealed class TopicRestoreTests(TieredSite shared) : RestoreTest(shared)
 
         Task WriteAsync(string name, Stream? content) =>
             writer.WriteEntryAsync(new PaxTarEntry(TarEntryType.RegularFile, name) { DataStream = content }, Stop);
+    }
+
+    private async Task<string> ListProblemsAsync()
+    {
+        using var http = new HttpClient();
+        using HttpResponseMessage response = await http.GetAsync(new Uri(Site.Server.HttpAddress, "/health/problems"), Stop);
+        return await response.Content.ReadAsStringAsync(Stop);
     }
 }

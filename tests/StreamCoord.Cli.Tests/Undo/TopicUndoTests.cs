@@ -65,6 +65,30 @@ public sealed class TopicUndoTests(UndoSite fixture) : IClassFixture<UndoSite>
     }
 
     [Theory]
+    [InlineData("input", true)]
+    [InlineData("stuck-input", false)]
+    public async Task ADeletion_WaitsForTheOffsetsOfATransaction_OrItsPlanWarns(string topic, bool commits)
+    {
+        await Site.RunAsync($"topics create {topic}");
+        await Site.WriteAsync(topic, "a b c");
+        await Site.CommitAsync(topic, topic, 1);
+        await using Producer producer = Site.Server.Client.CreateProducer(new() { TransactionalId = topic });
+        await using ProducerTransaction transaction = await producer.BeginTransactionAsync(Stop);
+        await transaction.SendOffsetsAsync(new(topic), [new(new(topic, 0), new(3), LeaderEpoch.Unknown, "")], Stop);
+
+        Task deleting = Site.RunAsync($"topics delete {topic}");
+        await Site.FindUndoAsync(topic);
+        await (commits ? transaction.CommitAsync(Stop) : Task.CompletedTask);
+        await deleting;
+
+        string plan = await Site.UndoAsync(topic, "--dry-run");
+        Assert.Contains("up to 3 record(s)", plan, StringComparison.Ordinal);
+        Assert.Equal(!commits, plan.Contains("was still open", StringComparison.Ordinal));
+        await Site.UndoAsync(topic);
+        Assert.Equal(commits ? 3 : 1, await Site.OffsetAsync(topic, topic));
+    }
+
+    [Theory]
     [InlineData("purged", 86_400_000)]
     [InlineData("expired", 1)]
     [InlineData("never-kept", 0)]

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Net;
+using System.Text.Json;
 using StreamCoord.Cluster.Tests.Checking;
 using StreamCoord.Cluster.Tests.Running;
 using StreamCoord.TestSupport;
@@ -61,7 +62,7 @@ internal sealed class TieredTraffic : IDisposable
     }
 
     /// <summary>
-    /// Stops the producer, and checks the records through every silo. Then it deletes the topic, which must leave no object.
+    /// Stops the producer, and checks the records through every silo. Then it purges the topic, which must leave no object.
     /// </summary>
     public async Task CheckAsync()
     {
@@ -80,7 +81,29 @@ internal sealed class TieredTraffic : IDisposable
         Assert.Equal(Partitions, folders.Length);
         string topic = $"{await _cluster.FindClusterPathAsync()}/topics/{_history.Topic}";
         await _cluster.SendUntilAsync(HttpMethod.Delete, topic, null, HttpStatusCode.NoContent, HttpStatusCode.NotFound);
-        await Poll.UntilAsync(() => !folders.SelectMany(Directory.GetFiles).Any());
+        await Poll.UntilAsync(async () =>
+        {
+            await PurgeIfKeptAsync();
+            return !folders.SelectMany(Directory.GetFiles).Any();
+        });
+    }
+
+    private async Task PurgeIfKeptAsync()
+    {
+        HttpAnswer kept = await _cluster.SendUntilAsync(HttpMethod.Get, "/v1/undo?kind=topic", null, HttpStatusCode.OK);
+        foreach (JsonElement change in kept.Json.GetProperty("items").EnumerateArray())
+        {
+            if (change.GetProperty("subject").GetProperty("name").ValueEquals(_history.Topic))
+            {
+                await _cluster.SendUntilAsync(
+                    HttpMethod.Delete,
+                    $"/v1/undo/{change.GetProperty("id")}",
+                    null,
+                    HttpStatusCode.NoContent,
+                    HttpStatusCode.NotFound
+                );
+            }
+        }
     }
 
     // One request reads every object, so it must not be cancelled and retried on another silo as short requests are.

@@ -41,6 +41,22 @@ public sealed class KeyAgreementTests
         Assert.Equal(new(null, null), Round(1, []));
     }
 
+    [Fact]
+    public void AnEarlierKey_IsMissed_UntilItIsAbandoned()
+    {
+        _alive = [new(1)];
+        Round(1, [Old]);
+        Round(1, [Old, New]);
+
+        KeyChoice without = Round(1, [New]);
+
+        Assert.Equal(New, without.Key);
+        Assert.Contains($"lacks the earlier key {Old.Id}", without.Problem);
+        Assert.Equal(new(New, null), Round(1, [Old, New]));
+        Assert.Equal(new(New, null), Round(1, [New], Old.Id));
+        Assert.Equal(new(New, null), Round(1, [New]));
+    }
+
     private KeyChoice Round(int node, EncryptionKey[] keys, params string[] abandoned)
     {
         var ring = new KeyRing(keys, abandoned);

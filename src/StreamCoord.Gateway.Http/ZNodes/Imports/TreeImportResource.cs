@@ -22,6 +22,8 @@ internal sealed class TreeImportResource(
     // A line, the call to the sequencer that is being filled, and the one in flight.
     private const int Buffers = 3;
 
+    private const int AuditedSubtreesMax = 10;
+
     public async Task<ZNodeImportResult> PostAsync(HttpContext context)
     {
         if (ZNodeParameters.ZxidOf(context, "zxid") is not { } zxid || RequestParameters.OptionalNumber(context, "count") is not { } count)
@@ -41,10 +43,13 @@ internal sealed class TreeImportResource(
                 lineBytesMax,
                 context.RequestAborted
             );
-            ImportOutcome outcome = await importer.ImportAsync(caller, zxid, znodes, isDryRun);
+            List<string> tops = [];
+            ImportOutcome outcome = await importer.ImportAsync(caller, zxid, znodes.Select(znode => NoteTop(tops, znode)), isDryRun);
             if (!isDryRun)
             {
                 events?.Changed("Imported znodes into", SubjectKinds.Cluster, cluster.ClusterId, after: $"znodes={outcome.Count}");
+                tops.RemoveAll(outcome.Reserved.Contains);
+                tops.ForEach(path => events?.Changed("Imported", SubjectKinds.ZNode, path));
             }
             return new ZNodeImportResult(outcome.Count, outcome.DataBytes, outcome.Reserved, outcome.Shared, outcome.Zxid.ToString());
         }
@@ -60,5 +65,19 @@ internal sealed class TreeImportResource(
         await context.Request.BodyReader.CopyToAsync(Stream.Null, context.RequestAborted);
         string effect = refusal.Error == ZNodeError.ConnectionLoss ? "Either all znodes were imported or none." : "Nothing was imported.";
         throw new RequestException(ZNodeErrors.Of(refusal.Error, $"{refusal.Message} {effect}"));
+    }
+
+    // Parents come before their children.
+    private static WholeZNode NoteTop(List<string> tops, WholeZNode znode)
+    {
+        if (
+            tops.Count < AuditedSubtreesMax
+            && znode.Path != "/"
+            && !tops.Exists(top => znode.Path.StartsWith($"{top}/", StringComparison.Ordinal))
+        )
+        {
+            tops.Add(znode.Path);
+        }
+        return znode;
     }
 }

@@ -44,6 +44,7 @@ internal sealed partial class Backup(
         {
             UploadedPart? uploaded = FindUploaded is null ? null : await FindUploaded(cut, cancellationToken);
             written = uploaded is null ? written : written with { Version = BackupManifest.NewestVersion, Tier = uploaded.Owner };
+            Zxid? renamed = rows.Bindings.FindLastChange(cut.TopicId);
             await new PartitionCopy(
                 grains.GetGrain<IPartitionGrain>(cut.Partition.ToString()),
                 cut,
@@ -53,8 +54,10 @@ internal sealed partial class Backup(
                 time,
                 uploaded
             ).RunAsync(cancellationToken);
-            // A partition is read by its name, which may belong to another topic by now.
-            if (cut.End > (uploaded?.End ?? cut.Start) && rows.FindNamed(cut.TopicId, cut.Partition) is null)
+            // A partition is read by its name, which may have belonged to another topic meanwhile.
+            bool hasKeptName =
+                rows.FindNamed(cut.TopicId, cut.Partition) is not null && rows.Bindings.FindLastChange(cut.TopicId) == renamed;
+            if (cut.End > (uploaded?.End ?? cut.Start) && !hasKeptName)
             {
                 throw new BackupFailedException($"Topic '{cut.Partition.Topic}' was deleted during the backup. Take the backup again.");
             }

@@ -24,7 +24,8 @@ internal sealed class BackupsFeature : IFeature
     {
         BackupManifest? restored = setup.Find<BackupManifest>();
         services.AddSingleton<IStoreOwnership, StoreOwnership>();
-        services.AddSingleton<ITopicRestores, TopicRestores>();
+        services.AddSingleton<ITopicRestores, TopicRestores>().AddSingleton<RestoreSpace>();
+        services.AddReportingParticipant<UnfinishedRestores>();
         if (setup.Find<TierSetup>() is not null)
         {
             services.AddSingleton<TierBackups>();

@@ -11,6 +11,7 @@ namespace StreamCoord.Grains.Groups;
 /// <summary>Saves the groups' offsets in a deleted topic, and restores them when it returns. Thread-safe.</summary>
 internal sealed class KeptOffsets(
     DeletedTopicStore store,
+    DeletedTopicCache cache,
     CoordinatorCoverage coverage,
     CoordinatorLocator coordinators,
     IClusterNodes nodes,
@@ -19,9 +20,13 @@ internal sealed class KeptOffsets(
 ) : INamedTopicState
 {
     private const string Kind = "offsets";
+    private const string UnstableKind = "unstable";
 
     /// <summary>That many offsets fit into a batch, even with the longest metadata.</summary>
     private const int CommitOffsetsMax = 200;
+
+    /// <summary>A transaction usually ends at once, but that of a crashed producer must not hold the name until its timeout.</summary>
+    private static readonly TimeSpan TransactionPatience = TimeSpan.FromSeconds(5);
 
     public async Task SaveAsync(DeletedTopic topic)
     {
@@ -33,6 +38,14 @@ internal sealed class KeptOffsets(
         if (coverage.FindGap(CoordinatorTopics.ConsumerOffsets, searched) is { } gap)
         {
             throw new IOException(gap);
+        }
+        if (replies.SelectMany(reply => reply.Unstable ?? []).FirstOrDefault() is { } group)
+        {
+            await (
+                cache.AgeOf(topic) < TransactionPatience
+                    ? throw new IOException($"Group '{group}' has offsets in an open transaction.")
+                    : store.AttachAsync(topic, UnstableKind, [])
+            );
         }
         await AttachAsync(topic, [.. replies.SelectMany(reply => reply.Offsets)]);
     }
@@ -70,6 +83,9 @@ internal sealed class KeptOffsets(
         }
         return latest.Values.ToLookup(saved => saved.Group);
     }
+
+    /// <summary>True if a transaction with later offsets was still open when the offsets were saved.</summary>
+    public ValueTask<bool> MayBeBehindAsync(DeletedTopic topic) => store.ReadAttachedAsync(topic, UnstableKind).AnyAsync();
 
     private async Task AttachAsync(DeletedTopic topic, SavedOffset[] offsets)
     {

@@ -34,6 +34,7 @@ internal sealed class LedGroupCatalogueGrain(OffsetsPartitions partitions, TimeP
     public async Task<NodeOffsets> ListOffsets(string topic, TopicId topicId)
     {
         List<SavedOffset> found = [];
+        List<string> unstable = [];
         (IReadOnlyList<int> led, IReadOnlyList<CoordinatorPartition<OffsetsTerm>> used) = await partitions.FindLedAsync();
         try
         {
@@ -42,6 +43,7 @@ internal sealed class LedGroupCatalogueGrain(OffsetsPartitions partitions, TimeP
             {
                 lock (stored.Gate)
                 {
+                    unstable.AddRange(stored.Offsets.IsUnstable(topic) ? [stored.GroupId] : []);
                     found.AddRange(
                         from each in stored.Offsets.All
                         where each.Key.Topic == topic && (each.Value.TopicId ?? topicId) == topicId
@@ -55,7 +57,7 @@ internal sealed class LedGroupCatalogueGrain(OffsetsPartitions partitions, TimeP
                     );
                 }
             }
-            return terms.All(term => term.HoldsLease) ? new([.. found], [.. led]) : new([], []);
+            return terms.All(term => term.HoldsLease) ? new([.. found], [.. led]) { Unstable = [.. unstable] } : new([], []);
         }
         catch (CoordinatorUnavailableException)
         {

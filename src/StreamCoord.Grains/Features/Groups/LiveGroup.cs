@@ -362,6 +362,10 @@ internal sealed partial class LiveGroup
         ErrorCode error = await WriteCommitAsync(accepted, records =>
             _term.AppendAsync(records, at => _offsets.ApplyPending(producerId, accepted, at), producerId, producerEpoch)
         );
+        // Checked after the write: either a deletion finds these offsets and waits for their transaction, or the producer is told.
+        outcomes = Array.ConvertAll(outcomes, each =>
+            _around.OffsetTopics.IsKept(topicIds[each.Partition.Topic]) ? each with { Error = ErrorCode.UnknownTopicOrPartition } : each
+        );
         _committedMs = NowMs;
         GroupReply written = error is ErrorCode.InvalidTxnState or ErrorCode.InvalidProducerEpoch or ErrorCode.TransactionCoordinatorFenced
             ? new GroupReply(error, "The transaction that the offsets belong to has ended.")

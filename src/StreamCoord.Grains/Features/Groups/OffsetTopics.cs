@@ -28,6 +28,9 @@ internal sealed class OffsetTopics(
     public bool IsCurrent((string Name, TopicId Id) topic) =>
         rows.FindNamed(topic.Id, new(topic.Name, 0)) is not null && (images.FindId(topic.Name) == topic.Id || !images.Ready.IsCompleted);
 
+    /// <summary>True if the topic is deleted and can return, so that its offsets may be saved already. Reads only memory.</summary>
+    public bool IsKept(TopicId? topicId) => topicId is { } id && rows.Bindings.IsHidden(id);
+
     /// <summary>Returns the <see cref="CommittedOffset.TopicId"/> for each name in a commit.</summary>
     public async ValueTask<IReadOnlyDictionary<string, TopicId?>> IdentifyAsync(CommitOffsetsRequest request)
     {

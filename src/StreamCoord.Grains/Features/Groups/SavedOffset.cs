@@ -14,7 +14,12 @@ internal sealed record SavedOffset(
 
 /// <summary>The offsets that one node has, and the partitions of <c>__consumer_offsets</c> that it has searched.</summary>
 [GenerateSerializer, Immutable, Alias("StreamCoord.NodeOffsets")]
-internal sealed record NodeOffsets([property: Id(0)] SavedOffset[] Offsets, [property: Id(1)] int[] Searched);
+internal sealed record NodeOffsets([property: Id(0)] SavedOffset[] Offsets, [property: Id(1)] int[] Searched)
+{
+    /// <summary>The groups with further offsets in an open transaction.</summary>
+    [Id(2)]
+    public string[]? Unstable { get; init; }
+}
 
 /// <summary>The JSON of saved offsets.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using StreamCoord.Clocks;
 using StreamCoord.Events;
 using StreamCoord.Grains.Brokers;
+using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Replicas;
@@ -144,15 +145,11 @@ internal sealed partial class PurgeJob(
 
     private async Task<long> MeasureAsync(DeletedTopic topic)
     {
+        INodeDeletionsGrain node = grains.GetGrain<INodeDeletionsGrain>(NodeKey.Of(replicas.Self, ""));
         long sizeBytes = 0;
         foreach (LeadershipRow row in LocalRowsOf(topic))
         {
-            if (await replicas.FindAsync(row.TopicId, row.Partition) is { } replica)
-            {
-                // This opens a log that has not been used since the startup.
-                await replica.FindEndAsync();
-                sizeBytes += (await replica.Log.MeasureAsync()).SizeBytes;
-            }
+            sizeBytes += (await node.Measure(row.TopicId, row.Partition))?.SizeBytes ?? 0;
         }
         return sizeBytes;
     }

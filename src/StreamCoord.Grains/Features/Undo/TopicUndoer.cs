@@ -1,8 +1,11 @@
 using StreamCoord.Clocks;
 using StreamCoord.Events;
 using StreamCoord.Grains.Brokers;
+using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Events;
 using StreamCoord.Grains.Groups;
+using StreamCoord.Grains.Jobs;
+using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Schemas;
 using StreamCoord.Topics;
@@ -18,6 +21,7 @@ internal sealed class TopicUndoer(
     TopicStore store,
     TopicRemoval removal,
     KeptOffsets offsets,
+    LeadershipCache rows,
     BrokerSettingsInForce settings,
     EventLog events,
     ISchemaRegistry schemas,
@@ -27,6 +31,12 @@ internal sealed class TopicUndoer(
 {
     /// <summary>Leaves room for a suffix.</summary>
     private const int StemCharsMax = 230;
+
+    private const string MayRepeat =
+        "A transaction with later offsets was still open at the deletion. If it has committed, its group processes those records again.";
+
+    /// <summary>The size is only a hint, so it does not delay an undo for long.</summary>
+    private static readonly TimeSpan MeasureLimit = TimeSpan.FromSeconds(1);
 
     public string Kind => SubjectKinds.Topic;
 
@@ -76,9 +86,14 @@ internal sealed class TopicUndoer(
             ),
         ];
         int groupCount = (await offsets.ReadAsync(topic)).Count;
+        string?[] notices = [await DescribeSizeAsync(topic), await offsets.MayBeBehindAsync(topic) ? MayRepeat : null];
         return new(
             name,
-            [.. Describe(topic, name, isChosen: newName is not null, groupCount), .. changes.Select(change => change.Notice)],
+            [
+                .. Describe(topic, name, isChosen: newName is not null, groupCount),
+                .. notices.OfType<string>(),
+                .. changes.Select(change => change.Notice),
+            ],
             async () =>
             {
                 TopicReply reply = await grains
@@ -114,6 +129,23 @@ internal sealed class TopicUndoer(
             yield return $"{(isChosen ? "It" : "Its name is taken, so it")} will be called {name}. "
                 + "ACLs and schema subjects stay with the old name.";
         }
+    }
+
+    private async Task<string?> DescribeSizeAsync(DeletedTopic topic)
+    {
+        Task<(long Records, long SizeBytes)?[]> measuring = Task.WhenAll(
+            from row in rows.RowsOf(topic.TopicId)
+            let node = NodeKey.Of(row.LeaderNode ?? row.InSync.Members[0].Node, "")
+            select grains.GetGrain<INodeDeletionsGrain>(node).Measure(row.TopicId, row.Partition)
+        );
+        measuring.Ignore();
+        return
+            await Attempts.TryAsync(() => measuring.WaitAsync(MeasureLimit, time)) is null
+            && await measuring is var logs
+            && !logs.Contains(null)
+            ? $"It has up to {logs.Sum(log => log!.Value.Records)} record(s), "
+                + $"and {logs.Sum(log => log!.Value.SizeBytes) >> 20} MiB on disk."
+            : null;
     }
 
     private async Task<string?> FindMissingSubjectAsync(DeletedTopic topic, string name) =>

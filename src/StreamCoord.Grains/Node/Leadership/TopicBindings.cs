@@ -16,6 +16,9 @@ internal sealed class TopicBindings
     /// <summary>True while the topic is kept without a name.</summary>
     public bool IsHidden(TopicId topicId) => Find(topicId) is { Name: null };
 
+    /// <summary>Returns the last transaction that hid or named the topic, if any.</summary>
+    public Zxid? FindLastChange(TopicId topicId) => Find(topicId)?.Zxid;
+
     /// <summary>Sets a topic's name, or hides it with null, unless a later transaction has already done either.</summary>
     public void Bind(TopicId topicId, string? name, Zxid zxid) =>
         ImmutableInterlocked.AddOrUpdate(ref _bindings, topicId, new Binding(name, zxid), (_, known) =>

@@ -18,6 +18,10 @@ internal interface INodeDeletionsGrain : IGrainWithStringKey
     /// <summary>Ends a transaction in a partition that this node leads, which the transaction knows by its former name.</summary>
     [Alias("WriteMarker")]
     Task<MarkerReply> WriteMarker(TopicId topicId, TopicPartition partition, ProducerMarker marker);
+
+    /// <summary>Returns the number of offsets and the local size of this node's replica, or null if it has none.</summary>
+    [Alias("Measure")]
+    Task<(long Records, long SizeBytes)?> Measure(TopicId topicId, int partition);
 }
 
 /// <inheritdoc cref="INodeDeletionsGrain"/>
@@ -45,5 +49,16 @@ internal sealed class NodeDeletionsGrain(DeletedTopicCache cache, ReplicaRegistr
                 () => appends.WriteMarkerAsync(partition, replica, marker),
                 (error, message) => new MarkerReply(error, message)
             );
+    }
+
+    public async Task<(long Records, long SizeBytes)?> Measure(TopicId topicId, int partition)
+    {
+        if (await replicas.FindAsync(topicId, partition) is not { } replica)
+        {
+            return null;
+        }
+        // This opens a log that has not been used since the startup.
+        await replica.FindEndAsync();
+        return (replica.Log.EndOffset - replica.Log.StartOffset, (await replica.Log.MeasureAsync()).SizeBytes);
     }
 }

@@ -80,7 +80,13 @@ internal sealed partial class BackupReader(IBackupStore store, string name)
             return null;
         }
         catch (Exception failure)
-            when (failure is FormatException or OverflowException or NotSupportedException or ArgumentException or InvalidOperationException
+            when (failure
+                    is InvalidDataException
+                        or FormatException
+                        or OverflowException
+                        or NotSupportedException
+                        or ArgumentException
+                        or InvalidOperationException
             )
         {
             throw new InvalidDataException($"A tar header is damaged: {failure.Message}", failure);

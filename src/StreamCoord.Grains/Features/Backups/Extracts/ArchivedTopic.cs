@@ -28,7 +28,13 @@ internal sealed record ArchivedPartition(
     Offset End,
     TierManifest? Uploaded,
     IReadOnlyList<ArchivedSegment> Segments
-);
+)
+{
+    /// <summary>Returns the size of its segments, and of the objects with the records between an offset and them.</summary>
+    public long CountBytesFrom(Offset from) =>
+        Segments.Sum(segment => (long)segment.SizeBytes)
+        + (from < LocalStart ? Uploaded!.Entries.Where(entry => entry.Next > from.Value).Sum(entry => entry.SizeBytes) : 0);
+}
 
 /// <summary>A segment, its position among those of the archive, and the CRC-32C of its verified content. Immutable.</summary>
 internal sealed record ArchivedSegment(string Name, int Position, int SizeBytes, uint Crc);

@@ -18,6 +18,7 @@ internal sealed class TopicRestores(
     IClusterNodes nodes,
     IClusterManifestProvider manifests,
     SchemaOptions schemas,
+    RestoreSpace space,
     IEventLog events
 ) : ITopicRestores
 {
@@ -25,7 +26,13 @@ internal sealed class TopicRestores(
 
     public async Task<RestoreProgress> DescribeAsync(string topic) => await MeasureAsync(await FindAsync(topic));
 
-    public async Task<RestoreProgress> BeginAsync(string topic, string id, int partitionCount, IReadOnlyDictionary<string, string> configs)
+    public async Task<RestoreProgress> BeginAsync(
+        string topic,
+        string id,
+        int partitionCount,
+        long sizeBytes,
+        IReadOnlyDictionary<string, string> configs
+    )
     {
         if (RestoreMark.IdOf(configs) is not null)
         {
@@ -36,7 +43,7 @@ internal sealed class TopicRestores(
             );
         }
         TopicDescription found = (await grains.GetGrain<ITopicGrain>(topic).Describe()).Topic
-            ?? await CreateAsync(topic, id, partitionCount, configs);
+            ?? await CreateAsync(topic, id, partitionCount, sizeBytes, configs);
         return RestoreMark.IdOf(found.Configs) == id && found.Partitions.Count == partitionCount
             ? await MeasureAsync(found)
             : throw Taken(found);
@@ -111,6 +118,7 @@ internal sealed class TopicRestores(
         string topic,
         string id,
         int partitionCount,
+        long sizeBytes,
         IReadOnlyDictionary<string, string> configs
     )
     {
@@ -122,6 +130,7 @@ internal sealed class TopicRestores(
             );
         }
         RequireUpgraded(nodes.Alive.Select(replica => replica.Node));
+        await space.RequireAsync(topic, sizeBytes);
         ConfigChange[] changes =
         [
             new(TopicConfigs.Mirror, RestoreMark.Of(id)),

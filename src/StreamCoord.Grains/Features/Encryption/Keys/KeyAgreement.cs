@@ -9,6 +9,9 @@ internal sealed record KeyAgreement(string? Current, ImmutableDictionary<int, st
 {
     public static KeyAgreement None { get; } = new(null, []);
 
+    /// <summary>The ids of the keys that were current before, and are not abandoned. Stored data may need them.</summary>
+    public IReadOnlyList<string>? Former { get; init; }
+
     /// <summary>Takes a silo's keys into account. The result is equal to this agreement if they change nothing.</summary>
     public KeyAgreement Advance(NodeId self, KeyRing own, IReadOnlyList<NodeId> alive)
     {
@@ -16,7 +19,9 @@ internal sealed record KeyAgreement(string? Current, ImmutableDictionary<int, st
         KeyAgreement next = ids.SequenceEqual(IdsOf(self)) ? this : this with { Silos = Silos.SetItem(self.Value, ids) };
         // A file without the current key is probably another cluster's, and would be replaced with all that it had encrypted.
         bool mayChange = Current is null || !own.Lacks(Current);
-        return mayChange && next.ListDissenters(own, alive) is [] ? next with { Current = own.Newest?.Id } : next;
+        string? current = mayChange && next.ListDissenters(own, alive) is [] ? own.Newest?.Id : Current;
+        string[] former = [.. (Former ?? []).Append(Current).Except([current, .. own.Abandoned]).OfType<string>()];
+        return next with { Current = current, Former = former.SequenceEqual(Former ?? []) ? Former : former };
     }
 
     /// <summary>Returns how a silo writes under this agreement.</summary>
@@ -35,8 +40,14 @@ internal sealed record KeyAgreement(string? Current, ImmutableDictionary<int, st
             own.Newest?.Id == Current ? null
             : own.Newest is { } newest ? $"The key {newest.Id} is not used yet, because it is not the last key of broker(s) {others}."
             : $"The cluster still encrypts, because broker(s) {others} have keys.";
-        return new(own.Find(Current), problem is null ? null : $"{problem} Give all silos the same Backup:KeyFile.");
+        return new(own.Find(Current), problem is null ? ExplainMissing(self, own) : $"{problem} Give all silos the same Backup:KeyFile.");
     }
+
+    private string? ExplainMissing(NodeId self, KeyRing own) =>
+        Former?.FirstOrDefault(own.Lacks) is { } id
+            ? $"Broker {self} lacks the earlier key {id}, which stored data may need. Put its line back into Backup:KeyFile. "
+                + $"If 'streamcoord backups keys' does not list it, add the line 'abandon {id}' instead."
+            : null;
 
     private string[] IdsOf(NodeId node) => Silos.GetValueOrDefault(node.Value, []);
 
