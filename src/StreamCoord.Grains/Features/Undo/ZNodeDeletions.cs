@@ -18,7 +18,9 @@ internal sealed class ZNodeDeletions(TreeFeed feed, TreeLog log, ZNodeOptions op
 
     // Scans take turns, so that together they use one core. Also guards the two fields below.
     private readonly SemaphoreSlim _turn = new(1, 1);
-    private readonly DeletionRuns _runs = new(path => !IsReserved(path, options.ServiceRoot));
+
+    // Each import leaves a deleted child of /zookeeper behind.
+    private readonly DeletionRuns _runs = new(path => path != ZNodePath.ZooKeeper && !IsReserved(path, options.ServiceRoot));
     private Offset _next;
 
     private static long SubtreeBytesMax => Math.Min(256L << 20, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 8);
