@@ -37,7 +37,7 @@ public sealed class UpgradeTests(SharedCluster shared, PostgreSqlServer server, 
         }
     }
 
-    // Tables are the newest capability, so a build that has them has all.
+    // A build with tables has all capabilities that were released.
     private static bool HasCapabilities(ClusterNode node) =>
         node.Build is null || File.Exists(Path.Combine(Path.GetDirectoryName(node.Build)!, "StreamCoord.Tables.dll"));
 
@@ -62,7 +62,7 @@ public sealed class UpgradeTests(SharedCluster shared, PostgreSqlServer server, 
         ClusterNode upgraded,
         string name,
         string value = "true",
-        bool needsTier = false
+        bool needsThisBuild = false
     )
     {
         string topics = $"{await cluster.FindClusterPathAsync()}/topics";
@@ -71,8 +71,11 @@ public sealed class UpgradeTests(SharedCluster shared, PostgreSqlServer server, 
             """;
         HttpAnswer answer = await cluster.SendUntilAsync(HttpMethod.Post, topics, body, HttpStatusCode.OK, HttpStatusCode.BadRequest);
         TestContext.Current.TestOutputHelper?.WriteLine(answer.Body);
-        // The silos of the other build run without a tier.
-        Assert.Equal(cluster.Nodes.All(node => needsTier ? node.Build is null : HasCapabilities(node)), answer.Status == HttpStatusCode.OK);
+        // The silos of the other build run without a tier, and lack the guards of topics.
+        Assert.Equal(
+            cluster.Nodes.All(node => needsThisBuild ? node.Build is null : HasCapabilities(node)),
+            answer.Status == HttpStatusCode.OK
+        );
     }
 
     // The stopped silo may return with an older version, unless one with key indexes has created the cluster.
@@ -184,11 +187,11 @@ public sealed class UpgradeTests(SharedCluster shared, PostgreSqlServer server, 
             );
             RealTime.AssertUnder(HandOverLimit, gap);
             await CheckTopicsAsync(cluster, node);
-            await CheckNewTopicConfigAsync(cluster, node, "remote.storage.enable", needsTier: true);
+            await CheckNewTopicConfigAsync(cluster, node, "remote.storage.enable", needsThisBuild: true);
             await CheckNewTopicConfigAsync(cluster, node, "streamcoord.delete.finished.jobs");
             await CheckNewTopicConfigAsync(cluster, node, "streamcoord.key.index");
-            await CheckNewTopicConfigAsync(cluster, node, "streamcoord.protected");
-            await CheckNewTopicConfigAsync(cluster, node, "streamcoord.table", "append", needsTier: true);
+            await CheckNewTopicConfigAsync(cluster, node, "streamcoord.protected", needsThisBuild: true);
+            await CheckNewTopicConfigAsync(cluster, node, "streamcoord.table", "append", needsThisBuild: true);
             await CheckQueuesAsync(cluster, node);
             await CheckTokensAndSubscriptionsAsync(cluster, node, isUpgrade);
             await CheckCommitRuleAsync(cluster, node, gainsCapabilities);

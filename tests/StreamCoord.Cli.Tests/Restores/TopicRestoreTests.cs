@@ -136,7 +136,7 @@ public sealed class TopicRestoreTests(TieredSite shared) : RestoreTest(shared)
         await WatchedTool.InterruptAsync(Site.Server.HttpAddress, Restore);
 
         Assert.Equal(2, (await Site.Partition(Copy).Describe()).HighWatermark.Value);
-        await Poll.ForAsync(ListProblemsAsync, problems => problems.Contains(Copy, StringComparison.Ordinal));
+        await Poll.ForAsync(() => Site.RunAsync("problems"), problems => problems.Contains(Copy, StringComparison.Ordinal));
         Assert.Contains("being restored", await Site.RefusalOfAsync($"produce {Copy}", "early\n"));
         await Site.RefusalOfAsync($"topics alter {Copy} --delete-config streamcoord.mirror");
         string newer = Files.Combine("streamcoord-ours-000002-20200102T000000Z.tar");
@@ -313,12 +313,5 @@ public sealed class TopicRestoreTests(TieredSite shared) : RestoreTest(shared)
 
         Task WriteAsync(string name, Stream? content) =>
             writer.WriteEntryAsync(new PaxTarEntry(TarEntryType.RegularFile, name) { DataStream = content }, Stop);
-    }
-
-    private async Task<string> ListProblemsAsync()
-    {
-        using var http = new HttpClient();
-        using HttpResponseMessage response = await http.GetAsync(new Uri(Site.Server.HttpAddress, "/health/problems"), Stop);
-        return await response.Content.ReadAsStringAsync(Stop);
     }
 }
