@@ -16,7 +16,7 @@ public static class GrainRights
 {
     /// <summary>The table.</summary>
     public static IReadOnlyList<GrainRight> All { get; } =
-    [.. OfPartitions(), .. OfTopics(), .. OfGroups(), .. OfShareGroups(), .. OfTransactions(), .. OfZNodes()];
+    [.. OfPartitions(), .. OfTopics(), .. OfGroups(), .. OfShareGroups(), .. OfDeadLetters(), .. OfTransactions(), .. OfZNodes()];
 
     private static readonly FrozenDictionary<(Type Grain, string Method), GrainRight> Rows = All.ToFrozenDictionary(row =>
         (row.Grain, row.Method)
@@ -266,6 +266,25 @@ public static class GrainRights
         static GroupReply Refuse(ErrorCode error, string message) => new(error, message);
     }
 
+    // The grain refuses a call that names another topic than the queue's dead letter topic.
+    private static IEnumerable<GrainRight> OfDeadLetters()
+    {
+        Type grain = typeof(IDeadLetterGrain);
+        yield return new(grain, nameof(IDeadLetterGrain.Locate), call => call.Group(AclOperation.Describe), LetterTopicReply.Refused);
+        yield return new(grain, nameof(IDeadLetterGrain.List), call => MayUse(call, AclOperation.Describe), JobList.Refused);
+        yield return new(grain, nameof(IDeadLetterGrain.Purge), call => MayUse(call, AclOperation.Delete), LetterChangeReply.Refused);
+        yield return new(grain, nameof(IDeadLetterGrain.Redrive), MayRedrive, LetterChangeReply.Refused);
+
+        static ErrorCode MayUse(OutsideCall call, AclOperation operation) =>
+            Both(call.Group(operation), call.Topics(AclOperation.Read, [call.Argument<TopicPartition>(0).Topic]));
+
+        static ErrorCode MayRedrive(OutsideCall call) =>
+            Both(
+                Both(MayUse(call, AclOperation.Read), call.Topics(AclOperation.Write, [call.Argument<string>(2)])),
+                call.Argument<long[]?>(1) is [_, ..] ? call.Group(AclOperation.Read, ShareIds.LetterReaderOf(call.Key)) : ErrorCode.None
+            );
+    }
+
     private static IEnumerable<GrainRight> OfTransactions()
     {
         Type grain = typeof(ITransactionGrain);
@@ -298,8 +317,9 @@ public static class GrainRights
             nameof(IProducerIdGrain.Next),
             call =>
                 call.Access.AllowsSomewhere(AclOperation.Write, AclResourceType.Topic)
+                || call.Access.AllowsCluster(AclOperation.IdempotentWrite)
                     ? ErrorCode.None
-                    : call.Cluster(AclOperation.IdempotentWrite),
+                    : call.Deny(ErrorCode.ClusterAuthorizationFailed, AclOperation.Write, "any topic"),
             ProducerReply.Refused
         );
     }

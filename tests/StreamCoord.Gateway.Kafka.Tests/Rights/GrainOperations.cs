@@ -75,6 +75,10 @@ internal sealed class GrainOperations(SecureSiloFixture fixture) : IAsyncDisposa
         IQueueGrain.Take: Read Group, Read Topic
         IQueueGrain.Acknowledge: Read Group, Read Topic
         IQueueGrain.Release: Read Group, Read Topic
+        IDeadLetterGrain.Locate: Describe Group
+        IDeadLetterGrain.List: Describe Group, Read Topic
+        IDeadLetterGrain.Redrive: Read Group, Read Topic, Write Topic
+        IDeadLetterGrain.Purge: Delete Group, Read Topic
         IGroupConfigGrain.Describe: DescribeConfigs Group
         IGroupConfigGrain.Alter: AlterConfigs Group
         IGroupCatalogueGrain.List: shown Describe Group

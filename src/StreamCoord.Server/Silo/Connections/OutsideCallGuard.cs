@@ -61,7 +61,7 @@ internal sealed partial class OutsideCallGuard(
         if (await callers.FindAsync(sealedCaller) is not { } access)
         {
             throw new UnauthorizedAccessException(
-                $"{grain.Name}.{method} was called by an app that has not logged in, or whose user was deleted. "
+                $"{grain.Name}.{method} was called by an app that has not logged in. "
                     + $"Set StreamCoordClientOptions.Security, or call UseStreamCoordSecurity."
             );
         }
@@ -70,17 +70,29 @@ internal sealed partial class OutsideCallGuard(
             Tell(access, grain, method);
             throw new UnauthorizedAccessException($"Only silos may call {grain.Name}.{method}.");
         }
+        if (callers.IsDeleted(access.Caller))
+        {
+            Refuse(
+                context,
+                right,
+                ErrorCode.SaslAuthenticationFailed,
+                $"The user '{access.Caller.Principal.Name}' was deleted. Create it again, or restart the app as another user."
+            );
+            return;
+        }
         // Replaces any origin that the app has sent.
         Origin.Current = new Origin(access.Caller.Principal.Name, access.Caller.Host, Origin.Grains);
         var call = new OutsideCall(access, context.TargetId.Key.ToString()!, context.Request.GetArgument);
         if (right.Check(call) is not ErrorCode.None and var error)
         {
-            string message = $"Access control lists do not allow {access.Caller.Principal} to call {grain.Name}.{method} of '{call.Key}'.";
+            string message = call.Missing is { } missing
+                ? $"Access control lists do not allow {access.Caller.Principal} the operation {missing}. See 'streamcoord acls'."
+                : $"Access control lists do not allow {access.Caller.Principal} to call {grain.Name}.{method} of '{call.Key}'.";
             if (events?.Admits(SubjectKinds.User, message.GetHashCode(StringComparison.Ordinal)) == true)
             {
                 events.Decided(SubjectKinds.User, access.Caller.Principal.Name, $"Denied a request from {access.Caller.Host}: {message}");
             }
-            context.Response = Response.FromResult(right.Refuse?.Invoke(error, message) ?? throw new UnauthorizedAccessException(message));
+            Refuse(context, right, error, message);
             return;
         }
         if (right.Instead?.Invoke(call, context.Grain) is { } other)
@@ -98,6 +110,9 @@ internal sealed partial class OutsideCallGuard(
             context.Response = Response.FromResult(show(access with { Filters = true }, reply));
         }
     }
+
+    private static void Refuse(IIncomingGrainCallContext context, GrainRight right, ErrorCode error, string message) =>
+        context.Response = Response.FromResult(right.Refuse?.Invoke(error, message) ?? throw new UnauthorizedAccessException(message));
 
     private void Tell(OutsideAccess access, Type grain, string method)
     {

@@ -22,7 +22,7 @@ internal sealed class OutsideCallers(
     private readonly ConcurrentDictionary<string, OutsideAccess> _known = new();
     private readonly Lazy<UserDirectory> _users = new(services.GetRequiredService<UserDirectory>);
 
-    /// <summary>Finds an app's permissions; null if its token is missing or invalid, or its user was deleted.</summary>
+    /// <summary>Finds an app's permissions; null if its token is missing or invalid.</summary>
     /// <exception cref="TimeoutException">The ACLs have not been loaded yet.</exception>
     public async ValueTask<OutsideAccess?> FindAsync(string? sealedCaller)
     {
@@ -30,17 +30,11 @@ internal sealed class OutsideCallers(
         {
             await store.Value.Loaded.WaitAsync(LoadLimit);
         }
-        AclSet acls = store.Value.Current.Acls;
-        if (
-            sealedCaller is null
-            || Recall(sealedCaller, acls) is not { } access
-            || (access.Caller.HasPassword && !_users.Value.Has(access.Caller.Principal.Name))
-        )
-        {
-            return null;
-        }
-        return access;
+        return sealedCaller is null ? null : Recall(sealedCaller, store.Value.Current.Acls);
     }
+
+    /// <summary>Whether the app's user was deleted after its login. Its token and its ACLs then no longer count.</summary>
+    public bool IsDeleted(OutsideCaller caller) => caller.HasPassword && !_users.Value.Has(caller.Principal.Name);
 
     private OutsideAccess? Recall(string sealedCaller, AclSet acls)
     {
