@@ -8,8 +8,6 @@ namespace Microsoft.Extensions.Hosting;
 /// <summary>Adds the StreamCoord client to an Aspire app.</summary>
 public static class AspireStreamCoordExtensions
 {
-    private static readonly TimeSpan HealthTimeout = TimeSpan.FromSeconds(3);
-
     /// <summary>Registers a <see cref="StreamCoordClient"/> with a health check, metrics and traces.</summary>
     /// <param name="builder">The app.</param>
     /// <param name="connectionName">The name of the app host's resource, or of a connection string that lists gateways.</param>
@@ -43,11 +41,11 @@ public static class AspireStreamCoordExtensions
         });
         if (!settings.DisableHealthChecks)
         {
-            builder.Services.AddHealthChecks().AddCheck<ClusterHealthCheck>("StreamCoord.Client", timeout: HealthTimeout);
+            builder.Services.AddHealthChecks().AddStreamCoord();
         }
         if (!settings.DisableMetrics)
         {
-            builder.Services.AddOpenTelemetry().WithMetrics(metrics => metrics.AddMeter("Microsoft.Orleans"));
+            builder.Services.AddOpenTelemetry().WithMetrics(metrics => metrics.AddMeter("Microsoft.Orleans", ClientMetrics.MeterName));
         }
         if (!settings.DisableTracing)
         {

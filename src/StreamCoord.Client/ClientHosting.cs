@@ -1,9 +1,13 @@
+using System.Runtime.CompilerServices;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using StreamCoord.Client.Calls;
+using StreamCoord.Client.Diagnostics;
 
 namespace StreamCoord.Client;
 
@@ -18,6 +22,7 @@ public static class ClientHosting
     /// <param name="services">The host's services.</param>
     /// <param name="configure">Sets the options.</param>
     /// <exception cref="Microsoft.Extensions.Options.OptionsValidationException">The options are invalid.</exception>
+    [OverloadResolutionPriority(1)]
     public static IServiceCollection AddStreamCoordClient(
         this IServiceCollection services,
         Action<StreamCoordClientOptions>? configure = null
@@ -42,9 +47,52 @@ public static class ClientHosting
             provider.GetService<ILoggerFactory>(),
             provider.GetRequiredService<TimeProvider>(),
             provider.GetService<ClusterConnection>() is null ? provider.GetService<ILocalServer>() : null
-        ));
+        )
+        {
+            Services = provider,
+        });
         return services;
     }
+
+    /// <summary>Registers a <see cref="StreamCoordClient"/> that opens its own connection at host startup.</summary>
+    /// <param name="services">The host's services.</param>
+    /// <param name="connectionString">Such as <c>silo-1:30000,silo-2:30000</c> or <c>Gateways=silo-1:30000;User=app;Password=x</c>.</param>
+    /// <exception cref="Microsoft.Extensions.Options.OptionsValidationException">The connection string is missing or invalid.</exception>
+    public static IServiceCollection AddStreamCoordClient(this IServiceCollection services, string? connectionString) =>
+        services.AddStreamCoordClient(options =>
+            ClientSettings.Apply(options, "The connection string", ClientSettings.Parse(connectionString))
+        );
+
+    /// <summary>Registers a <see cref="StreamCoordClient"/> that opens its own connection at host startup.</summary>
+    /// <param name="services">The host's services.</param>
+    /// <param name="section">Has the options, a <c>ConnectionString</c>, or both. It is read once.</param>
+    /// <exception cref="Microsoft.Extensions.Options.OptionsValidationException">A setting is missing, unknown or invalid.</exception>
+    public static IServiceCollection AddStreamCoordClient(this IServiceCollection services, IConfigurationSection section) =>
+        services.AddStreamCoordClient(options =>
+            ClientSettings.Apply(options, $"The section '{section.Path}'", ClientSettings.Read(section))
+        );
+
+    /// <summary>Adds a check that fails while no silo responds, and is degraded while a hosted worker or consumer is held up.</summary>
+    public static IHealthChecksBuilder AddStreamCoord(
+        this IHealthChecksBuilder checks,
+        string name = "StreamCoord.Client",
+        HealthStatus? failureStatus = null,
+        IEnumerable<string>? tags = null
+    )
+    {
+        checks.Services.RequireClientAtStart(nameof(AddStreamCoord));
+        return checks.AddCheck<ClusterHealthCheck>(name, failureStatus, tags ?? []);
+    }
+
+    /// <summary>Keeps the host from starting without a client. It may be registered after the method that needs it.</summary>
+    internal static void RequireClientAtStart(this IServiceCollection services, string method) =>
+        services
+            .AddOptions<StreamCoordClientOptions>(method)
+            .Validate<IServiceProvider>(
+                (_, provider) => provider.GetService<StreamCoordClient>() is not null,
+                $"{method} needs a StreamCoord client. Call services.{nameof(AddStreamCoordClient)}."
+            )
+            .ValidateOnStart();
 
     private static IGrainFactory FindGrains(IServiceProvider provider) =>
         provider.GetService<ClusterConnection>()?.Grains

@@ -4,20 +4,28 @@ using Microsoft.Extensions.Options;
 using StreamCoord.Client.Calls;
 using StreamCoord.Client.Coordination;
 using StreamCoord.Client.Keys;
+using StreamCoord.Client.Serialization;
+using StreamCoord.Processing;
 
 namespace StreamCoord.Client;
 
 /// <summary>
 /// The entry point to a cluster: creates producers, consumers and sessions, and provides the admin APIs. Use one per process. Safe for
-/// concurrent use. In a host, register it with <see cref="ClientHosting.AddStreamCoordClient"/>; otherwise construct it from an Orleans
+/// concurrent use. In a host, register it with <c>AddStreamCoordClient</c>; otherwise construct it from an Orleans
 /// client or a silo's grain factory.
 /// </summary>
 public sealed class StreamCoordClient
 {
+    /// <summary>High enough that the topic's own limit decides.</summary>
+    private const int SharedRecordBytesMax = 16 * 1024 * 1024;
+
     private readonly GrainCalls _calls;
     private readonly ZNodeConnections _connections;
     private readonly ILoggerFactory _logging;
     private readonly int _retryTimeoutMs;
+
+    // Never disposed. It does not linger, and each of its records has a caller that waits for it.
+    private readonly Lazy<Producer> _producer;
 
     /// <summary>Initializes a new instance.</summary>
     /// <param name="grains">A connected Orleans client or a silo's grain factory.</param>
@@ -46,6 +54,7 @@ public sealed class StreamCoordClient
         _calls = new GrainCalls(grains, time ?? TimeProvider.System, options.AttemptTimeoutMs, options.RetryTimeoutMs, server);
         (_logging, _retryTimeoutMs) = (logging ?? NullLoggerFactory.Instance, options.RetryTimeoutMs);
         _connections = new ZNodeConnections(_calls);
+        _producer = new(() => CreateProducer(new() { LingerMs = 0, RecordBytesMax = SharedRecordBytesMax }));
         Topics = new TopicAdmin(_calls);
         Groups = new GroupAdmin(_calls);
         Cluster = new ClusterAdmin(_calls);
@@ -65,6 +74,11 @@ public sealed class StreamCoordClient
     public KeyFinder Keys { get; }
 
     internal TimeProvider Time => _calls.Time;
+
+    internal Producer SharedProducer => _producer.Value;
+
+    /// <summary>The host's services, which have the registered serdes; null without a host.</summary>
+    internal IServiceProvider? Services { get; init; }
 
     /// <summary>Whether the server in this silo has failed, so that no retry can succeed.</summary>
     internal bool HasServerFailed => _calls.FindServerFailure() is not null;
@@ -86,6 +100,19 @@ public sealed class StreamCoordClient
     {
         Require(options.Check(), typeof(ConsumerOptions));
         return new Consumer(options, _calls, _logging.CreateLogger<Consumer>());
+    }
+
+    /// <summary>Uses a topic for objects.</summary>
+    /// <param name="name">The topic.</param>
+    /// <param name="keySerde">The keys' format. The default is the registered one, Kafka's for a simple type, or else JSON.</param>
+    /// <param name="valueSerde">The values' format, with the same default.</param>
+    /// <exception cref="ArgumentException">The name is invalid.</exception>
+    public Topic<TKey, TValue> Topic<TKey, TValue>(string name, ISerde<TKey>? keySerde = null, ISerde<TValue>? valueSerde = null)
+        where TKey : notnull
+        where TValue : notnull
+    {
+        RequireTopicName(name);
+        return new(this, name, keySerde ?? SerdeChoice.For<TKey>(Services), valueSerde ?? SerdeChoice.For<TValue>(Services));
     }
 
     /// <summary>Uses a topic as a work queue.</summary>
@@ -126,6 +153,14 @@ public sealed class StreamCoordClient
 
     /// <summary>Creates a caller for another cluster's grains, with this client's timeouts.</summary>
     internal GrainCalls CallsOf(IGrainFactory grains) => new(grains, _calls.Time, _calls.AttemptTimeoutMs, _retryTimeoutMs);
+
+    internal static void RequireTopicName(string name)
+    {
+        if (TopicName.Check(name) is { } problem)
+        {
+            throw new ArgumentException(problem, nameof(name));
+        }
+    }
 
     internal static void Require(string? problem, Type options)
     {

@@ -26,7 +26,8 @@ public sealed class StreamCoordClientOptions
     public ClientSecurityOptions? Security { get; set; }
 
     /// <summary>
-    /// How long host startup waits for a silo to respond, in milliseconds, 0 or more. Default 30 s. Ignored without <see cref="Gateways"/>.
+    /// How long host startup waits for a silo to respond, in milliseconds, or -1 to wait without limit. Default 30 s. Ignored without
+    /// <see cref="Gateways"/>.
     /// </summary>
     public int ConnectTimeoutMs { get; set; } = 30_000;
 
@@ -55,7 +56,7 @@ public sealed class StreamCoordClientOptions
             ? $"{nameof(Security)} has no effect without {nameof(Gateways)}. "
                 + $"For the host's own Orleans client, call {nameof(SecurityHosting.UseStreamCoordSecurity)}."
         : Security?.Check() is { } insecure ? $"{nameof(Security)}: {insecure}"
-        : CheckRange(nameof(ConnectTimeoutMs), ConnectTimeoutMs, 0)
+        : CheckRange(nameof(ConnectTimeoutMs), ConnectTimeoutMs, Timeout.Infinite)
             ?? CheckRange(nameof(RetryTimeoutMs), RetryTimeoutMs, 0)
             ?? CheckRange(nameof(AttemptTimeoutMs), AttemptTimeoutMs, 100);
 

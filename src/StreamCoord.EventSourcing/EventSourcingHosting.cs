@@ -5,7 +5,7 @@ using StreamCoord.EventSourcing.Journals;
 
 namespace StreamCoord.EventSourcing;
 
-/// <summary>Registers log-consistency providers. They use the client of <see cref="ClientHosting.AddStreamCoordClient"/>.</summary>
+/// <summary>Registers log-consistency providers. They use the client of <c>AddStreamCoordClient</c>.</summary>
 public static class EventSourcingHosting
 {
     /// <summary>Adds a provider that stores the events of journaled grains in one topic.</summary>
@@ -18,6 +18,7 @@ public static class EventSourcingHosting
         var options = new EventSourcingOptions();
         configure(options);
         StreamCoordClient.Require(options.Check(), typeof(EventSourcingOptions));
+        silo.Services.RequireClientAtStart(nameof(AddStreamCoordEventSourcing));
         // Orleans registers the services that journaled grains need only with a provider of its own. Ours then replaces that.
         silo.AddCustomStorageBasedLogConsistencyProvider(name);
         silo.Services.AddKeyedSingleton<ILogViewAdaptorFactory>(name, (services, _) =>

@@ -1,3 +1,5 @@
+using StreamCoord.EventSourcing.Journals;
+
 namespace StreamCoord.EventSourcing;
 
 /// <summary>Options for a log-consistency provider. They must match on all silos, and must not change after registration.</summary>
@@ -39,6 +41,35 @@ public sealed class EventSourcingOptions
     /// </summary>
     public bool AllowsDeletedRecords { get; set; }
 
+    /// <summary>
+    /// After how many events a grain saves its state in the topic <c>TOPIC-journal-snapshots</c>, so that an activation replays only the
+    /// later ones. Default 0, for no snapshots.
+    /// </summary>
+    public int SnapshotEvents { get; set; }
+
+    /// <summary>
+    /// Snapshots of another version are ignored. Change it whenever the same events would give another state. The default, null, stands
+    /// for the build of the grain, its state and its upgrades, so each deployment replays the events once.
+    /// </summary>
+    public string? SnapshotVersion { get; set; }
+
+    internal string SnapshotTopic => $"{Topic}-journal-snapshots";
+
+    internal List<EventUpgrade> Upgrades { get; } = [];
+
+    /// <summary>Reads the events that were stored under a name as their old type, and converts them. The records do not change.</summary>
+    /// <typeparam name="TOld">A type with the stored properties.</typeparam>
+    /// <typeparam name="TNew">A type of <see cref="Events"/>, or one with a further upgrade.</typeparam>
+    /// <param name="name">The name in the old records. New events need another.</param>
+    /// <param name="upgrade">Converts an event. It must always give the same result.</param>
+    public EventSourcingOptions AddUpgrade<TOld, TNew>(string name, Func<TOld, TNew> upgrade)
+        where TOld : class
+        where TNew : class
+    {
+        Upgrades.Add(new(name, typeof(TOld), typeof(TNew), old => upgrade((TOld)old), upgrade.Method.Module));
+        return this;
+    }
+
     /// <summary>Adds a type to <see cref="Events"/>.</summary>
     /// <param name="name">Its name in records; null for the type's name without its namespace.</param>
     /// <exception cref="ArgumentException">Another type has the name.</exception>
@@ -56,7 +87,9 @@ public sealed class EventSourcingOptions
         : WriteTimeoutMs < 1 ? $"{nameof(WriteTimeoutMs)} is {WriteTimeoutMs}. It must be at least 1."
         : Events.Count == 0 ? $"{nameof(Events)} is empty. Call {nameof(AddEvent)} for each type of event."
         : Events.Values.CountBy(type => type).FirstOrDefault(type => type.Value > 1).Key is { } repeated
-            ? $"{nameof(Events)} has several names for {repeated}. Keep one, and read the others with {nameof(ReadUnknown)}."
+            ? $"{nameof(Events)} has several names for {repeated}. Keep one, and read the others with {nameof(AddUpgrade)}."
         : Serializer is null || KeyOf is null ? $"{nameof(Serializer)} or {nameof(KeyOf)} is null. Leave them at their defaults."
-        : null;
+        : SnapshotEvents < 0 ? $"{nameof(SnapshotEvents)} is {SnapshotEvents}. It must be 0 or more."
+        : SnapshotEvents > 0 && TopicName.Check(SnapshotTopic) is { } tooLong ? $"The topic for snapshots: {tooLong}"
+        : Upgrades.Select(upgrade => upgrade.Check(this)).FirstOrDefault(found => found is not null);
 }

@@ -10,7 +10,7 @@ namespace StreamCoord.Streaming;
 
 /// <summary>
 /// Registers stream providers for topics and znode changes. They use the host's <see cref="StreamCoordClient"/>, registered by
-/// <see cref="ClientHosting.AddStreamCoordClient"/>.
+/// <c>AddStreamCoordClient</c>.
 /// </summary>
 public static class StreamHosting
 {

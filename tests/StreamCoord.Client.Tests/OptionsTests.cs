@@ -189,8 +189,8 @@ public sealed class OptionsTests(OutsideFixture outside)
                 "RetryTimeoutMs is -1"
             },
             {
-                new StreamCoordClientOptions { ConnectTimeoutMs = -1 },
-                "ConnectTimeoutMs is -1"
+                new StreamCoordClientOptions { ConnectTimeoutMs = -2 },
+                "ConnectTimeoutMs is -2"
             },
         };
 

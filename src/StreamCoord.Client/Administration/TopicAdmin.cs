@@ -176,9 +176,9 @@ public sealed class TopicAdmin
     }
 
     /// <summary>Describes a topic that must exist, together with the defaults that it inherits.</summary>
-    internal async Task<TopicReply> RequireAsync(string name)
+    internal async Task<TopicReply> RequireAsync(string name, CancellationToken stop = default)
     {
-        TopicReply reply = await AskAsync(name, topic => topic.Describe(), CancellationToken.None).ConfigureAwait(false);
+        TopicReply reply = await AskAsync(name, topic => topic.Describe(), stop).ConfigureAwait(false);
         GrainCalls.Require(reply.Error, reply.Message);
         return reply;
     }
@@ -190,5 +190,21 @@ public sealed class TopicAdmin
     {
         GrainCalls.Require(reply.Error, reply.Message);
         return reply.Topic!;
+    }
+
+    /// <summary>Creates a topic unless it exists. After a lost response, it may still be missing.</summary>
+    internal async Task EnsureAsync(string name, int partitionCount, Dictionary<string, string> configs, CancellationToken stop)
+    {
+        if (await FindAsync(name, stop).ConfigureAwait(false) is null)
+        {
+            try
+            {
+                await CreateAsync(name, partitionCount, configs: configs, cancellationToken: stop).ConfigureAwait(false);
+            }
+            catch (StreamCoordException refusal) when (refusal.Code is ErrorCode.TopicAlreadyExists or ErrorCode.RequestTimedOut)
+            {
+                // Someone else created it first, or the response was lost.
+            }
+        }
     }
 }

@@ -25,7 +25,8 @@ internal sealed partial class ClusterCheck(IOptions<ClusterOptions> cluster)
             _refusal =
                 $"The silo at {connection.RemoteEndPoint} belongs to cluster {match.Groups[1].Value}, "
                 + $"and {nameof(StreamCoordClientOptions.ClusterId)} is {cluster.Value.ClusterId}. "
-                + $"Set it to the id of the cluster that the app should use.";
+                + $"Set it to the id of the cluster that the app should use."
+                + " If it is not set, restart the app.";
             throw;
         }
     }

@@ -27,6 +27,8 @@ internal sealed class ClusterConnection : IHostedLifecycleService, IAsyncDisposa
     private readonly ServiceProvider _services;
     private readonly GatewayLogins? _logins;
     private readonly ClusterCheck _cluster;
+    private readonly OutageLog _outage;
+    private readonly StreamCoordClientOptions _options;
 
     /// <summary>Creates the connection without opening it.</summary>
     public ClusterConnection(StreamCoordClientOptions options, TimeProvider time, ILoggerFactory logging)
@@ -34,17 +36,16 @@ internal sealed class ClusterConnection : IHostedLifecycleService, IAsyncDisposa
         var gateways = new GatewayNames(options.Gateways, GatewayRefresh);
         _logins = options.Security is { } security ? new GatewayLogins(security, time, gateways.NameOf) : null;
         string clusterId = string.IsNullOrEmpty(options.ClusterId) ? ClusterIdDiscovery.Unknown : options.ClusterId;
+        (_options, _outage) = (options, new(string.Join(", ", options.Gateways), time, logging.CreateLogger<StreamCoordClient>()));
         var services = new ServiceCollection();
         services.AddSingleton(time);
-        services.AddSingleton(logging);
+        services.AddSingleton<ILoggerFactory>(_ => new QuietOrleans(logging, _outage));
         services.AddOrleansClient(client =>
         {
             client.Services.AddSingleton<IGatewayListProvider>(gateways);
             client.Configure<ClusterOptions>(cluster => (cluster.ClusterId, cluster.ServiceId) = (clusterId, ServiceId));
             client.Configure<GatewayOptions>(gateways => gateways.GatewayListRefreshPeriod = GatewayRefresh);
-            client.Services.AddSingleton<IClientConnectionRetryFilter>(
-                new ConnectPatience(options, () => Refusal, time, logging.CreateLogger<StreamCoordClient>())
-            );
+            client.Services.AddSingleton<IClientConnectionRetryFilter>(new ConnectPatience(options, () => Refusal, time, _outage));
             AddMiddleware(client);
         });
         _services = services.BuildServiceProvider();
@@ -59,6 +60,7 @@ internal sealed class ClusterConnection : IHostedLifecycleService, IAsyncDisposa
     /// <inheritdoc/>
     /// <exception cref="AuthenticationException">The silos rejected this app, or the app does not trust their certificates.</exception>
     /// <exception cref="InvalidOperationException">The silos belong to another cluster; the message names both.</exception>
+    /// <exception cref="StreamCoordException">No silo has responded in time.</exception>
     public async Task StartingAsync(CancellationToken cancellationToken)
     {
         try
@@ -67,14 +69,26 @@ internal sealed class ClusterConnection : IHostedLifecycleService, IAsyncDisposa
             {
                 await service.StartAsync(cancellationToken).ConfigureAwait(false);
             }
+            _outage.IsOpen = true;
+            _outage.Regain();
         }
-        catch (Exception failure) when (_logins?.Refusal is not null)
+        catch (Exception failure) when ((_logins?.Refusal ?? _logins?.Suspicion) is { } refusal)
         {
-            throw new AuthenticationException(_logins.Refusal, failure);
+            throw new AuthenticationException(refusal, failure);
         }
         catch (Exception failure) when (_cluster.Refusal is not null)
         {
             throw new InvalidOperationException(_cluster.Refusal, failure);
+        }
+        catch (Exception failure) when (GrainFailures.IsTransient(failure))
+        {
+            throw new StreamCoordException(
+                ErrorCode.RequestTimedOut,
+                $"No StreamCoord silo has responded at {string.Join(", ", _options.Gateways)} within {_options.ConnectTimeoutMs} ms. "
+                    + "Check that these are Orleans gateways, and that both sides use TLS or neither does. To wait longer, raise "
+                    + $"{nameof(_options.ConnectTimeoutMs)}, or set it to -1.",
+                failure
+            );
         }
     }
 
@@ -93,6 +107,7 @@ internal sealed class ClusterConnection : IHostedLifecycleService, IAsyncDisposa
     /// <inheritdoc/>
     public async Task StoppedAsync(CancellationToken cancellationToken)
     {
+        _outage.IsOpen = false;
         foreach (IHostedService service in _services.GetServices<IHostedService>().Reverse())
         {
             await service.StopAsync(cancellationToken).ConfigureAwait(false);
@@ -100,7 +115,11 @@ internal sealed class ClusterConnection : IHostedLifecycleService, IAsyncDisposa
     }
 
     /// <inheritdoc/>
-    public ValueTask DisposeAsync() => _services.DisposeAsync();
+    public ValueTask DisposeAsync()
+    {
+        _outage.IsOpen = false;
+        return _services.DisposeAsync();
+    }
 
     private static void Use<T>(IClientBuilder client, Func<T, Func<ConnectionContext, ConnectionDelegate, Task>> middleware)
         where T : notnull =>
@@ -121,6 +140,9 @@ internal sealed class ClusterConnection : IHostedLifecycleService, IAsyncDisposa
         client.Services.AddSingleton<ClusterCheck>();
         client.Services.AddSingleton<MappedGateways>();
         client.Services.AddSingleton<IOutgoingGrainCallFilter>(provider => provider.GetRequiredService<MappedGateways>());
+        client.Services.AddSingleton(_outage).AddSingleton<IOutgoingGrainCallFilter>(_outage);
+        client.AddGatewayCountChangedHandler((_, change) => _outage.CountGateways(change.NumberOfConnectedGateways));
+        Use<OutageLog>(client, _ => ReportRefusalAsync);
         Use<ClusterIdDiscovery>(client, discovery => discovery.OpenAsync);
         if (_logins is not null)
         {
@@ -131,8 +153,20 @@ internal sealed class ClusterConnection : IHostedLifecycleService, IAsyncDisposa
         Use<ClusterCheck>(client, check => check.RunAsync);
     }
 
+    private async Task ReportRefusalAsync(ConnectionContext connection, ConnectionDelegate next)
+    {
+        try
+        {
+            await next(connection).ConfigureAwait(false);
+        }
+        finally
+        {
+            _outage.Refuse(Refusal);
+        }
+    }
+
     /// <summary>Retries the initial connection until a silo responds. Used for one host startup.</summary>
-    private sealed class ConnectPatience(StreamCoordClientOptions options, Func<string?> refusal, TimeProvider time, ILogger logger)
+    private sealed class ConnectPatience(StreamCoordClientOptions options, Func<string?> refusal, TimeProvider time, OutageLog outage)
         : IClientConnectionRetryFilter
     {
         private readonly long _started = time.GetTimestamp();
@@ -140,11 +174,12 @@ internal sealed class ClusterConnection : IHostedLifecycleService, IAsyncDisposa
 
         public async Task<bool> ShouldRetryConnectionAttempt(Exception exception, CancellationToken cancellationToken)
         {
-            if (refusal() is not null || time.GetElapsedTime(_started).TotalMilliseconds >= options.ConnectTimeoutMs)
+            bool isLate = options.ConnectTimeoutMs >= 0 && time.GetElapsedTime(_started).TotalMilliseconds >= options.ConnectTimeoutMs;
+            if (isLate || refusal() is not null)
             {
                 return false;
             }
-            ClientLog.NotConnected(logger, string.Join(", ", options.Gateways), exception.Message);
+            outage.Lose(exception.GetBaseException().Message);
             await _backoff.WaitAsync(time, cancellationToken).ConfigureAwait(false);
             return true;
         }

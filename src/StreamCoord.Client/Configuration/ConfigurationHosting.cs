@@ -11,7 +11,7 @@ public static class ConfigurationHosting
     /// znode <c>/app/config/Smtp/Host</c> becomes <c>Smtp:Host</c>. Values are available once the host has started and are reloaded
     /// atomically on every change, so values set by one multi appear together. Changes trigger <c>IOptionsMonitor</c> and reload tokens.
     /// </summary>
-    /// <param name="builder">The host builder. Call <see cref="ClientHosting.AddStreamCoordClient"/> first.</param>
+    /// <param name="builder">The host builder. Call <c>AddStreamCoordClient</c> first.</param>
     /// <param name="path">The root znode, which need not exist yet. Data is read as UTF-8; znodes without data are skipped.</param>
     /// <exception cref="InvalidOperationException">No client is registered.</exception>
     public static IHostApplicationBuilder AddZNodeConfiguration(this IHostApplicationBuilder builder, string path)

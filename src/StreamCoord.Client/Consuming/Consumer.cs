@@ -37,7 +37,7 @@ public sealed class Consumer : IAsyncDisposable
     internal Consumer(ConsumerOptions options, GrainCalls calls, ILogger logger)
     {
         (_options, _calls, _logger) = (options, calls, logger);
-        _fetches = new FetchLoop(options, calls);
+        _fetches = new FetchLoop(options, calls, logger);
         _cursors = new ConsumerCursors(_fetches, options.PrefetchBytes);
         _offsets = options.GroupId is { } groupId ? new GroupOffsets(groupId, calls, options.Isolation) : null;
         _membership = options.IsMember ? new GroupMembership(options, calls, _cursors, _offsets!, new TopicIds(calls), logger) : null;
@@ -95,12 +95,23 @@ public sealed class Consumer : IAsyncDisposable
         }
     }
 
+    /// <summary>Reads records as objects, and otherwise like <see cref="ReadAsync(CancellationToken)"/>.</summary>
+    /// <param name="topic">Has the formats of the keys and values.</param>
+    /// <param name="cancellationToken">Stops reading.</param>
+    /// <exception cref="UnreadableRecordException">The consumer stays at that record. To skip it, seek to the next offset.</exception>
+    public IAsyncEnumerable<TypedRecord<TKey, TValue>> ReadAsync<TKey, TValue>(
+        Topic<TKey, TValue> topic,
+        CancellationToken cancellationToken = default
+    )
+        where TKey : notnull
+        where TValue : notnull => ConvertAsync((_, record, stop) => topic.DeserializeAsync(record, stop), cancellationToken);
+
     /// <summary>
     /// Reads records one batch at a time, indefinitely. When the next batch is requested, the previous one counts as processed, its records
     /// become invalid and its memory is reused.
     /// </summary>
     /// <param name="cancellationToken">Stops reading. A later call resumes it.</param>
-    /// <exception cref="StreamCoordException">As for <see cref="ReadAsync"/>.</exception>
+    /// <exception cref="StreamCoordException">As for <see cref="ReadAsync(CancellationToken)"/>.</exception>
     public async IAsyncEnumerable<ConsumedBatch> ReadBatchesAsync([EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         using var reading = new Reading(this);
@@ -212,6 +223,37 @@ public sealed class Consumer : IAsyncDisposable
         _closing.Dispose();
     }
 
+    /// <summary>
+    /// Reads records, and passes each only once its conversion has succeeded. Otherwise the next read begins with it again.
+    /// </summary>
+    internal async IAsyncEnumerable<T> ConvertAsync<T>(
+        Func<PartitionCursor, ConsumedRecord, CancellationToken, ValueTask<T>> convert,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
+    {
+        using var reading = new Reading(this);
+        while (await _cursors.TakeAsync(cancellationToken).ConfigureAwait(false) is (PartitionCursor cursor, Prefetched taken))
+        {
+            var records = new FetchedRecords(cursor.Partition, taken, _options.Isolation, cursor.Next, keepsMemory: true);
+            bool isFinished = false;
+            try
+            {
+                while (cursor.MayGive && !(isFinished = !records.MoveNext(out ConsumedRecord record)))
+                {
+                    T converted = await convert(cursor, record, cancellationToken).ConfigureAwait(false);
+                    (cursor.Next, cursor.Epoch) = (records.Next, records.Epoch);
+                    yield return converted;
+                    cursor.Processed = records.Next;
+                    cancellationToken.ThrowIfCancellationRequested();
+                }
+            }
+            finally
+            {
+                Finish(cursor, taken, records, isFinished, keepsMemory: true);
+            }
+        }
+    }
+
     private GroupOffsets Offsets =>
         _offsets
         ?? throw new InvalidOperationException(
@@ -224,6 +266,7 @@ public sealed class Consumer : IAsyncDisposable
     private void Finish(PartitionCursor cursor, Prefetched taken, FetchedRecords records, bool isFinished, bool keepsMemory)
     {
         records.Dispose();
+        ClientMetrics.CountConsumed(cursor.Partition.Topic, _options.GroupId, records.Count);
         if (isFinished)
         {
             (cursor.Next, cursor.Epoch) = (records.Next, records.Epoch);

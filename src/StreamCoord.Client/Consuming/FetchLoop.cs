@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using StreamCoord.Client.Calls;
 using StreamCoord.Partitions;
 
@@ -7,7 +8,7 @@ namespace StreamCoord.Client.Consuming;
 /// Prefetches one partition from its cursor's start offset until the cursor is stopped. Transient errors are retried; any other error is
 /// queued on the cursor and ends the loop. Safe for concurrent use.
 /// </summary>
-internal sealed class FetchLoop(ConsumerOptions options, GrainCalls calls)
+internal sealed class FetchLoop(ConsumerOptions options, GrainCalls calls, ILogger logger)
 {
     private const int FirstBackoffMs = 20;
     private const int BackoffMsMax = 1_000;
@@ -71,7 +72,9 @@ internal sealed class FetchLoop(ConsumerOptions options, GrainCalls calls)
             switch (reply?.Error)
             {
                 case ErrorCode.OffsetOutOfRange:
-                    from = resetTo = await ResetAsync(cursor, from, reply.LogStartOffset).ConfigureAwait(false);
+                    resetTo = await ResetAsync(cursor, from, reply.LogStartOffset).ConfigureAwait(false);
+                    ClientLog.PositionReset(logger, cursor.Partition, from, resetTo);
+                    from = resetTo;
                     break;
                 case ErrorCode.CorruptMessage:
                     throw new DamagedRecordsException(cursor.Partition, from, reply.SkipTo, reply.Message);

@@ -21,6 +21,9 @@ internal sealed class FetchedRecords(TopicPartition partition, Prefetched fetche
     /// <summary>The offset after the last fetched batch.</summary>
     public Offset End => EndOf(fetched.Data.Bytes.Span, Next);
 
+    /// <summary>The number of records returned.</summary>
+    public int Count { get; private set; }
+
     /// <summary>The epoch of the last batch.</summary>
     public LeaderEpoch Epoch { get; private set; } = LeaderEpoch.Unknown;
 
@@ -34,7 +37,7 @@ internal sealed class FetchedRecords(TopicPartition partition, Prefetched fetche
             {
                 if (slice.Offset >= _from)
                 {
-                    Next = slice.Offset + 1;
+                    (Next, Count) = (slice.Offset + 1, Count + 1);
                     record = new ConsumedRecord(partition, slice);
                     return true;
                 }

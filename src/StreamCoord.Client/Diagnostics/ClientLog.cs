@@ -52,4 +52,29 @@ internal static partial class ClientLog
 
     [LoggerMessage(16, LogLevel.Warning, "The job at offset {Offset} of {Partition} was not acknowledged, and may run again: {Reason}")]
     public static partial void JobNotAcknowledged(ILogger logger, TopicPartition partition, Offset offset, string reason);
+
+    [LoggerMessage(17, LogLevel.Information, "A silo is reachable at {Gateways} after {Seconds} s.")]
+    public static partial void Reconnected(ILogger logger, string gateways, long seconds);
+
+    [LoggerMessage(18, LogLevel.Error, "A connection to a silo was refused; retrying: {Reason}")]
+    public static partial void ConnectionRefused(ILogger logger, string reason);
+
+    [LoggerMessage(19, LogLevel.Error, "The consumer of group {Group} cannot read; retrying: {Reason}")]
+    public static partial void RecordsNotRead(ILogger logger, string group, string reason);
+
+    [LoggerMessage(20, LogLevel.Warning, "The record at offset {Offset} of {Partition} failed on attempt {Attempt}. Its partition waits.")]
+    public static partial void RecordFailed(ILogger logger, TopicPartition partition, Offset offset, int attempt, Exception failure);
+
+    [LoggerMessage(21, LogLevel.Error, "The record at offset {Offset} of {Partition} was {Fate}.")]
+    public static partial void RecordGivenUp(ILogger logger, TopicPartition partition, Offset offset, string fate, Exception? failure);
+
+    [LoggerMessage(
+        22,
+        LogLevel.Warning,
+        "The schema of the record at offset {Offset} of {Partition} cannot be fetched; retrying: {Reason}"
+    )]
+    public static partial void SchemaAway(ILogger logger, TopicPartition partition, Offset offset, string reason);
+
+    [LoggerMessage(23, LogLevel.Warning, "Offset {From} of {Partition} no longer exists. The consumer continues at offset {To}.")]
+    public static partial void PositionReset(ILogger logger, TopicPartition partition, Offset from, Offset to);
 }

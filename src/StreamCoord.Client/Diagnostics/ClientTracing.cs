@@ -39,6 +39,7 @@ public static class ClientTracing
         Activity? activity = Source.StartActivity($"process {record.Partition.Topic}", ActivityKind.Consumer, parent);
         activity
             ?.SetTag("messaging.system", "streamcoord")
+            .SetTag("messaging.operation.name", "process")
             .SetTag("messaging.operation.type", "process")
             .SetTag("messaging.destination.name", record.Partition.Topic)
             .SetTag("messaging.destination.partition.id", record.Partition.Partition)

@@ -18,6 +18,7 @@ internal static class ProducerTracing
         activity = ClientTracing.Source.HasListeners() ? ClientTracing.Source.StartActivity($"send {topic}", ActivityKind.Producer) : null;
         activity
             ?.SetTag("messaging.system", "streamcoord")
+            .SetTag("messaging.operation.name", "send")
             .SetTag("messaging.operation.type", "send")
             .SetTag("messaging.destination.name", topic);
         Activity? carried = activity ?? Activity.Current;

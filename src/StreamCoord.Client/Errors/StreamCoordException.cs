@@ -8,11 +8,14 @@ public class StreamCoordException : Exception
     /// <param name="message">What is wrong and what to do.</param>
     /// <param name="cause">The underlying exception, or null.</param>
     public StreamCoordException(ErrorCode code, string message, Exception? cause = null)
-        : base($"{message} ({code.WireName()})", cause) => Code = code;
+        : base($"{message} ({code.WireName()})", cause) => (Code, Detail) = (code, message);
 
     /// <summary>The Kafka error code; <see cref="ErrorCode.RequestTimedOut"/> if no silo responded in time.</summary>
     public ErrorCode Code { get; }
 
     /// <summary>Whether retrying the same request may succeed.</summary>
     public bool IsRetriable => Code.IsRetriable();
+
+    /// <summary>The message without the code.</summary>
+    internal string Detail { get; }
 }

@@ -11,16 +11,19 @@ namespace StreamCoord.Client.Objects;
 /// Compares an object with its deserialized copy, field by field. Their JSON would not show what was never written, and
 /// <see cref="object.Equals(object?)"/> may compare only an id. Single use.
 /// </summary>
-internal sealed class ObjectComparison(JsonSerializerOptions options)
+internal sealed class ObjectComparison(JsonSerializerOptions options, bool isState = false)
 {
     private const int UntrackedDepthMax = 4;
-    private const string Changed =
-        " would have another value. Make it a public property, or mark it with [JsonInclude]. If it need not be kept, use [JsonIgnore].";
-
     private static readonly ConcurrentDictionary<Type, object?> DefaultComparers = new();
 
     // The copies that were reached. Private fields can form a cycle, but most objects are too flat to need this.
     private HashSet<object>? _visited;
+
+    private readonly StateRules? _state = isState ? new() : null;
+
+    private string Changed =>
+        " would have another value. Make it a public property, or mark it with [JsonInclude]."
+        + (isState ? "" : " If it need not be kept, use [JsonIgnore].");
 
     /// <summary>Returns the path to the first difference, followed by advice. Null if there is none.</summary>
     public string? Compare(object? written, object? read, int depth = 0)
@@ -52,8 +55,12 @@ internal sealed class ObjectComparison(JsonSerializerOptions options)
         {
             return null;
         }
+        if (_state?.Check(written, shape) is { } problem)
+        {
+            return problem;
+        }
         RuntimeHelpers.EnsureSufficientExecutionStack();
-        foreach (FieldInfo field in shape.Fields)
+        foreach (FieldInfo field in isState ? shape.StateFields : shape.Fields)
         {
             if (Compare(field.GetValue(written), field.GetValue(read), depth + 1) is { } difference)
             {

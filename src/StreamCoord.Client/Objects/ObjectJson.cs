@@ -7,7 +7,8 @@ namespace StreamCoord.Client.Objects;
 /// The default format of an application's objects. An object comes back as it was written, or writing it fails. Safe for concurrent use.
 /// </summary>
 /// <param name="plain">The options to which <see cref="ObjectContract"/> adds.</param>
-internal sealed class ObjectJson(JsonSerializerOptions plain)
+/// <param name="isState">Whether the copy must also behave like the original under later changes. See <see cref="StateRules"/>.</param>
+internal sealed class ObjectJson(JsonSerializerOptions plain, bool isState = false)
 {
     /// <summary>JSON with camel-case names.</summary>
     public static ObjectJson Web { get; } = new(JsonSerializerOptions.Web);
@@ -56,12 +57,12 @@ internal sealed class ObjectJson(JsonSerializerOptions plain)
         {
             return $"It cannot be read: {failure.Message} Add a [JsonConstructor], or [JsonDerivedType] to an abstract type.";
         }
-        if (new ObjectComparison(Options).Compare(value, copy) is null)
+        if (new ObjectComparison(Options, isState).Compare(value, copy) is null)
         {
             return null;
         }
         // Writing has run the value's getters, which may have filled caches. This fills those of the copy.
         JsonSerializer.Serialize(Stream.Null, copy, type, Options);
-        return new ObjectComparison(Options).Compare(value, copy) is { } difference ? $"{type.Name}{difference}" : null;
+        return new ObjectComparison(Options, isState).Compare(value, copy) is { } difference ? $"{type.Name}{difference}" : null;
     }
 }

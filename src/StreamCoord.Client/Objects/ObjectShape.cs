@@ -31,9 +31,9 @@ internal sealed class ObjectShape
         List<FieldInfo> fields = [];
         for (Type? level = type; level is not null; level = level.BaseType)
         {
-            fields.AddRange(level.GetFields(Declared).Where(field => IsCompared(field) && (!isCollection || IsBesideItems(field))));
+            fields.AddRange(level.GetFields(Declared).Where(field => !IsMachinery(field) && (!isCollection || IsBesideItems(field))));
         }
-        Fields = [.. fields];
+        (Fields, StateFields) = ([.. fields.Where(IsCompared)], [.. fields]);
         Comparer = isCollection ? Array.Find(type.GetProperties(), property => property.Name is "Comparer" or "KeyComparer") : null;
     }
 
@@ -45,6 +45,9 @@ internal sealed class ObjectShape
 
     /// <summary>Its state, also the private part. For a collection, what it has besides its items.</summary>
     public FieldInfo[] Fields { get; }
+
+    /// <summary>Like <see cref="Fields"/>, but with those that attributes leave out or convert.</summary>
+    public FieldInfo[] StateFields { get; }
 
     /// <summary>The comparer of a set or dictionary, or null.</summary>
     public PropertyInfo? Comparer { get; }
@@ -65,9 +68,10 @@ internal sealed class ObjectShape
         property.DeclaringType!.GetField($"<{property.Name}>k__BackingField", Declared);
 
     /// <summary>Whether the field is no part of the state, by its attribute or its type.</summary>
-    public static bool IsTransient(FieldInfo field) =>
-        IsIgnored(field)
-        || field.FieldType.IsPointer
+    public static bool IsTransient(FieldInfo field) => IsIgnored(field) || IsMachinery(field);
+
+    private static bool IsMachinery(FieldInfo field) =>
+        field.FieldType.IsPointer
         || field.FieldType.IsAssignableTo(typeof(Delegate))
         || field.FieldType == typeof(Lock)
         || DefinitionOf(field.FieldType) == typeof(Lazy<>);

@@ -70,7 +70,15 @@ internal sealed class BatchSender(TopicPartition partition, SenderContext contex
         catch (StreamCoordException refusal)
         {
             outcome = BatchOutcome.Failed(
-                new BatchFailure(refusal.Code, refusal.Message, MayBeWritten: false, refusal) { FencedId = FencedIdOf(refusal) }
+                new BatchFailure(
+                    refusal.Code,
+                    $"The records for {partition} were not delivered. {refusal.Detail}",
+                    MayBeWritten: false,
+                    refusal
+                )
+                {
+                    FencedId = FencedIdOf(refusal),
+                }
             );
         }
         catch (OperationCanceledException)

@@ -10,7 +10,8 @@ namespace StreamCoord.Client.Producing;
 /// Owns its batches. A batch is sent when it is full, its linger time expires or it is flushed. The send loop runs only while there are
 /// batches to send. A batch's memory returns to the budget when the batch completes.
 /// </remarks>
-internal sealed class PartitionSender(TopicPartition partition, SenderContext context, Action<int> batchClosed) : IDisposable
+internal sealed class PartitionSender(TopicPartition partition, SenderContext context, Action<int> batchClosed, Action partitionMissed)
+    : IDisposable
 {
     /// <summary>Memory is reserved in chunks of this size, so that a small batch does not reserve a full batch's worth.</summary>
     private const int PartBytes = 16 * 1024;
@@ -270,6 +271,7 @@ internal sealed class PartitionSender(TopicPartition partition, SenderContext co
     {
         BatchDelivery delivery = batch.Delivery;
         long takenBytes = batch.TakenBytes;
+        ClientMetrics.RecordSend(delivery.Partition.Topic, delivery.RecordCount, outcome, context.Time.GetElapsedTime(batch.Started));
         lock (_gate)
         {
             if (_spare is null)
@@ -282,6 +284,10 @@ internal sealed class PartitionSender(TopicPartition partition, SenderContext co
             }
         }
         context.Budget.Return(takenBytes);
+        if (outcome.Failure?.Code == ErrorCode.UnknownTopicOrPartition)
+        {
+            partitionMissed();
+        }
         delivery.Settle(outcome);
         if (context.Options.DeliveryFailed is not { } failed)
         {

@@ -451,7 +451,12 @@ public sealed class Producer : IAsyncDisposable
                         cancellationToken
                     )
                     .ConfigureAwait(false);
-            GrainCalls.Require(reply.Error, reply.Message);
+            GrainCalls.Require(
+                reply.Error,
+                reply.Error == ErrorCode.TopicAuthorizationFailed
+                    ? $"A producer needs Write on topic '{topic}'. {reply.Message}"
+                    : reply.Message
+            );
             KnownTopic found = KnownTopic.Of(reply);
             if (known is not null)
             {

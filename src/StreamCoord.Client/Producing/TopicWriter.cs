@@ -19,7 +19,7 @@ internal sealed class TopicWriter
     // Serializes Update. The fields below are read without the lock.
     private readonly Lock _gate = new();
 
-    // One sender per partition. Copied on write; never shrinks.
+    // One sender per partition. Copied on write. Never shrinks, although a topic that is created again can have fewer.
     private PartitionSender[] _senders = [];
     private KnownTopic _topic;
 
@@ -47,7 +47,7 @@ internal sealed class TopicWriter
     /// <summary>The topic's name.</summary>
     public string Name => _topic.Name;
 
-    /// <summary>Whether the metadata needs a refresh to detect new partitions. Checked when a batch closes.</summary>
+    /// <summary>Whether the metadata needs a refresh: it was old when a batch closed, or it has caused a refusal.</summary>
     public bool IsStale => Volatile.Read(ref _isStale);
 
     /// <summary>Buffers a record if memory is available. Returns 0, or else the number of bytes to reserve.</summary>
@@ -64,7 +64,7 @@ internal sealed class TopicWriter
         KnownTopic topic = Volatile.Read(ref _topic);
         RequireFit(topic, sizeBytes, 1);
         PartitionSender[] senders = Volatile.Read(ref _senders);
-        int partition = Choose(record, senders.Length);
+        int partition = Choose(record, topic.PartitionCount);
         return senders[partition]
             .TryTake(
                 record,
@@ -90,20 +90,19 @@ internal sealed class TopicWriter
         }
         RequireFit(topic, write.SizeBytes, write.Records.Length);
         PartitionSender[] senders = Volatile.Read(ref _senders);
-        return senders[Choose(write, senders.Length)]
+        return senders[Choose(write, topic.PartitionCount)]
             .TryTake(write, Math.Min(_context.Options.BatchBytes, topic.BatchBytesMax), ref creditBytes, out delivery);
     }
 
     /// <summary>Whether the metadata has the key index and the partition that a write needs. If not, it may be out of date.</summary>
     public bool IsReadyFor(ConditionalWrite write) =>
-        Volatile.Read(ref _topic).HasKeyIndex && (write.Records[0].Partition ?? 0) < Senders.Count;
+        Volatile.Read(ref _topic) is { HasKeyIndex: true } topic && (write.Records[0].Partition ?? 0) < topic.PartitionCount;
 
-    /// <summary>Applies refreshed metadata. The partition count never decreases.</summary>
+    /// <summary>Applies refreshed metadata.</summary>
     public void Update(KnownTopic topic)
     {
         lock (_gate)
         {
-            Volatile.Write(ref _topic, topic);
             _lookedAt = _context.Time.GetTimestamp();
             Volatile.Write(ref _isStale, false);
             if (topic.PartitionCount > _senders.Length)
@@ -113,17 +112,21 @@ internal sealed class TopicWriter
                     .. _senders,
                     .. Enumerable
                         .Range(_senders.Length, topic.PartitionCount - _senders.Length)
-                        .Select(partition => new PartitionSender(new TopicPartition(topic.Name, partition), _context, MoveOn)),
+                        .Select(partition => new PartitionSender(new TopicPartition(topic.Name, partition), _context, MoveOn, Expire)),
                 ];
                 Volatile.Write(ref _senders, more);
             }
+            // Written last, so that whoever reads a partition count finds its senders.
+            Volatile.Write(ref _topic, topic);
+            Volatile.Write(ref _sticky, _sticky % topic.PartitionCount);
         }
     }
 
-    private static void RequireFit(KnownTopic topic, long sizeBytes, int recordCount)
+    private void RequireFit(KnownTopic topic, long sizeBytes, int recordCount)
     {
         if (sizeBytes + BatchLayout.HeaderSizeBytes > topic.BatchBytesMax)
         {
+            Expire();
             throw new StreamCoordException(
                 ErrorCode.MessageTooLarge,
                 string.Create(
@@ -169,7 +172,7 @@ internal sealed class TopicWriter
             record.Key is { } key ? new NullableBytes(key.Span) : NullableBytes.Null,
             partitionCount
         );
-        return chosen is not { } partition ? Volatile.Read(ref _sticky)
+        return chosen is not { } partition ? Volatile.Read(ref _sticky) % partitionCount
             : (uint)partition < (uint)partitionCount ? partition
             : throw NoSuchPartition(partition, partitionCount);
     }
@@ -183,13 +186,15 @@ internal sealed class TopicWriter
             )
         );
 
+    private void Expire() => Volatile.Write(ref _isStale, true);
+
     private void MoveOn(int partition)
     {
         if (_context.Time.GetElapsedTime(Volatile.Read(ref _lookedAt)) > AgeMax)
         {
-            Volatile.Write(ref _isStale, true);
+            Expire();
         }
-        int count = Volatile.Read(ref _senders).Length;
+        int count = Volatile.Read(ref _topic).PartitionCount;
         if (count > 1)
         {
             _ = Interlocked.CompareExchange(ref _sticky, (partition + 1) % count, partition);

@@ -76,5 +76,12 @@ public sealed class JobQueue
         return [.. reply.Partitions.Where(each => each.Partition.Topic == _topic)];
     }
 
+    /// <summary>Lists, puts back and purges the jobs that a group has given up on.</summary>
+    public DeadLetters DeadLettersOf(string group)
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(group);
+        return new(_topic, group, _calls);
+    }
+
     internal QueueWorker Join(string group, JobOptions options) => new(_topic, group, options, _calls);
 }

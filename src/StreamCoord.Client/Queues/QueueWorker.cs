@@ -26,6 +26,9 @@ internal sealed class QueueWorker(string topic, string group, JobOptions options
     // The take whose response is not handled yet, or null. It outlives a cancelled wait, because it may have locked jobs.
     private Task<TakeReply?>? _taking;
 
+    /// <summary>Called after each take that succeeds, even without a job.</summary>
+    public Action? Answered { get; set; }
+
     public async ValueTask<QueueJob> NextAsync(int prefetch, CancellationToken cancellationToken)
     {
         _membership ??= Background.Run(StayAsync);
@@ -39,6 +42,7 @@ internal sealed class QueueWorker(string topic, string group, JobOptions options
                 await backoff.WaitAsync(calls.Time, cancellationToken).ConfigureAwait(false);
             }
         }
+        ClientMetrics.CountConsumed(topic, group, 1);
         return job;
     }
 
@@ -125,6 +129,7 @@ internal sealed class QueueWorker(string topic, string group, JobOptions options
             return false;
         }
         GrainCalls.Require(reply.Error, reply.Message);
+        Answered?.Invoke();
         // The data is not disposed, because the app may keep the records.
         foreach (TakenRecords taken in reply.Partitions)
         {

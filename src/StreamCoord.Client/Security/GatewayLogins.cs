@@ -17,12 +17,22 @@ namespace StreamCoord.Client.Security;
 internal sealed class GatewayLogins(ClientSecurityOptions options, TimeProvider time, Func<EndPoint?, string?>? nameOf = null)
     : IOutgoingGrainCallFilter
 {
+    // A silo that refuses a certificate closes each connection at once. One that is busy or stopping closes it late, or only once.
+    private const int ClosedLoginsMax = 3;
+    private static readonly TimeSpan AtOnce = TimeSpan.FromSeconds(3);
+
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(10);
 
     private volatile string _caller = "";
 
+    // The consecutive logins that a silo has closed at once. Changed atomically.
+    private int _closedCount;
+
     /// <summary>Why the latest connection was rejected, which Orleans does not report; null if it was accepted.</summary>
     public string? Refusal { get; private set; }
+
+    /// <summary>What the <see cref="Refusal"/> will be if silos keep closing the login; null if they do not.</summary>
+    public string? Suspicion { get; private set; }
 
     /// <summary>The TLS options. Each connection reloads the files.</summary>
     public TlsOptions Tls =>
@@ -45,7 +55,7 @@ internal sealed class GatewayLogins(ClientSecurityOptions options, TimeProvider 
                 Refusal = $"The silo at {connection.RemoteEndPoint} rejected this app: {text}";
                 throw new AuthenticationException(Refusal);
             }
-            (_caller, Refusal) = (text, null);
+            (_caller, Refusal, Suspicion, _closedCount) = (text, null, null, 0);
         }
         await next(connection).ConfigureAwait(false);
     }
@@ -63,6 +73,7 @@ internal sealed class GatewayLogins(ClientSecurityOptions options, TimeProvider 
 
     private async Task<(bool IsWelcome, string Text)> AskAsync(ConnectionContext connection, CancellationToken cancellationToken)
     {
+        long begun = time.GetTimestamp();
         try
         {
             await GatewayLogin
@@ -72,14 +83,22 @@ internal sealed class GatewayLogins(ClientSecurityOptions options, TimeProvider 
         }
         catch (Exception failure) when (failure is IOException or AuthenticationException)
         {
-            return (
-                false,
-                options.CertificatePath is null
-                    ? $"It closed the connection and may require a client certificate. "
-                        + $"Set {nameof(ClientSecurityOptions.CertificatePath)} if StreamCoord:Orleans:ClientAuth is Required."
-                    : $"It closed the connection. Check that its StreamCoord:Tls:ClientCaPath contains the CA that issued the certificate "
-                        + $"in '{options.CertificatePath}'."
-            );
+            if (time.GetElapsedTime(begun) > AtOnce)
+            {
+                (Suspicion, _closedCount) = (null, 0);
+                throw;
+            }
+            string hint = options.CertificatePath is null
+                ? $"It closed the connection and may require a client certificate. "
+                    + $"Set {nameof(ClientSecurityOptions.CertificatePath)} if StreamCoord:Orleans:ClientAuth is Required."
+                : $"It closed the connection. Check that its StreamCoord:Tls:ClientCaPath contains the CA that issued the certificate "
+                    + $"in '{options.CertificatePath}'.";
+            Suspicion = $"The silo at {connection.RemoteEndPoint} rejected this app: {hint}";
+            if (Interlocked.Increment(ref _closedCount) < ClosedLoginsMax)
+            {
+                throw;
+            }
+            return (false, hint);
         }
     }
 

@@ -14,6 +14,12 @@ internal sealed class EventFormat(EventSourcingOptions options)
         known => Encoding.UTF8.GetBytes(known.Key)
     );
 
+    private readonly FrozenDictionary<string, EventUpgrade[]> _upgrades = options.Upgrades.ToFrozenDictionary(
+        first => first.Name,
+        first => first.ListSteps(options),
+        StringComparer.Ordinal
+    );
+
     /// <summary>Serializes an event and reads it back, so that the grain applies exactly what a later activation will read.</summary>
     /// <exception cref="ArgumentException">The type is not registered.</exception>
     public PendingEvent<TEvent> Prepare<TEvent>(TEvent raised)
@@ -61,6 +67,18 @@ internal sealed class EventFormat(EventSourcingOptions options)
             {
                 return (TEvent)options.Serializer.Deserialize(record.Value!.Value.Span, type);
             }
+            if (name is not null && _upgrades.TryGetValue(name, out EventUpgrade[]? steps))
+            {
+                object stored = options.Serializer.Deserialize(record.Value!.Value.Span, steps[0].From);
+                // Null must not pass, because the journal would take it for a tombstone.
+                return steps.Aggregate(stored, (old, step) => step.Convert(old)) as TEvent
+                    ?? throw new InvalidOperationException("Its upgrade returns no event of this grain.");
+            }
+        }
+        catch (RenamedPropertyException renamed)
+        {
+            // Not passed to ReadUnknown, which often just ignores what it gets.
+            throw Unreadable(record, $"{renamed.Message} Read the events named '{name}' with {nameof(options.AddUpgrade)}.");
         }
 #pragma warning disable CA1031 // The application's serializer may throw anything.
         catch (Exception failure)
@@ -69,9 +87,12 @@ internal sealed class EventFormat(EventSourcingOptions options)
             problem = $"It is not a valid '{name}': {failure.Message}";
         }
         return options.ReadUnknown?.Invoke(record) as TEvent
-            ?? throw new JournalException(
-                $"The event of '{record.KeyText}' at offset {record.Offset} of {record.Partition} cannot be read. {problem} "
-                    + $"Register a type that reads it, or set {nameof(EventSourcingOptions)}.{nameof(options.ReadUnknown)}."
+            ?? throw Unreadable(
+                record,
+                $"{problem} Register a type that reads it, or set {nameof(EventSourcingOptions)}.{nameof(options.ReadUnknown)}."
             );
     }
+
+    private static JournalException Unreadable(in ConsumedRecord record, string problem) =>
+        new($"The event of '{record.KeyText}' at offset {record.Offset} of {record.Partition} cannot be read. {problem}");
 }

@@ -46,17 +46,7 @@ internal sealed class EventTopic(StreamCoordClient client, EventSourcingOptions 
 
     private async Task<(TopicId, int)> CheckAsync()
     {
-        if (await client.Topics.FindAsync(options.Topic) is null)
-        {
-            try
-            {
-                await client.Topics.CreateAsync(options.Topic, options.PartitionCount, configs: Configs);
-            }
-            catch (StreamCoordException refusal) when (refusal.Code is ErrorCode.TopicAlreadyExists or ErrorCode.RequestTimedOut)
-            {
-                // Another silo created it first, or the response was lost.
-            }
-        }
+        await client.Topics.EnsureAsync(options.Topic, options.PartitionCount, Configs, CancellationToken.None);
         TopicReply reply = await client.Topics.RequireAsync(options.Topic);
         IReadOnlyDictionary<string, string> configs = reply.EffectiveConfigs ?? reply.Topic!.Configs;
         return FindProblem(configs, reply.Topic!.Partitions.Count) is { } problem

@@ -31,6 +31,11 @@ internal sealed class Journal<TState, TEvent>(
     /// <summary>The number of confirmed events since the log was last cleared.</summary>
     public int Version { get; private set; }
 
+    public Type GrainType => grain.GetType();
+
+    /// <summary>Whether the grain has failed to apply an event, so that corrected code would give another state.</summary>
+    public bool IsFlawed { get; private set; }
+
     /// <summary>The unconfirmed events, oldest first.</summary>
     public IReadOnlyCollection<PendingEvent<TEvent>> Pending => _pending;
 
@@ -68,6 +73,18 @@ internal sealed class Journal<TState, TEvent>(
     public void ApplyForeign(TEvent? foreign)
     {
         Advance(foreign);
+        Overtake();
+    }
+
+    /// <summary>Takes a snapshot in place of the events up to its version.</summary>
+    public void Restore(TState state, int version)
+    {
+        (Confirmed, Version, _isConfirmedChanged) = (state, version, true);
+        Overtake();
+    }
+
+    private void Overtake()
+    {
         (_tentative, _isTentativeChanged) = (null, true);
         if (_pending.Any(pending => pending.Result is not null))
         {
@@ -109,6 +126,7 @@ internal sealed class Journal<TState, TEvent>(
         catch (Exception failure)
 #pragma warning restore CA1031
         {
+            IsFlawed |= name == nameof(grain.UpdateView);
             services.CaughtUserCodeException(name, nameof(Journal<,>), failure);
         }
     }

@@ -67,6 +67,7 @@ internal sealed class JournalAdaptor<TState, TEvent>(
         {
             await cycle.Task.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         }
+        await _store.Saving;
     }
 
     public void Submit(TEvent entry) => SubmitRange([entry]);

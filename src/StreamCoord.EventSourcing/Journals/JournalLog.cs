@@ -13,4 +13,7 @@ internal static partial class JournalLog
 
     [LoggerMessage(3, LogLevel.Warning, "The record of '{Key}' at offset {Offset} of topic '{Topic}' repeats an event, and is skipped.")]
     public static partial void Skipped(ILogger logger, string key, string topic, long offset);
+
+    [LoggerMessage(4, LogLevel.Warning, "The snapshot of '{Key}' cannot be {What}, so its events are replayed: {Reason}")]
+    public static partial void SnapshotFailed(ILogger logger, string key, string what, string reason);
 }

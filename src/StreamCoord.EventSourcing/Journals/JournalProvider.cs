@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Orleans.EventSourcing;
 using Orleans.Storage;
+using StreamCoord.EventSourcing.Snapshots;
 
 namespace StreamCoord.EventSourcing.Journals;
 
@@ -25,6 +26,8 @@ internal sealed class JournalProvider(StreamCoordClient client, EventSourcingOpt
         );
 
     /// <inheritdoc/>
+    public SnapshotTopic? Snapshots { get; } = options.SnapshotEvents > 0 ? new(client, options, logger) : null;
+
     public bool UsesStorageProvider => false;
 
     /// <inheritdoc/>
@@ -45,5 +48,9 @@ internal sealed class JournalProvider(StreamCoordClient client, EventSourcingOpt
         );
 
     /// <inheritdoc/>
-    public ValueTask DisposeAsync() => Producer.DisposeAsync();
+    public async ValueTask DisposeAsync()
+    {
+        await Producer.DisposeAsync();
+        await (Snapshots?.DisposeAsync() ?? ValueTask.CompletedTask);
+    }
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using StreamCoord.EventSourcing.Snapshots;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
 
@@ -32,10 +33,19 @@ internal sealed class JournalStore<TState, TEvent>(JournalProvider provider, Jou
     private int _writeBytesMax;
     private bool _isKnownAsNew;
 
+    // Set once a write may have been sent. A snapshot could then hide a pending event whose response was lost.
+    private bool _hasWritten;
+
+    // The records that were applied since the last snapshot.
+    private int _unsaved;
+
     private string Topic => provider.Options.Topic;
 
     /// <summary>The position of the last applied record.</summary>
     public (TopicId Topic, int Partition, Offset Last) Position => (_topicId, _partition, _last);
+
+    /// <summary>The last write of a snapshot. It never fails.</summary>
+    public Task Saving { get; private set; } = Task.CompletedTask;
 
     /// <summary>Creates or checks the topic. Must complete before any other call.</summary>
     public async Task OpenAsync() => (_topicId, _writeBytesMax) = await provider.Topic.EnsureAsync();
@@ -63,14 +73,17 @@ internal sealed class JournalStore<TState, TEvent>(JournalProvider provider, Jou
         }
         if (journal.Version == 0 && await LocateAsync())
         {
+            await TryRestoreAsync();
             await CatchUpAsync();
         }
+        SaveIfDue();
         journal.Publish();
     }
 
     /// <summary>Writes and confirms the oldest pending events. Returns false if the key has a record that is not applied.</summary>
     public async Task<bool> TryWriteAsync()
     {
+        _hasWritten = true;
         List<OutgoingRecord> records = [];
         (int wholeCount, int version, long sizeBytes) = (0, journal.Version, 0);
         foreach (PendingEvent<TEvent> pending in journal.Pending)
@@ -107,6 +120,7 @@ internal sealed class JournalStore<TState, TEvent>(JournalProvider provider, Jou
             }
             return false;
         }
+        SaveIfDue();
         journal.Publish();
         return true;
     }
@@ -180,6 +194,44 @@ internal sealed class JournalStore<TState, TEvent>(JournalProvider provider, Jou
         }
         // A cleared log is read too, because it may have a pending event whose response was lost.
         return found.Any(last => last.Partition.Partition == partition && last.Offset != _last);
+    }
+
+    // A snapshot counts only if the topic still has the record at which it ends. A restored or recreated topic may not.
+    private async Task TryRestoreAsync()
+    {
+        if (
+            _hasWritten
+            || _last != Offset.None
+            || provider.Snapshots is not { } snapshots
+            || await snapshots.TryLoadAsync<TState>(journal.GrainType, key) is not var (place, state)
+            || (place.TopicId, place.Partition) != (_topicId.Value, _partition)
+        )
+        {
+            return;
+        }
+        KeyPage page = await provider.Client.Keys.ReadPageAsync(
+            new(Topic, _partition),
+            new(_key) { From = new(place.Last), RecordsMax = 1 }
+        );
+        if (page.Records is [var last] && last.Offset.Value == place.Last && IdentityOf(last) == place.Identity)
+        {
+            journal.Restore(state, place.Version);
+            (_last, _lastIdentity, _start) = (last.Offset, place.Identity, new(place.Start));
+        }
+    }
+
+    private void SaveIfDue()
+    {
+        if (
+            provider.Snapshots is { } snapshots
+            && _unsaved >= provider.Options.SnapshotEvents
+            && Saving.IsCompleted
+            && journal is { Version: > 0, IsFlawed: false }
+        )
+        {
+            var place = new SnapshotPlace(_topicId.Value, _partition, _start.Value, _last.Value, _lastIdentity!, journal.Version);
+            (_unsaved, Saving) = (0, snapshots.TrySaveAsync(journal.GrainType, key, place, journal.Confirmed));
+        }
     }
 
     // A journal at version 0 has no state to lose, so it continues in a topic that has replaced its own.
@@ -277,8 +329,11 @@ internal sealed class JournalStore<TState, TEvent>(JournalProvider provider, Jou
         return null;
     }
 
-    private void MoveTo(Offset applied, string identity) =>
+    private void MoveTo(Offset applied, string identity)
+    {
         (_last, _lastIdentity, _start) = (applied, identity, journal.Version == 0 ? applied + 1 : _start);
+        _unsaved++;
+    }
 
     private JournalException Replaced() =>
         new(

@@ -5,7 +5,6 @@ using Orleans.Providers;
 using Orleans.TestingHost;
 using StreamCoord.Client.Tests.Clusters;
 using StreamCoord.EventSourcing;
-using StreamCoord.Partitions;
 using StreamCoord.TestSupport;
 using StreamCoord.TestSupport.InProcess;
 
@@ -30,16 +29,16 @@ public sealed partial class EventStorePageTests(OutsideFixture coord)
     {
         StreamCoordClient client = coord.Client;
         await client.Topics.CreateAsync("stock", 3, configs: new Dictionary<string, string> { ["streamcoord.key.index"] = "true" });
-        await using Producer producer = client.CreateProducer();
-        await producer.ProduceAsync("stock", OutgoingRecord.Of("apples", "10"), AppendCondition.KeyAbsent);
+        var stock = client.Topic<string, Stock>("stock");
+        await stock.ProduceIfUnchangedAsync("apples", new Stock(10), lastSeen: null);
 
         while (true)
         {
-            ConsumedRecord? seen = await client.Keys.ReadLatestAsync("stock", "apples");
-            int count = int.Parse(seen?.ValueText ?? "0");
+            TypedRecord<string, Stock>? seen = await stock.ReadLatestAsync("apples");
+            int count = seen?.Value?.Count ?? 0;
             try
             {
-                await producer.ProduceAsync("stock", OutgoingRecord.Of("apples", $"{count + 1}"), seen);
+                await stock.ProduceIfUnchangedAsync("apples", new Stock(count + 1), seen);
                 break;
             }
             catch (AppendConflictException)
@@ -49,10 +48,10 @@ public sealed partial class EventStorePageTests(OutsideFixture coord)
         }
 
         ConsumedRecord? yesterday = await client.Keys.ReadAtAsync("stock", "apples", DateTimeOffset.UtcNow.AddDays(-1));
-        List<string?> history = await client.Keys.ReadKeyAsync("stock", "apples").Select(each => each.ValueText).ToListAsync();
+        List<Stock?> history = await stock.ReadKeyAsync("apples").Select(each => each.Value).ToListAsync();
 
         Assert.Null(yesterday);
-        Assert.Equal(["10", "11"], history);
+        Assert.Equal([new(10), new(11)], history);
     }
 #pragma warning restore xUnit1051
 
@@ -97,6 +96,8 @@ public sealed partial class EventStorePageTests(OutsideFixture coord)
     [GeneratedRegex(@"\s+")]
     private static partial Regex Blanks();
 }
+
+public sealed record Stock(int Count);
 
 public interface IWalletGrain : IGrainWithStringKey
 {

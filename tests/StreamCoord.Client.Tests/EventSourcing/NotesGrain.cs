@@ -18,6 +18,8 @@ public interface INotesGrain : IGrainWithStringKey
     Task Clear();
 
     Task<int> Issues();
+
+    Task<int> Applied();
 }
 
 /// <summary>Its state is the list of its events. The test silo gives "a#1" and "a#2" one key, so they act as two activations.</summary>
@@ -25,6 +27,7 @@ public interface INotesGrain : IGrainWithStringKey
 public class NotesGrain : JournaledGrain<List<string>, Noted>, INotesGrain
 {
     private int _issues;
+    private int _applied;
 
     public async Task<string> Note(params string[] texts)
     {
@@ -51,7 +54,13 @@ public class NotesGrain : JournaledGrain<List<string>, Noted>, INotesGrain
 
     public Task<int> Issues() => Task.FromResult(_issues);
 
-    protected override void TransitionState(List<string> state, Noted @event) => state.Add(@event.Text);
+    public Task<int> Applied() => Task.FromResult(_applied);
+
+    protected override void TransitionState(List<string> state, Noted @event)
+    {
+        _applied++;
+        state.Add(@event.Text);
+    }
 
     protected override void OnConnectionIssue(ConnectionIssue issue) => _issues++;
 }

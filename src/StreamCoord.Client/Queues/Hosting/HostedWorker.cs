@@ -1,82 +1,38 @@
-using System.Diagnostics;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 using StreamCoord.Client.Calls;
+using StreamCoord.Client.Handling;
 
 namespace StreamCoord.Client.Queues;
 
-/// <summary>
-/// Takes as many jobs as it has free slots, and runs a handler for each. It starts after all other hosted services and stops before them,
-/// so the handlers and the connection can rely on those.
-/// </summary>
-internal sealed class HostedWorker<THandler>(string group, string topic, QueueWorkerOptions options, IServiceProvider services)
-    : IHostedLifecycleService,
-        IDisposable
-    where THandler : class, IJobHandler
+/// <summary>Takes as many jobs as it has free slots, and runs a handler for each. Runs once.</summary>
+#pragma warning disable CA1001 // A handler may outlive it, and its fields have no timer or handle.
+internal sealed class HostedWorker(
+    HandlerRuns runs,
+    QueueWorkerOptions options,
+    Func<object, QueueJob, CancellationToken, Task> call,
+    Shutdown shutdown
+)
+#pragma warning restore CA1001
 {
-    // How long a shutdown that is out of time still waits, so that jobs can be given back.
-    private static readonly TimeSpan Grace = TimeSpan.FromSeconds(2);
-
-    private readonly ILogger _logger = services.GetRequiredService<ILoggerFactory>().CreateLogger("StreamCoord.Client.QueueWorker");
-    private readonly TimeProvider _time = services.GetRequiredService<TimeProvider>();
     private readonly SemaphoreSlim _slots = new(options.Concurrency);
 
-    // The stages of a shutdown: no job starts, the handlers are cancelled, and the take in flight is given up.
-    private readonly CancellationTokenSource _draining = new();
-    private readonly CancellationTokenSource _aborting = new();
+    // Cancelled after the last handler of a shutdown. The take in flight is then given up.
     private readonly CancellationTokenSource _leaving = new();
 
     // The running handlers, plus one until draining begins. Changed atomically.
     private int _busy = 1;
-    private Task _running = Task.CompletedTask;
 
-    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StartedAsync(CancellationToken cancellationToken)
+    public async Task RunAsync()
     {
-        JobQueue queue = services.GetRequiredService<StreamCoordClient>().Queue(topic);
-        _running = Background.Run(() => RunAsync(queue));
-        return Task.CompletedTask;
-    }
-
-    public async Task StoppingAsync(CancellationToken cancellationToken)
-    {
-        if (_draining.IsCancellationRequested)
-        {
-            return;
-        }
-        await _draining.CancelAsync().ConfigureAwait(false);
-        Leave();
-        await _running.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await _aborting.CancelAsync().ConfigureAwait(false);
-        await _running.WaitAsync(Grace, _time, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-    }
-
-    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    /// <summary>Ends a worker whose host was not stopped. A handler may still use the tokens, so they are not disposed.</summary>
-#pragma warning disable CA2213 // None of them has a timer or a handle.
-    public void Dispose()
-    {
-        _draining.Cancel();
-        _aborting.Cancel();
-        _leaving.Cancel();
-    }
-#pragma warning restore CA2213
-
-    private async Task RunAsync(JobQueue queue)
-    {
-        QueueWorker worker = queue.Join(group, new() { RenewFor = options.RenewFor });
+        shutdown.Draining.Register(Leave);
+        JobQueue queue = runs.Client.Queue(runs.Topic);
+        QueueWorker worker = queue.Join(runs.Group, new() { RenewFor = options.RenewFor });
+        worker.Answered = () => runs.Problems.Clear(this);
         await using (worker.ConfigureAwait(false))
         {
             await WorkAsync(queue, worker).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             // Leaving releases the jobs, so it waits for the handlers.
-            await Task.Delay(Timeout.InfiniteTimeSpan, _time, _leaving.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(Timeout.InfiniteTimeSpan, runs.Client.Time, _leaving.Token)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
@@ -86,10 +42,12 @@ internal sealed class HostedWorker<THandler>(string group, string topic, QueueWo
         var backoff = new Backoff(1_000, 30_000);
         for (QueueOptions? create = options.Create; ; )
         {
-            await _slots.WaitAsync(_draining.Token).ConfigureAwait(false);
+            await _slots.WaitAsync(shutdown.Draining).ConfigureAwait(false);
             try
             {
-                await (create is null ? Task.CompletedTask : queue.CreateAsync(group, create, _draining.Token)).ConfigureAwait(false);
+                await (create is null ? Task.CompletedTask : queue.CreateAsync(runs.Group, create, shutdown.Draining)).ConfigureAwait(
+                    false
+                );
                 create = null;
                 // A cancelled take can still lock jobs, so it continues until the handlers finish. Its jobs are then returned.
                 QueueJob job = await worker.NextAsync(_slots.CurrentCount + 1, _leaving.Token).ConfigureAwait(false);
@@ -97,12 +55,15 @@ internal sealed class HostedWorker<THandler>(string group, string topic, QueueWo
                 Background.Run(() => HandleAsync(job)).Ignore();
             }
 #pragma warning disable CA1031 // A missing topic or permission can be added while the worker waits.
-            catch (Exception failure) when (!_draining.IsCancellationRequested)
+            catch (Exception failure) when (!shutdown.Draining.IsCancellationRequested)
 #pragma warning restore CA1031
             {
                 _slots.Release();
-                ClientLog.JobsNotTaken(_logger, group, failure.Message);
-                await backoff.WaitAsync(_time, _draining.Token).ConfigureAwait(false);
+                if (runs.Problems.Report(this, $"The worker of queue '{runs.Group}' cannot take jobs: {failure.Message}"))
+                {
+                    ClientLog.JobsNotTaken(runs.Logger, runs.Group, failure.Message);
+                }
+                await backoff.WaitAsync(runs.Client.Time, shutdown.Draining).ConfigureAwait(false);
             }
         }
     }
@@ -111,11 +72,13 @@ internal sealed class HostedWorker<THandler>(string group, string topic, QueueWo
     {
         try
         {
-            await (_draining.IsCancellationRequested ? job.ReturnAsync(_aborting.Token) : RunHandlerAsync(job)).ConfigureAwait(false);
+            await (shutdown.Draining.IsCancellationRequested ? job.ReturnAsync(shutdown.Aborting) : RunHandlerAsync(job)).ConfigureAwait(
+                false
+            );
         }
         catch (StreamCoordException failure)
         {
-            ClientLog.JobNotAcknowledged(_logger, job.Record.Partition, job.Record.Offset, failure.Message);
+            ClientLog.JobNotAcknowledged(runs.Logger, job.Record.Partition, job.Record.Offset, failure.Message);
         }
         finally
         {
@@ -126,30 +89,23 @@ internal sealed class HostedWorker<THandler>(string group, string topic, QueueWo
 
     private async Task<bool> RunHandlerAsync(QueueJob job)
     {
-        using Activity? activity = ClientTracing.StartProcessing(job.Record)?.SetTag("messaging.consumer.group.name", group);
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(job.LockLost, _aborting.Token);
-        try
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(job.LockLost, shutdown.Aborting);
+        if (await runs.TryAsync(job.Record, handler => call(handler, job, stop.Token)).ConfigureAwait(false) is not { } failure)
         {
-            AsyncServiceScope scope = services.CreateAsyncScope();
-            await using (scope.ConfigureAwait(false))
-            {
-                await scope.ServiceProvider.GetRequiredService<THandler>().HandleAsync(job, stop.Token).ConfigureAwait(false);
-            }
+            return await job.CompleteAsync().ConfigureAwait(false);
         }
-        catch (OperationCanceledException) when (_aborting.IsCancellationRequested)
+        if (shutdown.Aborting.IsCancellationRequested)
         {
             // The shutdown is not the job's fault, so this delivery does not count.
             return await job.ReturnAsync(CancellationToken.None).ConfigureAwait(false);
         }
-#pragma warning disable CA1031 // Any failure of a handler is a failed delivery.
-        catch (Exception failure)
-#pragma warning restore CA1031
+        if (HandlerRuns.IsUnreadable(job.Record, failure))
         {
-            activity?.SetStatus(ActivityStatusCode.Error, failure.Message).AddException(failure);
-            ClientLog.JobFailed(_logger, job.Record.Partition, job.Record.Offset, job.DeliveryCount, failure);
-            return await job.RetryAsync(reason: $"{failure.GetType().Name}: {failure.Message}").ConfigureAwait(false);
+            ClientLog.RecordGivenUp(runs.Logger, job.Record.Partition, job.Record.Offset, "rejected", failure);
+            return await job.RejectAsync(HandlerProblems.ReasonOf(failure)).ConfigureAwait(false);
         }
-        return await job.CompleteAsync().ConfigureAwait(false);
+        ClientLog.JobFailed(runs.Logger, job.Record.Partition, job.Record.Offset, job.DeliveryCount, failure);
+        return await job.RetryAsync(reason: HandlerProblems.ReasonOf(failure)).ConfigureAwait(false);
     }
 
     private void Leave()

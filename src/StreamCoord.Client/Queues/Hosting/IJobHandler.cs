@@ -11,3 +11,14 @@ public interface IJobHandler
     /// <param name="cancellationToken">Cancelled if the job's lock is lost, or if the host's time for shutting down is over.</param>
     Task HandleAsync(QueueJob job, CancellationToken cancellationToken);
 }
+
+/// <summary>Does the jobs of a queue whose values are objects. A job that cannot be read is rejected with the reason.</summary>
+/// <typeparam name="TValue">The type of the values.</typeparam>
+public interface IJobHandler<in TValue>
+{
+    /// <inheritdoc cref="IJobHandler.HandleAsync" path="/summary"/>
+    /// <param name="value">The job's value.</param>
+    /// <param name="job">The job.</param>
+    /// <param name="cancellationToken">Cancelled if the job's lock is lost, or if the host's time for shutting down is over.</param>
+    Task HandleAsync(TValue value, QueueJob job, CancellationToken cancellationToken);
+}

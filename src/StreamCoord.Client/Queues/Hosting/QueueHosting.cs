@@ -1,7 +1,8 @@
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.DependencyInjection.Extensions;
-using Microsoft.Extensions.Hosting;
+using StreamCoord.Client.Handling;
 using StreamCoord.Client.Queues;
+using StreamCoord.Client.Serialization;
+using StreamCoord.Processing;
 
 namespace StreamCoord.Client;
 
@@ -10,7 +11,7 @@ public static class QueueHosting
 {
     /// <summary>
     /// Runs a handler for each job of a queue, from the host's start to its shutdown, which waits for the running jobs. Requires
-    /// <see cref="ClientHosting.AddStreamCoordClient"/>.
+    /// <c>AddStreamCoordClient</c>.
     /// </summary>
     /// <param name="services">The host's services.</param>
     /// <param name="group">The name of the queue.</param>
@@ -23,13 +24,42 @@ public static class QueueHosting
         string topic,
         Action<QueueWorkerOptions>? configure = null
     )
-        where THandler : class, IJobHandler
+        where THandler : class, IJobHandler =>
+        Add<THandler>(services, (group, topic), configure, (_, _) => (handler, job, stop) => ((THandler)handler).HandleAsync(job, stop));
+
+    /// <inheritdoc cref="AddQueueWorker{THandler}"/>
+    public static IServiceCollection AddQueueWorker<TValue, THandler>(
+        this IServiceCollection services,
+        string group,
+        string topic,
+        Action<QueueWorkerOptions>? configure = null
+    )
+        where TValue : notnull
+        where THandler : class, IJobHandler<TValue> => Add<THandler>(services, (group, topic), configure, (runs, provider) =>
+        {
+            ISerde<TValue> serde = SerdeChoice.ForHandler<TValue>(provider);
+            return async (handler, job, stop) =>
+            {
+                TValue value = await runs.ReadValueAsync(serde, job.Record, stop).ConfigureAwait(false);
+                await ((THandler)handler).HandleAsync(value, job, stop).ConfigureAwait(false);
+            };
+        });
+
+    private static IServiceCollection Add<THandler>(
+        IServiceCollection services,
+        (string Group, string Topic) source,
+        Action<QueueWorkerOptions>? configure,
+        Func<HandlerRuns, IServiceProvider, Func<object, QueueJob, CancellationToken, Task>> createCall
+    )
+        where THandler : class
     {
         var options = new QueueWorkerOptions();
         configure?.Invoke(options);
         StreamCoordClient.Require(options.Check(), typeof(QueueWorkerOptions));
-        services.TryAddScoped<THandler>();
-        // Not AddHostedService, which would drop a second worker with the same handler.
-        return services.AddSingleton<IHostedService>(provider => new HostedWorker<THandler>(group, topic, options, provider));
+        return HandlerService.Add<THandler>(services, nameof(AddQueueWorker), source, (runs, provider) =>
+        {
+            Func<object, QueueJob, CancellationToken, Task> call = createCall(runs, provider);
+            return shutdown => new HostedWorker(runs, options, call, shutdown).RunAsync();
+        });
     }
 }

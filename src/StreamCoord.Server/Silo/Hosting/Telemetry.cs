@@ -70,9 +70,13 @@ internal static class Telemetry
 
     // HTTP request metrics are exempt, because they are labelled by path, method and status.
     private static MetricStreamConfiguration? Bound(Instrument instrument) =>
-        instrument.Meter.Name is RequestsMeter or QueuesMeter
-            ? null
-            : new MetricStreamConfiguration { CardinalityLimit = LabelCombinationsMax };
+        instrument.Meter.Name switch
+        {
+            RequestsMeter or QueuesMeter => null,
+            // The HTTP gateway's use of the client is counted as its requests.
+            Client.ClientMetrics.MeterName => MetricStreamConfiguration.Drop,
+            _ => new MetricStreamConfiguration { CardinalityLimit = LabelCombinationsMax },
+        };
 
     /// <summary>A separate method, so that the exporter's assemblies are loaded only when needed.</summary>
     private static void SendToCollectors(OpenTelemetryBuilder telemetry, CollectorSettings? ofMetrics, CollectorSettings? ofTraces)

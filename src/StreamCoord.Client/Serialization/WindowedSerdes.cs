@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using StreamCoord.Processing.Stores;
 
 namespace StreamCoord.Processing.Serialization;
 
@@ -54,24 +53,5 @@ internal sealed class SessionWindowedSerde<TKey>(ISerde<TKey> key) : ISerde<Wind
             BinaryPrimitives.ReadInt64BigEndian(window[sizeof(long)..]),
             BinaryPrimitives.ReadInt64BigEndian(window)
         );
-    }
-}
-
-/// <summary>A time-windowed key in changelog format; see <see cref="WindowKey"/>. Stateless.</summary>
-internal sealed class WindowStoreSerde<TKey>(ISerde<TKey> key, long sizeMs) : ISerde<Windowed<TKey>>, IWindowedSerde
-{
-    public int WindowBytes => WindowKey.SuffixBytes;
-
-    public void Write(Windowed<TKey> value, IBufferWriter<byte> target)
-    {
-        key.Write(value.Key, target);
-        WindowKey.WriteSuffix(target.GetSpan(WindowKey.SuffixBytes), value.StartMs);
-        target.Advance(WindowKey.SuffixBytes);
-    }
-
-    public Windowed<TKey> Read(ReadOnlySpan<byte> bytes)
-    {
-        long startMs = WindowKey.StartMs(bytes);
-        return new Windowed<TKey>(key.Read(bytes[..^WindowKey.SuffixBytes]), startMs, startMs + sizeMs);
     }
 }

@@ -13,7 +13,7 @@ public interface ISerde<T>
     void Write(T value, IBufferWriter<byte> target);
 
     /// <summary>
-    /// Deserializes a value. Any exception marks the record as unreadable; see <see cref="ProcessingOptions.UnreadableRecords"/>.
+    /// Deserializes a value. Any exception marks the record as unreadable.
     /// </summary>
     /// <param name="bytes">The complete serialized value. Valid only during the call.</param>
     T Read(ReadOnlySpan<byte> bytes);

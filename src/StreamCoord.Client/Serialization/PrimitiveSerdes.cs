@@ -22,6 +22,20 @@ internal sealed class TextSerde : ISerde<string>
     public string Read(ReadOnlySpan<byte> bytes) => Strict.GetString(bytes);
 }
 
+/// <summary>A UUID as text. Stateless.</summary>
+internal sealed class UuidSerde : ISerde<Guid>
+{
+    private const int SizeBytes = 36;
+
+    public void Write(Guid value, IBufferWriter<byte> target)
+    {
+        value.TryFormat(target.GetSpan(SizeBytes), out int written);
+        target.Advance(written);
+    }
+
+    public Guid Read(ReadOnlySpan<byte> bytes) => Guid.Parse(bytes);
+}
+
 /// <summary>Four bytes, big endian. Stateless.</summary>
 internal sealed class Int32Serde : ISerde<int>
 {

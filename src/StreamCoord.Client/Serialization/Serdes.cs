@@ -19,6 +19,9 @@ public static class Serdes
     /// <summary>Eight bytes, big endian (Kafka's <c>DoubleSerializer</c>).</summary>
     public static ISerde<double> Double { get; } = new DoubleSerde();
 
+    /// <summary>36 characters of text (Kafka's <c>UUIDSerializer</c>).</summary>
+    public static ISerde<Guid> Uuid { get; } = new UuidSerde();
+
     /// <summary>Raw bytes (Kafka's <c>ByteArraySerializer</c>).</summary>
     public static ISerde<byte[]> Bytes { get; } = new BytesSerde();
 
@@ -51,11 +54,12 @@ public static class Serdes
                 + $"{nameof(Serdes)}.{nameof(Json)}<{typeof(T).Name}>(), or your own {nameof(ISerde<T>)}<{typeof(T).Name}>."
         );
 
-    private static object? Default(Type type) =>
+    internal static object? Default(Type type) =>
         type == typeof(string) ? Text
         : type == typeof(long) ? Int64
         : type == typeof(int) ? Int32
         : type == typeof(double) ? Double
         : type == typeof(byte[]) ? Bytes
+        : type == typeof(Guid) ? Uuid
         : null;
 }

@@ -1,0 +1,99 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Hosting;
+using StreamCoord.Client.Calls;
+using StreamCoord.Shares;
+
+namespace StreamCoord.Client.Handling;
+
+/// <summary>
+/// The life of a hosted worker or consumer. It starts after all other hosted services and stops before them, so the handlers and the
+/// connection can rely on those.
+/// </summary>
+/// <param name="runs">Its handlers.</param>
+/// <param name="run">Works until the shutdown, and then waits for its handlers.</param>
+/// <param name="lifetime">Lets all of a host's workers and consumers drain at once, although the host stops them one by one.</param>
+internal sealed class HandlerService(HandlerRuns runs, Func<Shutdown, Task> run, IHostApplicationLifetime? lifetime)
+    : IHostedLifecycleService,
+        IDisposable
+{
+    // How long a shutdown that is out of time still waits, so that jobs can be given back and offsets committed.
+    private static readonly TimeSpan Grace = TimeSpan.FromSeconds(2);
+
+#pragma warning disable CA2213 // A handler may still use the tokens. They have no timer or handle.
+    private readonly CancellationTokenSource _draining = new();
+    private readonly CancellationTokenSource _aborting = new();
+#pragma warning restore CA2213
+
+    private Task? _running;
+
+    /// <summary>Registers a handler and its service. <paramref name="method"/> is the public method that does so.</summary>
+    public static IServiceCollection Add<THandler>(
+        IServiceCollection services,
+        string method,
+        (string Group, string Topic) source,
+        Func<HandlerRuns, IServiceProvider, Func<Shutdown, Task>> create
+    )
+        where THandler : class
+    {
+        if ((ShareIds.Check(source.Group) ?? TopicName.Check(source.Topic)) is { } problem)
+        {
+            throw new ArgumentException($"{method}: {problem}");
+        }
+        services.RequireClientAtStart(method);
+        services.TryAddScoped<THandler>();
+        services.TryAddSingleton<HandlerProblems>();
+        // Not AddHostedService, which would drop all but the first.
+        return services.AddSingleton<IHostedService>(provider =>
+        {
+            var runs = new HandlerRuns(
+                source.Group,
+                source.Topic,
+                typeof(THandler),
+                $"StreamCoord.Client.{method["Add".Length..]}",
+                provider
+            );
+            return new HandlerService(runs, create(runs, provider), provider.GetService<IHostApplicationLifetime>());
+        });
+    }
+
+    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public async Task StartedAsync(CancellationToken cancellationToken)
+    {
+        await runs.RequireHandlerAsync().ConfigureAwait(false);
+        lifetime?.ApplicationStopping.Register(() => _draining.CancelAsync().Ignore());
+        _running = Background.Run(() => run(new(_draining.Token, _aborting.Token)));
+    }
+
+    public async Task StoppingAsync(CancellationToken cancellationToken)
+    {
+        if (_running is not null)
+        {
+            await _draining.CancelAsync().ConfigureAwait(false);
+            await _running.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await _aborting.CancelAsync().ConfigureAwait(false);
+            await _running
+                .WaitAsync(Grace, runs.Client.Time, CancellationToken.None)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>Ends the work of a host that was not stopped.</summary>
+    public void Dispose()
+    {
+        _draining.Cancel();
+        _aborting.Cancel();
+    }
+}
+
+/// <summary>The stages of a host's shutdown.</summary>
+/// <param name="Draining">No further handler starts.</param>
+/// <param name="Aborting">The running handlers are cancelled.</param>
+internal readonly record struct Shutdown(CancellationToken Draining, CancellationToken Aborting);
