@@ -116,6 +116,12 @@ static async Task<int> RunAsync(string[] args)
         case "undo" when args.Length > 1:
             await UndoLoad.RunAsync(args[1]);
             return 0;
+        case "objects" when args.Length > 1:
+            await ObjectLoad.RunAsync(args[1]);
+            return 0;
+        case "journal" when args.Length > 1:
+            await JournalLoad.RunAsync(args[1]);
+            return 0;
         case "client" when args.Length > 1:
             await ClientLoad.RunAsync(args[1]);
             await ClientLoad.RunInsideAsync(args.Length > 2 ? args[2] : Path.GetTempPath());
@@ -179,6 +185,8 @@ static async Task<int> RunAsync(string[] args)
                 steady OPTIONS           the same servers at fixed rates: CPU time, and latency from producer to consumer; see its --help
                 compaction SILO          produce latency while 1 GB is compacted
                 undo SILO                the undo of a deleted topic of 10 GB
+                objects SILO             typed records against JSON by hand
+                journal SILO             the activation of a grain with a million events
                 client SILO [DIRECTORY]  produce and consume with the client library, outside and inside a silo
                 keys SILO                produce with and without a key index; lookups in ten million keys; conditional writes
                 tables SILO              Iceberg tables from backlogs of Avro records; acknowledged to visible

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Accounts;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
@@ -25,6 +24,7 @@ builder.UseOrleans(silo =>
 using IHost host = builder.Build();
 await host.StartAsync();
 var client = host.Services.GetRequiredService<StreamCoordClient>();
+Topic<string, Booked> bookings = client.Topic<string, Booked>(Topic);
 await using (Producer producer = client.CreateProducer())
 {
     foreach (string owner in owners)
@@ -44,20 +44,20 @@ return 0;
 // A writer without a grain: reads the history, decides, and writes only if nothing has changed.
 async Task<bool> TryWithdrawAsync(Producer producer, string key, int amount)
 {
-    OutgoingRecord withdrawal = OutgoingRecord.Of(key, JsonSerializer.Serialize(new Booked(-amount), JsonSerializerOptions.Web)) with
+    OutgoingRecord withdrawal = bookings.Serialize(key, new Booked(-amount)) with
     {
         Headers = new RecordHeader[] { new(EventHeaders.Type, "Booked"u8.ToArray()) },
     };
     while (true)
     {
-        List<ConsumedRecord> history = await client.Keys.ReadKeyAsync(Topic, key).ToListAsync();
-        if (history.Sum(AmountOf) < amount)
+        List<TypedRecord<string, Booked>> history = await bookings.ReadKeyAsync(key).ToListAsync();
+        if (history.Sum(booking => booking.Value!.Amount) < amount)
         {
             return false;
         }
         try
         {
-            await producer.ProduceAsync(Topic, withdrawal, history[^1]);
+            await producer.ProduceAsync(Topic, withdrawal, history[^1].Record);
             return true;
         }
         catch (AppendConflictException)
@@ -73,12 +73,12 @@ async Task ProjectAsync()
     Offset end = (await client.Topics.DescribeAsync(new TopicPartition(Topic, 0))).LogEndOffset;
     SortedDictionary<string, (int Balance, int Lowest)> report = [];
     await using Consumer consumer = client.CreateConsumer(new() { Partitions = [new(Topic, 0)], OffsetReset = OffsetReset.Earliest });
-    await foreach (ConsumedRecord record in consumer.ReadAsync())
+    await foreach (TypedRecord<string, Booked> booking in consumer.ReadAsync(bookings))
     {
-        (int balance, int lowest) = report.GetValueOrDefault(record.KeyText!);
-        balance += AmountOf(record);
-        report[record.KeyText!] = (balance, Math.Min(balance, lowest));
-        if (record.Offset + 1 >= end)
+        (int balance, int lowest) = report.GetValueOrDefault(booking.Key!);
+        balance += booking.Value!.Amount;
+        report[booking.Key!] = (balance, Math.Min(balance, lowest));
+        if (booking.Record.Offset + 1 >= end)
         {
             break;
         }
@@ -88,6 +88,3 @@ async Task ProjectAsync()
         Console.WriteLine($"The projection has {balance} euros for {key}, and never had less than {lowest}.");
     }
 }
-
-static int AmountOf(ConsumedRecord record) =>
-    JsonSerializer.Deserialize<Booked>(record.Value!.Value.Span, JsonSerializerOptions.Web)!.Amount;

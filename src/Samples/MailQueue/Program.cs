@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using MailQueue;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using SampleHosting;
@@ -8,17 +8,20 @@ using StreamCoord.Shares;
 const string Topic = "sample-mails";
 const string Group = "sample-mailers";
 
-using IHost? host = await SampleHost.TryStartAsync(args);
-if (host is null)
+HostApplicationBuilder builder = Host.CreateApplicationBuilder(args);
+if (!await builder.TryAddClientAsync())
 {
     return 1;
 }
-var client = host.Services.GetRequiredService<StreamCoordClient>();
 if (args.Contains("--Copy"))
 {
-    await WorkAsync(crashes: args[^1] == "one");
+    builder.Services.AddQueueWorker<SendMail, Mailer>(Group, Topic);
+    await builder.Build().RunAsync();
     return 0;
 }
+using IHost host = builder.Build();
+await host.StartAsync();
+var client = host.Services.GetRequiredService<StreamCoordClient>();
 
 await PrepareAsync();
 await using SampleCopy one = SampleCopy.Start("one", args);
@@ -39,28 +42,9 @@ async Task PrepareAsync()
             Group,
             new() { Partitions = 1, Configs = { [ShareConfigs.LockDurationMs] = "15000", [ShareConfigs.BackoffMode] = "off" } }
         );
-    await using Producer producer = client.CreateProducer();
+    Topic<Guid, SendMail> mails = client.Topic<Guid, SendMail>(Topic);
     foreach (string address in new[] { "sales@example.com", "busy@example.com", "nowhere" })
     {
-        await producer.ProduceAsync(Topic, OutgoingRecord.Of(null, address));
-    }
-}
-
-async Task WorkAsync(bool crashes)
-{
-    await foreach (QueueJob job in client.Queue(Topic).ConsumeAsync(Group))
-    {
-        if (crashes)
-        {
-            Console.WriteLine($"crashes while it holds {job.Record.ValueText}");
-            Process.GetCurrentProcess().Kill();
-        }
-        (string outcome, Task<bool> answer) = (job.Record.ValueText, job.DeliveryCount) switch
-        {
-            ("nowhere", _) => ("rejected", job.RejectAsync("This is not an address.")),
-            ("busy@example.com", 1) => ("postponed", job.RetryAsync(TimeSpan.FromSeconds(2))),
-            _ => ("sent", job.CompleteAsync()),
-        };
-        Console.WriteLine($"has {(await answer ? outcome : "lost")} {job.Record.ValueText} on delivery {job.DeliveryCount}");
+        await mails.ProduceAsync(Guid.NewGuid(), new SendMail(address));
     }
 }

@@ -1,40 +1,26 @@
 using System.Globalization;
-using System.Text.Json;
-using Microsoft.Extensions.Hosting;
 using StreamCoord.Client;
-using StreamCoord.Partitions;
 
 namespace SensorAlerts;
 
-/// <summary>Prints the first alert of each sensor and window, and skips later updates.</summary>
-internal sealed class AlertPrinter(StreamCoordClient client) : BackgroundService
+/// <summary>Prints the first alert of each sensor and window, and skips later updates. A singleton, so that it remembers them.</summary>
+internal sealed class AlertPrinter : IRecordHandler<Alert>
 {
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    private readonly Dictionary<string, DateTimeOffset> _printed = [];
+
+    public Task HandleAsync(Alert value, ConsumedRecord record, CancellationToken cancellationToken)
     {
-        await using Consumer consumer = client.CreateConsumer(
-            new ConsumerOptions
-            {
-                GroupId = "sensor-alerts-printer",
-                Topics = [Alerts.Topic],
-                OffsetReset = OffsetReset.Earliest,
-                Isolation = IsolationLevel.ReadCommitted,
-            }
-        );
-        Dictionary<string, DateTimeOffset> printed = [];
-        await foreach (ConsumedRecord record in consumer.ReadAsync(stoppingToken))
+        if (_printed.GetValueOrDefault(record.KeyText!) < value.From)
         {
-            Alert alert = JsonSerializer.Deserialize<Alert>(record.Value!.Value.Span, JsonSerializerOptions.Web)!;
-            if (printed.GetValueOrDefault(record.KeyText!) < alert.From)
-            {
-                printed[record.KeyText!] = alert.From;
-                Console.WriteLine(
-                    string.Create(
-                        CultureInfo.InvariantCulture,
-                        $"{alert.From:HH:mm:ss} {record.KeyText} in the {alert.Place}: "
-                            + $"{alert.AverageCelsius:N1} °C on average, and {alert.LimitCelsius:N0} °C is the limit"
-                    )
-                );
-            }
+            _printed[record.KeyText!] = value.From;
+            Console.WriteLine(
+                string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"{value.From:HH:mm:ss} {record.KeyText} in the {value.Place}: "
+                        + $"{value.AverageCelsius:N1} °C on average, and {value.LimitCelsius:N0} °C is the limit"
+                )
+            );
         }
+        return Task.CompletedTask;
     }
 }

@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using SampleHosting;
 using SensorAlerts;
+using StreamCoord.Client;
 using StreamCoord.Processing;
 
 HostApplicationBuilder builder = Host.CreateApplicationBuilder(args);
@@ -14,7 +15,7 @@ if (!await builder.TryAddClientAsync())
 builder.UseOrleans(silo => silo.UseLocalhostClustering(options.SiloPort, gatewayPort: 0));
 builder.AddTopics(partitions: 2, Alerts.Sensors, Alerts.Readings, Alerts.Topic);
 builder.Services.AddStreamCoordProcessing("sensor-alerts", Alerts.Describe());
-builder.Services.AddHostedService<AlertPrinter>();
+builder.Services.AddSingleton<AlertPrinter>().AddConsumer<Alert, AlertPrinter>("sensor-alerts-printer", Alerts.Topic);
 if (options.Simulate)
 {
     builder.Services.AddHostedService<SimulatedSensors>();

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Microsoft.Extensions.Hosting;
 using StreamCoord.Client;
 
@@ -16,10 +15,11 @@ internal sealed class SimulatedSensors(StreamCoordClient client, TimeProvider ti
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        await using Producer producer = client.CreateProducer();
+        Topic<string, Sensor> sensors = client.Topic<string, Sensor>(Alerts.Sensors);
+        Topic<string, Reading> readings = client.Topic<string, Reading>(Alerts.Readings);
         foreach ((string name, Sensor sensor) in Sensors)
         {
-            await producer.SendAsync(Alerts.Sensors, Json(name, sensor), stoppingToken);
+            await sensors.ProduceAsync(name, sensor, stoppingToken);
         }
         var random = new Random(Seed: 1);
         Dictionary<string, double> celsius = Sensors.ToDictionary(sensor => sensor.Key, sensor => sensor.Value.LimitCelsius - 1);
@@ -29,11 +29,8 @@ internal sealed class SimulatedSensors(StreamCoordClient client, TimeProvider ti
             foreach (string name in Sensors.Keys)
             {
                 celsius[name] += random.NextDouble() - 0.5;
-                await producer.SendAsync(Alerts.Readings, Json(name, new Reading(celsius[name])), stoppingToken);
+                await readings.ProduceAsync(name, new Reading(celsius[name]), stoppingToken);
             }
         }
     }
-
-    private static OutgoingRecord Json<T>(string key, T value) =>
-        OutgoingRecord.Of(key, JsonSerializer.Serialize(value, JsonSerializerOptions.Web));
 }

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text.Json;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Hosting;
 using SampleHosting;
@@ -14,7 +13,7 @@ internal sealed class MetricsCollector(StreamCoordClient client, IConfiguration 
     {
         Uri silo = (configuration.Get<SampleOptions>() ?? new SampleOptions()).Http;
         using var http = new HttpClient { BaseAddress = silo };
-        await using Producer producer = client.CreateProducer();
+        Topic<string, Measurement> measurements = client.Topic<string, Measurement>(Measurement.Topic);
         using var pace = new PeriodicTimer(TimeSpan.FromSeconds(1), time);
         (Dictionary<string, double> before, long since) = (await ReadAsync(http, stoppingToken), time.GetTimestamp());
         while (await pace.WaitForNextTickAsync(stoppingToken))
@@ -27,11 +26,7 @@ internal sealed class MetricsCollector(StreamCoordClient client, IConfiguration 
                 Difference("streamcoord_log_appended_bytes_total") / seconds,
                 flushes == 0 ? 0 : 1_000 * Difference("streamcoord_log_flush_duration_seconds_sum") / flushes
             );
-            await producer.SendAsync(
-                Measurement.Topic,
-                OutgoingRecord.Of(silo.Authority, JsonSerializer.Serialize(measurement, JsonSerializerOptions.Web)),
-                stoppingToken
-            );
+            await measurements.ProduceAsync(silo.Authority, measurement, stoppingToken);
             (before, since) = (now, time.GetTimestamp());
 
             double Difference(string metric) => now.GetValueOrDefault(metric) - before.GetValueOrDefault(metric);

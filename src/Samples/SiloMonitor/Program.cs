@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using SampleHosting;
 using SiloMonitor;
+using StreamCoord.Client;
 
 HostApplicationBuilder builder = Host.CreateApplicationBuilder(args);
 if (!await builder.TryAddClientAsync())
@@ -11,6 +12,8 @@ if (!await builder.TryAddClientAsync())
 builder.AddTopics(partitions: 1, Measurement.Topic);
 builder.Services.AddHostedService<ClusterEvents>();
 builder.Services.AddHostedService<MetricsCollector>();
-builder.Services.AddHostedService<MetricsPrinter>();
+builder.Services.AddConsumer<Measurement, MetricsPrinter>($"sample-monitor-{Guid.NewGuid():N}", Measurement.Topic, options =>
+    options.OffsetReset = OffsetReset.Latest
+);
 await builder.Build().RunAsync();
 return 0;
