@@ -67,6 +67,20 @@ public sealed class TypedTopicTests(OutsideFixture outside)
     }
 
     [Fact]
+    public async Task ConcurrentCalls_KeepTheirOrder_WhileTheTopicIsLookedUp()
+    {
+        var numbers = outside.Client.Topic<int, int>(await outside.CreateTopicAsync());
+        List<Task<DeliveryReport>> calls = [];
+
+        while (calls is [] or { Count: < 50_000 } and [{ IsCompleted: false }, ..])
+        {
+            calls.Add(numbers.ProduceAsync(calls.Count, Stop).AsTask());
+        }
+
+        Assert.Equal(Enumerable.Range(0, calls.Count), (await Task.WhenAll(calls)).Select(report => (int)report.Offset.Value));
+    }
+
+    [Fact]
     public async Task RegisteredTopics_UseTheRegisteredContext_AndAreNeverMixedUp()
     {
         await using TestApp app = await TestApp.StartAsync(outside, services =>
