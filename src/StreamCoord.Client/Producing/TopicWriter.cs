@@ -47,7 +47,7 @@ internal sealed class TopicWriter
     /// <summary>The topic's name.</summary>
     public string Name => _topic.Name;
 
-    /// <summary>Whether the metadata needs a refresh: it was old when a batch closed, or it has caused a refusal.</summary>
+    /// <summary>Whether the metadata needs a refresh: it was old when a batch closed, or a partition was missing.</summary>
     public bool IsStale => Volatile.Read(ref _isStale);
 
     /// <summary>Buffers a record if memory is available. Returns 0, or else the number of bytes to reserve.</summary>
@@ -122,11 +122,10 @@ internal sealed class TopicWriter
         }
     }
 
-    private void RequireFit(KnownTopic topic, long sizeBytes, int recordCount)
+    private static void RequireFit(KnownTopic topic, long sizeBytes, int recordCount)
     {
         if (sizeBytes + BatchLayout.HeaderSizeBytes > topic.BatchBytesMax)
         {
-            Expire();
             throw new StreamCoordException(
                 ErrorCode.MessageTooLarge,
                 string.Create(
