@@ -116,7 +116,7 @@ internal sealed class TopicWriter
                 ];
                 Volatile.Write(ref _senders, more);
             }
-            // Written last, so that whoever reads a partition count finds its senders.
+            // Written last, so that the senders exist for any partition count that is read.
             Volatile.Write(ref _topic, topic);
             Volatile.Write(ref _sticky, _sticky % topic.PartitionCount);
         }

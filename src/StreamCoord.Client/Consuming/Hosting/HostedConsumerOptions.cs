@@ -3,13 +3,13 @@ namespace StreamCoord.Client;
 /// <summary>What a hosted consumer does with a record that keeps failing, or that cannot be read.</summary>
 public enum FailurePolicy
 {
-    /// <summary>Retries without end. The record's partition waits, and the others go on.</summary>
+    /// <summary>Retries without end. The record's partition waits, and the others continue.</summary>
     Retry,
 
-    /// <summary>Copies the record and the reason to the topic <c>dlq.GROUP</c>, and goes on.</summary>
+    /// <summary>Copies the record and the reason to the topic <c>dlq.GROUP</c>, and continues.</summary>
     DeadLetter,
 
-    /// <summary>Logs an error with the record's offset, and goes on.</summary>
+    /// <summary>Logs an error with the record's offset, and continues.</summary>
     Skip,
 }
 

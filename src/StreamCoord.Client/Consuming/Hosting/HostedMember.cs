@@ -98,7 +98,7 @@ internal sealed class HostedMember(
         using var turn = CancellationTokenSource.CreateLinkedTokenSource(timer.Token, shutdown.Draining);
         try
         {
-            // The group takes away the partitions of a deleted topic without an error.
+            // The group revokes the partitions of a deleted topic without an error.
             await (consumer.Partitions is [] ? runs.Client.Topics.RequireAsync(runs.Topic, turn.Token) : Task.CompletedTask).ConfigureAwait(
                 false
             );

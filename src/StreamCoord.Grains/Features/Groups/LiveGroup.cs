@@ -362,7 +362,7 @@ internal sealed partial class LiveGroup
         ErrorCode error = await WriteCommitAsync(accepted, records =>
             _term.AppendAsync(records, at => _offsets.ApplyPending(producerId, accepted, at), producerId, producerEpoch)
         );
-        // Checked after the write: either a deletion finds these offsets and waits for their transaction, or the producer is told.
+        // Checked after the write: either a deletion finds these offsets and waits for their transaction, or this commit fails.
         outcomes = Array.ConvertAll(outcomes, each =>
             _around.OffsetTopics.IsKept(topicIds[each.Partition.Topic]) ? each with { Error = ErrorCode.UnknownTopicOrPartition } : each
         );
