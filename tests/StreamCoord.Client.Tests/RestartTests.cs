@@ -107,6 +107,35 @@ public sealed class RestartTests : IAsyncLifetime
         }
     }
 
+    [Fact, RunsIn(TestTier.Soak)]
+    public async Task ARunningConsumer_ReadsTheRecordsThatReplacedItsLastOnes()
+    {
+        Topic<int, int> numbers = _host.Client().Topic<int, int>("numbers");
+        await _host.Client().Topics.CreateAsync(numbers.Name, 1, cancellationToken: Stop);
+        await numbers.ProduceAsync(0, Stop);
+        using var earlier = new TemporaryDirectory();
+        await SystemTool.RunAsync("cp", "-a", $"{_directory.Path}/.", earlier.Path);
+        await numbers.ProduceAsync(1, Stop);
+        await using Consumer consumer = _host.Client().ReadAll(numbers.Name);
+        await consumer.TakeAsync(2);
+
+        await _silo.KillAsync();
+        // On another port, so that the log has grown beyond the consumer's position when it reconnects.
+        await using (SiloProcess other = await SiloProcess.StartAsync(earlier.Path))
+        {
+            using IHost writer = await ClientHost.StartAsync(other, earlier.Path);
+            await writer.Client().Topic<int, int>(numbers.Name).ProduceAsync(2, Stop);
+            await writer.Client().Topic<int, int>(numbers.Name).ProduceAsync(3, Stop);
+            await writer.StopAsync(Stop);
+        }
+        await using SiloProcess restored = await SiloProcess.StartAsync(
+            earlier.Path,
+            [$"--StreamCoord:Orleans:GatewayEndpoint={_gateway}"]
+        );
+
+        Assert.Equal(2, (await consumer.ReadAsync(numbers, Stop).FirstAsync(Stop)).Value);
+    }
+
     // Reuses the port so that the client reconnects automatically.
     private async Task RestartAsync()
     {

@@ -1,6 +1,8 @@
+using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Logging;
 using StreamCoord.Client.Calls;
 using StreamCoord.Partitions;
+using StreamCoord.Records;
 
 namespace StreamCoord.Client.Consuming;
 
@@ -50,6 +52,7 @@ internal sealed class FetchLoop(ConsumerOptions options, GrainCalls calls, ILogg
         var backoff = new Backoff(FirstBackoffMs, BackoffMsMax);
         Offset resetTo = Offset.None;
         TopicId? topicId = null;
+        LeaderEpoch epoch = LeaderEpoch.Unknown;
         while (true)
         {
             await cursor.TakePlaceAsync().ConfigureAwait(false);
@@ -58,12 +61,29 @@ internal sealed class FetchLoop(ConsumerOptions options, GrainCalls calls, ILogg
             {
                 // The position is of a deleted topic, although the new one may have that offset too.
                 reply.Data.Dispose();
-                (topicId, reply) = (read, reply with { Error = ErrorCode.OffsetOutOfRange });
+                (topicId, epoch, reply) = (read, LeaderEpoch.Unknown, reply with { Error = ErrorCode.OffsetOutOfRange });
+            }
+            if (
+                MayBeTruncated(reply, epoch)
+                && await FindEpochEndAsync(cursor, epoch).ConfigureAwait(false) is { Value: >= 0 } kept
+                && kept < from
+            )
+            {
+                reply.Data.Dispose();
+                cursor.ReturnPlace();
+                resetTo =
+                    options.OffsetReset != OffsetReset.None
+                        ? kept
+                        : throw new OffsetGoneException(cursor.Partition, from, reply.LogStartOffset);
+                ClientLog.PositionReset(logger, cursor.Partition, from, kept);
+                (from, epoch) = (kept, LeaderEpoch.Unknown);
+                continue;
             }
             if (reply is { Error: ErrorCode.None })
             {
                 backoff = new Backoff(FirstBackoffMs, BackoffMsMax);
                 cursor.HighWatermark = options.Isolation == IsolationLevel.ReadCommitted ? reply.LastStableOffset : reply.HighWatermark;
+                epoch = LastEpochOf(reply, epoch);
                 Offset end = Take(cursor, reply, from, resetTo);
                 (resetTo, from) = (end == from ? resetTo : Offset.None, end);
                 continue;
@@ -74,7 +94,7 @@ internal sealed class FetchLoop(ConsumerOptions options, GrainCalls calls, ILogg
                 case ErrorCode.OffsetOutOfRange:
                     resetTo = await ResetAsync(cursor, from, reply.LogStartOffset).ConfigureAwait(false);
                     ClientLog.PositionReset(logger, cursor.Partition, from, resetTo);
-                    from = resetTo;
+                    (from, epoch) = (resetTo, LeaderEpoch.Unknown);
                     break;
                 case ErrorCode.CorruptMessage:
                     throw new DamagedRecordsException(cursor.Partition, from, reply.SkipTo, reply.Message);
@@ -103,6 +123,21 @@ internal sealed class FetchLoop(ConsumerOptions options, GrainCalls calls, ILogg
         {
             return null;
         }
+    }
+
+    // After an unclean election or a restore, other records can have the offsets that were read. They have another epoch (KIP-320).
+    private static bool MayBeTruncated([NotNullWhen(true)] FetchReply? reply, LeaderEpoch read) =>
+        read != LeaderEpoch.Unknown
+        && (reply?.Error == ErrorCode.OffsetOutOfRange || (reply?.Error == ErrorCode.None && LastEpochOf(reply, read) != read));
+
+    private static LeaderEpoch LastEpochOf(FetchReply reply, LeaderEpoch otherwise)
+    {
+        var batches = new BatchSequence(reply.Data.Bytes.Span);
+        while (batches.MoveNext(out BatchHeader header, out _))
+        {
+            otherwise = header.LeaderEpoch;
+        }
+        return otherwise;
     }
 
     private static Offset Take(PartitionCursor cursor, FetchReply reply, Offset from, Offset resetTo)
@@ -135,21 +170,44 @@ internal sealed class FetchLoop(ConsumerOptions options, GrainCalls calls, ILogg
     }
 
     /// <summary>Finds the offset for a timestamp or one of <see cref="OffsetTimestamps"/>. Waits indefinitely for a leader.</summary>
-    public async Task<Offset> FindAsync(TopicPartition partition, long timestampMs, CancellationToken stop)
+    public async Task<Offset> FindAsync(TopicPartition partition, long timestampMs, CancellationToken stop) =>
+        (
+            await AskAsync(
+                    partition,
+                    leader => leader.FindOffset(timestampMs, options.Isolation),
+                    reply => (reply.Error, reply.Message),
+                    stop
+                )
+                .ConfigureAwait(false)
+        ).Offset;
+
+    private async Task<Offset> FindEpochEndAsync(PartitionCursor cursor, LeaderEpoch epoch) =>
+        (
+            await AskAsync(
+                    cursor.Partition,
+                    leader => leader.FindEpochEnd(epoch, LeaderEpoch.Unknown),
+                    reply => (reply.Error, reply.Message),
+                    cursor.Stopped
+                )
+                .ConfigureAwait(false)
+        ).EndOffset;
+
+    private async Task<T> AskAsync<T>(
+        TopicPartition partition,
+        Func<IPartitionGrain, Task<T>> ask,
+        Func<T, (ErrorCode Error, string? Message)> outcomeOf,
+        CancellationToken stop
+    )
     {
         while (true)
         {
             try
             {
-                OffsetReply reply = await calls
-                    .AskAsync(
-                        grains => grains.GetGrain<IPartitionGrain>(partition.ToString()).FindOffset(timestampMs, options.Isolation),
-                        found => found.Error,
-                        stop
-                    )
+                T reply = await calls
+                    .AskAsync(grains => ask(grains.GetGrain<IPartitionGrain>(partition.ToString())), found => outcomeOf(found).Error, stop)
                     .ConfigureAwait(false);
-                GrainCalls.Require(reply.Error, reply.Message);
-                return reply.Offset;
+                GrainCalls.Require(outcomeOf(reply).Error, outcomeOf(reply).Message);
+                return reply;
             }
             catch (StreamCoordException failure)
                 when (failure.IsRetriable || (options.IsMember && failure.Code == ErrorCode.UnknownTopicOrPartition))
