@@ -34,6 +34,12 @@ public static class ClientHosting
         services.TryAddSingleton(TimeProvider.System);
         if (options.Gateways.Count > 0)
         {
+            if (services.Any(service => service.ServiceType == typeof(ClusterConnection)))
+            {
+                throw new InvalidOperationException(
+                    $"{nameof(AddStreamCoordClient)} was called twice with gateways. A host has one connection, so remove one call."
+                );
+            }
             services.AddSingleton(provider => new ClusterConnection(
                 options,
                 provider.GetRequiredService<TimeProvider>(),

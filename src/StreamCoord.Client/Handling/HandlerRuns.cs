@@ -21,6 +21,9 @@ internal sealed class HandlerRuns(string group, string topic, Type handler, stri
 
     public HandlerProblems Problems { get; } = services.GetRequiredService<HandlerProblems>();
 
+    /// <summary>Ends the wait for a schema. Set before the first record.</summary>
+    public CancellationToken Draining { get; set; }
+
     /// <summary>Creates a handler once. Without one of its services, every record would fail.</summary>
     /// <exception cref="InvalidOperationException">It cannot be created.</exception>
     public async Task RequireHandlerAsync()
@@ -70,15 +73,20 @@ internal sealed class HandlerRuns(string group, string topic, Type handler, stri
             {
                 try
                 {
-                    return (await serde.ReadPartAsync(record, isKey: false, stop).ConfigureAwait(false))!;
+                    if (serde.TryReadPart(record, isKey: false, out T? value) is not { } pending)
+                    {
+                        return value!;
+                    }
+                    await pending.WaitAsync(stop).WaitAsync(Draining).ConfigureAwait(false);
                 }
-                catch (Exception failure) when (failure is not UnreadableRecordException && !stop.IsCancellationRequested)
+                catch (Exception failure)
+                    when (failure is not UnreadableRecordException && !stop.IsCancellationRequested && !Draining.IsCancellationRequested)
                 {
                     if (Problems.Report(backoff ??= new(1_000, 10_000), $"'{group}' waits for a schema: {failure.Message}"))
                     {
                         ClientLog.SchemaAway(Logger, record.Partition, record.Offset, failure.Message);
                     }
-                    await backoff.WaitAsync(Client.Time, stop).ConfigureAwait(false);
+                    await backoff.WaitAsync(Client.Time, stop).WaitAsync(Draining).ConfigureAwait(false);
                 }
             }
             throw new UnreadableRecordException(record, "It has no value.");

@@ -65,6 +65,7 @@ internal sealed class HandlerService(HandlerRuns runs, Func<Shutdown, Task> run,
     {
         await runs.RequireHandlerAsync().ConfigureAwait(false);
         lifetime?.ApplicationStopping.Register(() => _draining.CancelAsync().Ignore());
+        runs.Draining = _draining.Token;
         _running = Background.Run(() => run(new(_draining.Token, _aborting.Token)));
     }
 

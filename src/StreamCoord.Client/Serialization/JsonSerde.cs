@@ -18,5 +18,5 @@ internal sealed class JsonSerde<T>(JsonSerializerOptions options) : ISerde<T>
     }
 
     public T Read(ReadOnlySpan<byte> bytes) =>
-        JsonSerializer.Deserialize<T>(bytes, options) ?? throw new FormatException("It is the JSON value null.");
+        JsonSerializer.Deserialize<T>(JsonBytes.Unwrap(bytes), options) ?? throw new FormatException("It is the JSON value null.");
 }

@@ -25,7 +25,8 @@ internal sealed class ObjectSerde<T>(ObjectJson format) : ISerde<T>
         target.Write(json is not null && json.AsSpan().IndexOf(Replacement) < 0 ? json : format.Write(value));
     }
 
-    public T Read(ReadOnlySpan<byte> bytes) => format.Read<T>(bytes) ?? throw new FormatException("It is the JSON value null.");
+    public T Read(ReadOnlySpan<byte> bytes) =>
+        format.Read<T>(JsonBytes.Unwrap(bytes)) ?? throw new FormatException("It is the JSON value null.");
 
     /// <summary>Returns why the serializer cannot create the type at all, or null.</summary>
     public string? FindReadObstacle()

@@ -6,18 +6,6 @@ namespace StreamCoord.Client.Serialization;
 /// <summary>Deserializes the parts of consumed records. Stateless.</summary>
 internal static class RecordReads
 {
-    /// <summary>Returns the default for a null key or value. A failure to fetch a schema is thrown as it is.</summary>
-    /// <exception cref="UnreadableRecordException">The bytes are not a <typeparamref name="T"/>.</exception>
-    public static async ValueTask<T?> ReadPartAsync<T>(this ISerde<T> serde, ConsumedRecord record, bool isKey, CancellationToken stop)
-    {
-        T? part;
-        while (serde.TryReadPart(record, isKey, out part) is { } pending)
-        {
-            await pending.WaitAsync(stop).ConfigureAwait(false);
-        }
-        return part;
-    }
-
     /// <summary>Returns null on success, or the task after which the read can be repeated.</summary>
     /// <exception cref="UnreadableRecordException">The bytes are not a <typeparamref name="T"/>.</exception>
     public static Task? TryReadPart<T>(this ISerde<T> serde, in ConsumedRecord record, bool isKey, out T? part)

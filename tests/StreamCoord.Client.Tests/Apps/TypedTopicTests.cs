@@ -125,4 +125,13 @@ public sealed class TypedTopicTests(OutsideFixture outside)
 
         Assert.Equal((3, 3), (counts["messaging.client.sent.messages"], counts["messaging.client.consumed.messages"]));
     }
+
+    [Fact]
+    public void Json_MayHaveAByteOrderMark_ButNoSchemaId()
+    {
+        var serde = Processing.Serdes.Json<Parcel>();
+
+        Assert.Equal(new("Oslo"), serde.Read([0xEF, 0xBB, 0xBF, .. """{"address":"Oslo"}"""u8]));
+        Assert.Contains("AddSerde", Assert.Throws<FormatException>(() => serde.Read([0, 0, 0, 0, 1, .. "{}"u8])).Message);
+    }
 }

@@ -94,7 +94,7 @@ internal sealed class HostedWorker(
         {
             return await job.CompleteAsync().ConfigureAwait(false);
         }
-        if (shutdown.Aborting.IsCancellationRequested)
+        if (shutdown.Aborting.IsCancellationRequested || (failure as OperationCanceledException)?.CancellationToken == shutdown.Draining)
         {
             // The shutdown is not the job's fault, so this delivery does not count.
             return await job.ReturnAsync(CancellationToken.None).ConfigureAwait(false);
