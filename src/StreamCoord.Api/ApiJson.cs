@@ -26,6 +26,8 @@ namespace StreamCoord.Api;
 [JsonSerializable(typeof(Page<TierPartitionDetail>))]
 [JsonSerializable(typeof(Page<TableSummary>))]
 [JsonSerializable(typeof(TableDetail))]
+[JsonSerializable(typeof(TableProposal))]
+[JsonSerializable(typeof(TableRowSample))]
 [JsonSerializable(typeof(TableVerification))]
 [JsonSerializable(typeof(UndoList))]
 [JsonSerializable(typeof(UndoPlan))]

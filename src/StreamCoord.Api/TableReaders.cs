@@ -42,6 +42,28 @@ public static class TableReaders
                 SELECT * FROM streamcoord.`default.{topic.Replace('.', '_')}`;
                 """
             ),
+            (
+                "Spark",
+                $"""
+                # spark-defaults.conf. With its cache, Spark would not see new records.
+                spark.sql.catalog.streamcoord=org.apache.iceberg.spark.SparkCatalog
+                spark.sql.catalog.streamcoord.type=rest
+                spark.sql.catalog.streamcoord.uri={address}/iceberg
+                spark.sql.catalog.streamcoord.io-impl=org.apache.iceberg.aws.s3.S3FileIO
+                spark.sql.catalog.streamcoord.s3.endpoint={address}
+                spark.sql.catalog.streamcoord.cache-enabled=false
+                # SELECT * FROM streamcoord.default.`{topic}`
+                """
+            ),
+            (
+                "DuckDB",
+                $"""
+                ATTACH 'streamcoord' AS streamcoord (TYPE iceberg, ENDPOINT '{address}/iceberg', AUTHORIZATION_TYPE 'none');
+                -- A statement reads as of its start. Run this one first, so that the next sees the newest records.
+                DESCRIBE streamcoord."default"."{topic}";
+                SELECT * FROM streamcoord."default"."{topic}";
+                """
+            ),
         ];
     }
 }

@@ -1,5 +1,7 @@
 using StreamCoord.Partitions;
 using StreamCoord.Tables.Decoding;
+using StreamCoord.Tables.Iceberg;
+using StreamCoord.Tables.Translation;
 
 namespace StreamCoord.Tables;
 
@@ -70,10 +72,21 @@ internal sealed record TableContext(string TopicName, ITableTopic Topic, ITableL
     /// <summary>Runs encoding and decoding, which take too long for the thread pool.</summary>
     public required Func<Action, Task> Compute { get; init; }
 
+    /// <summary>Returns the newest layout that all silos can write, and keeps older silos out from then on.</summary>
+    public required Func<Task<TableLayout>> ChooseLayout { get; init; }
+
     public bool IsUpsert { get; init; }
+
+    /// <summary>See <see cref="RowRules.Decodes"/>.</summary>
+    public bool Decodes { get; init; }
+
+    /// <summary>Null to keep a table's own, which is by day for a new one. An upsert table has none.</summary>
+    public Partitioning? Partitioning { get; init; }
 
     /// <summary>How long rows stay, by their timestamps; -1 for ever. It does not apply to the rows of an upsert table.</summary>
     public long RetentionMs { get; init; } = -1;
+
+    public RowRules RulesOf(TableLayout layout) => new(layout, IsUpsert, Decodes);
 
     public async Task<T> ComputeAsync<T>(Func<T> function)
     {

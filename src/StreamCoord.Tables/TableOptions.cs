@@ -13,17 +13,21 @@ internal sealed record TableOptions
     [Option("Tables:FreshWaitMs", min: 0, max: 600_000)]
     public int FreshWaitMs { get; init; } = 2_000;
 
-    /// <summary>The memory for the rows of one commit. A silo prepares two commits at a time.</summary>
+    /// <summary>The memory for the rows of one commit, up to 1/64 of the heap. A silo prepares two commits at a time.</summary>
     [Option("Tables:CommitBytes", min: Sizes.MiB, max: 256 * Sizes.MiB)]
     public int CommitBytes { get; init; } = 32 * 1024 * 1024;
 
-    /// <summary>The largest merged file. Files above a quarter of this are not merged.</summary>
+    /// <summary>The largest merged file, up to 1/16 of the heap. Files above a quarter of this are not merged.</summary>
     [Option("Tables:FileBytes", min: Sizes.MiB, max: 256 * Sizes.MiB)]
     public int FileBytes { get; init; } = 64 * 1024 * 1024;
 
     /// <summary>The number of snapshots that stay for time travel, unless they are too old.</summary>
     [Option("Tables:SnapshotsKept", min: 1, max: 10_000)]
     public int SnapshotsKept { get; init; } = 100;
+
+    /// <summary>How long a snapshot stays for incremental readers, even if there are more than SnapshotsKept.</summary>
+    [Option("Tables:SnapshotGraceMs", min: 0)]
+    public int SnapshotGraceMs { get; init; } = 600_000;
 
     /// <summary>The longest that a snapshot stays after the next one. Iceberg's default.</summary>
     [Option("Tables:SnapshotRetentionMs", min: 0)]
@@ -37,7 +41,21 @@ internal sealed record TableOptions
     [Option("Tables:RetentionWaitBytes", min: 0)]
     public long RetentionWaitBytes { get; init; } = 1024 * 1024 * 1024;
 
-    /// <summary>The most keys of an upsert table. Each takes up to 80 bytes of memory.</summary>
+    /// <summary>The most keys of an upsert table. Each takes up to 80 bytes, and all at most half of the heap.</summary>
     [Option("Tables:UpsertKeysMax", min: 1, max: 1_000_000_000)]
     public int UpsertKeysMax { get; init; } = 20_000_000;
+
+    public static long HeapBytes => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+
+    /// <summary>
+    /// Lowers the sizes for a small heap. Two commits and a merge run at once, and each has its rows several times: as records, in growing
+    /// buffers, in Parquet's native memory and as a file.
+    /// </summary>
+    public TableOptions Within(long heapBytes) =>
+        this with
+        {
+            CommitBytes = (int)Math.Min(CommitBytes, heapBytes / 64),
+            FileBytes = (int)Math.Min(FileBytes, heapBytes / 16),
+            UpsertKeysMax = (int)Math.Min(UpsertKeysMax, heapBytes / 2 / 80),
+        };
 }

@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using StreamCoord.Tables.Decoding;
+using StreamCoord.Tables.Iceberg;
 
 namespace StreamCoord.Tables;
 
@@ -21,6 +23,11 @@ internal sealed record TableState
     public required string Owner { get; init; }
 
     public required bool IsUpsert { get; init; }
+
+    public TableLayout Layout { get; init; }
+
+    /// <summary>How new files are partitioned. Null as long as every version of a silo can read the metadata.</summary>
+    public Partitioning? Partitioning { get; init; }
 
     /// <summary>Raised by each writer when it starts, which fences the earlier ones.</summary>
     public int Run { get; init; }
@@ -55,6 +62,9 @@ internal sealed record TableState
     /// <summary>The newest reasons why the table differs from what was written to the topic.</summary>
     public ImmutableArray<TableGap> Gaps { get; init; } = [];
 
+    /// <summary>The fields that have last had values in <c>kafka_rest</c>.</summary>
+    public ImmutableArray<RestField> Rest { get; init; } = [];
+
     /// <summary>The fields of a later version, which a change must keep.</summary>
     [JsonExtensionData]
     public Dictionary<string, JsonElement>? Unknown { get; init; }
@@ -81,6 +91,14 @@ internal sealed record TableState
 internal sealed record TablePart(TableFile Metadata, long Rows, int Files, long SizeBytes, long WrittenMs);
 
 internal sealed record TableGap(long AtMs, string Message);
+
+/// <summary>How many rows have a field's value in <c>kafka_rest</c> for one reason, and when and where the last one was.</summary>
+internal sealed record RestField(string Path, RestReason Reason, long Rows, long AtMs)
+{
+    public int Partition { get; init; }
+
+    public long Offset { get; init; }
+}
 
 /// <summary>The recorded decision to delete files of a table. Without a list or a run, it covers the whole folder. Immutable.</summary>
 /// <param name="Owner">See <see cref="TableState.Owner"/>.</param>

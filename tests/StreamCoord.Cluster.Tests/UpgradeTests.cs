@@ -192,6 +192,7 @@ public sealed class UpgradeTests(SharedCluster shared, PostgreSqlServer server, 
             await CheckNewTopicConfigAsync(cluster, node, "streamcoord.key.index");
             await CheckNewTopicConfigAsync(cluster, node, "streamcoord.protected", needsThisBuild: true);
             await CheckNewTopicConfigAsync(cluster, node, "streamcoord.table", "append", needsThisBuild: true);
+            await CheckNewTopicConfigAsync(cluster, node, "streamcoord.table.partitioning", "day", needsThisBuild: true);
             await CheckQueuesAsync(cluster, node);
             await CheckTokensAndSubscriptionsAsync(cluster, node, isUpgrade);
             await CheckCommitRuleAsync(cluster, node, gainsCapabilities);

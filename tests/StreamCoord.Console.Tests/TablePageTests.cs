@@ -18,6 +18,17 @@ public sealed class TablePageTests(SampleCluster sample)
         await tab.ClickAsync("visits");
         await Expect(tab.Rows("Columns").First).ToContainTextAsync("kafka_partition");
         await tab.ShowsAsync("""load_table(("default", "visits"))""");
+        await sample.Api.SendAsync(
+            HttpMethod.Post,
+            $"{topics}/visits/records",
+            new StringContent("""{"value":{"type":"JSON","data":{"page":"home"}}}""", null, "application/json"),
+            Stop
+        );
+        await sample.Api.GetAsync("/v1/topics/visits/table/rows", Stop);
+        await Expect(tab.Rows("Newest rows")).ToContainTextAsync("home");
+        await tab.ClickAsync("Add columns");
+        await Expect(tab.Rows("Proposed columns")).ToContainTextAsync("page");
+        await tab.Page.Keyboard.PressAsync("Escape");
         await tab.AuditAsync();
 
         var off = new StringContent("""{"value":"off"}""", null, "application/json");

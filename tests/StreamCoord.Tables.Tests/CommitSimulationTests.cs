@@ -57,11 +57,13 @@ public sealed class CommitSimulationTests
             {
                 IsUpsert = isUpsert,
                 Gate = _tasks.GateAsync,
+                Layout = (TableLayout)_random.Next(2),
                 Options = new()
                 {
-                    CommitBytes = _random.Next(500, 8_000),
+                    CommitBytes = _random.Next(4) == 0 ? 100_000 : _random.Next(500, 8_000),
                     FileBytes = _random.Next(2) == 0 ? 64_000_000 : 200_000,
                     SnapshotsKept = 3,
+                    SnapshotGraceMs = 0,
                 },
                 Committed = () => (Commits, _hasCommitted) = (Commits + 1, true),
             };
@@ -97,7 +99,11 @@ public sealed class CommitSimulationTests
             switch (_random.Next(1_000))
             {
                 case < 120:
-                    log.Append([.. Enumerable.Range(0, _random.Next(1, 6)).Select(_ => NextRecord())], inTransaction: _random.Next(4) == 0);
+                    log.Append(
+                        [.. Enumerable.Range(0, _random.Next(1, 6)).Select(_ => NextRecord())],
+                        inTransaction: _random.Next(4) == 0,
+                        timestampMs: (_cluster.Time.GetUtcNow() - TimeSpan.FromDays(_random.Next(4))).ToUnixTimeMilliseconds()
+                    );
                     break;
                 case < 180:
                     log.EndTransaction(commits: _random.Next(3) > 0);
@@ -109,6 +115,7 @@ public sealed class CommitSimulationTests
                     log.Epoch++;
                     break;
                 case < 188:
+                    _cluster.Partitioning = (Iceberg.Partitioning)_random.Next(3);
                     StartWriter();
                     break;
                 case < 192 when writer is not null:
@@ -229,6 +236,7 @@ public sealed class CommitSimulationTests
             Assert.Equal((expected.Count(), areBad[true].Count()), (state.Rows.Rows, state.Errors!.Rows));
             Assert.Empty(rows.Keys.Concat(errors.Keys).Except(_cluster.Objects.Keys));
             Assert.Empty(state.Gaps);
+            rows.CheckPartitions();
         }
 
         // A record of schema n has n lists, each with the item n.

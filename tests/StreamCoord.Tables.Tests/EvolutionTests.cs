@@ -108,7 +108,8 @@ public sealed class EvolutionTests
         await WriteAsync(Register("int32 x = 1; int32 a = 2;"), "{'x':3,'a':4}");
 
         Assert.Equal(["x:int", "a_v2:int"], new TableScan(_cluster).Columns);
-        Assert.Equal(["""{"a":1}""", """{"a_v2":2}""", """{"x":3,"a_v2":4}"""], new TableScan(_cluster).ReadValues());
+        await MergeAsync();
+        Assert.Equal(["""{"x":1}""", """{"a_v2":2}""", """{"x":3,"a_v2":4}"""], new TableScan(_cluster).ReadValues().Take(3));
 
         int Register(string fields) => _cluster.Topic.Register($$"""syntax = "proto3"; message M { {{fields}} }""", SchemaType.Protobuf);
     }
@@ -124,21 +125,24 @@ public sealed class EvolutionTests
 
         await WriteAsync(last, "{'price':'low','at':'2024-12-31T23:59:59.99999999Z'}");
 
-        Assert.Equal(["price:long", "price_v2:string", "at:timestamptz"], new TableScan(_cluster).Columns);
-        Assert.Equal(["""{"price_v2":"low","at":"2024-12-31T23:59:59.9999990Z"}"""], new TableScan(_cluster).ReadValues());
+        Assert.Equal(["price:long", "price_v2:string", "at:timestamptz", "kafka_rest:string"], new TableScan(_cluster).Columns);
+        Assert.Equal(
+            ["""{"price_v2":"low","at":"2024-12-31T23:59:59.9999990Z","kafka_rest":"{\"at\":\"2024-12-31T23:59:59.99999999Z\"}"}"""],
+            new TableScan(_cluster).ReadValues()
+        );
     }
 
     [Fact]
     public async Task NamesThatReadersConfuse_AreChanged()
     {
-        string[] names = ["id", "ID", "a.b", "kafka_offset", "kafka_value", "_pos", ""];
+        string[] names = ["id", "ID", "a.b", "kafka_offset", "kafka_value", "_pos", "_row_id", "kafka_rest", ""];
         string properties = string.Join(',', names.Select(name => $$"""  "{{name}}":{"type":"integer"}"""));
 
         _cluster.Topic.Register($$$"""{"properties":{ {{{properties}}} }}""", SchemaType.Json);
         await _cluster.DrainAsync();
 
         Assert.Equal(
-            ["id", "ID_v2", "a_b", "kafka_offset_v2", "kafka_value_v2", "_pos_v2", "_"],
+            ["id", "ID_v2", "a_b", "kafka_offset_v2", "kafka_value_v2", "_pos_v2", "_row_id_v2", "kafka_rest_v2", "_"],
             new TableScan(_cluster).Columns.Select(column => column.Split(':')[0])
         );
     }
@@ -157,6 +161,31 @@ public sealed class EvolutionTests
         await _cluster.DrainAsync();
 
         Assert.InRange((int)new TableScan(_cluster).Metadata["last-column-id"]!, 100, 1_100);
+    }
+
+    [Fact]
+    public async Task AFilesSecondMessage_KeepsItsNames_InANewTable()
+    {
+        int id = _cluster.Topic.Register(
+            """syntax = "proto3"; message A { string id = 1; } message B { int32 id = 1; }""",
+            SchemaType.Protobuf
+        );
+        _cluster.Topic.Partitions[0].Append([(null, _cluster.Topic.Encode(id, """{"id":7}""", "B"))]);
+
+        await _cluster.DrainAsync();
+
+        Assert.Equal(["""{"id":7,"kafka_type":"B"}"""], new TableScan(_cluster).ReadValues());
+    }
+
+    [Fact]
+    public async Task EachColumn_HasNullCounts_AlsoInEarlierFiles()
+    {
+        string Fields(int count) =>
+            string.Join(',', Enumerable.Range(0, count).Select(i => $"{{'name':'f{i}','type':['null','int'],'default':null}}"));
+        await WriteAsync(Avro(Fields(120)), "{}");
+        await WriteAsync(Avro(Fields(121)), "{}");
+
+        Assert.Equal([125, 125], new TableScan(_cluster).Files.Select(file => ((object[])file["null_value_counts"]).Length));
     }
 
     private int Avro(string fields) => _cluster.Topic.Register($"{{'type':'record','name':'R','fields':[{fields}]}}".Replace('\'', '"'));

@@ -68,8 +68,12 @@ public sealed class MaintenanceTests
         await _cluster.DrainAsync();
 
         GenericRecord file = Assert.Single(new TableScan(_cluster).Files);
-        Assert.Equal("1:00000000 2:0000000000000000 3:40420F0000000000 11:EFAC81 12:0000803F 14:7F", BoundsOf("lower_bounds"));
-        Assert.Equal("1:00000000 2:0100000000000000 3:40420F0000000000 11:F09F9880 12:0000803F 14:0080", BoundsOf("upper_bounds"));
+        Assert.Equal(
+            [(12, 1L)],
+            ((object[])file["nan_value_counts"]).Cast<GenericRecord>().Select(each => ((int)each["key"], (long)each["value"]))
+        );
+        Assert.Equal("1:00000000 2:0000000000000000 3:40420F0000000000 11:EFAC81 14:7F", BoundsOf("lower_bounds"));
+        Assert.Equal("1:00000000 2:0100000000000000 3:40420F0000000000 11:F09F9880 14:0080", BoundsOf("upper_bounds"));
         Assert.Contains(_cluster.Objects.Values, content =>
             Encoding.Latin1.GetString(content).Contains("\"logicalType\":\"map\"", StringComparison.Ordinal)
         );
@@ -195,5 +199,21 @@ public sealed class MaintenanceTests
         Assert.Contains("Tables:UpsertKeysMax", (await Assert.ThrowsAsync<TableException>(cluster.DrainAsync)).Message);
 
         Assert.Equal((2, 1), (new TableScan(cluster).ReadRows().Count, cluster.State!.Errors!.Rows));
+    }
+
+    [Fact]
+    public async Task ManyCommits_ExpireNoSnapshot_WithinItsGrace()
+    {
+        _cluster.Options = new() { SnapshotsKept = 2 };
+        for (int commit = 0; commit < 6; commit++)
+        {
+            Log.Append([(null, [1])], timestampMs: _cluster.Time.GetUtcNow().ToUnixTimeMilliseconds());
+            await _cluster.DrainAsync();
+        }
+        Assert.Equal(6, new TableScan(_cluster).Snapshots.Count);
+
+        _cluster.Time.Advance(TimeSpan.FromMinutes(10));
+        await _cluster.DrainAsync();
+        Assert.Equal(2, new TableScan(_cluster).Snapshots.Count);
     }
 }

@@ -52,7 +52,8 @@ public sealed class TypeMappingTests
     [InlineData("""{"type":"enum","name":"E","symbols":["A","B"]}""", "\"B\"", "string", "\"B\"")]
     [InlineData("""{"type":"int","logicalType":"date"}""", "\"1969-12-31\"", "date", "\"1969-12-31\"")]
     [InlineData("""{"type":"int","logicalType":"time-millis"}""", "1500", "time", "\"00:00:01.5000000\"")]
-    [InlineData("""{"type":"long","logicalType":"timestamp-nanos"}""", "-1", "timestamptz", "\"1969-12-31T23:59:59.9999990Z\"")]
+    [InlineData("""{"type":"int","logicalType":"time-millis"}""", "-108000500", "string", "\"-30:00:00.5\"")]
+    [InlineData("""{"type":"long","logicalType":"timestamp-nanos"}""", "-1000", "timestamptz", "\"1969-12-31T23:59:59.9999990Z\"")]
     [InlineData("""{"type":"long","logicalType":"local-timestamp-millis"}""", "1", "timestamp", "\"1970-01-01T00:00:00.0010000Z\"")]
     [InlineData("""{"type":"bytes","logicalType":"decimal","precision":9,"scale":2}""", "-1.25", "decimal(9, 2)", "\"-1.25\"")]
     [InlineData("""{"type":"bytes","logicalType":"decimal","precision":18,"scale":2}""", "-1.25", "decimal(18, 2)", "\"-1.25\"")]
@@ -65,6 +66,7 @@ public sealed class TypeMappingTests
     [InlineData("""{"type":"record","name":"Empty","fields":[]}""", "{}", "string", "\"{}\"")]
     public async Task AnAvroField_BecomesAColumn(string type, string value, string column, string stored)
     {
+        _cluster.Layout = column == "time" ? TableLayout.First : TableLayout.Second;
         int id = _cluster.Topic.Register($$"""{"type":"record","name":"R","fields":[{"name":"f","type":{{type}} }]}""");
 
         TableScan table = await WriteAsync(_cluster.Topic.Encode(id, $$"""{"f":{{value}} }"""));
@@ -90,7 +92,7 @@ public sealed class TypeMappingTests
 
         Assert.Equal(
             "count:int big:decimal(20, 0) note:string state:string lines:list labels:map at:timestamptz price:double extra:string "
-                + "parent:string card:string account:long reason:string",
+                + "parent:string card:string account:long kafka_type:string reason:string",
             string.Join(' ', table.Columns)
         );
         string[] rows = table.ReadValues();
@@ -102,8 +104,14 @@ public sealed class TypeMappingTests
                 """,
             rows[0]
         );
-        Assert.EndsWith("\"account\":4294967295}", rows[0]);
-        Assert.Equal(["""{"count":0,"big":"0","state":"NEW","lines":[],"labels":[]}""", """{"reason":"r"}"""], rows[1..]);
+        Assert.EndsWith("\"account\":4294967295,\"kafka_type\":\"Order\"}", rows[0]);
+        Assert.Equal(
+            [
+                """{"count":0,"big":"0","state":"NEW","lines":[],"labels":[],"kafka_type":"Order"}""",
+                """{"kafka_type":"Refund","reason":"r"}""",
+            ],
+            rows[1..]
+        );
     }
 
     [Fact]
@@ -119,13 +127,13 @@ public sealed class TypeMappingTests
         TableScan table = await WriteAsync(MemoryTopic.Frame(id, value));
 
         Assert.Equal(
-            "id:long price:double day:date at:timestamptz state:string tags:list stock:map any:string next:string",
+            "id:long price:double day:date at:timestamptz state:string tags:list stock:map any:string next:string kafka_rest:string",
             string.Join(' ', table.Columns)
         );
         Assert.Equal(
             """{"id":1,"day":"2026-01-02","at":"2026-01-02T03:04:05.0000000Z","state":"new","tags":[{"b":true},null,{"a":"é"}],"""
                 + """
-                "stock":[{"key":"x","value":1}],"any":"\"a\"","next":"{\"id\":2}"}
+                "stock":[{"key":"x","value":1}],"any":"\"a\"","next":"{\"id\":2}","kafka_rest":"{\"other\":{\"id\":[]}}"}
                 """,
             Assert.Single(table.ReadValues())
         );
@@ -160,12 +168,10 @@ public sealed class TypeMappingTests
     }
 
     [Theory]
-    [InlineData("""{"id":1,"tags":[{"a":"x"},{"a":5}]}""", "does not have the type")]
+    [InlineData("""{"id":1,"tags":[{"a":"x"},{"a":}]}""", "does not match")]
+    [InlineData("""{"id":null,"id":2}""", "twice")]
     [InlineData("""{"id":1,"id":2}""", "twice")]
     [InlineData("""{"stock":{"a":1,"a":2}}""", "twice")]
-    [InlineData("""{"id":1.5}""", "not an integer")]
-    [InlineData("""{"at":"noon"}""", "format")]
-    [InlineData("""{"tags":[{"a":"\ud800"}]}""", "does not match")]
     [InlineData("""{"id":1} 2""", "does not match")]
     [InlineData("", "does not match")]
     public async Task ABadRecord_GoesToTheErrors_AndLeavesNoPartOfARow(string json, string reason)
@@ -180,6 +186,65 @@ public sealed class TypeMappingTests
         JsonObject error = Assert.Single(new TableScan(_cluster, ofErrors: true).ReadRows());
         Assert.Equal((1, Encoding.Latin1.GetString(bad)), ((long)error["kafka_offset"]!, (string?)error["kafka_value"]));
         Assert.Contains(reason, (string?)error["error"]);
+    }
+
+    [Theory]
+    [InlineData("""{"id":1,"tags":[{"a":"x"},{"a":5}]}""", """{"tags":{"1":{"a":5}}}""", "tags[].a Misfit")]
+    [InlineData("""{"tags":[{"a":"\ud800"}]}""", """{"tags":{"0":{"a":"\ud800"}}}""", "tags[].a Misfit")]
+    [InlineData("""{"stock":{"a":1,"\"":"x"}}""", """{"stock":{"\"":"x"}}""", "stock[] Misfit")]
+    [InlineData("""{"id":1.5}""", null, "id Misfit")]
+    [InlineData("""{"id":18446744073709551615}""", null, "id Misfit")]
+    [InlineData("""{"price":9007199254740993}""", null, "price Rounded")]
+    [InlineData("""{"price":1e999}""", null, "price Misfit")]
+    [InlineData("""{"at":"noon"}""", null, "at Misfit")]
+    [InlineData("""{"at":"2016-12-31T23:59:60Z"}""", null, "at Misfit")]
+    [InlineData("""{"at":"0001-01-01T00:00:00+02:00"}""", null, "at Misfit")]
+    [InlineData("""{"\ud800":[1]}""", null, "\\ud800 NoColumn")]
+    [InlineData("[1]", null, " Misfit")]
+    public async Task AJsonValueThatNoColumnHolds_IsKept_AndReported(string json, string? rest, string report)
+    {
+        TableScan table = await WriteAsync(MemoryTopic.Frame(_cluster.Topic.Register(Json, SchemaType.Json), Encoding.UTF8.GetBytes(json)));
+
+        Assert.Equal(rest ?? json, (string?)Assert.Single(table.ReadRows())["kafka_rest"]);
+        Assert.Equal([report], _cluster.State!.Rest.Select(field => $"{field.Path} {field.Reason}"));
+    }
+
+    [Theory]
+    [InlineData("time-micros", 108_000_000_000, null)]
+    [InlineData("timestamp-millis", long.MaxValue, null)]
+    [InlineData("timestamp-nanos", -1, "1969-12-31T23:59:59.9999990Z")]
+    public async Task AnAvroTimeThatNoColumnHolds_IsKept(string type, long value, string? stored)
+    {
+        _cluster.Layout = TableLayout.First;
+        int id = _cluster.Topic.Register($$"""{"type":"long","logicalType":"{{type}}"}""");
+
+        JsonObject row = Assert.Single((await WriteAsync(_cluster.Topic.Encode(id, $"{value}"))).ReadRows());
+
+        Assert.Equal((stored, $"{value}"), ((string?)row["value"], (string?)row["kafka_rest"]));
+    }
+
+    [Theory]
+    [InlineData(
+        SchemaType.Avro,
+        """{"type":"record","name":"R","fields":[{"name":"a","type":"int"},{"name":"b","type":"string"}]}""",
+        "0006616263",
+        """{"a":0,"b":"abc"}"""
+    )]
+    [InlineData(
+        SchemaType.Protobuf,
+        """syntax = "proto3"; message M { int32 a = 1; }""",
+        "08071005",
+        """{"a":7,"kafka_rest":"{\"$unknown\":\"EAU=\"}"}"""
+    )]
+    public async Task AValueWithoutAnId_HasTheLatestSchema(SchemaType type, string schema, string bytes, string row)
+    {
+        _cluster.Topic.Register("\"long\"");
+        _cluster.Topic.Register(schema, type);
+
+        JsonObject stored = JsonNode.Parse(Assert.Single((await WriteAsync(Convert.FromHexString(bytes))).ReadValues()))!.AsObject();
+
+        stored.Remove("kafka_type");
+        Assert.True(JsonNode.DeepEquals(JsonNode.Parse(row), stored), $"{stored}");
     }
 
     [Fact]

@@ -69,6 +69,12 @@ public sealed record TableStatus(string Topic, string Mode)
 
     /// <summary>The newest reasons why it differs from what was written to the topic.</summary>
     public IReadOnlyList<(long AtMs, string Message)> Gaps { get; init; } = [];
+
+    /// <summary>How new files are partitioned: none, day or hour.</summary>
+    internal string Partitioning { get; init; } = "none";
+
+    /// <summary>The fields that have last had values in <c>kafka_rest</c>.</summary>
+    internal IReadOnlyList<(string Field, string Reason, long Rows)> Rest { get; init; } = [];
 }
 
 /// <summary>What a check of a table's files has found.</summary>

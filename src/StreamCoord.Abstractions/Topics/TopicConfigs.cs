@@ -57,6 +57,8 @@ public static class TopicConfigs
     public const string Mirror = "streamcoord.mirror";
     public const string Protected = "streamcoord.protected";
     public const string Table = "streamcoord.table";
+    public const string TableDecode = "streamcoord.table.decode";
+    public const string TablePartitioning = "streamcoord.table.partitioning";
     public const string TableRetentionMs = "streamcoord.table.retention.ms";
     public const string UndoMs = "streamcoord.undo.ms";
     public const string ZNodesPath = "streamcoord.znodes.path";
@@ -154,6 +156,14 @@ public static class TopicConfigs
             TableModes.Off,
             [TableModes.Off, TableModes.Append, TableModes.Upsert],
             "Writes the records into an Iceberg table: one row for each record, or for each key."
+        ),
+        new(TableDecode, TopicConfigType.Boolean, "false", 0, 0, [], "Whether the table also decodes keys, and Kafka Connect's JSON."),
+        Words(
+            TablePartitioning,
+            TopicConfigType.Word,
+            "auto",
+            ["auto", "day", "hour", "none"],
+            "The partitions of an append table. With auto, a new table has days, and an existing one keeps its own."
         ),
         Long(TableRetentionMs, -1, -1, Unlimited, "How long an append table keeps its rows; -1 for no limit."),
         Long(UndoMs, 0, 0, 365 * TimeSpan.MillisecondsPerDay, "How long a deleted topic can return. New clusters default to 24 hours."),
@@ -273,6 +283,8 @@ public static class TopicConfigs
             or LeaderRacks
             or Mirror
             or Table
+            or TableDecode
+            or TablePartitioning
             or TableRetentionMs
             or ZNodesPath => [],
             _ => [new($"log.{name}")],

@@ -14,7 +14,11 @@ public sealed record SubjectSummary(
     string? Compatibility,
     string? Mode,
     IReadOnlyList<string> Topics
-);
+)
+{
+    /// <summary>Whether its schema was inferred for a table, from records that have no schema id.</summary>
+    public bool IsInferred { get; init; }
+}
 
 /// <summary>One version of a subject.</summary>
 /// <param name="Versions">All of the subject's versions, the newest first.</param>

@@ -25,7 +25,38 @@ public sealed record TableSummary(
 );
 
 /// <summary>A table with its columns and its gaps. The columns are empty if the caller may not read the topic.</summary>
-public sealed record TableDetail(TableSummary Table, IReadOnlyList<TableColumn> Columns, IReadOnlyList<TableGap> Gaps);
+public sealed record TableDetail(TableSummary Table, IReadOnlyList<TableColumn> Columns, IReadOnlyList<TableGap> Gaps)
+{
+    /// <summary>How new files are partitioned: none, day or hour. Null from an older silo.</summary>
+    public string? Partitioning { get; init; }
+
+    /// <summary>The fields that have last had values in kafka_rest. Null if the caller may not read the topic.</summary>
+    public IReadOnlyList<TableRestField>? Rest { get; init; }
+}
+
+/// <summary>How many rows have a field's value in kafka_rest, and why: "no column", "does not fit" or "rounded".</summary>
+public sealed record TableRestField(string Field, string Reason, long Rows);
+
+/// <summary>Some of a table's newest rows as text, with long values shortened.</summary>
+public sealed record TableRowSample(IReadOnlyList<string> Columns, IReadOnlyList<IReadOnlyList<string?>> Rows);
+
+/// <summary>What a sample of a topic's records needs as a table.</summary>
+/// <param name="Mode">append or upsert.</param>
+/// <param name="Exists">Whether the topic has a table.</param>
+/// <param name="Columns">All columns of a new table, or the new and changed ones of an existing table.</param>
+/// <param name="Subject">The subject of the topic's values.</param>
+/// <param name="HasSubject">Whether it has a schema.</param>
+/// <param name="Schema">The JSON Schema to register there, or null.</param>
+/// <param name="Notes">What was found, in sentences.</param>
+public sealed record TableProposal(
+    string Mode,
+    bool Exists,
+    IReadOnlyList<TableColumn> Columns,
+    string Subject,
+    bool HasSubject,
+    string? Schema,
+    IReadOnlyList<string> Notes
+);
 
 /// <summary>A top-level column, and its type in Iceberg.</summary>
 public sealed record TableColumn(string Name, string Type);

@@ -13,4 +13,10 @@ internal static class TableApi
     public static ApiRoute Remove(string topic) => new(Delete, $"/v1/topics/{topic}/table");
 
     public static ApiRoute<TableVerification> Verify(string topic) => new(Post, $"/v1/topics/{topic}/table:verify");
+
+    public static ApiRoute<TableProposal> Propose(string topic, string? mode = null) =>
+        new(Get, $"/v1/topics/{topic}/table/proposal", ("mode", mode));
+
+    public static ApiRoute<TableRowSample> Rows(string topic, string? @namespace = null) =>
+        new(Get, $"/v1/topics/{topic}/table/rows", ("namespace", @namespace));
 }

@@ -136,7 +136,7 @@ internal static class ProduceCommand
         if (
             (call.Value(ValueSchema) ?? call.Value(FormatOptions.Value)) is null
             && !call.Value(JsonLines)
-            && subjects?.Items.Any(subject => subject.Name == $"{topic}-value" && !subject.IsDeleted) == true
+            && subjects?.Items.Any(subject => subject.Name == $"{topic}-value" && !subject.IsDeleted && !subject.IsInferred) == true
             && !await call.Terminal.ConfirmAsync(
                 $"The values of '{topic}' have a schema, but are encoded only with --value-format schema.",
                 call.Stop

@@ -17,15 +17,19 @@ internal static class TableCommands
         Arity = ArgumentArity.ZeroOrOne,
     };
 
+    private static readonly Option<bool> Errors = new("--errors") { Description = "Show bad records and their reasons instead." };
+
     public static CommandGroup All() =>
         new(
             "tables",
-            "Topics as Iceberg tables. To create one, set streamcoord.table=append on its topic.",
+            "Topics as Iceberg tables.",
             [
+                TableCreateCommand.Create(),
                 (new Command("list", "List the tables with their rows, files, lag and bad records."), ListAsync),
                 (new Command("describe", "Show a table's state, columns and gaps.") { Topic }, DescribeAsync),
+                (new Command("rows", "Show up to ten of a table's newest rows.") { Topic, Errors }, ShowRowsAsync),
                 (
-                    new Command("attach", "Print the lines with which PyIceberg, Polars, Trino and ClickHouse read a table.") { Topic },
+                    new Command("attach", "Print the lines with which PyIceberg, Trino and other engines read a table.") { Topic },
                     AttachAsync
                 ),
                 (new Command("verify", "Let a silo read and check the files of the tables.") { AnyTopic }, VerifyAsync),
@@ -39,6 +43,13 @@ internal static class TableCommands
                 ),
             ]
         );
+
+    public static void Print(TextWriter output, IReadOnlyList<TableColumn> all)
+    {
+        var columns = new Columns("COLUMN", "TYPE");
+        all.ToList().ForEach(column => columns.Add(column.Name, column.Type));
+        columns.WriteTo(output);
+    }
 
     private static async Task<int> ListAsync(Invocation call)
     {
@@ -57,11 +68,39 @@ internal static class TableCommands
             {
                 call.Out.WriteLine($"Gap at {DateTimeOffset.FromUnixTimeMilliseconds(gap.AtMs):u}: {gap.Message}");
             }
-            var columns = new Columns("COLUMN", "TYPE");
-            detail.Columns.ToList().ForEach(column => columns.Add(column.Name, column.Type));
+            if (detail.Partitioning is "day" or "hour")
+            {
+                call.Out.WriteLine($"Partitioned by the {detail.Partitioning} of kafka_timestamp.");
+            }
+            call.Out.WriteLine();
+            Print(call.Out, detail.Columns);
+            PrintRest(call, detail.Rest ?? []);
+        });
+        return ExitCodes.Done;
+    }
+
+    private static void PrintRest(Invocation call, IReadOnlyList<TableRestField> rest)
+    {
+        if (rest.Count > 0)
+        {
+            var columns = new Columns("IN KAFKA_REST", "REASON", "ROWS");
+            rest.ToList().ForEach(each => columns.Add(each.Field is "" ? "(the whole value)" : each.Field, each.Reason, each.Rows));
             call.Out.WriteLine();
             columns.WriteTo(call.Out);
-        });
+            call.Out.WriteLine($"For plain JSON, 'streamcoord tables create {call.Value(Topic)}' proposes more columns.");
+        }
+    }
+
+    private static async Task<int> ShowRowsAsync(Invocation call)
+    {
+        TableRowSample sample = await call.SendAsync(TableApi.Rows(call.Value(Topic), call.Value(Errors) ? "errors" : null));
+        var columns = new Columns([.. sample.Columns]);
+        sample
+            .Rows.ToList()
+            .ForEach(row =>
+                columns.Add([.. row.Select(cell => string.Concat((cell ?? "null").Select(each => char.IsControl(each) ? ' ' : each)))])
+            );
+        call.Print(sample, () => columns.WriteTo(call.Out));
         return ExitCodes.Done;
     }
 

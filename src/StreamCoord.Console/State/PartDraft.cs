@@ -47,7 +47,7 @@ internal sealed class PartDraft(string name)
         // The list leaves out what the caller may not read, where a lookup would fail.
         string subject = $"{topic}-{name}";
         Page<SubjectSummary> listed = await api.SendAsync(SchemaApi.List().With(filter: subject, limit: 1_000), default);
-        SchemaDetail? found = listed.Items.Any(each => each.Name == subject && !each.IsDeleted)
+        SchemaDetail? found = listed.Items.Any(each => each.Name == subject && !each.IsDeleted && !each.IsInferred)
             ? await api.SendAsync(SchemaApi.Describe(subject), default)
             : null;
         Content.Text = offersSample && Content.Text == (_latest?.Sample ?? "") ? found?.Sample ?? "" : Content.Text;

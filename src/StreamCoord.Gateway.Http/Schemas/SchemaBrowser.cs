@@ -121,7 +121,10 @@ internal sealed class SchemaBrowser(HttpContext context, SchemaParser parser, Re
         (string? level, string? mode) = context.AllowsSubject(AclOperation.DescribeConfigs, subject)
             ? (state.ConfigOf(subject, parser.Options).CompatibilityLevel, state.HasOtherWriter ? Modes.ReadOnly : state.ModeOf(subject))
             : (null, null);
-        return new(subject, latest.Type.Name(), latest.Version, latest.Id, latest.Deleted, level, mode, TopicsOf(subject));
+        return new(subject, latest.Type.Name(), latest.Version, latest.Id, latest.Deleted, level, mode, TopicsOf(subject))
+        {
+            IsInferred = latest.IsInferred(),
+        };
     }
 
     // The name strategies append "-key", "-value" or a record's name, which has no dash.

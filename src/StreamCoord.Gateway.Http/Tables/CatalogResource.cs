@@ -6,7 +6,7 @@ using StreamCoord.Tables;
 namespace StreamCoord.Gateway.Http.Tables;
 
 /// <summary>The read-only part of Iceberg's REST catalog. A table needs the permission to read its topic. Thread-safe.</summary>
-internal sealed class CatalogResource(LoginTickets tickets, UserDirectory users)
+internal sealed class CatalogResource(LoginTickets tickets, UserDirectory users, TimeProvider time)
 {
     private const string Rows = "default";
     private const string Errors = "errors";
@@ -21,6 +21,7 @@ internal sealed class CatalogResource(LoginTickets tickets, UserDirectory users)
         "GET /v1/{prefix}/namespaces/{namespace}/tables",
         "GET /v1/{prefix}/namespaces/{namespace}/tables/{table}",
         "HEAD /v1/{prefix}/namespaces/{namespace}/tables/{table}",
+        "GET /v1/{prefix}/namespaces/{namespace}/tables/{table}/credentials",
     ];
 
     public static Task GetConfigAsync(HttpContext context) =>
@@ -72,21 +73,36 @@ internal sealed class CatalogResource(LoginTickets tickets, UserDirectory users)
             : throw TableCalls.NoTable(topic);
     }
 
-    public async Task LoadTableAsync(HttpContext context)
+    public Task LoadTableAsync(HttpContext context) => LoadAsync(context, (json, table, location) =>
+        {
+            json.WriteString("metadata-location", $"{location}/metadata/{Path.GetFileName(table.MetadataLocation)}");
+            json.WritePropertyName("metadata");
+            json.WriteRawValue(table.Metadata.Span, skipInputValidation: true);
+            WriteConfig(json, context, location, table.IsFresh);
+        });
+
+    /// <summary>For a job that outlives its token.</summary>
+    public Task GetCredentialsAsync(HttpContext context) => LoadAsync(context, (json, table, location) =>
+        {
+            json.WriteStartArray("storage-credentials");
+            json.WriteStartObject();
+            json.WriteString("prefix", location);
+            WriteConfig(json, context, location, table.IsFresh);
+            json.WriteEndObject();
+            json.WriteEndArray();
+        });
+
+    private static async Task LoadAsync(HttpContext context, Action<Utf8JsonWriter, LoadedTable, string> write)
     {
         (bool isErrors, string topic) = (NamespaceOf(context) == Errors, await ResolveAsync(context));
         LoadedTable table = await context.CallTablesAsync(tables => tables.LoadAsync(topic, isErrors, context.RequestAborted))
             ?? throw TableCalls.NoTable(topic);
-        // The location ends with the topic's name, which may be a former one, and the table's id.
         string location = JsonElement.Parse(table.Metadata.Span, new() { MaxDepth = int.MaxValue }).GetProperty("location").GetString()!;
         context.Response.Headers.CacheControl = "no-store";
         await JsonReply.WriteAsync(context, StatusCodes.Status200OK, json =>
         {
             json.WriteStartObject();
-            json.WriteString("metadata-location", $"{location}/metadata/{Path.GetFileName(table.MetadataLocation)}");
-            json.WritePropertyName("metadata");
-            json.WriteRawValue(table.Metadata.Span, skipInputValidation: true);
-            WriteConfig(json, context, location.Split('/')[^2], table.IsFresh);
+            write(json, table, location);
             json.WriteEndObject();
         });
     }
@@ -97,7 +113,8 @@ internal sealed class CatalogResource(LoginTickets tickets, UserDirectory users)
             : throw new RequestException(
                 GatewayErrors.NotFound($"There is no namespace '{name}'. Tables are in '{Rows}', and their bad records in '{Errors}'.") with
                 {
-                    Code = IcebergFormat.NoSuchNamespace,
+                    // Java takes "clicks.snapshots" for a table in "default.clicks", and tries "clicks" only after NoSuchTableException.
+                    Code = context.Request.RouteValues.ContainsKey("table") ? IcebergFormat.NoSuchTable : IcebergFormat.NoSuchNamespace,
                 }
             );
 
@@ -124,8 +141,10 @@ internal sealed class CatalogResource(LoginTickets tickets, UserDirectory users)
         JsonReply.WriteAsync(context, StatusCodes.Status200OK, json => body.WriteTo(json));
 
     // The reader gets the files from this listener. Its keys are not checked; the session token says who it is.
-    private void WriteConfig(Utf8JsonWriter json, HttpContext context, string topic, bool isFresh)
+    private void WriteConfig(Utf8JsonWriter json, HttpContext context, string location, bool isFresh)
     {
+        // The location ends with the topic's name, which may be a former one, and the table's id.
+        string topic = location.Split('/')[^2];
         HttpRequest request = context.Request;
         string scheme = request.Headers["X-Forwarded-Proto"] == Uri.UriSchemeHttps ? Uri.UriSchemeHttps : request.Scheme;
         json.WriteStartObject("config");
@@ -140,6 +159,12 @@ internal sealed class CatalogResource(LoginTickets tickets, UserDirectory users)
         {
             // Only a login with a password can be revoked by a new one.
             bool isOfProvider = caller.ClaimedRoles is not null || !users.HasPassword(caller.Principal.Name);
+            long expires = (time.GetUtcNow() + LoginTickets.LifetimeOf(isOfProvider)).ToUnixTimeSeconds();
+            json.WriteString("s3.session-token-expires-at-ms", $"{expires * 1_000}");
+            json.WriteString(
+                "client.refresh-credentials-endpoint",
+                $"{scheme}://{request.Host}{IcebergFormat.Catalog}/namespaces/{Rows}/tables/{request.RouteValues["table"]}/credentials"
+            );
             json.WriteString(
                 "s3.session-token",
                 tickets.Issue(caller.Principal.Name, caller.ClaimedRoles, isOfProvider, IcebergFormat.ScopeOfFiles(topic))

@@ -16,6 +16,20 @@ internal sealed class CatalogTokenResource(UserDirectory users, LoginTickets tic
         if (user is null && await ReadFormAsync(context) is var form)
         {
             (user, password) = (form.GetValueOrDefault("client_id"), form.GetValueOrDefault("client_secret"));
+            // Java's client first tries to exchange its token, and then sends its password again.
+            if (
+                authentication.IsEnabled
+                && password is null
+                && (string?)form.GetValueOrDefault("grant_type") is not (null or "client_credentials")
+            )
+            {
+                await WriteAsync(
+                    context,
+                    StatusCodes.Status400BadRequest,
+                    new() { ["error"] = "unsupported_grant_type", ["error_description"] = "Use the grant client_credentials." }
+                );
+                return;
+            }
         }
         // Without access control, a client that is configured with credentials must still work.
         if (authentication.IsEnabled && (user is null || password is null || !users.Verify(user, password)))

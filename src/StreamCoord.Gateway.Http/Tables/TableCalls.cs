@@ -6,9 +6,11 @@ namespace StreamCoord.Gateway.Http.Tables;
 /// <summary>Calls the silo's tables, and translates their failures.</summary>
 internal static class TableCalls
 {
-    public static async Task<T> CallTablesAsync<T>(this HttpContext context, Func<ITables, Task<T>> call)
+    public static Task<T> CallTablesAsync<T>(this HttpContext context, Func<ITables, Task<T>> call) => context.CallAsync(call);
+
+    public static async Task<T> CallAsync<TTables, T>(this HttpContext context, Func<TTables, Task<T>> call)
     {
-        ITables tables = context.RequestServices.GetService<ITables>()
+        TTables tables = context.RequestServices.GetService<TTables>()
             ?? throw new RequestException(GatewayErrors.NotFound("This host has no tables. Use the HTTP listener of a silo."));
         try
         {
@@ -21,5 +23,5 @@ internal static class TableCalls
     }
 
     public static RequestException NoTable(string topic) =>
-        new(GatewayErrors.NotFound($"There is no table '{topic}'. To create it, set streamcoord.table=append on the topic of that name."));
+        new(GatewayErrors.NotFound($"There is no table '{topic}'. Create it with 'streamcoord tables create {topic}'."));
 }

@@ -38,7 +38,13 @@ internal static class TableResource
             Summarize(context, table),
             [.. columns.Select(column => new TableColumn(column.Name, column.Type))],
             [.. table.Gaps.Select(gap => new TableGap(gap.AtMs, gap.Message))]
-        );
+        )
+        {
+            Partitioning = table.Partitioning,
+            Rest = context.AllowsTopic(AclOperation.Read, topic)
+                ? [.. table.Rest.Select(each => new TableRestField(each.Field, each.Reason, each.Rows))]
+                : null,
+        };
     }
 
     public static async Task<TableVerification> VerifyAsync(HttpContext context)

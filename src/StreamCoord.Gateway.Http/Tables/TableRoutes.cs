@@ -30,6 +30,7 @@ internal static class TableRoutes
             "Get a table's rows, files, lag and columns",
             new TopicNeeds(AclOperation.Describe)
         );
+        MapPreviews(routes, OfTopic);
         routes.MapModel(
             "POST",
             $"{OfTopic}:verify",
@@ -74,6 +75,26 @@ internal static class TableRoutes
         }
     }
 
+    private static void MapPreviews(IEndpointRouteBuilder routes, string table)
+    {
+        routes.MapQuery(
+            $"{table}/proposal",
+            TablePreviewResource.ProposeAsync,
+            Tag,
+            "Propose a table's columns, or more of them, from a sample of the topic's records",
+            new TopicNeeds(AclOperation.Read),
+            new ApiParameter("mode", "query", "append or upsert. By default, upsert if the topic is compacted.")
+        );
+        routes.MapQuery(
+            $"{table}/rows",
+            TablePreviewResource.GetRowsAsync,
+            Tag,
+            "Get up to ten of a table's newest rows as text",
+            new TopicNeeds(AclOperation.Read),
+            new ApiParameter("namespace", "query", "default, or errors for the bad records.")
+        );
+    }
+
     private static void MapCatalog(IEndpointRouteBuilder routes, CatalogResource catalog)
     {
         (string Method, string Path, RequestDelegate Handler, string Summary, ApiAnswer Answer)[] all =
@@ -84,6 +105,7 @@ internal static class TableRoutes
             ("HEAD", Namespace, CatalogResource.CheckNamespaceAsync, "Check that a namespace exists", NoContent),
             ("GET", $"{Namespace}/tables", CatalogResource.ListTablesAsync, "List the tables that the caller may read", Routes.Ok),
             ("GET", Table, catalog.LoadTableAsync, "Commit what a table lacks, and get its metadata", Routes.Ok),
+            ("GET", $"{Table}/credentials", catalog.GetCredentialsAsync, "Get a new token for a table's files", Routes.Ok),
             ("HEAD", Table, CatalogResource.CheckTableAsync, "Check that a table exists", NoContent),
             ("POST", $"{Table}/metrics", CatalogResource.CheckTableAsync, "Accept and ignore a scan's report", NoContent),
         ];

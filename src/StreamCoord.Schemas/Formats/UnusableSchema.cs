@@ -6,6 +6,8 @@ namespace StreamCoord.Schemas.Formats;
 /// <summary>An imported text that cannot be parsed. It can be stored and served; everything else fails with the parser's reason.</summary>
 internal sealed class UnusableSchema(string text, string reason) : ParsedSchema
 {
+    public string Reason => reason;
+
     public override string Canonical => text;
 
     public override string Normalized => text;

@@ -22,6 +22,11 @@ internal sealed record SchemaVersion(
     byte[]? Md5 = null
 )
 {
+    /// <summary>The <c>$comment</c> with which a JSON Schema begins if it was inferred for a table.</summary>
+    public const string InferredComment = "Inferred from records without a schema id";
+
+    private static readonly byte[] InferredStart = Encoding.UTF8.GetBytes($"{{\"$comment\":\"{InferredComment}\"");
+
     [ThreadStatic]
     private static IncrementalHash? _md5;
 
@@ -45,6 +50,9 @@ internal sealed record SchemaVersion(
 
     [JsonIgnore]
     public string Context => SubjectNames.ContextOf(Subject);
+
+    /// <summary>Whether it describes plain JSON, whose consumers expect no schema id.</summary>
+    public bool IsInferred() => Utf8.AsSpan().StartsWith(InferredStart);
 
     public bool HasContentOf(SchemaVersion other) => HasTextOf(other) && HasContractOf(other) && HasReferencesOf(other);
 

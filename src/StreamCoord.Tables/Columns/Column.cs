@@ -49,6 +49,9 @@ internal readonly record struct ColumnType(ColumnKind Kind, int Precision = 0, i
 /// </summary>
 internal sealed record Column(int Id, string Name, ColumnType Type)
 {
+    /// <summary>The rank of the columns that no field of a value may fill, such as the decoded key.</summary>
+    public const int OwnRank = -1;
+
     public Column(int id, string name, ColumnKind kind, params ImmutableArray<Column> children)
         : this(id, name, new ColumnType(kind)) => Children = children;
 

@@ -30,15 +30,17 @@ internal sealed class SchemaEvolution
     }
 
     private static bool Accepts(Column column, Source source) =>
-        column.Type.WidenFor(source.Type) is not null
+        source.IsOwn == (column.NamedBy == Column.OwnRank)
+        && column.Type.WidenFor(source.Type) is not null
         && (column.Kind == ColumnKind.Struct || column.Children.Zip(source.Children).All(pair => Accepts(pair.First, pair.Second)));
 
     // Readers compare names without case, and take a dot for a path.
-    private static string FreeName(Column parent, IEnumerable<Column> siblings, string wanted)
+    private static string FreeName(Column parent, IEnumerable<Column> siblings, Source field)
     {
+        string wanted = field.Name;
         string name = wanted.Length == 0 ? "_" : string.Concat(wanted.Select(each => char.IsLetterOrDigit(each) ? each : '_'));
         HashSet<string> taken = new(siblings.Select(each => each.Name), StringComparer.OrdinalIgnoreCase);
-        taken.UnionWith(parent.Id == 0 ? KafkaColumns.Reserved : []);
+        taken.UnionWith(parent.Id == 0 && !field.IsOwn ? KafkaColumns.Reserved : []);
         return Enumerable.InfiniteSequence(2, 1).Select(number => $"{name}_v{number}").Prepend(name).First(each => !taken.Contains(each));
     }
 
@@ -80,13 +82,18 @@ internal sealed class SchemaEvolution
         {
             if (position < 0)
             {
-                columns.Add(Remember(Create(field, FreeName(parent, columns, field.Name)), field) with { NamedBy = _rank });
+                columns.Add(
+                    Remember(Create(field, FreeName(parent, columns, field)), field) with
+                    {
+                        NamedBy = field.IsOwn ? Column.OwnRank : _rank,
+                    }
+                );
                 continue;
             }
             Column column = BindValue(columns[position], field);
             if (!column.Sources.Contains(field.Name) && _rank > column.NamedBy)
             {
-                string name = FreeName(parent, columns.Where(other => other.Id != column.Id), field.Name);
+                string name = FreeName(parent, columns.Where(other => other.Id != column.Id), field);
                 column = column with { Name = name, NamedBy = _rank };
             }
             columns[position] = Remember(column, field);

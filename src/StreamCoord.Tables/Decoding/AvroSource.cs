@@ -2,6 +2,7 @@ using System.Numerics;
 using System.Text;
 using StreamCoord.Schemas.Formats;
 using StreamCoord.Schemas.Formats.Avro;
+using StreamCoord.Schemas.Formats.Json;
 using StreamCoord.Tables.Columns;
 
 namespace StreamCoord.Tables.Decoding;
@@ -27,10 +28,18 @@ internal sealed class AvroSource : Source
             declared.Kind == AvroKind.Union && declared.Children.Where(HasValues).ToArray() is [var only]
                 ? (only, declared)
                 : (declared, null);
-        switch (_type.Kind, _type.Scalar)
+        string? logical = budget.HasNewTypes ? AvroScalar.Attribute(_type, "connect.name") ?? _type.Name : null;
+        switch (_type.Kind, (_type.Kind, logical) is (AvroKind.Long, ConnectType.NanoTime) ? TimeValues.OfConnect(logical) : _type.Scalar)
         {
             case (_, AvroTime time):
-                (Type, _timeDigits) = (new(KindOf(time.Shape)), time.Shape == TimeShape.Date ? 6 : time.Digits);
+                (Type, _timeDigits) = (new(TimeValues.KindOf(time, budget)), time.Digits);
+                break;
+            case (AvroKind.String, _) when logical == ConnectType.ZonedTimestamp:
+                Type = new(ColumnKind.TimestampTz);
+                break;
+            case (AvroKind.Record, _)
+                when logical == ConnectType.VariableDecimal && _type.Fields is [{ Type.Kind: AvroKind.Int }, { Type.Kind: AvroKind.Bytes }]:
+                Type = DecimalValues.OfAnyScale;
                 break;
             case (_, AvroDecimal { Precision: <= ColumnType.PrecisionMax } number) when number.Scale <= number.Precision:
                 (Type, _decimalLimit) = (
@@ -71,15 +80,6 @@ internal sealed class AvroSource : Source
     }
 
     private static bool HasValues(AvroType type) => type.Kind != AvroKind.Null;
-
-    private static ColumnKind KindOf(TimeShape shape) =>
-        shape switch
-        {
-            TimeShape.Date => ColumnKind.Date,
-            TimeShape.OfDay => ColumnKind.Time,
-            TimeShape.Local => ColumnKind.Timestamp,
-            _ => ColumnKind.TimestampTz,
-        };
 
     private static ColumnKind KindOf(AvroKind kind) =>
         kind switch
@@ -137,6 +137,14 @@ internal sealed class AvroSource : Source
             case AvroKind.Double:
                 Target!.AddReal(input.ReadDouble());
                 break;
+            case AvroKind.String when Type.Kind == ColumnKind.TimestampTz:
+                string instant = Encoding.UTF8.GetString(input.ReadString());
+                Keep(Target!.AddInstant(instant), Quote(instant));
+                break;
+            case AvroKind.Record when Type.Kind == ColumnKind.Decimal:
+                int scale = input.ReadInt(_type);
+                this.AddDecimal(input.Take(input.ReadLong()), scale);
+                break;
             case AvroKind.String:
                 Target!.Add(input.ReadString());
                 break;
@@ -165,7 +173,7 @@ internal sealed class AvroSource : Source
         {
             return;
         }
-        Target?.Begin();
+        Begin();
         if (branch is not null)
         {
             branch.Read(ref input);
@@ -208,26 +216,18 @@ internal sealed class AvroSource : Source
             Target!.Add(value);
             return;
         }
-        AddTime(
-            _timeDigits switch
-            {
-                3 => Math.BigMul(value, 1_000),
-                9 => value / 1_000 - (value % 1_000 < 0 ? 1 : 0),
-                _ => value,
-            }
-        );
+        this.AddTime(value, _timeDigits);
     }
 
     private void AddBytes(ReadOnlySpan<byte> bytes)
     {
         switch (Type.Kind)
         {
+            case ColumnKind.Decimal when TryRead(bytes, out Int128 unscaled) && unscaled < _decimalLimit && unscaled > -_decimalLimit:
+                Target!.AddDecimal(unscaled);
+                break;
             case ColumnKind.Decimal:
-                Target!.AddDecimal(
-                    TryRead(bytes, out Int128 unscaled) && unscaled < _decimalLimit && unscaled > -_decimalLimit
-                        ? unscaled
-                        : throw new SchemaException($"The decimal in '{Name}' has more than {Type.Precision} digits.")
-                );
+                this.AddDecimal(bytes, Type.Scale);
                 break;
             case ColumnKind.String:
                 Span<byte> text = stackalloc byte[36];

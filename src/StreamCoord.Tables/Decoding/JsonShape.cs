@@ -57,6 +57,10 @@ internal sealed class JsonShape
             ? only
             : null;
 
+    /// <summary>The type of Kafka Connect, if all subschemas that have one agree on it.</summary>
+    public ConnectType? Connect =>
+        _parts.Select(part => part.Connect).OfType<ConnectType>().Distinct().ToArray() is [var only] ? only : null;
+
     public ILookup<string, SchemaNode> Properties =>
         _parts.SelectMany(part => part.Properties).ToLookup(each => each.Key, each => each.Value);
 

@@ -3,14 +3,15 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Unicode;
 using StreamCoord.Schemas.Formats;
+using StreamCoord.Schemas.Formats.Avro;
 using StreamCoord.Schemas.Formats.Json;
 using StreamCoord.Tables.Columns;
 
 namespace StreamCoord.Tables.Decoding;
 
 /// <summary>
-/// Maps a JSON Schema to a column, and reads its values. It checks their types, but no other keyword. Properties that an object's schema
-/// does not declare are left out.
+/// Maps a JSON Schema to a column, and reads its values. It checks their types, but no other keyword. What has no column, or another
+/// type, goes to the rest.
 /// </summary>
 internal sealed class JsonSource : Source
 {
@@ -19,9 +20,26 @@ internal sealed class JsonSource : Source
     private readonly Dictionary<string, int> _positions = [];
     private readonly bool _isJson;
 
+    // For Kafka Connect's types: what an integer stands for, and the scale of a decimal in Base64.
+    private readonly AvroTime? _time;
+    private readonly int? _scale;
+
+    // Counts this source's objects. A field remembers in which of its parent's it has occurred last.
+    private long _objects;
+    private long _seenIn;
+
     public JsonSource(IReadOnlyList<SchemaNode> alternatives, ShapeBudget budget)
     {
         var shape = new JsonShape(alternatives);
+        if (budget.HasNewTypes && shape.Connect is { } connect && TypeOf(connect, budget) is { } logical)
+        {
+            (Type, _time, _scale) = (
+                logical,
+                TimeValues.OfConnect(connect.Name),
+                logical.Kind == ColumnKind.Decimal ? connect.Scale : null
+            );
+            return;
+        }
         ColumnKind? kind = shape.Types switch
         {
             JsonTypes.Boolean => ColumnKind.Boolean,
@@ -57,12 +75,15 @@ internal sealed class JsonSource : Source
 
     public override IReadOnlyList<Source> Children => _parts;
 
+    public static ReadOnlySpan<byte> WithoutByteOrderMark(ReadOnlySpan<byte> json) => json is [0xEF, 0xBB, 0xBF, .. var rest] ? rest : json;
+
     public void ReadPayload(ReadOnlySpan<byte> payload)
     {
         if (!Utf8.IsValid(payload))
         {
             throw new SchemaException("The record is not valid JSON: it is not UTF-8.");
         }
+        payload = WithoutByteOrderMark(payload);
         var json = new Utf8JsonReader(payload, new JsonReaderOptions { MaxDepth = ValueDecoder.DepthMax });
         json.Read();
         Read(ref json, payload);
@@ -78,67 +99,87 @@ internal sealed class JsonSource : Source
             _ => ColumnKind.String,
         };
 
-    private static ReadOnlySpan<byte> TextOf(in Utf8JsonReader json) =>
-        json.ValueIsEscaped ? Encoding.UTF8.GetBytes(json.GetString()!) : json.ValueSpan;
+    private static ColumnType? TypeOf(ConnectType type, ShapeBudget budget) =>
+        type switch
+        {
+            { Name: ConnectType.ZonedTimestamp } => new(ColumnKind.TimestampTz),
+            { Name: ConnectType.Decimal, Scale: >= 0 and <= ColumnType.PrecisionMax and int scale } => new(
+                ColumnKind.Decimal,
+                Math.Clamp(type.Precision ?? int.MaxValue, Math.Max(scale, 1), ColumnType.PrecisionMax),
+                scale
+            ),
+            { Name: ConnectType.Decimal or ConnectType.VariableDecimal } => DecimalValues.OfAnyScale,
+            { Name: "bytes" } => new(ColumnKind.Binary),
+            _ => TimeValues.OfConnect(type.Name) is { } time ? new(TimeValues.KindOf(time, budget)) : null,
+        };
+
+    private static Range Skip(ref Utf8JsonReader json, long start)
+    {
+        json.Skip();
+        return (int)start..(int)json.BytesConsumed;
+    }
 
     private void Read(ref Utf8JsonReader json, ReadOnlySpan<byte> payload)
     {
+        (long start, RestReason? reason) = (json.TokenStartIndex, null);
         switch (json.TokenType, Type.Kind)
         {
             case (JsonTokenType.Null, _):
+                // In a struct, null also stands for a missing property.
+                reason = Parent?.Type.Kind is ColumnKind.List or ColumnKind.Map ? null : RestReason.Spelling;
                 break;
             case (_, _) when _isJson:
-                int start = (int)json.TokenStartIndex;
-                json.Skip();
-                Target!.Add(payload[start..(int)json.BytesConsumed]);
-                break;
-            case (JsonTokenType.True or JsonTokenType.False, ColumnKind.Boolean):
-                Target!.Add(json.GetBoolean() ? 1 : 0);
-                break;
-            case (JsonTokenType.Number, ColumnKind.Long):
-                Target!.Add(json.TryGetInt64(out long integer) ? integer : ParseInteger(json.ValueSpan));
-                break;
-            case (JsonTokenType.Number, ColumnKind.Double):
-                Target!.AddReal(json.GetDouble());
-                break;
-            case (JsonTokenType.String, ColumnKind.String):
-                Target!.Add(TextOf(json));
-                break;
-            case (JsonTokenType.String, ColumnKind.Date or ColumnKind.TimestampTz):
-                AddTime(ParseTime(json.GetString()!));
+                Target!.Add(payload[Skip(ref json, start)]);
                 break;
             case (JsonTokenType.StartObject, ColumnKind.Struct):
-                ReadFields(ref json, payload);
+                // The row of an empty object would be that of a tombstone.
+                reason = ReadFields(ref json, payload) == 0 && Parent is null ? RestReason.Spelling : null;
                 break;
             case (JsonTokenType.StartObject, ColumnKind.Map) or (JsonTokenType.StartArray, ColumnKind.List):
                 ReadItems(ref json, payload);
                 break;
+            case (JsonTokenType.Number, _) when _time is not null && json.TryGetInt64(out long time):
+                this.AddTime(time, _time.Digits);
+                break;
+            case (JsonTokenType.String, _) when _scale is { } scale && json.TryGetBytesFromBase64(out byte[]? unscaled):
+                this.AddDecimal(unscaled, scale);
+                break;
             default:
-                throw new SchemaException(
-                    $"The value of '{Name}' at byte {json.TokenStartIndex} does not have the type that its schema declares."
-                );
+                reason = JsonScalars.Add(this, ref json);
+                break;
+        }
+        if (reason is not null)
+        {
+            Range value = Skip(ref json, start);
+            Rest?.Add(this, reason.Value, payload[value]);
         }
     }
 
-    private void ReadFields(ref Utf8JsonReader json, ReadOnlySpan<byte> payload)
+    // Returns the number of properties.
+    private int ReadFields(ref Utf8JsonReader json, ReadOnlySpan<byte> payload)
     {
-        Target?.Begin();
+        Begin();
+        (int count, long number) = (0, ++_objects);
         // Most producers write the properties in the schema's order.
-        for (int next = 0; json.Read() && json.TokenType == JsonTokenType.PropertyName; )
+        for (int next = 0; json.Read() && json.TokenType == JsonTokenType.PropertyName; count++)
         {
             int position =
-                next < _names.Length && json.ValueTextEquals(_names[next]) ? next : _positions.GetValueOrDefault(json.GetString()!, -1);
-            json.Read();
+                !JsonScalars.TryReadText(json, out ReadOnlySpan<byte> name) ? -1
+                : next < _names.Length && name.SequenceEqual(_names[next]) ? next
+                : _positions.GetValueOrDefault(Encoding.UTF8.GetString(name), -1);
             if (position < 0)
             {
-                json.Skip();
+                KeepMember(ref json, payload);
                 continue;
             }
             JsonSource field = _parts[position];
-            (field.Target!.IsWritten ? throw Repeated(field.Name) : field).Read(ref json, payload);
+            field._seenIn = field._seenIn == number ? throw Repeated(field.Name) : number;
+            json.Read();
+            field.Read(ref json, payload);
             next = position + 1;
         }
         Target?.End();
+        return count;
     }
 
     private void ReadItems(ref Utf8JsonReader json, ReadOnlySpan<byte> payload)
@@ -147,10 +188,16 @@ internal sealed class JsonSource : Source
         Target!.Begin();
         while (json.Read() && json.TokenType is not (JsonTokenType.EndArray or JsonTokenType.EndObject))
         {
-            Target.NextItem();
-            if (json.TokenType == JsonTokenType.PropertyName)
+            ReadOnlySpan<byte> key = [];
+            if (Type.Kind == ColumnKind.Map && !JsonScalars.TryReadText(json, out key))
             {
-                _parts[0].Target!.Add((keys ??= []).Add(json.GetString()!) ? TextOf(json) : throw Repeated(json.GetString()!));
+                KeepMember(ref json, payload);
+                continue;
+            }
+            Target.NextItem();
+            if (Type.Kind == ColumnKind.Map)
+            {
+                _parts[0].Target!.Add((keys ??= []).Add(json.GetString()!) ? key : throw Repeated(json.GetString()!));
                 json.Read();
             }
             _parts[^1].Read(ref json, payload);
@@ -158,33 +205,13 @@ internal sealed class JsonSource : Source
         Target.End();
     }
 
+    private void KeepMember(ref Utf8JsonReader json, ReadOnlySpan<byte> payload)
+    {
+        ReadOnlySpan<byte> name = json.ValueSpan;
+        json.Read();
+        Range value = Skip(ref json, json.TokenStartIndex);
+        Rest?.AddMember(this, name, payload[value]);
+    }
+
     private static SchemaException Repeated(string name) => new($"An object has the property '{JsonText.Shorten(name)}' twice.");
-
-    // JSON Schema counts 1.0 and 1e3 as integers.
-    private long ParseInteger(ReadOnlySpan<byte> text) =>
-        long.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out long integer)
-            ? integer
-            : throw new SchemaException($"The number in '{Name}' is not an integer of 64 bits.");
-
-    // The parser would round, perhaps into the next year.
-    private static string CutToMicroseconds(string text) =>
-        text.IndexOf('.', StringComparison.Ordinal) + 1 is > 0 and var first
-        && text.AsSpan(first).IndexOfAnyExceptInRange('0', '9') is var end
-        && (end < 0 ? text.Length - first : end) is > 6 and var digits
-            ? text.Remove(first + 6, digits - 6)
-            : text;
-
-    private long ParseTime(string text) =>
-        Type.Kind == ColumnKind.Date && DateOnly.TryParseExact(text, "O", out DateOnly date)
-            ? date.DayNumber - DateOnly.FromDateTime(DateTime.UnixEpoch).DayNumber
-        : Type.Kind != ColumnKind.Date
-        && text is [_, _, _, _, '-', _, _, '-', ..]
-        && DateTimeOffset.TryParse(
-            CutToMicroseconds(text),
-            CultureInfo.InvariantCulture,
-            DateTimeStyles.AssumeUniversal,
-            out DateTimeOffset time
-        )
-            ? time.UtcTicks / TimeSpan.TicksPerMicrosecond - DateTime.UnixEpoch.Ticks / TimeSpan.TicksPerMicrosecond
-        : throw new SchemaException($"The text in '{Name}' does not have the format that its schema declares.");
 }

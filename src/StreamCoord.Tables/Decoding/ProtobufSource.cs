@@ -15,12 +15,13 @@ internal sealed class ProtobufSource : Source
     private readonly ProtoField _field;
     private readonly SymbolTable _symbols;
     private readonly Form _form;
+    private List<byte>? _unknown;
 
     // The fields of a message or a map's entry by number, or the item of a list.
     private readonly ProtobufSource[] _parts = [];
 
-    public ProtobufSource(ProtoMessage root, SymbolTable symbols)
-        : this(new ProtoField { Kind = FieldKind.Message, Message = root }, symbols, new(), isItem: true) { }
+    public ProtobufSource(ProtoMessage root, SymbolTable symbols, ShapeBudget budget)
+        : this(new ProtoField { Kind = FieldKind.Message, Message = root }, symbols, budget, isItem: true) { }
 
     private ProtobufSource(ProtoField field, SymbolTable symbols, ShapeBudget budget, bool isItem)
     {
@@ -38,6 +39,10 @@ internal sealed class ProtobufSource : Source
         else if (message.Form == JsonForm.Timestamp)
         {
             (_form, Type) = (Form.Timestamp, new(ColumnKind.TimestampTz));
+        }
+        else if (budget.HasNewTypes && IsDecimal(message))
+        {
+            (_form, Type) = (Form.Decimal, DecimalValues.OfAnyScale);
         }
         else if (message is { Form: JsonForm.OnlyField, Fields: [{ IsRepeated: false } wrapped] })
         {
@@ -66,6 +71,7 @@ internal sealed class ProtobufSource : Source
         Scalar,
         Wrapper,
         Timestamp,
+        Decimal,
         Message,
         List,
         Map,
@@ -74,7 +80,19 @@ internal sealed class ProtobufSource : Source
     public override IReadOnlyList<Source> Children { get; }
 
     public void ReadPayload(ReadOnlySpan<byte> payload) =>
-        Read(payload, new MessageScanner(payload, _symbols, ValueDecoder.DepthMax), [Slot.Root(0, payload.Length)]);
+        Read(
+            payload,
+            new MessageScanner(payload, _symbols, ValueDecoder.DepthMax) { Unknown = _unknown ??= [] },
+            [Slot.Root(0, payload.Length)]
+        );
+
+    private static bool IsDecimal(ProtoMessage message) =>
+        (message.FullName == "confluent.type.Decimal" || message.Name == "VariableScaleDecimal")
+        && message.Fields.Count(field =>
+            field
+                is { Name: "value", Kind: FieldKind.Bytes, IsRepeated: false }
+                    or { Name: "scale", Kind: FieldKind.Int32, IsRepeated: false }
+        ) == 2;
 
     private static ColumnType TypeOf(FieldKind kind) =>
         kind switch
@@ -118,6 +136,7 @@ internal sealed class ProtobufSource : Source
 
     private void ReadMessage(ReadOnlySpan<byte> payload, in MessageScanner scanner, scoped ReadOnlySpan<Slot> values)
     {
+        scanner.Unknown!.Clear();
         ReadOnlySpan<Slot> slots = scanner.Scan(_field.Message!, values, 1);
         int count = slots.Length;
         switch (_form)
@@ -126,7 +145,14 @@ internal sealed class ProtobufSource : Source
                 AddScalar(_field.Message!.Fields[0], scanner, Last(slots));
                 break;
             case Form.Timestamp:
-                AddTime(Math.BigMul((long)Last(Take(ref slots, 1)).Bits, 1_000_000) + (int)Last(slots).Bits / 1_000);
+                this.AddTime(Math.BigMul((long)Last(Take(ref slots, 1)).Bits, 1_000_000_000) + (int)Last(slots).Bits, digits: 9);
+                break;
+            case Form.Decimal:
+                Slot[] parts = [.. slots];
+                this.AddDecimal(
+                    scanner.Content(Array.FindLast(parts, part => part.Field.Name == "value")),
+                    (int)Array.FindLast(parts, part => part.Field.Name == "scale").Bits
+                );
                 break;
             case Form.Map:
                 // An entry without its key or value has their defaults.
@@ -134,7 +160,11 @@ internal sealed class ProtobufSource : Source
                 _parts[1].Read(payload, scanner, slots);
                 break;
             default:
-                Target?.Begin();
+                Begin();
+                if (scanner.Unknown.Count > 0)
+                {
+                    Rest?.AddMember(this, "$unknown"u8, Encoding.UTF8.GetBytes(Quote(Convert.ToBase64String([.. scanner.Unknown]))));
+                }
                 ReadFields(payload, scanner, slots);
                 Target?.End();
                 break;

@@ -1,4 +1,7 @@
-using StreamCoord.Schemas.Formats;
+using System.Globalization;
+using System.Text;
+using System.Text.Encodings.Web;
+using System.Text.Json;
 using StreamCoord.Tables.Columns;
 using StreamCoord.Tables.Rows;
 
@@ -14,38 +17,70 @@ internal abstract class Source
     /// <summary>What identifies the field even if it is renamed, or null.</summary>
     public string? Tag { get; set; }
 
+    /// <summary>See <see cref="Column.OwnRank"/>.</summary>
+    public bool IsOwn { get; set; }
+
     /// <summary>By default, the value is stored as JSON text.</summary>
     public ColumnType Type { get; protected set; } = new(ColumnKind.String);
 
     /// <summary>As <see cref="Column.Children"/>.</summary>
-    public abstract IReadOnlyList<Source> Children { get; }
+    public virtual IReadOnlyList<Source> Children => [];
 
     /// <summary>Set by <see cref="SchemaEvolution"/>.</summary>
     public int ColumnId { get; set; }
 
-    /// <summary>Null only for a record whose fields are the table's columns.</summary>
-    protected ColumnWriter? Target { get; private set; }
+    /// <summary>Null for what stands for the whole row.</summary>
+    public Source? Parent { get; private set; }
 
-    public void Attach(RowBuffer rows)
+    /// <summary>Null only for a record whose fields are the table's columns.</summary>
+    public ColumnWriter? Target { get; private set; }
+
+    /// <summary>Set whenever a nested value is not null.</summary>
+    public bool HasBegun { get; set; }
+
+    /// <summary>Its place in reports, such as <c>lines[].price</c>.</summary>
+    public string Path => field ??= Parent?.PathOf(Name) ?? "";
+
+    /// <summary>The current value's name, position or key in its parent, as the content of a JSON string.</summary>
+    public JsonEncodedText Step =>
+        Parent!.Type.Kind switch
+        {
+            ColumnKind.List => Encode((Parent.Target!.Items - 1).ToString(CultureInfo.InvariantCulture)),
+            ColumnKind.Map when Parent.Target!.Leaves[0] is var keys => Encode(
+                RowPrinter.ValueOf(keys, keys.Numbers.Length - 1).ToString()
+            ),
+            _ => field.EncodedUtf8Bytes.IsEmpty ? field = Encode(Name) : field,
+        };
+
+    /// <summary>Null if what does not fit need not be kept.</summary>
+    protected RestWriter? Rest { get; private set; }
+
+    public string PathOf(string child) =>
+        Type.Kind != ColumnKind.Struct ? $"{Path}[]"
+        : Parent is null ? child
+        : $"{Path}.{child}";
+
+    public void Attach(RowBuffer rows, RestWriter? rest)
     {
-        Target = rows[ColumnId];
+        (Target, Rest) = (ColumnId == 0 ? null : rows[ColumnId], rest);
         foreach (Source child in Children)
         {
-            child.Attach(rows);
+            child.Parent = this;
+            child.Attach(rows, rest);
         }
     }
 
-    /// <summary>Readers fail the whole query on a time that they cannot represent.</summary>
-    /// <exception cref="SchemaException">It is out of range.</exception>
-    protected void AddTime(Int128 value)
+    /// <summary>Keeps the current value, because its column is null or has less.</summary>
+    public void Keep(RestReason reason, string json) => Rest?.Add(this, reason, Encoding.UTF8.GetBytes(json));
+
+    protected static string Quote(string text) => $"\"{Encode(text)}\"";
+
+    protected void Begin()
     {
-        const long DayMicros = 86_400_000_000;
-        (long min, long max) = Type.Kind switch
-        {
-            ColumnKind.Date => (int.MinValue, int.MaxValue),
-            ColumnKind.Time => (0, DayMicros - 1),
-            _ => (long.MinValue, long.MaxValue),
-        };
-        Target!.Add(value >= min && value <= max ? (long)value : throw new SchemaException($"The time in '{Name}' is out of range."));
+        HasBegun = true;
+        Target?.Begin();
     }
+
+    private static JsonEncodedText Encode(string text) =>
+        JsonEncodedText.Encode(Encoding.UTF8.GetBytes(text), JavaScriptEncoder.UnsafeRelaxedJsonEscaping);
 }

@@ -7,45 +7,67 @@ using StreamCoord.Tables.Columns;
 namespace StreamCoord.Tables.Decoding;
 
 /// <summary>Writes the values of one schema, or of one Protobuf message, into columns. Not thread-safe.</summary>
-internal sealed class ValueDecoder
+internal sealed class ValueDecoder : IDisposable
 {
     /// <summary>The deepest nesting of a value that is stored as JSON.</summary>
     public const int DepthMax = 100;
 
     private readonly Action<ReadOnlySpan<byte>> _read;
 
-    private ValueDecoder(Source root, Action<ReadOnlySpan<byte>> read) =>
-        (Fields, _read) = (root.Type.Kind == ColumnKind.Struct ? root.Children : [root], read);
+    private ValueDecoder(Source root, Action<ReadOnlySpan<byte>> read) => (Root, _read) = (root, read);
 
-    /// <summary>The top-level columns: a record's fields, or one named <c>value</c>. Bind and attach them before the first read.</summary>
-    public IReadOnlyList<Source> Fields { get; }
+    /// <summary>What the table gets. Bind its <see cref="Fields"/>, and attach it, before the first read.</summary>
+    public Source Root { get; private set; }
 
-    /// <summary>Creates the decoder for the payloads that select the same message as this one.</summary>
-    public static ValueDecoder For(ParsedSchema schema, ReadOnlySpan<byte> payload)
+    /// <summary>The top-level columns: a record's fields, or one for the whole value or key.</summary>
+    public IReadOnlyList<Source> Fields => Root is { Type.Kind: ColumnKind.Struct, IsOwn: false } ? Root.Children : [Root];
+
+    /// <summary>Set by <see cref="Unwrap"/>.</summary>
+    public ChangeEnvelope? Envelope { get; private set; }
+
+    /// <summary>The name of the record or message in UTF-8, if the topic may have several.</summary>
+    public byte[]? TypeName { get; set; }
+
+    public static ValueDecoder For(SchemaNode json, TableLayout layout)
+    {
+        var document = new JsonSource([json], new(layout));
+        return new(document, document.ReadPayload);
+    }
+
+    /// <summary>Only Protobuf has a message.</summary>
+    public static ValueDecoder For(ParsedSchema schema, ProtoMessage? message, TableLayout layout)
     {
         switch (schema)
         {
             case AvroSchema avro:
-                var record = new AvroSource(avro.Root, new());
+                var record = new AvroSource(avro.Root, new(layout));
                 return new(record, record.ReadPayload);
             case JsonSchemaDocument json:
-                var document = new JsonSource([json.Root], new());
-                return new(document, document.ReadPayload);
+                return For(json.Root, layout);
             case ProtobufSchema protobuf:
-                (ProtoMessage message, int indexBytes) = MessageIndexes.Read(protobuf.File, payload);
-                var root = new ProtobufSource(message, protobuf.Symbols);
-                return new(root, bytes => root.ReadPayload(bytes[indexBytes..]));
+                var root = new ProtobufSource(message!, protobuf.Symbols, new(layout));
+                return new(root, root.ReadPayload);
             default:
-                throw new SchemaException("The schema is of a kind that tables do not support.");
+                throw new SchemaException((schema as UnusableSchema)?.Reason ?? "The schema is of a kind that tables do not support.");
         }
     }
 
-    /// <summary>Writes what follows a value's schema id into the current row.</summary>
+    /// <summary>If the values are change events, lets the table get only their rows.</summary>
+    public void Unwrap()
+    {
+        Envelope = ChangeEnvelope.Describes(Root) ? new(Root) : null;
+        Root = Envelope?.Row ?? Root;
+    }
+
+    public void Dispose() => Envelope?.Dispose();
+
+    /// <summary>Writes what follows a value's schema id and message indexes into the current row.</summary>
     /// <exception cref="SchemaException">It does not match the schema. The row is then incomplete.</exception>
     public void Read(ReadOnlySpan<byte> payload)
     {
         try
         {
+            Envelope?.Reset();
             _read(payload);
         }
         // How System.Text.Json and Google.Protobuf report invalid text, times and depth.

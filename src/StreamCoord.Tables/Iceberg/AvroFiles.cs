@@ -33,7 +33,7 @@ internal static class AvroFiles
     }
 
     /// <exception cref="AvroException">The file is damaged.</exception>
-    public static List<T> Read<T>(byte[] content, Func<Decoder, T> read)
+    public static List<T> Read<T>(byte[] content, Func<Decoder, RecordSchema, T> read)
     {
         using IFileReader<T> file = DataFileReader<T>.OpenReader(new MemoryStream(content), null, (schema, _) =>
             new Reader<T>(schema, read)
@@ -57,12 +57,12 @@ internal static class AvroFiles
         public void Write(T datum, Encoder encoder) => write(datum, encoder);
     }
 
-    private sealed class Reader<T>(Schema schema, Func<Decoder, T> read) : DatumReader<T>
+    private sealed class Reader<T>(Schema schema, Func<Decoder, RecordSchema, T> read) : DatumReader<T>
     {
         public Schema ReaderSchema => schema;
 
         public Schema WriterSchema => schema;
 
-        public T Read(T reuse, Decoder decoder) => read(decoder);
+        public T Read(T reuse, Decoder decoder) => read(decoder, (RecordSchema)schema);
     }
 }

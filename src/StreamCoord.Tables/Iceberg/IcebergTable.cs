@@ -15,6 +15,9 @@ internal sealed record IcebergTable(TableMetadata Metadata, TableFile? File, IRe
     // A commit rewrites the one manifest that has fewer files, and those from which it removes one.
     private const int ManifestFiles = 128;
 
+    // Each commit writes all snapshots again, so no grace keeps more than these.
+    private const int SnapshotsMax = 2_000;
+
     /// <summary>The data files and the delete files.</summary>
     public IEnumerable<DataFile> Files => Manifests.SelectMany(manifest => manifest.Live).Select(entry => entry.File);
 
@@ -31,7 +34,7 @@ internal sealed record IcebergTable(TableMetadata Metadata, TableFile? File, IRe
                 byte[][] contents = await Task.WhenAll(some.Select(each => folder.ReadAsync(each.Name, stop)));
                 manifests.AddRange(
                     some.Zip(contents, (each, content) =>
-                        new Manifest(each.Name, each.SnapshotId, each.Sequence, ManifestFile.Read(content))
+                        new Manifest(each.Name, each.SnapshotId, each.Sequence, ManifestFile.Read(content, each.Unit))
                     )
                 );
             }
@@ -40,11 +43,14 @@ internal sealed record IcebergTable(TableMetadata Metadata, TableFile? File, IRe
     }
 
     /// <summary>Returns how many of the oldest snapshots are due. They go in groups, so that few commits record a deletion.</summary>
-    public int CountExpired(TableOptions options, ClockReading now) =>
-        Math.Max(
-            Metadata.Snapshots.Count > options.SnapshotsKept * 6 / 5 ? Metadata.Snapshots.Count - options.SnapshotsKept : 0,
-            Metadata.Snapshots.Skip(1).TakeWhile(next => now.AgeMs(next.TimestampMs) > options.SnapshotRetentionMs).Count()
-        );
+    public int CountExpired(TableOptions options, ClockReading now)
+    {
+        int count = Metadata.Snapshots.Count;
+        int surplus = Math.Min(count - options.SnapshotsKept, Math.Max(CountOlderThan(options.SnapshotGraceMs - 1), count - SnapshotsMax));
+        return Math.Max(surplus > options.SnapshotsKept / 5 ? surplus : 0, CountOlderThan(options.SnapshotRetentionMs));
+
+        int CountOlderThan(long ageMs) => Metadata.Snapshots.Skip(1).TakeWhile(next => now.AgeMs(next.TimestampMs) > ageMs).Count();
+    }
 
     /// <summary>Returns the next version, or this one if nothing changes.</summary>
     /// <param name="change">The change.</param>
@@ -55,20 +61,22 @@ internal sealed record IcebergTable(TableMetadata Metadata, TableFile? File, IRe
     public IcebergTable Apply(TableChange change, NewFiles files, List<TableFile> unused, TableOptions options, ClockReading now)
     {
         bool hasNewSchema = File is null || (change.Schema is not null && !ReferenceEquals(change.Schema, Metadata.Schema));
-        if (!hasNewSchema && !change.HasFiles && !change.DropsHistory && CountExpired(options, now) == 0)
+        if (!hasNewSchema && change is { HasFiles: false, DropsHistory: false, Partitioning: null } && CountExpired(options, now) == 0)
         {
             return this;
         }
         // Readers refuse a history whose times go back.
-        TableMetadata metadata = (hasNewSchema ? Metadata.WithSchema(change.Schema ?? Metadata.Schema) : Metadata) with
+        TableMetadata metadata = (hasNewSchema ? Metadata.WithSchema(change.Schema ?? Metadata.Schema) : Metadata).WithPartitioning(
+            change.Partitioning
+        ) with
         {
             UpdatedMs = Math.Max(now.NowMs, Metadata.UpdatedMs),
         };
         IcebergTable next = this with { Metadata = metadata };
-        bool isWidened = hasNewSchema && Manifests.Count > 0 && KindsOf(Metadata).Except(KindsOf(metadata)).Any();
-        if (change.HasFiles || isWidened)
+        bool hasNewColumns = hasNewSchema && Manifests.Count > 0 && KindsOf(metadata).Except(KindsOf(Metadata)).Any();
+        if (change.HasFiles || hasNewColumns)
         {
-            next = next.AddSnapshot(change.HasFiles ? change : change with { IsRewrite = true }, isWidened, files);
+            next = next.AddSnapshot(change.HasFiles ? change : change with { IsRewrite = true }, hasNewColumns, files);
         }
         else if (File is not null)
         {
@@ -84,15 +92,15 @@ internal sealed record IcebergTable(TableMetadata Metadata, TableFile? File, IRe
     private static IEnumerable<(int, ColumnKind)> KindsOf(TableMetadata table) =>
         table.Schema.All.Select(column => (column.Id, column.Kind));
 
-    // After a column is widened, all manifests are written again for its bounds.
-    private IcebergTable AddSnapshot(TableChange change, bool isWidened, NewFiles files)
+    // After a column is added or widened, all manifests are written again for its metrics.
+    private IcebergTable AddSnapshot(TableChange change, bool hasNewColumns, NewFiles files)
     {
         Snapshot? parent = Metadata.Current;
         long sequence = (parent?.Sequence ?? 0) + 1;
         // The name of the last metadata file is unique, also among the copies of a cluster.
         long id = (long)(XxHash3.HashToUInt64(Encoding.UTF8.GetBytes($"{Metadata.Uuid}/{File}")) >> 1);
         HashSet<DataFile> removed = [.. change.Removed];
-        HashSet<bool> changedKinds = [.. change.Added.Concat(removed).Select(file => file.IsDeletes)];
+        HashSet<(bool, Partitioning)> changedKinds = [.. change.Added.Concat(removed).Select(KindOf)];
         Manifest[] replaced = [.. Manifests.Where(IsReplaced)];
         ManifestEntry[] entries =
         [
@@ -118,7 +126,7 @@ internal sealed record IcebergTable(TableMetadata Metadata, TableFile? File, IRe
             .. Split(entries)
                 .Select(some => new Manifest(files.Add(ManifestFile.Write(Metadata, some), TableFile.Avro), id, sequence, some)),
         ];
-        TableFile list = files.Add(ManifestListFile.Write(Metadata.Location, id, sequence, manifests), TableFile.Avro);
+        TableFile list = files.Add(ManifestListFile.Write(Metadata, id, sequence, manifests), TableFile.Avro);
         TableFile?[] retired =
         [
             File,
@@ -135,18 +143,21 @@ internal sealed record IcebergTable(TableMetadata Metadata, TableFile? File, IRe
         return next with { Metadata = Metadata with { Snapshots = Metadata.Snapshots.Add(snapshot) } };
 
         bool IsReplaced(Manifest manifest) =>
-            isWidened
+            hasNewColumns
             || manifest.Live.Count == 0
             || (
-                changedKinds.Contains(manifest.IsDeletes)
+                changedKinds.Contains(KindOf(manifest.Entries[0].File))
                 && (manifest.Live.Count < ManifestFiles || manifest.Live.Any(entry => removed.Contains(entry.File)))
             );
     }
 
-    // Data files and delete files have separate manifests. The entries of removed files do not count towards a manifest's size.
+    // Each kind has its own manifests.
+    private static (bool, Partitioning) KindOf(DataFile file) => (file.IsDeletes, file.Period.Unit);
+
+    // The entries of removed files do not count towards a manifest's size.
     private static IEnumerable<ManifestEntry[]> Split(ManifestEntry[] entries)
     {
-        foreach (IGrouping<bool, ManifestEntry> kind in entries.GroupBy(entry => entry.File.IsDeletes))
+        foreach (IEnumerable<ManifestEntry> kind in entries.GroupBy(entry => KindOf(entry.File)))
         {
             ILookup<bool, ManifestEntry> byRemoval = kind.ToLookup(entry => entry.Status == EntryStatus.Deleted);
             ManifestEntry[][] chunks = [.. byRemoval[false].Chunk(ManifestFiles).DefaultIfEmpty([])];

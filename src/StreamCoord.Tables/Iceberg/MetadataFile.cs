@@ -4,14 +4,14 @@ using System.Text.Json;
 
 namespace StreamCoord.Tables.Iceberg;
 
-/// <summary>The JSON of a table's metadata, in Iceberg's format version 2. Tables are not partitioned and not sorted.</summary>
+/// <summary>The JSON of a table's metadata, in Iceberg's format version 2. Tables are not sorted.</summary>
 internal static class MetadataFile
 {
     private const string Sources = "streamcoord.sources";
     private const string Retired = "streamcoord.retired";
 
-    // Iceberg's partition fields begin after this id.
-    private const int NoPartitionId = 999;
+    // Replaces Sources in an extended table. An older silo then fails to open the table, before it can misread a manifest.
+    private const string ExtendedSources = "streamcoord.columns";
 
     public static byte[] Write(TableMetadata table)
     {
@@ -27,13 +27,14 @@ internal static class MetadataFile
             json.WriteNumber("last-column-id", table.Schema.LastId);
             json.WriteNumber("current-schema-id", table.SchemaId);
             WriteRaw(json, "schemas", $"[{string.Join(',', table.Schemas.Values)}]");
-            json.WriteNumber("default-spec-id", 0);
-            WriteRaw(json, "partition-specs", """[{"spec-id":0,"fields":[]}]""");
-            json.WriteNumber("last-partition-id", NoPartitionId);
+            json.WriteNumber("default-spec-id", (int)table.Partitioning);
+            IEnumerable<string> specs = table.Specs.Select(unit => $$"""{"spec-id":{{(int)unit}},"fields":{{unit.JsonFields()}}}""");
+            WriteRaw(json, "partition-specs", $"[{string.Join(',', specs)}]");
+            json.WriteNumber("last-partition-id", table.Specs.Max.FieldId());
             json.WriteNumber("default-sort-order-id", 0);
             WriteRaw(json, "sort-orders", """[{"order-id":0,"fields":[]}]""");
             json.WriteStartObject("properties");
-            json.WriteString(Sources, SchemaJson.WriteSources(table.Schema));
+            json.WriteString(table.IsExtended ? ExtendedSources : Sources, SchemaJson.WriteSources(table.Schema));
             json.WriteEndObject();
             json.WriteNumber("current-snapshot-id", table.Current?.Id ?? -1);
             WriteRaw(json, "refs", table.Current is { Id: var id } ? $$$"""{"main":{"snapshot-id":{{{id}}},"type":"branch"}}""" : "{}");
@@ -53,14 +54,25 @@ internal static class MetadataFile
             .GetProperty("schemas")
             .EnumerateArray()
             .ToImmutableSortedDictionary(schema => schema.GetProperty("schema-id").GetInt32(), schema => schema.GetRawText());
+        JsonElement properties = table.GetProperty("properties");
+        bool isExtended = properties.TryGetProperty(ExtendedSources, out _);
         return new TableMetadata(
             table.GetProperty("table-uuid").GetGuid(),
             table.GetProperty("location").GetString()!,
-            SchemaJson.Read(schemas[schemaId], table.GetProperty("properties").GetProperty(Sources).GetString()!)
+            SchemaJson.Read(schemas[schemaId], properties.GetProperty(isExtended ? ExtendedSources : Sources).GetString()!)
         )
         {
             SchemaId = schemaId,
             Schemas = schemas,
+            IsExtended = isExtended,
+            Partitioning = (Partitioning)table.GetProperty("default-spec-id").GetInt32(),
+            Specs =
+            [
+                .. table
+                    .GetProperty("partition-specs")
+                    .EnumerateArray()
+                    .Select(spec => (Partitioning)spec.GetProperty("spec-id").GetInt32()),
+            ],
             Snapshots = [.. table.GetProperty("snapshots").EnumerateArray().Select(ReadSnapshot)],
             UpdatedMs = table.GetProperty("last-updated-ms").GetInt64(),
         };

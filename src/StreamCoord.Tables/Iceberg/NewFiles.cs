@@ -17,5 +17,5 @@ internal sealed class NewFiles(Func<int, string, TableFile> name)
     }
 
     public DataFile Add(ParquetFile file, bool isDeletes = false) =>
-        new(Add(file.Content, TableFile.Parquet), file.Rows, file.Metrics, isDeletes);
+        new(Add(file.Content, TableFile.Parquet), file.Rows, file.Metrics, isDeletes) { Period = file.Period };
 }

@@ -10,12 +10,18 @@ internal sealed record TableChange
     /// <summary>The schema afterwards; null to keep it.</summary>
     public Column? Schema { get; init; }
 
+    /// <summary>That of later files; null to keep it.</summary>
+    public Partitioning? Partitioning { get; init; }
+
     public IReadOnlyList<DataFile> Added { get; init; } = [];
 
     public IReadOnlyList<DataFile> Removed { get; init; } = [];
 
     /// <summary>True if the table has the same rows afterwards.</summary>
     public bool IsRewrite { get; init; }
+
+    /// <summary>True if the added files have only rows of the removed ones.</summary>
+    public bool HasOldRows { get; init; }
 
     /// <summary>True to expire all earlier snapshots.</summary>
     public bool DropsHistory { get; init; }

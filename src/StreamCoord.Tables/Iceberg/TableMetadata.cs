@@ -19,10 +19,22 @@ internal sealed record TableMetadata(Guid Uuid, string Location, Column Schema)
 
     public long UpdatedMs { get; init; }
 
+    /// <summary>Whether manifests may have partitions and counts of NaN, which an older silo would misread.</summary>
+    public bool IsExtended { get; init; }
+
+    /// <summary>That of new files.</summary>
+    public Partitioning Partitioning { get; init; }
+
+    /// <summary>All that files may have.</summary>
+    public ImmutableSortedSet<Partitioning> Specs { get; init; } = [Partitioning.None];
+
     public Snapshot? Current => Snapshots.IsEmpty ? null : Snapshots[^1];
 
     /// <summary>The catalog serves files at this location, wherever they are stored. So a table can move without a rewrite.</summary>
     public static string LocationOf(string topic, string table) => $"s3://iceberg/files/{topic}/{table}";
+
+    public TableMetadata WithPartitioning(Partitioning? unit) =>
+        unit is { } next ? this with { IsExtended = true, Partitioning = next, Specs = Specs.Add(next) } : this;
 
     public TableMetadata WithSchema(Column schema)
     {

@@ -16,16 +16,19 @@ internal sealed class FileMerge(Column schema, bool collectsKeys, int rowGroupBy
     public List<KeyHash> Keys { get; } = [];
 
     /// <exception cref="TableException">The file is damaged.</exception>
-    public void Add(TableFile name, byte[] content, BitArray deleted)
+    public void Add(TableFile name, byte[] content, BitArray deleted) => NameDamage(name, () => Copy(content, deleted));
+
+    /// <exception cref="TableException">The file is damaged.</exception>
+    public static void NameDamage(TableFile name, Action read)
     {
         try
         {
-            Copy(content, deleted);
+            read();
         }
         catch (ParquetSharp.ParquetException damage)
         {
             throw new TableException(
-                $"The file {name} cannot be merged. Restore it, or delete the table to build it again. {damage.Message}",
+                $"The file {name} cannot be merged or read. Restore it, or delete the table to build it again. {damage.Message}",
                 damage
             );
         }

@@ -17,6 +17,12 @@ internal sealed class TableVerifier(TableFolder folder, Func<Action, Task> compu
     private int _files;
     private long _sizeBytes;
 
+    /// <summary>Whether to check only that each Parquet file has its size.</summary>
+    public bool IsQuick { get; init; }
+
+    /// <summary>The files that need no check. It receives those that pass.</summary>
+    public HashSet<TableFile> Intact { get; init; } = [];
+
     /// <exception cref="IOException">The store is unavailable.</exception>
     public async Task<TableCheck> RunAsync(TableState state)
     {
@@ -24,7 +30,11 @@ internal sealed class TableVerifier(TableFolder folder, Func<Action, Task> compu
         {
             IcebergTable? table = null;
             await CheckAsync(metadata, async () => table = await IcebergTable.ReadAsync(folder, metadata, stop));
-            foreach (DataFile file in (table?.Files ?? []).TakeWhile(_ => _problems.Count < ProblemsMax))
+            foreach (
+                DataFile file in (table?.Files ?? [])
+                    .Where(file => !Intact.Contains(file.Name))
+                    .TakeWhile(_ => _problems.Count < ProblemsMax)
+            )
             {
                 await CheckAsync(file.Name, () => ReadRowsAsync(file, file.IsDeletes ? PositionDeletes.Schema : table!.Metadata.Schema));
             }
@@ -34,12 +44,18 @@ internal sealed class TableVerifier(TableFolder folder, Func<Action, Task> compu
 
     private async Task ReadRowsAsync(DataFile file, Columns.Column schema)
     {
+        if (IsQuick)
+        {
+            await folder.ReadAsync(file.Name, file.Name.SizeBytes - 1, new byte[1], stop);
+            return;
+        }
         byte[] content = await folder.ReadAsync(file.Name, stop);
         await compute(() =>
         {
             long rows = ParquetInput.Read(content, schema).Sum(group => (long)group.Count);
             _ = rows == file.Rows ? rows : throw new InvalidDataException($"It has {rows} rows instead of {file.Rows}.");
         });
+        Intact.Add(file.Name);
         (_files, _sizeBytes) = (_files + 1, _sizeBytes + content.Length);
     }
 

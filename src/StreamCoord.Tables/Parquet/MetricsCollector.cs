@@ -9,27 +9,30 @@ namespace StreamCoord.Tables.Parquet;
 /// <summary>Collects the counts and bounds with which readers skip a file. Lists and maps have none. Not thread-safe.</summary>
 internal sealed class MetricsCollector
 {
-    // Every commit rewrites the metrics of up to a manifest's files.
-    private const int ColumnsMax = 100;
+    /// <summary>Every commit rewrites the metrics of up to a manifest's files. Beyond these, only top-level columns have counts.</summary>
+    public const int ColumnsMax = 100;
     private const int BoundBytesMax = 64;
 
     private readonly OrderedDictionary<int, Collected> _columns = [];
 
     public void Add(RowBuffer rows)
     {
-        foreach (Leaf leaf in rows.Leaves.Where(leaf => leaf.RepetitionMax == 0).Take(ColumnsMax))
+        foreach (
+            Leaf leaf in rows.Leaves.Where(leaf => leaf.RepetitionMax == 0).Where((leaf, i) => i < ColumnsMax || leaf.DefinitionMax == 1)
+        )
         {
-            _columns.TryAdd(leaf.Column.Id, new Collected(leaf.Column.Type));
+            _columns.TryAdd(leaf.Column.Id, new Collected(leaf.Column.Type, hasBounds: _columns.Count < ColumnsMax));
             _columns[leaf.Column.Id].Add(leaf);
         }
     }
 
     public List<ColumnMetrics> ToList() => [.. _columns.Select(each => each.Value.ToMetrics(each.Key))];
 
-    private sealed class Collected(ColumnType type)
+    private sealed class Collected(ColumnType type, bool hasBounds)
     {
         private long _entries;
         private long _nulls;
+        private long _nans;
 
         // Only the pair for the column's kind is used. Lower above upper means that there is no value yet.
         private (Int128 Lower, Int128 Upper) _integers = (Int128.MaxValue, Int128.MinValue);
@@ -40,7 +43,7 @@ internal sealed class MetricsCollector
         {
             ReadOnlySpan<long> numbers = leaf.Numbers;
             (_entries, _nulls) = (_entries + leaf.Rows, _nulls + leaf.Rows - numbers.Length);
-            if (numbers.IsEmpty)
+            if (numbers.IsEmpty || !hasBounds)
             {
                 return;
             }
@@ -67,14 +70,14 @@ internal sealed class MetricsCollector
 
         public ColumnMetrics ToMetrics(int id)
         {
-            // Polars reads a negative decimal bound as positive, and would skip the file.
+            // Polars reads a negative decimal bound as positive, and would skip the file. Spark takes max from the bounds, without NaN.
             (byte[], byte[])? bounds =
-                type.Kind == ColumnKind.Decimal && _integers.Lower < 0 ? null
+                (type.Kind == ColumnKind.Decimal && _integers.Lower < 0) || _nans > 0 ? null
                 : _integers.Lower <= _integers.Upper ? (Encode(_integers.Lower), Encode(_integers.Upper))
                 : _reals.Lower <= _reals.Upper ? (Encode(_reals.Lower), Encode(_reals.Upper))
                 : _bytes is { Lower.Length: <= BoundBytesMax, Upper.Length: <= BoundBytesMax } ? _bytes
                 : null;
-            return new(id, _entries, _nulls, bounds?.Item1, bounds?.Item2);
+            return new(id, _entries, _nulls, bounds?.Item1, bounds?.Item2) { Nans = type.IsReal && hasBounds ? _nans : null };
         }
 
         private void Include(Int128 value) => _integers = (Int128.Min(_integers.Lower, value), Int128.Max(_integers.Upper, value));
@@ -96,6 +99,7 @@ internal sealed class MetricsCollector
             foreach (long bits in numbers)
             {
                 double value = BitConverter.Int64BitsToDouble(bits);
+                _nans += double.IsNaN(value) ? 1 : 0;
                 _reals = (double.MinNumber(_reals.Lower, value), double.MaxNumber(_reals.Upper, value));
             }
         }

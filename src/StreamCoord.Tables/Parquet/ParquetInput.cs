@@ -19,7 +19,7 @@ internal static class ParquetInput
     /// those that the file lacks stay empty.
     /// </summary>
     /// <exception cref="ParquetException">The file is damaged.</exception>
-    public static IEnumerable<RowBuffer> Read(byte[] content, Column schema)
+    public static IEnumerable<RowBuffer> Read(byte[] content, Column schema, Index firstGroup = default)
     {
         using var pinned = new PinnedGCHandle<byte[]>(content);
         using var buffer = new ParquetSharp.IO.Buffer(Marshal.UnsafeAddrOfPinnedArrayElement(content, 0), content.Length);
@@ -27,7 +27,7 @@ internal static class ParquetInput
         using ReaderProperties properties = ReaderProperties.GetDefaultReaderProperties();
         properties.EnablePageChecksumVerification();
         using var file = new ParquetFileReader(input, properties);
-        for (int number = 0; number < file.FileMetaData.NumRowGroups; number++)
+        for (int number = firstGroup.GetOffset(file.FileMetaData.NumRowGroups); number < file.FileMetaData.NumRowGroups; number++)
         {
             using RowGroupReader group = file.RowGroup(number);
             using var rows = new RowBuffer(schema) { Count = checked((int)group.MetaData.NumRows) };

@@ -11,7 +11,7 @@ using Column = StreamCoord.Tables.Columns.Column;
 namespace StreamCoord.Tables.Parquet;
 
 /// <summary>A complete Parquet file in memory.</summary>
-internal sealed record ParquetFile(byte[] Content, long Rows, IReadOnlyList<ColumnMetrics> Metrics);
+internal sealed record ParquetFile(byte[] Content, long Rows, IReadOnlyList<ColumnMetrics> Metrics, Period Period = default);
 
 /// <summary>Writes one Parquet file into native memory. Not thread-safe.</summary>
 internal sealed class ParquetOutput : IDisposable

@@ -11,7 +11,6 @@ internal sealed class ColumnWriter
     private readonly RowBuffer _owner;
     private readonly bool _isReal;
     private readonly bool _isStruct;
-    private bool _hasItems;
 
     public ColumnWriter(RowBuffer owner, Column column, int parentDefinition, int repetition)
     {
@@ -39,6 +38,9 @@ internal sealed class ColumnWriter
     /// <summary>Whether it has a value in the current struct or item. It must not get a second one.</summary>
     public bool IsWritten { get; private set; }
 
+    /// <summary>The items of the current list or map that have begun.</summary>
+    public int Items { get; private set; }
+
     public void Add(long value) => Write().AddNumber(_isReal ? BitConverter.DoubleToInt64Bits(value) : value);
 
     public void AddReal(double value) => Write().AddReal(value);
@@ -55,13 +57,13 @@ internal sealed class ColumnWriter
         Write().AddBytes(value);
     }
 
-    public void Begin() => (IsWritten, _hasItems) = (true, false);
+    public void Begin() => (IsWritten, Items) = (true, 0);
 
     /// <summary>Starts an item of a list or map.</summary>
     public void NextItem()
     {
         _owner.Spend(Leaves.Length * Leaf.EntryBytes);
-        if (_hasItems)
+        if (Items > 0)
         {
             Complete(Definition + 1);
             foreach (Leaf leaf in Leaves)
@@ -69,12 +71,12 @@ internal sealed class ColumnWriter
                 leaf.NextRepetition = (short)(Repetition + 1);
             }
         }
-        _hasItems = true;
+        Items++;
     }
 
     public void End()
     {
-        if (_isStruct || _hasItems)
+        if (_isStruct || Items > 0)
         {
             Complete(_isStruct ? Definition : Definition + 1);
         }

@@ -135,24 +135,26 @@ internal sealed class Leaf(Column column, short definitionMax, short repetitionM
             bool hasValue = definitions[entry] == definitionMax;
             value += hasValue ? 1 : 0;
             row += repetitions[entry] == 0 ? 1 : 0;
-            if (dropped[row])
+            if (!dropped[row])
             {
-                continue;
-            }
-            NextRepetition = repetitions[entry];
-            if (!hasValue)
-            {
-                AddLevels(definitions[entry]);
-            }
-            else if (HasBytes)
-            {
-                AddBytes(source.BytesOf(value));
-            }
-            else
-            {
-                AddNumber(source.Numbers[value]);
+                AddEntry(source, entry, value);
             }
         }
+    }
+
+    /// <summary>Moves each row to the leaf at its position in <paramref name="targetOfRow"/>, or drops it for -1.</summary>
+    public void Scatter(Leaf[] targets, int[] targetOfRow)
+    {
+        for (int entry = 0, value = -1, row = -1; entry < _definitions.Count; entry++)
+        {
+            value += Definitions[entry] == definitionMax ? 1 : 0;
+            row += Repetitions[entry] == 0 ? 1 : 0;
+            if (targetOfRow[row] >= 0)
+            {
+                targets[targetOfRow[row]].AddEntry(this, entry, value);
+            }
+        }
+        Dispose();
     }
 
     /// <summary>Adds nulls for rows that were written before this column existed, one wherever its struct could have held it.</summary>
@@ -181,6 +183,23 @@ internal sealed class Leaf(Column column, short definitionMax, short repetitionM
         _numbers.Dispose();
         _bytes.Dispose();
         Rows = 0;
+    }
+
+    private void AddEntry(Leaf source, int entry, int value)
+    {
+        NextRepetition = source.Repetitions[entry];
+        if (source.Definitions[entry] != definitionMax)
+        {
+            AddLevels(source.Definitions[entry]);
+        }
+        else if (HasBytes)
+        {
+            AddBytes(source.BytesOf(value));
+        }
+        else
+        {
+            AddNumber(source.Numbers[value]);
+        }
     }
 
     private void AppendAll(Leaf source)

@@ -8,7 +8,7 @@ namespace StreamCoord.Tables.Rows;
 internal sealed class RowBuffer : IDisposable
 {
     /// <summary>A few bytes of Avro can stand for billions of list items.</summary>
-    public const int RowBytesMax = 64 * 1024 * 1024;
+    public static readonly int RowBytesMax = (int)Math.Min(64 * 1024 * 1024, TableOptions.HeapBytes / 16);
 
     private readonly ColumnWriter _root;
     private readonly Dictionary<int, ColumnWriter> _byId = [];
@@ -31,12 +31,14 @@ internal sealed class RowBuffer : IDisposable
 
     public ColumnWriter? Find(int columnId) => _byId.GetValueOrDefault(columnId);
 
+    public static SchemaException TooLarge() => new($"As a row, the record would take more than {RowBytesMax / 1024 / 1024} MiB.");
+
     /// <exception cref="SchemaException">The row is too large.</exception>
     public void Spend(int sizeBytes)
     {
         if ((_rowBytes += sizeBytes) > RowBytesMax && !IsUnbounded)
         {
-            throw new SchemaException($"As a row, the record would take more than {RowBytesMax / 1024 / 1024} MiB.");
+            throw TooLarge();
         }
     }
 
@@ -98,6 +100,23 @@ internal sealed class RowBuffer : IDisposable
         copy.Append(this, dropped);
         Dispose();
         return copy;
+    }
+
+    /// <summary>Moves each row to the buffer with its number, or drops it for -1. The caller disposes the buffers.</summary>
+    public RowBuffer[] Split(int[] targetOfRow, int targets)
+    {
+        if (targets == 1 && !targetOfRow.Contains(-1))
+        {
+            return [this];
+        }
+        RowBuffer[] parts = [.. Enumerable.Range(0, targets).Select(_ => new RowBuffer(Schema))];
+        foreach ((int position, Leaf leaf) in Leaves.Index())
+        {
+            leaf.Scatter(Array.ConvertAll(parts, part => part.Leaves[position]), targetOfRow);
+        }
+        Array.ForEach(parts, part => part.Count = part.Leaves[0].Rows);
+        Dispose();
+        return parts;
     }
 
     /// <summary>Removes all rows. The buffer can be used again.</summary>

@@ -8,10 +8,7 @@ namespace StreamCoord.Tables.Upserts;
 /// <summary>The row of each key of an upsert table. Derived from the table, and changed only after a commit. Not thread-safe.</summary>
 internal sealed class LiveKeys
 {
-    private static readonly Column KeyColumns = KafkaColumns.Initial with
-    {
-        Children = [.. KafkaColumns.Initial.Children.Where(column => column.Id is KafkaColumns.Partition or KafkaColumns.Key)],
-    };
+    private static readonly Column KeyColumns = KafkaColumns.Only(KafkaColumns.Partition, KafkaColumns.Key);
 
     private readonly Dictionary<KeyHash, RowRef> _rows = [];
 

@@ -34,10 +34,13 @@ internal sealed class PositionDeletes
 
     public static PositionDeletes None { get; } = new([]);
 
+    /// <summary>Returns the number of a delete file's data file.</summary>
+    public static long DataOf(DataFile deletes) => TableFile.Parse(Encoding.UTF8.GetString(deletes.Metrics[0].Lower!)).Number;
+
     /// <summary>Adds a committed delete file.</summary>
     public PositionDeletes With(DataFile file, byte[] content)
     {
-        long data = TableFile.Parse(Encoding.UTF8.GetString(file.Metrics[0].Lower!)).Number;
+        long data = DataOf(file);
         int[] positions =
         [
             .. ParquetInput

@@ -1,6 +1,7 @@
 using StreamCoord.Partitions;
 using StreamCoord.Records;
 using StreamCoord.Tables.Decoding;
+using StreamCoord.Tables.Translation;
 
 namespace StreamCoord.Tables.Writing;
 

@@ -88,6 +88,7 @@ internal sealed class Committer(TableContext context, TableState state, int vers
         {
             NextFile = _nextFile,
             Merging = Merging,
+            Partitioning = nextRows.Metadata.IsExtended ? nextRows.Metadata.Partitioning : null,
             Rows = Describe(nextRows, commit.Deletes, commit.Rows, State.Rows, now.NowMs),
             Errors = Describe(nextErrors, PositionDeletes.None, commit.Errors, State.Errors, now.NowMs),
         };
@@ -105,7 +106,7 @@ internal sealed class Committer(TableContext context, TableState state, int vers
             table.DataFiles.Sum(deletes.CountLive),
             table.Files.Count(),
             table.Files.Sum(file => (long)file.Name.SizeBytes),
-            change is { IsRewrite: false, Added.Count: > 0 } ? nowMs : before?.WrittenMs ?? 0
+            change is { IsRewrite: false, HasOldRows: false, Added.Count: > 0 } ? nowMs : before?.WrittenMs ?? 0
         );
 
     private void RequireCurrent(bool isCurrent)

@@ -2,6 +2,7 @@ using StreamCoord.Clocks;
 using StreamCoord.Tables.Columns;
 using StreamCoord.Tables.Decoding;
 using StreamCoord.Tables.Iceberg;
+using StreamCoord.Tables.Translation;
 
 namespace StreamCoord.Tables.Writing;
 
@@ -45,8 +46,8 @@ internal sealed class TableOpening(TableContext context, int partitions, Cancell
                     Merging = null,
                     HasForeignHistory = found.HasForeignHistory || found.Owner != owner,
                 }
-            : found is not null ? Create(owner).WithGaps([Lost], nowMs)
-            : Create(owner);
+            : found is not null ? (Create(owner, found.Layout) with { Partitioning = found.Partitioning }).WithGaps([Lost], nowMs)
+            : Create(owner, await context.ChooseLayout());
         TableDeletion? deletion =
             found is null ? null
             : parts is null ? new(owner, found.Id, nowMs)
@@ -72,15 +73,24 @@ internal sealed class TableOpening(TableContext context, int partitions, Cancell
                 stop
             );
         }
+        if (context is { IsUpsert: false, Partitioning: { } unit } && unit != committer.Rows.Metadata.Partitioning)
+        {
+            await committer.CommitAsync(_ => new(committer.State, committer.Deletes) { Rows = new() { Partitioning = unit } }, stop);
+        }
         return committer;
     }
 
-    private TableState Create(string owner) =>
+    private TableState Create(string owner, TableLayout layout) =>
         new()
         {
             Id = context.NewId().ToString("n"),
             Owner = owner,
             IsUpsert = context.IsUpsert,
+            Layout = layout,
+            Partitioning =
+                layout == TableLayout.First ? null
+                : context.IsUpsert ? Partitioning.None
+                : context.Partitioning ?? Partitioning.Day,
             Offsets = [.. Enumerable.Repeat(TableState.NotBegun, partitions)],
         };
 
@@ -88,9 +98,9 @@ internal sealed class TableOpening(TableContext context, int partitions, Cancell
     {
         string location = TableMetadata.LocationOf(context.TopicName, state.Id);
         TopicSchemas schemas = await context.Topic.SyncSchemasAsync();
-        Column schema = await context.ComputeAsync(() => RecordTranslator.InitialSchema(schemas));
+        Column schema = await context.ComputeAsync(() => RecordTranslator.InitialSchema(schemas, context.RulesOf(state.Layout)));
         return new(
-            new(new(context.NewId(), location, schema), null, []),
+            new(new TableMetadata(context.NewId(), location, schema).WithPartitioning(state.Partitioning), null, []),
             new(new(context.NewId(), location, KafkaColumns.OfErrors), null, [])
         );
     }

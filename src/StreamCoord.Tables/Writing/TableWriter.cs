@@ -6,6 +6,7 @@ using StreamCoord.Tables.Iceberg;
 using StreamCoord.Tables.Maintenance;
 using StreamCoord.Tables.Parquet;
 using StreamCoord.Tables.Rows;
+using StreamCoord.Tables.Translation;
 using StreamCoord.Tables.Upserts;
 
 namespace StreamCoord.Tables.Writing;
@@ -16,7 +17,11 @@ namespace StreamCoord.Tables.Writing;
 /// <param name="SizeBytes">The memory that both took.</param>
 /// <param name="HasMore">Whether more records were ready than one commit takes.</param>
 /// <param name="Problems">Why some partitions could not be read.</param>
-internal sealed record AppendOutcome(int Rows, int Errors, long SizeBytes, bool HasMore, IReadOnlyList<string> Problems);
+internal sealed record AppendOutcome(int Rows, int Errors, long SizeBytes, bool HasMore, IReadOnlyList<string> Problems)
+{
+    /// <summary>The rows with a reported value in <c>kafka_rest</c>.</summary>
+    public int RestRows { get; init; }
+}
 
 /// <summary>
 /// Writes one topic's table for one run. It holds no rows between calls. One append and one maintenance may run at the same time. After a
@@ -28,7 +33,12 @@ internal sealed class TableWriter(TableContext context, Committer committer, Liv
     private readonly SemaphoreSlim _turn = new(1);
     private readonly Dictionary<int, LeaderEpoch> _verifiedEpochs = [];
 
+    // See LateRows.FindDue. Used only by maintenance.
+    private readonly HashSet<DataFile> _stray = [];
+
     public TableState State => committer.State;
+
+    public int Snapshots => committer.Rows.Metadata.Snapshots.Count;
 
     /// <summary>Starts a run. For an upsert table, this reads all its files.</summary>
     public static async Task<TableWriter> OpenAsync(TableContext context, int partitions, CancellationToken stop)
@@ -62,8 +72,12 @@ internal sealed class TableWriter(TableContext context, Committer committer, Liv
             await (reader.HasAdvanced ? InTurnAsync(() => committer.CommitAsync(_ => Advance(reader), stop)) : Task.CompletedTask);
             return new(0, 0, 0, HasMore: false, reader.Problems);
         }
-        KeyChanges? changes = keys is null ? null : new();
-        using var translator = new RecordTranslator(committer.Rows.Metadata.Schema, await context.Topic.SyncSchemasAsync(), changes);
+
+        using var translator = new RecordTranslator(
+            committer.Rows.Metadata.Schema,
+            await context.Topic.SyncSchemasAsync(),
+            context.RulesOf(State.Layout)
+        );
         await reader.ReadAsync(translator);
         var outcome = new AppendOutcome(
             translator.Rows.Count,
@@ -71,24 +85,30 @@ internal sealed class TableWriter(TableContext context, Committer committer, Liv
             translator.SizeBytes,
             reader.HasMore,
             reader.Problems
-        );
+        )
+        {
+            RestRows = translator.Rest.Rows,
+        };
         if (reader.HasAdvanced)
         {
-            Encoded encoded = await context.ComputeAsync(() => Encode(translator, changes));
-            await InTurnAsync(() => CommitAsync(reader, encoded, changes, stop));
+            Encoded encoded = await context.ComputeAsync(() => Encode(translator));
+            await InTurnAsync(() => CommitAsync(reader, encoded, translator, stop));
         }
         return outcome;
     }
 
-    /// <summary>Removes old rows and snapshots, or merges files once. Returns false if nothing was due.</summary>
+    /// <summary>Removes old rows and snapshots, or merges or splits files once. Returns false if nothing was due.</summary>
     public async Task<bool> MaintainAsync(CancellationToken stop)
     {
         ClockReading now = context.Time.Read();
         (IcebergTable rows, IcebergTable errors, PositionDeletes deletes) = await GetInTurnAsync(() =>
             (committer.Rows, committer.Errors, committer.Deletes)
         );
-        TableChange oldRows = RowRetention.Plan(rows, keys is null ? context.RetentionMs : -1, now);
-        TableChange oldErrors = RowRetention.Plan(errors, context.RetentionMs, now);
+        (RowRetention ofRows, RowRetention ofErrors) = (
+            new(rows, keys is null ? context.RetentionMs : -1, now),
+            new(errors, context.RetentionMs, now)
+        );
+        (TableChange oldRows, TableChange oldErrors) = (ofRows.Plan(), ofErrors.Plan());
         if (
             oldRows.HasFiles
             || oldErrors.HasFiles
@@ -98,26 +118,32 @@ internal sealed class TableWriter(TableContext context, Committer committer, Liv
             await InTurnAsync(() => committer.CommitAsync(_ => new(State, committer.Deletes) { Rows = oldRows, Errors = oldErrors }, stop));
             return true;
         }
-        return await TryMergeAsync(rows, deletes, isErrors: false, stop)
-            || await TryMergeAsync(errors, PositionDeletes.None, isErrors: true, stop);
+        var late = new LateRows(rows, context.Options);
+        _stray.IntersectWith(rows.DataFiles);
+        return await TryRewriteAsync(ofRows.FindOverdue(), ofRows.Trim, isErrors: false, stop)
+            || await TryRewriteAsync(ofErrors.FindOverdue(), ofErrors.Trim, isErrors: true, stop)
+            || await TryMergeAsync(rows, deletes, isErrors: false, stop)
+            || await TryMergeAsync(errors, PositionDeletes.None, isErrors: true, stop)
+            || await TryRewriteAsync(late.FindDue(_stray), (_, content) => late.Distribute(content), isErrors: false, stop);
     }
 
     public void Dispose() => _turn.Dispose();
 
-    private static Encoded Encode(RecordTranslator translator, KeyChanges? changes)
+    private Encoded Encode(RecordTranslator translator)
     {
-        (BitArray? replaced, List<KeyHash> kept) = changes?.Resolve(translator.Rows.Count) ?? (null!, []);
+        (BitArray? replaced, List<KeyHash> kept) = translator.Changes?.Resolve(translator.Rows.Count) ?? (null!, []);
         using RowBuffer rows = replaced?.HasAnySet() == true ? translator.Rows.MoveTo(translator.Rows.Schema, replaced) : translator.Rows;
-        return new(rows.Schema, FileOf(rows), FileOf(translator.Errors), kept);
+        return new(rows.Schema, FilesOf(committer.Rows, rows), FilesOf(committer.Errors, translator.Errors), kept);
 
-        static ParquetFile[] FileOf(RowBuffer buffer) => buffer.Count == 0 ? [] : [ParquetOutput.Write(buffer)];
+        ParquetFile[] FilesOf(IcebergTable table, RowBuffer buffer) =>
+            new LateRows(table, context.Options).Write(buffer, context.Time.Read().NowMs);
     }
 
     private Commit Advance(BacklogReader reader) => new(reader.Advance(State, context.Time.Read().NowMs), committer.Deletes);
 
-    private async Task CommitAsync(BacklogReader reader, Encoded encoded, KeyChanges? changes, CancellationToken stop)
+    private async Task CommitAsync(BacklogReader reader, Encoded encoded, RecordTranslator translator, CancellationToken stop)
     {
-        DataFile[] added = [];
+        (KeyChanges? changes, DataFile[] added) = (translator.Changes, []);
         await committer.CommitAsync(
             files =>
             {
@@ -125,12 +151,19 @@ internal sealed class TableWriter(TableContext context, Committer committer, Liv
                 if (keys?.Count - replaced.Count + encoded.Keys.Count > context.Options.UpsertKeysMax)
                 {
                     throw new TableException(
-                        $"The table would have more than {context.Options.UpsertKeysMax} keys. Raise Tables:UpsertKeysMax."
+                        $"The table would have more than {context.Options.UpsertKeysMax} keys. Raise Tables:UpsertKeysMax, "
+                            + "or give the silo more memory."
                     );
                 }
                 added = [.. encoded.Rows.Select(file => files.Add(file))];
-                return Delete(Advance(reader), new() { Schema = encoded.Schema, Added = added }, replaced, files) with
+                Commit commit = Advance(reader);
+                // New columns may be those that were missing.
+                IEnumerable<RestField> earlier = State.Rest.Where(field =>
+                    field.Reason != RestReason.NoColumn || encoded.Schema.LastId == committer.Rows.Metadata.Schema.LastId
+                );
+                return Delete(commit, new() { Schema = encoded.Schema, Added = added }, replaced, files) with
                 {
+                    State = commit.State with { Rest = translator.Rest.AddTo(earlier, context.Time.Read().NowMs) },
                     Errors = new() { Added = [.. encoded.Errors.Select(file => files.Add(file))] },
                 };
             },
@@ -165,10 +198,44 @@ internal sealed class TableWriter(TableContext context, Committer committer, Liv
         return commit with { Deletes = deletes, Rows = change };
     }
 
+    // Never for the rows of an upsert table, so no append removes the input meanwhile.
+    private async Task<bool> TryRewriteAsync(
+        DataFile? input,
+        Func<DataFile, byte[], ParquetFile[]?> rewrite,
+        bool isErrors,
+        CancellationToken stop
+    )
+    {
+        if (input is null)
+        {
+            return false;
+        }
+        (byte[] content, ParquetFile[]? outputs) = (await committer.Folder.ReadAsync(input.Name, stop), null);
+        await context.Compute(() => FileMerge.NameDamage(input.Name, () => outputs = rewrite(input, content)));
+        if (outputs is null)
+        {
+            return _stray.Add(input);
+        }
+        await InTurnAsync(() => committer.CommitAsync(Plan, stop));
+        return true;
+
+        Commit Plan(NewFiles files)
+        {
+            var change = new TableChange
+            {
+                Added = [.. outputs.Select(file => files.Add(file))],
+                Removed = [input],
+                IsRewrite = outputs.Sum(file => file.Rows) == input.Rows,
+                HasOldRows = true,
+            };
+            return isErrors ? new(State, committer.Deletes) { Errors = change } : new(State, committer.Deletes) { Rows = change };
+        }
+    }
+
     // Appends go on while the files are read and the result is uploaded.
     private async Task<bool> TryMergeAsync(IcebergTable table, PositionDeletes deletes, bool isErrors, CancellationToken stop)
     {
-        if (MergePolicy.Choose(table.DataFiles, deletes.CountLive, context.Options.FileBytes) is not [_, ..] inputs)
+        if (MergePolicy.Choose(table, deletes.CountLive, context.Options.FileBytes, context.Time.Read().NowMs) is not [_, ..] inputs)
         {
             return false;
         }
@@ -187,7 +254,12 @@ internal sealed class TableWriter(TableContext context, Committer committer, Liv
         {
             committer.Merging = null;
             await uploaded;
-            await ReplaceAsync(inputs, new DataFile(name, merged.Rows, merged.Metrics), isErrors ? null : merge.Keys, stop);
+            await ReplaceAsync(
+                inputs,
+                new DataFile(name, merged.Rows, merged.Metrics) { Period = inputs[0].Period },
+                isErrors ? null : merge.Keys,
+                stop
+            );
         });
         return true;
     }
@@ -237,6 +309,6 @@ internal sealed class TableWriter(TableContext context, Committer committer, Liv
         return result;
     }
 
-    // The files of one commit, of which there is at most one for each table, and the keys of the rows' file.
+    // The files of one commit. An upsert has at most one with rows, and the keys are those of that file.
     private sealed record Encoded(Columns.Column Schema, ParquetFile[] Rows, ParquetFile[] Errors, List<KeyHash> Keys);
 }

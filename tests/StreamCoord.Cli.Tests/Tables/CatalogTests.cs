@@ -56,7 +56,15 @@ public sealed class CatalogTests
         Assert.Equal(["also", "own"], listed["identifiers"]!.AsArray().Select(table => (string?)table!["name"]));
         Assert.Equal(HttpStatusCode.Forbidden, (await http.GetAsync($"{Tables}/other", Stop)).StatusCode);
         Assert.Equal(HttpStatusCode.Unauthorized, (await http.GetAsync("/v1/topics/own", Stop)).StatusCode);
-        string session = (string)own["config"]!["s3.session-token"]!;
+        JsonNode renewed = (await http.GetFromJsonAsync<JsonNode>((string)own["config"]!["client.refresh-credentials-endpoint"]!, Stop))!;
+        JsonNode config = renewed["storage-credentials"]![0]!["config"]!;
+        string session = (string)config["s3.session-token"]!;
+        Assert.InRange(long.Parse(session.Split('.')[1]) - long.Parse((string)config["s3.session-token-expires-at-ms"]!) / 1_000, 0, 60);
+        using var exchange = new FormUrlEncodedContent([new("grant_type", "urn:ietf:params:oauth:grant-type:token-exchange")]);
+        Assert.Contains(
+            "unsupported_grant_type",
+            await (await http.PostAsync($"{TableSite.Catalog}/oauth/tokens", exchange, Stop)).Content.ReadAsStringAsync(Stop)
+        );
         http.DefaultRequestHeaders.Authorization = new("AWS4-HMAC-SHA256", "Credential=streamcoord");
         http.DefaultRequestHeaders.Add("X-Amz-Security-Token", session);
         Assert.Equal(HttpStatusCode.OK, await GetFileAsync(own));
@@ -117,6 +125,7 @@ public sealed class CatalogTests
             ("GET", file.Replace("/metadata/0", "/metadata/9"), null, 404, "<Code>NoSuchKey</Code>"),
             ("GET", $"{file[..file.LastIndexOf('/')]}/..%2Fidentity.json", null, 404, "NoSuchKey"),
             ("HEAD", $"{Tables}/My.Orders", null, 204, ""),
+            ("GET", $"{TableSite.Catalog}/namespaces/default%1Fmy_orders/tables/snapshots", null, 404, "NoSuchTableException"),
             ("GET", $"{Tables}/unknown", null, 404, "NoSuchTableException"),
             ("GET", $"{TableSite.Catalog}/namespaces/unknown/tables", null, 404, "NoSuchNamespaceException"),
             ("POST", $"{Tables}/My.Orders/metrics", null, 204, ""),

@@ -34,13 +34,13 @@ public sealed partial class ReaderTests
         await using Site site = await TableSite.StartAsync();
         string page = await File.ReadAllTextAsync(RepositoryFiles.PathOf("docs/tables.md"), Stop);
 
-        Assert.Equal(9, Step().Count(page));
+        Assert.Equal(11, Step().Count(page));
         foreach (GroupCollection step in Step().Matches(page).Select(match => match.Groups))
         {
             string printed = step["python"].Success
                 ? await RunPythonAsync("-c", step["python"].Value.Replace("http://localhost:8080/", $"{site.Server.HttpAddress}"))
                 : await site.RunAsync(step["tool"].Value, step["input"].Value.Replace("\\n", "\n"));
-            Assert.Contains(step["python"].Success ? "[b'home', b'cart']\n2\n" : step["shown"].Value, printed);
+            Assert.Contains(step["python"].Success ? "['home', 'cart']\n2\n" : step["shown"].Value, printed);
         }
     }
 
@@ -84,7 +84,7 @@ public sealed partial class ReaderTests
             }]}
             """;
 
-    private static async Task<string> RunPythonAsync(params string[] arguments)
+    internal static async Task<string> RunPythonAsync(params string[] arguments)
     {
         string python = Path.Combine(Cache, "iceberg/bin/python");
         Assert.SkipUnless(File.Exists(python), "Install micromamba and run tests/install.sh --soak.");

@@ -36,6 +36,7 @@ public sealed class TableWarningTests
         {
             await site.RunAsync("topics create empty -c streamcoord.key.index=true");
             await site.RunAsync($"topics create prices {Upsert}");
+            Assert.Contains("no retention", (await site.TryAsync("topics alter prices -c streamcoord.table.retention.ms=1")).Error);
             await site.RunAsync("produce prices -K :", "apple:3\n");
             Assert.Contains("can be created again", await DeclineAsync(site, "topics alter empty -p 2"));
             Assert.Contains("a second row", await DeclineAsync(site, "topics alter prices -p 2"));

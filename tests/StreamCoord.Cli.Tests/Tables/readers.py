@@ -11,7 +11,8 @@ columns = ["kafka_partition", "kafka_offset", "kafka_key", "id", "name", "price"
 def load():
     from pyiceberg.catalog import load_catalog
 
-    return load_catalog("streamcoord", uri=f"{address}/iceberg", credential="reader:secret").load_table(("default", name))
+    files = {"s3.endpoint": address, "s3.access-key-id": "streamcoord", "s3.secret-access-key": "unused", "s3.region": "us-east-1"}
+    return load_catalog("streamcoord", uri=f"{address}/iceberg", credential="reader:secret", **files).load_table(("default", name))
 
 
 def with_pyiceberg():

@@ -62,6 +62,8 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
         GET /v1/tier: Describe Cluster
         GET /v1/tables: shown Describe Topic
         GET /v1/topics/{topic}/table: Describe Topic
+        GET /v1/topics/{topic}/table/proposal: Read Topic
+        GET /v1/topics/{topic}/table/rows: Read Topic
         POST /v1/topics/{topic}/table:verify: Alter Cluster
         DELETE /v1/topics/{topic}/table: Delete Topic
         GET /iceberg/v1/config: open
@@ -71,6 +73,7 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
         HEAD /iceberg/v1/namespaces/{namespace}: open
         GET /iceberg/v1/namespaces/{namespace}/tables: shown Read Topic
         GET /iceberg/v1/namespaces/{namespace}/tables/{table}: Read Topic
+        GET /iceberg/v1/namespaces/{namespace}/tables/{table}/credentials: Read Topic
         HEAD /iceberg/v1/namespaces/{namespace}/tables/{table}: Read Topic
         POST /iceberg/v1/namespaces/{namespace}/tables/{table}/metrics: Read Topic
         GET /iceberg/files/{topic}/{table}/{kind}/{file}: Read Topic

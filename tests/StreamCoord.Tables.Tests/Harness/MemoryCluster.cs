@@ -1,6 +1,8 @@
 using Microsoft.Extensions.Time.Testing;
 using StreamCoord.Log.Tiering;
+using StreamCoord.Tables.Iceberg;
 using StreamCoord.Tables.Maintenance;
+using StreamCoord.Tables.Previews;
 using StreamCoord.Tables.Writing;
 
 namespace StreamCoord.Tables.Tests.Harness;
@@ -28,7 +30,7 @@ internal sealed class MemoryCluster : IObjectStore, ITableLedger, ITableDeletion
 
     public TableOptions Options { get; set; } = new();
 
-    public bool IsUpsert { get; init; }
+    public bool IsUpsert { get; set; }
 
     public long RetentionMs { get; set; } = -1;
 
@@ -44,23 +46,44 @@ internal sealed class MemoryCluster : IObjectStore, ITableLedger, ITableDeletion
     /// <summary>Called after each write of the state.</summary>
     public Action? Committed { get; set; }
 
-    public Task<TableWriter> OpenAsync() =>
-        TableWriter.OpenAsync(
-            new TableContext(MemoryTopic.Name, Topic, this, this, Options)
+    public TableLayout Layout { get; set; } = TableLayout.Second;
+
+    public Partitioning? Partitioning { get; set; }
+
+    public bool Decodes { get; set; }
+
+    private TableContext Context =>
+        new(MemoryTopic.Name, Topic, this, this, Options)
+        {
+            Time = Time,
+            NewId = () => new Guid([.. Enumerable.Range(0, 16).Select(_ => (byte)_ids.Next())]),
+            Compute = async work =>
             {
-                Time = Time,
-                NewId = () => new Guid([.. Enumerable.Range(0, 16).Select(_ => (byte)_ids.Next())]),
-                Compute = async work =>
-                {
-                    await Gate();
-                    work();
-                },
-                IsUpsert = IsUpsert,
-                RetentionMs = RetentionMs,
+                await Gate();
+                work();
             },
-            Topic.Partitions.Length,
-            CancellationToken.None
-        );
+            IsUpsert = IsUpsert,
+            RetentionMs = RetentionMs,
+            ChooseLayout = () => Task.FromResult(Layout),
+            Partitioning = Partitioning,
+            Decodes = Decodes,
+        };
+
+    public Task<TableWriter> OpenAsync() => TableWriter.OpenAsync(Context, Topic.Partitions.Length, CancellationToken.None);
+
+    /// <summary>Does what <c>tables create</c> does.</summary>
+    public async Task CreateAsync()
+    {
+        Decodes = true;
+        using var sample = new RecordSample(Context);
+        await sample.ReadAsync(Topic.Describe(), State);
+        Columns.Column? present = State is null ? null : MetadataFile.Read(Objects[new TableScan(this).MetadataKey]).Schema;
+        if (TableDraft.Of(sample, await Topic.SyncSchemasAsync(), Context.RulesOf(Layout), present).Schema is { } schema)
+        {
+            Topic.Register(schema, Schemas.Formats.SchemaType.Json);
+        }
+        await DrainAsync();
+    }
 
     /// <summary>Appends and maintains until nothing is left to do.</summary>
     public async Task DrainAsync(TableWriter writer)

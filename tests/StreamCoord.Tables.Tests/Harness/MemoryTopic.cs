@@ -8,6 +8,7 @@ using StreamCoord.Schemas.Formats;
 using StreamCoord.Schemas.Payloads;
 using StreamCoord.Schemas.Registry;
 using StreamCoord.Tables.Decoding;
+using StreamCoord.Tables.Translation;
 
 namespace StreamCoord.Tables.Tests.Harness;
 
@@ -29,6 +30,8 @@ internal sealed class MemoryTopic(int partitions, Func<Task> gate) : ITableTopic
         _registry.Apply(RegistryRecord.Put(new SchemaVersion(subject, id, id, Encoding.UTF8.GetBytes(text), type)), 0);
         return id;
     }
+
+    public void DeleteSubjects() => _registry = new();
 
     /// <summary>Encodes a value as a registry's serializer does.</summary>
     public byte[] Encode(int id, string json, string? message = null)
@@ -64,7 +67,10 @@ internal sealed class MemoryTopic(int partitions, Func<Task> gate) : ITableTopic
     public async Task<TopicSchemas> SyncSchemasAsync()
     {
         await gate();
-        return new TopicSchemas(_registry, _parser, Name, SubjectStrategy.TopicName);
+        return new(
+            new(_registry, _parser, Name, isKey: true, SubjectStrategy.TopicName),
+            new(_registry, _parser, Name, isKey: false, SubjectStrategy.TopicName)
+        );
     }
 }
 
@@ -106,7 +112,7 @@ internal sealed class MemoryPartition
         foreach ((string? key, byte[]? value) in records)
         {
             (inTransaction ? _open : Committed).Add(new(End + builder.RecordCount, key, value));
-            builder.Append(timestampMs, key is null ? null : Encoding.UTF8.GetBytes(key), value, headers);
+            builder.Append(timestampMs, key is null ? null : Encoding.Latin1.GetBytes(key), value, headers);
         }
         Add(builder.Build());
     }

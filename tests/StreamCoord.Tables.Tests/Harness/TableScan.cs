@@ -77,6 +77,21 @@ internal sealed class TableScan
         ];
     }
 
+    /// <summary>Readers skip a file by its partition, so all its rows must be in that.</summary>
+    public void CheckPartitions()
+    {
+        foreach (GenericRecord file in Files)
+        {
+            if (file["partition"] is GenericRecord { Schema.Count: 1 } partition)
+            {
+                string start = partition.GetValue(0) is int hour
+                    ? $"{DateTime.UnixEpoch.AddHours(hour):yyyy-MM-ddTHH}"
+                    : $"{partition.GetValue(0):yyyy-MM-dd}";
+                Assert.All(ReadParquet((string)file["file_path"]), row => Assert.StartsWith(start, (string?)row["kafka_timestamp"]));
+            }
+        }
+    }
+
     /// <summary>Returns each row as JSON, without Kafka's columns.</summary>
     public string[] ReadValues() =>
         [
@@ -86,7 +101,7 @@ internal sealed class TableScan
         ];
 
     private static bool IsOfValue(KeyValuePair<string, JsonNode?> column) =>
-        column.Key is not ("kafka_partition" or "kafka_offset" or "kafka_timestamp" or "kafka_key" or "kafka_headers");
+        column.Key is not ("kafka_partition" or "kafka_offset" or "kafka_timestamp" or "kafka_key" or "kafka_key_bytes" or "kafka_headers");
 
     private static JsonObject RowOf(IEnumerable<Field> fields, IEnumerable<IArrowArray> arrays, int row) =>
         new(

@@ -13,6 +13,7 @@ internal static class IcebergFormat
 
     /// <summary>The <see cref="GatewayError.Code"/> of a 404 that is not about a table.</summary>
     public const string NoSuchNamespace = "NoSuchNamespaceException";
+    public const string NoSuchTable = "NoSuchTableException";
 
     /// <summary>The scope of a ticket that only the catalog accepts.</summary>
     public const string ScopeOfCatalog = "catalog";
@@ -42,7 +43,7 @@ internal static class IcebergFormat
         {
             StatusCodes.Status401Unauthorized => ("NotAuthorizedException", "AccessDenied"),
             StatusCodes.Status403Forbidden => ("ForbiddenException", "AccessDenied"),
-            StatusCodes.Status404NotFound => (error.Code == NoSuchNamespace ? NoSuchNamespace : "NoSuchTableException", "NoSuchKey"),
+            StatusCodes.Status404NotFound => (error.Code == NoSuchNamespace ? NoSuchNamespace : NoSuchTable, "NoSuchKey"),
             StatusCodes.Status416RangeNotSatisfiable => ("BadRequestException", "InvalidRange"),
             StatusCodes.Status429TooManyRequests or StatusCodes.Status503ServiceUnavailable => ("ServiceUnavailableException", "SlowDown"),
             >= StatusCodes.Status500InternalServerError => ("InternalServerError", "InternalError"),

@@ -12,8 +12,6 @@ namespace StreamCoord.Grains.Tables;
 /// </summary>
 internal sealed class LedTable(TableTopic topic, LeaderTerm term, TableServices services, TableMetrics metrics)
 {
-    // Readers that arrive within this time share a commit.
-    private static readonly TimeSpan CommitPause = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan BusyPause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan IdlePause = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RetryPauseMax = TimeSpan.FromSeconds(30);
@@ -39,6 +37,9 @@ internal sealed class LedTable(TableTopic topic, LeaderTerm term, TableServices 
     private long? _appendedAt;
     private long _recordBytes = 1_024;
     private bool _hasMore;
+
+    // Readers that arrive within this time share a commit. It grows with the snapshots, because each commit writes them all.
+    private TimeSpan CommitPause => TimeSpan.FromMilliseconds(Math.Clamp(_writer?.Snapshots ?? 0, 200, 700));
 
     public TableTopic Topic => topic;
 
@@ -129,6 +130,7 @@ internal sealed class LedTable(TableTopic topic, LeaderTerm term, TableServices 
         (_appendedAt, _hasMore) = (services.Time.GetTimestamp(), outcome.HasMore);
         _recordBytes = outcome.Rows + outcome.Errors > 0 ? outcome.SizeBytes / (outcome.Rows + outcome.Errors) : _recordBytes;
         metrics.Rows.Add(outcome.Rows, TableMetrics.TagOf(topic));
+        metrics.RestRows.Add(outcome.RestRows, TableMetrics.TagOf(topic));
         metrics.BadRecords.Add(outcome.Errors, TableMetrics.TagOf(topic));
         MeasureLag(writer.State, logs);
         _maintenance = _maintenance.IsCompleted ? Task.Run(() => MaintainAsync(writer, stop), CancellationToken.None) : _maintenance;

@@ -6,6 +6,7 @@ using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Partitions;
 using StreamCoord.Tables;
+using StreamCoord.Tables.Decoding;
 using StreamCoord.Tables.Iceberg;
 using StreamCoord.Tables.Maintenance;
 
@@ -55,6 +56,22 @@ internal sealed class TableCatalog(TableServices services, TableTopics topics, T
                 : null,
             WrittenMs = state?.Rows is { WrittenMs: > 0 } rows ? rows.WrittenMs : null,
             Problem = await problem,
+            Partitioning = (state?.Partitioning ?? Partitioning.None).Name(),
+            Rest =
+            [
+                .. state?.Rest.Select(field =>
+                    (
+                        field.Path,
+                        field.Reason switch
+                        {
+                            RestReason.NoColumn => "no column",
+                            RestReason.Rounded => "rounded",
+                            _ => "does not fit",
+                        },
+                        field.Rows
+                    )
+                ) ?? [],
+            ],
             Gaps = [.. state?.Gaps.Select(gap => (gap.AtMs, gap.Message)) ?? []],
         };
     }
@@ -87,12 +104,16 @@ internal sealed class TableCatalog(TableServices services, TableTopics topics, T
         long rows = 0;
         foreach (TablePart part in new[] { state.IsUpsert ? null : state.Rows, state.Errors }.OfType<TablePart>())
         {
-            IcebergTable table = await IcebergTable.ReadAsync(
-                services.Stores.Open(state.Owner, state.Id),
-                part.Metadata,
+            TableFolder folder = services.Stores.Open(state.Owner, state.Id);
+            var retention = new RowRetention(
+                await IcebergTable.ReadAsync(folder, part.Metadata, cancellationToken),
+                retentionMs,
+                services.Time.Read()
+            );
+            rows += await services.Previews.RunAsync(
+                () => retention.CountAsync(folder, services.Threads.RunAsync, cancellationToken),
                 cancellationToken
             );
-            rows += RowRetention.FindExpired(table, retentionMs, services.Time.Read()).Sum(file => file.Rows);
         }
         return rows;
     }

@@ -6,6 +6,7 @@ using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Problems;
 using StreamCoord.Tables;
+using StreamCoord.Tables.Decoding;
 
 namespace StreamCoord.Grains.Tables;
 
@@ -26,6 +27,8 @@ internal sealed partial class TableJob(TableTopics topics, ReplicaRegistry repli
         SubjectKinds.Topic,
         "Queries of the topic's table do not see them."
     );
+
+    private static readonly ProblemKind Misfits = new("table-values-null", SubjectKinds.Topic, "Queries see null in their columns.");
 
     // Changed only under _lock, which also guards _metrics and _isStopped.
     private readonly ConcurrentDictionary<string, (LedTable Table, CancellationTokenSource Stop)> _led = new();
@@ -107,6 +110,12 @@ internal sealed partial class TableJob(TableTopics topics, ReplicaRegistry repli
                 BadRecords,
                 state?.Errors is { Rows: > 0 } errors && now.AgeMs(errors.WrittenMs) < ReportedMs
                     ? $"{errors.Rows} record(s) of topic '{topic}' could not be decoded. The table errors.{topic} has the reasons."
+                    : null
+            ),
+            (
+                Misfits,
+                state?.Rest.Count(field => field.Reason == RestReason.Misfit && now.AgeMs(field.AtMs) < ReportedMs) is > 0 and var fields
+                    ? $"Values of {fields} field(s) of topic '{topic}' do not fit their columns. The column kafka_rest has them."
                     : null
             ),
         ];

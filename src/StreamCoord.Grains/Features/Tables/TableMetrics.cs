@@ -10,6 +10,7 @@ internal sealed class TableMetrics : IDisposable
     public TableMetrics(Func<IEnumerable<LedTable>> tables)
     {
         Rows = _meter.CreateCounter<long>("streamcoord.table.rows", "{row}", "The rows that were added to tables.");
+        RestRows = _meter.CreateCounter<long>("streamcoord.table.rest_rows", "{row}", "The rows with a value that no column holds.");
         BadRecords = _meter.CreateCounter<long>("streamcoord.table.bad_records", "{record}", "The records that could not be decoded.");
         _meter.CreateObservableGauge(
             "streamcoord.table.lag",
@@ -26,6 +27,8 @@ internal sealed class TableMetrics : IDisposable
     }
 
     public Counter<long> Rows { get; }
+
+    public Counter<long> RestRows { get; }
 
     public Counter<long> BadRecords { get; }
 

@@ -94,7 +94,10 @@ internal sealed class TableNodes(ServiceTree tree, TimeProvider time) : ITableDe
 
     public Task ForgetAsync(string name) => RequestAsync(new DeleteOperation($"{Deletions}/{name}"), ZNodeError.NoNode);
 
-    private static string PathOf(TopicId topicId) => $"{States}/{topicId}";
+    /// <summary>Also for an absolute path, below any service root.</summary>
+    public static bool IsState(string path) => path.Contains($"{States}/", StringComparison.Ordinal);
+
+    public static string PathOf(TopicId topicId) => $"{States}/{topicId}";
 
     private async Task<bool> TryWriteAsync(WriteOperation[] writes, TableDeletion? deletion)
     {

@@ -1,8 +1,10 @@
 using StreamCoord.Grains.Jobs;
 using StreamCoord.Partitions;
 using StreamCoord.Schemas.Payloads;
+using StreamCoord.Schemas.Registry;
 using StreamCoord.Tables;
 using StreamCoord.Tables.Decoding;
+using StreamCoord.Tables.Translation;
 
 namespace StreamCoord.Grains.Tables;
 
@@ -43,8 +45,14 @@ internal sealed class TablePartitions(TableTopic topic, TableServices services) 
             (error, message) => new(error, message, LeaderEpoch.Unknown, Offset.None)
         );
 
-    public async Task<TopicSchemas> SyncSchemasAsync() =>
-        new(await services.Schemas.SyncAsync(), services.Schemas.Parser, topic.Name, SubjectStrategies.OfClass(topic.SubjectStrategy));
+    public async Task<TopicSchemas> SyncSchemasAsync()
+    {
+        RegistryState state = await services.Schemas.SyncAsync();
+        return new(Of(isKey: true, topic.KeyStrategy), Of(isKey: false, topic.SubjectStrategy));
+
+        SubjectSchemas Of(bool isKey, string strategy) =>
+            new(state, services.Schemas.Parser, topic.Name, isKey, SubjectStrategies.OfClass(strategy));
+    }
 
     private async Task<T> CallAsync<T>(
         int partition,

@@ -11,6 +11,7 @@ internal sealed record TableServices(
     TableNodes Nodes,
     TableStores Stores,
     TableThreads Threads,
+    TableLayouts Layouts,
     TopicImages Images,
     ISchemaRegistry Schemas,
     IGrainFactory Grains,
@@ -30,6 +31,9 @@ internal sealed record TableServices(
     /// <summary>A verification holds one file at a time.</summary>
     public SemaphoreSlim Checks { get; } = new(1);
 
+    /// <summary>A preview holds one file, or a sample of records.</summary>
+    public SemaphoreSlim Previews { get; } = new(1);
+
     public TableContext ContextOf(TableTopic topic, TablePartitions partitions) =>
         new(topic.Name, partitions, Nodes.LedgerOf(topic), Stores, Options)
         {
@@ -38,5 +42,8 @@ internal sealed record TableServices(
             Compute = Threads.RunAsync,
             IsUpsert = topic.Mode == TableModes.Upsert,
             RetentionMs = topic.RetentionMs,
+            ChooseLayout = Layouts.ChooseAsync,
+            Decodes = topic.Decodes,
+            Partitioning = topic.Partitioning,
         };
 }

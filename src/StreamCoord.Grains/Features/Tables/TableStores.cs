@@ -72,7 +72,7 @@ internal sealed class TableStores(
 
     public TableFolder Open(string owner, string table) =>
         !IsLocal(owner)
-            ? new(_tierStore ?? throw new TableException(InTier), $"{owner}/tables/{table}/")
+            ? FolderIn(_tierStore ?? throw new TableException(InTier), owner, table)
             // A standalone silo that was restored finds nothing in another owner's folder, and builds the table again.
             : new(IsOnOtherSilo(owner) ? throw new TableException(OnOtherSilo) : local.Store, $"{table}.{owner}/");
 
@@ -99,5 +99,7 @@ internal sealed class TableStores(
         return DeletionVerdict.Delete;
     }
 
-    private static bool IsLocal(string owner) => owner.StartsWith(LocalPrefix, StringComparison.Ordinal) && !owner.Contains('-');
+    public static TableFolder FolderIn(IObjectStore tier, string owner, string table) => new(tier, $"{owner}/tables/{table}/");
+
+    public static bool IsLocal(string owner) => owner.StartsWith(LocalPrefix, StringComparison.Ordinal) && !owner.Contains('-');
 }

@@ -11,7 +11,10 @@ namespace StreamCoord.Grains.Tables;
 /// <param name="tiers">The same.</param>
 internal sealed class TableTopicRule(TableNodes nodes, Lazy<TableStores?> stores, Lazy<ITiers?> tiers) : ITopicRule
 {
-    private static readonly string[] Names = [TopicConfigs.Table, TopicConfigs.TableRetentionMs];
+    private static readonly string[] Names = [TopicConfigs.Table, TopicConfigs.TableRetentionMs, TopicConfigs.TablePartitioning];
+
+    public static bool IsCompacted(IReadOnlyDictionary<string, string> configs) =>
+        TopicConfigDefinition.SplitWords(TopicConfigs.Value(configs, TopicConfigs.CleanupPolicy)).Contains("compact");
 
     public async ValueTask<TopicReply?> CheckAsync(TopicChange change) =>
         change is TopicChange.Configure(var topic, var wanted, var effective, _)
@@ -34,12 +37,23 @@ internal sealed class TableTopicRule(TableNodes nodes, Lazy<TableStores?> stores
     private async Task<string?> FindObstacleAsync(TopicDescription? topic, IReadOnlyDictionary<string, string> wanted)
     {
         string mode = TopicConfigs.Value(wanted, TopicConfigs.Table);
+        if (
+            mode == TableModes.Upsert
+            && (
+                TopicConfigs.Number(wanted, TopicConfigs.TableRetentionMs) >= 0
+                || TopicConfigs.Value(wanted, TopicConfigs.TablePartitioning) is "day" or "hour"
+            )
+        )
+        {
+            return "An upsert table keeps each key's row until its tombstone, so it has no retention and no partitions by time. Remove "
+                + $"{TopicConfigs.TableRetentionMs} and {TopicConfigs.TablePartitioning}, or use {TableModes.Append}.";
+        }
         if (mode == TableModes.Off || mode == ValueIn(topic?.Configs, TopicConfigs.Table))
         {
             return null;
         }
         bool isUpsert = mode == TableModes.Upsert;
-        if (isUpsert && !TopicConfigDefinition.SplitWords(TopicConfigs.Value(wanted, TopicConfigs.CleanupPolicy)).Contains("compact"))
+        if (isUpsert && !IsCompacted(wanted))
         {
             return $"{TopicConfigs.Table}={mode} needs a compacted topic. Set cleanup.policy=compact too, or use {TableModes.Append}.";
         }

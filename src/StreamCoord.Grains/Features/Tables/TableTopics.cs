@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Tables;
+using StreamCoord.Tables.Iceberg;
 using StreamCoord.Topics;
 
 namespace StreamCoord.Grains.Tables;
@@ -10,6 +11,13 @@ internal sealed record TableTopic(string Name, TopicId TopicId, string Mode, lon
 {
     public bool IsOn => Mode != TableModes.Off;
 
+    public required string KeyStrategy { get; init; }
+
+    public bool Decodes { get; init; }
+
+    /// <summary>Null for auto.</summary>
+    public Partitioning? Partitioning { get; init; }
+
     public static TableTopic Of(string name, StoredTopic topic) =>
         new(
             name,
@@ -17,7 +25,18 @@ internal sealed record TableTopic(string Name, TopicId TopicId, string Mode, lon
             TopicConfigs.Value(topic.Configs, TopicConfigs.Table),
             TopicConfigs.Number(topic.Configs, TopicConfigs.TableRetentionMs),
             TopicConfigs.Value(topic.Configs, TopicConfigs.ValueSubjectNameStrategy)
-        );
+        )
+        {
+            KeyStrategy = TopicConfigs.Value(topic.Configs, TopicConfigs.KeySubjectNameStrategy),
+            Decodes = TopicConfigs.Value(topic.Configs, TopicConfigs.TableDecode) == "true",
+            Partitioning = Enum.TryParse(
+                TopicConfigs.Value(topic.Configs, TopicConfigs.TablePartitioning),
+                ignoreCase: true,
+                out Partitioning unit
+            )
+                ? unit
+                : null,
+        };
 }
 
 /// <summary>The topics that ask for a table. It may briefly lag the tree. Thread-safe.</summary>

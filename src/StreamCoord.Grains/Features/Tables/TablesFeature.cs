@@ -20,7 +20,7 @@ internal sealed class TablesFeature : IFeature
             TopicSettings = [TopicConfigs.Table, TopicConfigs.TableRetentionMs],
         };
 
-    public IEnumerable<Capability> Capabilities => [Tables];
+    public IEnumerable<Capability> Capabilities => [Tables, TableLayouts.Second];
 
     public object ReadOptions(IOptionReader reader) => reader.Bind(new TableOptions());
 
@@ -36,9 +36,11 @@ internal sealed class TablesFeature : IFeature
 
     public void AddServices(IServiceCollection services, BrokerSetup setup)
     {
-        services.AddSingleton(setup.OptionsOf<TableOptions>()).AddSingleton(setup.Get<LocalTables>());
+        services.AddSingleton(setup.OptionsOf<TableOptions>().Within(TableOptions.HeapBytes)).AddSingleton(setup.Get<LocalTables>());
         services.AddSingleton<TableTopics>().AddSingleton<TableStores>().AddSingleton<TableThreads>().AddSingleton<TableServices>();
         services.AddSingleton<ITables, TableCatalog>().AddSingleton<IRecordHolders, TableHolds>();
+        services.AddSingleton<ITablePreviews, TablePreviews>().AddSingleton<TableLayouts>();
+        services.AddSingleton<ICapabilityUser>(provider => provider.GetRequiredService<TableLayouts>());
         services.AddReportingParticipant<TableJob>();
         services.AddReportingParticipant<TableSweepJob>();
         services.AddReportingParticipant<TableMoveJob>();

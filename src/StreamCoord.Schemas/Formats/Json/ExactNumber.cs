@@ -50,7 +50,8 @@ internal readonly record struct ExactNumber(int Sign, string Digits, long Expone
             _ => Digits + "e" + Exponent.ToString(CultureInfo.InvariantCulture),
         };
 
-    private static ExactNumber Parse(string text)
+    /// <exception cref="SchemaException">It is too long.</exception>
+    public static ExactNumber Parse(string text)
     {
         int mark = text.AsSpan().IndexOfAny('e', 'E');
         int exponent = 0;

@@ -112,6 +112,7 @@ internal sealed class SchemaLinker(SchemaSource source, WorkBudget budget)
             HasDefault = place["default"] is not null,
             Example = JsonSample.ExampleOf(place),
             Format = place["format"]?.Text,
+            Connect = ConnectType.Of(place["title"], place["connect.type"], place["connect.parameters"]),
         };
         place.Node = node;
         scope.Anchors.TryAdd(place["$anchor"]?.Text ?? id.Fragment, node);

@@ -46,6 +46,10 @@ internal sealed class SchemaNode
 
     /// <summary>Its <c>format</c>, which is not validated.</summary>
     public string? Format { get; init; }
+
+    /// <summary>The type that Kafka Connect had for it, or null.</summary>
+    public ConnectType? Connect { get; init; }
+
     public JsonTypes Types { get; set; } = JsonTypes.Any;
 
     /// <summary>The <see cref="JsonText.Key"/> of each value that enum and const allow.</summary>

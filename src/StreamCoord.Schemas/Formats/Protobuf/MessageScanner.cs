@@ -22,6 +22,9 @@ internal readonly ref struct MessageScanner(ReadOnlySpan<byte> data, SymbolTable
     // A stack. Spans of it stay valid when it grows, because they keep the old array and returned slots never change.
     private readonly List<Slot> _slots = new(16);
 
+    /// <summary>If set, receives the encoding of each field that its message does not declare with that type.</summary>
+    public List<byte>? Unknown { get; init; }
+
     /// <summary>Removes the values of a field from the start of sorted slots, and returns them.</summary>
     public static ReadOnlySpan<Slot> Take(scoped ref ReadOnlySpan<Slot> slots, int number)
     {
@@ -81,6 +84,7 @@ internal readonly ref struct MessageScanner(ReadOnlySpan<byte> data, SymbolTable
         var reader = new WireReader(_data[..part.End], part.Start);
         while (reader.HasMore)
         {
+            int start = reader.Position;
             var (number, wire) = reader.Tag();
             var value = reader.Value(number, wire, depth, depthMax);
             var field = message.ByNumber.TryGetValue(number, out var declared) ? declared : symbols.FindExtension(message, number);
@@ -95,6 +99,14 @@ internal readonly ref struct MessageScanner(ReadOnlySpan<byte> data, SymbolTable
                 {
                     Add(field, packed.Value(number, field.Wire, depth, depthMax));
                 }
+            }
+            else
+            {
+                declared = null;
+            }
+            if (declared is null)
+            {
+                Unknown?.AddRange(_data[start..reader.Position]);
             }
         }
     }

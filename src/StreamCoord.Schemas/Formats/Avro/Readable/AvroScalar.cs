@@ -69,6 +69,6 @@ internal class AvroScalar
             ? bytes
             : null;
 
-    private static string? Attribute(AvroType type, string name) =>
+    public static string? Attribute(AvroType type, string name) =>
         type.Properties is { } all && all.TryGetValue(name, out var value) ? value.ToString() : null;
 }

@@ -1,0 +1,69 @@
+using StreamCoord.Api;
+using StreamCoord.Api.Models;
+using StreamCoord.Gateway.Http.Schemas;
+using StreamCoord.Security;
+using StreamCoord.Tables;
+
+namespace StreamCoord.Gateway.Http.Tables;
+
+/// <summary>Shows a table's newest rows, and proposes its columns.</summary>
+internal static class TablePreviewResource
+{
+    public static async Task<TableRowSample> GetRowsAsync(HttpContext context)
+    {
+        (string topic, bool isErrors) = (
+            RequestParameters.Topic(context),
+            RequestParameters.Choice(context, "namespace", "default", "errors") == "errors"
+        );
+        await context.CallTablesAsync(tables => tables.LoadAsync(topic, isErrors, context.RequestAborted));
+        PrintedRows found = await context.CallAsync(
+            (ITablePreviews tables) => tables.ReadRowsAsync(topic, isErrors, context.RequestAborted)
+        ) ?? throw TableCalls.NoTable(topic);
+        return new(found.Columns, found.Rows);
+    }
+
+    public static async Task<TableProposal> ProposeAsync(HttpContext context)
+    {
+        string topic = RequestParameters.Topic(context);
+        string? mode = RequestParameters.Query(context, "mode") is null
+            ? null
+            : RequestParameters.Choice(context, "mode", TableModes.Append, TableModes.Upsert);
+        ProposedTable found = await context.CallAsync((ITablePreviews tables) => tables.ProposeAsync(topic, mode, context.RequestAborted))
+            ?? throw new RequestException(
+                GatewayErrors.NotFound($"There is no topic '{topic}'. Create it with 'streamcoord topics create {topic}'.")
+            );
+        if (found is { HasSubject: true, Schema: not null })
+        {
+            // The proposal contains the registered schema.
+            context.RequireSubject(AclOperation.Read, found.Subject);
+        }
+        return new(
+            found.Mode,
+            found.Exists,
+            [.. found.Columns.Select(column => new TableColumn(column.Name, column.Type))],
+            found.Subject,
+            found.HasSubject,
+            found.Schema,
+            [.. NotesOf(found).OfType<string>()]
+        );
+    }
+
+    private static string?[] NotesOf(ProposedTable table) =>
+        [
+            table is { Records: 0, HasSubject: false }
+                ? "The topic has no records and no schema. For columns of plain JSON, produce some records first."
+                : $"The sample has {Counted.Of(table.Records, "record")}.",
+            table.Schema is null
+                ? null
+                : $"A JSON Schema for them will be registered as '{table.Subject}'. Producers and consumers do not change.",
+            table.RestRows == 0 ? null : $"With values that only the column kafka_rest holds: {Counted.Of(table.RestRows, "record")}.",
+            table.BadRecords == 0 ? null : $"{Counted.Of(table.BadRecords, "record")} would go to the table of errors. {table.BadReason}",
+            table switch
+            {
+                { Exists: true, Columns: [] } => "The table needs no other columns.",
+                { Exists: true } => "Only later rows fill the new columns. A field with a new type leaves its old column null.",
+                { Mode: TableModes.Upsert } => "The table gets one row for each key (upsert).",
+                _ => "The table gets one row for each record (append).",
+            },
+        ];
+}

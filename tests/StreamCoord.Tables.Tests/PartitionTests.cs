@@ -1,0 +1,104 @@
+using Avro.Generic;
+using StreamCoord.Tables.Iceberg;
+using StreamCoord.Tables.Tests.Harness;
+using StreamCoord.Tables.Writing;
+using StreamCoord.TestSupport;
+
+namespace StreamCoord.Tables.Tests;
+
+public sealed class PartitionTests
+{
+    private readonly MemoryCluster _cluster = new();
+
+    [Fact]
+    public async Task LateRecords_WaitInFewFiles_AndThenJoinTheirDays()
+    {
+        var random = new Random(TestSeed.Next());
+        using TableWriter writer = await _cluster.OpenAsync();
+        Enumerable.Range(2, 10).ToList().ForEach(day => Write(24 * day, rows: 200));
+        await _cluster.DrainAsync(writer);
+        Assert.Equal((10, 0), (writer.State.Rows!.Files, CountWaiting()));
+
+        for (int commit = 0; commit < 30; commit++)
+        {
+            int before = writer.State.Rows!.Files;
+            Enumerable.Range(0, 5).ToList().ForEach(_ => Write(24 * random.Next(2, 12)));
+            await writer.AppendAsync(_cluster.Topic.Describe(), TestContext.Current.CancellationToken);
+            Assert.Equal(before + 1, writer.State.Rows!.Files);
+            await _cluster.DrainAsync(writer);
+            Assert.InRange(writer.State.Rows!.Files, 10, 22);
+            Assert.InRange(CountWaiting(), 0, 55);
+        }
+
+        Assert.Equal(2_150, new TableScan(_cluster).ReadRows().Count);
+        new TableScan(_cluster).CheckPartitions();
+    }
+
+    [Fact]
+    public async Task StrayTimestamps_ShareOneFile()
+    {
+        Enumerable.Range(2, 500).ToList().ForEach(day => Write(24 * day));
+        _cluster.Topic.Partitions[0].Append([(null, [1])], timestampMs: -1);
+
+        await _cluster.DrainAsync();
+
+        Assert.Equal((1, 501), (_cluster.State!.Rows!.Files, CountWaiting()));
+    }
+
+    [Fact]
+    public async Task ATableOfTheFirstLayout_KeepsItsFormat_UntilItIsPartitioned()
+    {
+        _cluster.Layout = TableLayout.First;
+        await _cluster.DrainAsync();
+        _cluster.Layout = TableLayout.Second;
+        Enumerable.Range(5, 3).ToList().ForEach(hour => Write(hour, rows: 20));
+        await _cluster.DrainAsync();
+        var before = new TableScan(_cluster);
+        Assert.Equal((10, null), (Assert.Single(before.Files).Schema.Count, _cluster.State!.Partitioning));
+        Assert.NotNull(before.Metadata["properties"]!["streamcoord.sources"]);
+
+        _cluster.Partitioning = Partitioning.Hour;
+        await _cluster.DrainAsync();
+
+        var after = new TableScan(_cluster);
+        Assert.Equal((3, 0), (after.Files.Count, CountWaiting()));
+        Assert.Equal(before.ReadRows().Select(row => $"{row}"), after.ReadRows().Select(row => $"{row}"));
+        after.CheckPartitions();
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task AQuietTable_KeepsNoRow_ADayBeyondItsRetention(bool isPartitioned)
+    {
+        (_cluster.RetentionMs, _cluster.Partitioning) = (
+            7 * TimeSpan.MillisecondsPerDay,
+            isPartitioned ? Partitioning.Day : Partitioning.None
+        );
+        using TableWriter writer = await _cluster.OpenAsync();
+        for (int rows = 1; rows < 40; rows++)
+        {
+            Write(ageHours: 0);
+            await _cluster.DrainAsync(writer);
+            Assert.InRange(writer.State.Rows!.Rows, Math.Min(rows, 15), 17);
+            _cluster.Time.Advance(TimeSpan.FromHours(12));
+        }
+        Assert.Equal(
+            Enumerable.Range(24, 15),
+            new TableScan(_cluster).ReadRows().TakeLast(15).Select(row => (int)(long)row["kafka_offset"]!)
+        );
+    }
+
+    private void Write(int ageHours, int rows = 1) =>
+        _cluster
+            .Topic.Partitions[0]
+            .Append(
+                Enumerable.Repeat<(string?, byte[]?)>((null, [1]), rows),
+                timestampMs: _cluster.Time.GetUtcNow().AddHours(-ageHours).ToUnixTimeMilliseconds()
+            );
+
+    private long CountWaiting() =>
+        new TableScan(_cluster)
+            .Files.Where(file => ((GenericRecord)file["partition"]).Schema.Count == 0)
+            .Sum(file => (long)file["record_count"]);
+}

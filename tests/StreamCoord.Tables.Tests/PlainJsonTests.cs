@@ -1,0 +1,85 @@
+using System.Text;
+using StreamCoord.Tables.Tests.Harness;
+
+namespace StreamCoord.Tables.Tests;
+
+public sealed class PlainJsonTests
+{
+    private readonly MemoryCluster _cluster = new();
+
+    [Theory]
+    [InlineData("1", "null", "long")]
+    [InlineData("1", "1.5", "double")]
+    [InlineData("1", "'a'", "string")]
+    [InlineData("'2026-01-02'", "'2026-01-03'", "date")]
+    [InlineData("'2026-01-02T03:04:05Z'", "'2026-01-02T03:04:05.1+01:00'", "timestamptz")]
+    [InlineData("'2026-01-02T03:04:05.123'", "null", "string")]
+    [InlineData("[]", "[true]", "list")]
+    [InlineData("{}", "{'b':1}", "struct")]
+    [InlineData("{'17':1}", "{'18':1}", "string")]
+    public async Task ASample_GivesAColumnThatHoldsItsValues(string one, string other, string type)
+    {
+        Write($"\uFEFF{{'a':{one}}}\r\n", $"{{'a':{other}}}");
+
+        await _cluster.CreateAsync();
+
+        Assert.Equal(["kafka_key:string", $"a:{type}", "kafka_rest:string"], new TableScan(_cluster).Columns);
+        Assert.Equal((2, 0), (_cluster.State!.Rows!.Rows, _cluster.State.Rest.Length));
+    }
+
+    [Fact]
+    public async Task ARareNewField_IsKept_AndProposed()
+    {
+        Write("{'user':{'id':1}}");
+        await _cluster.CreateAsync();
+        Write(["{'user':{'id':null,'age':3},'x':null}", .. Enumerable.Repeat("{}", 1_100)]);
+        await _cluster.DrainAsync();
+        Assert.Equal("user.age", Assert.Single(_cluster.State!.Rest).Path);
+
+        await _cluster.CreateAsync();
+        Write("{'user':{'age':4}}");
+        await _cluster.DrainAsync();
+
+        var table = new TableScan(_cluster);
+        Assert.Equal(
+            [null, """{"user":{"id":null,"age":3},"x":null}""", "{}"],
+            table.ReadRows()[..3].Select(row => (string?)row["kafka_rest"])
+        );
+        Assert.Equal("""{"user":{"age":4}}""", table.ReadValues()[^1]);
+        Assert.Empty(_cluster.State.Rest);
+    }
+
+    [Fact]
+    public async Task ATableOfBytes_KeepsFillingItsColumns_WhenItGetsMore()
+    {
+        _cluster.Layout = TableLayout.First;
+        Write("{'a':1}");
+        await _cluster.DrainAsync();
+
+        await _cluster.CreateAsync();
+        Write("{'a':2}");
+        await _cluster.DrainAsync();
+
+        Assert.Equal("""{"kafka_value":"{\"a\":2}","a":2,"kafka_key_decoded":"k"}""", new TableScan(_cluster).ReadValues()[1]);
+    }
+
+    [Fact]
+    public async Task AfterItsSubjectIsDeleted_AnUpsertKeepsItsRow_AndReportsTheRecord()
+    {
+        _cluster.IsUpsert = true;
+        Write("{'a':1}");
+        await _cluster.CreateAsync();
+
+        _cluster.Topic.DeleteSubjects();
+        Write("{'a':2}");
+        await _cluster.DrainAsync();
+
+        Assert.Equal(["""{"a":1}"""], new TableScan(_cluster).ReadValues());
+        Assert.Equal(1, _cluster.State!.Errors!.Rows);
+    }
+
+    private void Write(params string[] values) =>
+        _cluster
+            .Topic.Partitions[0]
+            .Append(values.Select(value => ((string?)"k", (byte[]?)Encoding.UTF8.GetBytes(value.Replace('\'', '"')))));
+}
