@@ -130,7 +130,7 @@ static async Task<int> RunAsync(string[] args)
             await KeyLoad.RunAsync(args[1]);
             return 0;
         case "tables" when args.Length > 1:
-            await TableLoad.RunAsync(args[1]);
+            await (args is [_, _, "large"] ? TableLoad.RunLargeAsync(args[1]) : TableLoad.RunAsync(args[1], args is [_, _, "avro"]));
             return 0;
         case "recipes" when args.Length > 1:
             await RecipeLoad.RunAsync(args[1]);
@@ -189,7 +189,7 @@ static async Task<int> RunAsync(string[] args)
                 journal SILO             the activation of a grain with a million events
                 client SILO [DIRECTORY]  produce and consume with the client library, outside and inside a silo
                 keys SILO                produce with and without a key index; lookups in ten million keys; conditional writes
-                tables SILO              Iceberg tables from backlogs of Avro records; acknowledged to visible
+                tables SILO [avro|large] Iceberg tables from backlogs of Avro, JSON or large records; acknowledged to visible
                 recipes SILO             locks, and watches of 10,000 sessions
                 streams SILO             Orleans stream events from grain to grain
                 processing SILO          windowed counts over a backlog and at 200,000 events/s

@@ -16,7 +16,7 @@ using StreamCoord.Topics;
 
 namespace StreamCoord.Benchmarks.Tables;
 
-/// <summary>Builds tables from backlogs of Avro records, and then measures how soon a query sees an acknowledged record.</summary>
+/// <summary>Builds tables from backlogs of Avro and plain JSON, and measures how soon a query sees an acknowledged record.</summary>
 internal static class TableLoad
 {
     private const int BatchRecords = 125;
@@ -30,7 +30,39 @@ internal static class TableLoad
         {"name":"at","type":{"type":"long","logicalType":"timestamp-millis"}},{"name":"note","type":["null","string"]}]}
         """;
 
-    public static async Task RunAsync(string assembly)
+    private const string JsonSchema = """
+        {"properties":{"id":{"type":"integer"},"customer":{"type":"string"},"amount":{"type":"number"},"count":{"type":"integer"},
+         "paid":{"type":"boolean"},"at":{"type":"string","format":"date-time"},"note":{"type":"string"}}}
+        """;
+
+    /// <summary>Builds three tables at once from records that do not compress, with a heap of 256 MiB.</summary>
+    public static async Task RunLargeAsync(string assembly)
+    {
+        const int Records = 400;
+        SiloProcess.Assembly = Path.GetFullPath(assembly);
+        Environment.SetEnvironmentVariable("DOTNET_GCHeapHardLimit", "0x10000000");
+        using var data = new TemporaryDirectory();
+        await using SiloProcess silo = await SiloProcess.StartAsync(data.Path);
+        using IHost host = await ClientHost.StartAsync(data.Path);
+        string[] topics = ["large-0", "large-1", "large-2"];
+        (byte[] value, var random) = (new byte[900_000], new Random(1));
+        foreach (string topic in topics)
+        {
+            await host.Client().Topics.CreateAsync(topic, 8);
+            for (int i = 0; i < Records; i++)
+            {
+                random.NextBytes(value);
+                await host.Client().Topic<int, byte[]>(topic).ProduceAsync(i, value);
+            }
+        }
+        await Task.WhenAll(topics.Select(topic => BuildAsync(silo, host.Client(), topic, Records)));
+        Console.WriteLine($"Peak resident memory: {new ProcessTree(silo.Id).PeakResidentMegabytes():N0} MB.");
+        await host.StopAsync();
+        await silo.StopAsync();
+    }
+
+    /// <summary>With <paramref name="isAvroOnly"/>, it is short, and also runs on a silo that does not decode plain JSON.</summary>
+    public static async Task RunAsync(string assembly, bool isAvroOnly)
     {
         SiloProcess.Assembly = Path.GetFullPath(assembly);
         using var data = new TemporaryDirectory();
@@ -38,20 +70,26 @@ internal static class TableLoad
         using IHost host = await ClientHost.StartAsync(data.Path);
         using var link = new KafkaLink(silo.Kafka);
         var random = new Random(1);
-        byte[][] batches = [.. Enumerable.Range(0, DistinctBatches).Select(batch => BatchOf(batch, random))];
+        byte[][] batches = [.. Enumerable.Range(0, DistinctBatches).Select(batch => BatchOf(batch, random, isJson: false))];
+        byte[][] documents =
+        [
+            .. Enumerable.Range(0, isAvroOnly ? 0 : DistinctBatches).Select(batch => BatchOf(batch, random, isJson: true)),
+        ];
         // The first backlog warms the silo up.
-        foreach ((int round, int millions) in Enumerable.Index([2, 5, 5, 20]))
+        foreach ((int round, int millions) in Enumerable.Index(isAvroOnly ? (int[])[2, 5, 5] : [2, 5, 5, 5, 5]))
         {
-            string topic = $"orders-{round}";
+            bool isJson = !isAvroOnly && round % 2 == 1;
+            string topic = $"{(isJson ? "json" : "avro")}-{round}";
+            var subject = new { schema = isJson ? JsonSchema : Schema, schemaType = isJson ? "JSON" : "AVRO" };
             await host.Client().Topics.CreateAsync(topic, 1);
-            (await silo.Http.PostAsJsonAsync($"/subjects/{topic}-value/versions", new { schema = Schema })).EnsureSuccessStatusCode();
+            (await silo.Http.PostAsJsonAsync($"/subjects/{topic}-value/versions", subject)).EnsureSuccessStatusCode();
             link.EnsureReadyTopic(topic);
-            Produce(link, topic, batches, millions * 1_000_000 / BatchRecords);
+            Produce(link, topic, isJson ? documents : batches, millions * 1_000_000 / BatchRecords);
             await BuildAsync(silo, host.Client(), topic, millions * 1_000_000);
         }
-        foreach (int records in (int[])[BatchRecords, 200 * BatchRecords])
+        foreach (int records in isAvroOnly ? [] : (int[])[BatchRecords, 200 * BatchRecords])
         {
-            await QueryAsync(silo, link, "orders-0", batches, records);
+            await QueryAsync(silo, link, "avro-0", batches, records);
         }
         await host.StopAsync();
         await silo.StopAsync();
@@ -69,9 +107,10 @@ internal static class TableLoad
             await Task.Delay(200);
             mostMegabytes = Math.Max(mostMegabytes, server.ResidentMegabytes());
             table = (await silo.Http.GetFromJsonAsync<JsonNode>($"/v1/topics/{topic}/table"))!["table"]!;
+            Console.Write(table["problem"] is { } problem ? $"{problem}\n" : "");
         } while ((long)table["rows"]! < records);
         Console.WriteLine(
-            $"A backlog of {records:N0}: {records / watch.Elapsed.TotalSeconds:N0} records/s, "
+            $"{topic}, a backlog of {records:N0}: {records / watch.Elapsed.TotalSeconds:N0} records/s, "
                 + $"{records / (server.CpuTime() - before).TotalSeconds:N0} per CPU second, memory from {megabytes:N0} to at most "
                 + $"{mostMegabytes:N0} MB, {table["files"]} files with {(long)table["size_bytes"]! / records} bytes per row."
         );
@@ -107,12 +146,31 @@ internal static class TableLoad
         }
     }
 
-    private static byte[] BatchOf(int batch, Random random)
+    private static byte[] DocumentOf(int id, long nowMs, Random random) =>
+        System.Text.Json.JsonSerializer.SerializeToUtf8Bytes(
+            new
+            {
+                id,
+                customer = $"customer-{random.Next(100_000):D6}",
+                amount = random.Next(100_000) / 100.0,
+                count = random.Next(10),
+                paid = random.Next(2) == 0,
+                at = $"{DateTimeOffset.FromUnixTimeMilliseconds(nowMs):yyyy-MM-ddTHH:mm:ss.fff}Z",
+                note = $"Deliver parcel {random.GetHexString(16)} to the door at the back.",
+            }
+        );
+
+    private static byte[] BatchOf(int batch, Random random, bool isJson)
     {
         using var builder = new RecordBatchBuilder();
         long nowMs = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
         foreach (int id in Enumerable.Range(batch * BatchRecords, BatchRecords))
         {
+            if (isJson)
+            {
+                builder.Append(nowMs, Encoding.ASCII.GetBytes($"{id}"), DocumentOf(id, nowMs, random));
+                continue;
+            }
             using var value = new MemoryStream();
             value.Write([0, 0, 0, 0, 1]);
             var avro = new Avro.IO.BinaryEncoder(value);
