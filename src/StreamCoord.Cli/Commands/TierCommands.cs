@@ -28,10 +28,7 @@ internal static class TierCommands
                     StatusAsync
                 ),
                 (
-                    new Command("verify", "Let a silo check the objects with records, and upload a damaged one again from a disk.")
-                    {
-                        Topic,
-                    },
+                    new Command("verify", "Let a silo check records and tables, and upload damaged records again from a disk.") { Topic },
                     VerifyAsync
                 ),
                 (
@@ -114,10 +111,22 @@ internal static class TierCommands
         IEnumerable<string> topics = call.Value(Topic) is { } one
             ? [one]
             : (await call.ListAllAsync(TopicApi.List())).Select(each => each.Name);
+        IReadOnlyList<TableSummary> tables = (await call.FindAsync(TableApi.List()))?.Items ?? [];
         List<TierVerification> all = [];
         foreach (string topic in topics)
         {
-            all.Add(await call.SendAsync(TierApi.Verify(topic)));
+            TierVerification log = await call.SendAsync(TierApi.Verify(topic));
+            TableVerification table = tables.Any(each => each.Topic == topic)
+                ? await call.SendAsync(TableApi.Verify(topic))
+                : new(topic, 0, 0, []);
+            all.Add(
+                log with
+                {
+                    Objects = log.Objects + table.Files,
+                    SizeBytes = log.SizeBytes + table.SizeBytes,
+                    Problems = [.. log.Problems, .. table.Problems.Select(problem => $"Its table: {problem}")],
+                }
+            );
         }
         string[] problems = [.. all.SelectMany(each => each.Problems.Select(problem => $"{each.Topic}: {problem}"))];
         string intact = $"Intact: {Counted.Of(all.Sum(each => each.Objects), "object")}, {Amounts.Size(all.Sum(each => each.SizeBytes))}.";

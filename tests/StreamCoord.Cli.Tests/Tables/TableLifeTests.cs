@@ -92,6 +92,11 @@ public sealed class TableLifeTests : IDisposable
             await site.LoadAsync("other");
         }
         string[] before = FilesIn(original);
+        string rows = before.First(file => file.EndsWith(".parquet", StringComparison.Ordinal));
+        File.Move(rows, _files.Combine("away"));
+        Assert.Contains("Table orders: The file", (await Tool.RunAsync(["backups", "verify", Tier, "--quick"])).Out);
+        File.Move(_files.Combine("away"), rows);
+        (await Tool.RunAsync(["backups", "verify", Tier])).Done();
 
         (await Tool.RunAsync(["backups", "restore", Tier, "--data", _files.Combine("restored")])).Done();
         await using Site restored = await TableSite.StartAsync(_files.Combine("restored"), ("Tier:Location", Tier), QuickDeletion);
@@ -101,6 +106,8 @@ public sealed class TableLifeTests : IDisposable
         Assert.Equal(before, FilesIn(original));
         Directory.Delete(original, recursive: true);
         Assert.Equal("0:a 1:b 2:c", await restored.QueryAsync("orders"));
+        File.Delete(FilesIn(Tier).Single(file => Path.GetFileName(file) == Path.GetFileName(rows)));
+        Assert.Contains("orders: Its table: The file", (await restored.TryAsync("tier verify")).Out);
     }
 
     [Fact]

@@ -1,5 +1,8 @@
+using StreamCoord.Grains.Tables;
 using StreamCoord.Grains.Tiering;
 using StreamCoord.Log.Tiering;
+using StreamCoord.Tables;
+using StreamCoord.Tables.Maintenance;
 
 namespace StreamCoord.Grains.Backups;
 
@@ -10,39 +13,80 @@ namespace StreamCoord.Grains.Backups;
 internal sealed class BackupVerifier(IBackupStore store, IObjectStore tier, bool isQuick)
 {
     private readonly HashSet<TierEntry> _intact = [];
+    private readonly HashSet<TableFile> _intactTables = [];
 
     /// <summary>Returns why an archive would not restore everything, or null.</summary>
     /// <exception cref="IOException">A store failed, or is not the archive's tier. Nothing is known about its state.</exception>
     public async Task<string?> FindProblemAsync(string name, Action<long, long> progress, CancellationToken stop)
     {
         var manifests = new ArchivedManifests();
+        var tables = new ArchivedTables();
+        Action<string, ReadOnlyMemory<byte>> extract = manifests.Take;
         BackupContents contents;
         try
         {
-            contents = await new BackupReader(store, name) { Progress = progress, Extract = manifests.Take }.ReadAsync(stop);
+            contents = await new BackupReader(store, name) { Progress = progress, Extract = extract + tables.Take }.ReadAsync(stop);
         }
         catch (InvalidDataException problem)
         {
             return problem.Message;
         }
-        return contents is { Damage: null, NeedsTier: true }
-            ? await FindMissingAsync(name, BackupManifest.Read(contents.Manifest.Span), manifests, stop)
-            : contents.Damage;
+        if (contents.Damage is { } damage)
+        {
+            return damage;
+        }
+        var backup = BackupManifest.Read(contents.Manifest.Span);
+        // Only a scheduled backup keeps the files of its tables.
+        List<string> problems =
+        [
+            .. contents.NeedsTier ? await CheckRecordsAsync(name, backup, manifests, stop) : [],
+            .. contents.NeedsTier || StoredBackup.TryParse(name, 0) is not null
+                ? await CheckTablesAsync(name, tables.Of(backup), stop)
+                : [],
+        ];
+        return problems is [var first, ..] ? $"It needs {problems.Count} object(s) that the tier cannot deliver. {first}" : null;
     }
 
-    private async Task<string?> FindMissingAsync(string name, BackupManifest backup, ArchivedManifests manifests, CancellationToken stop)
+    private async Task RequireFolderAsync(string name, string folder, CancellationToken stop)
     {
         try
         {
-            await tier.GetAsync(TierSetup.MarkerOf(backup.Tier!), 0, new byte[1], stop);
+            await tier.GetAsync(TierSetup.MarkerOf(folder), 0, new byte[1], stop);
         }
         catch (FileNotFoundException)
         {
             throw new IOException(
-                $"{name} is complete, but refers to records in the folder '{backup.Tier}' of a tier, which was not found. Name the tier "
+                $"{name} is complete, but refers to records in the folder '{folder}' of a tier, which was not found. Name the tier "
                     + "with --tier."
             );
         }
+    }
+
+    private async Task<List<string>> CheckTablesAsync(string name, (string Topic, TableState State)[] tables, CancellationToken stop)
+    {
+        List<string> problems = [];
+        using var threads = new TableThreads();
+        foreach ((string topic, TableState state) in tables)
+        {
+            await RequireFolderAsync(name, state.Owner, stop);
+            var verifier = new TableVerifier(TableStores.FolderIn(tier, state.Owner, state.Id), threads.RunAsync, stop)
+            {
+                IsQuick = isQuick,
+                Intact = _intactTables,
+            };
+            problems.AddRange((await verifier.RunAsync(state)).Problems.Select(problem => $"Table {topic}: {problem}"));
+        }
+        return problems;
+    }
+
+    private async Task<List<string>> CheckRecordsAsync(
+        string name,
+        BackupManifest backup,
+        ArchivedManifests manifests,
+        CancellationToken stop
+    )
+    {
+        await RequireFolderAsync(name, backup.Tier!, stop);
         using var reader = new Tier(tier, manifests, new TierOptions(), TimeProvider.System);
         Dictionary<Guid, string> topics = backup.Topics.ToDictionary(topic => topic.TopicId, topic => topic.Name);
         List<string> problems = [];
@@ -55,6 +99,6 @@ internal sealed class BackupVerifier(IBackupStore store, IObjectStore tier, bool
                 )
             );
         }
-        return problems is [var first, ..] ? $"It needs {problems.Count} object(s) that the tier cannot deliver. {first}" : null;
+        return problems;
     }
 }
