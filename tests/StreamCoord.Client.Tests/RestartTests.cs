@@ -118,6 +118,8 @@ public sealed class RestartTests : IAsyncLifetime
         await numbers.ProduceAsync(1, Stop);
         await using Consumer consumer = _host.Client().ReadAll(numbers.Name);
         await consumer.TakeAsync(2);
+        var group = new ConsumerOptions { GroupId = "away", Partitions = [new(numbers.Name, 0)] };
+        LeaderEpoch epoch = (await _host.Client().Topics.DescribeAsync(group.Partitions[0], Stop)).LeaderEpoch;
 
         await _silo.KillAsync();
         // On another port, so that the log has grown beyond the consumer's position when it reconnects.
@@ -134,6 +136,12 @@ public sealed class RestartTests : IAsyncLifetime
         );
 
         Assert.Equal(2, (await consumer.ReadAsync(numbers, Stop).FirstAsync(Stop)).Value);
+
+        // As after an unclean election, which keeps the group's offset.
+        await using Consumer before = _host.Client().CreateConsumer(group);
+        await before.CommitAsync([new OffsetToCommit(group.Partitions[0], new(2), epoch, null)], Stop);
+        await using Consumer restarted = _host.Client().CreateConsumer(group);
+        Assert.Equal(2, (await restarted.ReadAsync(numbers, Stop).FirstAsync(Stop)).Value);
     }
 
     // Reuses the port so that the client reconnects automatically.

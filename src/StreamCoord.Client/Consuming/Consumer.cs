@@ -289,15 +289,19 @@ public sealed class Consumer : IAsyncDisposable
         }
         try
         {
-            IReadOnlyList<(TopicPartition Partition, Offset Start)> begin = _offsets is null
-                ? [.. _options.Partitions.Select(partition => (partition, Offset.None))]
+            IReadOnlyList<(TopicPartition Partition, Offset Start, LeaderEpoch Epoch)> begin = _offsets is null
+                ? [.. _options.Partitions.Select(partition => (partition, Offset.None, LeaderEpoch.Unknown))]
                 :
                 [
                     .. (await _offsets.FetchAsync(_options.Partitions, _closing.Token).ConfigureAwait(false)).Select(offset =>
-                        (offset.Partition, offset.Offset)
+                        (offset.Partition, offset.Offset, offset.LeaderEpoch)
                     ),
                 ];
-            _cursors.Add([.. begin.Select(one => (one.Partition, _options.Starts.GetValueOrDefault(one.Partition, one.Start)))]);
+            _cursors.Add([
+                .. begin.Select(one =>
+                    _options.Starts.TryGetValue(one.Partition, out Offset start) ? (one.Partition, start, LeaderEpoch.Unknown) : one
+                ),
+            ]);
         }
         catch (StreamCoordException failure)
         {

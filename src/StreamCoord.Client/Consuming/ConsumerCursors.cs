@@ -60,11 +60,11 @@ internal sealed class ConsumerCursors(FetchLoop loop, long prefetchBytes) : IDis
 
     /// <summary>Starts fetching from partitions.</summary>
     /// <param name="starts">The start offset of each partition, or <see cref="Offset.None"/> to apply the reset policy.</param>
-    public void Add(IReadOnlyList<(TopicPartition Partition, Offset Start)> starts)
+    public void Add(IReadOnlyList<(TopicPartition Partition, Offset Start, LeaderEpoch Epoch)> starts)
     {
-        foreach ((TopicPartition partition, Offset start) in starts)
+        foreach ((TopicPartition partition, Offset start, LeaderEpoch epoch) in starts)
         {
-            Put(partition, start, isPaused: false);
+            Put(partition, start, epoch, isPaused: false);
         }
     }
 
@@ -72,7 +72,7 @@ internal sealed class ConsumerCursors(FetchLoop loop, long prefetchBytes) : IDis
     public void Seek(TopicPartition partition, Offset to)
     {
         PartitionCursor former = Find(partition);
-        Put(partition, to, former.IsPaused);
+        Put(partition, to, LeaderEpoch.Unknown, former.IsPaused);
     }
 
     /// <summary>Stops fetching from partitions and waits until the reader is no longer processing them.</summary>
@@ -181,9 +181,9 @@ internal sealed class ConsumerCursors(FetchLoop loop, long prefetchBytes) : IDis
         }
     }
 
-    private void Put(TopicPartition partition, Offset start, bool isPaused)
+    private void Put(TopicPartition partition, Offset start, LeaderEpoch epoch, bool isPaused)
     {
-        var cursor = new PartitionCursor(partition, start, _held, _ready.Writer);
+        var cursor = new PartitionCursor(partition, start, _held, _ready.Writer) { StartEpoch = epoch, Epoch = epoch };
         if (isPaused)
         {
             cursor.Pause();

@@ -52,7 +52,7 @@ internal sealed class FetchLoop(ConsumerOptions options, GrainCalls calls, ILogg
         var backoff = new Backoff(FirstBackoffMs, BackoffMsMax);
         Offset resetTo = Offset.None;
         TopicId? topicId = null;
-        LeaderEpoch epoch = LeaderEpoch.Unknown;
+        LeaderEpoch epoch = cursor.Start == Offset.None ? LeaderEpoch.Unknown : cursor.StartEpoch;
         while (true)
         {
             await cursor.TakePlaceAsync().ConfigureAwait(false);
@@ -75,7 +75,7 @@ internal sealed class FetchLoop(ConsumerOptions options, GrainCalls calls, ILogg
                     options.OffsetReset != OffsetReset.None
                         ? kept
                         : throw new OffsetGoneException(cursor.Partition, from, reply.LogStartOffset);
-                ClientLog.PositionReset(logger, cursor.Partition, from, kept);
+                ClientLog.RecordsReplaced(logger, cursor.Partition, kept, from);
                 (from, epoch) = (kept, LeaderEpoch.Unknown);
                 continue;
             }

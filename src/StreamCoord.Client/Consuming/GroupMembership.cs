@@ -284,7 +284,7 @@ internal sealed class GroupMembership(
         {
             stop.ThrowIfCancellationRequested();
             _owned.UnionWith(added);
-            cursors.Add([.. committed.Select(offset => (offset.Partition, offset.Offset))]);
+            cursors.Add([.. committed.Select(offset => (offset.Partition, offset.Offset, offset.LeaderEpoch))]);
         }
     }
 

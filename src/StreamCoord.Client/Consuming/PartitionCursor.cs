@@ -50,6 +50,9 @@ internal sealed class PartitionCursor(TopicPartition partition, Offset start, Pr
     /// <summary>The start offset; <see cref="Offset.None"/> to apply the reset policy.</summary>
     public Offset Start => start;
 
+    /// <summary>The leader epoch that was committed with <see cref="Start"/>, if any.</summary>
+    public LeaderEpoch StartEpoch { get; init; } = LeaderEpoch.Unknown;
+
     /// <summary>Cancelled when the cursor is disposed.</summary>
     public CancellationToken Stopped => _stop.Token;
 
@@ -161,7 +164,7 @@ internal sealed class PartitionCursor(TopicPartition partition, Offset start, Pr
             {
                 return first.Value;
             }
-            (Processed, Next) = (first.Value.ResetTo, first.Value.ResetTo);
+            (Processed, Next, Epoch) = (first.Value.ResetTo, first.Value.ResetTo, LeaderEpoch.Unknown);
             return first.Value with { ResetTo = Offset.None };
         }
     }

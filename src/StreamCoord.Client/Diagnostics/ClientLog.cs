@@ -77,4 +77,7 @@ internal static partial class ClientLog
 
     [LoggerMessage(23, LogLevel.Warning, "Offset {From} of {Partition} no longer exists. The consumer continues at offset {To}.")]
     public static partial void PositionReset(ILogger logger, TopicPartition partition, Offset from, Offset to);
+
+    [LoggerMessage(24, LogLevel.Warning, "{Partition} was truncated to offset {To}. The consumer goes back there from offset {From}.")]
+    public static partial void RecordsReplaced(ILogger logger, TopicPartition partition, Offset to, Offset from);
 }

@@ -3,6 +3,7 @@ using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Storage;
 using StreamCoord.Log.Storage;
 using StreamCoord.Replication;
+using StreamCoord.Topics;
 
 namespace StreamCoord.Grains.Backups;
 
@@ -65,13 +66,14 @@ public sealed class RestoredBackup
         {
             var topicId = new TopicId(topic.TopicId);
             await table.CreateAsync(topicId, 0, [.. topic.Partitions.Select(_ => new PartitionReplicas([self.Node], [self]))]);
-            // Restore the leader epochs: clients reject an epoch older than one they have seen.
+            // The original has used more epochs since. Clients reject an older one, and notice replaced records only by a new one.
+            int skipped = TopicName.IsInternal(topic.Name) ? 0 : 10_000;
             await table.ClaimAsync(
                 [
                     .. topic
                         .Partitions.Index()
                         .Where(one => one.Item.LeaderEpoch > LeaderEpoch.Unknown.Value)
-                        .Select(one => new Claim(topicId, one.Index, LeaderEpoch.Unknown, new LeaderEpoch(one.Item.LeaderEpoch))),
+                        .Select(one => new Claim(topicId, one.Index, LeaderEpoch.Unknown, new LeaderEpoch(one.Item.LeaderEpoch + skipped))),
                 ],
                 self
             );
