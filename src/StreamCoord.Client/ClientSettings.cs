@@ -55,7 +55,9 @@ internal static class ClientSettings
             .. Parse(section[ConnectionString] ?? section.Value),
             .. from child in section.GetChildren()
             where !Is(child, ConnectionString)
-            from setting in Is(child, nameof(StreamCoordClientOptions.Security)) ? child.GetChildren() : [child]
+            from setting in Is(child, nameof(StreamCoordClientOptions.Security)) && string.IsNullOrEmpty(child.Value)
+                ? child.GetChildren()
+                : [child]
             select (setting.Key, setting.Value ?? string.Join(',', setting.GetChildren().Select(item => item.Value))),
         ];
 

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Security;
 using System.Security.Authentication;
+using System.Security.Cryptography;
 using Microsoft.AspNetCore.Connections;
 using Orleans.Connections.Security;
 using StreamCoord.Logins;
@@ -108,10 +109,18 @@ internal sealed class GatewayLogins(ClientSecurityOptions options, TimeProvider 
         tls.TargetHost = name;
         if (options.CertificatePath is { } path)
         {
-            tls.ClientCertificateContext = CertificateFiles.ReadOwn(
-                File.ReadAllBytes(path),
-                options.KeyPath is { } key ? File.ReadAllBytes(key) : null
-            );
+            try
+            {
+                tls.ClientCertificateContext = CertificateFiles.ReadOwn(
+                    File.ReadAllBytes(path),
+                    options.KeyPath is { } key ? File.ReadAllBytes(key) : null
+                );
+            }
+            catch (Exception failure) when (failure is CryptographicException or ArgumentException)
+            {
+                Refusal = $"The certificate '{path}' cannot be used. {failure.Message} Set {nameof(options.KeyPath)} to its key.";
+                throw;
+            }
         }
         CertificateTrust
             .Load(options.CaPath)

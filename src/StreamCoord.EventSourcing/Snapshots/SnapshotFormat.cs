@@ -28,7 +28,7 @@ internal sealed class SnapshotFormat(EventSourcingOptions options, Type grain, T
     // Stands for all that decides which state the events give.
     private readonly Lazy<string> _code = new(() =>
     {
-        string version = options.SnapshotVersion
+        string version = (options.SnapshotVersion is "" ? null : options.SnapshotVersion)
             ?? string.Join(' ', ListModules(options, grain, state).Select(module => module.ModuleVersionId).Distinct().Order());
         string schema = Json.Options.GetJsonSchemaAsNode(state).ToJsonString();
         return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{grain} {version} {schema}")));

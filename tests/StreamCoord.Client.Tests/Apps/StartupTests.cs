@@ -71,6 +71,8 @@ public sealed class StartupTests(OutsideFixture outside)
         Assert.True(
             options is { Gateways: ["a:1", "b:2"], RetryTimeoutMs: 7, Security: { User: "app", Password: "a;b", ServerName: "silo" } }
         );
+        configuration["Bus:Security"] = "Ssl";
+        Assert.Throws<OptionsValidationException>(() => new ServiceCollection().AddStreamCoordClient(configuration.GetSection("Bus")));
     }
 
     private static async Task RefusesAsync(string problem, Action<IServiceCollection> configure)
