@@ -28,6 +28,20 @@ public sealed class PlainJsonTests
     }
 
     [Fact]
+    public async Task AFieldGetsAnotherType_OnlyIfMostOfItsValuesHaveIt()
+    {
+        Write("{'a':1,'id':9007199254740993}", "{'a':2,'id':0.5}");
+        await _cluster.CreateAsync();
+        Write("{'a':'x'}");
+        await _cluster.CreateAsync();
+        Assert.Equal(["a:long", "id:long", "kafka_rest:string"], new TableScan(_cluster).Columns.Skip(1));
+
+        Write("{'a':'y'}", "{'a':'z'}");
+        await _cluster.CreateAsync();
+        Assert.Equal("""{"a_v2":"z"}""", new TableScan(_cluster).ReadValues()[^1]);
+    }
+
+    [Fact]
     public async Task ARareNewField_IsKept_AndProposed()
     {
         Write("{'user':{'id':1}}");

@@ -17,13 +17,15 @@ internal sealed class JsonInference
 
     // A place gets a type if this share of its values has it. Otherwise its column has JSON.
     private const double TypeShare = 0.9;
+    private const double Half = 0.5;
 
     private readonly Dictionary<string, int> _types = [];
     private readonly Dictionary<string, int> _formats = [];
     private readonly OrderedDictionary<string, JsonInference> _properties = [];
     private JsonInference? _items;
     private bool _hasNull;
-    private bool _hasFraction;
+    private int _fractions;
+    private int _largeIntegers;
 
     // Used only at the root.
     private int _places;
@@ -33,6 +35,9 @@ internal sealed class JsonInference
     public int Objects => _types.GetValueOrDefault("object");
 
     private int Count => _types.Values.Sum();
+
+    // A double would round large ids.
+    private bool IsReal => _fractions > _largeIntegers;
 
     // Its properties are data, such as ids or dates.
     private bool IsDictionary =>
@@ -133,7 +138,8 @@ internal sealed class JsonInference
                 break;
             case JsonValueKind.Number:
                 bool isFraction = value.GetRawText().AsSpan().ContainsAny(".eE");
-                _hasFraction |= isFraction;
+                _fractions += isFraction ? 1 : 0;
+                _largeIntegers += value.TryGetInt64(out long integer) && Math.Abs((double)integer) > 1L << 53 ? 1 : 0;
                 Raise(_types, isFraction || value.TryGetInt64(out _) ? "number" : "");
                 break;
             default:
@@ -148,14 +154,15 @@ internal sealed class JsonInference
         : _properties.Count < PlacesMax / 10 && root._places++ < PlacesMax ? _properties[name] = new()
         : null;
 
-    private string FindUsual(Dictionary<string, int> counts) => counts.FirstOrDefault(each => each.Value >= TypeShare * Count).Key ?? "";
+    private string FindUsual(Dictionary<string, int> counts, double share) =>
+        counts.FirstOrDefault(each => each.Value >= share * Count).Key ?? "";
 
     // Returns null as long as nothing is known but nulls and empty containers.
-    private JsonObject? Describe(JsonInference root)
+    private JsonObject? Describe(JsonInference root, double share = TypeShare)
     {
-        string type = FindUsual(_types) switch
+        string type = FindUsual(_types, share) switch
         {
-            "number" when !_hasFraction => "integer",
+            "number" when !IsReal => "integer",
             "object" when IsDictionary => "",
             var usual => usual,
         };
@@ -172,7 +179,7 @@ internal sealed class JsonInference
                 return schema["properties"]!.AsObject().Count > 0 ? schema : null;
             case "array":
                 return (schema["items"] = _items?.Describe(root)) is null ? null : schema;
-            case "string" when FindUsual(_formats) is not "" and var format:
+            case "string" when FindUsual(_formats, share) is not "" and var format:
                 schema["format"] = format;
                 return schema;
             default:
@@ -198,10 +205,12 @@ internal sealed class JsonInference
 
     private void ExtendAt(JsonObject parent, string name, JsonInference root, bool mayRetype)
     {
-        if (
-            (parent[name] is null || (mayRetype && parent[name] is JsonObject declared && HasOutgrown(declared)))
-            && Describe(root) is { } described
-        )
+        // A property never changes to JSON text, which could share a column with its earlier strings.
+        JsonObject? described =
+            parent[name] is null ? Describe(root)
+            : mayRetype && parent[name] is JsonObject declared && HasOutgrown(declared) ? Describe(root, Half)
+            : null;
+        if (described is not null && (parent[name] is null || described.Count > 0))
         {
             parent[name] = described;
             return;
@@ -214,8 +223,8 @@ internal sealed class JsonInference
         (schema["type"] is JsonArray types ? types.FirstOrDefault() : schema["type"])?.ToString() switch
         {
             null => false,
-            "integer" when _hasFraction => true,
-            "string" when schema["format"] is { } format => _formats.GetValueOrDefault(format.ToString()) < TypeShare * Count,
-            var type => _types.GetValueOrDefault(type == "integer" ? "number" : type) < TypeShare * Count,
+            "integer" when IsReal => true,
+            "string" when schema["format"] is { } format => _formats.GetValueOrDefault(format.ToString()) < Half * Count,
+            var type => _types.GetValueOrDefault(type == "integer" ? "number" : type) < Half * Count,
         };
 }

@@ -39,11 +39,11 @@ def parse(text):
     return json.loads(text, parse_float=decimal.Decimal, parse_int=decimal.Decimal)
 
 
-def typed(node):
-    """Python takes True for 1."""
+def typed(node, has_null_lists):
+    """Python takes True for 1. PyIceberg returns a list of structs that is null as empty."""
     if isinstance(node, dict):
-        return {name: typed(each) for name, each in node.items()}
-    return [typed(each) for each in node] if isinstance(node, list) else (type(node), node)
+        return {name: typed(each, has_null_lists) for name, each in node.items() if has_null_lists or each != []}
+    return [typed(each, has_null_lists) for each in node] if isinstance(node, list) else (type(node), node)
 
 
 def to_json(cell, column):
@@ -71,7 +71,7 @@ def parse_untyped(node, schema):
 
 
 def merge(node, rest):
-    if not isinstance(rest, dict) or not isinstance(node, (dict, list)):
+    if not isinstance(rest, dict) or not isinstance(node, (dict, list)) or node == []:
         return rest
     if isinstance(node, list):
         return [merge(each, rest[str(i)]) if str(i) in rest else each for i, each in enumerate(node)]
@@ -88,14 +88,14 @@ def query(sql):
         request = page.get("nextUri")
 
 
-def check(rows):
+def check(rows, has_null_lists=True):
     assert sorted(row["kafka_offset"] for row in rows) == list(range(COUNT))
     for row in rows:
         offset = row["kafka_offset"]
         # The second version was registered halfway.
         document = parse_untyped(to_json(row, table.schema().as_struct()), versions[offset * 2 // COUNT])
         document = merge(document, parse(row["kafka_rest"] or "{}"))
-        assert typed(document) == typed(parse(documents[offset])), ascii((documents[offset], row))
+        assert typed(document, has_null_lists) == typed(parse(documents[offset]), has_null_lists), ascii((documents[offset], document))
         assert row["kafka_key"] == f"u{offset}"
 
 
@@ -116,7 +116,7 @@ table = load_catalog("streamcoord", uri=f"{silo}/iceberg", **files).load_table("
 sources = json.loads(table.properties["streamcoord.columns"])
 versions = [json.load(urllib.request.urlopen(f"{silo}/subjects/documents-value/versions/{number}/schema")) for number in (1, 2)]
 names = [field.name for field in table.schema().fields]
-check(table.scan().to_arrow().to_pylist())
+check(table.scan().to_arrow().to_pylist(), has_null_lists=False)
 check([dict(zip(names, row)) for row in query("SELECT * FROM streamcoord.default.documents")])
 
 total = sum(task.file.file_size_in_bytes for task in table.scan().plan_files())
