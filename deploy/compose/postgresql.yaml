@@ -7,6 +7,7 @@ x-on-database: &on-database
     StreamCoord__Cluster__Nodes: ""
     StreamCoord__Cluster__ConnectionString: Host=database;Database=streamcoord;Username=streamcoord;Password=streamcoord
     StreamCoord__Topics__DefaultReplicationFactor: "3"
+    StreamCoord__Topics__Defaults: min.insync.replicas=2
 
 services:
   database:

@@ -13,6 +13,8 @@ spec:
                 secretKeyRef:
                   name: streamcoord-database
                   key: connection-string
+            - name: StreamCoord__Topics__Defaults
+              value: min.insync.replicas=2
             - name: StreamCoord__Cluster__Nodes
               $patch: delete
             - name: StreamCoord__Cluster__Endpoint
