@@ -1,5 +1,4 @@
 using StreamCoord.Partitions;
-using StreamCoord.Tables.Decoding;
 using StreamCoord.Tables.Iceberg;
 using StreamCoord.Tables.Translation;
 

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Hosting;
 using StreamCoord.Client.Tests.Clusters;
+using StreamCoord.Groups;
 using StreamCoord.TestSupport;
 using StreamCoord.TestSupport.Processes;
 

@@ -1,5 +1,4 @@
 using StreamCoord.Clocks;
-using StreamCoord.Tables.Columns;
 using StreamCoord.Tables.Iceberg;
 using StreamCoord.Tables.Parquet;
 

@@ -1,7 +1,5 @@
 using StreamCoord.Partitions;
 using StreamCoord.Records;
-using StreamCoord.Tables.Decoding;
-using StreamCoord.Tables.Translation;
 
 namespace StreamCoord.Tables.Previews;
 

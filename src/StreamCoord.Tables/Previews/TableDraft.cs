@@ -1,11 +1,9 @@
 using System.Text;
 using StreamCoord.Schemas.Formats;
-using StreamCoord.Schemas.Payloads;
 using StreamCoord.Schemas.Registry;
 using StreamCoord.Tables.Columns;
 using StreamCoord.Tables.Decoding;
 using StreamCoord.Tables.Iceberg;
-using StreamCoord.Tables.Rows;
 using StreamCoord.Tables.Translation;
 
 namespace StreamCoord.Tables.Previews;

@@ -4,7 +4,6 @@ using StreamCoord.Schemas.Formats;
 using StreamCoord.Schemas.Formats.Json;
 using StreamCoord.Schemas.Formats.Protobuf;
 using StreamCoord.Schemas.Payloads;
-using StreamCoord.Schemas.Registry;
 using StreamCoord.Tables.Columns;
 using StreamCoord.Tables.Decoding;
 

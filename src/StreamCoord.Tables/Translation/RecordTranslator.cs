@@ -1,7 +1,6 @@
 using System.Text;
 using StreamCoord.Records;
 using StreamCoord.Schemas.Formats;
-using StreamCoord.Schemas.Formats.Json;
 using StreamCoord.Tables.Columns;
 using StreamCoord.Tables.Decoding;
 using StreamCoord.Tables.Rows;

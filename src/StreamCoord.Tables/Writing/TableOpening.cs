@@ -1,6 +1,5 @@
 using StreamCoord.Clocks;
 using StreamCoord.Tables.Columns;
-using StreamCoord.Tables.Decoding;
 using StreamCoord.Tables.Iceberg;
 using StreamCoord.Tables.Translation;
 

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Net.Http.Json;
 using StreamCoord.Cli.Tests.Mirrors;
 using StreamCoord.Client;
 using StreamCoord.TestSupport;

@@ -7,7 +7,6 @@ using StreamCoord.Records;
 using StreamCoord.Schemas.Formats;
 using StreamCoord.Schemas.Payloads;
 using StreamCoord.Schemas.Registry;
-using StreamCoord.Tables.Decoding;
 using StreamCoord.Tables.Translation;
 
 namespace StreamCoord.Tables.Tests.Harness;

@@ -3,7 +3,6 @@ using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Storage;
 using StreamCoord.Log.Storage;
 using StreamCoord.Replication;
-using StreamCoord.Topics;
 
 namespace StreamCoord.Grains.Backups;
 

@@ -3,7 +3,6 @@ using StreamCoord.Partitions;
 using StreamCoord.Schemas.Payloads;
 using StreamCoord.Schemas.Registry;
 using StreamCoord.Tables;
-using StreamCoord.Tables.Decoding;
 using StreamCoord.Tables.Translation;
 
 namespace StreamCoord.Grains.Tables;

@@ -1,17 +1,11 @@
-using StreamCoord.Clocks;
-using StreamCoord.Events;
 using StreamCoord.Grains.Brokers;
-using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Jobs;
-using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Topics;
-using StreamCoord.Partitions;
 using StreamCoord.Schemas.Formats;
 using StreamCoord.Schemas.Registry;
 using StreamCoord.Tables;
 using StreamCoord.Tables.Columns;
 using StreamCoord.Tables.Iceberg;
-using StreamCoord.Tables.Maintenance;
 using StreamCoord.Tables.Previews;
 using StreamCoord.Tables.Translation;
 

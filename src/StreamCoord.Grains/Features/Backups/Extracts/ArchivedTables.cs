@@ -1,12 +1,6 @@
-using StreamCoord.Coordination;
-using StreamCoord.Coordination.Copies;
 using StreamCoord.Coordination.Tree;
-using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Tables;
-using StreamCoord.Log.Tiering;
 using StreamCoord.Tables;
-using StreamCoord.Tables.Maintenance;
-using StreamCoord.ZNodes;
 using StreamCoord.ZNodes.Copies;
 
 namespace StreamCoord.Grains.Backups;
