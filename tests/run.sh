@@ -60,7 +60,7 @@ case $suite in
 fast | project) build_projects false "${projects[@]}" ;;
 long) build_projects true "${projects[@]}" ;;
 *)
-    build StreamCoord.sln -p:PrecompileGenerics=true
+    build StreamCoord.sln -p:RunAnalyzers=true -p:PrecompileGenerics=true
     dotnet tool restore >/dev/null || give_up "the formatter could not be installed"
     queue_command format dotnet csharpier check .
     ;;

@@ -3,6 +3,7 @@ using System.CommandLine.Parsing;
 using StreamCoord.Cli.Arguments;
 using StreamCoord.Cli.Backups;
 using StreamCoord.Cli.Commands;
+using StreamCoord.Cli.Demo;
 using StreamCoord.Cli.Http;
 using StreamCoord.Cli.Output;
 using StreamCoord.Problems;
@@ -146,6 +147,8 @@ internal static class CommandLine
                 Output = parsed.Errors.Count > 0 ? terminal.Error : terminal.Out,
                 Error = terminal.Error,
                 EnableDefaultExceptionHandler = false,
+                // After Ctrl+C, the demonstration must stop its silo and delete its data.
+                ProcessTerminationTimeout = TimeSpan.FromSeconds(parsed.CommandResult.Command.Name == DemoCommand.Name ? 60 : 2),
             },
             stop
         );
@@ -162,7 +165,10 @@ internal static class CommandLine
         root.Options.Add(Profiles.Option);
         root.Options.Add(Output);
         root.Subcommands.Add(StartCommand.Create());
-        Add(root, new CommandGroup(null, "", [(ConsoleCommand.Create(), ConsoleCommand.RunAsync)]));
+        Add(
+            root,
+            new CommandGroup(null, "", [(DemoCommand.Create(), DemoCommand.RunAsync), (ConsoleCommand.Create(), ConsoleCommand.RunAsync)])
+        );
         Add(root, TopicCommands.All());
         Add(
             root,

@@ -55,7 +55,7 @@ public sealed class ReferenceTableTests
         ["StreamCoord.Aspire.Hosting"] = ["StreamCoord.Abstractions"],
         ["StreamCoord.Serializers"] = ["StreamCoord.Processing"],
         ["StreamCoord.Processing"] = ["StreamCoord.Client"],
-        ["StreamCoord.Cli"] = ["StreamCoord.Protocol.ZooKeeper", "StreamCoord.Server"],
+        ["StreamCoord.Cli"] = ["StreamCoord.Processing", "StreamCoord.Protocol.ZooKeeper", "StreamCoord.Server"],
         ["StreamCoord.Silo"] = ["StreamCoord.Server"],
         ["StreamCoord.Testing"] = ["StreamCoord.Server"],
         ["StreamCoord.Testing.Xunit"] = ["StreamCoord.Testing"],

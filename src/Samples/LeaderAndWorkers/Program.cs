@@ -11,7 +11,7 @@ if (host is null)
 }
 if (args.Contains("--Copy"))
 {
-    await new Worker(host.Services.GetRequiredService<StreamCoordClient>(), args[^1]).RunAsync();
+    await new Worker(host.Services.GetRequiredService<StreamCoordClient>(), args[^1], Console.Out).RunAsync();
     return 0;
 }
 

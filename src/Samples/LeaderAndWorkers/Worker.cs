@@ -4,32 +4,33 @@ using StreamCoord.Client.Recipes;
 namespace LeaderAndWorkers;
 
 /// <summary>A worker process. Each worker handles its own regions, and one is also the leader.</summary>
-internal sealed class Worker(StreamCoordClient client, string name)
+internal sealed class Worker(StreamCoordClient client, string name, TextWriter output)
 {
     private const string Root = "/samples/workers";
     private static readonly string[] Regions = ["asia", "africa", "america", "antarctica", "australia", "europe"];
 
     private readonly HashSet<string> _regions = [];
 
-    public async Task RunAsync()
+    public async Task RunAsync(CancellationToken stop = default)
     {
         // A worker that sends no heartbeat for this long is considered dead.
-        await using ZNodeSession session = await client.OpenSessionAsync(new ZNodeSessionOptions { TimeoutMs = 4_000 });
+        await using ZNodeSession session = await client.OpenSessionAsync(new ZNodeSessionOptions { TimeoutMs = 4_000 }, stop);
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(session.Lost, stop);
         var members = new GroupMembership(session, $"{Root}/members");
-        await using IAsyncDisposable member = await members.JoinAsync(name);
-        Task leading = new LeaderElection(session, $"{Root}/election", name).RunAsync(lost => LeadAsync(members, lost), session.Lost);
-        Task working = new WorkPartitioner(session, $"{Root}/regions", Regions, name).RunAsync(WorkAsync, session.Lost);
+        await using IAsyncDisposable member = await members.JoinAsync(name, cancellationToken: stop);
+        Task leading = new LeaderElection(session, $"{Root}/election", name).RunAsync(lost => LeadAsync(members, lost), ending.Token);
+        Task working = new WorkPartitioner(session, $"{Root}/regions", Regions, name).RunAsync(WorkAsync, ending.Token);
         await Task.WhenAll(leading, working);
     }
 
-    private static async Task LeadAsync(GroupMembership members, CancellationToken lost)
+    private async Task LeadAsync(GroupMembership members, CancellationToken lost)
     {
-        Console.WriteLine("leads");
+        await output.WriteLineAsync("leads");
         while (true)
         {
             var changed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             IReadOnlyList<string> present = await members.ListAsync(_ => changed.TrySetResult(), lost);
-            Console.WriteLine($"members: {string.Join(", ", present.Order(StringComparer.Ordinal))}");
+            await output.WriteLineAsync($"members: {string.Join(", ", present.Order(StringComparer.Ordinal))}");
             await changed.Task.WaitAsync(lost);
         }
     }
@@ -46,7 +47,7 @@ internal sealed class Worker(StreamCoordClient client, string name)
         lock (_regions)
         {
             change(_regions);
-            Console.WriteLine($"works on {_regions.Count} regions");
+            output.WriteLine($"works on {_regions.Count} regions");
         }
     }
 }

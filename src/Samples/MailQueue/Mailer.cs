@@ -8,13 +8,13 @@ namespace MailQueue;
 internal sealed record SendMail(string Address);
 
 /// <summary>Pretends to send mails. The copy named "one" crashes instead.</summary>
-internal sealed class Mailer(IConfiguration configuration) : IJobHandler<SendMail>
+internal sealed class Mailer(IConfiguration configuration, TextWriter output) : IJobHandler<SendMail>
 {
     public async Task HandleAsync(SendMail value, QueueJob job, CancellationToken cancellationToken)
     {
         if (configuration["Copy"] == "one")
         {
-            Console.WriteLine($"crashes while it holds {value.Address}");
+            await output.WriteLineAsync($"crashes while it holds {value.Address}");
             Process.GetCurrentProcess().Kill();
         }
         (string outcome, Task<bool> answer) = (value.Address, job.DeliveryCount) switch
@@ -24,6 +24,6 @@ internal sealed class Mailer(IConfiguration configuration) : IJobHandler<SendMai
             // Returning would complete it too, but this sample prints the outcome.
             _ => ("sent", job.CompleteAsync(cancellationToken)),
         };
-        Console.WriteLine($"has {(await answer ? outcome : "lost")} {value.Address} on delivery {job.DeliveryCount}");
+        await output.WriteLineAsync($"has {(await answer ? outcome : "lost")} {value.Address} on delivery {job.DeliveryCount}");
     }
 }

@@ -15,7 +15,7 @@ if (!await builder.TryAddClientAsync())
 }
 if (args.Contains("--Copy"))
 {
-    builder.Services.AddQueueWorker<SendMail, Mailer>(Group, Topic);
+    builder.Services.AddSingleton(Console.Out).AddQueueWorker<SendMail, Mailer>(Group, Topic);
     await builder.Build().RunAsync();
     return 0;
 }

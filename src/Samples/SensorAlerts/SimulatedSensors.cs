@@ -22,13 +22,14 @@ internal sealed class SimulatedSensors(StreamCoordClient client, TimeProvider ti
             await sensors.ProduceAsync(name, sensor, stoppingToken);
         }
         var random = new Random(Seed: 1);
-        Dictionary<string, double> celsius = Sensors.ToDictionary(sensor => sensor.Key, sensor => sensor.Value.LimitCelsius - 1);
+        Dictionary<string, double> celsius = Sensors.ToDictionary(sensor => sensor.Key, sensor => sensor.Value.LimitCelsius + 1);
         using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(500), time);
         while (await pace.WaitForNextTickAsync(stoppingToken))
         {
             foreach (string name in Sensors.Keys)
             {
-                celsius[name] += random.NextDouble() - 0.5;
+                // It stays near its limit, so alerts come and go.
+                celsius[name] += random.NextDouble() - 0.5 + (Sensors[name].LimitCelsius - 1 - celsius[name]) / 50;
                 await readings.ProduceAsync(name, new Reading(celsius[name]), stoppingToken);
             }
         }

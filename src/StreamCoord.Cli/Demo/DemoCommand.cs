@@ -1,0 +1,106 @@
+using System.CommandLine;
+using System.Net;
+using System.Net.Sockets;
+using SensorAlerts;
+using StreamCoord.Processing;
+using StreamCoord.Server;
+
+namespace StreamCoord.Cli.Demo;
+
+/// <summary><c>streamcoord demo</c>: a silo in a temporary directory, with the samples at work.</summary>
+internal static class DemoCommand
+{
+    public const string Name = "demo";
+
+    private const int HttpPort = 8080;
+
+    private static readonly Option<bool> FreePorts = new("--free-ports")
+    {
+        Description = "Use free ports, as it does if one of the usual ports is taken.",
+    };
+
+    private static readonly (string Option, int Port)[] UsualPorts =
+    [
+        ("Http:Endpoint", HttpPort),
+        ("Kafka:Endpoint", 9092),
+        ("ZooKeeper:Endpoint", 2181),
+        ("Orleans:GatewayEndpoint", 30000),
+    ];
+
+    public static Command Create() => new(Name, "Run a throwaway silo with sensors, a work queue and a leader election.") { FreePorts };
+
+    public static async Task<int> RunAsync(Invocation call)
+    {
+        await using StreamCoordServer server = await StartAsync(call);
+        await using var apps = new DemoApps(server.Client, call.Terminal.Time);
+        await apps.StartAsync(call.Stop);
+        // Otherwise the commands would reach another silo.
+        string url =
+            server.HttpAddress.Port == HttpPort && call.Gateway.Address == server.HttpAddress
+                ? ""
+                : $" --url {server.HttpAddress.Authority}";
+        await call.Out.WriteLineAsync(
+            $"""
+            The demonstration is running. Ctrl+C stops it and deletes its data.
+
+              Console    {server.HttpAddress}
+              Kafka      {server.BootstrapServers}
+              ZooKeeper  {server.ZooKeeperConnectionString}
+
+            Try these in a second terminal:
+
+              1. Sensors report temperatures, and a stream processor raises alerts. Read the first:
+                 streamcoord consume {Alerts.Topic} --from-beginning -n 1{url}
+              2. One job in the queue of mails has failed. See why:
+                 streamcoord queues dead {DemoApps.Mailers}{url}
+              3. Three workers elect a leader, and one restarts every 30 seconds. See who leads:
+                 streamcoord locks{url}
+            """
+        );
+        try
+        {
+            await apps.RunAsync(call.Stop);
+        }
+        catch (OperationCanceledException) when (call.Stop.IsCancellationRequested)
+        {
+            // This is how it ends.
+        }
+        return ExitCodes.Done;
+    }
+
+    private static async Task<StreamCoordServer> StartAsync(Invocation call)
+    {
+        var options = new StreamCoordServerOptions
+        {
+            // Unlike a server for tests, it can undo a deletion.
+            Settings = { ["Topics:Defaults"] = "streamcoord.undo.ms=86400000" },
+            ConfigureServices = services => services.AddStreamCoordProcessing("alerting", Alerts.Describe()),
+        };
+        if (!call.Value(FreePorts) && UsualPorts.All(each => IsFree(each.Port)))
+        {
+            Array.ForEach(UsualPorts, each => options.Settings[each.Option] = $"{IPAddress.Loopback}:{each.Port}");
+        }
+        try
+        {
+            return await StreamCoordServer.StartAsync(options, call.Stop);
+        }
+        catch (StreamCoordStartException failure)
+        {
+            throw new CliException(ExitCodes.Refused, failure.Message);
+        }
+    }
+
+    private static bool IsFree(int port)
+    {
+        try
+        {
+            using var listener = new TcpListener(IPAddress.Loopback, port);
+            listener.Start();
+            return true;
+        }
+        catch (SocketException)
+        {
+            return false;
+        }
+    }
+}
