@@ -23,6 +23,7 @@ public sealed class ZNodeImportTests(OneSilo silo)
         ToolResult wrong = await silo.RunAsync(["znodes", "import", "/wrong"], "[1");
         Assert.Equal(ExitCodes.Refused, wrong.Code);
         Assert.Contains("not a valid znode export", wrong.Error, StringComparison.Ordinal);
+        Assert.DoesNotContain("LineNumber", wrong.Error, StringComparison.Ordinal);
     }
 
     [Fact]

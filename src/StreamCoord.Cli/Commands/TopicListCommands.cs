@@ -100,7 +100,7 @@ internal static class TopicListCommands
                 topic.IsLagIncomplete || topic.Groups == 0
                     ? null
                     : $"{(topic.UncommittedRecords > 0 ? "<=" : "")}{topic.LagRecords + topic.UncommittedRecords}",
-                topic.Unmeasured > 0 ? null : Amounts.Size(topic.SizeBytes).Replace(" ", "", StringComparison.Ordinal),
+                topic.Unmeasured > 0 ? null : Amounts.Size(topic.SizeBytes),
                 string.Join(',', topic.Traits ?? [])
             );
         }

@@ -41,7 +41,10 @@ internal static class ZNodeExport
         catch (Exception exception)
             when (exception is JsonException or FormatException or InvalidOperationException or DecoderFallbackException)
         {
-            throw new CliException(ExitCodes.Refused, $"The input is not a valid znode export: {exception.Message} Nothing was imported.");
+            throw new CliException(
+                ExitCodes.Refused,
+                $"The input is not a valid znode export: {JsonErrors.Describe(exception)} Nothing was imported."
+            );
         }
     }
 

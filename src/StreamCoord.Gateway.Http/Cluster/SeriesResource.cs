@@ -123,10 +123,29 @@ internal sealed class SeriesResource(IClusterFigures figures, IGaugeHistory gaug
                     group,
                     queue?.Starts ?? (await context.Create<GroupFiguresResource>().FindAsync(context, group)).Item2.Positions
                 );
-                return await ReadAsync(null, group, isWeek, queue is null ? OfGroups : OfQueues);
+                Series series = await ReadAsync(null, group, isWeek, queue is null ? OfGroups : OfQueues);
+                return queue is null
+                    ? series
+                    : await AddNewJobsAsync(
+                        series,
+                        queue.DepthByTopic.Keys.Select(now.Topics.GetValueOrDefault).OfType<TopicFigures>(),
+                        isWeek
+                    );
             default:
                 throw new RequestException(GatewayErrors.InvalidRequest("Specify only one of topic, group, mirror and tier."));
         }
+    }
+
+    private async Task<Series> AddNewJobsAsync(Series queue, IEnumerable<TopicFigures> topics, bool isWeek)
+    {
+        List<FigurePoint> points = [];
+        foreach (TopicFigures topic in topics)
+        {
+            points.AddRange((await figures.ReadSeriesAsync(topic.Topic.TopicId, null, isWeek)).Points);
+        }
+        ILookup<long, double> rates = points.ToLookup(point => point.TimestampMs, point => point.Rates.RecordsIn);
+        double?[] added = [.. queue.Timestamps.Select(time => rates.Contains(time) ? Math.Round(rates[time].Sum(), 3) : (double?)null)];
+        return queue with { Values = new Dictionary<string, double?[]>(queue.Values) { ["added"] = added } };
     }
 
     // The stored lag is one sum for all topics. The refusal must not name the hidden ones.

@@ -195,6 +195,7 @@ internal sealed class TopicUsageResource(
     private async Task<TopicUser[]> FindProducersAsync(HttpContext context, FigureView view, TopicDescription topic)
     {
         const int PartitionsMax = 16;
+        const int ClientsMax = 10;
         long sinceMs = time.GetUtcNow().AddHours(-1).ToUnixTimeMilliseconds();
         ProducersReply?[] replies = await Task.WhenAll(
             topic
@@ -221,15 +222,26 @@ internal sealed class TopicUsageResource(
                 ),
         ];
         recent.ExceptWith(tasks.Select(task => task.ProducerId));
+        string[] clients = context.AllowsCluster(AclOperation.Describe)
+            ?
+            [
+                .. view
+                    .Snapshot.Nodes.Values.SelectMany(node => node.Writers?.GetValueOrDefault(topic.Name) ?? [])
+                    .Distinct()
+                    .Order(StringComparer.Ordinal)
+                    .Take(ClientsMax),
+            ]
+            : [];
         string? others =
-            recent.Count > 0 ? $"at least {Counted.Of(recent.Count, "producer")} in the last hour"
-            : tasks.Length == 0 && view.Snapshot.Topics.GetValueOrDefault(topic.Name)?.Rates.RecordsIn > 0
+            recent.Count > clients.Length ? $"at least {Counted.Of(recent.Count, "producer")} in the last hour"
+            : tasks.Length + clients.Length == 0 && view.Snapshot.Topics.GetValueOrDefault(topic.Name)?.Rates.RecordsIn > 0
                 ? "at least 1 producer in the last seconds"
             : null;
         return
         [
             .. from name in tasks.Select(task => task.Application).Distinct().Order(StringComparer.Ordinal)
             select new TopicUser(new(SubjectKinds.Group, name), $"processor '{name}'"),
+            .. clients.Select(client => new TopicUser(null, client)),
             .. others is null ? [] : new TopicUser[] { new(null, others) },
         ];
     }

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 using StreamCoord.Brokers;
+using StreamCoord.Figures;
 using StreamCoord.Gateway.Kafka.Clients;
 using StreamCoord.Gateway.Kafka.Connections;
 using StreamCoord.Gateway.Kafka.Dispatch;
@@ -23,7 +24,8 @@ internal sealed class ProduceHandler(
     ILocalPartitions locals,
     TopicIdLookup topicIds,
     PartitionLeaders leaders,
-    LeaderHints hints
+    LeaderHints hints,
+    RecentWriters? writers = null
 ) : IApiHandler
 {
     private const int BatchLengthAt = 8;
@@ -73,6 +75,10 @@ internal sealed class ProduceHandler(
                 : !context.Access.AllowsTopic(AclOperation.Write, name)
                     ? AppendReply.Refused(ErrorCode.TopicAuthorizationFailed, Access.Refusal)
                 : null;
+            if (refusal is null)
+            {
+                writers?.Note(name!, context.Client.NameAs(context.ClientId));
+            }
             if (refusal is null && topic.PartitionData.Count > 1)
             {
                 await leaders.PrepareAsync(topic.PartitionData.Select(partition => new TopicPartition(name!, partition.Index)));

@@ -80,7 +80,7 @@ internal sealed class ValueDecoder : IDisposable
                         or Google.Protobuf.InvalidProtocolBufferException
             )
         {
-            throw new SchemaException($"The value does not match its schema: {failure.Message}", failure);
+            throw new SchemaException($"The value does not match its schema: {JsonErrors.Describe(failure)}", failure);
         }
     }
 }

@@ -66,7 +66,7 @@ internal sealed class PartEncoder(string part, ByteFormat? format, RecordEncoder
         catch (JsonException invalid)
         {
             throw new LineException(
-                GatewayErrors.InvalidRequest($"A key or value with a schema must be JSON: {FailureTranslation.Reason(invalid)}")
+                GatewayErrors.InvalidRequest($"A key or value with a schema must be JSON: {JsonErrors.Reason(invalid)}")
             );
         }
         catch (RequestException refusal)

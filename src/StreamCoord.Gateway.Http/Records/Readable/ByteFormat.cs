@@ -101,7 +101,7 @@ internal static class ByteFormats
         }
         catch (JsonException invalid)
         {
-            return $"It is not JSON: {FailureTranslation.Reason(invalid)}";
+            return $"It is not JSON: {JsonErrors.Reason(invalid)}";
         }
     }
 }

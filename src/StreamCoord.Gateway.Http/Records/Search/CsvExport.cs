@@ -102,9 +102,8 @@ internal sealed class CsvExport(IBufferWriter<byte> output, Func<ValueTask> send
     }
 
     // A negative number is no formula, and could not be added up with an apostrophe.
-    private bool IsNumber(ReadOnlySpan<byte> text) =>
-        decoder is not null
-        && text is [(byte)'-', >= (byte)'0' and <= (byte)'9', ..]
+    private static bool IsNumber(ReadOnlySpan<byte> text) =>
+        text is [(byte)'-', >= (byte)'0' and <= (byte)'9', ..]
         && Utf8Parser.TryParse(text, out double _, out int length)
         && length == text.Length;
 

@@ -4,6 +4,7 @@ using StreamCoord.Gateway.Http.Schemas;
 using StreamCoord.Groups;
 using StreamCoord.Schemas;
 using StreamCoord.Security;
+using StreamCoord.Shares;
 using StreamCoord.Topics;
 using StreamCoord.ZNodes;
 
@@ -33,7 +34,12 @@ internal sealed class NameResource(
         Subject[] found =
         [
             .. Of(SubjectKinds.Topic, names.Where(topic => context.AllowsTopic(AclOperation.Describe, topic))),
-            .. Of(SubjectKinds.Group, (await ListGroupsAsync()).Where(group => context.AllowsGroup(AclOperation.Describe, group))),
+            .. Of(
+                SubjectKinds.Group,
+                (await ListGroupsAsync()).Where(group =>
+                    ShareIds.QueueOf(group) is null && context.AllowsGroup(AclOperation.Describe, group)
+                )
+            ),
             .. Of(SubjectKinds.Schema, registry?.Current.Subjects.Keys.Where(context.MayRead) ?? []),
             .. Of(SubjectKinds.Session, sessions.Select(session => session.Id.ToString())),
             // The service's znodes repeat the names of topics and groups, so they are found only by a path.

@@ -77,7 +77,7 @@ internal static class ZNodeLines
         }
         catch (JsonException failure)
         {
-            throw Invalid($"Znode number {number} cannot be read: {FailureTranslation.Reason(failure)}");
+            throw Invalid($"Znode number {number} cannot be read: {JsonErrors.Reason(failure)}");
         }
         if (znode?.Path is null || znode.Acl?.Any(entry => entry?.Scheme is null || entry.Id is null) == true)
         {

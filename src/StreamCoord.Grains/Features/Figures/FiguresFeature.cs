@@ -15,6 +15,7 @@ internal sealed class FiguresFeature : IFeature
         services.AddSingleton(setup.OptionsOf<FigureOptions>());
         services.AddSingleton(SampleStore.Topic);
         services.AddSingleton<NodeRates>();
+        services.AddSingleton<RecentWriters>();
         services.AddTransient<LedLogs>();
         services.AddSingleton<ClusterSurvey>();
         services.AddSingleton<SeriesReader>();

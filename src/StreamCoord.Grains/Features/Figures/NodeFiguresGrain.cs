@@ -31,6 +31,7 @@ internal sealed class NodeFiguresGrain(
     UncommittedGroups uncommitted,
     TopicImages topics,
     AuthorizationOptions authorization,
+    RecentWriters writers,
     TimeProvider time,
     ISiloSecurity? security = null
 ) : Grain, INodeFiguresGrain
@@ -70,6 +71,7 @@ internal sealed class NodeFiguresGrain(
             {
                 Version = Version,
                 Reported = own,
+                Writers = writers.ByTopic(),
                 Security = security?.Describe(),
                 SharedOptions = OptionProblems.Describe(authorization),
                 Tasks =

@@ -70,7 +70,7 @@ internal sealed class AvroParser(SchemaSource source)
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException or ArgumentException)
         {
-            throw new SchemaException($"Invalid JSON in {owner}: {error.Message}", error);
+            throw new SchemaException($"Invalid JSON in {owner}: {JsonErrors.Describe(error)}", error);
         }
     }
 

@@ -95,7 +95,7 @@ internal sealed class AvroSchema : ParsedSchema
         }
         catch (InvalidOperationException error)
         {
-            throw new SchemaException($"Invalid JSON in the schema: {error.Message}", error);
+            throw new SchemaException($"Invalid JSON in the schema: {JsonErrors.Describe(error)}", error);
         }
     }
 }

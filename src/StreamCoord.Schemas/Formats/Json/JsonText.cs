@@ -41,7 +41,8 @@ internal static class JsonText
     public static string Step(string name) =>
         "/" + Shorten(name).Replace("~", "~0", StringComparison.Ordinal).Replace("/", "~1", StringComparison.Ordinal);
 
-    public static SchemaException Invalid(Exception cause) => new($"The text is not valid JSON: {Shorten(cause.Message, 300)}", cause);
+    public static SchemaException Invalid(Exception cause) =>
+        new($"The text is not valid JSON: {Shorten(JsonErrors.Describe(cause), 300)}", cause);
 
     private static string Print(JsonElement value, Form form)
     {
