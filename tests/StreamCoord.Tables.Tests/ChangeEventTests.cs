@@ -13,7 +13,7 @@ public sealed class ChangeEventTests
           {"name":"price","type":{"type":"record","name":"io.debezium.data.VariableScaleDecimal",
             "fields":[{"name":"scale","type":"int"},{"name":"value","type":"bytes"}]}}]}]},
           {"name":"after","type":["null","Value"]},
-          {"name":"source","type":{"type":"record","name":"Source","fields":[{"name":"db","type":"string"}]}},
+          {"name":"source","type":{"type":"record","name":"Source","fields":[{"name":"connector","type":"string"}]}},
           {"name":"op","type":"string"}]}
         """;
 
@@ -24,7 +24,7 @@ public sealed class ChangeEventTests
         message Envelope {
           Value before = 1; Value after = 2; Source source = 3; string op = 4;
           message Value { google.protobuf.Timestamp at = 1; confluent.type.Decimal price = 2; }
-          message Source { string db = 1; }
+          message Source { string connector = 1; }
         }
         """;
 
@@ -32,7 +32,7 @@ public sealed class ChangeEventTests
         {"type":"struct","optional":false,"fields":[{"type":"struct","field":"after","fields":[
           {"type":"int64","name":"org.apache.kafka.connect.data.Timestamp","field":"at"},
           {"type":"bytes","name":"org.apache.kafka.connect.data.Decimal","parameters":{"scale":"2"},"field":"price"}]},
-          {"type":"struct","field":"source","fields":[{"type":"string","field":"db"}]},{"type":"string","field":"op"}]}
+          {"type":"struct","field":"source","fields":[{"type":"string","field":"connector"}]},{"type":"string","field":"op"}]}
         """;
 
     private readonly MemoryCluster _cluster = new() { IsUpsert = true };
@@ -59,7 +59,7 @@ public sealed class ChangeEventTests
 
         byte[] Event(string operation, string before, string after)
         {
-            string json = $$"""{"before":{{before}},"after":{{after}},"source":{"db":"shop"},"op":"{{operation}}"}""";
+            string json = $$"""{"before":{{before}},"after":{{after}},"source":{"connector":"mysql"},"op":"{{operation}}"}""";
             return id > 0
                 ? _cluster.Topic.Encode(id, json)
                 : Encoding.UTF8.GetBytes(schema is "" ? json : $$"""{"schema":{{schema}},"payload":{{json}}}""");

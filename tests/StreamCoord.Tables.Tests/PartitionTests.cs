@@ -43,6 +43,10 @@ public sealed class PartitionTests
         await _cluster.DrainAsync();
 
         Assert.Equal((1, 501), (_cluster.State!.Rows!.Files, CountWaiting()));
+
+        _cluster.RetentionMs = 1;
+        await _cluster.DrainAsync();
+        Assert.Null(Assert.Single(new TableScan(_cluster).ReadRows())["kafka_timestamp"]);
     }
 
     [Fact]
@@ -64,6 +68,11 @@ public sealed class PartitionTests
         Assert.Equal((3, 0), (after.Files.Count, CountWaiting()));
         Assert.Equal(before.ReadRows().Select(row => $"{row}"), after.ReadRows().Select(row => $"{row}"));
         after.CheckPartitions();
+
+        _cluster.Partitioning = Partitioning.Day;
+        _cluster.Time.Advance(TimeSpan.FromDays(1));
+        await _cluster.DrainAsync();
+        Assert.Equal(60L, Assert.Single(new TableScan(_cluster).Files)["record_count"]);
     }
 
     [Theory]

@@ -75,6 +75,7 @@ public sealed class PlainJsonTests
         await _cluster.DrainAsync();
 
         Assert.Equal("""{"kafka_value":"{\"a\":2}","a":2,"kafka_key_decoded":"k"}""", new TableScan(_cluster).ReadValues()[1]);
+        Assert.Null(new TableScan(_cluster).Metadata["properties"]!["streamcoord.sources"]);
     }
 
     [Fact]
@@ -90,6 +91,52 @@ public sealed class PlainJsonTests
 
         Assert.Equal(["""{"a":1}"""], new TableScan(_cluster).ReadValues());
         Assert.Equal(1, _cluster.State!.Errors!.Rows);
+    }
+
+    [Fact]
+    public async Task ATeamsOwnSchema_IsUsed_AndNeverExtended()
+    {
+        _cluster.Topic.Register("""{"properties":{"a":{"type":"integer"}}}""", Schemas.Formats.SchemaType.Json);
+        Write("{'a':1,'typo':2}");
+
+        await _cluster.CreateAsync();
+
+        Assert.Equal(["""{"a":1,"kafka_rest":"{\"typo\":2}"}"""], new TableScan(_cluster).ReadValues());
+    }
+
+    [Fact]
+    public async Task WhileProducersMoveToAvro_EachRecordFindsItsVersion()
+    {
+        Write("{'a':1}");
+        await _cluster.CreateAsync();
+        _cluster.Topic.Register("""{"type":"record","name":"R","fields":[{"name":"a","type":"long"}]}""");
+        _cluster.Topic.Register("""{"type":"record","name":"R","fields":[{"name":"a","type":"long"},{"name":"b","type":"long"}]}""");
+
+        Write("{'a':2}", "\u0006", "\u0008\u0002", "{}");
+        await _cluster.DrainAsync();
+
+        Assert.Equal([1, 2, 3, 4, null], new TableScan(_cluster).ReadRows().Select(row => (long?)row["a"]));
+    }
+
+    [Fact]
+    public async Task OneRecordOfKafkaConnect_LeavesTheOthersAsBytes()
+    {
+        Write("text", "{'schema':{'type':'int32','optional':false},'payload':1}", "more");
+
+        await _cluster.CreateAsync();
+
+        Assert.Equal((3, 0), (_cluster.State!.Rows!.Rows, _cluster.State.Errors!.Rows));
+    }
+
+    [Fact]
+    public async Task TextThatParsesAsProtobuf_IsABadRecord()
+    {
+        _cluster.Topic.Register("""syntax = "proto3"; message M { int32 a = 1; }""", Schemas.Formats.SchemaType.Protobuf);
+        Write("hi", "");
+
+        await _cluster.DrainAsync();
+
+        Assert.Equal((0, 2), (_cluster.State!.Rows!.Rows, _cluster.State.Errors!.Rows));
     }
 
     private void Write(params string[] values) =>

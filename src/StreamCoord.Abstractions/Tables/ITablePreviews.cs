@@ -23,6 +23,11 @@ internal sealed record ProposedTable(string Mode, string Subject, IReadOnlyList<
     /// <summary>The JSON Schema that must be registered for them, or null.</summary>
     public string? Schema { get; init; }
 
+    /// <summary>Whether the latest schema was not inferred.</summary>
+    public bool HasOwnSchema { get; init; }
+
+    public bool HasChangeEvents { get; init; }
+
     public int Records { get; init; }
 
     /// <summary>How many of them have a value that no column holds.</summary>

@@ -57,11 +57,15 @@ internal static class TablePreviewResource
                 ? null
                 : $"A JSON Schema for them will be registered as '{table.Subject}'. Producers and consumers do not change.",
             table.RestRows == 0 ? null : $"With values that only the column kafka_rest holds: {Counted.Of(table.RestRows, "record")}.",
+            table is { RestRows: > 0, HasOwnSchema: true } ? $"To give them columns, register a new version of '{table.Subject}'." : null,
+            table.HasChangeEvents ? "They are Debezium's change events. The table gets the rows in 'after', without the envelope." : null,
+            table.Columns.Any(column => column.Name == "kafka_value") ? "Most are not JSON objects, so kafka_value has their bytes." : null,
             table.BadRecords == 0 ? null : $"{Counted.Of(table.BadRecords, "record")} would go to the table of errors. {table.BadReason}",
             table switch
             {
-                { Exists: true, Columns: [] } => "The table needs no other columns.",
-                { Exists: true } => "Only later rows fill the new columns. A field with a new type leaves its old column null.",
+                { Exists: true, Columns: [] } => "No other columns are proposed.",
+                { Exists: true } => "Only later rows fill the new columns. A field with a new type leaves its old column null. "
+                    + "To fill all rows, run 'tables delete' afterwards, which rebuilds the table from the records that the topic still has.",
                 { Mode: TableModes.Upsert } => "The table gets one row for each key (upsert).",
                 _ => "The table gets one row for each record (append).",
             },

@@ -21,6 +21,7 @@ internal sealed class AvroSource : Source
     private readonly Int128 _decimalLimit;
     private readonly int _timeDigits = -1;
     private readonly bool _isJson;
+    private readonly bool _isTimeBounded;
 
     public AvroSource(AvroType declared, ShapeBudget budget)
     {
@@ -32,7 +33,7 @@ internal sealed class AvroSource : Source
         switch (_type.Kind, (_type.Kind, logical) is (AvroKind.Long, ConnectType.NanoTime) ? TimeValues.OfConnect(logical) : _type.Scalar)
         {
             case (_, AvroTime time):
-                (Type, _timeDigits) = (new(TimeValues.KindOf(time, budget)), time.Digits);
+                (Type, _timeDigits, _isTimeBounded) = (new(TimeValues.KindOf(time, budget)), time.Digits, budget.HasNewTypes);
                 break;
             case (AvroKind.String, _) when logical == ConnectType.ZonedTimestamp:
                 Type = new(ColumnKind.TimestampTz);
@@ -216,7 +217,7 @@ internal sealed class AvroSource : Source
             Target!.Add(value);
             return;
         }
-        this.AddTime(value, _timeDigits);
+        this.AddTime(value, _timeDigits, _isTimeBounded);
     }
 
     private void AddBytes(ReadOnlySpan<byte> bytes)

@@ -24,8 +24,9 @@ internal sealed class ChangeEnvelope : IDisposable
     public Source Row { get; }
 
     public static bool Describes(Source root) =>
-        (Find(root, "after")?.Type.Kind, Find(root, "op")?.Type.Kind, Find(root, "source")?.Type.Kind)
-            is (ColumnKind.Struct, ColumnKind.String, ColumnKind.Struct);
+        (Find(root, "after")?.Type.Kind, Find(root, "op")?.Type.Kind, Find(root, "source"))
+            is (ColumnKind.Struct, ColumnKind.String, { } source)
+        && Find(source, "connector") is not null;
 
     public void Reset()
     {

@@ -31,6 +31,10 @@ internal static class ConnectJson
         }
     }
 
+    /// <summary>How older versions of the converter write one.</summary>
+    public static bool IsTombstone(ReadOnlySpan<byte> value) =>
+        value.StartsWith("{\"schema\":"u8) && value.EndsWith(",\"payload\":null}"u8);
+
     /// <summary>Empty, and so not valid JSON, if the value is cut off.</summary>
     public static ReadOnlySpan<byte> PayloadOf(ReadOnlySpan<byte> value, int prefixBytes) =>
         value[prefixBytes..].TrimEnd(" \t\r\n"u8) is [.. var payload, (byte)'}'] ? payload : [];

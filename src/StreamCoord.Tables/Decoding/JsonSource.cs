@@ -108,7 +108,7 @@ internal sealed class JsonSource : Source
                 scale
             ),
             { Name: ConnectType.Decimal or ConnectType.VariableDecimal } => DecimalValues.OfAnyScale,
-            { Name: "bytes" } => new(ColumnKind.Binary),
+            { Name: "bytes" or "io.debezium.data.Bits" } => new(ColumnKind.Binary),
             _ => TimeValues.OfConnect(type.Name) is { } time ? new(TimeValues.KindOf(time, budget)) : null,
         };
 
@@ -138,7 +138,7 @@ internal sealed class JsonSource : Source
                 ReadItems(ref json, payload);
                 break;
             case (JsonTokenType.Number, _) when _time is not null && json.TryGetInt64(out long time):
-                this.AddTime(time, _time.Digits);
+                this.AddTime(time, _time.Digits, isBounded: true);
                 break;
             case (JsonTokenType.String, _) when _scale is { } scale && json.TryGetBytesFromBase64(out byte[]? unscaled):
                 this.AddDecimal(unscaled, scale);

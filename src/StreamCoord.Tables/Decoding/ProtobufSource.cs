@@ -79,6 +79,9 @@ internal sealed class ProtobufSource : Source
 
     public override IReadOnlyList<Source> Children { get; }
 
+    /// <summary>Whether the last message had none of its fields.</summary>
+    public bool IsForeign { get; private set; }
+
     public void ReadPayload(ReadOnlySpan<byte> payload) =>
         Read(
             payload,
@@ -161,6 +164,7 @@ internal sealed class ProtobufSource : Source
                 break;
             default:
                 Begin();
+                IsForeign = count == 0;
                 if (scanner.Unknown.Count > 0)
                 {
                     Rest?.AddMember(this, "$unknown"u8, Encoding.UTF8.GetBytes(Quote(Convert.ToBase64String([.. scanner.Unknown]))));

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using StreamCoord.Schemas.Formats.Json;
@@ -78,6 +79,19 @@ internal sealed class RestWriter
         }
     }
 
+    /// <summary>Reports the record's own timestamp, and keeps it unless the rest is the whole value.</summary>
+    public void AddTimestamp(long timestamp)
+    {
+        if (IsEmpty || _isRootOpen)
+        {
+            OpenRoot();
+            CloseTo(0);
+            WriteName("$timestamp"u8);
+            Write(Encoding.UTF8.GetBytes(timestamp.ToString(CultureInfo.InvariantCulture)));
+        }
+        Note("$timestamp", RestReason.Misfit);
+    }
+
     public ReadOnlySpan<byte> Finish()
     {
         CloseTo(0);
@@ -90,8 +104,7 @@ internal sealed class RestWriter
     {
         if (container.Parent is not { } parent)
         {
-            Write(_isRootOpen ? [] : "{"u8);
-            _isRootOpen = true;
+            OpenRoot();
             return 0;
         }
         (int depth, JsonEncodedText step) = (Open(parent), container.Step);
@@ -103,6 +116,12 @@ internal sealed class RestWriter
             _open.Add(step);
         }
         return depth + 1;
+    }
+
+    private void OpenRoot()
+    {
+        Write(_isRootOpen ? [] : "{"u8);
+        _isRootOpen = true;
     }
 
     private void CloseTo(int depth)

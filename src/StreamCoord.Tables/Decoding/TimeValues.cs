@@ -12,6 +12,8 @@ internal static class TimeValues
 {
     private const int MicrosDigits = 6;
 
+    private static readonly (long Min, long Max) Bounds = (MicrosOf(DateTimeOffset.MinValue), MicrosOf(DateTimeOffset.MaxValue));
+
     /// <summary>Spark cannot read a table with Iceberg's time of day, and MySQL's has more than 24 hours.</summary>
     public static ColumnKind KindOf(AvroTime time, ShapeBudget budget) =>
         time.Shape switch
@@ -37,8 +39,8 @@ internal static class TimeValues
             _ => null,
         };
 
-    /// <summary>Takes days for 0 digits, and otherwise that fraction of a second.</summary>
-    public static void AddTime(this Source source, Int128 value, int digits)
+    /// <summary>Takes days for 0 digits, and otherwise that fraction of a second. The bounds are the years 1 and 9999.</summary>
+    public static void AddTime(this Source source, Int128 value, int digits, bool isBounded = false)
     {
         if (source.Type.Kind == ColumnKind.String)
         {
@@ -49,9 +51,10 @@ internal static class TimeValues
         stored -= cut < 0 ? 1 : 0;
         (long min, long max) = source.Type.Kind switch
         {
+            ColumnKind.Date when isBounded => (Bounds.Min / TimeSpan.MicrosecondsPerDay, Bounds.Max / TimeSpan.MicrosecondsPerDay),
             ColumnKind.Date => (int.MinValue, int.MaxValue),
             ColumnKind.Time => (0, TimeSpan.MicrosecondsPerDay - 1),
-            _ => (long.MinValue, long.MaxValue),
+            _ => isBounded ? Bounds : (long.MinValue, long.MaxValue),
         };
         bool fits = stored >= min && stored <= max;
         if (fits)

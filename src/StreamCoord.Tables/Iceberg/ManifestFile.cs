@@ -29,7 +29,7 @@ internal static class ManifestFile
             {"name":"file_size_in_bytes","type":"long","field-id":104},
             {{{MapField("value_counts", 109, 119, "long")}}},
             {{{MapField("null_value_counts", 110, 121, "long")}}},
-            {{{(isExtended ? MapField(NanCounts, 137, 138, "long") + "," : "")}}}
+            {{{(isExtended ? MapField(NanCounts, 137, 138, "long") + "," + MapField("column_sizes", 108, 117, "long") + "," : "")}}}
             {{{MapField("lower_bounds", 125, 126, "bytes")}}},
             {{{MapField("upper_bounds", 128, 129, "bytes")}}}]}}]}
             """;
@@ -92,6 +92,8 @@ internal static class ManifestFile
         if (table.IsExtended)
         {
             WriteMap(avro, [.. counted.Where(column => column.Nans is not null)], column => avro.WriteLong(column.Nans!.Value));
+            // The sizes are optional, but PyIceberg cannot list the entries without them.
+            WriteMap(avro, [], _ => { });
         }
         WriteMap(avro, bounded, column => avro.WriteBytes(column.Lower));
         WriteMap(avro, bounded, column => avro.WriteBytes(column.Upper));
@@ -129,6 +131,7 @@ internal static class ManifestFile
         (long rows, _) = (avro.ReadLong(), avro.ReadLong());
         (Dictionary<int, long> values, Dictionary<int, long> nulls) = (ReadMap(avro, avro.ReadLong), ReadMap(avro, avro.ReadLong));
         Dictionary<int, long> nans = hasNans ? ReadMap(avro, avro.ReadLong) : [];
+        _ = hasNans ? ReadMap(avro, avro.ReadLong) : null;
         (Dictionary<int, byte[]> lower, Dictionary<int, byte[]> upper) = (ReadMap(avro, avro.ReadBytes), ReadMap(avro, avro.ReadBytes));
         ColumnMetrics[] metrics =
         [

@@ -17,7 +17,7 @@ internal sealed class LateRows(IcebergTable table, TableOptions options)
 
     private Partitioning Unit => table.Metadata.Partitioning;
 
-    private HashSet<Period> Begun => field ??= [.. table.DataFiles.Select(file => file.Period).Where(period => period != default)];
+    private HashSet<Period> Begun => field ??= [.. table.DataFiles.Select(file => file.Period).Where(period => period.Unit == Unit)];
 
     /// <summary>Returns the files of a commit's rows.</summary>
     public ParquetFile[] Write(RowBuffer rows, long nowMs)
@@ -39,17 +39,17 @@ internal sealed class LateRows(IcebergTable table, TableOptions options)
         return split.Finish();
     }
 
-    /// <summary>Returns the waiting file to distribute next, or null.</summary>
+    /// <summary>Returns the waiting file to distribute next, one of an earlier partitioning, or null.</summary>
     /// <param name="stray">The files that are known to have no rows for any period.</param>
     public DataFile? FindDue(IReadOnlySet<DataFile> stray)
     {
         DataFile[] waiting =
-            Unit == Partitioning.None ? [] : [.. table.DataFiles.Where(file => file.Period == default && !stray.Contains(file))];
-        long periodRows = table.DataFiles.Where(file => file.Period != default).Sum(file => file.Rows) / Math.Max(Begun.Count, 1);
+            Unit == Partitioning.None ? [] : [.. table.DataFiles.Where(file => file.Period.Unit != Unit && !stray.Contains(file))];
+        long periodRows = table.DataFiles.Where(file => file.Period.Unit == Unit).Sum(file => file.Rows) / Math.Max(Begun.Count, 1);
         bool isDue =
             waiting.Sum(file => file.Rows) > Math.Max(periodRows / 4, FirstRowsMin)
             || waiting.Sum(file => (long)file.Name.SizeBytes) >= options.FileBytes / 4;
-        return isDue ? waiting.MaxBy(file => file.Rows) : null;
+        return isDue ? waiting.MaxBy(file => file.Rows) : Array.Find(waiting, file => file.Period != default);
     }
 
     /// <summary>Returns the files that replace a waiting one; null if it has no rows for any period.</summary>

@@ -12,11 +12,10 @@ internal sealed class RowRetention(IcebergTable table, long retentionMs, ClockRe
     private const int CountedFilesMax = 8;
 
     /// <summary>The files that have only such rows.</summary>
-    private IEnumerable<DataFile> Expired => table.DataFiles.Where(file => IsExpired(file.Times?.NewestMs));
+    private IEnumerable<DataFile> Expired => table.DataFiles.Where(HasOnlyExpired);
 
     /// <summary>The files that have newer rows too.</summary>
-    private IEnumerable<DataFile> Mixed =>
-        table.DataFiles.Where(file => IsExpired(file.Times?.OldestMs) && !IsExpired(file.Times?.NewestMs));
+    private IEnumerable<DataFile> Mixed => table.DataFiles.Where(file => IsExpired(file.Times?.OldestMs) && !HasOnlyExpired(file));
 
     public TableChange Plan() => new() { Removed = [.. Expired.Take(FilesMax)] };
 
@@ -38,6 +37,10 @@ internal sealed class RowRetention(IcebergTable table, long retentionMs, ClockRe
         }
         return rows;
     }
+
+    // A row without a timestamp has no age.
+    private bool HasOnlyExpired(DataFile file) =>
+        IsExpired(file.Times?.NewestMs) && file.Metrics.First(column => column.Id == Columns.KafkaColumns.Timestamp).Nulls == 0;
 
     private bool IsExpired(long? timestampMs) => retentionMs >= 0 && timestampMs is { } ms && now.AgeMs(ms) > retentionMs;
 }

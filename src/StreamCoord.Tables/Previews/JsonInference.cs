@@ -41,7 +41,7 @@ internal sealed class JsonInference
 
     // Its properties are data, such as ids or dates.
     private bool IsDictionary =>
-        _properties.Count > 0
+        _properties.Count > 1
         && (
             _properties.Keys.All(name => name is [>= '0' and <= '9', ..])
             || (_properties.Count > 50 && _properties.Values.All(each => each.Count * 4 < Count))
@@ -73,7 +73,7 @@ internal sealed class JsonInference
             : JsonNode.Parse(earlier.Utf8, documentOptions: new() { MaxDepth = 1_000 })!;
         JsonNode after = before.DeepClone();
         _fields = CountFields(before);
-        Extend(after as JsonObject, this, mayRetype: earlier?.IsInferred() == true);
+        Extend(after as JsonObject, this);
         return JsonNode.DeepEquals(before, after) ? null : after.ToJsonString();
     }
 
@@ -139,7 +139,7 @@ internal sealed class JsonInference
             case JsonValueKind.Number:
                 bool isFraction = value.GetRawText().AsSpan().ContainsAny(".eE");
                 _fractions += isFraction ? 1 : 0;
-                _largeIntegers += value.TryGetInt64(out long integer) && Math.Abs((double)integer) > 1L << 53 ? 1 : 0;
+                _largeIntegers += value.TryGetInt64(out long integer) && integer is > 1L << 53 or < -(1L << 53) ? 1 : 0;
                 Raise(_types, isFraction || value.TryGetInt64(out _) ? "number" : "");
                 break;
             default:
@@ -175,7 +175,7 @@ internal sealed class JsonInference
         {
             case "object":
                 schema["properties"] = new JsonObject();
-                Extend(schema, root, mayRetype: false);
+                Extend(schema, root);
                 return schema["properties"]!.AsObject().Count > 0 ? schema : null;
             case "array":
                 return (schema["items"] = _items?.Describe(root)) is null ? null : schema;
@@ -187,35 +187,46 @@ internal sealed class JsonInference
         }
     }
 
-    private void Extend(JsonObject? schema, JsonInference root, bool mayRetype)
+    private void Extend(JsonObject? schema, JsonInference root)
     {
         if (schema?["items"] is JsonObject)
         {
-            _items?.ExtendAt(schema, "items", root, mayRetype);
+            _items?.ExtendAt(schema, "items", root);
         }
         if (schema?["properties"] is JsonObject properties)
         {
-            HashSet<JsonInference> frequent = [.. _properties.Values.OrderByDescending(place => place.Count).Take(PropertiesMax)];
-            foreach ((string name, JsonInference place) in _properties.Where(each => frequent.Contains(each.Value)))
+            HashSet<JsonInference> frequent =
+            [
+                .. _properties
+                    .Where(each => properties[each.Key] is null)
+                    .Select(each => each.Value)
+                    .OrderByDescending(place => place.Count)
+                    .Take(PropertiesMax),
+            ];
+            foreach (
+                (string name, JsonInference place) in _properties.Where(each =>
+                    properties[each.Key] is not null || frequent.Contains(each.Value)
+                )
+            )
             {
-                place.ExtendAt(properties, name, root, mayRetype);
+                place.ExtendAt(properties, name, root);
             }
         }
     }
 
-    private void ExtendAt(JsonObject parent, string name, JsonInference root, bool mayRetype)
+    private void ExtendAt(JsonObject parent, string name, JsonInference root)
     {
         // A property never changes to JSON text, which could share a column with its earlier strings.
         JsonObject? described =
             parent[name] is null ? Describe(root)
-            : mayRetype && parent[name] is JsonObject declared && HasOutgrown(declared) ? Describe(root, Half)
+            : parent[name] is JsonObject declared && HasOutgrown(declared) ? Describe(root, Half)
             : null;
         if (described is not null && (parent[name] is null || described.Count > 0))
         {
             parent[name] = described;
             return;
         }
-        Extend(parent[name] as JsonObject, root, mayRetype);
+        Extend(parent[name] as JsonObject, root);
     }
 
     // A new type gets a new column, and leaves the old one null. A few strays are no reason for that.

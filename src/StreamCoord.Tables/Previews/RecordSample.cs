@@ -30,9 +30,12 @@ internal sealed class RecordSample(TableContext context) : IDisposable
         foreach ((int partition, PartitionDescription log) in filled)
         {
             (int count, int bytes) = (RecordsAtEachEnd / filled.Length, BytesMax / 8 / filled.Length);
+            // Large records use up the bytes sooner, and the newest must be among those that are read.
+            count = (int)Math.Clamp((double)bytes * (log.HighWatermark - log.LogStartOffset) / Math.Max(log.SizeBytes, 1), 1, count);
             long skipped = Math.Max(log.HighWatermark - log.LogStartOffset - count, 0);
             await ReadAsync(partition, log.LogStartOffset, table is null ? (int)Math.Min(count, skipped) : 0, bytes);
             await ReadAsync(partition, log.LogStartOffset + skipped, count, bytes);
+            await ReadAsync(partition, new(log.HighWatermark.Value - 1), 1, 1);
         }
         foreach ((int partition, long offset) in (table?.Rest ?? []).Select(field => (field.Partition, field.Offset)).Distinct())
         {

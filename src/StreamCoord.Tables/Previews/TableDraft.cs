@@ -40,6 +40,8 @@ internal static class TableDraft
             HasSubject = schemas.Values.Versions.Length > 0,
             Schema = columns.LastId == present?.LastId && schemas.Values.Versions.Length > 0 ? null : schema,
             Records = records,
+            HasOwnSchema = schemas.Values.Versions is [.., var latest] && !latest.IsInferred(),
+            HasChangeEvents = translator.HasChangeEvents,
             RestRows = translator.Rest.Rows,
             BadRecords = bad,
             BadReason = reason,
@@ -49,11 +51,11 @@ internal static class TableDraft
     private static IEnumerable<(string, string)> Describe(Column? schema) =>
         (schema?.Children ?? []).Select(column => (column.Name, SchemaJson.Describe(column)));
 
-    // A schema for a minority of the values would turn the others into bad records.
+    // A team's own schema is a contract, and stays. One for a minority of the values would turn the others into bad records.
     private static string? Infer(RecordSample sample, SubjectSchemas subject)
     {
         SchemaVersion? latest = subject.Versions.LastOrDefault();
-        if (subject.IsByRecord || latest is not (null or { Type: SchemaType.Json, References: null or [] }))
+        if (subject.IsByRecord || latest?.IsInferred() == false)
         {
             return null;
         }

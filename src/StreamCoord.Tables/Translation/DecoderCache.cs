@@ -1,11 +1,13 @@
 using System.Text;
 using StreamCoord.Records;
 using StreamCoord.Schemas.Formats;
+using StreamCoord.Schemas.Formats.Avro;
 using StreamCoord.Schemas.Formats.Json;
 using StreamCoord.Schemas.Formats.Protobuf;
 using StreamCoord.Schemas.Payloads;
 using StreamCoord.Tables.Columns;
 using StreamCoord.Tables.Decoding;
+using StreamCoord.Tables.Rows;
 
 namespace StreamCoord.Tables.Translation;
 
@@ -35,7 +37,9 @@ internal sealed class DecoderCache(SubjectSchemas schemas, TableRows rows, RowRu
 
     private readonly Dictionary<(SchemaId Id, ProtoMessage? Message), ValueDecoder> _byId = [];
     private readonly List<(byte[] Prefix, ValueDecoder Decoder)> _embedded = [];
-    private ValueDecoder? _latest;
+
+    // For bytes without an id, by their schema's position in the subject.
+    private readonly Dictionary<int, ValueDecoder?> _assumed = [];
 
     // The id and message indexes of the last record that had any. Most topics use one schema at a time.
     private (byte[] Prefix, ValueDecoder Decoder)? _last;
@@ -44,7 +48,7 @@ internal sealed class DecoderCache(SubjectSchemas schemas, TableRows rows, RowRu
     /// <param name="message">The Protobuf message that records have; null if there are none yet.</param>
     public void AddVersions(string? message = null)
     {
-        foreach ((ParsedSchema schema, int rank) in schemas.Parsed)
+        foreach ((ParsedSchema schema, int rank) in schemas.Parsed.Where(each => !schemas.IsSuperseded(each.Rank)))
         {
             // Of several messages, one that no record has would take the names of another's columns.
             ProtoMessage? found = (schema as ProtobufSchema)?.File.Messages is not { } all
@@ -64,8 +68,9 @@ internal sealed class DecoderCache(SubjectSchemas schemas, TableRows rows, RowRu
         }
     }
 
+    /// <summary>Bytes without an id get the latest schema, or the one that is <paramref name="back"/> versions older.</summary>
     /// <exception cref="SchemaException">The schema cannot be used.</exception>
-    public Payload Find(ReadOnlySpan<byte> bytes, scoped in RecordSlice record)
+    public Payload Find(ReadOnlySpan<byte> bytes, scoped in RecordSlice record, int back = 0)
     {
         NullableBytes header = record.HeaderCount == 0 ? NullableBytes.Null : record.Headers.FindLast(SchemaId.HeaderOf(schemas.IsKey));
         ReadOnlySpan<byte> framed = header.IsNull ? bytes : (byte[])[.. header.Span, .. bytes];
@@ -75,11 +80,11 @@ internal sealed class DecoderCache(SubjectSchemas schemas, TableRows rows, RowRu
             {
                 return rules.Decodes && FindEmbedded(bytes) is { } embedded
                     ? new(embedded.Decoder, ConnectJson.PayloadOf(bytes, embedded.Prefix.Length))
-                    : new(FindLatest(), bytes) { IsAssumed = true };
+                    : new(Assume(bytes, back), bytes) { IsAssumed = true };
             }
             if (schemas.FindProblem(framed) is { } problem)
             {
-                return new(header.IsNull && !schemas.WasIssued(id) ? FindLatest() : null, bytes) { Problem = problem };
+                return new(header.IsNull && !schemas.WasIssued(id) ? Assume(bytes, back) : null, bytes) { Problem = problem };
             }
             _last = last = FindById(id, framed);
         }
@@ -88,8 +93,11 @@ internal sealed class DecoderCache(SubjectSchemas schemas, TableRows rows, RowRu
 
     public void Dispose()
     {
-        _latest?.Dispose();
-        _byId.Values.Concat(_embedded.Select(each => each.Decoder)).ToList().ForEach(decoder => decoder.Dispose());
+        _byId
+            .Values.Concat(_assumed.Values.OfType<ValueDecoder>())
+            .Concat(_embedded.Select(each => each.Decoder))
+            .ToList()
+            .ForEach(decoder => decoder.Dispose());
     }
 
     private (byte[] Prefix, ValueDecoder Decoder) FindById(SchemaId id, ReadOnlySpan<byte> framed)
@@ -104,10 +112,42 @@ internal sealed class DecoderCache(SubjectSchemas schemas, TableRows rows, RowRu
         );
     }
 
-    private ValueDecoder? FindLatest() =>
-        _latest ??= schemas.Parsed is [.., (var schema, var rank)]
-            ? Create(schema, schema is ProtobufSchema protobuf ? MessageIndexes.Read(protobuf.File, [0]).Message : null, rank)
-            : null;
+    private ValueDecoder? Assume(ReadOnlySpan<byte> bytes, int back)
+    {
+        (ParsedSchema Schema, int Rank)[] all = schemas.Parsed;
+        // While producers move to Avro or Protobuf, the others still write JSON.
+        int position =
+            all is [.., (not JsonSchemaDocument, _)]
+            && JsonSource.WithoutByteOrderMark(bytes).TrimStart(" \t\r\n"u8) is [(byte)'{', ..]
+            && Array.FindLastIndex(all, each => each.Schema is JsonSchemaDocument) is >= 0 and var json
+                ? json
+                : all.Length - 1;
+        if ((position -= back) < 0 || (back > 0 && all[position].Schema is not AvroSchema))
+        {
+            return null;
+        }
+        // Much that is no Avro or Protobuf can be parsed as such, so neither is assumed for a text key, or unasked for an older table.
+        if (
+            all[position].Schema is not JsonSchemaDocument
+            && (rules is { Layout: TableLayout.First, Decodes: false } || (schemas.IsKey && RowPrinter.IsText(bytes)))
+        )
+        {
+            return null;
+        }
+        return _assumed.TryGetValue(position, out ValueDecoder? known)
+            ? known
+            : _assumed[position] = CreateAssumed(all[position].Schema, all[position].Rank);
+    }
+
+    // Without its indexes, a message is known only if the file's others are parts of it.
+    private ValueDecoder? CreateAssumed(ParsedSchema schema, int rank) =>
+        schema is not ProtobufSchema { File.Messages: var messages } ? Create(schema, null, rank)
+        : messages
+            .Except(messages.SelectMany(message => message.Fields.Select(field => field.Message).Where(part => part != message)))
+            .ToArray()
+            is [var only]
+            ? Create(schema, only, rank)
+        : null;
 
     private (byte[] Prefix, ValueDecoder Decoder)? FindEmbedded(ReadOnlySpan<byte> bytes)
     {

@@ -9,7 +9,8 @@ namespace StreamCoord.Tables.Translation;
 /// <summary>Writes the columns that every row has.</summary>
 internal sealed class KafkaWriters(RowBuffer rows)
 {
-    private static readonly long TimestampMsMax = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
+    /// <summary>The end of the year 9999.</summary>
+    public const long TimestampMsMax = 253_402_300_799_999;
 
     private readonly ColumnWriter _partition = rows[KafkaColumns.Partition];
     private readonly ColumnWriter _offset = rows[KafkaColumns.Offset];

@@ -14,6 +14,8 @@ namespace StreamCoord.Tables.Translation;
 /// </summary>
 internal sealed class RecordTranslator : IDisposable
 {
+    private const int EarlierVersionsMax = 10;
+
     private readonly TopicSchemas _schemas;
     private readonly TableRows _rows;
     private readonly DecoderCache _values;
@@ -36,6 +38,9 @@ internal sealed class RecordTranslator : IDisposable
 
     /// <summary>The records' keys; null unless it is an upsert.</summary>
     public KeyChanges? Changes { get; }
+
+    /// <summary>Whether any row is from one of Debezium's envelopes.</summary>
+    public bool HasChangeEvents { get; private set; }
 
     public RestCounts Rest { get; } = new();
 
@@ -63,7 +68,11 @@ internal sealed class RecordTranslator : IDisposable
         {
             KeySchemas.Add(keySchema);
         }
-        if (Changes is not null && record is { Key: { } deleted, Value: null })
+        if (
+            Changes is not null
+            && record.Key is { } deleted
+            && (record.Value is not { } held || (_keys is not null && ConnectJson.IsTombstone(held.Span)))
+        )
         {
             Changes.Delete(partition, deleted.Span);
         }
@@ -89,7 +98,7 @@ internal sealed class RecordTranslator : IDisposable
     }
 
     // Returns the problem, or null.
-    private string? TryAddRow(int partition, in RecordSlice record)
+    private string? TryAddRow(int partition, in RecordSlice record, int back = 0)
     {
         if (Changes is not null && record.Key is null)
         {
@@ -98,14 +107,15 @@ internal sealed class RecordTranslator : IDisposable
         Payload value = default;
         try
         {
-            value = record.Value is { } bytes ? _values.Find(bytes.Span, record) : default;
+            value = record.Value is { } bytes ? _values.Find(bytes.Span, record, back) : default;
             if (record.Value is not null && value.Decoder is null)
             {
                 // After the subject's deletion, its row would have only nulls in the fields' columns.
-                if (_schemas.Values.AreExpected || _rows.HasFields)
+                if (
+                    _schemas.Values.AreExpected || (_rows.HasFields && (value.Problem is not null || Rows.Find(KafkaColumns.Value) is null))
+                )
                 {
-                    return value.Problem
-                        ?? $"It has no schema id, and the subject '{_schemas.Values.Subject}' has no schema or is not used.";
+                    return value.Problem ?? $"It has no schema id, and no schema of '{_schemas.Values.Subject}' can be assumed.";
                 }
                 _rows.EnsureValueBytes();
             }
@@ -114,6 +124,15 @@ internal sealed class RecordTranslator : IDisposable
         }
         catch (SchemaException mismatch)
         {
+            // Avro can be read only with the version that wrote it.
+            if (value is { HasId: false, Decoder.Root: AvroSource } && back < EarlierVersionsMax)
+            {
+                Rows.DropRow();
+                if (TryAddRow(partition, record, back + 1) is null)
+                {
+                    return null;
+                }
+            }
             return value.Problem
                 ?? (value.IsAssumed ? $"It has no schema id, so the latest schema was used. {mismatch.Message}" : mismatch.Message);
         }
@@ -163,6 +182,15 @@ internal sealed class RecordTranslator : IDisposable
         }
         _rows.Rest.Reset(isExact: value is { IsAssumed: true, Decoder: { Envelope: null, Root: JsonSource } });
         value.Decoder?.Read(value.Body);
+        if (value is { HasId: false, Decoder.Root: ProtobufSource { IsForeign: true } })
+        {
+            throw new SchemaException("It has none of the message's fields.");
+        }
+        if (record.TimestampMs is < -1 or > KafkaWriters.TimestampMsMax)
+        {
+            _rows.Rest.AddTimestamp(record.TimestampMs);
+        }
+        HasChangeEvents |= value.Decoder?.Envelope is not null;
     }
 
     private bool TryDecodeKey(ReadOnlySpan<byte> bytes, in RecordSlice record)

@@ -39,6 +39,10 @@ internal sealed class SubjectSchemas(RegistryState state, SchemaParser parser, s
 
     private HashSet<int> Ids => field ??= [.. All.Select(version => version.Id)];
 
+    /// <summary>Whether a version was inferred, and so was a later one. No record is then decoded with it.</summary>
+    public bool IsSuperseded(int rank) =>
+        Versions.Where(version => version.IsInferred()).SkipLast(Draft is null ? 1 : 0).Any(version => version.Version == rank);
+
     /// <summary>Returns why bytes, which begin with their schema id, have none of these schemas; otherwise null.</summary>
     public string? FindProblem(ReadOnlySpan<byte> bytes) => _check.Check(bytes)?.Message;
 

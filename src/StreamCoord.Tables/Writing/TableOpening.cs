@@ -72,7 +72,10 @@ internal sealed class TableOpening(TableContext context, int partitions, Cancell
                 stop
             );
         }
-        if (context is { IsUpsert: false, Partitioning: { } unit } && unit != committer.Rows.Metadata.Partitioning)
+        TableMetadata present = committer.Rows.Metadata;
+        Partitioning unit = (context.IsUpsert ? null : context.Partitioning) ?? present.Partitioning;
+        // Either change extends the metadata, which stops an older silo before it takes decodable records for bad ones.
+        if (unit != present.Partitioning || (context.Decodes && !present.IsExtended))
         {
             await committer.CommitAsync(_ => new(committer.State, committer.Deletes) { Rows = new() { Partitioning = unit } }, stop);
         }

@@ -11,8 +11,8 @@ internal sealed class TableLayouts(CapabilityGate gate, TableNodes nodes) : ICap
     public static Capability Second { get; } =
         new(
             "streamcoord-tables-2",
-            $"Turn off and delete the tables that were created or partitioned since the upgrade. Remove {TopicConfigs.TableDecode} and "
-                + $"{TopicConfigs.TablePartitioning} from all topics."
+            "Turn off and delete the tables that were created, decoded or partitioned since the upgrade. Remove "
+                + $"{TopicConfigs.TableDecode} and {TopicConfigs.TablePartitioning} from all topics."
         )
         {
             TopicSettings = [TopicConfigs.TableDecode, TopicConfigs.TablePartitioning],

@@ -36,13 +36,12 @@ internal sealed class BackupVerifier(IBackupStore store, IObjectStore tier, bool
             return damage;
         }
         var backup = BackupManifest.Read(contents.Manifest.Span);
-        // Only a scheduled backup keeps the files of its tables.
+        // A backup on request is complete without the tier, so its tables are checked only if that is given.
+        bool needsTier = contents.NeedsTier || StoredBackup.TryParse(name, 0) is not null;
         List<string> problems =
         [
             .. contents.NeedsTier ? await CheckRecordsAsync(name, backup, manifests, stop) : [],
-            .. contents.NeedsTier || StoredBackup.TryParse(name, 0) is not null
-                ? await CheckTablesAsync(name, tables.Of(backup), stop)
-                : [],
+            .. needsTier || !ReferenceEquals(tier, store) ? await CheckTablesAsync(name, tables.Of(backup), stop) : [],
         ];
         return problems is [var first, ..] ? $"It needs {problems.Count} object(s) that the tier cannot deliver. {first}" : null;
     }
