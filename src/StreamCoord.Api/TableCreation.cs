@@ -6,6 +6,8 @@ namespace StreamCoord.Api;
 /// <summary>Carries out a proposal for a table, with the caller's own permissions on the subject and the topic.</summary>
 internal static class TableCreation
 {
+    private const string Mode = "streamcoord.table";
+
     /// <summary>After a failure, a new proposal continues where this one stopped.</summary>
     public static async Task ApplyAsync(ApiClient api, string topic, TableProposal proposal, string? partitioning, CancellationToken stop)
     {
@@ -29,9 +31,9 @@ internal static class TableCreation
     {
         (string Name, string? Value)[] configs =
         [
-            ("streamcoord.table", proposal.Mode),
-            ("streamcoord.table.decode", "true"),
-            ("streamcoord.table.partitioning", partitioning),
+            (Mode, proposal.Mode),
+            ($"{Mode}.decode", "true"),
+            ($"{Mode}.partitioning", partitioning),
         ];
         return new()
         {

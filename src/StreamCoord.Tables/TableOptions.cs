@@ -13,11 +13,11 @@ internal sealed record TableOptions
     [Option("Tables:FreshWaitMs", min: 0, max: 600_000)]
     public int FreshWaitMs { get; init; } = 2_000;
 
-    /// <summary>The memory for the rows of one commit, up to 1/64 of the heap. A silo prepares two commits at a time.</summary>
+    /// <summary>The memory for the rows of one commit, up to 1/64 of the heap. A silo prepares up to two commits at a time.</summary>
     [Option("Tables:CommitBytes", min: Sizes.MiB, max: 256 * Sizes.MiB)]
     public int CommitBytes { get; init; } = 32 * 1024 * 1024;
 
-    /// <summary>The largest merged file, up to 1/16 of the heap. Files above a quarter of this are not merged.</summary>
+    /// <summary>The largest merged file, up to 1/32 of the heap. Files above a quarter of this are not merged.</summary>
     [Option("Tables:FileBytes", min: Sizes.MiB, max: 256 * Sizes.MiB)]
     public int FileBytes { get; init; } = 64 * 1024 * 1024;
 
@@ -48,14 +48,14 @@ internal sealed record TableOptions
     public static long HeapBytes => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
 
     /// <summary>
-    /// Lowers the sizes for a small heap. Two commits and a merge run at once, and each has its rows several times: as records, in growing
+    /// Lowers the sizes for a small heap. Commits and a merge run at once, and each has its rows several times: as records, in growing
     /// buffers, in Parquet's native memory and as a file.
     /// </summary>
     public TableOptions Within(long heapBytes) =>
         this with
         {
             CommitBytes = (int)Math.Min(CommitBytes, heapBytes / 64),
-            FileBytes = (int)Math.Min(FileBytes, heapBytes / 16),
+            FileBytes = (int)Math.Min(FileBytes, heapBytes / 32),
             UpsertKeysMax = (int)Math.Min(UpsertKeysMax, heapBytes / 2 / 80),
         };
 }

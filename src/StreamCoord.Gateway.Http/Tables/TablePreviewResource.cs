@@ -64,8 +64,9 @@ internal static class TablePreviewResource
             table switch
             {
                 { Exists: true, Columns: [] } => "No other columns are proposed.",
-                { Exists: true } => "Only later rows fill the new columns. A field with a new type leaves its old column null. "
-                    + "To fill all rows, run 'tables delete' afterwards, which rebuilds the table from the records that the topic still has.",
+                { Exists: true } => "The columns appear with the next record, and only later rows fill them. A field with a new type "
+                    + "leaves its old column null. To fill all rows, run 'tables delete' afterwards, which rebuilds the table from the "
+                    + "records that the topic still has.",
                 { Mode: TableModes.Upsert } => "The table gets one row for each key (upsert).",
                 _ => "The table gets one row for each record (append).",
             },

@@ -67,7 +67,7 @@ internal sealed class TableVerifier(TableFolder folder, Func<Action, Task> compu
         }
         catch (FileNotFoundException missing)
         {
-            _problems.Add($"The file {missing.FileName} is missing.");
+            _problems.Add($"The file {missing.FileName ?? $"{file}"} is missing.");
         }
         catch (TierException damage) when (damage.IsDamage)
         {

@@ -114,7 +114,8 @@ internal sealed class MetricsCollector
                 lower = value.SequenceCompareTo(lower) < 0 ? value : lower;
                 upper = value.SequenceCompareTo(upper) > 0 ? value : upper;
             }
-            _bytes = (lower.ToArray(), upper.ToArray());
+            // One more byte shows that it is too long for a bound.
+            _bytes = ([.. lower[..Math.Min(lower.Length, BoundBytesMax + 1)]], [.. upper[..Math.Min(upper.Length, BoundBytesMax + 1)]]);
         }
 
         private byte[] Encode(double value) =>

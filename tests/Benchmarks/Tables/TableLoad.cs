@@ -35,7 +35,7 @@ internal static class TableLoad
          "paid":{"type":"boolean"},"at":{"type":"string","format":"date-time"},"note":{"type":"string"}}}
         """;
 
-    /// <summary>Builds three tables at once from records that do not compress, with a heap of 256 MiB.</summary>
+    /// <summary>Builds three tables at once from records of 900 kB, with a heap of 256 MiB.</summary>
     public static async Task RunLargeAsync(string assembly)
     {
         const int Records = 400;
@@ -51,7 +51,9 @@ internal static class TableLoad
             await host.Client().Topics.CreateAsync(topic, 8);
             for (int i = 0; i < Records; i++)
             {
-                random.NextBytes(value);
+                // The last topic compresses, so that its files are merged.
+                Array.Clear(value);
+                random.NextBytes(topic == topics[^1] ? value.AsSpan(..300_000) : value);
                 await host.Client().Topic<int, byte[]>(topic).ProduceAsync(i, value);
             }
         }

@@ -16,7 +16,7 @@ internal sealed class TablePreviews(TableServices services, TopicStore store, Br
 {
     public async Task<ProposedTable?> ProposeAsync(string topic, string? mode, CancellationToken stop)
     {
-        await services.Nodes.SyncAsync();
+        await (services.Layouts.FindObstacle() is { } obstacle ? throw new TableException(obstacle) : services.Nodes.SyncAsync());
         if (await store.ReadAsync(topic) is not { IsBeingDeleted: false } stored)
         {
             return null;
@@ -25,7 +25,7 @@ internal sealed class TablePreviews(TableServices services, TopicStore store, Br
         mode = found.IsOn ? found.Mode : mode;
         bool isUpsert = state?.IsUpsert
             ?? (mode is null ? TableTopicRule.IsCompacted(settings.Current.Complete(stored.Configs)) : mode == TableModes.Upsert);
-        var rules = new RowRules(state?.Layout ?? services.Layouts.Newest, isUpsert, Decodes: true);
+        var rules = new RowRules(state?.Layout ?? TableLayout.Second, isUpsert, Decodes: true);
         try
         {
             return await services.Previews.RunAsync(() => DraftAsync(found, stored.PartitionCount, state, rules, stop), stop);

@@ -19,8 +19,8 @@ internal sealed record TableServices(
     TimeProvider Time
 )
 {
-    /// <summary>Each running append holds a commit's rows in memory.</summary>
-    public SemaphoreSlim Appends { get; } = new(2);
+    /// <summary>Each running append holds a commit's rows in memory. A small heap has room for one.</summary>
+    public SemaphoreSlim Appends { get; } = new(TableOptions.HeapBytes < 1L << 30 ? 1 : 2);
 
     /// <summary>A merge holds its result, and one of its inputs.</summary>
     public SemaphoreSlim Merges { get; } = new(1);

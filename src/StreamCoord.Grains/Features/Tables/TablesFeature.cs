@@ -20,7 +20,18 @@ internal sealed class TablesFeature : IFeature
             TopicSettings = [TopicConfigs.Table, TopicConfigs.TableRetentionMs],
         };
 
-    public IEnumerable<Capability> Capabilities => [Tables, TableLayouts.Second];
+    /// <summary>An older silo cannot read the metadata, and would leave decoded columns null.</summary>
+    public static Capability SecondLayout { get; } =
+        new(
+            "streamcoord-tables-2",
+            "Turn off and delete the tables that were created, decoded or partitioned since the upgrade. Remove "
+                + $"{TopicConfigs.TableDecode} and {TopicConfigs.TablePartitioning} from all topics."
+        )
+        {
+            TopicSettings = [TopicConfigs.TableDecode, TopicConfigs.TablePartitioning],
+        };
+
+    public IEnumerable<Capability> Capabilities => [Tables, SecondLayout];
 
     public object ReadOptions(IOptionReader reader) => reader.Bind(new TableOptions());
 
