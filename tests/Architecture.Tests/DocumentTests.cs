@@ -72,6 +72,15 @@ public sealed partial class DocumentTests
         AssertAll(Link(), (page, target) => Path.Exists(Path.Combine(Repository.Root, Path.GetDirectoryName(page)!, target)));
 
     [Fact]
+    public void TheFrontPage_LeadsToEveryPage() =>
+        Assert.Empty(
+            Repository
+                .Files("docs", ".md")
+                .Where(page => !page.StartsWith("docs/adr/", StringComparison.Ordinal))
+                .Except(Find(Link(), "docs/README.md").Append("README.md").Select(target => $"docs/{target}"))
+        );
+
+    [Fact]
     public void Prose_IsWrapped() =>
         Assert.All(Pages, page =>
             Assert.DoesNotContain(CodeOrTable().Replace(Repository.Read(page), "").Split('\n'), line => line.Length > ColumnsMax)

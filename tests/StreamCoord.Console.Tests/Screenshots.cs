@@ -10,11 +10,27 @@ using StreamCoord.WebConsole.Tests.Browsing;
 namespace StreamCoord.WebConsole.Tests;
 
 /// <summary>
-/// Takes pictures of every page into TestResults/screenshots. Run by tests/screenshots.sh. It has a sample of its own, because it adds
-/// orders, which other tests count.
+/// Takes pictures into TestResults/screenshots: of the demonstration for the manual, and of every page for a review. Run by
+/// tests/screenshots.sh. It has a sample of its own, because it adds orders, which other tests count.
 /// </summary>
 public sealed class Screenshots(SampleCluster sample) : IClassFixture<SampleCluster>
 {
+    [Fact(Explicit = true), RunsIn(TestTier.Soak)]
+    public async Task TakeOfTheDemo()
+    {
+        string? address = Environment.GetEnvironmentVariable("STREAMCOORD_DEMO");
+        Assert.SkipWhen(address is null, "Run tests/screenshots.sh.");
+        await using Tab tab = await sample.OpenAsync(server: new(address));
+        foreach (
+            string url in (string[])
+                ["", "topic?name=sensor-alerts", "queue?name=mailers", "group?name=alerting", "locks", "tables?name=sensor-alerts"]
+        )
+        {
+            await tab.GoAsync(url);
+            await TakeAsync(tab, $"demo-{(url == "" ? "overview" : url.Split('?')[0])}");
+        }
+    }
+
     [Fact(Explicit = true), RunsIn(TestTier.Soak)]
     public async Task Take()
     {

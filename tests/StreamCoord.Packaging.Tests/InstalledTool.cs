@@ -33,9 +33,11 @@ internal sealed class InstalledTool : IAsyncDisposable
 
     public Task UpdateAsync(string source) => ManageAsync("update", source);
 
-    public async Task StartAsync()
+    public Task StartAsync() => StartAsync(Program, "start");
+
+    public async Task StartAsync(string program, params string[] arguments)
     {
-        _silo = Shell.Start(Program, "start");
+        _silo = Shell.Start(program, arguments);
         while (await _silo.StandardOutput.ReadLineAsync() is { } line)
         {
             if (line.StartsWith("StreamCoord is ready", StringComparison.Ordinal))
@@ -47,13 +49,20 @@ internal sealed class InstalledTool : IAsyncDisposable
         Assert.Fail(await _silo.StandardError.ReadToEndAsync());
     }
 
-    /// <summary>Runs a script whose <c>streamcoord</c> commands reach the running silo.</summary>
+    /// <summary>Runs a script whose <c>streamcoord</c> commands and default addresses reach the running silo.</summary>
     public Task<string> RunScriptAsync(string script) =>
         new Shell(
             _directory.Path,
             ("PATH", $"{Folder}:{Environment.GetEnvironmentVariable("PATH")}"),
             ("STREAMCOORD_URL", Endpoint("http"))
-        ).RunAsync("sh", "-ec", script);
+        ).RunAsync(
+            "sh",
+            "-ec",
+            script
+                .Replace("localhost:8080", Endpoint("http"), StringComparison.Ordinal)
+                .Replace("localhost:9092", Endpoint("kafka"), StringComparison.Ordinal)
+                .Replace("localhost:2181", Endpoint("zookeeper"), StringComparison.Ordinal)
+        );
 
     public async Task StopAsync()
     {

@@ -12,6 +12,9 @@ public sealed class PackageFeed : IAsyncLifetime
 
     internal string Folder => _directory.Combine("packages");
 
+    /// <summary>A repository with the working tree as its only commit.</summary>
+    internal string Origin => _directory.Combine("origin");
+
     internal Dictionary<string, Package> Packages { get; private set; } = [];
 
     private Shell Clone => new(_directory.Combine("clone"));
@@ -19,13 +22,13 @@ public sealed class PackageFeed : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         // A repository of its own includes uncommitted changes, and works for a source tree without .git.
-        string origin = _directory.Combine("origin");
+
         string root = RepositoryFiles.PathOf("");
-        var source = new Shell(root, ("GIT_DIR", origin), ("GIT_WORK_TREE", root), ("GIT_CONFIG_GLOBAL", "/dev/null"));
+        var source = new Shell(root, ("GIT_DIR", Origin), ("GIT_WORK_TREE", root), ("GIT_CONFIG_GLOBAL", "/dev/null"));
         await source.RunAsync("git", "init");
         await source.RunAsync("git", "add", "--all");
         await source.RunAsync("git", "-c", "user.name=Test", "-c", "user.email=test@example.org", "commit", "-m", "Snapshot");
-        await new Shell(_directory.Path).RunAsync("git", "clone", "--depth=1", $"file://{origin}", "clone");
+        await new Shell(_directory.Path).RunAsync("git", "clone", "--depth=1", $"file://{Origin}", "clone");
         await ReleaseAsync(Version, Folder);
         Packages = Directory.GetFiles(Folder, "*.nupkg").Select(Package.Read).ToDictionary(package => package.Id);
     }

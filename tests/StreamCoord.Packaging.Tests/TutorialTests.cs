@@ -18,11 +18,7 @@ public sealed partial class TutorialTests(PackageFeed feed)
         Assert.Matches(Step(), page);
         foreach (Match step in Step().Matches(page))
         {
-            string script = step.Groups["script"]
-                .Value.Replace("localhost:8080", tool.Endpoint("http"), StringComparison.Ordinal)
-                .Replace("localhost:9092", tool.Endpoint("kafka"), StringComparison.Ordinal)
-                .Replace("localhost:2181", tool.Endpoint("zookeeper"), StringComparison.Ordinal)
-                .Replace("python3", Prerequisite.PythonWithKazoo(), StringComparison.Ordinal);
+            string script = step.Groups["script"].Value.Replace("python3", Prerequisite.PythonWithKazoo(), StringComparison.Ordinal);
             Assert.Contains(step.Groups["output"].Value, await tool.RunScriptAsync(script), StringComparison.Ordinal);
         }
     }
