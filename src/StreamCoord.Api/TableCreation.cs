@@ -21,7 +21,8 @@ internal static class TableCreation
             await api.SendAsync(alter, ApiClient.Json(check), stop);
             var subject = new SchemaSubject(api, proposal.Subject, stop);
             // The registry calls a new property incompatible, and a producer may later bring its own schema.
-            await subject.ConfigureAsync(proposal.HasSubject ? null : "NONE", mode: null);
+            bool isConfigured = proposal.HasSubject || await api.FindAsync(RegistryApi.OfSilo.Config(proposal.Subject), stop) is not null;
+            await subject.ConfigureAsync(isConfigured ? null : "NONE", mode: null);
             await subject.RegisterAsync("JSON", schema, []);
         }
         await api.SendAsync(alter, ApiClient.Json(changes), stop);

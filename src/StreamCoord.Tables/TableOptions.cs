@@ -54,7 +54,8 @@ internal sealed record TableOptions
     public TableOptions Within(long heapBytes) =>
         this with
         {
-            CommitBytes = (int)Math.Min(CommitBytes, heapBytes / 64),
+            // The rest of the silo needs the first 128 MiB.
+            CommitBytes = (int)Math.Min(CommitBytes, Math.Max((heapBytes - 128 * Sizes.MiB) / 64, Sizes.MiB)),
             FileBytes = (int)Math.Min(FileBytes, heapBytes / 32),
             UpsertKeysMax = (int)Math.Min(UpsertKeysMax, heapBytes / 2 / 80),
         };

@@ -166,10 +166,11 @@ internal sealed class JsonInference
             "object" when IsDictionary => "",
             var usual => usual,
         };
-        if (Count == 0 || root._fields++ >= FieldsMax)
+        if (Count == 0 || root._fields >= FieldsMax)
         {
             return null;
         }
+        root._fields++;
         JsonObject schema = type is "" ? [] : new() { ["type"] = _hasNull ? new JsonArray(type, "null") : type };
         switch (type)
         {
@@ -201,14 +202,17 @@ internal sealed class JsonInference
                     .Where(each => properties[each.Key] is null)
                     .Select(each => each.Value)
                     .OrderByDescending(place => place.Count)
-                    .Take(PropertiesMax),
+                    .Take(Math.Min(PropertiesMax, FieldsMax - root._fields)),
             ];
+            // One large object must not use up the fields before the primitive ones beside it have theirs.
+            root._fields += frequent.Count;
             foreach (
                 (string name, JsonInference place) in _properties.Where(each =>
                     properties[each.Key] is not null || frequent.Contains(each.Value)
                 )
             )
             {
+                root._fields -= frequent.Contains(place) ? 1 : 0;
                 place.ExtendAt(properties, name, root);
             }
         }

@@ -13,8 +13,6 @@ namespace StreamCoord.Tables.Writing;
 /// <param name="partitions">The partitions as their leaders have just described them. Nothing later than that is read.</param>
 internal sealed class BacklogReader(TableContext context, TableState state, IReadOnlyList<PartitionDescription> partitions)
 {
-    private const int FetchesAtOnce = 8;
-
     private readonly long[] _offsets = [.. Enumerable.Range(0, Math.Max(partitions.Count, state.Offsets.Length)).Select(state.OffsetOf)];
     private readonly int[] _epochs =
     [
@@ -29,6 +27,9 @@ internal sealed class BacklogReader(TableContext context, TableState state, IRea
     private readonly List<string> _gaps = [];
     private readonly Queue<int> _pending = [];
     private long _readBytes;
+
+    // A fetch returns at least one batch, which can have a megabyte.
+    private int FetchesAtOnce => Math.Clamp(context.Options.CommitBytes >> 20, 2, 8);
 
     /// <summary>Why some partitions could not be read.</summary>
     public List<string> Problems { get; } = [];
