@@ -9,7 +9,9 @@ root=$PWD
 source=$(mktemp -d)
 trap 'rm -rf "$source"' EXIT
 
-git ls-files -z --cached --others --exclude-standard '*.md' docs/images deploy db LICENSE ':!:tests' ':!:.github' |
+# The pages, and the files that they link to.
+git ls-files -z --cached --others --exclude-standard -- \
+    ':(glob)*.md' 'src/*.md' docs deploy src/Samples 'tests/*/Docs/*' tests/*.txt LICENSE |
     tar --null -T - -cf - | tar -xf - -C "$source"
 cp docs/site/*.{json,yml} "$source"
 
