@@ -96,4 +96,18 @@ public sealed class ChangeEventTests
             new TableScan(_cluster).ReadRows().Select(row => ((string?)row["kafka_key_bytes"], (long?)row["kafka_key"]?["id"]))
         );
     }
+
+    [Theory]
+    [InlineData("ts_ms", "title:string")]
+    [InlineData("amount", "amount:long")]
+    public async Task AnAppsOwnRecord_IsNoEnvelope(string field, string firstColumn)
+    {
+        _cluster
+            .Topic.Partitions[0]
+            .Append([("a", Encoding.UTF8.GetBytes($$"""{"{{field}}":5,"source":{"ip":"x"},"after":{"title":"t"},"op":"u"}"""))]);
+
+        await _cluster.CreateAsync();
+
+        Assert.Equal(firstColumn, new TableScan(_cluster).Columns.ElementAt(1));
+    }
 }

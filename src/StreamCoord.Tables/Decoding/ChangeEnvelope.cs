@@ -23,10 +23,16 @@ internal sealed class ChangeEnvelope : IDisposable
 
     public Source Row { get; }
 
+    /// <summary>An app's own record can have the same three fields, and must not lose its others.</summary>
     public static bool Describes(Source root) =>
         (Find(root, "after")?.Type.Kind, Find(root, "op")?.Type.Kind, Find(root, "source"))
             is (ColumnKind.Struct, ColumnKind.String, { } source)
-        && Find(source, "connector") is not null;
+        && (
+            Find(source, "connector") is not null
+            || root.Children.All(field =>
+                field.Name is "before" or "after" or "source" or "op" or "transaction" or "ts_ms" or "ts_us" or "ts_ns"
+            )
+        );
 
     public void Reset()
     {
