@@ -145,12 +145,17 @@ public sealed class RecordSearchTests(BrowsedServer server) : IClassFixture<Brow
                 key_base64 = "+w==",
                 value = " =A1&\"x\"",
             },
-            new { timestamp = 2, value = "a,b" }
+            new
+            {
+                timestamp = 2,
+                key = "-5",
+                value = "a,b",
+            }
         );
 
         string[] rows = (await server.ReadAsync("/v1/records:export?topic=-sheet&format=csv")).Replace('"', '|').Split("\r\n");
 
-        Assert.Equal(["|'-sheet|,0,0,1,,|'+w==|,|' =A1&||x|||,,||", "|'-sheet|,0,1,2,,,|a,b|,,||", ""], rows[1..]);
+        Assert.Equal(["|'-sheet|,0,0,1,,|'+w==|,|' =A1&||x|||,,||", "|'-sheet|,0,1,2,|-5|,,|a,b|,,||", ""], rows[1..]);
     }
 
     [Fact]
