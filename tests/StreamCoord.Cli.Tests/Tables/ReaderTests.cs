@@ -34,11 +34,15 @@ public sealed partial class ReaderTests
         await using Site site = await TableSite.StartAsync();
         string page = await File.ReadAllTextAsync(RepositoryFiles.PathOf("docs/tables.md"), Stop);
 
+        // The readers' default for files is AWS.
+        string address =
+            $$"""{{site.Server.HttpAddress}}iceberg", **{"s3.endpoint": "{{site.Server.HttpAddress}}", """
+            + """ "s3.access-key-id": "streamcoord", "s3.secret-access-key": "unused"}""";
         Assert.Equal(11, Step().Count(page));
         foreach (GroupCollection step in Step().Matches(page).Select(match => match.Groups))
         {
             string printed = step["python"].Success
-                ? await RunPythonAsync("-c", step["python"].Value.Replace("http://localhost:8080/", $"{site.Server.HttpAddress}"))
+                ? await RunPythonAsync("-c", step["python"].Value.Replace("http://localhost:8080/iceberg\"", address))
                 : await site.RunAsync(step["tool"].Value, step["input"].Value.Replace("\\n", "\n"));
             Assert.Contains(step["python"].Success ? "['home', 'cart']\n2\n" : step["shown"].Value, printed);
         }
