@@ -6,6 +6,10 @@ namespace StreamCoord.Packaging.Tests;
 /// <summary>Follows the README in a fresh clone. Its second command is the gate's.</summary>
 public sealed partial class FirstHourTests(PackageFeed feed)
 {
+    // The tests install ZooKeeper's library, without its scripts.
+    private const string ZkCli =
+        "java -cp /usr/share/java/zookeeper.jar:/usr/share/java/commons-cli.jar org.apache.zookeeper.ZooKeeperMain";
+
     [Fact]
     public async Task OneBuild_RunsTheReadmesExample_AndTheSiteHasNoBrokenLink()
     {
@@ -16,7 +20,7 @@ public sealed partial class FirstHourTests(PackageFeed feed)
 
         // With the user's own cache of packages.
         await clone.StartAsync("sh", "-c", $"unset NUGET_PACKAGES; exec {blocks[0].Split('\n')[0]}");
-        string printed = await clone.RunScriptAsync($"PATH=$PATH:/usr/share/zookeeper/bin\n{blocks[1]}");
+        string printed = await clone.RunScriptAsync($"alias zkCli.sh='{ZkCli}'\n{blocks[1]}");
         Assert.Matches(@"(?s)hello\n.*greetings\]", printed);
 
         await clone.RunScriptAsync("docs/site/build.sh");
