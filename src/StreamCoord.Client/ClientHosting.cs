@@ -2,12 +2,10 @@ using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
-using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using StreamCoord.Client.Calls;
-using StreamCoord.Client.Diagnostics;
 
 namespace StreamCoord.Client;
 
@@ -77,18 +75,6 @@ public static class ClientHosting
         services.AddStreamCoordClient(options =>
             ClientSettings.Apply(options, $"The section '{section.Path}'", ClientSettings.Read(section))
         );
-
-    /// <summary>Adds a check that fails while no silo responds, and is degraded while a hosted worker or consumer is held up.</summary>
-    public static IHealthChecksBuilder AddStreamCoord(
-        this IHealthChecksBuilder checks,
-        string name = "StreamCoord.Client",
-        HealthStatus? failureStatus = null,
-        IEnumerable<string>? tags = null
-    )
-    {
-        checks.Services.RequireClientAtStart(nameof(AddStreamCoord));
-        return checks.AddCheck<ClusterHealthCheck>(name, failureStatus, tags ?? []);
-    }
 
     /// <summary>Keeps the host from starting without a client. It may be registered after the method that needs it.</summary>
     internal static void RequireClientAtStart(this IServiceCollection services, string method) =>

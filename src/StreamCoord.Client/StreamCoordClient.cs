@@ -151,6 +151,10 @@ public sealed class StreamCoordClient
     public Task<PersistentNode> KeepZNodeAsync(string path, ReadOnlyMemory<byte>? data, CancellationToken cancellationToken = default) =>
         PersistentNode.StartAsync(this, path, data, _logging.CreateLogger<PersistentNode>(), cancellationToken);
 
+    /// <summary>Checks that the cluster responds, and that no hosted worker or consumer is held up. Writes nothing.</summary>
+    public Task<ClientHealth> CheckHealthAsync(CancellationToken cancellationToken = default) =>
+        ClientHealth.CheckAsync(this, cancellationToken);
+
     /// <summary>Creates a caller for another cluster's grains, with this client's timeouts.</summary>
     internal GrainCalls CallsOf(IGrainFactory grains) => new(grains, _calls.Time, _calls.AttemptTimeoutMs, _retryTimeoutMs);
 
