@@ -1,3 +1,4 @@
+using System.Formats.Tar;
 using Microsoft.Extensions.Hosting;
 using StreamCoord.Client.Tests.Clusters;
 using StreamCoord.Groups;
@@ -122,19 +123,7 @@ public sealed class RestartTests : IAsyncLifetime
         var group = new ConsumerOptions { GroupId = "away", Partitions = [new(numbers.Name, 0)] };
         LeaderEpoch epoch = (await _host.Client().Topics.DescribeAsync(group.Partitions[0], Stop)).LeaderEpoch;
 
-        await _silo.KillAsync();
-        // On another port, so that the log has grown beyond the consumer's position when it reconnects.
-        await using (SiloProcess other = await SiloProcess.StartAsync(earlier.Path))
-        {
-            using IHost writer = await ClientHost.StartAsync(other, earlier.Path);
-            await writer.Client().Topic<int, int>(numbers.Name).ProduceAsync(2, Stop);
-            await writer.Client().Topic<int, int>(numbers.Name).ProduceAsync(3, Stop);
-            await writer.StopAsync(Stop);
-        }
-        await using SiloProcess restored = await SiloProcess.StartAsync(
-            earlier.Path,
-            [$"--StreamCoord:Orleans:GatewayEndpoint={_gateway}"]
-        );
+        await using SiloProcess restored = await ContinueFromAsync(earlier.Path, numbers.Name);
 
         Assert.Equal(2, (await consumer.ReadAsync(numbers, Stop).FirstAsync(Stop)).Value);
 
@@ -143,6 +132,41 @@ public sealed class RestartTests : IAsyncLifetime
         await before.CommitAsync([new OffsetToCommit(group.Partitions[0], new(2), epoch, null)], Stop);
         await using Consumer restarted = _host.Client().CreateConsumer(group);
         Assert.Equal(2, (await restarted.ReadAsync(numbers, Stop).FirstAsync(Stop)).Value);
+    }
+
+    [Fact, RunsIn(TestTier.Soak)]
+    public async Task ARunningConsumer_NoticesARestore_AlthoughTheOriginalHasUsedTheNextEpoch()
+    {
+        Topic<int, int> numbers = _host.Client().Topic<int, int>("numbers");
+        await _host.Client().Topics.CreateAsync(numbers.Name, 1, cancellationToken: Stop);
+        await numbers.ProduceAsync(0, Stop);
+        using var earlier = new TemporaryDirectory();
+        using HttpResponseMessage backup = await _silo.Http.PostAsync("/v1/backups", null, Stop);
+        await TarFile.ExtractToDirectoryAsync(await backup.Content.ReadAsStreamAsync(Stop), earlier.Path, overwriteFiles: false, Stop);
+        await RestartAsync();
+        await numbers.ProduceAsync(1, Stop);
+        await using Consumer consumer = _host.Client().ReadAll(numbers.Name);
+        await consumer.TakeAsync(2);
+
+        await using SiloProcess restored = await ContinueFromAsync(earlier.Path, numbers.Name);
+
+        Assert.Equal(2, (await consumer.ReadAsync(numbers, Stop).FirstAsync(Stop)).Value);
+    }
+
+    // Replaces the silo with one on older data, to which 2 and 3 are added.
+    private async Task<SiloProcess> ContinueFromAsync(string directory, string topic)
+    {
+        string clusterId = await ClientHost.ClusterIdAsync(_silo);
+        await _silo.KillAsync();
+        // On another port, so that the log has grown beyond the consumer's position when it reconnects.
+        await using (SiloProcess other = await SiloProcess.StartAsync(directory, $"--StreamCoord:Cluster:ClusterId={clusterId}"))
+        {
+            using IHost writer = await ClientHost.StartAsync(other, directory);
+            await writer.Client().Topic<int, int>(topic).ProduceAsync(2, Stop);
+            await writer.Client().Topic<int, int>(topic).ProduceAsync(3, Stop);
+            await writer.StopAsync(Stop);
+        }
+        return await SiloProcess.StartAsync(directory, $"--StreamCoord:Orleans:GatewayEndpoint={_gateway}");
     }
 
     // Reuses the port so that the client reconnects automatically.

@@ -38,6 +38,10 @@ public sealed class AppLoginTests : IDisposable
         await RefuseAsync(silo, "the CA that issued the certificate", app =>
             (app.CertificatePath, app.KeyPath) = _silos.Issue("CN=app", isTrusted: false)
         );
+        await RefuseAsync(silo, "Set KeyPath to its key.", app => app.CertificatePath = _silos.Issue("CN=app").Certificate);
+        await RefuseAsync(silo, "Set KeyPath to its key.", app =>
+            (app.CertificatePath, app.KeyPath) = (_silos.Issue("CN=app").Certificate, _silos.Issue("CN=app").Key)
+        );
         await RefuseAsync(silo, "Set CaPath to that CA's PEM file.", app => app.CaPath = _silos.PathOf("stranger.pem"));
         await RefuseAsync(silo, "does not have the name 'elsewhere'", app => app.ServerName = "elsewhere");
         await Assert.ThrowsAnyAsync<Exception>(() => _silos.ConnectAsync(silo, null));
