@@ -11,7 +11,7 @@
 # shellcheck shell=bash
 
 readonly failed_seeds=tests/failed-seeds.txt
-readonly computing_projects=' Abstractions Architecture Broker Coordination Groups Log Packaging Protocol.Kafka Protocol.ZooKeeper Quorum
+readonly computing_projects=' Abstractions Architecture Broker Coordination Groups Log Protocol.Kafka Protocol.ZooKeeper Quorum
     Records Replication Security Sockets '
 readonly stop_limit=60 # seconds in which an interrupted job can stop its servers and delete its files
 
@@ -52,7 +52,8 @@ queue_tests() {
     while shift && [[ $1 != -- ]]; do
         variables+=("$1")
     done
-    if [[ $project == Cluster ]]; then
+    # Packing needs the cores as much as a cluster does, and the shared compiler would ignore a lower priority.
+    if [[ $project =~ ^(Cluster|Packaging)$ ]]; then
         cluster_jobs+=("$name") niceness=0
     elif [[ $computing_projects =~ [[:space:]]${project}[[:space:]] ]]; then
         computing_jobs+=("$name") niceness=10
