@@ -25,6 +25,9 @@ readonly released=${STREAMCOORD_UPGRADE_COMMIT:-9037d417}
 readonly upgrade_test=StreamCoord.Cluster.Tests.UpgradeTests.SilosThatAreReplacedOneByOne_LoseNothing
 readonly planted_bug_test=StreamCoord.Architecture.Tests.PlantedBugTests.Patch_StillApplies
 
+# Beside a cluster, their long simulations get so little CPU time that they seem to hang.
+heavy_projects+=(Broker Replication)
+
 list_areas() {
     awk '/^[^#]/ { print $1 }' tests/areas.txt | sort -u
 }

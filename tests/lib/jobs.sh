@@ -15,6 +15,9 @@ readonly computing_projects=' Abstractions Architecture Broker Coordination Grou
     Records Replication Security Sockets '
 readonly stop_limit=60 # seconds in which an interrupted job can stop its servers and delete its files
 
+# These need most of two cores, so they take turns like clusters. Packing uses the shared compiler, which ignores a lower priority.
+heavy_projects=(Cluster Packaging)
+
 declare -A command_of=() # by a job's name
 declare -A kind_of=() name_of=() # by the process id of a running job's supervisor
 silo_jobs=() cluster_jobs=() computing_jobs=()
@@ -52,8 +55,7 @@ queue_tests() {
     while shift && [[ $1 != -- ]]; do
         variables+=("$1")
     done
-    # Packing needs the cores as much as a cluster does, and the shared compiler would ignore a lower priority.
-    if [[ $project =~ ^(Cluster|Packaging)$ ]]; then
+    if [[ " ${heavy_projects[*]} " == *" $project "* ]]; then
         cluster_jobs+=("$name") niceness=0
     elif [[ $computing_projects =~ [[:space:]]${project}[[:space:]] ]]; then
         computing_jobs+=("$name") niceness=10
