@@ -45,4 +45,23 @@ public sealed class UndoTests(PostgreSqlServer server)
             await TestCluster.AwaitAnswerAsync(node, "/v1/groups/billing/lags", "orders");
         }
     }
+
+    [Fact]
+    public async Task ADeletedTopicThatLosesItsOnlyReplica_HoldsUpNoSilo_AndRaisesNoAlert()
+    {
+        const string Scratch = """{"topic_name":"scratch","partitions_count":3,"replication_factor":1}""";
+        await using TestCluster cluster = await TestCluster.StartAsync(server, TestCluster.SelectedStore ?? StoreKind.Quorum);
+        string topics = $"{await cluster.FindClusterPathAsync()}/topics";
+        await cluster.SendUntilAsync(HttpMethod.Post, topics, Scratch, HttpStatusCode.Created);
+        await cluster.SendUntilAsync(HttpMethod.Delete, $"{topics}/scratch", null, HttpStatusCode.NoContent);
+        ClusterNode lost = cluster.Nodes[0];
+
+        await lost.KillAsync();
+        lost.Wipe();
+        lost.Start();
+
+        await TestCluster.AwaitInSyncAsync(lost);
+        await TestCluster.AwaitAnswerAsync(lost, "/metrics", @"\nstreamcoord_replication_offline\S* 0\s");
+        Assert.Contains(await cluster.ReadRowsAsync(), row => row.Replicas == $"{lost.Number}");
+    }
 }

@@ -1,3 +1,4 @@
+using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.InternalLogs;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Partitions;
@@ -5,8 +6,13 @@ using StreamCoord.Partitions;
 namespace StreamCoord.Grains.Replicas;
 
 /// <inheritdoc cref="ILocalReplicas"/>
-internal sealed class LocalReplicas(ReplicaRegistry replicas, LeadershipCache rows, ClusterIdentity identity, InternalTopics internalTopics)
-    : ILocalReplicas
+internal sealed class LocalReplicas(
+    ReplicaRegistry replicas,
+    LeadershipCache rows,
+    ClusterIdentity identity,
+    InternalTopics internalTopics,
+    IClusterNodes nodes
+) : ILocalReplicas
 {
     /// <inheritdoc/>
     public async ValueTask<ReplicaSize?> MeasureAsync(TopicId topicId, int partition)
@@ -48,11 +54,12 @@ internal sealed class LocalReplicas(ReplicaRegistry replicas, LeadershipCache ro
 
     /// <inheritdoc/>
     public int CountBehind() =>
-        // A journal that has lost its only replica must not stop a rolling restart.
+        // A journal or a deleted topic that has lost its only replica must not stop a rolling restart.
         rows.All.Count(row =>
             rows.Roles.IsToLead(row, identity.NodeId)
             && !row.InSync.Members.Contains(identity.Replica)
             && !internalTopics.IsJournal(row.TopicId)
+            && (!rows.Bindings.IsHidden(row.TopicId) || row.InSync.Members.Any(nodes.Alive.Contains))
         );
 
     /// <inheritdoc/>

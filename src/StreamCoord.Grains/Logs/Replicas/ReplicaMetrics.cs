@@ -185,9 +185,11 @@ internal sealed class ReplicaMetrics : IDisposable
     // A partition that has never had a leader counts for its expected leader.
     private static bool IsLedBy(NodeId self, LeadershipRow row) => (row.LeaderNode ?? row.InSync.Members[0].Node) == self;
 
+    // No client waits for a topic that is kept for an undo.
     private static int CountOffline(LeadershipCache rows, IReadOnlySet<ReplicaId> alive) =>
         rows.All.Count(row =>
             !row.InSync.Members.Any(member => (row.LeaderNode is null || row.LeaderNode == member.Node) && alive.Contains(member))
+            && !rows.Bindings.IsHidden(row.TopicId)
         );
 
     private static long LagMax(IEnumerable<PartitionReplica> copies)
