@@ -132,6 +132,21 @@ public sealed class ProblemTests : IAsyncDisposable
     }
 
     [Fact, RunsIn(TestTier.Soak)]
+    public async Task AStoppedProcessor_IsListed_AlthoughItsGroupHasNoMembers()
+    {
+        await StartAsync();
+        await RunAsync("produce orders", "a");
+        await using Producer task = _server.Client.CreateProducer(new() { TransactionalId = "shop-0_0" });
+        await using ProducerTransaction transaction = await task.BeginTransactionAsync(Stop);
+        await transaction.CommitAsync(Stop);
+        await RunAsync("groups reset-offsets shop --topic orders --to-earliest --execute");
+
+        Assert.StartsWith("Processor 'shop'", (await UntilListedAsync("group-behind")).Message, StringComparison.Ordinal);
+        await RunAsync("groups delete shop");
+        await UntilGoneAsync("group-behind");
+    }
+
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task AStreamsGroup_IsListed_UntilItsSourceTopicExists()
     {
         await StartAsync(("StreamsGroups:SessionTimeoutMs", "86400000"), ("StreamsGroups:SessionTimeoutMsMax", "86400000"));

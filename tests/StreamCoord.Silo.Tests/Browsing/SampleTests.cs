@@ -35,6 +35,15 @@ public sealed class SampleTests
     }
 
     [Fact]
+    public void AGroupWithoutUnreadRecords_HasNoLagInTime()
+    {
+        var window = new SeriesWindow();
+        window.Apply(new SampleFrame(DayMs, [new(-1, 0, DayMs)]), isCoarse: false, DayMs);
+
+        Assert.Equal(0, window.Draw(new(-1, 0), isWeek: false, DayMs + 120_000).Points.Max(point => point.LagSeconds));
+    }
+
+    [Fact]
     public void SteadyTraffic_HasTheSameRateInBothRanges_AndTheyAreBounded()
     {
         const long EndMs = (9 * DayMs) + 70_000;

@@ -24,7 +24,10 @@ internal sealed class ReaderProblems : IProblemSource
     );
 
     public IEnumerable<ClusterProblem> FindProblems(ClusterSnapshot snapshot) =>
-        [.. OfTransactions(snapshot), .. OfGroups(snapshot), .. OfUncommitted(snapshot), .. OfNotReady(snapshot)];
+        [.. OfTransactions(snapshot), .. OfGroups(snapshot, ListProcessors(snapshot)), .. OfUncommitted(snapshot), .. OfNotReady(snapshot)];
+
+    private static HashSet<string> ListProcessors(ClusterSnapshot snapshot) =>
+        [.. snapshot.Nodes.Values.SelectMany(node => node.Tasks ?? []).Select(task => task.Application)];
 
     // Every new application is not ready for a moment, while its internal topics are created.
     private static IEnumerable<ClusterProblem> OfNotReady(ClusterSnapshot snapshot) =>
@@ -59,14 +62,17 @@ internal sealed class ReaderProblems : IProblemSource
             AgeMs = ageMs,
         };
 
-    private static IEnumerable<ClusterProblem> OfGroups(ClusterSnapshot snapshot) =>
+    // A group without members may be unused. A processor never has members, but its tasks have transactional ids.
+    private static IEnumerable<ClusterProblem> OfGroups(ClusterSnapshot snapshot, HashSet<string> processors) =>
         from reader in snapshot.Groups.Values
-        where reader.Members > 0
         let oldest = reader.Lags.MinBy(lag => lag.OldestMs)
         let ageMs = snapshot.AgeSeconds(oldest?.OldestMs) * 1_000
         where ageMs >= DelayMsMax
-        let message = $"Group '{reader.Name}' has members, but its oldest unread record is "
-            + $"{ageMs / TimeSpan.MillisecondsPerMinute} minutes old."
+        where reader.Members > 0 || processors.Contains(reader.Name)
+        let age = $"its oldest unread record is {ageMs / TimeSpan.MillisecondsPerMinute} minutes old."
+        let message = reader.Members > 0
+            ? $"Group '{reader.Name}' has members, but {age}"
+            : $"Processor '{reader.Name}' is slow or has stopped: {age} See its app's log, or delete its group if it is retired."
         select Behind.Of(reader.Name, message, ForeignText.Command("explain group", reader.Name)) with
         {
             AgeMs = ageMs,

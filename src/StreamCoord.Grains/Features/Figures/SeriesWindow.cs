@@ -64,7 +64,8 @@ internal sealed class SeriesWindow
     {
         double seconds = (endMs - startMs) / 1_000.0;
         var rates = new Throughput(sum.RecordsIn / seconds, sum.BytesIn / seconds, sum.BytesOut / seconds);
-        return new FigurePoint(endMs, rates, sum.Level, sum.OldestMs == 0 ? 0 : Math.Max(0, endMs - sum.OldestMs) / 1_000)
+        // A record that arrives during a survey leaves a timestamp without a lag, and no later sample clears that.
+        return new FigurePoint(endMs, rates, sum.Level, sum.OldestMs == 0 || sum.Level == 0 ? 0 : Math.Max(0, endMs - sum.OldestMs) / 1_000)
         {
             IsAgeUnknown = sum.IsOfGroup && sum is { Level: > 0, OldestMs: 0 },
         };

@@ -56,8 +56,8 @@ internal static class QueueProblems
             string lost = Count(heads.Sum(head => head.Deleted), queue is null ? "job" : "dead letter");
             yield return Losing.Of(
                 queue ?? group,
-                $"Up to {lost} of queue '{queue ?? group}' disappeared from '{topic}' unfinished. Unless someone deleted them, "
-                    + (settings.DelaysRetention ? "finish them sooner, or raise the limit." : "let retention wait."),
+                $"Up to {lost} of queue '{queue ?? group}' disappeared from '{topic}' unfinished. If no one deleted them, "
+                    + (settings.DelaysRetention ? "add workers or raise the limit." : "let retention wait."),
                 ForeignText.Command(
                     "queues config",
                     group,
