@@ -6,7 +6,7 @@ namespace StreamCoord.Cli.Tests;
 public sealed class DemoTests
 {
     [Fact, RunsIn(TestTier.Soak)]
-    public async Task ItsThreeSuggestions_Work_AndItEndsOnCtrlC()
+    public async Task ItsThreeSuggestions_Work_ItShowsErrors_AndItEndsOnCtrlC()
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
         var pipe = new Pipe();
@@ -15,11 +15,18 @@ public sealed class DemoTests
         Task<int> demo = RunAsync();
         try
         {
+            string[] url = [];
             foreach (string expected in (string[])["averageCelsius", "This is not an address.", "worker-"])
             {
                 string[] command = await ReadCommandAsync();
                 await Poll.ForAsync(() => Tool.RunAsync(command), result => result.Out.Contains(expected, StringComparison.Ordinal));
+                url = command[^2..];
             }
+            (await Tool.RunAsync(["topics", "alter", "sensor-readings", "--partitions", "3", .. url])).Done();
+            await Poll.ForAsync(
+                () => printed.ReadLineAsync(stop.Token).AsTask(),
+                line => line!.Contains("alerting cannot run", StringComparison.Ordinal)
+            );
         }
         finally
         {

@@ -7,7 +7,7 @@ using StreamCoord.Client;
 
 namespace StreamCoord.Cli.Demo;
 
-/// <summary>Keeps the samples at work. Visitors delete topics and end sessions, so each part starts over after a failure.</summary>
+/// <summary>Runs the samples. Visitors delete topics and end sessions, so writers and workers start over if they fail.</summary>
 internal sealed class DemoApps(StreamCoordClient client, TimeProvider time) : IAsyncDisposable
 {
     public const string Mailers = "mailers";

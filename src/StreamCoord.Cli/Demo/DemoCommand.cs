@@ -1,7 +1,11 @@
 using System.CommandLine;
 using System.Net;
 using System.Net.Sockets;
+using System.Runtime.InteropServices;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using SensorAlerts;
+using StreamCoord.Problems;
 using StreamCoord.Processing;
 using StreamCoord.Server;
 
@@ -31,6 +35,26 @@ internal static class DemoCommand
 
     public static async Task<int> RunAsync(Invocation call)
     {
+        // Closing the terminal deletes the data too.
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(call.Stop);
+        using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, signal =>
+        {
+            signal.Cancel = true;
+            stop.Cancel();
+        });
+        try
+        {
+            await ShowAsync(call with { Stop = stop.Token });
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        {
+            // This is how it ends.
+        }
+        return ExitCodes.Done;
+    }
+
+    private static async Task ShowAsync(Invocation call)
+    {
         await using StreamCoordServer server = await StartAsync(call);
         await using var apps = new DemoApps(server.Client, call.Terminal.Time);
         await apps.StartAsync(call.Stop);
@@ -53,19 +77,20 @@ internal static class DemoCommand
                  streamcoord consume {Alerts.Topic} --from-beginning -n 1{url}
               2. One job in the queue of mails has failed. See why:
                  streamcoord queues dead {DemoApps.Mailers}{url}
-              3. Three workers elect a leader, and one restarts every 30 seconds. See who leads:
-                 streamcoord locks{url}
+              3. Three workers elect a leader, and one restarts every 30 seconds. The leader holds this lock:
+                 streamcoord locks --filter election{url}
             """
         );
+        CancellationToken failed = server.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(call.Stop, failed);
         try
         {
-            await apps.RunAsync(call.Stop);
+            await apps.RunAsync(ending.Token);
         }
-        catch (OperationCanceledException) when (call.Stop.IsCancellationRequested)
+        catch (OperationCanceledException) when (failed.IsCancellationRequested)
         {
-            // This is how it ends.
+            throw new CliException(ExitCodes.Refused, "The silo has stopped after the error above. Start the demonstration again.");
         }
-        return ExitCodes.Done;
     }
 
     private static async Task<StreamCoordServer> StartAsync(Invocation call)
@@ -74,11 +99,20 @@ internal static class DemoCommand
         {
             // Unlike a server for tests, it can undo a deletion.
             Settings = { ["Topics:Defaults"] = "streamcoord.undo.ms=86400000" },
-            ConfigureServices = services => services.AddStreamCoordProcessing("alerting", Alerts.Describe()),
+            // Visitors write whatever they like to its topics.
+            ConfigureServices = services =>
+                services.AddStreamCoordProcessing("alerting", Alerts.Describe(), processing =>
+                    processing.UnreadableRecords = UnreadableRecordPolicy.Skip
+                ),
+            Log = line => ShowError(call, line),
         };
         if (!call.Value(FreePorts) && UsualPorts.All(each => IsFree(each.Port)))
         {
             Array.ForEach(UsualPorts, each => options.Settings[each.Option] = $"{IPAddress.Loopback}:{each.Port}");
+        }
+        else if (!call.Value(FreePorts))
+        {
+            await call.Terminal.Error.WriteLineAsync("Another program has one of the usual ports, so the demonstration uses free ones.");
         }
         try
         {
@@ -86,7 +120,16 @@ internal static class DemoCommand
         }
         catch (StreamCoordStartException failure)
         {
-            throw new CliException(ExitCodes.Refused, failure.Message);
+            throw new CliException(ExitCodes.Refused, $"{failure.Message}\nIf a port is taken, add {FreePorts.Name}.");
+        }
+    }
+
+    // For example, the processor stops when a visitor gives its two topics different partition counts.
+    private static void ShowError(Invocation call, string line)
+    {
+        if (line.Split(' ', 3) is ["Error:" or "Critical:", _, var message] && !call.Stop.IsCancellationRequested)
+        {
+            call.Terminal.Error.WriteLine(ForeignText.OneLine(message.Split('\n')[0]));
         }
     }
 
