@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json;
 
 namespace StreamCoord;
@@ -9,7 +10,8 @@ internal static class JsonErrors
     public static string Describe(Exception failure) =>
         failure is JsonException { LineNumber: { } line } json
             ? $"at line {line + 1}, position {json.BytePositionInLine + 1}, {Reason(json)}"
-            : failure.Message;
+        : failure is DecoderFallbackException ? "it is not UTF-8 text. Save it as UTF-8."
+        : failure.Message;
 
     /// <summary>Returns the JSON error message without its location.</summary>
     public static string Reason(JsonException exception)

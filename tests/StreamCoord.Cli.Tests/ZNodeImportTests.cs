@@ -26,6 +26,19 @@ public sealed class ZNodeImportTests(OneSilo silo)
         Assert.DoesNotContain("LineNumber", wrong.Error, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("""{"acl":[],"ACL":[]}""", "The root has the member 'ACL' twice.")]
+    [InlineData("""{"children":{}}""", "The children of '/' must be a list")]
+    [InlineData("""{"children":[7]}""", "A child of '/' is not a JSON object.")]
+    [InlineData("""{"children":[{"name":"a","data_base64":"hi there!"}]}""", "The data of '/a' is not Base64.")]
+    public async Task AMistakeInAnExport_IsNamedWithItsZNode(string json, string reason)
+    {
+        ToolResult refused = await silo.RunAsync(["znodes", "import", "/mistaken"], json);
+
+        Assert.Equal(ExitCodes.Refused, refused.Code);
+        Assert.Contains(reason, refused.Error, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task EditedExport_IsReadAsItWasMeant()
     {

@@ -78,6 +78,11 @@ internal sealed class GatewayClient : ApiClient
                 ExitCodes.Unreachable,
                 $"No response from {Address}: "
                     + $"{CliException.SentenceOf(failure)} Is a silo running there? Set the address with --url or STREAMCOORD_URL."
+                    + (
+                        failure.HttpRequestError == HttpRequestError.ResponseEnded && Address.Scheme == Uri.UriSchemeHttp
+                            ? " A secure silo needs https, or --profile with the profile.json in its data directory."
+                            : ""
+                    )
             );
         }
     }

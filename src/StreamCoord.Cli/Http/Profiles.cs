@@ -33,7 +33,9 @@ internal static class Profiles
         {
             return named is null
                 ? null
-                : throw CliException.Usage($"The profile '{named}' cannot be read: {failure.Message} A silo has one only while it runs.");
+                : throw CliException.Usage(
+                    $"The profile '{named}' cannot be read: {JsonErrors.Describe(failure)} A silo has one only while it runs."
+                );
         }
     }
 

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
-using System.Text.Json.Nodes;
 
 namespace StreamCoord.Cli.ZNodes;
 
@@ -12,7 +11,6 @@ internal static class ZNodeExport
     public const int DepthMax = 10_000;
 
     private static readonly string[] Members = ["path", "name", "data_base64", "acl", "children_created", "children"];
-    private static readonly JsonNodeOptions AnyCase = new() { PropertyNameCaseInsensitive = true };
     private static readonly JsonDocumentOptions Edited = new()
     {
         MaxDepth = DepthMax,
@@ -33,13 +31,10 @@ internal static class ZNodeExport
                 detectEncodingFromByteOrderMarks: true,
                 leaveOpen: true
             );
-            return Flatten(
-                JsonNode.Parse(await reader.ReadToEndAsync(stop), AnyCase, Edited) as JsonObject
-                    ?? throw new JsonException("The root is not a JSON object.")
-            );
+            using var document = JsonDocument.Parse(await reader.ReadToEndAsync(stop), Edited);
+            return Flatten(document.RootElement);
         }
-        catch (Exception exception)
-            when (exception is JsonException or FormatException or InvalidOperationException or DecoderFallbackException)
+        catch (Exception exception) when (exception is JsonException or InvalidOperationException or DecoderFallbackException)
         {
             throw new CliException(
                 ExitCodes.Refused,
@@ -48,27 +43,37 @@ internal static class ZNodeExport
         }
     }
 
-    private static List<SourceZNode> Flatten(JsonObject tree)
+    private static List<SourceZNode> Flatten(JsonElement tree)
     {
         var znodes = new List<SourceZNode>();
-        var open = new Stack<(string Path, JsonNode ZNode)>([("", tree)]);
-        while (open.TryPop(out (string Path, JsonNode ZNode) next))
+        var open = new Stack<(string Path, Dictionary<string, JsonElement> ZNode)>([("", MembersOf(tree, "The root"))]);
+        while (open.TryPop(out (string Path, Dictionary<string, JsonElement> ZNode) next))
         {
-            RequireKnownMembers(next.ZNode, next.Path);
-            (string Name, JsonNode ZNode)[] children =
+            string owner = $"'{(next.Path.Length == 0 ? "/" : next.Path)}'";
+            // A misspelled member would silently drop data.
+            if (next.ZNode.Keys.Except(Members, StringComparer.OrdinalIgnoreCase).FirstOrDefault() is { } unknown)
+            {
+                throw new JsonException($"{owner} has an unknown member '{unknown}'. Valid members: {string.Join(", ", Members)}.");
+            }
+            (string Name, Dictionary<string, JsonElement> ZNode)[] children =
             [
-                .. (next.ZNode["children"]?.AsArray() ?? []).Select(child => (NameOf(child, next.Path), child!)),
+                .. ItemsOf(next.ZNode.GetValueOrDefault("children"), $"The children of {owner}")
+                    .Select(child => MembersOf(child, $"A child of {owner}"))
+                    .Select(child => (NameOf(child.GetValueOrDefault("name"), owner), child)),
             ];
             znodes.Add(
                 new SourceZNode(
                     next.Path,
-                    (string?)next.ZNode["data_base64"] is { } base64 ? Convert.FromBase64String(base64) : null,
-                    [.. next.ZNode["acl"]?.AsArray().Select(entry => (string?)entry ?? "") ?? []],
+                    DataOf(next.ZNode.GetValueOrDefault("data_base64"), owner),
+                    [
+                        .. ItemsOf(next.ZNode.GetValueOrDefault("acl"), $"The acl of {owner}")
+                            .Select(entry => TextOf(entry, $"An ACL entry of {owner}") ?? ""),
+                    ],
                     [.. children.Select(child => child.Name)],
-                    CountOf(next.ZNode["children_created"])
+                    CountOf(next.ZNode.GetValueOrDefault("children_created"), owner)
                 )
             );
-            foreach ((string name, JsonNode child) in children.Reverse())
+            foreach ((string name, Dictionary<string, JsonElement> child) in children.Reverse())
             {
                 open.Push(($"{next.Path}/{name}", child));
             }
@@ -76,30 +81,54 @@ internal static class ZNodeExport
         return znodes;
     }
 
-    // A misspelled member would silently drop data.
-    private static void RequireKnownMembers(JsonNode znode, string path)
+    private static Dictionary<string, JsonElement> MembersOf(JsonElement znode, string subject)
     {
-        if (
-            znode
-                .AsObject()
-                .Select(member => member.Key)
-                .FirstOrDefault(name => !Members.Contains(name, StringComparer.OrdinalIgnoreCase)) is
-            { } unknown
-        )
+        if (znode.ValueKind != JsonValueKind.Object)
         {
-            throw new JsonException(
-                $"'{(path.Length == 0 ? "/" : path)}' has an unknown member '{unknown}'. Valid members: {string.Join(", ", Members)}."
-            );
+            throw new JsonException($"{subject} is not a JSON object.");
+        }
+        var members = new Dictionary<string, JsonElement>(StringComparer.OrdinalIgnoreCase);
+        foreach (JsonProperty member in znode.EnumerateObject())
+        {
+            if (!members.TryAdd(member.Name, member.Value))
+            {
+                throw new JsonException($"{subject} has the member '{member.Name}' twice.");
+            }
+        }
+        return members;
+    }
+
+    private static JsonElement[] ItemsOf(JsonElement list, string subject) =>
+        IsMissing(list) ? []
+        : list.ValueKind == JsonValueKind.Array ? [.. list.EnumerateArray()]
+        : throw new JsonException($"{subject} must be a list in square brackets.");
+
+    private static string? TextOf(JsonElement text, string subject) =>
+        IsMissing(text) ? null
+        : text.ValueKind == JsonValueKind.String ? text.GetString()
+        : throw new JsonException($"{subject} must be text in double quotes.");
+
+    private static string NameOf(JsonElement name, string parent) =>
+        TextOf(name, $"The name of a child of {parent}") is { Length: > 0 } text
+            ? text
+            : throw new JsonException($"A child of {parent} has no name.");
+
+    private static byte[]? DataOf(JsonElement data, string owner)
+    {
+        try
+        {
+            return TextOf(data, $"The data of {owner}") is { } text ? Convert.FromBase64String(text) : null;
+        }
+        catch (FormatException)
+        {
+            throw new JsonException($"The data of {owner} is not Base64.");
         }
     }
 
-    private static string NameOf(JsonNode? child, string parent) =>
-        (string?)child?["name"] is { Length: > 0 } name
-            ? name
-            : throw new JsonException($"A child of '{(parent.Length == 0 ? "/" : parent)}' has no name.");
-
-    private static int? CountOf(JsonNode? count) =>
-        count is null ? null
+    private static int? CountOf(JsonElement count, string owner) =>
+        IsMissing(count) ? null
         : int.TryParse(count.ToString(), NumberStyles.Float, CultureInfo.InvariantCulture, out int number) ? number
-        : throw new JsonException($"{count.GetPath()} must be a whole number.");
+        : throw new JsonException($"In {owner}, children_created must be a whole number.");
+
+    private static bool IsMissing(JsonElement value) => value.ValueKind is JsonValueKind.Undefined or JsonValueKind.Null;
 }

@@ -103,7 +103,7 @@ internal sealed class CsvExport(IBufferWriter<byte> output, Func<ValueTask> send
 
     // A negative number is no formula, and could not be added up with an apostrophe.
     private static bool IsNumber(ReadOnlySpan<byte> text) =>
-        text is [(byte)'-', >= (byte)'0' and <= (byte)'9', ..]
+        text is [(byte)'-', (>= (byte)'0' and <= (byte)'9') or (byte)'.', ..]
         && Utf8Parser.TryParse(text, out double _, out int length)
         && length == text.Length;
 
