@@ -57,6 +57,14 @@ public sealed class PageTests(SampleCluster sample)
     public Task EveryPage_PassesAxe_InDarkModeOnAPhone() => VisitAllAsync(ColorScheme.Dark, 390);
 
     [Fact]
+    public async Task TheGroupOfAQueuesDeadLetters_LeadsToTheQueue()
+    {
+        await using Tab tab = await sample.OpenAsync("group?name=shippers.redrive");
+
+        await tab.ShowsAsync("New jobs per second");
+    }
+
+    [Fact]
     public async Task Axe_FindsAButtonWithoutText()
     {
         await using Tab tab = await sample.OpenAsync();
