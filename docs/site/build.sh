@@ -13,7 +13,7 @@ trap 'rm -rf "$source"' EXIT
 git ls-files -z --cached --others --exclude-standard -- \
     ':(glob)*.md' 'src/*.md' .github/SECURITY.md docs deploy src/Samples 'tests/*/Docs/*' tests/*.txt LICENSE |
     tar --null -T - -cf - | tar -xf - -C "$source"
-cp docs/site/*.{json,yml} "$source"
+cp docs/site/*.{json,yml} src/StreamCoord.Console/Assets/icon.svg "$source"
 
 libraries=(src/StreamCoord.{Abstractions,Client,EventSourcing,Processing,Serializers,Server,Streaming,Testing})
 mkdir "$source"/{assemblies,references}
@@ -30,7 +30,7 @@ done
 
 cd "$source"
 printf -- '---\nredirect_url: docs/README.html\n---\n' >index.md
-printf -- '- name: Manual\n  href: docs/\n  homepage: docs/README.md\n- name: C# reference\n  href: api/\n' >toc.yml
+printf -- '- name: Manual\n  href: docs/\n  homepage: docs/README.md\n- name: C# reference\n  href: api/\n  homepage: api/StreamCoord.Client.yml\n' >toc.yml
 # The front page is the table of contents: its headings, the first cells of its tables, and their links.
 awk -F ' *[|] *' '
     /^## / { print substr($0, 2); level = "##" }
