@@ -59,9 +59,9 @@ public sealed record NodeHealth(
     [Id(9)]
     public SiloSecurity? Security { get; init; }
 
-    /// <summary>The Kafka clients that have produced through the node in the last hour, by topic. Null from older silos.</summary>
+    /// <summary>The clients whose records the node has appended in the last hour, by topic. Null from older silos.</summary>
     [Id(10)]
-    public IReadOnlyDictionary<string, string[]>? Writers { get; init; }
+    public IReadOnlyDictionary<TopicId, string[]>? Writers { get; init; }
 }
 
 /// <summary>A task of a stream processor. The application's id is also the name of its group.</summary>

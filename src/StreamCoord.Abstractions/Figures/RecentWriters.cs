@@ -2,37 +2,40 @@ using System.Collections.Concurrent;
 
 namespace StreamCoord.Figures;
 
-/// <summary>The Kafka clients that have produced to each topic through this silo in the last hour. Thread-safe.</summary>
+/// <summary>The clients whose records this silo has appended to each topic in the last hour. Thread-safe.</summary>
 internal sealed class RecentWriters(TimeProvider time)
 {
-    // Each survey of the cluster carries them all. Further writers stay unnamed.
+    // Each survey of the cluster carries them all. Further writers, and those with longer names, stay unnamed.
     private const int CountMax = 500;
+    private const int NameLengthMax = 300;
 
     private static readonly TimeSpan AgeMax = TimeSpan.FromHours(1);
 
-    private readonly ConcurrentDictionary<(string Topic, string Client), long> _seenAt = new();
+    private readonly ConcurrentDictionary<(TopicId Topic, string Client), long> _seenAt = new();
 
     // The dictionary's own count takes all its locks.
     private int _count;
 
-    public void Note(string topic, string client)
+    /// <summary>Whether to note this client's next write. Once a minute is enough.</summary>
+    public bool IsDue(TopicId topic, string client) =>
+        _seenAt.TryGetValue((topic, client), out long at)
+            ? time.GetElapsedTime(at).TotalMinutes > 1
+            : Volatile.Read(ref _count) < CountMax && client.Length <= NameLengthMax;
+
+    public void Note(TopicId topic, string client)
     {
         if (_seenAt.TryGetValue((topic, client), out long at))
         {
-            _ = time.GetElapsedTime(at).TotalMinutes > 1 && _seenAt.TryUpdate((topic, client), time.GetTimestamp(), at);
+            _seenAt.TryUpdate((topic, client), time.GetTimestamp(), at);
         }
-        else if (
-            Volatile.Read(ref _count) < CountMax
-            && TopicName.Check(topic) is null
-            && _seenAt.TryAdd((topic, client), time.GetTimestamp())
-        )
+        else if (IsDue(topic, client) && _seenAt.TryAdd((topic, client), time.GetTimestamp()))
         {
             Interlocked.Increment(ref _count);
         }
     }
 
     /// <summary>Also forgets the old ones.</summary>
-    public Dictionary<string, string[]> ByTopic()
+    public Dictionary<TopicId, string[]> ByTopic()
     {
         Interlocked.Add(ref _count, -_seenAt.Count(each => time.GetElapsedTime(each.Value) > AgeMax && _seenAt.TryRemove(each)));
         return _seenAt.GroupBy(each => each.Key.Topic, each => each.Key.Client).ToDictionary(same => same.Key, same => same.ToArray());

@@ -45,6 +45,10 @@ public sealed record AppendRequest(
     /// <summary>The topics from which the offsets in the conditions were read, in record order. Null if none is known.</summary>
     [Id(7)]
     public IReadOnlyList<ConditionOrigin>? Origins { get; init; }
+
+    /// <summary>Names the client to people who ask who writes the topic, or null. It proves nothing.</summary>
+    [Id(8)]
+    public string? Writer { get; init; }
 }
 
 /// <summary>The result of starting a coordinator's term.</summary>

@@ -19,6 +19,8 @@ internal sealed class BatchSender(TopicPartition partition, SenderContext contex
     private const int FirstBackoffMs = 20;
     private const int BackoffMsMax = 1_000;
 
+    private static readonly string Writer = $"C# app '{AppDomain.CurrentDomain.FriendlyName}'";
+
     private readonly IPartitionGrain _leader = context.Calls.Grains.GetGrain<IPartitionGrain>(partition.ToString());
     private readonly byte[] _header = new byte[BatchLayout.HeaderSizeBytes];
     private ProducerIdentity? _identity;
@@ -198,6 +200,7 @@ internal sealed class BatchSender(TopicPartition partition, SenderContext contex
                     TransactionalId = identity.TransactionalId,
                     Conditions = conditions,
                     Origins = origins,
+                    Writer = Writer,
                 }
             );
             // A non-idempotent batch cannot be retried, so the attempt timeout does not apply.

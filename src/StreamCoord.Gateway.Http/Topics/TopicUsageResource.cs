@@ -195,7 +195,6 @@ internal sealed class TopicUsageResource(
     private async Task<TopicUser[]> FindProducersAsync(HttpContext context, FigureView view, TopicDescription topic)
     {
         const int PartitionsMax = 16;
-        const int ClientsMax = 10;
         long sinceMs = time.GetUtcNow().AddHours(-1).ToUnixTimeMilliseconds();
         ProducersReply?[] replies = await Task.WhenAll(
             topic
@@ -226,10 +225,9 @@ internal sealed class TopicUsageResource(
             ?
             [
                 .. view
-                    .Snapshot.Nodes.Values.SelectMany(node => node.Writers?.GetValueOrDefault(topic.Name) ?? [])
+                    .Snapshot.Nodes.Values.SelectMany(node => node.Writers?.GetValueOrDefault(topic.TopicId) ?? [])
                     .Distinct()
-                    .Order(StringComparer.Ordinal)
-                    .Take(ClientsMax),
+                    .Order(StringComparer.Ordinal),
             ]
             : [];
         string? others =

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using StreamCoord.ClientMetrics;
 using StreamCoord.Gateway.Kafka.Fetching;
 using StreamCoord.Security;
@@ -8,10 +9,11 @@ namespace StreamCoord.Gateway.Kafka.Clients;
 /// The client state of one connection: address, principal, permissions and in-flight requests. Only the connection's read loop sets the
 /// principal, which never changes after authentication.
 /// </summary>
-internal sealed class ClientSession
+internal sealed partial class ClientSession
 {
     private readonly KafkaSecurity _security;
     private string? _name;
+    private string? _description;
 
     // Null while a fetch has it. Swapped atomically.
     private FullFetches? _fetches;
@@ -77,6 +79,10 @@ internal sealed class ClientSession
     public string NameAs(string? clientId) =>
         _name ??= $"{Principal.Name} at {Host} (client id {string.Concat((clientId ?? "").TakeWhile(char.IsLetter).Take(32))}*)";
 
+    /// <summary>Like <see cref="NameAs"/>, for people: it keeps the id up to an instance's number.</summary>
+    public string DescribeAs(string? clientId) =>
+        _description ??= $"{Principal.Name} at {Host} (client id {Instance().Replace(clientId ?? "none", "*")})";
+
     /// <summary>Starts a SASL exchange. A failed handshake is delayed like a failed authentication.</summary>
     public async Task<ErrorCode> BeginProofAsync(string mechanism, bool hasHeaders, CancellationToken stop)
     {
@@ -131,4 +137,7 @@ internal sealed class ClientSession
 
     /// <summary>Returns the quota tracker for one request.</summary>
     public RequestThrottle Throttle(string? clientId) => _security.Quotas.For(Principal.Name, clientId ?? "");
+
+    [GeneratedRegex("([-_.]([0-9]|[0-9a-f]{8})|(?<=^.{64}).|[^ -~]).*", RegexOptions.Singleline)]
+    private static partial Regex Instance();
 }

@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 using StreamCoord.Brokers;
-using StreamCoord.Figures;
 using StreamCoord.Gateway.Kafka.Clients;
 using StreamCoord.Gateway.Kafka.Connections;
 using StreamCoord.Gateway.Kafka.Dispatch;
@@ -24,8 +23,7 @@ internal sealed class ProduceHandler(
     ILocalPartitions locals,
     TopicIdLookup topicIds,
     PartitionLeaders leaders,
-    LeaderHints hints,
-    RecentWriters? writers = null
+    LeaderHints hints
 ) : IApiHandler
 {
     private const int BatchLengthAt = 8;
@@ -75,10 +73,6 @@ internal sealed class ProduceHandler(
                 : !context.Access.AllowsTopic(AclOperation.Write, name)
                     ? AppendReply.Refused(ErrorCode.TopicAuthorizationFailed, Access.Refusal)
                 : null;
-            if (refusal is null)
-            {
-                writers?.Note(name!, context.Client.NameAs(context.ClientId));
-            }
             if (refusal is null && topic.PartitionData.Count > 1)
             {
                 await leaders.PrepareAsync(topic.PartitionData.Select(partition => new TopicPartition(name!, partition.Index)));
@@ -140,6 +134,7 @@ internal sealed class ProduceHandler(
         var append = new AppendRequest(new RecordData(MemoryMarshal.AsMemory(records!.Value)), (RequiredAcks)request.Acks)
         {
             Sender = context.Client.NameAs(context.ClientId),
+            Writer = context.Client.DescribeAs(context.ClientId),
             ClientId = context.ClientId,
             FollowsUnconfirmed = context.Client.Appends.FollowsUnconfirmed(partition, mark),
         };

@@ -15,6 +15,37 @@ public sealed class FigureTests(BrowsedServer server) : IClassFixture<BrowsedSer
     private static long NowMs => TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
 
     [Fact]
+    public async Task Writers_AreNamedForEachProtocol_UnlessRefusedOrOfADeletedTopic()
+    {
+        await server.Server.Client.Topics.CreateAsync("named", 1, cancellationToken: Stop);
+        await ProduceAsync("former", "a");
+        await server.Server.Client.Topics.DeleteAsync("named", Stop);
+        await server.ProduceAsync("named", new { value = "b" });
+        await Assert.ThrowsAsync<ProduceException<Null, string>>(() => ProduceAsync("refused", new string('c', 2_000_000)));
+        await ProduceAsync("k8s-billing-17", "d");
+        await server.Server.Client.Topic<int, int>("named").ProduceAsync(1, Stop);
+
+        TopicUsage usage = await server.AwaitAsync<TopicUsage>("/v1/topics/named/usage", found => found.Writers.Count >= 3);
+
+        Assert.Equal(
+            ["ANONYMOUS at 127.0.0.1 (client id k8s-billing*)", "ANONYMOUS at 127.0.0.1 (http)", "C# app 'StreamCoord.Silo.Tests'"],
+            usage.Writers.Select(writer => writer.Description)
+        );
+
+        async Task ProduceAsync(string clientId, string value)
+        {
+            var config = new ProducerConfig
+            {
+                BootstrapServers = server.Server.BootstrapServers,
+                ClientId = clientId,
+                MessageMaxBytes = 3_000_000,
+            };
+            using IProducer<Null, string> producer = new ProducerBuilder<Null, string>(config).Build();
+            await producer.ProduceAsync("named", new() { Value = value }, Stop);
+        }
+    }
+
+    [Fact]
     public async Task Lag_FollowsAResetAtOnce_AndIsNeverNegative()
     {
         await server.ProduceAsync("lagging", new { timestamp = NowMs - 600_000 }, new { timestamp = NowMs + 600_000, value = "future" });

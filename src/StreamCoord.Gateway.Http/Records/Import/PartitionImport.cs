@@ -34,7 +34,9 @@ internal sealed class PartitionImport(int partition, IPartitionGrain leader, Imp
         _linesInFlight = batch.Lines;
         progress.Send(_linesInFlight);
         _data = batch.Records.Build();
-        _inFlight = leader.Append(new AppendRequest(_data, RequiredAcks.All) { Conditions = ConditionHandling.Ignored });
+        _inFlight = leader.Append(
+            new AppendRequest(_data, RequiredAcks.All) { Conditions = ConditionHandling.Ignored, Writer = HttpOrigins.DescribeCurrent() }
+        );
     }
 
     /// <summary>Waits for the append in flight, if any.</summary>

@@ -107,7 +107,14 @@ internal sealed partial class PartitionAppender(
             ConditionHandling conditions = batch.Exists(pending => pending.Record.NeedsKeyIndex)
                 ? ConditionHandling.Required
                 : ConditionHandling.IfIndexed;
-            reply = await leader.Append(new AppendRequest(data, RequiredAcks.All) { Conditions = conditions, Origins = OriginsOf(batch) });
+            reply = await leader.Append(
+                new AppendRequest(data, RequiredAcks.All)
+                {
+                    Conditions = conditions,
+                    Writer = HttpOrigins.DescribeCurrent(),
+                    Origins = OriginsOf(batch),
+                }
+            );
             data.Dispose();
         }
         catch (Exception exception)

@@ -1,3 +1,4 @@
+using StreamCoord.Figures;
 using StreamCoord.Grains.Coordinators;
 using StreamCoord.Grains.Partitions.Checks;
 using StreamCoord.Grains.Replicas;
@@ -15,7 +16,12 @@ namespace StreamCoord.Grains.Partitions;
 /// A coordinator answers from memory, so a batch that reached its log in another way would make its answers wrong. The topic's name alone
 /// therefore decides who writes, and nothing that can change with the leadership.
 /// </remarks>
-internal sealed class LeaderAppends(IGrainFactory grains, AppendChecks checks, IEnumerable<IMarkedTopic> markedTopics)
+internal sealed class LeaderAppends(
+    IGrainFactory grains,
+    AppendChecks checks,
+    IEnumerable<IMarkedTopic> markedTopics,
+    RecentWriters? writers = null
+)
 {
     /// <summary>See <see cref="IPartitionGrain.Append"/>. Without a transactional id, the batches are queued before this returns.</summary>
     public Task<AppendReply> AppendAsync(TopicPartition partition, PartitionReplica replica, AppendRequest request)
@@ -33,9 +39,12 @@ internal sealed class LeaderAppends(IGrainFactory grains, AppendChecks checks, I
                 )
             );
         }
-        return request.TransactionalId is { } id
+        Task<AppendReply> appending = request.TransactionalId is { } id
             ? AppendInTransactionAsync(partition, replica, request, id)
             : ValidateAsync(partition.Topic, replica, request);
+        return request.Writer is { } writer && writers?.IsDue(replica.TopicId, writer) == true
+            ? NoteWriterAsync(replica.TopicId, writer, appending)
+            : appending;
     }
 
     /// <summary>See <see cref="IPartitionGrain.WriteMarker"/>.</summary>
@@ -53,6 +62,16 @@ internal sealed class LeaderAppends(IGrainFactory grains, AppendChecks checks, I
             ? AppendReply.Refused(error, message)
             : await replica.Log.Stalls.WaitAsync(replica.Log.AppendMarkerAsync(marker));
         return new MarkerReply(reply.Error, reply.Message);
+    }
+
+    private async Task<AppendReply> NoteWriterAsync(TopicId topic, string writer, Task<AppendReply> appending)
+    {
+        AppendReply reply = await appending.ConfigureAwait(false);
+        if (reply.Error == ErrorCode.None)
+        {
+            writers?.Note(topic, writer);
+        }
+        return reply;
     }
 
     private async Task<AppendReply> AppendInTransactionAsync(
