@@ -85,6 +85,15 @@ public class ApiClient(Uri address, HttpMessageHandler handler) : IDisposable
         return await ReadAsync(response, stop);
     }
 
+    /// <summary>Sends a request, and returns false if its resource does not exist.</summary>
+    internal async Task<bool> SendIfExistsAsync(HttpRequestMessage request, CancellationToken stop)
+    {
+        using HttpResponseMessage response = await AskAsync(request, stop);
+        return response.IsSuccessStatusCode || response.StatusCode == HttpStatusCode.NotFound
+            ? response.IsSuccessStatusCode
+            : throw await RefusalAsync(response, stop);
+    }
+
     /// <summary>Follows a stream of server-sent events to its end.</summary>
     public IAsyncEnumerable<SseItem<string>> StreamAsync(HttpRequestMessage request, CancellationToken stop) =>
         StreamAsync(request, (_, data) => Encoding.UTF8.GetString(data), stop);

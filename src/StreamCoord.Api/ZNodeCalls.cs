@@ -1,3 +1,5 @@
+using System.Text.Json.Nodes;
+
 namespace StreamCoord.Api;
 
 /// <summary>The work on znodes that takes several requests.</summary>
@@ -8,27 +10,48 @@ public static class ZNodeCalls
 
     /// <summary>Lists the names of a znode's children.</summary>
     public static async Task<IReadOnlyList<string>> ListChildrenAsync(this ApiClient api, string path, CancellationToken stop) =>
-        [.. (await api.SendAsync(ZNodeApi.ChildNames(path), stop))["children"]!.AsArray().GetValues<string>()];
+        NamesOf(await api.SendAsync(ZNodeApi.ChildNames(path), stop));
 
-    /// <summary>Lists a path and all below it, parents first.</summary>
+    /// <summary>Lists a path and all below it, parents first. Leaves out descendants that are deleted meanwhile.</summary>
     public static async Task<IReadOnlyList<string>> ListSubtreeAsync(this ApiClient api, string path, CancellationToken stop)
     {
-        List<string> paths = [path];
-        foreach (string name in await api.ListChildrenAsync(path, stop))
-        {
-            paths.AddRange(await api.ListSubtreeAsync($"{path.TrimEnd('/')}/{name}", stop));
-        }
+        List<string> paths = [];
+        await AddAsync(path, await api.ListChildrenAsync(path, stop));
         return paths;
+
+        async Task AddAsync(string parent, IReadOnlyList<string> names)
+        {
+            paths.Add(parent);
+            foreach (string child in names.Select(name => $"{parent.TrimEnd('/')}/{name}"))
+            {
+                if (await api.FindChildrenAsync(child, stop) is { } below)
+                {
+                    await AddAsync(child, below);
+                }
+            }
+        }
     }
 
-    /// <summary>Deletes a znode and all below it, and returns their number. Not atomic, like zkCli's deleteall.</summary>
+    /// <summary>
+    /// Deletes a znode and all below it, and returns their number. Not atomic, like zkCli's deleteall: it fails if a child is created
+    /// meanwhile. Znodes that go by themselves, such as those of a lock, are not counted.
+    /// </summary>
     public static async Task<int> DeleteSubtreeAsync(this ApiClient api, string path, CancellationToken stop)
     {
-        IReadOnlyList<string> paths = await api.ListSubtreeAsync(path, stop);
-        foreach (string each in paths.Reverse())
+        int count = 0;
+        foreach (string each in (await api.ListSubtreeAsync(path, stop)).Reverse())
         {
-            await api.SendAsync(ZNodeApi.Remove(each), stop);
+            if (await api.SendIfExistsAsync(ZNodeApi.Remove(each).ToRequest(), stop))
+            {
+                count++;
+            }
         }
-        return paths.Count;
+        return count;
     }
+
+    /// <summary>Lists the names of a znode's children, or returns null if it does not exist.</summary>
+    internal static async Task<IReadOnlyList<string>?> FindChildrenAsync(this ApiClient api, string path, CancellationToken stop) =>
+        await api.FindAsync(ZNodeApi.ChildNames(path), stop) is { } reply ? NamesOf(reply) : null;
+
+    private static string[] NamesOf(JsonNode reply) => [.. reply["children"]!.AsArray().GetValues<string>()];
 }

@@ -33,6 +33,40 @@ public sealed class ZNodeCommandTests(OneSilo silo)
     }
 
     [Fact]
+    public async Task ZNodesThatGoMeanwhile_DoNotStopAWalkOfTheirSubtree()
+    {
+        const string ZNode = """{"stat":{"ephemeral_owner":"0x0","cversion":0,"num_children":0},"children":[],"acl":[]}""";
+        // Each child is gone before another of the requests, except d.
+        string[] answered = ["", "?view=acl", "/b", "/c?view=children", "/d", "/d?view=children", "/d?view=acl", "/e", "/e?view=children"];
+        Dictionary<string, string> answers = answered.ToDictionary(request => $"/v1/znodes/app{request}", _ => ZNode);
+        answers["/v1/znodes/app?view=children"] = """{"children":["a","b","c","d","e"]}""";
+        await using var gateway = new FakeGateway(answers);
+
+        Assert.Equal(["/app", "/app/c", "/app/d", "/app/e"], (await RunAsync("ls -R /app")).Done().Lines);
+        JsonNode exported = JsonNode.Parse((await RunAsync("export /app")).Done().Out)!;
+        Assert.Equal("d", (string?)Assert.Single(exported["children"]!.AsArray())!["name"]);
+        Assert.Equal("Deleted 3 znodes.\n", (await RunAsync("deleteall /app")).Done().Out);
+        foreach (string command in (string[])["ls -R", "export", "deleteall"])
+        {
+            Assert.Equal(ExitCodes.Refused, (await RunAsync($"{command} /mistyped")).Code);
+        }
+
+        Task<ToolResult> RunAsync(string line) => Tool.RunAsync(["znodes", .. line.Split(' '), "--url", gateway.Url]);
+    }
+
+    [Fact]
+    public async Task ADeletionThatIsRefused_StopsDeleteAll()
+    {
+        (await silo.RunAsync(["znodes", "create", "/undeletable", "--acl", "world:anyone:cr"])).Done();
+        (await silo.RunAsync(["znodes", "create", "/undeletable/child"])).Done();
+
+        ToolResult refused = await silo.RunAsync(["znodes", "deleteall", "/undeletable"]);
+
+        Assert.Equal(ExitCodes.Refused, refused.Code);
+        Assert.StartsWith("NoAuth", refused.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task WrongVersion_IsRefused()
     {
         (await silo.RunAsync(["znodes", "create", "/versions", "x"])).Done();

@@ -84,10 +84,6 @@ internal static class ZNodeCommands
     /// <summary>Appends a child name to a path.</summary>
     public static string Join(string parent, string name) => parent == "/" ? $"/{name}" : $"{parent}/{name}";
 
-    /// <summary>The names of a znode's children.</summary>
-    public static Task<IReadOnlyList<string>> ChildrenOfAsync(Invocation call, string path) =>
-        call.Gateway.ListChildrenAsync(RequireAbsolute(path), call.Stop);
-
     /// <summary>Creates the missing ancestors of a path.</summary>
     public static async Task CreateParentsAsync(Invocation call, string path)
     {

@@ -30,8 +30,13 @@ internal static class ZNodeTransferCommands
     private static async Task<int> ExportAsync(Invocation call)
     {
         string path = call.Value(Path);
-        JsonObject tree = await ReadAsync(call, path)
-            ?? throw new CliException(ExitCodes.Refused, $"{path} is ephemeral and cannot be exported.");
+        JsonNode root = await call.SendAsync(ZNodeApi.Read(ZNodeCommands.RequireAbsolute(path)));
+        if (IsEphemeral(root))
+        {
+            throw new CliException(ExitCodes.Refused, $"{path} is ephemeral and cannot be exported.");
+        }
+        JsonObject tree = await ReadAsync(call, path, root)
+            ?? throw new CliException(ExitCodes.Refused, $"{path} was deleted during the export. Nothing was written.");
         tree.Insert(0, "path", path);
         string text = tree.ToJsonString(
             new JsonSerializerOptions
@@ -52,30 +57,41 @@ internal static class ZNodeTransferCommands
         return ExitCodes.Done;
     }
 
-    private static async Task<JsonObject?> ReadAsync(Invocation call, string path)
+    private static bool IsEphemeral(JsonNode znode) => Convert.ToInt64(((string)znode["stat"]!["ephemeral_owner"]!)[2..], 16) != 0;
+
+    // Returns null if the znode has been deleted meanwhile.
+    private static async Task<JsonObject?> ReadAsync(Invocation call, string path, JsonNode znode)
     {
-        JsonNode znode = await call.SendAsync(ZNodeApi.Read(ZNodeCommands.RequireAbsolute(path)));
-        if (Convert.ToInt64(((string)znode["stat"]!["ephemeral_owner"]!)[2..], 16) != 0)
+        if (await call.Gateway.FindChildrenAsync(path, call.Stop) is not { } names)
         {
             return null;
         }
         var children = new JsonArray();
-        foreach (string name in await ZNodeCommands.ChildrenOfAsync(call, path))
+        foreach (string name in names)
         {
             if (path == "/" && name == "zookeeper")
             {
                 continue; // Reserved for the server.
             }
-            if (await ReadAsync(call, ZNodeCommands.Join(path, name)) is { } child)
+            string below = ZNodeCommands.Join(path, name);
+            if (
+                await call.FindAsync(ZNodeApi.Read(below)) is { } found
+                && !IsEphemeral(found)
+                && await ReadAsync(call, below, found) is { } child
+            )
             {
                 child.Insert(0, "name", name);
                 children.Add(child);
             }
         }
+        if (await call.FindAsync(ZNodeApi.Acl(path)) is not { } rights)
+        {
+            return null;
+        }
         return new JsonObject
         {
             ["data_base64"] = znode["data_base64"]?.DeepClone(),
-            ["acl"] = (await call.SendAsync(ZNodeApi.Acl(path)))["acl"]!.DeepClone(),
+            ["acl"] = rights["acl"]!.DeepClone(),
             ["children_created"] = StatArithmetic.ChildrenCreated((int)znode["stat"]!["cversion"]!, (int)znode["stat"]!["num_children"]!),
             ["children"] = children,
         };
