@@ -1,5 +1,7 @@
+using System.Diagnostics;
 using System.IO.Pipelines;
 using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Cli.Tests;
 
@@ -22,6 +24,12 @@ public sealed class DemoTests
                 await Poll.ForAsync(() => Tool.RunAsync(command), result => result.Out.Contains(expected, StringComparison.Ordinal));
                 url = command[^2..];
             }
+            // The reading behind an unreadable one raises an alert, whose average has an exponent.
+            (await Tool.RunAsync(["produce", "sensor-readings", "--key", "boiler", .. url], "hello\n{\"celsius\":1e100}\n")).Done();
+            await Poll.ForAsync(
+                () => Tool.RunAsync(["consume", "sensor-alerts", "--from-beginning", "--exit", .. url]),
+                alerts => alerts.Out.Contains("E+", StringComparison.Ordinal)
+            );
             (await Tool.RunAsync(["topics", "alter", "sensor-readings", "--partitions", "3", .. url])).Done();
             await Poll.ForAsync(
                 () => printed.ReadLineAsync(stop.Token).AsTask(),
@@ -46,5 +54,32 @@ public sealed class DemoTests
             (await printed.ReadLineAsync(stop.Token))!.Trim().Split(' ') is ["streamcoord", .. var words]
                 ? words
                 : await ReadCommandAsync();
+    }
+
+    [Fact, RunsIn(TestTier.Soak)]
+    public async Task ClosingItsTerminal_DeletesItsData()
+    {
+        CancellationToken stop = TestContext.Current.CancellationToken;
+        using var directory = new TemporaryDirectory();
+        string tool = Path.Combine(AppContext.BaseDirectory, "streamcoord.dll");
+        // Under nohup, the process would inherit that SIGHUP is ignored.
+        string[] arguments = ["--default-signal=HUP", $"TMPDIR={directory.Path}", "dotnet", tool, "demo", "--free-ports"];
+        using Process demo = Process.Start(new ProcessStartInfo("env", arguments) { RedirectStandardOutput = true })!;
+        try
+        {
+            Assert.StartsWith("The demonstration is running.", await demo.StandardOutput.ReadLineAsync(stop), StringComparison.Ordinal);
+            Assert.NotEmpty(Directory.GetDirectories(directory.Path));
+
+            ProcessSignals.HangUp(demo.Id);
+            await demo.WaitForExitAsync(stop);
+
+            Assert.Equal(ExitCodes.Done, demo.ExitCode);
+            Assert.Empty(Directory.GetDirectories(directory.Path));
+        }
+        finally
+        {
+            demo.Kill();
+            await demo.WaitForExitAsync(CancellationToken.None);
+        }
     }
 }

@@ -5,6 +5,7 @@ namespace StreamCoord.TestSupport.Processes;
 /// <summary>Sends signals to processes by id. Ignores processes that have already exited.</summary>
 public static partial class ProcessSignals
 {
+    private const int SigHup = 1;
     private const int SigInt = 2;
     private const int SigKill = 9;
     private const int SigTerm = 15;
@@ -17,6 +18,9 @@ public static partial class ProcessSignals
 
     /// <summary>Sends SIGINT, as Ctrl+C does.</summary>
     public static void Interrupt(int processId) => Send(processId, SigInt);
+
+    /// <summary>Sends SIGHUP, as closing a terminal does.</summary>
+    public static void HangUp(int processId) => Send(processId, SigHup);
 
     public static void Pause(int processId) => Send(processId, SigStop);
 
