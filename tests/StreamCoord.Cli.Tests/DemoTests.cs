@@ -57,14 +57,16 @@ public sealed class DemoTests
     }
 
     [Fact, RunsIn(TestTier.Soak)]
-    public async Task ClosingItsTerminal_DeletesItsData()
+    public async Task ItPrintsNoError_AndClosingItsTerminalDeletesItsData()
     {
         CancellationToken stop = TestContext.Current.CancellationToken;
         using var directory = new TemporaryDirectory();
         string tool = Path.Combine(AppContext.BaseDirectory, "streamcoord.dll");
         // Under nohup, the process would inherit that SIGHUP is ignored.
         string[] arguments = ["--default-signal=HUP", $"TMPDIR={directory.Path}", "dotnet", tool, "demo", "--free-ports"];
-        using Process demo = Process.Start(new ProcessStartInfo("env", arguments) { RedirectStandardOutput = true })!;
+        using Process demo = Process.Start(
+            new ProcessStartInfo("env", arguments) { RedirectStandardOutput = true, RedirectStandardError = true }
+        )!;
         try
         {
             Assert.StartsWith("The demonstration is running.", await demo.StandardOutput.ReadLineAsync(stop), StringComparison.Ordinal);
@@ -73,7 +75,7 @@ public sealed class DemoTests
             ProcessSignals.HangUp(demo.Id);
             await demo.WaitForExitAsync(stop);
 
-            Assert.Equal(ExitCodes.Done, demo.ExitCode);
+            Assert.Equal((ExitCodes.Done, ""), (demo.ExitCode, await demo.StandardError.ReadToEndAsync(stop)));
             Assert.Empty(Directory.GetDirectories(directory.Path));
         }
         finally

@@ -55,9 +55,18 @@ internal static class DemoCommand
 
     private static async Task ShowAsync(Invocation call)
     {
-        await using StreamCoordServer server = await StartAsync(call);
+        // The processor starts with the silo, and reports its topics as missing until the apps have created them.
+        bool isSetUp = false;
+        await using StreamCoordServer server = await StartAsync(call, line =>
+        {
+            if (Volatile.Read(ref isSetUp))
+            {
+                ShowError(call, line);
+            }
+        });
         await using var apps = new DemoApps(server.Client, call.Terminal.Time);
         await apps.StartAsync(call.Stop);
+        Volatile.Write(ref isSetUp, true);
         // Otherwise the commands would reach another silo.
         string url =
             server.HttpAddress.Port == HttpPort && call.Gateway.Address == server.HttpAddress
@@ -93,7 +102,7 @@ internal static class DemoCommand
         }
     }
 
-    private static async Task<StreamCoordServer> StartAsync(Invocation call)
+    private static async Task<StreamCoordServer> StartAsync(Invocation call, Action<string> log)
     {
         var options = new StreamCoordServerOptions
         {
@@ -104,7 +113,7 @@ internal static class DemoCommand
                 services.AddStreamCoordProcessing("alerting", Alerts.Describe(), processing =>
                     processing.UnreadableRecords = UnreadableRecordPolicy.Skip
                 ),
-            Log = line => ShowError(call, line),
+            Log = log,
         };
         if (!call.Value(FreePorts) && UsualPorts.All(each => IsFree(each.Port)))
         {
