@@ -18,11 +18,7 @@ public sealed class ConfigFolderTests
         var slow = new TaskCompletionSource<ZNodeReply>(TaskCreationOptions.RunContinuationsAsynchronously);
         ICoordination tree = DispatchProxy.Create<ICoordination, ScriptedTree>();
         ((ScriptedTree)tree).Reads = new([slow.Task, Task.FromResult(Reply(newer))]);
-        TreeFollowing parts = silo.Services.GetRequiredService<TreeFollowing>() with
-        {
-            Start = ActivatorUtilities.CreateInstance<MetadataStart>(silo.Services),
-            Tree = new ServiceTree(tree, new ZNodeOptions()),
-        };
+        TreeFollowing parts = BeforeTheStart(silo, tree);
         parts.Start.Complete();
         using var folder = new ConfigFolder("/config/test", AclEntry.Open, _ => null, parts, NullLogger.Instance);
 
@@ -36,17 +32,45 @@ public sealed class ConfigFolderTests
         Assert.Equal("newer", folder.Find("a")["k"]);
     }
 
+    [Fact]
+    public async Task AWrite_WaitsForTheBaseZNodes()
+    {
+        await using TreeSilo silo = await TreeSilo.StartAsync();
+        Dictionary<string, string> configs = new() { ["k"] = "v" };
+        ICoordination tree = DispatchProxy.Create<ICoordination, ScriptedTree>();
+        var script = (ScriptedTree)tree;
+        script.Reads = new([Task.FromResult(Reply(configs))]);
+        script.WriteError = ZNodeError.NoNode;
+        TreeFollowing parts = BeforeTheStart(silo, tree);
+        using var folder = new ConfigFolder("/config/test", AclEntry.Open, _ => null, parts, NullLogger.Instance);
+
+        Task<bool> write = folder.TryWriteAsync("a", configs, ZNodeVersion.Missing);
+        script.WriteError = ZNodeError.Ok;
+        parts.Start.Complete();
+
+        Assert.True(await write);
+    }
+
+    private static TreeFollowing BeforeTheStart(TreeSilo silo, ICoordination tree) =>
+        silo.Services.GetRequiredService<TreeFollowing>() with
+        {
+            Start = ActivatorUtilities.CreateInstance<MetadataStart>(silo.Services),
+            Tree = new ServiceTree(tree, new ZNodeOptions()),
+        };
+
     private static ZNodeReply Reply(Dictionary<string, string> configs) =>
         new() { Data = TopicConfigNode.Write(configs), Stat = default(ZNodeStat) };
 
-    /// <summary>Accepts every write and returns prepared responses to reads.</summary>
+    /// <summary>Returns prepared responses.</summary>
 #pragma warning disable CA1852 // DispatchProxy derives from this class.
     private class ScriptedTree : DispatchProxy
 #pragma warning restore CA1852
     {
         public Queue<Task<ZNodeReply>> Reads { get; set; } = [];
 
+        public ZNodeError WriteError { get; set; }
+
         protected override object Invoke(MethodInfo? targetMethod, object?[]? args) =>
-            args is [_, GetDataOperation] ? Reads.Dequeue() : Task.FromResult(new ZNodeReply());
+            args is [_, GetDataOperation] ? Reads.Dequeue() : Task.FromResult(new ZNodeReply { Error = WriteError });
     }
 }

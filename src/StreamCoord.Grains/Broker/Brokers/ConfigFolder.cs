@@ -126,6 +126,8 @@ internal sealed partial class ConfigFolder : IDisposable
     /// <summary>Writes a configuration. Returns false and changes nothing if the version does not match.</summary>
     public async Task<bool> TryWriteAsync(string name, IReadOnlyDictionary<string, string> configs, ZNodeVersion version)
     {
+        // A missing base znode would be taken for a conflict.
+        await _start.Done;
         string path = PathOf(name);
         await (version.Exists ? Task.CompletedTask : CreateParentsAsync());
         WriteOperation write =
