@@ -41,7 +41,9 @@ public sealed class PageTests(SampleCluster sample)
         ("mirrors", "mirrors", "Mirrors"),
         ("tables", "tables", "Tables"),
         ("tier", "tier", "This silo has no tier."),
-        ("changes", "changes", "/shop/config"),
+        ("changes", "changes", "Before and after"),
+        // Other tests push the sample's own changes off the first page.
+        ("filtered-changes", "changes?filter=/shop", "/shop/config"),
         ("access", "access", "Authorization is off"),
         ("roles", "access?tab=roles", "operator"),
         ("ports", "access?tab=ports", "zookeeper"),
