@@ -271,11 +271,12 @@ public sealed class Consumer : IAsyncDisposable
         {
             (cursor.Next, cursor.Epoch) = (records.Next, records.Epoch);
             cursor.Processed = records.Next;
-            cursor.Finish(taken, keepsMemory);
+            cursor.Finish(keepsMemory ? taken with { IsKept = true } : taken);
         }
         else
         {
-            cursor.PutBack(taken);
+            // Even a batch is valid until the next is requested, which a reader that has stopped never does.
+            cursor.PutBack(taken with { IsKept = true });
         }
         _cursors.Leave();
     }

@@ -132,7 +132,7 @@ internal sealed class PartitionCursor(TopicPartition partition, Offset start, Pr
         {
             if (_isStopped)
             {
-                fetched.Data.Dispose();
+                fetched.Release();
                 return;
             }
             held.Add(fetched.SizeBytes);
@@ -170,13 +170,10 @@ internal sealed class PartitionCursor(TopicPartition partition, Offset start, Pr
     }
 
     /// <summary>Releases a fetch that was fully read or is no longer needed.</summary>
-    public void Finish(Prefetched taken, bool keepsMemory)
+    public void Finish(Prefetched taken)
     {
         held.Remove(taken.SizeBytes);
-        if (!keepsMemory)
-        {
-            taken.Data.Dispose();
-        }
+        taken.Release();
         _places.Release();
     }
 
@@ -192,7 +189,7 @@ internal sealed class PartitionCursor(TopicPartition partition, Offset start, Pr
                 return;
             }
         }
-        Finish(taken, keepsMemory: true);
+        Finish(taken);
     }
 
     /// <summary>Stops returning records until the cursor is resumed.</summary>
@@ -233,7 +230,7 @@ internal sealed class PartitionCursor(TopicPartition partition, Offset start, Pr
             foreach (Prefetched fetched in _fetched)
             {
                 held.Remove(fetched.SizeBytes);
-                fetched.Data.Dispose();
+                fetched.Release();
             }
             _fetched.Clear();
         }

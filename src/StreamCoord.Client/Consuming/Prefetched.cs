@@ -16,4 +16,16 @@ internal sealed record Prefetched(RecordData Data, IReadOnlyList<AbortedTransact
 
     /// <summary>The prefetch memory used, in bytes.</summary>
     public int SizeBytes { get; } = Data.Bytes.Length;
+
+    /// <summary>True once the app may hold records that refer to the memory.</summary>
+    public bool IsKept { get; init; }
+
+    /// <summary>Returns the memory to its pool, unless the app may still use it. Inside a silo, another fetch would reuse it.</summary>
+    public void Release()
+    {
+        if (!IsKept)
+        {
+            Data.Dispose();
+        }
+    }
 }
