@@ -22,6 +22,18 @@ internal sealed class BufferBudget(long sizeBytes)
         }
     }
 
+    /// <summary>Whether a caller is waiting for memory.</summary>
+    public bool IsAwaited
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _waiting.Count > 0;
+            }
+        }
+    }
+
     /// <summary>Reserves memory if it is free and no other caller is waiting.</summary>
     public bool TryTake(long wantedBytes)
     {

@@ -39,7 +39,11 @@ public sealed class Producer : IAsyncDisposable
 
     // Serializes metadata lookups and writes to _topics.
     private readonly SemaphoreSlim _topicGate = new(1, 1);
+    private readonly StartedCalls _started = new();
     private volatile bool _isClosed;
+
+    // Set before a commit waits for _started, and read after a call has joined that. So each call is either awaited or refused.
+    private volatile bool _isCommitting;
 
     internal Producer(ProducerOptions options, GrainCalls calls, ILogger logger)
     {
@@ -72,9 +76,12 @@ public sealed class Producer : IAsyncDisposable
     /// <exception cref="ObjectDisposedException">The producer is closed.</exception>
     public ValueTask<Delivery> SendAsync(string topic, in OutgoingRecord record, CancellationToken cancellationToken = default)
     {
+        // Another thread may commit between the check of the transaction and the batch.
+        using StartedCalls.Call call = _transactions is null ? default : _started.Begin();
         long creditBytes = 0;
         return
             !cancellationToken.IsCancellationRequested
+            && !_isCommitting
             && _topics.TryGetValue(topic, out TopicWriter? writer)
             && !writer.IsStale
             && TryTake(writer, record, ref creditBytes, out Delivery delivery) == 0
@@ -186,12 +193,19 @@ public sealed class Producer : IAsyncDisposable
     }
 
     /// <summary>
-    /// Sends all buffered records without lingering and waits for their results. Failures are reported by the individual deliveries; this
-    /// call does not throw them.
+    /// Sends the records of all earlier calls without lingering, also those that still wait for metadata or buffer space, and waits for
+    /// their results. Failures are reported by the individual deliveries; this call does not throw them.
     /// </summary>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    public Task FlushAsync(CancellationToken cancellationToken = default) =>
-        Task.WhenAll(AllSenders().Select(sender => sender.FlushAsync())).WaitAsync(cancellationToken);
+    public async Task FlushAsync(CancellationToken cancellationToken = default)
+    {
+        if (_started.WaitAsync() is { IsCompleted: false } started)
+        {
+            HurryAll();
+            await started.WaitAsync(cancellationToken).ConfigureAwait(false);
+        }
+        await Task.WhenAll(AllSenders().Select(sender => sender.FlushAsync())).WaitAsync(cancellationToken).ConfigureAwait(false);
+    }
 
     /// <summary>
     /// Acquires the transactional id, which fences the previous producer and aborts its open transaction. Call it once, before reading the
@@ -253,21 +267,37 @@ public sealed class Producer : IAsyncDisposable
         _closing.Dispose();
     }
 
-    internal Task SendOffsetsAsync(
+    internal async Task SendOffsetsAsync(
         ConsumerGroupMetadata group,
         IReadOnlyList<OffsetToCommit> offsets,
         CancellationToken cancellationToken
-    ) => offsets.Count == 0 ? Task.CompletedTask : Transactions.SendOffsetsAsync(group, offsets, cancellationToken);
+    )
+    {
+        if (offsets.Count > 0)
+        {
+            using StartedCalls.Call call = _started.Begin();
+            RequireNoCommit();
+            await Transactions.SendOffsetsAsync(group, offsets, cancellationToken).ConfigureAwait(false);
+        }
+    }
 
     internal Task CompleteAsync(QueueJob job, CancellationToken cancellationToken) => Transactions.CompleteAsync(job, cancellationToken);
 
     internal async Task CommitAsync(CancellationToken cancellationToken)
     {
-        if (Transactions.Stage == TransactionStage.Open)
+        _isCommitting = true;
+        try
         {
-            await FlushAsync(cancellationToken).ConfigureAwait(false);
+            if (Transactions.Stage == TransactionStage.Open)
+            {
+                await FlushAsync(cancellationToken).ConfigureAwait(false);
+            }
+            await Transactions.CommitAsync(cancellationToken).ConfigureAwait(false);
         }
-        await Transactions.CommitAsync(cancellationToken).ConfigureAwait(false);
+        finally
+        {
+            _isCommitting = false;
+        }
     }
 
     internal async Task<ZNodeReply> CommitAsync(
@@ -276,8 +306,7 @@ public sealed class Producer : IAsyncDisposable
         CancellationToken cancellationToken
     )
     {
-        await FlushAsync(cancellationToken).ConfigureAwait(false);
-        if (await Transactions.LeaveToTreeAsync(cancellationToken).ConfigureAwait(false) is not { } vote)
+        if (await LeaveToTreeAsync(cancellationToken).ConfigureAwait(false) is not { } vote)
         {
             return await tree(new MultiOperation(operations)).ConfigureAwait(false);
         }
@@ -318,11 +347,50 @@ public sealed class Producer : IAsyncDisposable
 
     private IEnumerable<PartitionSender> AllSenders() => _topics.Values.SelectMany(topic => topic.Senders);
 
-    // Returns 0 if the record was buffered; otherwise the number of bytes needed.
-    private long TryTake(TopicWriter writer, in OutgoingRecord record, ref long creditBytes, out Delivery delivery)
+    private async Task<string?> LeaveToTreeAsync(CancellationToken cancellationToken)
+    {
+        _isCommitting = true;
+        try
+        {
+            await FlushAsync(cancellationToken).ConfigureAwait(false);
+            return await Transactions.LeaveToTreeAsync(cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            _isCommitting = false;
+        }
+    }
+
+    private void RequireNoCommit()
+    {
+        if (_isCommitting)
+        {
+            throw new StreamCoordException(
+                ErrorCode.InvalidTxnState,
+                $"The transaction of '{Transactions.TransactionalId}' is being committed. Wait for that call, and begin another."
+            );
+        }
+    }
+
+    private void RequireOpen()
     {
         ObjectDisposedException.ThrowIf(_isClosed, this);
         _transactions?.RequireOpen();
+    }
+
+    // Ends the linger time without closing the batches: under memory pressure, many small batches would prolong the shortage.
+    private void HurryAll()
+    {
+        foreach (PartitionSender sender in AllSenders())
+        {
+            sender.Hurry();
+        }
+    }
+
+    // Returns 0 if the record was buffered; otherwise the number of bytes needed.
+    private long TryTake(TopicWriter writer, in OutgoingRecord record, ref long creditBytes, out Delivery delivery)
+    {
+        RequireOpen();
         RecordHeader[]? traced = ProducerTracing.Begin(writer.Name, record, out Activity? activity);
         using (activity)
         {
@@ -336,8 +404,7 @@ public sealed class Producer : IAsyncDisposable
 
     private long TryTake(TopicWriter writer, ConditionalWrite write, ref long creditBytes, out Delivery delivery)
     {
-        ObjectDisposedException.ThrowIf(_isClosed, this);
-        _transactions?.RequireOpen();
+        RequireOpen();
         return writer.TryTake(write, ref creditBytes, out delivery);
     }
 
@@ -388,35 +455,44 @@ public sealed class Producer : IAsyncDisposable
         CancellationToken cancellationToken
     )
     {
-        long creditBytes = 0;
+        using StartedCalls.Call call = _started.Begin();
+        RequireNoCommit();
+        (long creditBytes, bool hasWaited) = (0, false);
         try
         {
             while (true)
             {
-                ObjectDisposedException.ThrowIf(_isClosed, this);
+                RequireOpen();
                 cancellationToken.ThrowIfCancellationRequested();
-                TopicWriter writer =
-                    _topics.TryGetValue(topic, out TopicWriter? known) && IsCurrent(known, write)
-                        ? known
-                        : await FindTopicAsync(topic, write, cancellationToken).ConfigureAwait(false);
+                if (!_topics.TryGetValue(topic, out TopicWriter? writer) || !IsCurrent(writer, write))
+                {
+                    RequireFit(write?.SizeBytes ?? RecordSize.Max(record, record.Headers.Span), 1);
+                    hasWaited = true;
+                    writer = await FindTopicAsync(topic, write, cancellationToken).ConfigureAwait(false);
+                }
                 long neededBytes = write is null
                     ? TryTake(writer, record, ref creditBytes, out Delivery delivery)
                     : TryTake(writer, write, ref creditBytes, out delivery);
+                // Lingering batches hold the memory that this call or another needs.
+                if (neededBytes > 0 || (hasWaited && _budget.IsAwaited))
+                {
+                    HurryAll();
+                }
                 if (neededBytes == 0)
                 {
                     return delivery;
                 }
-                // Lingering batches hold the memory we need. Do not close them here: under memory pressure, that would produce many small
-                // batches and prolong the shortage.
-                foreach (PartitionSender sender in AllSenders())
-                {
-                    sender.Hurry();
-                }
                 _budget.Return(creditBytes);
-                creditBytes = 0;
+                (creditBytes, hasWaited) = (0, true);
                 await _budget.TakeAsync(neededBytes, cancellationToken).ConfigureAwait(false);
                 creditBytes = neededBytes;
             }
+        }
+        // The caller may never await this call, and would commit without the record. It knows of a cancellation before its commit.
+        catch (Exception failure) when (hasWaited && (failure is not OperationCanceledException || _isCommitting))
+        {
+            _transactions?.Fail(failure);
+            throw;
         }
         finally
         {
@@ -439,6 +515,7 @@ public sealed class Producer : IAsyncDisposable
             {
                 return known;
             }
+            RequireOpen();
             TopicReply reply = TopicName.Check(topic) is { } problem
                 ? TopicReply.Refused(ErrorCode.InvalidTopicException, problem)
                 : await _calls

@@ -38,8 +38,8 @@ public sealed class ProducerTransaction : IAsyncDisposable
         _producer.CompleteAsync(job, cancellationToken);
 
     /// <summary>
-    /// Waits for all deliveries and commits. The decision is durable on completion. If the response is lost, call again to learn the
-    /// outcome.
+    /// Waits for the delivery of every send that was started, awaited or not, and commits. The decision is durable on completion. If the
+    /// response is lost, call again to learn the outcome.
     /// </summary>
     /// <param name="cancellationToken">Cancels the wait. The transaction may still be committed.</param>
     /// <exception cref="TransactionFailedException">A record or offset was not delivered. Abort the transaction.</exception>

@@ -82,6 +82,16 @@ internal sealed class TransactionLine(GrainCalls calls, string transactionalId, 
         }
     }
 
+    /// <summary>Keeps the open transaction from committing, because a call that belongs to it has failed.</summary>
+    public void Fail(Exception cause)
+    {
+        ErrorCode code = (cause as StreamCoordException)?.Code ?? ErrorCode.OperationNotAttempted;
+        lock (_gate)
+        {
+            _failure ??= new BatchFailure(code, $"A part of the transaction was not sent: {cause.Message}", MayBeWritten: false, cause);
+        }
+    }
+
     /// <summary>Acquires the transactional id, which fences the previous producer and aborts its open transaction.</summary>
     public async Task InitAsync(CancellationToken cancellationToken)
     {
@@ -145,6 +155,11 @@ internal sealed class TransactionLine(GrainCalls calls, string transactionalId, 
         {
             Failed(identity, new BatchFailure(failure.Code, failure.Message, MayBeWritten: true, failure));
             throw new TransactionFailedException(failure.Code, failure.Message, failure);
+        }
+        catch (OperationCanceledException cancelled)
+        {
+            Fail(cancelled);
+            throw;
         }
     }
 
