@@ -16,6 +16,9 @@ internal sealed class LogFlusher
     /// <summary>From this size on, a write takes long enough to be worth overlapping with the previous flush.</summary>
     public const int OverlapBytesMin = 512 * 1024;
 
+    /// <summary>Where readers see only flushed records, a longer <c>flush.ms</c> would hide acknowledged ones.</summary>
+    private const int HiddenMsMax = 1_000;
+
     private readonly LogContext _context;
     private readonly PartitionLog _owner;
     private readonly DirtyTimer _timer;
@@ -38,6 +41,9 @@ internal sealed class LogFlusher
     // When the oldest append that waits for the next background flush was queued, or null. Guarded by the log's lock.
     private long? _awaitedSince;
 
+    // The end of the last append that was acknowledged without waiting for a flush. Written under the log's lock, read by any thread.
+    private long _acknowledgedEnd;
+
     public LogFlusher(LogContext context, PartitionLog owner)
     {
         (_context, _owner) = (context, owner);
@@ -49,7 +55,7 @@ internal sealed class LogFlusher
     {
         if (log.FlushedOffset < log.EndOffset)
         {
-            _timer.Arm(_owner.Config.FlushMs);
+            _timer.Arm(_owner.Config.WaitsForFlush ? Math.Min(_owner.Config.FlushMs, HiddenMsMax) : _owner.Config.FlushMs);
         }
     }
 
@@ -113,6 +119,30 @@ internal sealed class LogFlusher
         {
             FlushIfWanted();
         }
+    }
+
+    /// <summary>Records that an append was acknowledged without a flush. Requires the log's lock.</summary>
+    public void NoteAcknowledged(Offset end) => Volatile.Write(ref _acknowledgedEnd, Math.Max(_acknowledgedEnd, end.Value));
+
+    /// <summary>See <see cref="PartitionLog.FlushAcknowledgedAsync"/>.</summary>
+    public async ValueTask FlushAcknowledgedAsync()
+    {
+        Offset end = Offset.Min(new Offset(Volatile.Read(ref _acknowledgedEnd)), _owner.EndOffset);
+        // The high watermark is compared, because it is published after the flushed offset.
+        if (!_owner.Config.WaitsForFlush || _owner.HighWatermark >= end)
+        {
+            return;
+        }
+        await _context.Io.Appends.RunAsync(() =>
+        {
+            using (_owner.Writer.Enter())
+            {
+                if (_owner.FlushedOffset < end)
+                {
+                    FlushHere();
+                }
+            }
+        });
     }
 
     // A reader sets _isWanted before reading _isWriting, and the writer clears _isWriting before reading _isWanted, so at least one of them

@@ -464,6 +464,15 @@ public sealed partial class PartitionLog
         return wait;
     }
 
+    /// <summary>
+    /// Flushes the records that were acknowledged without a flush, if the high watermark waits for that. With one replica, they are
+    /// readable afterwards.
+    /// </summary>
+    public ValueTask FlushAcknowledgedAsync() => _flusher.FlushAcknowledgedAsync();
+
+    /// <summary>Starts the flush that a reader on another replica waits for. Does not block.</summary>
+    public void WantFlush() => _flusher.Want();
+
     /// <summary>Raised when the offsets that a reader sees change, and when the log stops serving.</summary>
     public PartitionSignal Signal => Positions.Signal;
 

@@ -120,6 +120,9 @@ public sealed class LeaderReplica
         init => _committedBefore = value.In(Epoch).LimitTo(_epochStart);
     }
 
+    /// <summary>True once consumers read from a follower in this term.</summary>
+    public bool HasReaders => _hasReaders;
+
     /// <summary>True if a follower that serves reads should be sent the new high watermark now.</summary>
     public bool HasNewsForReaders => (_hasReaders || _options.IsReadEverywhere) && !IsDeposed && _peers.Values.Any(OwesCommits);
 

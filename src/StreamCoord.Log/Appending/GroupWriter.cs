@@ -150,6 +150,10 @@ internal sealed partial class GroupWriter(LogContext context, PartitionLog owner
         {
             if (!append.IsAnswered && (append.Acks != RequiredAcks.All || append.LastOffset < committed))
             {
+                if (append.Acks != RequiredAcks.All)
+                {
+                    flusher.NoteAcknowledged(append.LastOffset + 1);
+                }
                 if (append.Acks == RequiredAcks.Leader && owner.Config.IndexesKeys)
                 {
                     owner.Keys.NoteAcknowledged(append.LastOffset + 1);

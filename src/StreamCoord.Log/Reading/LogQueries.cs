@@ -32,7 +32,7 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
                 return Reply(RecordData.Empty, range, [], FetchBacklog.None) with
                 {
                     Error = ErrorCode.OffsetOutOfRange,
-                    Message = $"Offset {from} is not in the log, which holds offsets {range.Start} up to {range.HighWatermark}.",
+                    Message = $"Offset {from} is not in the log, which holds offsets {range.Start} up to {range.End}.",
                 };
             }
             ReadOutcome outcome = LogReader.Read(log, from, range.Readable, maxBytes, owner.Config, batchBytesMax);
@@ -210,7 +210,8 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
                 owner.HighWatermark,
                 owner.StartOffset,
                 isolation == IsolationLevel.ReadCommitted,
-                owner.LocalStartOffset
+                owner.LocalStartOffset,
+                owner.EndOffset
             );
             RemoteRead read = await owner.Remote.ReadAsync(from, range.Readable, maxBytes, batchBytesMax);
             if (read.Error == ErrorCode.None && (read.SkipTo ?? FindEndOfEmpty(read.Data, range)) is { } next)
@@ -254,7 +255,8 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
             owner.HighWatermark,
             log.ReadableStart,
             isolation == IsolationLevel.ReadCommitted,
-            log.StartOffset
+            log.StartOffset,
+            owner.EndOffset
         );
 
     // Compaction leaves batches without records. librdkafka takes a response that has only those for a record that is too large, and
@@ -368,10 +370,12 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
         Offset HighWatermark,
         Offset Start,
         bool IsCommitted,
-        Offset LocalStart
+        Offset LocalStart,
+        Offset End
     )
     {
-        public bool IsValid => LocalStart <= From && From <= HighWatermark;
+        // With acks=1, a producer knows offsets above the high watermark.
+        public bool IsValid => LocalStart <= From && From <= End;
 
         public Offset Readable => IsCommitted ? Stable : HighWatermark;
     }

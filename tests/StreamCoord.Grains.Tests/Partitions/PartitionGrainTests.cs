@@ -104,6 +104,38 @@ public sealed class PartitionGrainTests
     }
 
     [Fact]
+    public async Task RecordsWithAcks1_AreCurrentAtOnce()
+    {
+        await using PartitionSilo silo = await PartitionSilo.StartAsync();
+        await silo.CreateAsync("lines", ("flush.ms", $"{long.MaxValue}"));
+        IPartitionGrain partition = silo.Partition("lines");
+
+        Assert.Equal(await AppendTwoAsync(), (await partition.FindOffset(OffsetTimestamps.Latest)).Offset);
+        Assert.Equal(await AppendTwoAsync(), (await partition.Describe()).HighWatermark);
+        Offset end = await AppendTwoAsync();
+        Assert.Equal(end, (await partition.DeleteRecords(end)).LogStartOffset);
+        await AppendTwoAsync();
+        Assert.Equal(end, (await partition.FindOffset(timestampMs: 0)).Offset);
+        Assert.Equal(["second"], await silo.ReadAsync("lines", from: (await AppendTwoAsync()).Value - 1));
+        Assert.Equal(["second"], await silo.ReadAsync("lines", maxWaitMs: 10_000, from: (await AppendTwoAsync()).Value - 1));
+
+        // The Kafka gateway reads past the grain.
+        end = await AppendTwoAsync();
+        ILocalPartitions local = silo.Local;
+        Assert.Equal(ErrorCode.None, (await local.TryFetch(new("lines", 0), end, 1, IsolationLevel.ReadUncommitted)!).Error);
+        Assert.Equal(
+            ErrorCode.OffsetOutOfRange,
+            (await local.TryFetch(new("lines", 0), end + 1, 1, IsolationLevel.ReadUncommitted)!).Error
+        );
+
+        async Task<Offset> AppendTwoAsync()
+        {
+            await silo.AppendAsync("lines", "first", RequiredAcks.Leader);
+            return (await silo.AppendAsync("lines", "second", RequiredAcks.Leader)).BaseOffset + 1;
+        }
+    }
+
+    [Fact]
     public async Task Fetch_OutOfRange_CarriesTheValidRange()
     {
         await using PartitionSilo silo = await PartitionSilo.StartAsync();

@@ -30,6 +30,8 @@ internal sealed class PartitionSilo : IAsyncDisposable
 
     public IGrainFactory Grains => _cluster!.GetSiloServiceProvider().GetRequiredService<IGrainFactory>();
 
+    public ILocalPartitions Local => _cluster!.GetSiloServiceProvider().GetRequiredService<ILocalPartitions>();
+
     public ICoordination Tree => _cluster!.GetSiloServiceProvider().GetRequiredService<ICoordination>();
 
     /// <summary>The segment files of user topics.</summary>

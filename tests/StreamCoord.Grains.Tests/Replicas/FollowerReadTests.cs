@@ -44,6 +44,8 @@ public sealed class FollowerReadTests(ITestOutputHelper output)
         await trio.UntilAsync(() => near.Replica.Log.HighWatermark == new Offset(1));
         Assert.Equal(ErrorCode.None, (await leader.AppendAsync("b")).Error);
         await trio.UntilAsync(() => near.Replica.Log.HighWatermark == new Offset(2));
+        Assert.Equal(ErrorCode.None, (await leader.AppendAsync("c", RequiredAcks.Leader)).Error);
+        await trio.UntilAsync(() => near.Replica.Log.HighWatermark == new Offset(3));
     }
 
     /// <summary>Despite network faults and leader changes, a record read from any replica is committed and never lost.</summary>

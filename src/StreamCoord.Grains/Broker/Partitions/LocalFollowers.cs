@@ -70,7 +70,7 @@ internal sealed class LocalFollowers(ReplicaRegistry replicas, ITopicNames names
         }
         FetchReply reply = await log.FetchAsync(from, maxBytes, isolation, batchBytesMax, mode);
         // Checked after the read, because the log may have grown. Only the leader knows whether an offset beyond this log's end exists.
-        return reply.Error == ErrorCode.OffsetOutOfRange && from > reply.HighWatermark && from <= log.EndOffset
+        return reply.Error is ErrorCode.None or ErrorCode.OffsetOutOfRange && from > reply.HighWatermark && from <= log.EndOffset
             ? Ahead(log, from, reply.HighWatermark, reply.LogStartOffset)
             : reply;
     }

@@ -70,7 +70,12 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain,
             async replica =>
             {
                 PartitionLog log = replica.Log;
-                if (request.MaxWaitMs > 0 && request.From >= log.ReadableEnd(request.Isolation) && request.From <= log.HighWatermark)
+                if (request.MaxWaitMs == 0)
+                {
+                    // A reader that does not wait takes the high watermark for the end.
+                    await log.FlushAcknowledgedAsync();
+                }
+                if (request.MaxWaitMs > 0 && request.From >= log.ReadableEnd(request.Isolation) && request.From <= log.EndOffset)
                 {
                     await WaitForRecordsAsync(log, request);
                     if (parts.Replicas.HandingOver.IsCancellationRequested)
@@ -115,7 +120,11 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain,
     public Task<OffsetReply> FindOffset(long timestampMs, IsolationLevel isolation = IsolationLevel.ReadUncommitted) =>
         RunAsync(
             ServeAsync,
-            replica => replica.Log.FindOffsetAsync(timestampMs, isolation),
+            async replica =>
+            {
+                await replica.Log.FlushAcknowledgedAsync();
+                return await replica.Log.FindOffsetAsync(timestampMs, isolation);
+            },
             leader => leader.FindOffset(timestampMs, isolation),
             (error, message) => new OffsetReply(error, message, Offset.None, -1, LeaderEpoch.Unknown)
         );
@@ -160,6 +169,7 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain,
                         Offset.None
                     );
                 }
+                await replica.Log.FlushAcknowledgedAsync();
                 Offset start = replica.Log.StartOffset;
                 DeleteRecordsReply reply = await replica.Log.DeleteRecordsAsync(before);
                 if (reply.LogStartOffset > start)
@@ -206,6 +216,7 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain,
             async replica =>
             {
                 PartitionLog log = replica.Log;
+                await log.FlushAcknowledgedAsync();
                 (long sizeBytes, int segmentCount) = await log.MeasureAsync();
                 return new PartitionDescription(
                     ErrorCode.None,

@@ -61,6 +61,10 @@ internal sealed class LeaderPushes(PartitionReplica replica, ReplicaContext cont
         {
             context.Metrics.Committed(duration);
         }
+        if (leader.HasReaders)
+        {
+            replica.Log.WantFlush();
+        }
         if (leader.HasNewsForReaders && Interlocked.Exchange(ref _news, 1) == 0)
         {
             context.Callbacks.FollowUp(static self => self.NotifyReaders(), this);
