@@ -35,10 +35,13 @@ internal sealed class HeldLock(TimeSpan duration, TimeSpan renewFor, TimeProvide
             && time.GetElapsedTime(taken) < renewFor
         )
         {
+            long sent = time.GetTimestamp();
             // A refusal does not end the lock early, because the group may only forbid renewals.
             if (await renew().ConfigureAwait(false) is { Error: ErrorCode.None })
             {
-                _lost.CancelAfter(duration);
+                // The leader renewed the lock before the response arrived, which may have taken long.
+                TimeSpan left = duration - time.GetElapsedTime(sent);
+                _lost.CancelAfter(left > TimeSpan.Zero ? left : TimeSpan.Zero);
             }
         }
     }

@@ -29,4 +29,24 @@ public sealed class HeldLockTests
         await Poll.AdvanceUntilAsync(() => time.Advance(TimeSpan.FromSeconds(10)), () => held.Lost.IsCancellationRequested);
         Assert.Equal(5, renewals);
     }
+
+    [Fact]
+    public async Task ARenewal_CountsFromItsRequest()
+    {
+        var time = new FakeTimeProvider();
+        using var held = new HeldLock(TimeSpan.FromSeconds(30), TimeSpan.FromHours(1), time);
+        var first = new TaskCompletionSource<GroupReply?>();
+        int renewals = 0;
+        held.Keep(() => Interlocked.Increment(ref renewals) == 1 ? first.Task : new TaskCompletionSource<GroupReply?>().Task);
+        time.Advance(TimeSpan.FromSeconds(10));
+        await Poll.UntilAsync(() => Volatile.Read(ref renewals) == 1);
+        time.Advance(TimeSpan.FromSeconds(15));
+        first.SetResult(GroupReply.Done);
+        await Poll.UntilAsync(() => Volatile.Read(ref renewals) == 2);
+
+        time.Advance(TimeSpan.FromSeconds(14));
+        Assert.False(held.Lost.IsCancellationRequested);
+        time.Advance(TimeSpan.FromSeconds(1));
+        Assert.True(held.Lost.IsCancellationRequested);
+    }
 }
