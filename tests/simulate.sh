@@ -7,6 +7,7 @@
 #   tests/simulate.sh --keys               with a key index, and writers that compete for its keys
 #   tests/simulate.sh --brokers            whole silos, and Kafka clients with transactions, groups, queues and topics
 #   tests/simulate.sh --undo               whole silos, and topics that are deleted, return and are purged
+#   tests/simulate.sh --leases             whole silos, one of which is cut off while clients hold locks
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 

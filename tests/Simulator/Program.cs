@@ -10,7 +10,8 @@ var trace = new Option<bool>("--trace") { Description = "Print the faults, the l
 var keys = new Option<bool>("--keys") { Description = "Give the topic a key index, and let writers compete for its keys." };
 var brokers = new Option<bool>("--brokers") { Description = "Run whole silos, and Kafka clients with transactions, groups and topics." };
 var undo = new Option<bool>("--undo") { Description = "Run whole silos, and a client that deletes topics and undoes that." };
-Option<bool>[] kinds = [keys, brokers, undo];
+var leases = new Option<bool>("--leases") { Description = "Run whole silos, and cut one off while clients hold locks." };
+Option<bool>[] kinds = [keys, brokers, undo, leases];
 var command = new RootCommand("Runs StreamCoord's production code on simulated machines. A seed repeats a schedule exactly.")
 {
     seed,
@@ -20,12 +21,13 @@ var command = new RootCommand("Runs StreamCoord's production code on simulated m
     keys,
     brokers,
     undo,
+    leases,
 };
 command.Validators.Add(given =>
 {
     if (kinds.Count(given.GetValue) > 1)
     {
-        given.AddError("Give only one of --keys, --brokers and --undo.");
+        given.AddError("Give only one of --keys, --brokers, --undo and --leases.");
     }
 });
 command.SetAction(given =>

@@ -40,9 +40,12 @@ internal sealed class Simulation(int firstSeed, int count, int failuresMax, bool
         {
             _seed = unchecked(firstSeed + _runCount);
             var world = new World(_seed, isTraced ? Console.Out : null);
-            ISchedule schedule = kind is "--brokers" or "--undo"
-                ? new BrokerSchedule(world, undoes: kind == "--undo")
-                : new Schedule(world, kind == "--keys");
+            ISchedule schedule = kind switch
+            {
+                "--brokers" or "--undo" => new BrokerSchedule(world, undoes: kind == "--undo"),
+                "--leases" => new LeaseSchedule(world),
+                _ => new Schedule(world, kind == "--keys"),
+            };
             world.After(0, () => world.Spawn(schedule.RunAsync));
             yield return (world, () => schedule.IsOver);
 

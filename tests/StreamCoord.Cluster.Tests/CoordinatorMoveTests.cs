@@ -1,8 +1,6 @@
-using System.Net;
 using Confluent.Kafka;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Orleans.Configuration;
 using StreamCoord.Cluster.Tests.Load;
 using StreamCoord.Cluster.Tests.Running;
 using StreamCoord.Groups;
@@ -32,7 +30,7 @@ public sealed class CoordinatorMoveTests(SharedCluster shared, ITestOutputHelper
             await cluster.CreateTopicAsync(Output, 1);
             await KafkaAppends.AwaitBrokersAsync(cluster);
             await Task.Run(() => Fill(servers));
-            using IHost host = await ConnectAsync(cluster);
+            using IHost host = await Leaders.ConnectAsync(cluster);
             ITopicGrain offsets = host
                 .Services.GetRequiredService<IGrainFactory>()
                 .GetGrain<ITopicGrain>(CoordinatorTopics.ConsumerOffsets);
@@ -76,20 +74,6 @@ public sealed class CoordinatorMoveTests(SharedCluster shared, ITestOutputHelper
             await host.StopAsync();
         });
 
-    private static async Task<IHost> ConnectAsync(TestCluster cluster)
-    {
-        string clusterId = (await cluster.FindClusterPathAsync()).Split('/')[^1];
-        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
-        builder.UseOrleansClient(orleans =>
-            orleans
-                .UseStaticClustering(IPEndPoint.Parse(cluster.Nodes[0].Gateway!))
-                .Configure<ClusterOptions>(options => (options.ClusterId, options.ServiceId) = (clusterId, "streamcoord"))
-        );
-        IHost host = builder.Build();
-        await host.StartAsync();
-        return host;
-    }
-
     // A move takes the partition off its leader, which then gets it back.
     private static async Task ChangeLeaderAsync(ITopicGrain topic, Random random, bool movesFirst)
     {
@@ -97,27 +81,11 @@ public sealed class CoordinatorMoveTests(SharedCluster shared, ITestOutputHelper
         PartitionAssignment before = all[random.Next(all.Count)];
         NodeId[] others = [.. before.Replicas.Where(node => node != before.Leader)];
         random.Shuffle(others);
-        await (movesFirst ? AssignAsync(others) : Task.CompletedTask);
-        NodeId[] target = movesFirst ? [before.Leader, .. others] : [.. others, before.Leader];
-        await AssignAsync(target);
-        await Poll.UntilAsync(async () =>
+        if (movesFirst)
         {
-            await topic.ElectPreferredLeader(before.Partition);
-            return (await DescribeAsync()).Leader == target[0];
-        });
-
-        async Task<PartitionAssignment> DescribeAsync() => (await topic.Describe()).Topic!.Partitions[before.Partition];
-
-        async Task AssignAsync(NodeId[] replicas)
-        {
-            await Poll.ForAsync(
-                () => topic.MoveReplicas(before.Partition, replicas, keepsFactor: false),
-                reply => reply.Error == ErrorCode.None
-            );
-            await Poll.ForAsync(DescribeAsync, now =>
-                !now.IsMoving && now.Replicas.SequenceEqual(replicas) && now.InSyncReplicas.Count == replicas.Length
-            );
+            await topic.AssignAsync(before.Partition, others);
         }
+        await topic.ElectAsync(before.Partition, movesFirst ? [before.Leader, .. others] : [.. others, before.Leader]);
     }
 
     private static void Fill(string servers)

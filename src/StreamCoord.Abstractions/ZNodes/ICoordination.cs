@@ -16,6 +16,9 @@ public interface ICoordination
     /// <summary>Whether <see cref="Connect"/> follows the protocol of <see cref="IPacedSink"/>. If not, pass it a plain sink.</summary>
     bool SupportsPacedSinks => false;
 
+    /// <summary>False while this silo has no recent confirmation from the tree's leader. It must then accept no connections.</summary>
+    bool IsServing => true;
+
     /// <summary>Completes when the local replica is loaded and the sequencer has started its term.</summary>
     Task ReadyAsync(CancellationToken cancellationToken);
 

@@ -28,6 +28,10 @@ public sealed record ZNodeCaller([property: Id(0)] SessionId Session, [property:
     [field: NonSerialized]
     public Origin? Origin { get; init; }
 
+    /// <summary>The session timeout that the connection has negotiated, or 0. Not sent to other silos.</summary>
+    [field: NonSerialized]
+    internal int SessionTimeoutMs { get; init; }
+
     /// <summary>An unauthenticated caller without a session.</summary>
     public static ZNodeCaller Anonymous { get; } = new(SessionId.None, []);
 
@@ -56,4 +60,13 @@ public sealed record ZNodeCaller([property: Id(0)] SessionId Session, [property:
 
         string? Find(string scheme) => Identities.FirstOrDefault(identity => identity.Scheme == scheme)?.Id;
     }
+
+    /// <summary>Returns this caller on a connection that was granted a session.</summary>
+    internal ZNodeCaller In(SessionGrant grant) =>
+        this with
+        {
+            Session = grant.Session,
+            Owner = grant.Owner,
+            SessionTimeoutMs = grant.TimeoutMs,
+        };
 }

@@ -14,7 +14,11 @@ namespace StreamCoord.Client.Coordination;
 /// </remarks>
 internal sealed class SessionLife : IAsyncDisposable
 {
-    private const int SignsPerTimeout = 3;
+    /// <summary>A failover may begin just before a ping, and must end within the rest of the timeout.</summary>
+    private const int SignsPerTimeout = 6;
+
+    /// <summary>The client gives up a little before the cluster does, because its timer can be late.</summary>
+    private const double TrustedShare = 0.95;
 
     private readonly GrainCalls _calls;
     private readonly ZNodeConnections _connections;
@@ -34,7 +38,7 @@ internal sealed class SessionLife : IAsyncDisposable
     // The connection published through _connected, or null.
     private ZNodeConnection? _present;
 
-    // Ends the session one timeout after the last successful heartbeat or connect request was sent.
+    // Ends the session just under one timeout after the last successful heartbeat or connect request was sent.
     private ITimer? _expiry;
     private Task _running = Task.CompletedTask;
 
@@ -294,7 +298,7 @@ internal sealed class SessionLife : IAsyncDisposable
     private void Confirm(long sentTimestamp, Zxid zxid)
     {
         See(zxid);
-        double leftMs = Grant.TimeoutMs - _calls.Time.GetElapsedTime(sentTimestamp).TotalMilliseconds;
+        double leftMs = (TrustedShare * Grant.TimeoutMs) - _calls.Time.GetElapsedTime(sentTimestamp).TotalMilliseconds;
         _expiry!.Change(TimeSpan.FromMilliseconds(Math.Max(0, leftMs)), Timeout.InfiniteTimeSpan);
     }
 

@@ -44,6 +44,12 @@ public sealed class SessionTracker
     /// <summary>The number of live sessions.</summary>
     public int Count => _sessions.Count;
 
+    /// <summary>
+    /// Receives a session that is due to expire, and the caller's time at which it became due. If it returns true, the session lasts
+    /// another tick.
+    /// </summary>
+    public Func<SessionId, long, bool>? DelaysExpiry { get; set; }
+
     /// <summary>Adds a session or changes its timeout. Counts as a heartbeat.</summary>
     /// <param name="session">The session.</param>
     /// <param name="timeoutMs">The session timeout in milliseconds, at least 1.</param>
@@ -156,7 +162,7 @@ public sealed class SessionTracker
     private void Restart(TrackedSession tracked)
     {
         tracked.ExpiryTick = ExpiryTickOf(tracked);
-        tracked.HasHeartbeat = false;
+        (tracked.HasHeartbeat, tracked.DueMs) = (false, null);
         if (tracked.ExpiryTick < tracked.ListedTick)
         {
             Enlist(tracked);
@@ -185,6 +191,10 @@ public sealed class SessionTracker
             {
                 continue;
             }
+            if (tracked.ExpiryTick <= _tick && DelaysExpiry?.Invoke(tracked.Session, tracked.DueMs ??= _lastMs) == true)
+            {
+                tracked.ExpiryTick = _tick + 1;
+            }
             if (tracked.ExpiryTick > _tick)
             {
                 Enlist(tracked);
@@ -208,6 +218,9 @@ internal sealed class TrackedSession(SessionId session)
 
     /// <summary>The tick at which the session expires.</summary>
     public long ExpiryTick { get; set; }
+
+    /// <summary>When it became due, if its expiry is being delayed.</summary>
+    public long? DueMs { get; set; }
 
     /// <summary>The tick of its next expiry check.</summary>
     public long ListedTick { get; set; } = long.MaxValue;

@@ -6,8 +6,12 @@ using StreamCoord.ZNodes;
 namespace StreamCoord.Gateway.ZooKeeper.Commands;
 
 /// <summary>The supported and unsupported ZooKeeper AdminServer commands and four-letter words. Thread-safe.</summary>
-internal sealed class ServerCommandTable(IEnumerable<IServerCommand> commands, ZooKeeperGatewayOptions options) : IServerCommands
+internal sealed class ServerCommandTable(IEnumerable<IServerCommand> commands, ZooKeeperGatewayOptions options, ICoordination coordination)
+    : IServerCommands
 {
+    // Health checks look for this text.
+    private const string NotServing = "This ZooKeeper instance is not currently serving requests";
+
     private readonly FrozenDictionary<string, IServerCommand> _supported = commands
         .SelectMany(command => command.Names.Select(name => KeyValuePair.Create(name, command)))
         .ToFrozenDictionary();
@@ -39,7 +43,9 @@ internal sealed class ServerCommandTable(IEnumerable<IServerCommand> commands, Z
     {
         if (_supported.TryGetValue(name, out IServerCommand? command))
         {
-            return new ServerCommandReply(command.Names[0], IsKnown: true, await command.AsJsonAsync(), Error: null);
+            return CanRun(command)
+                ? new ServerCommandReply(command.Names[0], IsKnown: true, await command.AsJsonAsync(), Error: null)
+                : new ServerCommandReply(command.Names[0], IsKnown: true, [], NotServing);
         }
         return _refused.TryGetValue(name, out RefusedCommand? refused)
             ? new ServerCommandReply(refused.Names[0], IsKnown: true, [], refused.Reason)
@@ -59,8 +65,12 @@ internal sealed class ServerCommandTable(IEnumerable<IServerCommand> commands, Z
         {
             return RefusedWords.Contains(text) ? Task.FromResult($"{text} is not executed. {_refused[text].Reason}\n") : null;
         }
-        return options.FourLetterWords.Contains(text) || options.FourLetterWords.Contains(ZooKeeperGatewayOptions.AnyWord)
-            ? command.AsTextAsync()
-            : Task.FromResult($"{text} is not executed because it is not in the whitelist.\n");
+        if (!options.FourLetterWords.Contains(text) && !options.FourLetterWords.Contains(ZooKeeperGatewayOptions.AnyWord))
+        {
+            return Task.FromResult($"{text} is not executed because it is not in the whitelist.\n");
+        }
+        return CanRun(command) ? command.AsTextAsync() : Task.FromResult(command is IsReadOnlyCommand ? "null" : $"{NotServing}\n");
     }
+
+    private bool CanRun(IServerCommand command) => coordination.IsServing || command is RuokCommand or EnvironmentCommand;
 }

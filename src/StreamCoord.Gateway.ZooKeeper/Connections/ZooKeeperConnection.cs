@@ -131,6 +131,11 @@ internal sealed partial class ZooKeeperConnection(IDuplexPipe pipe, ClientAddres
         {
             return null;
         }
+        if (!services.Coordination.IsServing)
+        {
+            LogRefused(logger, client, request.Session, "This silo has no contact with the leader of the znode tree.");
+            return null;
+        }
         if (request.SeenZxid > services.Coordination.AppliedZxid && !await TryCatchUpAsync(request.SeenZxid))
         {
             LogAhead(logger, client, request.SeenZxid, services.Coordination.AppliedZxid);
@@ -232,7 +237,7 @@ internal sealed partial class ZooKeeperConnection(IDuplexPipe pipe, ClientAddres
         _window = window;
         await using var line = new RequestDispatcher(
             services.Coordination,
-            new ZNodeCaller(session.Session, _identities) { Owner = session.Owner }.Through("zookeeper"),
+            new ZNodeCaller(SessionId.None, _identities).In(session).Through("zookeeper"),
             writer
         );
         _line = line;

@@ -21,8 +21,13 @@ internal sealed class ZooKeeperConnectionHandler(
     {
         CancellationToken draining = connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested
             ?? CancellationToken.None;
-        // A race at startup may run the check twice, which is harmless.
-        Task ready = _ready ??= services.Coordination.ReadyAsync(CancellationToken.None);
+        // A silo that is not serving refuses sessions, but responds to four-letter words.
+        Task ready = Task.CompletedTask;
+        if (services.Coordination.IsServing)
+        {
+            // A race at startup may run the check twice, which is harmless.
+            ready = _ready ??= services.Coordination.ReadyAsync(CancellationToken.None);
+        }
         // ConnectionClosed cannot end this wait: it also signals a half-close, after which the client still expects its response.
         await ready
             .WaitAsync(TimeSpan.FromMilliseconds(services.Options.ConnectMs), services.Time, draining)

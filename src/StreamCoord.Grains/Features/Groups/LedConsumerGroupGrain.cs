@@ -265,9 +265,17 @@ internal sealed class LedConsumerGroupGrain(
             {
                 live = await EnsureLiveAsync();
             } while (live.IsClosed);
-            return !live.IsShareGroup ? await action(live)
+            bool heldLease = live.HoldsLease;
+            T reply =
+                !live.IsShareGroup ? await action(live)
                 : ofShareGroup is null ? refuse(ErrorCode.GroupIdNotFound, IdIsTaken)
                 : await ofShareGroup();
+            // A successful heartbeat confirms a member's partitions. Only its response waits, or the member could expire meanwhile.
+            if (!heldLease)
+            {
+                await live.RequireLeaseAsync();
+            }
+            return reply;
         }
         catch (CoordinatorUnavailableException exception)
         {

@@ -19,6 +19,7 @@ internal sealed class LedGroupCatalogueGrain(OffsetsPartitions partitions, TimeP
             foreach (CoordinatorPartition<OffsetsTerm> partition in used)
             {
                 OffsetsTerm term = await partition.GetTermAsync();
+                await term.RequireLeaseAsync();
                 groups.AddRange(term.Groups.Select(group => group.Listing));
                 groups.AddRange(term.Shares.Values.Select(group => group.List(time.Read().SteadyMs)));
             }

@@ -108,6 +108,9 @@ internal sealed partial class LiveGroup
 
     public bool HoldsLease => !_term.HasEnded && _term.HoldsLease;
 
+    /// <inheritdoc cref="OffsetsTerm.RequireLeaseAsync"/>
+    public ValueTask RequireLeaseAsync() => _term.RequireLeaseAsync();
+
     /// <summary>When <see cref="Advance"/> is next due, on the <see cref="NowMs"/> clock.</summary>
     public long NextDeadlineMs => _group.NextDeadlineMs;
 

@@ -25,6 +25,9 @@ internal sealed class OffsetsTerm(CoordinatorLog log, ConcurrentDictionary<strin
     /// <inheritdoc cref="CoordinatorLog.HoldsLease"/>
     public bool HoldsLease => log.HoldsLease;
 
+    /// <inheritdoc cref="CoordinatorLog.RequireLeaseAsync"/>
+    public ValueTask RequireLeaseAsync() => log.RequireLeaseAsync();
+
     /// <summary>The groups that exist.</summary>
     public IEnumerable<StoredGroup> Groups => groups.Values;
 

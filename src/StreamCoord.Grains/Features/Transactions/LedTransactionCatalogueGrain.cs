@@ -18,6 +18,7 @@ internal sealed class LedTransactionCatalogueGrain(TransactionPartitions partiti
             foreach (CoordinatorPartition<TransactionsTerm> partition in used)
             {
                 TransactionsTerm term = await partition.GetTermAsync();
+                await term.RequireLeaseAsync();
                 transactions.AddRange(term.All.Select(pair => LiveTransaction.Describe(pair.Key, pair.Value)));
             }
         }

@@ -24,6 +24,9 @@ internal sealed class TransactionsTerm(CoordinatorLog log, ConcurrentDictionary<
     /// <inheritdoc cref="CoordinatorLog.HoldsLease"/>
     public bool HoldsLease => log.HoldsLease;
 
+    /// <inheritdoc cref="CoordinatorLog.RequireLeaseAsync"/>
+    public ValueTask RequireLeaseAsync() => log.RequireLeaseAsync();
+
     /// <summary>All known transactional ids.</summary>
     public IEnumerable<KeyValuePair<string, TransactionImage>> All => images;
 

@@ -78,6 +78,19 @@ internal sealed partial class CoordinatorLog : IDisposable
     /// <summary>True if no other coordinator can have written. An answer that needs no append is current only then.</summary>
     public bool HoldsLease => _leader.HoldsLease;
 
+    /// <summary>Waits until it is certain that no other coordinator has written since the term began.</summary>
+    /// <exception cref="CoordinatorUnavailableException">The lease has not returned.</exception>
+    public async ValueTask RequireLeaseAsync()
+    {
+        if (!await _leader.AwaitLeaseAsync(_time))
+        {
+            throw new CoordinatorUnavailableException(
+                ErrorCode.CoordinatorNotAvailable,
+                "This silo cannot reach the in-sync replicas, so another may be the coordinator. Find the coordinator and retry."
+            );
+        }
+    }
+
     /// <summary>Visits everything below an offset in order, waiting for it to be committed.</summary>
     /// <exception cref="CoordinatorUnavailableException">
     /// The log cannot be read or parsed completely. With partial state, consumers would repeat or skip records.

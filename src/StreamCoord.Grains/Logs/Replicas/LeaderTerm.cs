@@ -12,6 +12,11 @@ namespace StreamCoord.Grains.Replicas;
 [SuppressMessage("Design", "CA1001", Justification = "The token has no timer, and its holders use it after the term has ended.")]
 internal sealed class LeaderTerm(PartitionReplica replica, LeaderEpoch epoch)
 {
+    /// <summary>Longer than it takes to remove a dead follower from the in-sync replicas.</summary>
+    private static readonly TimeSpan LeaseWaitMax = TimeSpan.FromSeconds(5);
+
+    private static readonly TimeSpan LeaseCheckInterval = TimeSpan.FromMilliseconds(20);
+
     private readonly CancellationTokenSource _ended = new();
 
     public LeaderEpoch Epoch => epoch;
@@ -28,6 +33,22 @@ internal sealed class LeaderTerm(PartitionReplica replica, LeaderEpoch epoch)
 
     /// <summary>True if reads are current: no other replica can have become the leader.</summary>
     public bool HoldsLease => !HasEnded && replica.CheckRead() is null;
+
+    /// <summary>
+    /// Waits for <see cref="HoldsLease"/>, which shows that no other replica has led since the term began. The lease also lapses when only
+    /// a follower has failed. Returns false if the term ends, or the lease does not return within seconds.
+    /// </summary>
+    public async ValueTask<bool> AwaitLeaseAsync(TimeProvider time)
+    {
+        for (long since = time.GetTimestamp(); !HoldsLease; await Task.Delay(LeaseCheckInterval, time))
+        {
+            if (HasEnded || time.GetElapsedTime(since) >= LeaseWaitMax)
+            {
+                return false;
+            }
+        }
+        return true;
+    }
 
     /// <summary>Returns the reason why appends with <c>acks=all</c> are rejected, or null.</summary>
     public (ErrorCode Error, string Message)? CheckAppend() => replica.CheckAppend(RequiredAcks.All);

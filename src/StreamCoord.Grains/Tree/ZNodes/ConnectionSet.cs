@@ -11,13 +11,12 @@ internal sealed class ConnectionSet
 
     public void Remove(CoordinationConnection connection) => _connections.TryRemove(connection, out _);
 
-    /// <summary>Breaks all connections and returns their count.</summary>
-    public int BreakAll(string reason)
+    /// <summary>Breaks the connections that the silo's lease no longer covers, and returns their count.</summary>
+    public int BreakLapsed()
     {
         int count = 0;
-        foreach (CoordinationConnection connection in _connections.Keys)
+        foreach (CoordinationConnection connection in _connections.Keys.Where(connection => connection.BreakIfLapsed()))
         {
-            connection.Break(reason);
             Remove(connection);
             count++;
         }

@@ -53,12 +53,16 @@ internal sealed class CoordinationConnection : ICoordinationConnection, IWatcher
     // The session and identities for new requests. Accessed with Volatile.
     private ZNodeCaller _caller;
 
+    // The session timeout that decides how long the silo's lease covers this connection; 0 without a session.
+    private volatile int _timeoutMs;
+
     public CoordinationConnection(CoordinationService service, ZNodeCaller caller, IConnectionSink sink)
     {
         (_service, _caller, _allowance) = (service, caller, new(service.Watches));
+        _timeoutMs = FindTimeoutMs(caller);
+        _outbox = new Outbox(sink, Schedule, HeldEventsMax);
         service.Connections.Add(this);
         service.Clients?.Note(caller.Session, caller.Origin);
-        _outbox = new Outbox(sink, drain => _service.Callbacks.Queue(static work => work(), drain), HeldEventsMax);
     }
 
     /// <inheritdoc/>
@@ -67,6 +71,7 @@ internal sealed class CoordinationConnection : ICoordinationConnection, IWatcher
         get => Volatile.Read(ref _caller);
         set
         {
+            _timeoutMs = FindTimeoutMs(value);
             // New identities may name another user.
             Volatile.Write(ref _caller, value.Origin is { } origin ? value.Through(origin.Listener) : value);
             _service.Clients?.Note(value.Session, value.Origin);
@@ -79,8 +84,17 @@ internal sealed class CoordinationConnection : ICoordinationConnection, IWatcher
     /// <inheritdoc/>
     public IReadOnlyList<AuthIdentity> Identities => Caller.Identities;
 
-    /// <summary>Breaks the connection. No further responses are sent.</summary>
-    public void Break(string reason) => _outbox.Break(reason);
+    /// <summary>Breaks a client's connection if the silo's lease no longer covers it. No further responses are sent then.</summary>
+    public bool BreakIfLapsed()
+    {
+        // The service's own connections have no origin. They follow the local replica, however old it is.
+        if (Caller.Origin is null || _service.Lease.Covers(_timeoutMs))
+        {
+            return false;
+        }
+        _outbox.Break(TreeLease.Lapsed);
+        return true;
+    }
 
     /// <inheritdoc/>
     public void Notify(WatchEvent watchEvent)
@@ -219,6 +233,25 @@ internal sealed class CoordinationConnection : ICoordinationConnection, IWatcher
             _allowance.ShrinkTo(0);
         }
         return ValueTask.CompletedTask;
+    }
+
+    // A process that resumes from a pause must not respond before its timer closes the connection.
+    private void Schedule(Action drain)
+    {
+        BreakIfLapsed();
+        _service.Callbacks.Queue(static work => work(), drain);
+    }
+
+    // A renegotiated timeout is not in the log, so the next sequencer may use the original one.
+    private int FindTimeoutMs(ZNodeCaller caller)
+    {
+        ZNodeTree tree = _service.Tree;
+        lock (tree.Gate)
+        {
+            return tree.Sessions.TryGetValue(caller.Session, out int stored)
+                ? Math.Min(stored, caller.SessionTimeoutMs)
+                : caller.SessionTimeoutMs;
+        }
     }
 
     // Reserves the next outbox slot and runs the action after all earlier requests have started.

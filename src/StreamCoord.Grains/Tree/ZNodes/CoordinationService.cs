@@ -17,6 +17,7 @@ internal sealed class CoordinationService(
     TreeLog log,
     WriteBatcher lane,
     SessionHeartbeats heartbeats,
+    TreeLease lease,
     TreeHistory history,
     ColdReads coldReads,
     ZNodeOptions options,
@@ -30,6 +31,11 @@ internal sealed class CoordinationService(
 
     /// <inheritdoc/>
     public bool SupportsPacedSinks => true;
+
+    /// <inheritdoc/>
+    public bool IsServing => lease.IsServing;
+
+    public TreeLease Lease => lease;
 
     /// <summary>The connections that are open on this silo.</summary>
     public ConnectionSet Connections => heartbeats.Connections;
@@ -62,6 +68,11 @@ internal sealed class CoordinationService(
             throw new CoordinationUnavailableException(exception.Message) { IsLasting = true };
         }
         await Sequencer.GetTerm().WaitAsync(cancellationToken);
+        if (!lease.IsServing)
+        {
+            heartbeats.ReportNow();
+            await lease.RequireAsync().WaitAsync(cancellationToken);
+        }
     }
 
     /// <inheritdoc/>
@@ -206,6 +217,11 @@ internal sealed class CoordinationService(
     private async Task<ZNodeReply> ReadAsync(ZNodeCaller caller, ReadOperation operation)
     {
         await feed.Loaded;
+        // The service's own reads have no origin. They sync where they need the current tree.
+        if (caller.Origin is not null && !lease.IsServing)
+        {
+            await lease.RequireAsync();
+        }
         LogData? fromLog = null;
         while (true)
         {

@@ -1,6 +1,9 @@
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using StreamCoord.Clocks;
+using StreamCoord.Coordination.Sessions;
+using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.ZNodes.Inspection;
 using StreamCoord.Partitions;
 using StreamCoord.ZNodes;
@@ -12,12 +15,13 @@ namespace StreamCoord.Grains.ZNodes;
 /// <remarks>
 /// Runs on the leader of the tree's log; a term can start only there. Called one turn at a time, so fields need no lock. Interleaved calls
 /// share <c>_term</c> and <c>_beginning</c>, which change only between awaits. A second instance is harmless: its term has a different
-/// epoch, and the log accepts only the newest.
+/// epoch, the log accepts only the newest, and a response that needs no append waits for the leader's lease.
 /// </remarks>
 internal sealed partial class SequencerHost(
     IGrainFactory grains,
     TreeFeed feed,
     TreeLog treeLog,
+    IClusterNodes nodes,
     ZNodeOptions options,
     TreeMetrics metrics,
     ServiceZNodeGuard guard,
@@ -34,6 +38,10 @@ internal sealed partial class SequencerHost(
 
     // The latest term, which may have ended. Null before the first one.
     private SequencerTerm? _term;
+
+    // The leadership of _term, and the reports that it has received. Set together with it.
+    private LeaderTerm? _leader;
+    private SiloReports? _reports;
 
     // The term start in progress, shared by concurrent callers; otherwise null.
     private Task<SequencerTerm>? _beginning;
@@ -61,7 +69,7 @@ internal sealed partial class SequencerHost(
 
     public Task<WriteBatchReply> SubmitAsync(WriteBatch batch)
     {
-        return _term is { HasEnded: false } term ? term.SubmitAsync(batch) : SubmitToNextAsync(batch);
+        return _term is { HasEnded: false } term && _leader!.HoldsLease ? term.SubmitAsync(batch) : SubmitUnconfirmedAsync(batch);
     }
 
     /// <inheritdoc cref="IZNodeTreeGrain.Sync"/>
@@ -73,28 +81,42 @@ internal sealed partial class SequencerHost(
     {
         while (true)
         {
-            SequencerTerm term = await EnsureTermAsync();
-            Task<bool> committed = term.CommitAsync();
-            PartitionDescription log = await Partition.Describe();
-            if (log.LeaderEpoch != term.Epoch)
-            {
-                term.Dispose();
-            }
-            else if (await committed)
+            SequencerTerm term = await ConfirmAsync(term => term);
+            if (await term.CommitAsync())
             {
                 return term.CommittedZxid;
             }
         }
     }
 
-    public async Task<IReadOnlyList<SessionId>> TouchAsync(IReadOnlyList<SessionId> sessions) => (await EnsureTermAsync()).Touch(sessions);
+    public Task<IReadOnlyList<SessionId>> TouchAsync(IReadOnlyList<SessionId> sessions) => ConfirmAsync(term => term.Touch(sessions));
 
-    public async Task<IReadOnlyList<SessionExpiry>> ListExpiriesAsync() => (await EnsureTermAsync()).ListExpiries();
+    /// <inheritdoc cref="ITreeLeaseGrain.Report"/>
+    public async Task<ReportReply> ReportAsync(Guid series, IReadOnlyList<SessionId> sessions)
+    {
+        try
+        {
+            return await ConfirmAsync(term =>
+            {
+                _reports!.Record(series, time.Read().SteadyMs);
+                return new ReportReply(term.CommittedZxid, term.Touch(sessions));
+            });
+        }
+        catch (CoordinationUnavailableException) when (_term is not { HasEnded: false } && treeLog.HoldsLease)
+        {
+            // No term can begin, for example because the disks are full. Reads are current, and no session expires before the next term.
+            return new ReportReply(feed.Tree.Applied, []);
+        }
+    }
 
+    public Task<IReadOnlyList<SessionExpiry>> ListExpiriesAsync() => ConfirmAsync(term => term.ListExpiries());
+
+    // A resumption fences the session's other connections, so it must not run before the lease shows that it can succeed.
     public async Task<ZNodeReply> ResumeSessionAsync(SessionId session, ReadOnlyMemory<byte> password, int? timeoutMs) =>
-        (await EnsureTermAsync()).Resume(session, password.Span, timeoutMs);
+        (await ConfirmAsync(term => term)).Resume(session, password.Span, timeoutMs);
 
-    public async Task<ZNodeReply> CopyAsync(string copy, CopyStep[] steps) => await (await EnsureTermAsync()).CopyAsync(copy, steps);
+    public async Task<ZNodeReply> CopyAsync(string copy, CopyStep[] steps) =>
+        await (await ConfirmAsync(term => term)).CopyAsync(copy, steps);
 
     public async Task RaiseEpochAsync(LeaderEpoch above)
     {
@@ -115,7 +137,43 @@ internal sealed partial class SequencerHost(
 
     public void EndTerm() => _term?.Dispose();
 
-    private async Task<WriteBatchReply> SubmitToNextAsync(WriteBatch batch) => await (await EnsureTermAsync()).SubmitAsync(batch);
+    // A refused write appends nothing, so only the lease shows that it was checked against the current tree.
+    private async Task<WriteBatchReply> SubmitUnconfirmedAsync(WriteBatch batch)
+    {
+        SequencerTerm term = await EnsureTermAsync();
+        LeaderTerm leader = _leader!;
+        WriteBatchReply reply = await term.SubmitAsync(batch);
+        bool isConfirmed =
+            reply.Replies is [{ Error: ZNodeError.ConnectionLoss }, ..]
+            || (leader.Epoch == term.Epoch && await leader.AwaitLeaseAsync(time));
+        return isConfirmed ? reply : SequencerTerm.Lost(batch.Requests.Count);
+    }
+
+    // Returns a result of the term once the lease shows that no other silo was the sequencer then. A lapsed lease does not end the term:
+    // usually only a follower has failed, and a new term would fail the writes in flight.
+    private async Task<T> ConfirmAsync<T>(Func<SequencerTerm, T> ask)
+    {
+        while (true)
+        {
+            SequencerTerm term = await EnsureTermAsync();
+            if (term.HasEnded)
+            {
+                continue;
+            }
+            (LeaderTerm leader, T result) = (_leader!, ask(term));
+            if (await leader.AwaitLeaseAsync(time))
+            {
+                return result;
+            }
+            if (!leader.HasEnded)
+            {
+                throw new CoordinationUnavailableException(
+                    $"Node {nodes.Self} cannot reach the other replicas of the znode tree, so another node may be its leader. Retry."
+                );
+            }
+            term.Dispose();
+        }
+    }
 
     private async Task<SequencerTerm> EnsureTermAsync()
     {
@@ -166,8 +224,24 @@ internal sealed partial class SequencerHost(
         (SequencerTerm? term, ErrorCode error, string? message) = await SequencerTerm.BeginAsync(context, feed);
         _waiting = error == ErrorCode.NotEnoughReplicas ? granted : null;
         _term = term ?? throw new CoordinationUnavailableException($"The znode tree cannot accept writes: {message} Retry.");
+        (_leader, _reports) = (leader, new SiloReports(time.Read().SteadyMs, options.SessionTimeoutMsMax));
+        term.Sessions.DelaysExpiry = nodes is LoneNode ? null : MayBeServed;
         LogBegun(logger, granted.Epoch);
         return _term;
+    }
+
+    private bool MayBeServed(SessionId session, long dueMs)
+    {
+        if (!_reports!.MayBeServed(_term!.Sessions.TimeoutMsOf(session), dueMs, time.Read().SteadyMs))
+        {
+            return false;
+        }
+        // A silo renews its own session here, and not through reports. Keeping it would only delay the next controller.
+        string brokers = $"{options.ServiceRoot.ToAbsolute("/brokers/ids")}/";
+        lock (feed.Tree.Gate)
+        {
+            return !feed.Tree.EphemeralPathsOf(session).Any(path => path.StartsWith(brokers, StringComparison.Ordinal));
+        }
     }
 
     // Too few replicas may be in sync to commit the log end. Stop waiting at shutdown, because pending calls would block it.
@@ -191,6 +265,12 @@ internal sealed partial class SequencerHost(
     private async Task ExpireAsync()
     {
         SequencerTerm term = await EnsureTermAsync();
+        if (!_leader!.HoldsLease)
+        {
+            // Silos refuse their clients meanwhile, so each session gets its full timeout afterwards.
+            term.Sessions.RestartAll();
+            return;
+        }
         await term.ExpireAsync(clients);
         if (_discarding.IsCompleted && term.FindAbandonedImport() is { } import)
         {

@@ -314,7 +314,7 @@ internal sealed partial class SequencerTerm : IDisposable
         }
     }
 
-    private static WriteBatchReply Lost(int count)
+    internal static WriteBatchReply Lost(int count)
     {
         ZNodeReply lost = ZNodeReply.Refused(
             ZNodeError.ConnectionLoss,

@@ -3,29 +3,35 @@ using System.Threading.Channels;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.Leadership;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Grains.ZNodes;
 
 /// <summary>
-/// Collects this silo's session heartbeats and forwards them to the sequencer in batches, several times per tick. A standalone silo
-/// sleeps while it has no heartbeats.
+/// Collects this silo's session heartbeats and reports them to the sequencer, several times per tick. Each confirmed report renews the
+/// <see cref="TreeLease"/>, and connections that it no longer covers are closed. A standalone silo sleeps while it has no heartbeats.
 /// </summary>
-/// <remarks>
-/// A clustered silo that cannot reach the sequencer for a third of the minimum session timeout closes its connections, like a ZooKeeper
-/// server that has lost its leader. Clients of an isolated silo then stop relying on their locks, and move to another silo before their
-/// sessions expire.
-/// </remarks>
 internal sealed partial class SessionHeartbeats(
     ZNodeGrains grains,
+    IGrainFactory factory,
     TreeFeed feed,
+    TreeLease lease,
     IClusterNodes nodes,
+    IClusterManifestProvider manifests,
+    LeadershipCache rows,
     ZNodeOptions options,
+    IHostApplicationLifetime host,
     TimeProvider time,
     ILogger<SessionHeartbeats> logger
 ) : BackgroundService
 {
     private const int RoundsPerTick = 4;
+    private const int RoundsPerTimeoutMin = 8;
+    private const int IntervalMsMax = 500;
+
+    /// <summary>After this, the next report is sent. A later response still renews the lease.</summary>
+    private static readonly TimeSpan ResponseWaitMax = TimeSpan.FromSeconds(1);
 
     /// <summary>How often a persistent failure is logged.</summary>
     private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(30);
@@ -33,22 +39,27 @@ internal sealed partial class SessionHeartbeats(
     // Longer than a failover takes.
     private static readonly TimeSpan OutagePatience = TimeSpan.FromSeconds(20);
 
-    private readonly TimeSpan _contactMax = TimeSpan.FromMilliseconds(options.SessionTimeoutMsMin / 3);
-
-    // The last contact with the sequencer. Accessed only by the background loop.
-    private long _contactTimestamp = time.GetTimestamp();
-
-    // The last failure logged, and when; null after a success. Accessed only by the background loop.
-    private string? _loggedReason;
-    private long _loggedAt;
-
-    private volatile bool _isOutage;
-
-    // The sessions with a heartbeat not yet forwarded. Any thread may add to it.
+    // The sessions with a heartbeat not yet reported, and the heartbeats whose callers wait. Any thread may add to them.
     private readonly ConcurrentDictionary<SessionId, bool> _touched = new();
+    private readonly ConcurrentQueue<AwaitedHeartbeat> _awaited = new();
 
     // Holds an item after a session was added to _touched.
     private readonly Channel<bool> _added = Channel.CreateBounded<bool>(1);
+
+    // Holds an item when a round is due.
+    private readonly Channel<bool> _due = Channel.CreateBounded<bool>(1);
+
+    // See ITreeLeaseGrain.Report. Accessed only by the background loop, like the next three fields.
+    private Guid _series = Guid.NewGuid();
+    private long _contactTimestamp = time.GetTimestamp();
+
+    // The last failure logged, and when; null after a success.
+    private string? _loggedReason;
+    private long _loggedAt;
+
+    // The node that the last report was for.
+    private volatile int _reportedTo;
+    private volatile bool _isOutage;
 
     /// <summary>The open coordination connections on this silo.</summary>
     public ConnectionSet Connections { get; } = new();
@@ -65,20 +76,38 @@ internal sealed partial class SessionHeartbeats(
         }
     }
 
+    /// <summary>
+    /// Reports a heartbeat at once, and waits for the sequencer, also through a failover. After a success, the session lasts for its
+    /// timeout from the time of this call.
+    /// </summary>
+    public Task<ZNodeReply> ConfirmAsync(ZNodeCaller caller)
+    {
+        var heartbeat = new AwaitedHeartbeat(caller);
+        _awaited.Enqueue(heartbeat);
+        _added.Writer.TryWrite(true);
+        ReportNow();
+        return heartbeat.Task;
+    }
+
+    /// <summary>Starts the next round without waiting for the timer.</summary>
+    public void ReportNow() => _due.Writer.TryWrite(true);
+
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        var interval = TimeSpan.FromMilliseconds(Math.Max(1, options.TickTimeMs / RoundsPerTick));
-        using var timer = new PeriodicTimer(interval, time);
+        int intervalMs = Math.Min(options.TickTimeMs / RoundsPerTick, options.SessionTimeoutMsMin / RoundsPerTimeoutMin);
+        var interval = TimeSpan.FromMilliseconds(Math.Clamp(intervalMs, 2, IntervalMsMax));
+        using ITimer timer = time.CreateTimer(_ => OnTimer(), null, interval, interval);
+        rows.Changed += OnRowChanged;
         try
         {
-            while (await timer.WaitForNextTickAsync(stoppingToken))
+            while (await _due.Reader.ReadAsync(stoppingToken))
             {
-                while (nodes is LoneNode && _touched.IsEmpty)
+                while (nodes is LoneNode && _touched.IsEmpty && _awaited.IsEmpty)
                 {
-                    timer.Period = Timeout.InfiniteTimeSpan;
+                    timer.Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
                     await _added.Reader.ReadAsync(stoppingToken);
-                    timer.Period = interval;
+                    timer.Change(interval, interval);
                 }
                 await RunRoundAsync(stoppingToken);
             }
@@ -86,6 +115,24 @@ internal sealed partial class SessionHeartbeats(
         catch (OperationCanceledException)
         {
             // The silo is stopping.
+        }
+    }
+
+    // Connections are closed here, because a round may be waiting for a sequencer that does not respond.
+    private void OnTimer()
+    {
+        ReportNow();
+        if (!(lease.IsServing && lease.Covers(options.SessionTimeoutMsMin)) && Connections.BreakLapsed() is > 0 and int count)
+        {
+            LogCutOff(logger, count);
+        }
+    }
+
+    private void OnRowChanged(LeadershipRow row)
+    {
+        if (row.TopicId == TreePartition.TopicId && row.LeaderNode is { } leader && leader.Value != _reportedTo)
+        {
+            ReportNow();
         }
     }
 
@@ -97,19 +144,77 @@ internal sealed partial class SessionHeartbeats(
             _contactTimestamp = time.GetTimestamp();
             return;
         }
+        // Read first, so that the report has every heartbeat up to this time.
+        long sent = time.GetTimestamp();
+        List<AwaitedHeartbeat> awaited = [];
+        while (_awaited.TryDequeue(out AwaitedHeartbeat? heartbeat))
+        {
+            awaited.Add(heartbeat);
+            Touch(heartbeat.Caller.Session);
+        }
+        SessionId[] sessions = [.. _touched.Keys.Where(session => _touched.TryRemove(session, out _))];
+        Task reporting = ReportAsync(sessions, awaited, sent);
         try
         {
-            await SendAsync().WaitAsync(_contactMax, time, stoppingToken);
+            await reporting.WaitAsync(ResponseWaitMax, time, stoppingToken);
             (_contactTimestamp, _loggedReason, _isOutage) = (time.GetTimestamp(), null, false);
         }
 #pragma warning disable CA1031 // A failed round or a cancelled call must not stop the loop. Every round fails during shutdown.
         catch (Exception exception) when (exception is not OperationCanceledException || !stoppingToken.IsCancellationRequested)
 #pragma warning restore CA1031
         {
-            _isOutage = nodes is not LoneNode && time.GetElapsedTime(_contactTimestamp) > OutagePatience;
+            reporting.Ignore();
+            _series = Guid.NewGuid();
+            _isOutage = !lease.IsServing && time.GetElapsedTime(_contactTimestamp) > OutagePatience;
             Log(exception.Message);
-            BreakIfCutOff();
+            Array.ForEach(sessions, Touch);
+            bool isLost = host.ApplicationStopping.IsCancellationRequested || (nodes is LoneNode && reporting.IsFaulted);
+            foreach (AwaitedHeartbeat heartbeat in awaited.Where(heartbeat => !heartbeat.Task.IsCompleted))
+            {
+                if (isLost || !lease.Covers(heartbeat.Caller.SessionTimeoutMs))
+                {
+                    heartbeat.TrySetResult(ZNodeReply.Refused(ZNodeError.ConnectionLoss, exception.Message));
+                }
+                else
+                {
+                    _awaited.Enqueue(heartbeat);
+                }
+            }
         }
+    }
+
+    private async Task ReportAsync(SessionId[] sessions, List<AwaitedHeartbeat> awaited, long sent)
+    {
+        ReportReply reply = await CallSequencerAsync(sessions);
+        lease.Confirm(sent, reply.Committed);
+        foreach (AwaitedHeartbeat heartbeat in awaited)
+        {
+            SessionId session = heartbeat.Caller.Session;
+            heartbeat.TrySetResult(
+                reply.Ended.Contains(session)
+                    ? ZNodeReply.Refused(ZNodeError.SessionExpired, $"The session {session} has ended.", feed.Tree.Applied)
+                    : new ZNodeReply()
+            );
+        }
+    }
+
+    private async Task<ReportReply> CallSequencerAsync(SessionId[] sessions)
+    {
+        NodeId node = grains.SequencerNode;
+        _reportedTo = node.Value;
+        if (nodes.Find(node) is null)
+        {
+            // Orleans would report each of these calls as an error.
+            throw new SiloUnavailableException($"Node {node}, which led the znode tree, is not running.");
+        }
+        if (nodes is not LoneNode && nodes.WithInterface(manifests, ITreeLeaseGrain.TypeName).Contains(node))
+        {
+            return await factory.GetGrain<ITreeLeaseGrain>(NodeKey.Of(node, IZNodeTreeGrain.TreeName)).Report(_series, sessions);
+        }
+        // An older sequencer checks its lease only for a sync. A standalone one needs none.
+        IZNodeTreeGrain sequencer = grains.Sequencer;
+        IReadOnlyList<SessionId> ended = await sequencer.Touch(sessions);
+        return new ReportReply(nodes is LoneNode ? Zxid.Zero : await sequencer.Sync(), ended);
     }
 
     private void Log(string reason)
@@ -121,48 +226,19 @@ internal sealed partial class SessionHeartbeats(
         }
     }
 
-    private void BreakIfCutOff()
-    {
-        if (
-            nodes is not LoneNode
-            && feed.Loaded.IsCompletedSuccessfully
-            && time.GetElapsedTime(_contactTimestamp) > _contactMax
-            && Connections.BreakAll("This server cannot reach the sequencer of the znode tree.") is > 0 and int count
-        )
-        {
-            LogCutOff(logger, count, _contactMax.TotalMilliseconds);
-        }
-    }
-
-    private async Task SendAsync()
-    {
-        SessionId[] sessions = [.. _touched.Keys];
-        if (nodes.Find(grains.SequencerNode) is null)
-        {
-            // Orleans would report each of these calls as an error.
-            throw new SiloUnavailableException($"Node {grains.SequencerNode}, which led the znode tree, is not running.");
-        }
-        foreach (SessionId session in sessions)
-        {
-            _touched.TryRemove(session, out _);
-        }
-        try
-        {
-            await grains.Sequencer.Touch(sessions);
-        }
-        catch
-        {
-            foreach (SessionId session in sessions)
-            {
-                Touch(session);
-            }
-            throw;
-        }
-    }
-
-    [LoggerMessage(2432, LogLevel.Warning, "Closed {Count} znode connections: the sequencer was unreachable for {ContactMs} ms.")]
-    private static partial void LogCutOff(ILogger logger, int count, double contactMs);
+    [LoggerMessage(
+        2432,
+        LogLevel.Warning,
+        "Closed {Count} znode connections, because this silo has lost contact with the leader of the znode tree. Their clients reconnect."
+    )]
+    private static partial void LogCutOff(ILogger logger, int count);
 
     [LoggerMessage(2431, LogLevel.Warning, "Session heartbeats did not reach the leader of the znode tree; retrying: {Reason}")]
     private static partial void LogFailed(ILogger logger, string reason);
+
+    private sealed class AwaitedHeartbeat(ZNodeCaller caller)
+        : TaskCompletionSource<ZNodeReply>(TaskCreationOptions.RunContinuationsAsynchronously)
+    {
+        public ZNodeCaller Caller => caller;
+    }
 }

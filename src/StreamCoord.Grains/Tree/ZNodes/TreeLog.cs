@@ -64,6 +64,9 @@ internal sealed class TreeLog
     public Task WaitForRecordsAsync(Offset offset, CancellationToken cancellationToken) =>
         _log.IsDiskFailing || _log.IsDiskStalled ? Task.CompletedTask : _log.WaitForRecordsAsync(offset, cancellationToken);
 
+    /// <summary>True if this replica is certain to be the leader, whether or not it can write.</summary>
+    public bool HoldsLease => _replica is { } replica && replica.CheckRead() is null;
+
     /// <inheritdoc cref="PartitionReplica.FindTerm"/>
     public LeaderTerm? FindTerm() => _replica?.FindTerm();
 

@@ -15,9 +15,12 @@ namespace StreamCoord.Grains.ZNodes;
 /// reconnects and restores its watches.
 /// </remarks>
 [Reentrant, PreferLocalPlacement, Immovable, GrainType("znodeclient")]
-internal sealed class ZNodeClientGrain(ICoordination coordination, ConnectionEventCalls calls, ClusterIdentity identity)
-    : Grain,
-        IZNodeClientGrain
+internal sealed class ZNodeClientGrain(
+    ICoordination coordination,
+    SessionHeartbeats heartbeats,
+    ConnectionEventCalls calls,
+    ClusterIdentity identity
+) : Grain, IZNodeClientGrain
 {
     private const int HistoryEventsMax = 1_000;
 
@@ -102,12 +105,14 @@ internal sealed class ZNodeClientGrain(ICoordination coordination, ConnectionEve
         {
             return NotConnected();
         }
-        SessionId session = line.Caller.Session;
-        coordination.Touch(session);
-        ZNodeReply reply = await line.RunAsync(static (connection, tag) => connection.Sync(tag));
-        return !reply.IsOk || coordination.IsAlive(session)
-            ? reply
-            : ZNodeReply.Refused(ZNodeError.SessionExpired, $"The session {session} has ended.", reply.Zxid);
+        // The client relies on its session for a whole timeout after a ping, so only the sequencer can confirm one.
+        ZNodeReply confirmed = await heartbeats.ConfirmAsync(line.Caller);
+        if (confirmed.Error == ZNodeError.ConnectionLoss)
+        {
+            return confirmed;
+        }
+        ZNodeReply passed = await line.RunAsync(static (connection, tag) => connection.Pass(tag));
+        return confirmed.IsOk ? passed : confirmed;
     }
 
     /// <inheritdoc/>
@@ -171,10 +176,14 @@ internal sealed class ZNodeClientGrain(ICoordination coordination, ConnectionEve
         {
             return NotConnected();
         }
+        if (!coordination.IsServing)
+        {
+            return ZNodeReply.Refused(ZNodeError.ConnectionLoss, TreeLease.Lapsed);
+        }
         ZNodeReply reply = await begin(line);
         if (reply.Session is { } session)
         {
-            line.Caller = line.Caller with { Session = session.Session, Owner = session.Owner };
+            line.Caller = line.Caller.In(session);
         }
         return reply;
     }

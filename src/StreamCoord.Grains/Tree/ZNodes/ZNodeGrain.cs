@@ -16,7 +16,7 @@ namespace StreamCoord.Grains.ZNodes;
 /// returns stale data. It stays attached while it has watches.
 /// </remarks>
 [Reentrant, SiloLocalPlacement, GrainType("znode")]
-internal sealed class ZNodeGrain(TreeFeed feed, RecordLookup records, ClientLimits? limits = null) : Grain, IZNodeGrain
+internal sealed class ZNodeGrain(TreeFeed feed, TreeLease lease, RecordLookup records, ClientLimits? limits = null) : Grain, IZNodeGrain
 {
     private ZNodeProjection? _projection;
     private Task? _loading;
@@ -46,7 +46,7 @@ internal sealed class ZNodeGrain(TreeFeed feed, RecordLookup records, ClientLimi
 
     /// <inheritdoc/>
     public Task<ZNodeReply> Read(ZNodeCaller caller, ReadOperation operation, Zxid minZxid) =>
-        feed.Tree.Applied >= minZxid && TryRead(caller, operation) is { } reply
+        feed.Tree.Applied >= minZxid && lease.IsServing && TryRead(caller, operation) is { } reply
             ? Task.FromResult(reply)
             : ReadLaterAsync(caller, operation, minZxid);
 
@@ -86,6 +86,7 @@ internal sealed class ZNodeGrain(TreeFeed feed, RecordLookup records, ClientLimi
 
     private async Task<ZNodeReply> ReadLaterAsync(ZNodeCaller caller, ReadOperation operation, Zxid minZxid)
     {
+        await lease.RequireAsync();
         await feed.WaitAppliedAsync(minZxid);
         while (true)
         {

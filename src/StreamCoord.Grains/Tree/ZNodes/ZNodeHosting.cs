@@ -46,6 +46,7 @@ public static class ZNodeHosting
         services.AddSingleton<TreeImporter>();
         services.AddSingleton<ITreeImporter>(provider => provider.GetRequiredService<TreeImporter>());
         services.AddSingleton<TreeMirrors>();
+        services.AddSingleton<TreeLease>();
         services.AddSingleton<SessionHeartbeats>();
         services.TryAddSingleton(new AuthorizationOptions());
         // ACLs are stored in the tree itself, so resolve their store lazily, on the first change.

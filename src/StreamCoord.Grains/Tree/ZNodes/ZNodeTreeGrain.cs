@@ -9,7 +9,11 @@ namespace StreamCoord.Grains.ZNodes;
 /// <summary>Gives a <see cref="SequencerHost"/> its turns and timers.</summary>
 /// <remarks>Reentrant, so that writes are sequenced while others are being appended.</remarks>
 [Reentrant, NodePlacement, GrainType("znodetree")]
-internal sealed class ZNodeTreeGrain(SequencerHost sequencer, ZNodeOptions options) : Grain, IZNodeTreeGrain, ITreeCopyGrain
+internal sealed class ZNodeTreeGrain(SequencerHost sequencer, ZNodeOptions options)
+    : Grain,
+        IZNodeTreeGrain,
+        ITreeCopyGrain,
+        ITreeLeaseGrain
 {
     public override Task OnActivateAsync(CancellationToken cancellationToken)
     {
@@ -32,6 +36,8 @@ internal sealed class ZNodeTreeGrain(SequencerHost sequencer, ZNodeOptions optio
     public Task<Zxid> Sync() => sequencer.SyncAsync();
 
     public Task<IReadOnlyList<SessionId>> Touch(IReadOnlyList<SessionId> sessions) => sequencer.TouchAsync(sessions);
+
+    public Task<ReportReply> Report(Guid series, SessionId[] sessions) => sequencer.ReportAsync(series, sessions);
 
     public Task<IReadOnlyList<SessionExpiry>> ListExpiries() => sequencer.ListExpiriesAsync();
 

@@ -30,14 +30,15 @@ internal sealed class FenceCheck(FenceHolders holders) : IAppendCheck
         // By a later epoch, another leader may have accepted records from a newer holder.
         LeaderEpoch epoch = append.Log.Epoch;
         append.OnlyEpoch = epoch;
-        if (synced.Value == epoch && holders.TryFind(path) is { } cached && claim.IsOf(cached))
+        bool isSynced = synced.Value == epoch && holders.IsCurrent;
+        if (isSynced && holders.TryFind(path) is { } cached && claim.IsOf(cached))
         {
             return null;
         }
         try
         {
             FenceHolder holder = await Task.Run(() => holders.ReadAsync(path)).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-            if (synced.Value != epoch || !claim.IsOf(holder))
+            if (!isSynced || !claim.IsOf(holder))
             {
                 await holders.SyncAsync().ConfigureAwait(false);
                 holder = await holders.ReadAsync(path).ConfigureAwait(false);

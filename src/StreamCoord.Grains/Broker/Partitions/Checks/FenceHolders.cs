@@ -19,6 +19,9 @@ internal sealed class FenceHolders(IServiceProvider services)
     // Resolved lazily, because the tree depends on the log services.
     private readonly Lazy<CoordinationService> _tree = new(services.GetRequiredService<CoordinationService>);
 
+    /// <summary>False while this silo's tree may lack the expiry of a holder's session.</summary>
+    public bool IsCurrent => _tree.Value.IsServing;
+
     /// <summary>Returns the cached holder, or null if the cache entry is missing or older than this silo's tree.</summary>
     public FenceHolder? TryFind(string path) =>
         _known.TryGetValue(path, out FenceHolder? holder) && holder.AsOf == FindChange(path) ? holder : null;

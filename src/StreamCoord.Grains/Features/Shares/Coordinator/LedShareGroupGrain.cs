@@ -329,6 +329,7 @@ internal sealed class LedShareGroupGrain(
             async () =>
             {
                 OffsetsTerm term = await EnterAsync(creates);
+                await term.RequireLeaseAsync();
                 if (!term.Shares.TryGetValue(GroupId, out ShareGroup? group))
                 {
                     return refuse(
