@@ -83,13 +83,23 @@ public sealed class Sequencer
     private bool IsSuperseded => _tree.Applied > LastZxid;
 
     /// <summary>Writes the record that starts the epoch. The cluster's first epoch also stores the session password secret.</summary>
-    public void WriteEpochRecord(long nowMs, byte[] secretIfNone)
+    public void WriteEpochRecord(long nowMs, byte[] secretIfNone) => WriteEpochRecord(nowMs, secretIfNone, null);
+
+    /// <summary>
+    /// Writes that record. Pass the sequence numbers to skip if the log may have lost committed transactions. All sessions then end,
+    /// because their clients remember locks and watches that the tree has forgotten. It is one transaction, since a later term cannot tell.
+    /// </summary>
+    public void WriteEpochRecord(long nowMs, byte[] secretIfNone, long? skippedSequenceNumbers)
     {
         _emit.NowMs = nowMs;
         _emit.Begin(LastZxid);
         if (_tree.Secret is null)
         {
             _emit.Secret(secretIfNone);
+        }
+        if (skippedSequenceNumbers is { } skipped)
+        {
+            GiveUpHistory(skipped);
         }
         _emit.Commit();
     }
@@ -198,6 +208,27 @@ public sealed class Sequencer
 
     /// <summary>Returns an import that will not finish and must be discarded, or null.</summary>
     public string? FindAbandonedImport(ClockReading now) => _copies.FindAbandoned(now.SteadyMs);
+
+    private void GiveUpHistory(long skipped)
+    {
+        lock (_tree.Gate)
+        {
+            if (IsSuperseded)
+            {
+                return; // The log refuses this epoch's record.
+            }
+            foreach (SessionId session in _ephemerals.Keys.ToArray())
+            {
+                CloseSession(new CloseSessionOperation(session), LastZxid);
+            }
+            foreach ((string path, int counter) in SequenceSkips.Find(_tree, skipped))
+            {
+                PendingNode node = _pending.Touch(path, _pending.Find(path), LastZxid);
+                node.Counters = node.Counters with { Cversion = counter };
+                _emit.Counters(path, LastZxid, node.Counters);
+            }
+        }
+    }
 
     private void Settle(long nowMs)
     {

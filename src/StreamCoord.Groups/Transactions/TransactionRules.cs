@@ -217,16 +217,37 @@ public static class TransactionRules
             decided.State == TransactionState.PrepareCommit ? TransactionState.CompleteCommit : TransactionState.CompleteAbort,
             nowMs
         );
-        return decided.NextProducerId == TransactionImage.NoProducer
-            ? complete
-            : complete with
-            {
-                ProducerId = decided.NextProducerId,
-                PreviousProducerId = decided.ProducerId,
-                NextProducerId = TransactionImage.NoProducer,
-                ProducerEpoch = 0,
-            };
+        complete =
+            decided.NextProducerId == TransactionImage.NoProducer
+                ? complete
+                : complete with
+                {
+                    ProducerId = decided.NextProducerId,
+                    PreviousProducerId = decided.ProducerId,
+                    NextProducerId = TransactionImage.NoProducer,
+                    ProducerEpoch = 0,
+                };
+        return decided.IsRetiring ? Retire(complete) : complete;
     }
+
+    /// <summary>
+    /// Exhausts the epochs of a state whose successors may be lost. That fences every producer that they have named, and the next one gets
+    /// a new producer id. A decision keeps its epoch for its markers, which must not end a later transaction.
+    /// </summary>
+    public static TransactionImage Retire(TransactionImage image) =>
+        image.IsDecided
+            ? image with
+            {
+                IsRetiring = true,
+            }
+            : image with
+            {
+                ProducerEpoch = Math.Max(image.ProducerEpoch, (short)(short.MaxValue - 1)),
+                LastProducerEpoch = TransactionImage.NoEpoch,
+                PreviousProducerId = TransactionImage.NoProducer,
+                RaisesEpoch = false,
+                IsRetiring = false,
+            };
 
     /// <summary>Ends a timed-out transaction, assuming that the wall clock was never adjusted.</summary>
     public static TransactionStep? Expire(TransactionImage current, long nowMs, bool? vote = null) =>

@@ -24,6 +24,9 @@ internal sealed class RegistryState
     /// <summary>The highest id that each context has ever had.</summary>
     public Dictionary<string, int> MaxIds { get; private set; } = [];
 
+    /// <summary>No context assigns an id up to this one, because records that were lost may have assigned it.</summary>
+    public int TakenIdMax { get; set; }
+
     /// <summary>True if the last record is from another registry, which may still be assigning ids.</summary>
     public bool HasOtherWriter { get; set; }
 

@@ -134,7 +134,7 @@ internal sealed record Register(string Subject, SchemaRequest Request, bool Norm
                     Id = id,
                 };
         }
-        int highest = state.MaxIds.GetValueOrDefault(version.Context);
+        int highest = Math.Max(state.MaxIds.GetValueOrDefault(version.Context), state.TakenIdMax);
         return version with
         {
             Id = state.WithGuid(version.ComputeGuid()).Find(other => other.Context == version.Context && other.HasContentOf(version))?.Id

@@ -85,7 +85,11 @@ internal sealed class BrokerSilo : SimulatedSilo
     protected override async Task StartServicesAsync()
     {
         await Get<IClusterStore>().EnterAsync(Cluster.Store.ClusterId, Replica);
-        await (Restored is null ? Task.CompletedTask : RestoredBackup.AddRowsAsync(Restored, Get<IClusterStore>().Leadership, Replica));
+        await (
+            Restored is null
+                ? Task.CompletedTask
+                : RestoredBackup.AddRowsAsync(Restored, Get<IClusterStore>().Leadership, Replica, Get<TimeProvider>().GetUtcNow())
+        );
         View.Become(SiloStatus.Joining);
         View.KeepReading();
         Grains.KeepCollecting();

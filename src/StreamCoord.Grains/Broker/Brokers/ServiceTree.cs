@@ -7,6 +7,9 @@ namespace StreamCoord.Grains.Brokers;
 /// <summary>Accesses the service's own znodes by paths relative to the <see cref="ServiceRoot"/>. Thread-safe.</summary>
 internal sealed class ServiceTree(ICoordination tree, ZNodeOptions options)
 {
+    /// <inheritdoc cref="ICoordination.AppliedZxid"/>
+    public Zxid AppliedZxid => tree.AppliedZxid;
+
     /// <summary>Runs an operation below the root. Paths in the reply are absolute.</summary>
     public Task<ZNodeReply> RequestAsync(ZNodeCaller caller, ZNodeOperation operation) => tree.RequestAsync(caller, Resolve(operation));
 

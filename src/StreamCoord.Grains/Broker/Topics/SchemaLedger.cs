@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text;
 using StreamCoord.Grains.Brokers;
+using StreamCoord.Grains.Recovery;
 using StreamCoord.Schemas.Registry;
 using StreamCoord.ZNodes;
 
@@ -43,6 +44,7 @@ internal sealed class SchemaLedger(ServiceTree tree, SchemaOptions options)
     /// <summary>Reads the highest ids, for <see cref="Reserve"/>.</summary>
     public async Task LoadAsync()
     {
+        await tree.SyncAsync();
         foreach (string child in await tree.ListAsync(Path))
         {
             if (child.StartsWith(ContextPrefix, StringComparison.Ordinal))
@@ -56,6 +58,7 @@ internal sealed class SchemaLedger(ServiceTree tree, SchemaOptions options)
     public RegistryState Reserve(RegistryState state)
     {
         RegistryState reserved = state.Copy();
+        reserved.TakenIdMax = LostHistory.TakenSchemaIdMax(tree.AppliedZxid.Epoch);
         foreach ((string context, int id) in _maxIds)
         {
             reserved.Reserve(context, id);

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using StreamCoord.Grains.Leadership;
+using StreamCoord.Grains.Recovery;
 using StreamCoord.Grains.Storage;
 using StreamCoord.Log.Storage;
 using StreamCoord.Replication;
@@ -53,26 +54,31 @@ public sealed class RestoredBackup
     /// </summary>
     public async Task EnterAsync(Database database, ReplicaId self)
     {
-        await AddRowsAsync(_manifest, new LeadershipTable(database), self);
+        await AddRowsAsync(_manifest, new LeadershipTable(database), self, TimeProvider.System.GetUtcNow());
         var disk = new PhysicalDisk();
         disk.Rename(_path, Path.Combine(Path.GetDirectoryName(_path)!, DoneName));
         disk.FlushDirectory(Path.GetDirectoryName(_path)!);
     }
 
-    internal static async Task AddRowsAsync(BackupManifest manifest, ILeadershipTable table, ReplicaId self)
+    internal static async Task AddRowsAsync(BackupManifest manifest, ILeadershipTable table, ReplicaId self, DateTimeOffset now)
     {
         foreach (BackupManifest.Topic topic in manifest.Topics)
         {
             var topicId = new TopicId(topic.TopicId);
             await table.CreateAsync(topicId, 0, [.. topic.Partitions.Select(_ => new PartitionReplicas([self.Node], [self]))]);
             // The original has used more epochs since. Clients reject an older one, and notice replaced records only by a new one.
-            int skipped = TopicName.IsInternal(topic.Name) ? 0 : 10_000;
+            // A coordinator's partition without an epoch is not in use, and need not be loaded.
             await table.ClaimAsync(
                 [
                     .. topic
                         .Partitions.Index()
-                        .Where(one => one.Item.LeaderEpoch > LeaderEpoch.Unknown.Value)
-                        .Select(one => new Claim(topicId, one.Index, LeaderEpoch.Unknown, new LeaderEpoch(one.Item.LeaderEpoch + skipped))),
+                        .Where(one => one.Item.LeaderEpoch > LeaderEpoch.Unknown.Value || !TopicName.IsInternal(topic.Name))
+                        .Select(one => new Claim(
+                            topicId,
+                            one.Index,
+                            LeaderEpoch.Unknown,
+                            LostHistory.EpochAfter(new(one.Item.LeaderEpoch), manifest.TakenAt, now)
+                        )),
                 ],
                 self
             );

@@ -5,6 +5,7 @@ using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Topics;
+using StreamCoord.Grains.ZNodes.Copies;
 using StreamCoord.Groups;
 using StreamCoord.Mirrors;
 using StreamCoord.Schemas;
@@ -37,7 +38,8 @@ internal sealed record MirrorServices(
     IEventLog Events,
     TimeProvider Time,
     ILogger<MirrorServices> Logger,
-    IZNodeMirrors ZNodes
+    IZNodeMirrors ZNodes,
+    CopyCalls Copies
 )
 {
     public TopicSelection SelectionOf(MirrorSettings settings) => new(settings, Schemas.Topic);

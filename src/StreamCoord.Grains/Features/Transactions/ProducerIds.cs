@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using StreamCoord.Grains.Brokers;
+using StreamCoord.Grains.Recovery;
 using StreamCoord.Grains.Startup;
 using StreamCoord.Transactions;
 using StreamCoord.ZNodes;
@@ -30,6 +31,8 @@ internal sealed partial class ProducerIds(ServiceTree tree, MetadataStart start,
     private long _next;
     private long _end;
 
+    private long IdMin => LostHistory.ProducerIdMin(tree.AppliedZxid.Epoch);
+
     /// <inheritdoc/>
     public void Dispose() => _gate.Dispose();
 
@@ -44,9 +47,13 @@ internal sealed partial class ProducerIds(ServiceTree tree, MetadataStart start,
         await _gate.WaitAsync();
         try
         {
-            if (_next == _end && !await TryClaimAsync())
+            // The claim itself can be the first write after history was given up.
+            while (_next == _end || _next < IdMin)
             {
-                return null;
+                if (!await TryClaimAsync())
+                {
+                    return null;
+                }
             }
             return _next++;
         }
@@ -86,7 +93,7 @@ internal sealed partial class ProducerIds(ServiceTree tree, MetadataStart start,
                 return false;
             }
             ProducerIdBlock? newest = Newest(ProducerIdBlock.TryRead(block.Data), ProducerIdBlock.TryRead(copy.Data, isOwn: true));
-            ProducerIdBlock claimed = newest?.Next ?? default;
+            var claimed = new ProducerIdBlock(Math.Max(newest?.Next.Start ?? 0, IdMin));
             byte[] data = claimed.Write(identity.NodeId);
             ZNodeReply written = await tree.RequestAsync(
                 ZNodeCaller.Service,

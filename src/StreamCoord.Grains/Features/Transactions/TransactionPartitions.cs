@@ -7,6 +7,7 @@ using StreamCoord.Groups;
 using StreamCoord.Groups.Storage;
 using StreamCoord.Groups.Transactions;
 using StreamCoord.Records;
+using StreamCoord.Replication;
 
 namespace StreamCoord.Grains.Transactions;
 
@@ -23,11 +24,11 @@ internal sealed class TransactionPartitions(
     public override async Task<TransactionsTerm> LoadAsync(CoordinatorLog log, Offset end)
     {
         var images = new ConcurrentDictionary<string, TransactionImage>();
-        await log.LoadAsync(end, (in _, in record) => Take(images, record));
+        await log.LoadAsync(end, (in batch, in record) => Take(images, record, UncleanEpochs.IsBetween(batch.LeaderEpoch, log.Epoch)));
         return new TransactionsTerm(log, images);
     }
 
-    private static void Take(ConcurrentDictionary<string, TransactionImage> images, in RecordView record)
+    private static void Take(ConcurrentDictionary<string, TransactionImage> images, in RecordView record, bool precedesLoss)
     {
         if (TransactionRecords.ReadKey(record.Key.Span) is not { } transactionalId)
         {
@@ -39,7 +40,8 @@ internal sealed class TransactionPartitions(
         }
         else
         {
-            images[transactionalId] = TransactionRecords.ReadValue(record.Value.Span);
+            TransactionImage image = TransactionRecords.ReadValue(record.Value.Span);
+            images[transactionalId] = precedesLoss ? TransactionRules.Retire(image) : image;
         }
     }
 }

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using StreamCoord.Clocks;
 using StreamCoord.Coordination.Sessions;
 using StreamCoord.Coordination.Tree;
+using StreamCoord.Grains.Recovery;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.ZNodes.Inspection;
 using StreamCoord.Partitions;
@@ -77,6 +78,8 @@ internal sealed partial class SequencerTerm : IDisposable
         LeaderEpoch epoch = context.Leader.Epoch;
         TransactionBatches batches;
         Sequencer sequencer;
+        Zxid kept = feed.Tree.Applied;
+        long? skipped = feed.HasLostHistoryBefore(epoch) ? LostHistory.SkippedSequenceNumbers(kept.Epoch, epoch) : null;
         // A newer epoch must not be applied between the check and the sequencer's creation.
         lock (feed.Tree.Gate)
         {
@@ -87,13 +90,17 @@ internal sealed partial class SequencerTerm : IDisposable
             batches = new TransactionBatches();
             sequencer = new Sequencer(feed.Tree, context.Options, epoch, batches) { Guard = context.Guard };
         }
-        sequencer.WriteEpochRecord(context.Time.GetUtcNow().ToUnixTimeMilliseconds(), SessionPassword.NewSecret());
+        sequencer.WriteEpochRecord(context.Time.GetUtcNow().ToUnixTimeMilliseconds(), SessionPassword.NewSecret(), skipped);
         using RecordData record = batches.Take();
         AppendReply reply = await context.Leader.AppendAsync(record);
         if (reply.Error != ErrorCode.None)
         {
             batches.Dispose();
             return (null, reply.Error, reply.Message);
+        }
+        if (skipped is not null)
+        {
+            LogGaveUp(context.Logger, kept, epoch);
         }
         await feed.WaitAppliedAsync(sequencer.LastZxid);
         return (new SequencerTerm(sequencer, batches, feed.Tree, context), ErrorCode.None, null);
@@ -325,6 +332,13 @@ internal sealed partial class SequencerTerm : IDisposable
 
     [LoggerMessage(2411, LogLevel.Information, "Session {Session} has expired at zxid {Zxid}.")]
     private static partial void LogExpired(ILogger logger, SessionId session, Zxid zxid);
+
+    [LoggerMessage(
+        2419,
+        LogLevel.Warning,
+        "The znode tree has given up any changes after zxid {Kept}, and continues in epoch {Epoch}. All sessions have ended."
+    )]
+    private static partial void LogGaveUp(ILogger logger, Zxid kept, LeaderEpoch epoch);
 
     [LoggerMessage(2413, LogLevel.Warning, "Quota exceeded: {Warning}")]
     private static partial void LogQuota(ILogger logger, string warning);

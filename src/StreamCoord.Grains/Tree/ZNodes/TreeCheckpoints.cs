@@ -53,7 +53,12 @@ internal sealed partial class TreeCheckpoints(
     {
         foreach (Offset offset in files.List())
         {
-            if (offset >= logStart && offset <= logEnd && (preloaded?.NextOffset == offset ? preloaded : files.TryRead(offset)) is { } tree)
+            if (
+                offset >= logStart
+                && offset <= logEnd
+                && (preloaded?.NextOffset == offset ? preloaded : files.TryRead(offset)) is { } tree
+                && !log.HasReplaced(tree.Applied, offset)
+            )
             {
                 return tree;
             }
@@ -103,7 +108,7 @@ internal sealed partial class TreeCheckpoints(
     [LoggerMessage(
         2441,
         LogLevel.Warning,
-        "The checkpoint at offset {Offset} of the znode tree is damaged or outside the log's range; "
+        "The checkpoint at offset {Offset} of the znode tree is damaged, given up or outside the log's range; "
             + "using an older checkpoint or the full log."
     )]
     private static partial void LogUnusable(ILogger logger, Offset offset);

@@ -33,6 +33,9 @@ internal sealed partial class TreeFeed(
     private readonly TaskCompletionSource _loaded = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Task _running = Task.CompletedTask;
 
+    // Whether Tree.Applied is the zxid of the last batch. A compacted batch has lost its own.
+    private bool _isZxidKnown;
+
     /// <summary>The committed tree; an empty one until <see cref="Loaded"/>.</summary>
     public ZNodeTree Tree { get; private set; } = new();
 
@@ -41,6 +44,9 @@ internal sealed partial class TreeFeed(
 
     /// <summary>The last transaction in the log at startup.</summary>
     public Zxid LoadedZxid { get; private set; }
+
+    /// <summary>True if committed transactions may have been lost between the applied ones and a new epoch.</summary>
+    public bool HasLostHistoryBefore(LeaderEpoch epoch) => log.HasLostHistory(Tree.Applied.Epoch, epoch);
 
     /// <summary>Completes when a transaction is applied.</summary>
     public Task WaitAppliedAsync(Zxid zxid) => Tree.Applied >= zxid ? Task.CompletedTask : _applied.WaitAsync(zxid.Value);
@@ -138,6 +144,12 @@ internal sealed partial class TreeFeed(
     private async Task ApplyNextAsync()
     {
         using RecordData data = await log.ReadAsync(Tree.NextOffset, ReadBytesMax);
+        if (_isZxidKnown && log.HasReplaced(Tree.Applied, Tree.NextOffset))
+        {
+            throw new TreeLogDamagedException(
+                $"An unclean election has given up the transaction {Tree.Applied}, which this silo has applied. Restart the silo."
+            );
+        }
         Apply(data.Bytes.Span);
         checkpoints.Applied(data.Bytes.Length);
         Announce();
@@ -161,7 +173,9 @@ internal sealed partial class TreeFeed(
                 {
                     Tree.Apply(record.Key.Span, record.Value.Span, record.Value.IsNull, record.Offset);
                 }
+                Zxid before = Tree.Applied;
                 Tree.CompleteBatch(header.NextOffset);
+                _isZxidKnown = Tree.Applied > before;
             }
         }
     }

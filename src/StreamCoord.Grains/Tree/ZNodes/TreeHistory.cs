@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using StreamCoord.Coordination.Tree;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
+using StreamCoord.Replication;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Grains.ZNodes;
@@ -77,6 +78,7 @@ internal sealed class TreeHistory(TreeFeed feed, TreeLog log)
         Offset low = log.StartOffset;
         Offset high = end;
         Offset knownEnd = log.StartOffset;
+        (Zxid? previous, Zxid? next) = (null, null);
         while (low < high)
         {
             var middle = new Offset(low.Value + ((high.Value - low.Value) / 2));
@@ -85,15 +87,20 @@ internal sealed class TreeHistory(TreeFeed feed, TreeLog log)
             if (zxid is { } found && found > after)
             {
                 high = header.BaseOffset < middle ? header.BaseOffset : middle;
+                next = found;
             }
             else
             {
-                low = header.NextOffset;
+                (low, previous) = (header.NextOffset, zxid);
                 knownEnd = zxid is null ? knownEnd : low;
             }
         }
-        return (low, low == knownEnd);
+        return (low, low == knownEnd && !(previous is { } kept && next is { } resumed && WasGivenUp(after, kept, resumed)));
     }
+
+    // The zxid just before a transaction stands for that transaction's start.
+    private static bool WasGivenUp(Zxid zxid, Zxid previous, Zxid next) =>
+        UncleanEpochs.IsBetween(previous.Epoch, next.Epoch) && zxid > previous && zxid.Value < next.Value - 1;
 
     private async Task<Zxid?> ZxidAtAsync(Offset offset)
     {

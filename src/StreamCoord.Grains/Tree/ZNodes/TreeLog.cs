@@ -4,6 +4,7 @@ using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Log;
 using StreamCoord.Partitions;
+using StreamCoord.Replication;
 using StreamCoord.Topics;
 using StreamCoord.ZNodes;
 
@@ -27,6 +28,9 @@ internal sealed class TreeLog
     private readonly IGrainFactory _grains;
     private readonly TimeProvider _time;
     private PartitionReplica? _replica;
+
+    // The epoch that RaiseEpochAsync was last asked to exceed.
+    private volatile int _raisedAbove;
 
     public TreeLog(LogManager logs, InternalTopics topics, ReplicaRegistry replicas, IGrainFactory grains, TimeProvider time)
     {
@@ -76,6 +80,7 @@ internal sealed class TreeLog
     {
         try
         {
+            _raisedAbove = above.Value;
             await _replica!.LeadAsync(isNewTerm: true, above);
         }
         catch (Exception failure) when (failure is LeadershipRefusedException or IOException or DbException)
@@ -83,6 +88,17 @@ internal sealed class TreeLog
             throw new CoordinationUnavailableException($"The znode log cannot begin a new epoch: {failure.Message}");
         }
     }
+
+    /// <summary>True if committed records may have been lost between two epochs. Skipping epochs for a copy loses none.</summary>
+    public bool HasLostHistory(LeaderEpoch applied, LeaderEpoch next)
+    {
+        // The raise takes one epoch, and the sequencer's term the next.
+        var raised = new LeaderEpoch(_raisedAbove < next.Value ? _raisedAbove + 2 : 0);
+        return UncleanEpochs.IsBetween(LeaderEpoch.Max(applied, raised), next);
+    }
+
+    /// <summary>True if a transaction that ended at an offset was given up, and the log has another in its place.</summary>
+    public bool HasReplaced(Zxid zxid, Offset end) => end > Offset.Zero && UncleanEpochs.IsBetween(zxid.Epoch, _log.EpochBefore(end));
 
     /// <summary>Returns the log's size on disk, in bytes.</summary>
     public async Task<long> MeasureAsync() => (await _log.MeasureAsync()).SizeBytes;

@@ -139,6 +139,13 @@ internal sealed class LiveMirror : IAsyncDisposable
     public Task SurveyAsync(CancellationToken stop) =>
         _surveys.RunAsync(async () => SourceProblem = await Attempts.TryAsync(ReadAndApplyAsync)).WaitAsync(stop);
 
+    /// <summary>Skips the zxids, producer ids and schema ids that the source may have issued without this mirror's knowledge.</summary>
+    public async Task GiveUpSourceAsync()
+    {
+        string? problem = await Attempts.TryAsync(() => _services.Copies.ExceedLostSourceAsync(_services.Time.GetUtcNow()));
+        MirrorException.ThrowIfFailed(problem is null ? ErrorCode.None : ErrorCode.RequestTimedOut, problem);
+    }
+
     /// <summary>Reads the source's ends of these topics, as far as it still has them.</summary>
     public async Task<Dictionary<TopicPartition, Offset>> ReadEndsAsync(IEnumerable<string> topics, CancellationToken stop)
     {

@@ -3,6 +3,7 @@ using StreamCoord.Grains.InternalLogs;
 using StreamCoord.Log;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
+using StreamCoord.Replication;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Grains.ZNodes.Changes;
@@ -100,6 +101,10 @@ internal sealed class ChangeFeed(PartitionLog log, LeaderEpoch term, string path
                 }
                 if (skipped < position.Count)
                 {
+                    if (UncleanEpochs.IsBetween(new Zxid(position.After.Value + 1).Epoch, change.Zxid.Epoch))
+                    {
+                        return false; // The tree has given up the transaction that the feed wrote last.
+                    }
                     (_last, skipped) = ((change.Zxid, skipped), skipped + 1);
                     continue;
                 }

@@ -1,5 +1,6 @@
 using StreamCoord.Coordination.Copies;
 using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.Recovery;
 using StreamCoord.ZNodes;
 using StreamCoord.ZNodes.Copies;
 
@@ -27,6 +28,13 @@ internal sealed class CopyCalls(ZNodeGrains grains, TreeFeed feed, IClusterNodes
 
     /// <summary>Makes this tree's zxids continue above those of a source.</summary>
     public Task ExceedAsync(Zxid source) => CallAsync(() => Sequencer.RaiseEpoch(CopyRules.EpochAbove(source)));
+
+    /// <summary>Makes this cluster's counters continue above those of a source that can no longer be asked.</summary>
+    public async Task ExceedLostSourceAsync(DateTimeOffset now)
+    {
+        await CallAsync(() => Sequencer.RaiseEpoch(LostHistory.EpochAfter(LeaderEpoch.Unknown, now, now)));
+        await SyncAsync();
+    }
 
     /// <summary>Completes when the steps are durable and applied on this silo.</summary>
     public Task RunAsync(string copy, params IReadOnlyList<CopyStep> steps) =>
