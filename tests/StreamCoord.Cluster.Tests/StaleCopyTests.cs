@@ -176,6 +176,67 @@ public sealed class StaleCopyTests(PostgreSqlServer server)
             }
         });
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public Task ARequestThatTheOtherSilosHaveOutlived_GivesUpNothing(bool namesThemLost) =>
+        RunAsync(async cluster =>
+        {
+            await cluster.CreateTopicAsync("forked", 1);
+            await WriteAsync(cluster, "shared");
+            await cluster.KillAllAsync();
+            await cluster.Quorum.LeaveAsync();
+            string[] without = namesThemLost ? ["--without", "1", "3"] : [];
+            await RecoverTool.RunAsync(["--data", cluster.Node(2).DataDirectory, .. without]);
+            cluster.Node(1).Start();
+            cluster.Node(3).Start();
+            await WriteAsync(cluster, "since");
+            await cluster.KillAllAsync();
+
+            cluster.Node(2).Start();
+            if (namesThemLost)
+            {
+                await TestCluster.AwaitAnswerAsync(cluster.Node(2), "/health/live", "");
+                Assert.Contains("two histories", await cluster.Node(1).StartRefusedAsync(), StringComparison.Ordinal);
+                await cluster.Node(2).KillAsync();
+                cluster.Node(2).Wipe();
+            }
+            else
+            {
+                await Poll.UntilAsync(() => cluster.Node(2).Output.Contains("table is being recovered", StringComparison.Ordinal));
+            }
+            cluster.StartAll();
+            await cluster.AwaitWholeAsync();
+
+            Assert.True(namesThemLost || cluster.Node(2).Output.Contains("recovery was canceled", StringComparison.Ordinal));
+            Assert.DoesNotContain(cluster.Nodes, node => Directory.Exists(Path.Combine(node.DataDirectory, "discarded")));
+            await TestCluster.AwaitAnswerAsync(cluster.Node(2), "/v1/topics/forked/partitions/0/records?offset=0", "since");
+        });
+
+    [Fact]
+    public Task ARecovery_EndsTheSessions() =>
+        RunAsync(async cluster =>
+        {
+            HttpAnswer opened = await cluster.SendUntilAsync(
+                HttpMethod.Post,
+                "/v1/sessions",
+                """{"timeout_ms":40000}""",
+                HttpStatusCode.Created
+            );
+            (string route, string? password) = (
+                $"/v1/sessions/{opened.Json.GetProperty("id")}",
+                opened.Json.GetProperty("password").GetString()
+            );
+            var loss = new MajorityLoss(cluster, cluster.Node(1));
+            await loss.LoseAsync();
+            await cluster.Node(1).KillAsync();
+
+            await loss.RecoverAsync();
+
+            HttpAnswer? resumed = await TestCluster.SendAsync(cluster.Node(1), HttpMethod.Put, route, password: password);
+            Assert.True(resumed?.Status is HttpStatusCode.NotFound or HttpStatusCode.Gone, $"{resumed}");
+        });
+
     private static async Task WriteAsync(TestCluster cluster, string text)
     {
         await cluster.SendUntilAsync(HttpMethod.Put, "/v1/topics/forked/records:import", text, HttpStatusCode.OK);

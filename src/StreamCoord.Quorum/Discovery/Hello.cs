@@ -15,6 +15,9 @@ namespace StreamCoord.Quorum.Discovery;
 /// <param name="IsRunning">Whether it has passed its startup checks, and so may lead partitions.</param>
 /// <param name="Peers">The addresses of the other silos that it knows.</param>
 /// <param name="Comparison">How far it has compared its data with the others', while it waits for a silent voter.</param>
+/// <param name="ServedMs">When a silo last ran on its store, according to its file at startup. Milliseconds since 1970.</param>
+/// <param name="RecoveryMs">When the recovery that created its store was requested. Milliseconds since 1970.</param>
+/// <param name="IsRecovering">Whether that recovery still waits for reports, so that its store has not served yet.</param>
 internal sealed record Hello(
     int Node,
     Guid Process,
@@ -27,7 +30,10 @@ internal sealed record Hello(
     bool HasLeader = false,
     bool IsRunning = false,
     IReadOnlyList<string>? Peers = null,
-    Comparison? Comparison = null
+    Comparison? Comparison = null,
+    long? ServedMs = null,
+    long? RecoveryMs = null,
+    bool IsRecovering = false
 )
 {
     public bool IsForeignTo(Hello other) => ClusterId is not null && other.ClusterId is not null && ClusterId != other.ClusterId;

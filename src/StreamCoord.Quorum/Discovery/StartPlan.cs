@@ -15,8 +15,12 @@ internal abstract record StartPlan
     /// <param name="voters">How many silos a new store needs, and how many of them vote.</param>
     public static StartPlan Decide(Hello self, IReadOnlyList<Member> members, Survey survey, int voters)
     {
+        survey = OutlivedRecoveries.Ignore(self, survey);
         Hello[] own = [.. survey.Peers.Where(peer => !peer.IsForeignTo(self))];
-        if ((FindOtherCluster(self, members, survey) ?? FindDuplicate(self, own)) is { } conflict)
+        if (
+            (FindOtherCluster(self, members, survey) ?? FindDuplicate(self, own) ?? OutlivedRecoveries.FindRefusal(self, survey)) is
+            { } conflict
+        )
         {
             return new Refuse(conflict);
         }

@@ -14,6 +14,13 @@ internal sealed class QuorumMembershipTable(QuorumMember quorum) : IMembershipTa
     /// <summary>The entries in this silo's copy, which may be out of date.</summary>
     public IEnumerable<MembershipEntry> LastKnown => EntriesIn(quorum.Committed.State);
 
+    /// <summary>Returns when a silo last started or reported itself alive. Times in the future come from a wrong clock.</summary>
+    public static long? FindServedMs(StoreState state, DateTimeOffset now) =>
+        EntriesIn(state)
+            .SelectMany(entry => new[] { entry.StartTime, entry.IAmAliveTime })
+            .Where(time => time <= now.UtcDateTime)
+            .Max(time => (long?)(time - DateTime.UnixEpoch).TotalMilliseconds);
+
     public static IEnumerable<Write> Clear(StoreState state) => EntriesIn(state).Select(Delete);
 
     public Task InitializeMembershipTable(bool tryInitTableVersion) => Task.CompletedTask;

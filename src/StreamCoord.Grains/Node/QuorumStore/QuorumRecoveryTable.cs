@@ -1,3 +1,4 @@
+using System.Globalization;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Recovery;
 using StreamCoord.Quorum;
@@ -14,12 +15,13 @@ internal sealed class QuorumRecoveryTable(QuorumMember quorum) : IRecoveryTable
     private const string Without = "without";
     private const string Origin = "origin";
     private const string Outcome = "outcome";
+    private const string RequestedMs = "requested-ms";
 
     /// <summary>Continues a database's identity, so that each silo checks the moved rows against those that it has seen.</summary>
     public static Write Inherit(string identity) => new(Table, Identity, identity);
 
     /// <summary>Turns a survivor's copy into the first state of the next generation, which waits for the silos' reports.</summary>
-    public static StoreState Request(StoreState survived, IEnumerable<NodeId> without, NodeId origin) =>
+    public static StoreState Request(StoreState survived, IEnumerable<NodeId> without, NodeId origin, long? requestedMs = null) =>
         survived.Apply([
             .. QuorumMembershipTable.Clear(survived),
             .. ClearReports(survived),
@@ -29,9 +31,16 @@ internal sealed class QuorumRecoveryTable(QuorumMember quorum) : IRecoveryTable
             },
             new Write(Table, Identity, null),
             new Write(Table, Outcome, null),
+            new Write(Table, RequestedMs, requestedMs?.ToString(CultureInfo.InvariantCulture)),
             new Write(Table, Origin, NodeList.Format([origin])),
             new Write(Table, Without, NodeList.Format(without)),
         ]);
+
+    public static bool IsUnfinished(StoreState state) => state.Find(Table, Without) is not null;
+
+    /// <summary>Returns when the last recovery was requested, in milliseconds since 1970.</summary>
+    public static long? FindRequestedMs(StoreState state) =>
+        state.Find(Table, RequestedMs) is { } row ? long.Parse(row.Value, CultureInfo.InvariantCulture) : null;
 
     public async Task<string> ReadIdentityAsync() => await FindAsync(Identity) ?? $"quorum/{quorum.Store.Id:n}";
 

@@ -23,6 +23,10 @@ internal static class RecoveryRequest
     public static IReadOnlyList<NodeId>? Find(string directory) =>
         Path.Combine(directory, FileName) is var path && File.Exists(path) ? NodeList.Parse(File.ReadAllText(path).Trim()) : null;
 
+    /// <summary>Returns when the request was made, in milliseconds since 1970.</summary>
+    public static long ReadTimeMs(string directory) =>
+        new DateTimeOffset(File.GetLastWriteTimeUtc(Path.Combine(directory, FileName))).ToUnixTimeMilliseconds();
+
     public static void Delete(string directory)
     {
         File.Delete(Path.Combine(directory, FileName));

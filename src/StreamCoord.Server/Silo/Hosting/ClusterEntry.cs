@@ -61,7 +61,8 @@ internal static class ClusterEntry
         IClusterStore store,
         DataDirectory directory,
         RestoredBackup? restored,
-        ILoggerFactory logging
+        ILoggerFactory logging,
+        CancellationToken cancelRecovery = default
     )
     {
         if (!store.IsShared)
@@ -76,17 +77,11 @@ internal static class ClusterEntry
             if (store is not SqlClusterStore && await known.FindDatabaseAsync() is null)
             {
                 // A new directory has nothing to report. With PostgreSQL, it has already waited for the cluster id.
-                await recovery.AwaitAsync(CancellationToken.None);
+                await recovery.AwaitAsync(cancelRecovery);
             }
             else if (await recovery.IsRequestedAsync())
             {
-                await recovery.RunAsync(
-                    directory.Identity.ClusterId,
-                    directory.Identity.Replica,
-                    directory.Path,
-                    known,
-                    CancellationToken.None
-                );
+                await recovery.RunAsync(directory.Identity.ClusterId, directory.Identity.Replica, directory.Path, known, cancelRecovery);
             }
             else
             {

@@ -21,6 +21,9 @@ namespace StreamCoord.Silo.Hosting;
 /// </summary>
 internal sealed partial class QuorumEntry : IAsyncDisposable
 {
+    private const string ReplacedName = QuorumFile.Name + ".replaced";
+
+    private static readonly TimeSpan SurveyInterval = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan LingerMax = TimeSpan.FromSeconds(5);
 
@@ -56,6 +59,7 @@ internal sealed partial class QuorumEntry : IAsyncDisposable
         }
         IPEndPoint endpoint = options.Cluster.Endpoint
             ?? new IPEndPoint(options.Listeners.Silo.Address, options.Cluster.Nodes is [var first, ..] ? first.Port : 0);
+        StoreState stored = saved?.Content.Replay() ?? StoreState.Empty;
         var self = new Hello(
             options.Node.NodeId.Value,
             Guid.NewGuid(),
@@ -64,9 +68,10 @@ internal sealed partial class QuorumEntry : IAsyncDisposable
             OriginOf(present),
             present?.Identity.ClusterId ?? options.Cluster.ClusterId,
             saved?.File.Store,
-            Comparison: saved is null ? null : new Comparison()
+            Comparison: saved is null ? null : new Comparison(),
+            ServedMs: QuorumMembershipTable.FindServedMs(stored, TimeProvider.System.GetUtcNow())
         );
-        _network = new QuorumNetwork(self, security, TimeProvider.System);
+        _network = new QuorumNetwork(WithRecovery(self, stored), security, TimeProvider.System);
         _member = saved is var (file, content) ? Run(file, content) : null;
     }
 
@@ -93,7 +98,7 @@ internal sealed partial class QuorumEntry : IAsyncDisposable
                     + "Set StreamCoord:Cluster:ConnectionString, and StreamCoord:Cluster:MoveTo to PostgreSql."
             );
         }
-        _network.Self = _network.Self with { IsRunning = true, Comparison = null };
+        _network.Self = WithRecovery(_network.Self, Member.Committed.State) with { IsRunning = true, Comparison = null };
         _directory(null).Retire(DataDirectory.DatabaseName);
         if (LastSurvey.Failures.Count > 0 && !LastSurvey.Peers.Any(peer => peer.IsRunning))
         {
@@ -110,6 +115,29 @@ internal sealed partial class QuorumEntry : IAsyncDisposable
         }
     }
 
+    /// <summary>Runs the step of the startup that waits for a recovery, and cancels both if other silos continue without it.</summary>
+    /// <exception cref="StartRefusedException">The recovery was canceled.</exception>
+    public async Task<T> WatchRecoveryAsync<T>(Func<CancellationToken, Task<T>> step)
+    {
+        using var cancel = new CancellationTokenSource();
+        Task<T> running = step(cancel.Token);
+        while (_network.Self.IsRecovering && await Task.WhenAny(running, Task.Delay(SurveyInterval, TimeProvider.System)) != running)
+        {
+            Survey survey = await Survey.TakeAsync(_network, _options.Cluster.Nodes, Survey.ResolveAsync);
+            if (OutlivedRecoveries.FindRival(_network.Self, survey) is { } rival)
+            {
+                await cancel.CancelAsync();
+                if (await Attempts.TryAsync(() => running) is not null)
+                {
+                    throw await CancelRecoveryAsync(rival);
+                }
+            }
+        }
+        T result = await running;
+        _network.Self = _network.Self with { IsRecovering = false };
+        return result;
+    }
+
     /// <summary>Takes one step. Returns what the silo waits for, or null when it is a member.</summary>
     public async Task<string?> TryJoinAsync()
     {
@@ -117,6 +145,10 @@ internal sealed partial class QuorumEntry : IAsyncDisposable
         if (RecoveryRequest.Find(Path) is { } without)
         {
             await RecoverAsync(without);
+        }
+        if (OutlivedRecoveries.FindRival(_network.Self, LastSurvey) is { } rival)
+        {
+            throw await CancelRecoveryAsync(rival);
         }
         await RefuseIfFailedAsync();
         _member?.Meet(LastSurvey.Peers);
@@ -164,6 +196,42 @@ internal sealed partial class QuorumEntry : IAsyncDisposable
             await member.DisposeAsync();
         }
         await _network.DisposeAsync();
+    }
+
+    private static Hello WithRecovery(Hello self, StoreState state) =>
+        self with
+        {
+            RecoveryMs = QuorumRecoveryTable.FindRequestedMs(state),
+            IsRecovering = QuorumRecoveryTable.IsUnfinished(state),
+        };
+
+    private static StartRefusedException Canceled(Hello rival) =>
+        new(
+            $"The recovery was canceled, because {rival} has run since it was requested, and may have acknowledged writes. "
+                + "Start this silo again to join it. To recover anyway, stop all silos, and request it again."
+        );
+
+    // An unfinished recovery has changed no log, so the file that it replaced is still valid.
+    private async Task<StartRefusedException> CancelRecoveryAsync(Hello rival)
+    {
+        await Member.DisposeAsync();
+        _member = null;
+        if (ReadFile(_directory(null)) is not { } saved || !QuorumRecoveryTable.IsUnfinished(saved.Content.Replay()))
+        {
+            return new($"The recovery has finished, but {rival} has run since it was requested. Stop that silo, and start this one again.");
+        }
+        var disk = new PhysicalDisk();
+        QuorumFile.DeleteCompanions(disk, Path);
+        if (System.IO.Path.Combine(Path, ReplacedName) is var replaced && File.Exists(replaced))
+        {
+            disk.Rename(replaced, System.IO.Path.Combine(Path, QuorumFile.Name));
+            disk.FlushDirectory(Path);
+        }
+        else
+        {
+            _directory(null).Retire(QuorumFile.Name);
+        }
+        return Canceled(rival);
     }
 
     // Silos that stop at the same time need this vote to record their departure.
@@ -255,6 +323,11 @@ internal sealed partial class QuorumEntry : IAsyncDisposable
     {
         string file = System.IO.Path.Combine(Path, QuorumFile.Name);
         await (_member?.DisposeAsync() ?? default);
+        if (_member is null)
+        {
+            // That of an earlier recovery must not return if this one is canceled.
+            _directory(store.ClusterId).Retire(ReplacedName);
+        }
         if (_damage is not null)
         {
             File.Move(file, file + ".damaged", overwrite: true);
@@ -263,8 +336,9 @@ internal sealed partial class QuorumEntry : IAsyncDisposable
         else if (_member is not null)
         {
             // A recovery rebuilds only the leadership rows, and this copy may have newer stream subscriptions.
-            File.Copy(file, file + ".replaced", overwrite: true);
+            AtomicFile.Write(System.IO.Path.Combine(Path, ReplacedName), await File.ReadAllBytesAsync(file));
         }
+        _network.Self = WithRecovery(_network.Self, content.Replay()) with { ServedMs = null };
         _member = Run(
             QuorumFile.Create(new PhysicalDisk(), _directory(store.ClusterId).Path, store, _network.Self.MemberId, content),
             content
@@ -283,11 +357,18 @@ internal sealed partial class QuorumEntry : IAsyncDisposable
                 $"The recovery was canceled, because {running} is running. Stop all silos, and request it again."
             );
         }
+        long requestedMs = RecoveryRequest.ReadTimeMs(Path);
+        if (silos.Skip(1).FirstOrDefault(silo => silo.ServedMs > requestedMs) is { } rival)
+        {
+            RecoveryRequest.Delete(Path);
+            throw Canceled(rival);
+        }
         await (_member?.DisposeAsync() ?? default);
         StoreState state = QuorumRecoveryTable.Request(
             (ReadFile(_directory(null))?.Content ?? _damage?.Salvaged ?? Save.Empty).Replay(),
             without,
-            new NodeId(self.Node)
+            new NodeId(self.Node),
+            requestedMs
         );
         Member voter = new(self.Node, self.MemberId, self.Address, MemberRole.Voter);
         await SwitchAsync(NewStore(silos.Max(silo => silo.Store?.Generation ?? 0) + 1), Save.Of([voter], state));

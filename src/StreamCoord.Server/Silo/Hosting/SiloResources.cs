@@ -173,7 +173,7 @@ internal sealed class SiloResources : IAsyncDisposable
         QuorumEntry entry = OpenQuorum(wait);
         await entry.JoinAsync();
         var store = new QuorumClusterStore(entry.Member);
-        Known = await ClusterEntry.EnterAsync(Store = store, Directory, null, _logging);
+        Known = await entry.WatchRecoveryAsync(cancel => ClusterEntry.EnterAsync(Store = store, Directory, null, _logging, cancel));
         await store.Membership.DeclareDeadAsync(Options.Node.NodeId);
     }
 
