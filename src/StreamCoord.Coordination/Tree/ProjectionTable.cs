@@ -139,6 +139,24 @@ internal sealed class ProjectionTable : IWatcherSets
         WatchesRemoved?.Invoke();
     }
 
+    /// <summary>Fires the watches for each znode of a subtree that has become visible, in the order of their paths.</summary>
+    public void NotifyPublished(string root, ZNode top, Zxid zxid)
+    {
+        // An import may have millions of znodes, and this runs under the tree's lock.
+        bool isUnwatched =
+            top.DescendantCount > _pinned.Count
+            && !_pinned.Any(projection =>
+                projection.Path == root
+                || ZNodePath.IsBelow(projection.Path, root)
+                || (projection.Watchers.RecursiveCount > 0 && ZNodePath.IsBelow(root, projection.Path))
+            );
+        IEnumerable<ZNode> nodes = isUnwatched ? [top] : top.ChildrenFirst();
+        foreach ((string path, ZNode node) in nodes.Select(node => (node.Path, node)).OrderBy(each => each.Path, StringComparer.Ordinal))
+        {
+            NotifyWritten(path, node, isNew: true, zxid);
+        }
+    }
+
     /// <summary>Fires the watches for a deleted znode.</summary>
     public void NotifyDeleted(ReadOnlySpan<char> path, ZNode node, ZNode parent, Zxid zxid)
     {

@@ -49,6 +49,10 @@ public static class TreeRecords
     /// <summary>Returns the path of the znode whose data a record holds or deletes; null for every other record.</summary>
     public static string? NodePathOf(ReadOnlySpan<byte> key) => key is [(byte)TreeRecordKind.Node, (byte)':', _, ..] ? PathOf(key) : null;
 
+    /// <summary>Returns the znode of the import whose subtree a visible tombstone publishes; null for every other key.</summary>
+    public static string? ImportPublishedBy(ReadOnlySpan<byte> key) =>
+        NodePathOf(key) is { } path && CopyPaths.RootPublishedBy(path) is not null ? ZNodePath.ParentOf(path).ToString() : null;
+
     /// <summary>Returns the data in such a record's value.</summary>
     public static byte[]? DataOf(ReadOnlySpan<byte> value) => TreeRecordCodec.ReadData(value);
 

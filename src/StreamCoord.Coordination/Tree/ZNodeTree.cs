@@ -26,6 +26,9 @@ public sealed class ZNodeTree : IWatcherSets
     // All container and TTL znodes.
     private readonly HashSet<ZNode> _reapable = [];
 
+    // The topmost znodes of the imports in the log that this process has read, and when they became visible.
+    private readonly Dictionary<ZNode, Zxid> _published = [];
+
     // A scratch buffer for the path of the record being applied.
     private char[] _path = new char[256];
 
@@ -221,12 +224,17 @@ public sealed class ZNodeTree : IWatcherSets
 
     /// <summary>
     /// The Stat that decides whether a reconnecting client has missed a change. A mirrored znode's zxids say nothing about that, so it
-    /// counts as changed by its mirror's latest transaction.
+    /// counts as changed by its mirror's latest transaction. Likewise, an imported znode counts as changed when it became visible.
     /// </summary>
     public ZNodeStat? FindStatForWatch(string path) =>
         (FindStat(path), Holds.HolderOf(path)) switch
         {
             ({ } stat, { } mirror) when Find(mirror)?.Image.Mzxid is { } written => stat with { Mzxid = written, Pzxid = written },
+            ({ } stat, _) when _published.Count > 0 && PublishedAt(path) is var at => stat with
+            {
+                Mzxid = Zxid.Max(stat.Mzxid, at),
+                Pzxid = Zxid.Max(stat.Pzxid, at),
+            },
             (var stat, _) => stat,
         };
 
@@ -343,6 +351,18 @@ public sealed class ZNodeTree : IWatcherSets
 
     private static NodeImage InitialImage(IReadOnlyList<AclEntry> acl, int aversion, int dataLength) =>
         new(Zxid.Zero, Zxid.Zero, 0, 0, 0, aversion, NodeOwner.None, acl, dataLength);
+
+    private Zxid PublishedAt(string path)
+    {
+        for (ZNode? node = Find(path); node is not null; node = node.Parent)
+        {
+            if (_published.TryGetValue(node, out Zxid zxid))
+            {
+                return zxid;
+            }
+        }
+        return Zxid.Zero;
+    }
 
     private void AddInitial(string path, IReadOnlyList<AclEntry> acl, int aversion) =>
         FindOrAdd(path).Image = InitialImage(acl, aversion, 0);
@@ -510,6 +530,10 @@ public sealed class ZNodeTree : IWatcherSets
         Forget(node, path.Length);
         _projections.FindProjection(path)?.SetData(Offset.None, null);
         Quotas.Remove(QuotaPaths.PrefixOfLimits(path));
+        if (CopyPaths.RootPublishedBy(path) is { } root && Find(root) is { } published)
+        {
+            _published[published] = _applying;
+        }
         if (_isLoaded)
         {
             CountQuota(path, -1, -length);
@@ -525,7 +549,7 @@ public sealed class ZNodeTree : IWatcherSets
     {
         if (CopyPaths.RootPublishedBy(path) is { } root && Find(root) is { } published)
         {
-            _projections.NotifyWritten(root, published, isNew: true, _applying);
+            _projections.NotifyPublished(root, published, _applying);
         }
         else
         {
@@ -542,6 +566,7 @@ public sealed class ZNodeTree : IWatcherSets
         }
         _dataBytes -= pathLength + Math.Max(node.Image.DataLength, 0);
         Unown(node);
+        _published.Remove(node);
         Slots.Remove(node);
         node.Parent = null;
     }

@@ -82,6 +82,23 @@ public sealed class ImportStepTests
     }
 
     [Theory]
+    [InlineData("/a/b", WatchKinds.Data, WatchEventType.Created)]
+    [InlineData("/a/b", WatchKinds.PersistentRecursive, WatchEventType.Created)]
+    [InlineData("/a", WatchKinds.Persistent, WatchEventType.ChildrenChanged)]
+    public void Publishing_FiresTheWatchesWithinTheSubtree(string path, WatchKinds kind, WatchEventType expected)
+    {
+        var watcher = new TestWatcher();
+        _here.Tree.Disarm("/", _watcher, WatchKinds.PersistentRecursive);
+        _here.Tree.Arm(_here.Tree.Project(path), watcher, kind);
+        _here.MustCopy(Import, new WriteCopies([.. Enumerable.Range(0, 9).Select(i => new WholeZNode { Path = $"/a/b/{i}" })]));
+
+        Zxid zxid = _here.Copy(Import, Publish).Zxid;
+
+        Assert.Contains(new WatchEvent(expected, path, zxid), watcher.TakeTold());
+        Assert.Equal(zxid, _here.Tree.FindStatForWatch(path)?.Mzxid);
+    }
+
+    [Theory]
     [InlineData("/outside")]
     [InlineData("/a/no/parent")]
     public void AfterAFailedStep_ItCanOnlyBeDiscarded(string path)

@@ -1,5 +1,7 @@
 using System.Runtime.CompilerServices;
+using StreamCoord.Coordination;
 using StreamCoord.Coordination.Tree;
+using StreamCoord.Grains.ZNodes.Copies;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
 using StreamCoord.Replication;
@@ -7,11 +9,13 @@ using StreamCoord.ZNodes;
 
 namespace StreamCoord.Grains.ZNodes;
 
-/// <summary>Reconstructs from the log the events that a watch would have delivered since a zxid. Stateless and thread-safe.</summary>
+/// <summary>Reconstructs from the log the events that a watch would have delivered since a zxid. Thread-safe.</summary>
 internal sealed class TreeHistory(TreeFeed feed, TreeLog log)
 {
     private const int ReadBytesMax = 256 * 1024;
     private static readonly HistoryFilter AllChanges = new("/", WatchKinds.PersistentRecursive, Zxid.Zero);
+
+    private readonly ImportedPaths _imported = new(log);
 
     /// <summary>See <see cref="ICoordination.ReadHistoryAsync"/>.</summary>
     public async IAsyncEnumerable<WatchEvent> ReadAsync(
@@ -29,10 +33,7 @@ internal sealed class TreeHistory(TreeFeed feed, TreeLog log)
         {
             cancellationToken.ThrowIfCancellationRequested();
             var events = new List<WatchEvent>();
-            using (RecordData data = await log.ReadAsync(next, ReadBytesMax))
-            {
-                next = Collect(data.Bytes.Span, end, filter, events);
-            }
+            next = await CollectAsync(next, end, filter, events);
             foreach (WatchEvent watchEvent in events.Where(watchEvent => MaySee(caller, watchEvent)))
             {
                 yield return watchEvent;
@@ -55,10 +56,40 @@ internal sealed class TreeHistory(TreeFeed feed, TreeLog log)
     }
 
     /// <summary>Reads the events of the next applied transactions from an offset. Returns the offset to continue from.</summary>
-    public async Task<Offset> ReadNextAsync(Offset from, List<WatchEvent> events)
+    /// <exception cref="HistoryGoneException">One of them publishes an import that is no longer in the log.</exception>
+    public Task<Offset> ReadNextAsync(Offset from, List<WatchEvent> events) => CollectAsync(from, feed.Tree.NextOffset, AllChanges, events);
+
+    private async Task<Offset> CollectAsync(Offset from, Offset end, HistoryFilter filter, List<WatchEvent> events)
     {
-        using RecordData data = await log.ReadAsync(from, ReadBytesMax);
-        return Collect(data.Bytes.Span, feed.Tree.NextOffset, AllChanges, events);
+        List<Logged> logged = [];
+        Offset next;
+        using (RecordData data = await log.ReadAsync(from, ReadBytesMax))
+        {
+            next = Collect(data.Bytes.Span, end, filter, logged);
+        }
+        (string? Import, string[] Paths) read = (null, []);
+        foreach ((WatchEvent change, string? import, Offset offset) in logged)
+        {
+            if (import is null)
+            {
+                events.Add(change);
+                continue;
+            }
+            read = read.Import == import ? read : (import, await _imported.ReadAsync(import, offset));
+            events.AddRange(Publish(change, read.Paths).Where(filter.Wants));
+        }
+        return next;
+    }
+
+    // The order is that of live watches, because a change feed counts its way into a transaction.
+    private static IEnumerable<WatchEvent> Publish(WatchEvent root, string[] paths)
+    {
+        yield return root;
+        foreach (string path in ImportedPaths.Below(root.Path, paths))
+        {
+            yield return new WatchEvent(WatchEventType.Created, path, root.Zxid);
+            yield return new WatchEvent(WatchEventType.ChildrenChanged, ZNodePath.ParentOf(path).ToString(), root.Zxid);
+        }
     }
 
     private async Task<Offset> FindAsync(Zxid after, Offset end)
@@ -117,7 +148,7 @@ internal sealed class TreeHistory(TreeFeed feed, TreeLog log)
         return (header, records.MoveNext(out RecordView record) ? TreeRecords.ZxidOf(record.Key.Span, record.Value.Span) : null);
     }
 
-    private static Offset Collect(ReadOnlySpan<byte> bytes, Offset end, HistoryFilter filter, List<WatchEvent> events)
+    private static Offset Collect(ReadOnlySpan<byte> bytes, Offset end, HistoryFilter filter, List<Logged> events)
     {
         var batches = new BatchSequence(bytes);
         Offset next = end;
@@ -136,12 +167,16 @@ internal sealed class TreeHistory(TreeFeed feed, TreeLog log)
                     }
                     zxid = own;
                 }
-                else if (
-                    TreeRecords.EventOf(record.Key.Span, record.Value.Span, record.Value.IsNull, zxid) is { } watchEvent
-                    && filter.Wants(watchEvent)
-                )
+                else if (TreeRecords.EventOf(record.Key.Span, record.Value.Span, record.Value.IsNull, zxid) is { } watchEvent)
                 {
-                    events.Add(watchEvent);
+                    string? import =
+                        watchEvent.Type == WatchEventType.Created && record.Value.IsNull
+                            ? TreeRecords.ImportPublishedBy(record.Key.Span)
+                            : null;
+                    if (filter.Wants(watchEvent) || (import is not null && ZNodePath.IsBelow(filter.Path, watchEvent.Path)))
+                    {
+                        events.Add(new Logged(watchEvent, import, header.BaseOffset));
+                    }
                 }
             }
         }
@@ -155,4 +190,7 @@ internal sealed class TreeHistory(TreeFeed feed, TreeLog log)
             return ReadRules.MayRead(feed.Tree, caller, watchEvent.Path);
         }
     }
+
+    /// <summary>An event and its batch. With an import, it stands for the creation of a whole subtree.</summary>
+    private readonly record struct Logged(WatchEvent Change, string? Import, Offset Offset);
 }

@@ -46,19 +46,19 @@ internal sealed class ChangeCursor : IQueueCacheCursor
             {
                 Next = await history.FindFromAsync(_after.Zxid);
             }
+            if (Next >= end)
+            {
+                return false;
+            }
+            var events = new List<WatchEvent>();
+            Next = await history.ReadNextAsync(Next, events);
+            Add(events);
         }
         catch (HistoryGoneException exception)
         {
             _failure = exception;
             return true;
         }
-        if (Next >= end)
-        {
-            return false;
-        }
-        var events = new List<WatchEvent>();
-        Next = await history.ReadNextAsync(Next, events);
-        Add(events);
         return _messages.Count > 0;
     }
 
