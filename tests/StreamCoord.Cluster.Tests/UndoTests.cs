@@ -1,5 +1,7 @@
 using System.Net;
+using Confluent.Kafka;
 using StreamCoord.Cluster.Tests.Running;
+using StreamCoord.TestSupport;
 using StreamCoord.TestSupport.Databases;
 
 namespace StreamCoord.Cluster.Tests;
@@ -63,5 +65,68 @@ public sealed class UndoTests(PostgreSqlServer server)
         await TestCluster.AwaitInSyncAsync(lost);
         await TestCluster.AwaitAnswerAsync(lost, "/metrics", @"\nstreamcoord_replication_offline\S* 0\s");
         Assert.Contains(await cluster.ReadRowsAsync(), row => row.Replicas == $"{lost.Number}");
+    }
+
+    [Fact]
+    public async Task ADeletedTopicOnAStoppedSilo_HoldsUpNoTransaction_AndGetsItsOutcomeWhenItReturns()
+    {
+        const string Single = """{"topic_name":"single","partitions_count":1,"replication_factor":1}""";
+        TimeSpan limit = RealTime.Limit(seconds: 60);
+        await using TestCluster cluster = await TestCluster.StartAsync(server, TestCluster.SelectedStore ?? StoreKind.Quorum);
+        string topics = $"{await cluster.FindClusterPathAsync()}/topics";
+        await cluster.SendUntilAsync(HttpMethod.Post, topics, Single, HttpStatusCode.Created);
+        string servers = string.Join(',', cluster.Nodes.Select(node => node.Kafka));
+        using IProducer<Null, string> producer = new ProducerBuilder<Null, string>(
+            new ProducerConfig
+            {
+                BootstrapServers = servers,
+                TransactionalId = "writer",
+                TransactionTimeoutMs = 600_000,
+            }
+        ).SetLogHandler((_, _) => { }).Build();
+        producer.InitTransactions(limit);
+        await BeginAsync(producer, "single", "aborted");
+        await cluster.AwaitWholeAsync();
+        string replica = (await cluster.ReadRowsAsync()).Single(row => row.Replicas.Length == 1).Replicas;
+        ClusterNode holder = cluster.Nodes.Single(node => $"{node.Number}" == replica);
+        await holder.TerminateAsync();
+        await cluster.SendUntilAsync(HttpMethod.Delete, $"{topics}/single", null, HttpStatusCode.NoContent);
+        await cluster.SendUntilAsync(HttpMethod.Post, topics, Single, HttpStatusCode.Created);
+        HttpAnswer list = await cluster.SendUntilAsync(HttpMethod.Get, "/v1/undo?kind=topic", null, HttpStatusCode.OK);
+        string undo = $"/v1/undo/{list.Json.GetProperty("items")[0].GetProperty("id")}";
+
+        using IProducer<Null, string> next = new ProducerBuilder<Null, string>(
+            new ProducerConfig { BootstrapServers = servers, TransactionalId = "writer" }
+        )
+            .SetLogHandler((_, _) => { })
+            .Build();
+        next.InitTransactions(limit);
+        await CommitAsync("single");
+        await CommitAsync("single");
+        await cluster.SendUntilAsync(HttpMethod.Post, undo, null, HttpStatusCode.ServiceUnavailable);
+        holder.Start();
+        await cluster.AwaitWholeAsync();
+        // This outcome must not reach the deleted topic before the first.
+        await CommitAsync("single");
+        await cluster.SendUntilAsync(HttpMethod.Post, undo, null, HttpStatusCode.OK);
+        await CommitAsync("single-restored");
+
+        using IConsumer<Null, string> consumer = new ConsumerBuilder<Null, string>(
+            new ConsumerConfig { BootstrapServers = servers, GroupId = "reader" }
+        ).Build();
+        consumer.Assign(new TopicPartitionOffset("single-restored", 0, Confluent.Kafka.Offset.Beginning));
+        Assert.Equal("committed", consumer.Consume(limit).Message.Value);
+
+        async Task CommitAsync(string topic)
+        {
+            await BeginAsync(next, topic, "committed");
+            next.CommitTransaction(limit);
+        }
+    }
+
+    private static async Task BeginAsync(IProducer<Null, string> producer, string topic, string value)
+    {
+        producer.BeginTransaction();
+        await producer.ProduceAsync(topic, new() { Value = value }, TestContext.Current.CancellationToken);
     }
 }

@@ -1,5 +1,6 @@
 using StreamCoord.Clocks;
 using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Groups.Transactions;
@@ -14,6 +15,7 @@ namespace StreamCoord.Grains.Transactions;
 internal sealed class DeletedTopicMarkers(
     DeletedTopicCache deleted,
     TopicStore store,
+    DeferredMarkers deferred,
     ReplicaRegistry replicas,
     IGrainFactory grains,
     TimeProvider time
@@ -21,6 +23,9 @@ internal sealed class DeletedTopicMarkers(
 {
     /// <summary>An earlier coordinator may have noted the transaction's start by another clock. A needless marker is harmless.</summary>
     private const long ClockSkewMs = 60_000;
+
+    /// <summary>After this many failures, the marker is deferred, so that the producer can continue.</summary>
+    private const int AttemptsMax = 4;
 
     /// <summary>True while a topic is unknown to clients, but this silo cannot tell yet whether it is kept.</summary>
     public async Task<bool> IsUndecidedAsync(string topic)
@@ -38,10 +43,28 @@ internal sealed class DeletedTopicMarkers(
             <= Math.Max(transaction.TimeoutMs, time.Read().AgeMs(transaction.StartedMs)) + ClockSkewMs
         select topic.TopicId;
 
-    public async Task<MarkerReply> WriteAsync(TopicId topicId, TopicPartition partition, ProducerMarker marker) =>
-        await replicas.FindRowAsync(topicId, partition.Partition) is { } row
-            ? await grains
+    /// <summary>Returns the call that makes one attempt to write a marker.</summary>
+    public Func<Task<MarkerReply>> Prepare(TopicId topicId, TopicPartition partition, ProducerMarker marker)
+    {
+        int attempts = 0;
+        return () => WriteAsync(topicId, partition, marker, isFailing: ++attempts > AttemptsMax);
+    }
+
+    private async Task<MarkerReply> WriteAsync(TopicId topicId, TopicPartition partition, ProducerMarker marker, bool isFailing)
+    {
+        if (await replicas.FindRowAsync(topicId, partition.Partition) is not { } row)
+        {
+            return new(ErrorCode.UnknownTopicOrPartition, null);
+        }
+        Task<bool> isDeferred = deferred.CoversAsync(topicId, marker, defers: isFailing || deferred.IsOffline(row));
+        if (await Attempts.TryAsync(() => isDeferred) is { } failure)
+        {
+            return new(ErrorCode.CoordinatorNotAvailable, failure);
+        }
+        return await isDeferred
+            ? new(ErrorCode.None, null)
+            : await grains
                 .GetGrain<INodeDeletionsGrain>(NodeKey.Of(row.LeaderNode ?? row.InSync.Members[0].Node, ""))
-                .WriteMarker(topicId, partition, marker)
-            : new(ErrorCode.UnknownTopicOrPartition, null);
+                .WriteMarker(topicId, partition, marker);
+    }
 }

@@ -50,7 +50,7 @@ internal sealed partial class TransactionMarkers(
         IEnumerable<Task<Outcome>> former =
             from partition in decided.Partitions
             from topicId in deleted.ListFormer(partition.Topic, decided)
-            select RetryAsync(transactionalId, partition, () => deleted.WriteAsync(topicId, partition, marker), term);
+            select RetryAsync(transactionalId, partition, deleted.Prepare(topicId, partition, marker), term);
         outcomes = [.. outcomes, .. await Task.WhenAll(former)];
         if (outcomes.Contains(Outcome.MayArriveAgain))
         {

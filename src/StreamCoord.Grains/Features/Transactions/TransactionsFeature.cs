@@ -1,5 +1,6 @@
 using System.Globalization;
 using Microsoft.Extensions.DependencyInjection;
+using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Coordinators;
 using StreamCoord.Grains.Startup;
 using StreamCoord.Grains.Topics;
@@ -14,6 +15,8 @@ internal sealed class TransactionsFeature : IFeature
 {
     /// <summary>Kafka's <c>transaction.state.log.segment.bytes</c>.</summary>
     private const int SegmentBytes = 100 * 1024 * 1024;
+
+    public IEnumerable<Capability> Capabilities => [DeferredMarkers.Capability];
 
     public object ReadOptions(IOptionReader reader) => reader.Bind(new TransactionOptions());
 
@@ -37,6 +40,9 @@ internal sealed class TransactionsFeature : IFeature
         services.AddSingleton<IProducerIds>(provider => provider.GetRequiredService<ProducerIds>());
         services.AddParticipant<ProducerIds>();
         services.AddSingleton<TransactionMarkers>().AddSingleton<DeletedTopicMarkers>();
+        services.AddSingleton<DeferredMarkers>();
+        services.AddSingleton<INamedTopicState>(provider => provider.GetRequiredService<DeferredMarkers>());
+        services.AddSingleton<ICapabilityUser>(provider => provider.GetRequiredService<DeferredMarkers>());
         services.AddSingleton<TransactionVotes>();
         services.AddParticipant<TransactionPartitions>();
         services.AddParticipant<TransactionMaintenance>();

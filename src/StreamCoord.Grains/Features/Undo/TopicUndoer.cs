@@ -7,6 +7,7 @@ using StreamCoord.Grains.Groups;
 using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Topics;
+using StreamCoord.Grains.Transactions;
 using StreamCoord.Schemas;
 using StreamCoord.Topics;
 using StreamCoord.Undo;
@@ -21,6 +22,7 @@ internal sealed class TopicUndoer(
     TopicStore store,
     TopicRemoval removal,
     KeptOffsets offsets,
+    DeferredMarkers markers,
     LeadershipCache rows,
     BrokerSettingsInForce settings,
     EventLog events,
@@ -72,6 +74,10 @@ internal sealed class TopicUndoer(
         DeletedTopic topic = await RequireKeptAsync(mistake);
         await removal.EnsureNameFreedAsync(topic);
         await store.SyncAsync();
+        if (await markers.FindObstacleAsync(topic) is { } obstacle)
+        {
+            throw new IOException(obstacle);
+        }
         string name = newName ?? await FindFreeNameAsync(topic.Name);
         if ((TopicRules.CheckName(name) ?? TopicReturn.CheckFree(await store.FindNameAsync(name))) is { } refusal)
         {

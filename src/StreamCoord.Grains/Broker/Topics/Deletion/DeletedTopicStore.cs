@@ -75,6 +75,20 @@ internal sealed class DeletedTopicStore(ServiceTree tree)
             new CreateOperation($"{TopicPaths.Decision(topic.Id)}/{kind}-", data, OwnedRoots.Secret, CreateMode.PersistentSequential)
         );
 
+    /// <summary>Adds a part unless one has its name, which begins with its kind. Returns false if the record has changed.</summary>
+    public async Task<bool> TryAttachOnceAsync(DeletedTopic topic, string name, byte[] data)
+    {
+        string path = TopicPaths.Decision(topic.Id);
+        var attach = new MultiOperation([
+            new CheckOperation(path, topic.Version),
+            new CreateOperation($"{path}/{name}", data, OwnedRoots.Secret, MayExist: true),
+        ]);
+        return (await RequestAsync(attach, ZNodeError.BadVersion, ZNodeError.NoNode)).IsOk;
+    }
+
+    public async Task<bool> IsAttachedAsync(DeletedTopic topic, string name) =>
+        (await RequestAsync(new ExistsOperation($"{TopicPaths.Decision(topic.Id)}/{name}"), ZNodeError.NoNode)).IsOk;
+
     /// <summary>Reads those parts, oldest first.</summary>
     public async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadAttachedAsync(DeletedTopic topic, string kind)
     {

@@ -19,6 +19,10 @@ internal interface INodeDeletionsGrain : IGrainWithStringKey
     [Alias("WriteMarker")]
     Task<MarkerReply> WriteMarker(TopicId topicId, TopicPartition partition, ProducerMarker marker);
 
+    /// <summary>The same while a deletion lasts. Afterwards, a late call could end the producer's next transaction.</summary>
+    [Alias("WriteDeferredMarker")]
+    Task<MarkerReply> WriteDeferredMarker(string deletionId, int partition, ProducerMarker marker);
+
     /// <summary>Returns the number of offsets and the local size of this node's replica, or null if it has none.</summary>
     [Alias("Measure")]
     Task<(long Records, long SizeBytes)?> Measure(TopicId topicId, int partition);
@@ -50,6 +54,11 @@ internal sealed class NodeDeletionsGrain(DeletedTopicCache cache, ReplicaRegistr
                 (error, message) => new MarkerReply(error, message)
             );
     }
+
+    public async Task<MarkerReply> WriteDeferredMarker(string deletionId, int partition, ProducerMarker marker) =>
+        cache.Find(deletionId) is { IsKept: true } topic
+            ? await WriteMarker(topic.TopicId, new(topic.Name, partition), marker)
+            : new(ErrorCode.UnknownTopicOrPartition, "The deleted topic has returned, or was purged.");
 
     public async Task<(long Records, long SizeBytes)?> Measure(TopicId topicId, int partition)
     {
