@@ -15,7 +15,8 @@ internal interface ITopicRestores
         string id,
         int partitionCount,
         long sizeBytes,
-        IReadOnlyDictionary<string, string> configs
+        IReadOnlyDictionary<string, string> configs,
+        (string Topic, IReadOnlyList<string> Acls) source
     );
 
     /// <summary>Appends the batches that the log lacks, at their own offsets. The log must have reached <paramref name="from"/>.</summary>

@@ -4,7 +4,14 @@ namespace StreamCoord.Api.Models;
 /// <param name="Id">40 lower-case hexadecimal digits that identify the source. Only the same id resumes the restore.</param>
 /// <param name="Configs">The original topic's own configs. Those that would delete records are not applied.</param>
 /// <param name="SizeBytes">The size of the batches. A new restore is refused if they cannot fit.</param>
-public sealed record TopicRestoreStart(string? Id, int Partitions, IReadOnlyDictionary<string, string>? Configs, long SizeBytes = 0);
+public sealed record TopicRestoreStart(string? Id, int Partitions, IReadOnlyDictionary<string, string>? Configs, long SizeBytes = 0)
+{
+    /// <summary>The original topic's name. The default is the new one.</summary>
+    public string? SourceTopic { get; init; }
+
+    /// <summary>The data of the backup's ACL znodes that apply to the original topic.</summary>
+    public IReadOnlyList<string>? SourceAcls { get; init; }
+}
 
 /// <summary>An unfinished restore of a topic.</summary>
 /// <param name="TopicId">Later requests name it, so that they cannot reach another topic of the same name.</param>

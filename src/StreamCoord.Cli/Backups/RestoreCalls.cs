@@ -19,7 +19,7 @@ internal sealed class RestoreCalls(Invocation call, string topic)
     /// <summary>Returns the unfinished restore, or null if the name is free. Fails if another topic has the name.</summary>
     public Task<TopicRestoreStatus?> FindUnfinishedAsync() => RetryAsync(() => call.FindAsync(RestoreApi.Describe(topic)));
 
-    public Task<TopicRestoreStatus> BeginAsync(string id, ArchivedTopic source) =>
+    public Task<TopicRestoreStatus> BeginAsync(string id, string sourceName, ArchivedTopic source) =>
         RetryAsync(() =>
             call.SendAsync(
                 RestoreApi.Begin(topic),
@@ -30,6 +30,10 @@ internal sealed class RestoreCalls(Invocation call, string topic)
                         source.Configs,
                         source.Partitions.Sum(each => each.CountBytesFrom(each.Start))
                     )
+                    {
+                        SourceTopic = sourceName,
+                        SourceAcls = source.Acls,
+                    }
                 )
             )
         );

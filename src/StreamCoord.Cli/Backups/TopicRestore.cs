@@ -35,7 +35,7 @@ internal sealed class TopicRestore(Invocation call, SourceArchive archive, Func<
             await RequireObjectsAsync(tier!, partition);
         }
 
-        TopicRestoreStatus restore = await cluster.BeginAsync(id, source);
+        TopicRestoreStatus restore = await cluster.BeginAsync(id, topic, source);
         try
         {
             await CopyAsync(source, tier, restore);

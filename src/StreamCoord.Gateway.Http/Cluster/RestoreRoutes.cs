@@ -27,7 +27,11 @@ internal static class RestoreRoutes
             Tag,
             "Create a read-only topic to restore into, or resume its restore",
             alter,
-            new ApiBody(["application/json"], "id (40 hexadecimal digits that identify the source), partitions, configs and size_bytes.")
+            new ApiBody(
+                ["application/json"],
+                "id (40 hexadecimal digits that identify the source), partitions, configs, size_bytes, "
+                    + "source_topic and source_acls (the data of its ACL znodes)."
+            )
         );
         routes.Map(
             "POST",
@@ -66,7 +70,14 @@ internal static class RestoreRoutes
         return RestoreMark.IsId(body.Id)
             ? ModelOf(
                 await RestoresOf(context)
-                    .BeginAsync(topic, body.Id!, body.Partitions, sizeBytes, body.Configs ?? new Dictionary<string, string>())
+                    .BeginAsync(
+                        topic,
+                        body.Id!,
+                        body.Partitions,
+                        sizeBytes,
+                        body.Configs ?? new Dictionary<string, string>(),
+                        (body.SourceTopic ?? topic, body.SourceAcls ?? [])
+                    )
             )
             : throw Invalid($"The body needs an 'id' of {RestoreMark.IdLength} lower-case hexadecimal digits.");
     }

@@ -9,7 +9,7 @@ using StreamCoord.ZNodes.Copies;
 namespace StreamCoord.Gateway.Http.Undo;
 
 /// <summary>Lists and undoes changes. A caller sees those whose subjects it may describe, and undoes those that it may read.</summary>
-internal sealed class UndoResource(IEnumerable<IUndoer> undoers, ZNodeRequests znodes, TimeProvider time)
+internal sealed class UndoResource(IEnumerable<IUndoer> undoers, ZNodeRequests znodes, TimeProvider time, IFormerAcls? formerAcls = null)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
@@ -45,6 +45,7 @@ internal sealed class UndoResource(IEnumerable<IUndoer> undoers, ZNodeRequests z
     {
         (IUndoer undoer, Mistake mistake) = await FindAsync(context);
         RequireTopics(context, AclOperation.Delete, mistake);
+        await RequireFormerAsync(context, AclOperation.Delete, undoer, mistake);
         await undoer.PurgeAsync(mistake);
         context.Response.StatusCode = StatusCodes.Status204NoContent;
     }
@@ -67,11 +68,29 @@ internal sealed class UndoResource(IEnumerable<IUndoer> undoers, ZNodeRequests z
         }
     }
 
+    private async Task RequireFormerAsync(HttpContext context, AclOperation operation, IUndoer undoer, Mistake mistake)
+    {
+        if (
+            undoer.Kind == SubjectKinds.Topic
+            && formerAcls is not null
+            && context.Features.Get<HttpCaller>() is { } caller
+            && await formerAcls.FindAsync(mistake.Id) is { } acls
+            && !Authorizer.Admits(acls, caller.Options, caller.Requester, operation, AclResourceType.Topic, mistake.Name, isAsked: true)
+        )
+        {
+            throw caller.Refuse(
+                ErrorCode.TopicAuthorizationFailed,
+                $"the deleted topic '{mistake.Name}', which needs {operation} by the ACLs that it had. Ask its former owner or a super user"
+            );
+        }
+    }
+
     private async Task<UndoPlan> PrepareAsync(HttpContext context, Func<PreparedUndo, Task> then)
     {
         (IUndoer undoer, Mistake mistake) = await FindAsync(context);
         string? name = RequestParameters.Query(context, "as");
         RequireTopics(context, AclOperation.Read, mistake);
+        await RequireFormerAsync(context, AclOperation.Read, undoer, mistake);
         if (undoer.Kind == SubjectKinds.Topic)
         {
             // Under another name, the topic is moved, so a mere reader would take it from its owner.

@@ -8,6 +8,8 @@ namespace StreamCoord.Cli.Tests.Undo;
 /// <summary>A server that keeps deleted topics and has a tier, for the tests of one class.</summary>
 public sealed class UndoSite : IAsyncLifetime
 {
+    internal const string Password = "a-long-password";
+
     internal TemporaryDirectory Tier { get; } = new();
 
     internal Site Site { get; private set; } = null!;
@@ -21,7 +23,11 @@ public sealed class UndoSite : IAsyncLifetime
     }
 
     internal static Task<Site> StartAsync(string tier, string? data) =>
-        TieredSite.StartAsync(tier, data, new() { ["Topics:Defaults"] = "streamcoord.undo.ms=86400000" });
+        TieredSite.StartAsync(
+            tier,
+            data,
+            new() { ["Topics:Defaults"] = "streamcoord.undo.ms=86400000", ["Kafka:SaslUsers"] = $"alice:{Password},bob:{Password}" }
+        );
 }
 
 /// <summary>Reads what the tool lists.</summary>

@@ -74,6 +74,7 @@ public static class BrokerHosting
         services.AddSingleton<OwnedRoots>();
         services.AddSingleton<SecurityFollower>();
         services.AddSingleton<ISecurityStore, SecurityStore>();
+        services.AddSingleton<ReturningAcls>();
         services.AddSingleton<IProblemSource, AclProblems>();
         services.AddSingleton<Controller>();
         services.AddSingleton<ControllerElection>();

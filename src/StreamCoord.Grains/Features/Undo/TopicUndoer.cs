@@ -6,9 +6,11 @@ using StreamCoord.Grains.Events;
 using StreamCoord.Grains.Groups;
 using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Leadership;
+using StreamCoord.Grains.Security;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Grains.Transactions;
 using StreamCoord.Schemas;
+using StreamCoord.Security;
 using StreamCoord.Topics;
 using StreamCoord.Undo;
 using StreamCoord.ZNodes;
@@ -22,6 +24,8 @@ internal sealed class TopicUndoer(
     TopicStore store,
     TopicRemoval removal,
     KeptOffsets offsets,
+    KeptAcls keptAcls,
+    ReturningAcls acls,
     DeferredMarkers markers,
     LeadershipCache rows,
     BrokerSettingsInForce settings,
@@ -91,8 +95,14 @@ internal sealed class TopicUndoer(
                 await FindMissingSubjectAsync(topic, name)
             ),
         ];
+        AclBinding[] added = acls.Plan(topic.Name, await keptAcls.ReadAsync(topic) ?? [], name);
         int groupCount = (await offsets.ReadAsync(topic)).Count;
-        string?[] notices = [await DescribeSizeAsync(topic), await offsets.MayBeBehindAsync(topic) ? MayRepeat : null];
+        string?[] notices =
+        [
+            await DescribeSizeAsync(topic),
+            await offsets.MayBeBehindAsync(topic) ? MayRepeat : null,
+            added is [] ? null : $"So that no one gains access, the name {name} gets {added.Length} ACL(s).",
+        ];
         return new(
             name,
             [
@@ -102,6 +112,7 @@ internal sealed class TopicUndoer(
             ],
             async () =>
             {
+                await acls.CreateAsync(added);
                 TopicReply reply = await grains
                     .GetGrain<ITopicKeeperGrain>(name)
                     .Undelete(topic.Id, changes.ToDictionary(change => change.Name, change => change.Value));

@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Startup;
 using StreamCoord.Grains.Topics;
+using StreamCoord.Security;
 using StreamCoord.Undo;
 
 namespace StreamCoord.Grains.Undo;
@@ -13,6 +14,8 @@ internal sealed class UndoFeature : IFeature
     {
         services.AddSingleton<IUndoer, TopicUndoer>().AddSingleton<IUndoer, OffsetUndoer>().AddSingleton<IUndoer, ZNodeUndoer>();
         services.AddSingleton<ZNodeDeletions>().AddSingleton<ICapabilityUser, UndoCapability>();
+        services.AddSingleton<KeptAcls>().AddSingleton<INamedTopicState>(provider => provider.GetRequiredService<KeptAcls>());
+        services.AddSingleton<IFormerAcls>(provider => provider.GetRequiredService<KeptAcls>());
         // A host without the job has no period either, because it would keep its deleted topics forever.
         services.AddSingleton<IUndoPeriod, UndoPeriod>();
         services.AddReportingParticipant<PurgeJob>();

@@ -12,7 +12,11 @@ internal sealed record ArchivedTopic(
     IReadOnlyDictionary<string, string> Configs,
     IReadOnlyList<ArchivedPartition> Partitions,
     long[] CommittedProducers
-);
+)
+{
+    /// <summary>The data of the ACL znodes that apply to it.</summary>
+    public IReadOnlyList<string> Acls { get; init; } = [];
+}
 
 /// <summary>What a backup has of one partition. Immutable.</summary>
 /// <param name="Key">The original partition.</param>

@@ -1,7 +1,10 @@
+using System.Text;
+using StreamCoord.Grains.Security;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Log;
 using StreamCoord.Log.Tiering;
 using StreamCoord.Records;
+using StreamCoord.Security;
 using StreamCoord.ZNodes.Copies;
 
 namespace StreamCoord.Grains.Backups;
@@ -21,7 +24,10 @@ internal sealed class TopicSurvey
     public TopicSurvey(string topic, long znodeBytesMax)
     {
         _recordPath = TopicPaths.Record(topic);
-        _tree = new(path => path.EndsWith(_recordPath, StringComparison.Ordinal) || ArchivedTransactions.IsVote(path), znodeBytesMax);
+        _tree = new(
+            path => path.EndsWith(_recordPath, StringComparison.Ordinal) || ArchivedTransactions.IsVote(path) || MayBeAclOf(topic, path),
+            znodeBytesMax
+        );
         _transactions = new(topic);
     }
 
@@ -58,8 +64,22 @@ internal sealed class TopicSurvey
             start = Offset.Max(start, Offset.Min(new(uploaded?.Start ?? 0), localStart));
             partitions.Add(new ArchivedPartition(key, start, localStart, new(partition.End), uploaded, [.. segments[directory]]));
         }
-        return new ArchivedTopic(id, ReadConfigs(), partitions, _transactions.ListCommitted(_tree.ByPath));
+        return new ArchivedTopic(id, ReadConfigs(), partitions, _transactions.ListCommitted(_tree.ByPath)) { Acls = ReadAcls(listed.Name) };
     }
+
+    // The service's root is known only after the last file.
+    private static bool MayBeAclOf(string topic, string path) =>
+        path.Contains("/kafka-acl", StringComparison.Ordinal)
+        && path[(path.LastIndexOf('/') + 1)..] is var name
+        && (name == AclPattern.Wildcard || topic.StartsWith(Uri.UnescapeDataString(name), StringComparison.Ordinal));
+
+    private string[] ReadAcls(string topic) =>
+        [
+            .. from znode in _tree.ByPath.Values
+            let pattern = SecurityPaths.PatternOf(_tree.Service.ToRelative(znode.Path) ?? "")
+            where pattern is { ResourceType: AclResourceType.Topic } && pattern.AppliesTo(topic)
+            select Encoding.UTF8.GetString(znode.Data ?? []),
+        ];
 
     private static string DirectoryOf(string file) => file[..file.LastIndexOf('/')];
 

@@ -1,11 +1,14 @@
+using System.Text;
 using StreamCoord.Backups;
 using StreamCoord.Events;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Replicas;
+using StreamCoord.Grains.Security;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Partitions;
 using StreamCoord.Schemas.Registry;
+using StreamCoord.Security;
 using StreamCoord.Topics;
 
 namespace StreamCoord.Grains.Backups;
@@ -19,6 +22,7 @@ internal sealed class TopicRestores(
     IClusterManifestProvider manifests,
     SchemaOptions schemas,
     RestoreSpace space,
+    ReturningAcls acls,
     IEventLog events
 ) : ITopicRestores
 {
@@ -31,7 +35,8 @@ internal sealed class TopicRestores(
         string id,
         int partitionCount,
         long sizeBytes,
-        IReadOnlyDictionary<string, string> configs
+        IReadOnlyDictionary<string, string> configs,
+        (string Topic, IReadOnlyList<string> Acls) source
     )
     {
         if (RestoreMark.IdOf(configs) is not null)
@@ -43,7 +48,7 @@ internal sealed class TopicRestores(
             );
         }
         TopicDescription found = (await grains.GetGrain<ITopicGrain>(topic).Describe()).Topic
-            ?? await CreateAsync(topic, id, partitionCount, sizeBytes, configs);
+            ?? await CreateAsync(topic, id, partitionCount, sizeBytes, configs, source);
         return RestoreMark.IdOf(found.Configs) == id && found.Partitions.Count == partitionCount
             ? await MeasureAsync(found)
             : throw Taken(found);
@@ -119,7 +124,8 @@ internal sealed class TopicRestores(
         string id,
         int partitionCount,
         long sizeBytes,
-        IReadOnlyDictionary<string, string> configs
+        IReadOnlyDictionary<string, string> configs,
+        (string Topic, IReadOnlyList<string> Acls) source
     )
     {
         if (topic == schemas.Topic)
@@ -131,6 +137,8 @@ internal sealed class TopicRestores(
         }
         RequireUpgraded(nodes.Alive.Select(replica => replica.Node));
         await space.RequireAsync(topic, sizeBytes);
+        AclRule[] former = [.. source.Acls.SelectMany(json => AclNode.TryRead(Encoding.UTF8.GetBytes(json ?? "")) ?? AclNode.Unreadable)];
+        await acls.CreateAsync(acls.Plan(source.Topic, former, topic));
         ConfigChange[] changes =
         [
             new(TopicConfigs.Mirror, RestoreMark.Of(id)),

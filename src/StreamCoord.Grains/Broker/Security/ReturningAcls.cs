@@ -1,0 +1,78 @@
+using StreamCoord.Security;
+
+namespace StreamCoord.Grains.Security;
+
+/// <summary>
+/// Keeps a topic that returns by an undo or a restore as private as it was, although ACLs belong to names (ADR 0065). The ACLs that it adds
+/// only narrow the access to the new name, so the caller needs no permission for them. Thread-safe.
+/// </summary>
+internal sealed class ReturningAcls(ISecurityStore store, AuthorizationOptions options)
+{
+    /// <summary>Grants nothing, but a name that has any ACL is no longer open to all.</summary>
+    private static readonly AclRule Closed = new(Principal.Anonymous.ToString(), AclRule.AnyHost, AclOperation.All, AclEffect.Deny);
+
+    private static readonly AclOperation[] OnRecords = [AclOperation.Read, AclOperation.Write];
+
+    /// <summary>Returns ACLs in which a topic has these rules, and nothing else has any.</summary>
+    public static AclSet SetOf(string topic, IEnumerable<AclRule> rules) => new([new(PatternOf(topic), [.. rules])]);
+
+    /// <summary>Returns the rules that apply to a topic's name now.</summary>
+    public AclRule[] RulesOf(string topic) =>
+        [.. store.Current.Acls.For(AclResourceType.Topic, topic).SelectMany(rules => rules).Distinct()];
+
+    /// <summary>Returns the ACLs that a name needs before a topic returns under it.</summary>
+    /// <param name="formerName">The topic's name when it was deleted or backed up.</param>
+    /// <param name="former">Its rules at that time. If none are known, the present rules of that name count.</param>
+    /// <param name="name">Its new name, which may be the same.</param>
+    /// <exception cref="OperationRefusedException">An ACL of the new name would give a principal access.</exception>
+    public AclBinding[] Plan(string formerName, IReadOnlyList<AclRule> former, string name)
+    {
+        (AclRule[] present, AclRule[] target) = (RulesOf(formerName), RulesOf(name));
+        former = former.Count > 0 ? former : present;
+        if (!options.Enabled || former.Count == 0)
+        {
+            return [];
+        }
+        RefuseGains(formerName, former, name, target);
+        IEnumerable<AclRule> needed = former.Union(present).Where(rule => rule.Permission == AclEffect.Deny);
+        if (target is [] && options.AllowIfNoAcl)
+        {
+            // A permission that was revoked since does not return.
+            needed = needed.Union(present is [] ? former : former.Intersect(present)).DefaultIfEmpty(Closed);
+        }
+        return [.. needed.Except(target).Select(rule => new AclBinding(PatternOf(name), rule))];
+    }
+
+    /// <summary>Stores planned ACLs. Durable on completion.</summary>
+    public async Task CreateAsync(AclBinding[] acls)
+    {
+        foreach (StoreOutcome outcome in await store.CopyAclsAsync(acls))
+        {
+            OperationRefusedException.ThrowIfFailed(outcome.Error, outcome.Message);
+        }
+    }
+
+    private static AclPattern PatternOf(string topic) => new(AclResourceType.Topic, topic, AclPatternType.Literal);
+
+    private void RefuseGains(string formerName, IEnumerable<AclRule> former, string name, AclRule[] target)
+    {
+        // A rule for all topics is meant for this one too, and no other name would escape it.
+        AclRule[] known = [.. former.Union(RulesOf(AclPattern.Wildcard))];
+        AclSet before = SetOf(name, known);
+        IEnumerable<string> gains =
+            from rule in target.Except(known)
+            from operation in OnRecords
+            where rule.Permission == AclEffect.Allow && (rule.Operation == operation || rule.Operation == AclOperation.All)
+            let requester = store.Current.Acls.RequesterOf(rule.Principal, rule.Host)
+            where !Authorizer.Allows(before, options, requester, operation, AclResourceType.Topic, name)
+            select $"{rule.Principal} the permission {operation}";
+        if (gains.FirstOrDefault() is { } gain)
+        {
+            throw new OperationRefusedException(
+                ErrorCode.PolicyViolation,
+                $"An ACL for the name '{name}' gives {gain}, which it did not have on the former topic '{formerName}'. "
+                    + "Choose another name with --as, or remove that ACL until the topic has returned."
+            );
+        }
+    }
+}
