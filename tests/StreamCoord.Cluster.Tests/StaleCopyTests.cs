@@ -196,7 +196,7 @@ public sealed class StaleCopyTests(PostgreSqlServer server)
             cluster.Node(2).Start();
             if (namesThemLost)
             {
-                await TestCluster.AwaitAnswerAsync(cluster.Node(2), "/health/live", "");
+                await Poll.UntilAsync(() => cluster.Node(2).Output.Contains("table was recovered", StringComparison.Ordinal));
                 Assert.Contains("two histories", await cluster.Node(1).StartRefusedAsync(), StringComparison.Ordinal);
                 await cluster.Node(2).KillAsync();
                 cluster.Node(2).Wipe();

@@ -103,9 +103,10 @@ public sealed class RunningClientTests : IAsyncLifetime
         await spare.RunAsync("znodes create /jobs");
         await IssueAsync(_site);
         await spare.Server.Services.GetRequiredService<IProducerIds>().NextAsync();
-        await spare.RunAsync($"mirror create dr --kafka {_kafka}");
+        await using var relay = new KafkaRelay(_kafka);
+        await spare.RunAsync($"mirror create dr --kafka {relay.Address}");
         await spare.RunAsync($"mirror sync dr {MirrorTest.Patient}");
-        await spare.RunAsync("mirror pause dr");
+        relay.IsCut = true;
         Dictionary<string, long> lost = await IssueAsync(_site);
         JsonNode session = await PostAsync(spare, "/v1/sessions", new() { ["timeout_ms"] = 40_000 });
 

@@ -144,7 +144,7 @@ internal sealed class TopicUndoer(
         if (name != topic.Name)
         {
             yield return $"{(isChosen ? "It" : "Its name is taken, so it")} will be called {name}. "
-                + "ACLs and schema subjects stay with the old name.";
+                + "Schema subjects stay with the old name, which also keeps its ACLs.";
         }
     }
 
