@@ -24,10 +24,6 @@ internal sealed class DeferredMarkers(
 {
     private const string Kind = "marker";
 
-    /// <summary>An older silo would let the topic return without them.</summary>
-    public static Capability Capability { get; } =
-        new("streamcoord-deferred-markers", "Undo or purge the deleted topics that 'streamcoord undo' lists.");
-
     public bool IsOffline(LeadershipRow row) => !row.InSync.Members.Concat(row.InSync.Eligible).Any(nodes.Alive.Contains);
 
     /// <summary>Returns true if the producer has a deferred marker, which is this one if it had none and deferring is wanted.</summary>
@@ -60,13 +56,13 @@ internal sealed class DeferredMarkers(
     }
 
     public async Task<IEnumerable<Capability>> ListUsedAsync() =>
-        await cache.Kept.ToAsyncEnumerable().AnyAsync((topic, _) => HasAnyAsync(topic)) ? [Capability] : [];
+        await cache.Kept.ToAsyncEnumerable().AnyAsync((topic, _) => HasAnyAsync(topic)) ? [TransactionsFeature.MarkerDeferral] : [];
 
     private ValueTask<bool> HasAnyAsync(DeletedTopic topic) => deleted.ReadAttachedAsync(topic, Kind).AnyAsync();
 
     private async Task<bool> TryDeferAsync(DeletedTopic topic, string name, ProducerMarker marker)
     {
-        CapabilityUse use = Capability.For("Deferring a transaction's marker");
+        CapabilityUse use = TransactionsFeature.MarkerDeferral.For("Deferring a transaction's marker");
         // Until the name is free, some leader may still accept the producer's next transaction.
         bool isHidden = await store.ReadAsync(topic.Name) is not { } stored || DeletedTopic.IdOf(stored.Czxid) != topic.Id;
         if (!isHidden || topic.State != DeletionState.Kept || capabilities.FindObstacle(use) is not null)

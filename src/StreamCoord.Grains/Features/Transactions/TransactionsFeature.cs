@@ -16,7 +16,11 @@ internal sealed class TransactionsFeature : IFeature
     /// <summary>Kafka's <c>transaction.state.log.segment.bytes</c>.</summary>
     private const int SegmentBytes = 100 * 1024 * 1024;
 
-    public IEnumerable<Capability> Capabilities => [DeferredMarkers.Capability];
+    /// <summary>An older silo would let a deleted topic return without its <see cref="DeferredMarkers"/>.</summary>
+    public static Capability MarkerDeferral { get; } =
+        new("streamcoord-deferred-markers", "Undo or purge the deleted topics that 'streamcoord undo' lists.");
+
+    public IEnumerable<Capability> Capabilities => [MarkerDeferral];
 
     public object ReadOptions(IOptionReader reader) => reader.Bind(new TransactionOptions());
 
