@@ -96,8 +96,10 @@ public sealed class RunningClientTests : IAsyncLifetime
         Assert.Equal("2:new", await Poll.ForAsync(() => _site.ReadAsync("orders"), read => read != ""));
     }
 
-    [Fact, RunsIn(TestTier.Soak)]
-    public async Task AFailover_RaisesTheCounters_AndKeepsTheSessionsOfItsOwnClients()
+    [Theory, RunsIn(TestTier.Soak)]
+    [InlineData("failover")]
+    [InlineData("promote")]
+    public async Task APromotedMirror_RaisesTheCounters_AndKeepsTheSessionsOfItsOwnClients(string command)
     {
         await using Site spare = await Site.StartAsync();
         await spare.RunAsync("znodes create /jobs");
@@ -106,11 +108,11 @@ public sealed class RunningClientTests : IAsyncLifetime
         await using var relay = new KafkaRelay(_kafka);
         await spare.RunAsync($"mirror create dr --kafka {relay.Address}");
         await spare.RunAsync($"mirror sync dr {MirrorTest.Patient}");
-        relay.IsCut = true;
+        relay.IsCut = command == "failover";
         Dictionary<string, long> lost = await IssueAsync(_site);
         JsonNode session = await PostAsync(spare, "/v1/sessions", new() { ["timeout_ms"] = 40_000 });
 
-        await spare.RunAsync($"mirror failover dr {MirrorTest.Patient}");
+        await spare.RunAsync($"mirror {command} dr {MirrorTest.Patient}");
 
         Assert.Empty(NotRaised(lost, await IssueAsync(spare)).Intersect(["zxid", "producer id", "schema id"]));
         Assert.True(SessionId.TryParse((string)session["id"]!, out SessionId own) && TreeOf(spare).IsAlive(own));

@@ -74,7 +74,6 @@ internal sealed class MirrorMove(LiveMirror mirror, string[]? names, TimeProvide
         await mirror.RoundAsync();
         // Offsets that were held back for their records can be applied now. If that fails, consumers only read more again.
         _ = await Attempts.TryAsync(() => mirror.Turn.RunAsync(() => mirror.Groups.CopyAsync(mirror.Groups.Known)));
-        await (mirror.Store.Mirror.IsPromoted ? Task.CompletedTask : mirror.Turn.RunAsync(mirror.GiveUpSourceAsync));
         string contact = mirror.ContactMs is { } ms
             ? $"The source last responded at {DateTimeOffset.FromUnixTimeMilliseconds(ms):u}."
             : "The source has not responded since this silo took over the mirror.";
@@ -189,6 +188,7 @@ internal sealed class MirrorMove(LiveMirror mirror, string[]? names, TimeProvide
     {
         await mirror.Turn.RunAsync(async () =>
         {
+            await (mirror.Store.Mirror.IsPromoted ? Task.CompletedTask : mirror.GiveUpSourceAsync(isCaughtUp: warning is null));
             stop.ThrowIfCancellationRequested();
             await (names is null ? mirror.Store.SaveAsync(mirror.Store.Mirror with { IsPromoted = true }) : Task.CompletedTask);
             _isDecided = true;

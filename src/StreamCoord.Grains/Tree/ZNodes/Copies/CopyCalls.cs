@@ -29,9 +29,14 @@ internal sealed class CopyCalls(ZNodeGrains grains, TreeFeed feed, IClusterNodes
     /// <summary>Makes this tree's zxids continue above those of a source.</summary>
     public Task ExceedAsync(Zxid source) => CallAsync(() => Sequencer.RaiseEpoch(CopyRules.EpochAbove(source)));
 
-    /// <summary>Makes this cluster's counters continue above those of a source that can no longer be asked.</summary>
-    public async Task ExceedLostSourceAsync(DateTimeOffset now)
+    /// <summary>Makes this cluster's counters continue above those that a mirror's source may have issued.</summary>
+    public async Task ExceedUnknownAsync(DateTimeOffset now, bool isCaughtUp)
     {
+        // Then only the source's producer ids are unknown. They need only differ, so topics that are promoted one by one share one step.
+        if (isCaughtUp && LostHistory.ProducerIdMin(feed.Tree.Applied.Epoch) > 0)
+        {
+            return;
+        }
         await CallAsync(() => Sequencer.RaiseEpoch(LostHistory.EpochAfter(LeaderEpoch.Unknown, now, now)));
         await SyncAsync();
     }
