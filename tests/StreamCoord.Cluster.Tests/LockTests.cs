@@ -123,6 +123,7 @@ public sealed class LockTests(PostgreSqlServer server, ITestOutputHelper output)
         long cutAt = Stopwatch.GetTimestamp();
         await Poll.UntilAsync(() => locks.All(held => held.Node != isolated || rivals[held].From is not null), pauseMsMax: 100);
         string status = await AskForStatusAsync(isolated);
+        HttpAnswer? listed = await TestCluster.SendAsync(isolated, HttpMethod.Get, "/v1/locks");
         await heal();
 
         Dictionary<string, double> gaps = locks
@@ -130,6 +131,7 @@ public sealed class LockTests(PostgreSqlServer server, ITestOutputHelper output)
             .ToDictionary(held => held.Path, held => Stopwatch.GetElapsedTime(held.Holder.Until, rivals[held].From!.Value).TotalSeconds);
         Assert.All(gaps, gap => Assert.True(gap.Value > 0, $"{gap.Key} had two holders for {-gap.Value:0.0} s."));
         Assert.Equal("This ZooKeeper instance is not currently serving requests\n", status);
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, listed?.Status);
         ILookup<int, HeldLock> others = locks.Where(held => held.Node != isolated).ToLookup(held => held.SessionMs);
         Assert.All(others[LongSessionMs], held => Assert.True(held.Holder.Holds, $"{held.Path} was lost on a healthy silo."));
         return $"at least {gaps.Values.Min():0.0} s between holders, all taken in {Stopwatch.GetElapsedTime(cutAt).TotalSeconds:0} s. "

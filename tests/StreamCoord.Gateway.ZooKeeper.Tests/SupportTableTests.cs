@@ -47,6 +47,7 @@ public sealed class SupportTableTests
           client reconnects.
         - A client that has seen a newer zxid waits two seconds for the silo to catch up, then is disconnected.
         - Reads after sync see every transaction committed before it.
+        - A silo that is cut off [disconnects its clients](../operating/faults.md#sessions-and-locks) before they can expire.
         - Events carry their zxid, or -1 if they occurred while disconnected. As in ZooKeeper, multiRead sets no watches.
         - The silo stops reading from a client at `ZooKeeper:OutstandingRequestsMax`, so a client that ignores responses loses
           its session.

@@ -17,5 +17,5 @@ public static class SessionTimeouts
     public static long ClientPatienceMs(int timeoutMs) => timeoutMs * 2L / 3;
 
     /// <summary>How long the sequencer keeps a session after the last report of a silo that may still be serving it.</summary>
-    public static long HeldMs(int timeoutMs) => timeoutMs * 3L / 2;
+    public static long HeldMs(int timeoutMs) => ((timeoutMs * 3L) + 1) / 2;
 }

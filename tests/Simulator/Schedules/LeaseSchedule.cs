@@ -4,6 +4,7 @@ using StreamCoord.Protocol.Kafka.Messages;
 using StreamCoord.Simulator.Checks;
 using StreamCoord.Simulator.Clients;
 using StreamCoord.Simulator.Kafka;
+using StreamCoord.Topics;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Simulator.Schedules;
@@ -40,6 +41,7 @@ internal sealed class LeaseSchedule(World world) : ISchedule
         SimulatedSilo isolated = world.Pick(leader, leader, coordinator, world.Pick(Cluster.Machines)).Silo!;
         SimulatedSilo[] healthy = [.. Cluster.Serving.Where(silo => silo != isolated)];
         _leaderCount = isolated.Machine == leader ? 1 : 0;
+        ProduceRequest fenced = await PrepareFencedAsync(isolated, client);
 
         world.Note($"{isolated.Machine} is isolated");
         Cluster.Network.Isolate(isolated.Machine.Number, Cluster.AllMachines);
@@ -49,7 +51,7 @@ internal sealed class LeaseSchedule(World world) : ISchedule
             // The worst case: the silo still responds for a while, and then cannot even close the connection.
             world.After(world.Between(0.3, 0.7) * holder.TimeoutMs, () => holder.IsCutOff = true);
         }
-        await Task.WhenAll(RequireSilenceAsync(isolated, client), RequireSameTermAsync(leader.Silo, isolated));
+        await Task.WhenAll(RequireSilenceAsync(isolated, client, fenced), RequireSameTermAsync(leader.Silo, isolated));
 
         await world.UntilAsync(() =>
             Array.Find(_holders, holder => holder.Silo == isolated && !holder.IsFreeOn(healthy[0])) is { } late
@@ -98,6 +100,36 @@ internal sealed class LeaseSchedule(World world) : ISchedule
         await client.CommitAsync(Group, (await client.DescribeAsync(Group)).TopicId, offset: 0);
     }
 
+    // Returns the lock holder's second record, for a topic that has its only replica on the silo.
+    private async Task<ProduceRequest> PrepareFencedAsync(SimulatedSilo silo, KafkaClient client)
+    {
+        ICoordination tree = silo.Get<ICoordination>();
+        await tree.RequestAsync(LockHolder.Stranger, new CreateOperation("/fence", null, AclEntry.Open));
+        await tree.RequestAsync(
+            LockHolder.Stranger,
+            new CreateOperation("/fence/lock-", "simulated"u8.ToArray(), AclEntry.Open, CreateMode.PersistentSequential)
+        );
+        var topic = new CreateTopicsRequest.CreatableTopic
+        {
+            Name = "fenced",
+            NumPartitions = -1,
+            ReplicationFactor = -1,
+            Assignments = [new() { BrokerIds = [silo.Machine.Number] }],
+            Configs =
+            [
+                new() { Name = TopicConfigs.FencePath, Value = "/fence" },
+                new() { Name = TopicConfigs.MinInsyncReplicas, Value = "1" },
+            ],
+        };
+        await client.AskAsync<CreateTopicsResponse>(Route.AnyBroker, new CreateTopicsRequest { Topics = [topic] }, 7, each =>
+            each.Topics[0].ErrorCode
+        );
+        var partition = new Route.Leader(topic.Name, 0);
+        ProducerSession producer = await client.InitProducerAsync(transactionalId: null);
+        await client.AskAsync<ProduceResponse>(partition, producer.Next(world, partition, 1), 11, Requests.ErrorOf);
+        return producer.Next(world, partition, 2);
+    }
+
     private void RequireOneHolder(SimulatedSilo[] healthy)
     {
         if (!IsOver && Array.Find(_holders, holder => holder.ReliesOnLock && healthy.Any(holder.IsFreeOn)) is { } stale)
@@ -106,8 +138,8 @@ internal sealed class LeaseSchedule(World world) : ISchedule
         }
     }
 
-    // None of these calls appends a record, which would show that the silo is cut off.
-    private async Task RequireSilenceAsync(SimulatedSilo silo, KafkaClient client)
+    // None of these calls replicates a record, which would show that the silo is cut off.
+    private async Task RequireSilenceAsync(SimulatedSilo silo, KafkaClient client, ProduceRequest fenced)
     {
         await world.DelayAsync(LapsedMs);
         ICoordination tree = silo.Get<ICoordination>();
@@ -121,6 +153,10 @@ internal sealed class LeaseSchedule(World world) : ISchedule
             ("refuses a write", async () => (await tree.RequestAsync(LockHolder.Stranger, create)).Error == ZNodeError.NodeExists),
             ("syncs", async () => await tree.SyncAsync() != Zxid.Zero),
             ("resumes a session", async () => (await tree.ResumeSessionAsync(other.Grant.Session, other.Grant.Password, null)).IsOk),
+            ("accepts a fenced record", async () =>
+                await client.TryAskAsync<ProduceResponse>(new Route.Broker(silo.Machine.Number), fenced, 11) is { } response
+                && Requests.ErrorOf(response) == 0
+            ),
             ("coordinates a group", async () =>
                 await client.TryAskAsync<DescribeGroupsResponse>(new Route.Broker(silo.Machine.Number), describe, 4)
                     is { Groups: [{ ErrorCode: 0 }] }

@@ -15,6 +15,7 @@ internal sealed class NameResource(
     IGrainFactory grains,
     HeardTopics topics,
     ITreeInspector tree,
+    ICoordination coordination,
     ZNodeRequests requests,
     TimeProvider time,
     ISchemaRegistry? registry = null
@@ -29,7 +30,8 @@ internal sealed class NameResource(
         var query = ListQuery.Of(context);
         ZNodeCaller caller = await requests.CallerAsync(context);
         IReadOnlyCollection<string> names = await topics.ListAsync(grains.GetGrain<ITopicCatalogueGrain>(0).List);
-        IReadOnlyList<LiveSession> sessions = context.AllowsCluster(AclOperation.Describe) ? await tree.ListSessionsAsync() : [];
+        IReadOnlyList<LiveSession> sessions =
+            coordination.IsServing && context.AllowsCluster(AclOperation.Describe) ? await tree.ListSessionsAsync() : [];
         IReadOnlyList<string> paths = await tree.SearchAsync(caller, "/", query.Filter, TreeResource.MatchesMax, context.RequestAborted);
         Subject[] found =
         [

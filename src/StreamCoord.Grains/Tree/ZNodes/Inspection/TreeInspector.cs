@@ -8,6 +8,7 @@ namespace StreamCoord.Grains.ZNodes.Inspection;
 /// <summary>Inspects this silo's replica of the tree. Thread-safe.</summary>
 internal sealed class TreeInspector(
     TreeFeed feed,
+    TreeLease lease,
     RevisionReader reader,
     SessionClients clients,
     EventLog events,
@@ -67,6 +68,8 @@ internal sealed class TreeInspector(
 
     public async Task<IReadOnlyList<LiveSession>> ListSessionsAsync()
     {
+        // The list names the holders of locks.
+        await lease.RequireAsync();
         if (_shared.TryGetTarget(out Snapshot? shared) && time.GetElapsedTime(shared.TakenAt) < SharedLifetime)
         {
             lock (feed.Tree.Gate)
