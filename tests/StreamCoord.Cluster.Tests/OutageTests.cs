@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Net;
-using System.Text.Json;
 using System.Text.RegularExpressions;
 using StreamCoord.Cluster.Tests.Running;
 using StreamCoord.TestSupport;
@@ -84,7 +83,7 @@ public sealed partial class OutageTests(SharedCluster shared)
             Assert.NotEqual(HttpStatusCode.Created, (await write)?.Status);
             ClusterNode first = cluster.Nodes[0];
             first.Start();
-            using var http = new HttpClient { BaseAddress = new Uri($"http://{await FindHttpAsync(first)}") };
+            using var http = new HttpClient { BaseAddress = await first.FindEarlyHttpAsync() };
 
             string problems = await Poll.ForAsync(
                 () => http.GetStringAsync("/health/problems", Cancelled),
@@ -162,15 +161,6 @@ public sealed partial class OutageTests(SharedCluster shared)
             text: $"{path} of node {node.Number} returns {expected}"
         );
         return found!;
-    }
-
-    // Written before the silo waits for the tree.
-    private static async Task<string> FindHttpAsync(ClusterNode node)
-    {
-        string file = Path.Combine(node.DataDirectory, "endpoints.json");
-        await Poll.UntilAsync(() => File.Exists(file));
-        using JsonDocument endpoints = JsonDocument.Parse(await File.ReadAllTextAsync(file, Cancelled));
-        return endpoints.RootElement.GetProperty("http").GetString()!;
     }
 
     // Shortly after a database outage, a silo may learn of a departure only when it next reads the membership table.

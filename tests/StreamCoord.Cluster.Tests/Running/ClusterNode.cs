@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text;
+using System.Text.Json;
 using StreamCoord.Cluster.Tests.Faults;
 using StreamCoord.TestSupport;
 using StreamCoord.TestSupport.Processes;
@@ -218,6 +219,15 @@ internal sealed class ClusterNode : IAsyncDisposable
                 .GetFiles(Path.Combine(DataDirectory, "logs", topicId, FormattableString.Invariant($"{partition}")), "*.log")
                 .Order(StringComparer.Ordinal),
         ];
+
+    /// <summary>Returns the HTTP address, which a silo writes before it waits for the tree.</summary>
+    public async Task<Uri> FindEarlyHttpAsync()
+    {
+        string file = Path.Combine(DataDirectory, "endpoints.json");
+        await Poll.UntilAsync(() => File.Exists(file));
+        using JsonDocument endpoints = JsonDocument.Parse(await File.ReadAllTextAsync(file));
+        return new Uri($"http://{endpoints.RootElement.GetProperty("http").GetString()}");
+    }
 
     public async ValueTask DisposeAsync()
     {

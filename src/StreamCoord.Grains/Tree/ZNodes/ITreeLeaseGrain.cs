@@ -1,6 +1,3 @@
-using Orleans.Concurrency;
-using StreamCoord.ZNodes;
-
 namespace StreamCoord.Grains.ZNodes;
 
 /// <summary>The sequencer's call that renews a silo's <see cref="TreeLease"/>. Older silos lack it.</summary>
