@@ -206,7 +206,8 @@ public sealed class StaleCopyTests(PostgreSqlServer server)
                 await Poll.UntilAsync(() => cluster.Node(2).Output.Contains("table is being recovered", StringComparison.Ordinal));
             }
             cluster.StartAll();
-            await cluster.AwaitWholeAsync();
+            // The tests' observer cannot join the same quorum twice.
+            await Task.WhenAll(cluster.Nodes.Select(TestCluster.AwaitInSyncAsync));
 
             Assert.True(namesThemLost || cluster.Node(2).Output.Contains("recovery was canceled", StringComparison.Ordinal));
             Assert.DoesNotContain(cluster.Nodes, node => Directory.Exists(Path.Combine(node.DataDirectory, "discarded")));

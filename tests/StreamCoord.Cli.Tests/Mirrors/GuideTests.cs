@@ -71,7 +71,9 @@ public sealed class GuideTests
         await RunAsync(steps[1]);
         await east.WriteAsync("orders", "lost");
         await west.WriteAsync("orders", "c");
-        Assert.Equal((2, 2), (await RegisterAsync(east, "int"), await RegisterAsync(west, "long")));
+        Assert.Equal(2, await RegisterAsync(east, "int"));
+        int afterFailover = await RegisterAsync(west, "long");
+        Assert.InRange(afterFailover, 10_000_000, int.MaxValue);
         foreach (string step in steps[2..])
         {
             await RunAsync(step);
@@ -79,7 +81,7 @@ public sealed class GuideTests
 
         await east.WriteAsync("orders", "d");
         Assert.Equal(("0:a 1:b 3:c 5:d", "0:lost"), (await east.ReadAsync("orders"), await east.ReadAsync("orders.unmirrored")));
-        Assert.Equal((2, 3), (await RegisterAsync(east, "long"), await RegisterAsync(east, "int")));
+        Assert.Equal((afterFailover, afterFailover + 1), (await RegisterAsync(east, "long"), await RegisterAsync(east, "int")));
 
         Queue<string> StepsWith(Site mirror) => ReadSteps("docs/mirrors.md", "## Disaster recovery", ("east", east), ("west", mirror));
 

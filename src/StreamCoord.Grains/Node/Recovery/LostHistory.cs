@@ -21,6 +21,9 @@ internal static class LostHistory
     /// <summary>Keeps every id below 2^53, which JSON's numbers can hold.</summary>
     private const long ProducerIdsPerEpoch = 1_000_000;
 
+    /// <summary>Below this epoch, producer ids count from 0, as in Kafka.</summary>
+    private const int OwnProducerIdsEpochMin = 1_000;
+
     /// <summary>Other registries start at ids such as 100,001, and an import keeps them.</summary>
     private const long ImportedSchemaIdMax = 10_000_000;
 
@@ -39,8 +42,15 @@ internal static class LostHistory
         return new LeaderEpoch(checked((int)((steps * UncleanEpochs.Step) + rest + 1)));
     }
 
+    /// <summary>
+    /// Returns the epoch that continues a complete copy, of whose source only the producer ids are unknown. It varies, because the source
+    /// may have been such a copy too.
+    /// </summary>
+    public static LeaderEpoch EpochApart(DateTimeOffset now) =>
+        new(OwnProducerIdsEpochMin + (int)(now.ToUnixTimeMilliseconds() % LostEpochsMax));
+
     /// <summary>The lowest producer id that may be issued in an epoch of the tree.</summary>
-    public static long ProducerIdMin(LeaderEpoch tree) => tree.Value < UncleanEpochs.Step ? 0 : tree.Value * ProducerIdsPerEpoch;
+    public static long ProducerIdMin(LeaderEpoch tree) => tree.Value < OwnProducerIdsEpochMin ? 0 : tree.Value * ProducerIdsPerEpoch;
 
     /// <summary>The highest schema id that counts as taken in an epoch of the tree.</summary>
     public static int TakenSchemaIdMax(LeaderEpoch tree) =>

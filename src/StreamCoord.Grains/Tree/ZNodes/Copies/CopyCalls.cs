@@ -32,12 +32,13 @@ internal sealed class CopyCalls(ZNodeGrains grains, TreeFeed feed, IClusterNodes
     /// <summary>Makes this cluster's counters continue above those that a mirror's source may have issued.</summary>
     public async Task ExceedUnknownAsync(DateTimeOffset now, bool isCaughtUp)
     {
-        // Then only the source's producer ids are unknown. They need only differ, so topics that are promoted one by one share one step.
+        // Topics that are promoted one by one share one step.
         if (isCaughtUp && LostHistory.ProducerIdMin(feed.Tree.Applied.Epoch) > 0)
         {
             return;
         }
-        await CallAsync(() => Sequencer.RaiseEpoch(LostHistory.EpochAfter(LeaderEpoch.Unknown, now, now)));
+        LeaderEpoch epoch = isCaughtUp ? LostHistory.EpochApart(now) : LostHistory.EpochAfter(LeaderEpoch.Unknown, now, now);
+        await CallAsync(() => Sequencer.RaiseEpoch(epoch));
         await SyncAsync();
     }
 
