@@ -13,6 +13,9 @@ internal sealed class LimitedDisk : IAsyncDisposable
     private const string NamePrefix = "streamcoord-disk-";
     private const string BallastName = "ballast";
 
+    // The journal is written only when a program flushes.
+    private const string DeviceOptions = "loop,commit=600,noinit_itable";
+
     private readonly string _directory;
 
     private LimitedDisk(string directory) => _directory = directory;
@@ -28,7 +31,7 @@ internal sealed class LimitedDisk : IAsyncDisposable
         Directory.CreateDirectory(directory);
         string? problem = isOnDevice
             ? await SystemTool.TryRunAsync("mkfs.ext4", "-q", $"{directory}.img", $"{4 * megabytes}m")
-                ?? await SystemTool.TryRunAsync("mount", "-o", "loop", $"{directory}.img", directory)
+                ?? await SystemTool.TryRunAsync("mount", "-o", DeviceOptions, $"{directory}.img", directory)
             : await SystemTool.TryRunAsync(
                 "mount",
                 "-t",
@@ -73,7 +76,26 @@ internal sealed class LimitedDisk : IAsyncDisposable
     public async Task RemountAsync()
     {
         await SystemTool.RunAsync("umount", _directory);
-        await SystemTool.RunAsync("mount", "-o", "loop", $"{_directory}.img", _directory);
+        await SystemTool.RunAsync("mount", "-o", DeviceOptions, $"{_directory}.img", _directory);
+    }
+
+    /// <summary>Loses all that has not reached the device, and mounts it again. The processes that used it must have been killed.</summary>
+    public async Task CutPowerAsync()
+    {
+        string device = (await File.ReadAllLinesAsync("/proc/mounts"))
+            .Select(line => line.Split(' '))
+            .Last(mount => mount[1] == _directory)[0];
+        string counters = $"/sys/block/{Path.GetFileName(device)}/stat";
+        string before;
+        do
+        {
+            // A copy during a write would mix two moments.
+            before = await File.ReadAllTextAsync(counters);
+            await SystemTool.RunAsync("cp", "--sparse=always", $"{_directory}.img", $"{_directory}.cut");
+        } while (before != await File.ReadAllTextAsync(counters));
+        await SystemTool.RunAsync("umount", _directory);
+        File.Move($"{_directory}.cut", $"{_directory}.img", overwrite: true);
+        await SystemTool.RunAsync("mount", "-o", DeviceOptions, $"{_directory}.img", _directory);
     }
 
     /// <summary>Fills all remaining space.</summary>
