@@ -26,28 +26,42 @@ internal static partial class LogRecovery
     /// <param name="flushed">The offset below which this process has already flushed the log.</param>
     public static OpenLog Open(LogContext context, PartitionLog owner, bool isFirst, Offset flushed)
     {
-        List<Segment> segments = SegmentFiles.FindSegments(context, owner.Directory, RemoveLeftovers(context, owner.Directory));
+        IReadOnlyList<DiskEntry> files = RemoveLeftovers(context, owner.Directory);
+        List<Segment> segments = SegmentFiles.FindSegments(context, owner.Directory, files);
+        var log = new OpenLog(context, owner, flushed);
+        bool isKept = false;
         try
         {
-            OpenLog log = Load(context, owner, segments, flushed);
-            if (isFirst)
+            Load(context, log, segments);
+            if (!LostRecords.KeepEnd(context, log, files))
             {
-                NoteHoles(context, log);
+                if (isFirst)
+                {
+                    NoteHoles(context, log);
+                }
+                isKept = true;
+                return log;
             }
-            return log;
         }
-        catch
+        finally
         {
-            segments.ForEach(segment => segment.Retire());
-            throw;
+            if (!isKept)
+            {
+                segments.Union(log.Segments).ToList().ForEach(segment => segment.Retire());
+            }
         }
+        return Open(context, owner, isFirst: true, flushed);
     }
 
-    private static OpenLog Load(LogContext context, PartitionLog owner, List<Segment> segments, Offset flushed)
+    private static void Load(LogContext context, OpenLog log, List<Segment> segments)
     {
-        (string directory, LogConfig config) = (owner.Directory, owner.Config);
-        var log = new OpenLog(context, owner, flushed);
+        (string directory, LogConfig config) = (log.Directory, log.Owner.Config);
         LogState? state = LogState.TryRead(context.Disk, directory);
+        // With a tier, the records of lost segments may still be readable.
+        if (state is { RemoteStart: null } && !log.Owner.MayBeTiered)
+        {
+            LostRecords.KeepStart(context.Disk, directory, segments, state);
+        }
         Offset first = segments.Count == 0 ? Offset.Zero : segments[0].BaseOffset;
         Offset start = Offset.Max(first, state?.StartOffset ?? Offset.Zero);
         Offset end = segments.Count == 0 ? start : RecoverTail(context, log, segments, state, config);
@@ -70,13 +84,12 @@ internal static partial class LogRecovery
         log.Load(segments, start, end, state);
         log.Epochs.ForgetBelow(start);
         EmptiedTransactions.End(log, log.Producers);
-        return log;
     }
 
     // A segment's end offset is inferred from the next file's name, so a missing segment would otherwise go unnoticed.
     private static void NoteHoles(LogContext context, OpenLog log)
     {
-        foreach (Segment found in log.Segments.SkipLast(1).Where(segment => segment.BaseOffset >= log.GapsBelow))
+        foreach (Segment found in log.Segments.SkipLast(1))
         {
             // Use a temporary instance so that its files are closed again: there may be thousands of segments.
             var segment = Segment.Finished(context.Disk, log.Directory, found.BaseOffset, found.SizeBytes, found.NextOffset);
@@ -93,20 +106,13 @@ internal static partial class LogRecovery
 
     private static void NoteHole(LogContext context, OpenLog log, Segment segment)
     {
-        Offset end = segment.Index.FindSeal(segment.SizeBytes)?.BaseOffset == segment.NextOffset ? segment.NextOffset : FindEnd(segment);
-        if (end < segment.NextOffset)
+        if (
+            segment.Index.FindSeal(segment.SizeBytes)?.BaseOffset != segment.NextOffset
+            && LostRecords.MayHaveHole(log, segment)
+            && LostRecords.FindHole(log, segment, FindEnd(segment)) is { } hole
+        )
         {
-            NoteDamage(
-                context,
-                log,
-                new DamagedRange(
-                    end,
-                    segment.NextOffset,
-                    segment.FileName,
-                    segment.SizeBytes,
-                    "Offsets are missing between this segment and the next."
-                )
-            );
+            NoteDamage(context, log, hole);
         }
     }
 
@@ -159,13 +165,31 @@ internal static partial class LogRecovery
         }
         bool startsInActive = snapshot?.SegmentBase == active.BaseOffset;
         active.Aborted.Restore(startsInActive ? AbortedBefore(active, from) : []);
+        Offset gapsBelow = state?.GapsBelow ?? Offset.Zero;
+        AnchorCursor? anchors =
+            active.BaseOffset < gapsBelow ? AnchorCursor.Detach(active.Index, startsInActive ? snapshot!.Position : 0) : null;
+        int indexedTo = active.Index.ReadLastPosition();
         active.Resume(
             startsInActive ? snapshot!.Position : 0,
             startsInActive ? snapshot!.Offset : active.BaseOffset,
             startsInActive ? snapshot!.MaxTimestampMs : -1,
             startsInActive ? snapshot!.FirstTimestampMs : -1
         );
-        ScanActive(context, log, active, config, gapsAllowed: active.BaseOffset < (state?.GapsBelow ?? Offset.Zero), ref previous);
+        var rules = new ScanRules(NoLimit, GapsAllowed: active.BaseOffset < gapsBelow) { GapsEndBy = gapsBelow };
+        using var scanner = new BatchScanner(active.Log, active.Index, active.SizeBytes, active.Log.LengthBytes, active.NextOffset, rules)
+        {
+            Anchors = anchors,
+        };
+        ScanActive(context, log, active, config, scanner, ref previous);
+        if (indexedTo >= active.SizeBytes)
+        {
+            // Anchors that returned after a crash would contradict the next batches.
+            active.Index.Flush();
+        }
+        if (log.Epochs.Snapshot is [.., var last] && last.StartOffset == previous)
+        {
+            log.LoneEpoch = new(last.Epoch, log.Epochs.EpochOf(previous + -1), previous);
+        }
         return active.NextOffset;
     }
 
@@ -182,7 +206,8 @@ internal static partial class LogRecovery
             if (
                 holder is not null
                 && snapshot!.Position <= holder.Log.LengthBytes
-                && (snapshot.Position == 0 || holder.Aborted.TryRead() is not null)
+                // Compaction may have moved the batches of a finished segment.
+                && (snapshot.Position == 0 || (holder == segments[^1] && holder.Aborted.TryRead() is not null))
             )
             {
                 return snapshot;
@@ -217,25 +242,34 @@ internal static partial class LogRecovery
         segment.Aborted.Restore(aborted);
     }
 
-    private static void ScanActive(LogContext context, OpenLog log, Segment active, LogConfig config, bool gapsAllowed, ref Offset previous)
+    private static void ScanActive(
+        LogContext context,
+        OpenLog log,
+        Segment active,
+        LogConfig config,
+        BatchScanner scanner,
+        ref Offset previous
+    )
     {
         long lengthBytes = active.Log.LengthBytes;
         int scannedFrom = active.SizeBytes;
-        using var scanner = new BatchScanner(
-            active.Log,
-            active.Index,
-            scannedFrom,
-            lengthBytes,
-            active.NextOffset,
-            new ScanRules(NoLimit, gapsAllowed)
-        );
         ScanResult result;
         while ((result = scanner.Next()) is ScanResult.Batch or ScanResult.Damage)
         {
             if (result == ScanResult.Damage)
             {
                 NoteDamage(context, log, scanner.Describe(active.FileName));
-                active.NoteDamage((int)(scanner.NextPosition - scanner.Position), scanner.NextOffset);
+                active.NoteDamage(
+                    (int)(scanner.NextPosition - scanner.Position),
+                    scanner.NextOffset,
+                    scanner.Anchors?.Find(scanner.Position)
+                );
+                if (scanner.DamagedEpoch is { } epoch)
+                {
+                    log.Epochs.Recover(epoch, scanner.DamagedFrom, previous);
+                    previous = scanner.DamagedFrom;
+                    log.DamagedLastBatch = scanner.NextPosition == lengthBytes ? previous : null;
+                }
                 continue;
             }
             NoteEpoch(context, log, active, scanner, ref previous);
@@ -261,9 +295,9 @@ internal static partial class LogRecovery
 
     private static void NoteEpoch(LogContext context, OpenLog log, Segment segment, BatchScanner scanner, ref Offset previous)
     {
-        // When an idle log opens again, this process still knows its epochs, also that of the last batch.
+        // When a log opens again, this process still knows its epochs, also that of the last batch.
         Offset offset = scanner.Header.BaseOffset;
-        LeaderEpoch known = offset < log.FlushedOffset ? log.Owner.EpochBefore(scanner.Header.NextOffset) : LeaderEpoch.Unknown;
+        LeaderEpoch known = offset < log.Owner.FlushedOffset ? log.Owner.EpochBefore(scanner.Header.NextOffset) : LeaderEpoch.Unknown;
         if (known != LeaderEpoch.Unknown && known != scanner.Header.LeaderEpoch)
         {
             log.Epochs.Append(known, offset);

@@ -67,7 +67,13 @@ internal sealed record LogState(Offset StartOffset, Offset CleanedTo, Offset Gap
             return null;
         }
         int fixedSizeBytes = version == VersionWithoutGaps ? OldFixedSizeBytes : FixedSizeBytes;
-        var epochs = new EpochStart[BinaryPrimitives.ReadInt32BigEndian(content.AsSpan(fixedSizeBytes - 4))];
+        long count = content.Length < fixedSizeBytes ? 0 : BinaryPrimitives.ReadUInt32BigEndian(content.AsSpan(fixedSizeBytes - 4));
+        // The CRC does not cover the version, but each version has other sizes.
+        if (content.Length != fixedSizeBytes + count * EpochSizeBytes + (version == VersionWithTier ? sizeof(long) : 0))
+        {
+            return null;
+        }
+        var epochs = new EpochStart[count];
         for (int i = 0; i < epochs.Length; i++)
         {
             ReadOnlySpan<byte> entry = content.AsSpan(fixedSizeBytes + i * EpochSizeBytes);

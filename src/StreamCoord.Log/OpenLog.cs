@@ -1,6 +1,7 @@
 using StreamCoord.Log.Appending;
 using StreamCoord.Log.Epochs;
 using StreamCoord.Log.Keys;
+using StreamCoord.Log.Maintenance;
 using StreamCoord.Log.Producers;
 using StreamCoord.Log.Segments;
 using StreamCoord.Log.Storage;
@@ -99,8 +100,20 @@ internal sealed class OpenLog
     /// <summary>The first offset that recovery found damaged, or missing; null when it found none.</summary>
     public Offset? DamagedFrom { get; private set; }
 
+    /// <summary>The offset of the last batch, if recovery found its header damaged.</summary>
+    public Offset? DamagedLastBatch { get; set; }
+
+    /// <summary>Set by recovery, if the last batch that it has read begins a leader epoch.</summary>
+    public LoneEpoch? LoneEpoch { get; set; }
+
     /// <summary>The offset of the latest producer snapshot on disk, where recovery starts.</summary>
     public Offset SnapshotOffset { get; set; }
+
+    /// <summary>
+    /// True during a roll, a reset or a swap of segments, and after one has failed. The files may then be ahead of this object, so the log
+    /// must be recovered before anything else changes them (ADR 0062).
+    /// </summary>
+    public bool IsHalfChanged { get; private set; }
 
     /// <summary>True once <see cref="Release"/> has been called.</summary>
     public bool IsReleased => _isReleased;
@@ -227,11 +240,33 @@ internal sealed class OpenLog
             {
                 return;
             }
-            SettleFlush();
-            Segments[^1].Seal();
-            FlushedOffset = EndOffset;
-            WriteState();
+            SealActive(baseOffset);
         }
+        BeginSegment(baseOffset);
+    }
+
+    /// <summary>Starts a segment after offsets that are lost. The caller must reopen the log.</summary>
+    public void RollAfterHole(Offset baseOffset)
+    {
+        if (Segments.Length == 0)
+        {
+            Roll();
+        }
+        SealActive(EndOffset);
+        BeginSegment(baseOffset);
+    }
+
+    private void SealActive(Offset next)
+    {
+        SettleFlush();
+        IsHalfChanged = true;
+        Segments[^1].Seal(next);
+        FlushedOffset = EndOffset;
+        WriteState();
+    }
+
+    private void BeginSegment(Offset baseOffset)
+    {
         // Without a snapshot, recovery starts at the first segment, which costs nothing extra while there is only one.
         if (Segments.Length > 0 || Producers.Producers.Count > 0)
         {
@@ -248,6 +283,10 @@ internal sealed class OpenLog
             {
                 segment.Log.SetLength(0);
             }
+            if (_context.Disk.Exists(segment.IndexPath))
+            {
+                _context.Disk.Delete(segment.IndexPath);
+            }
             segment.Aborted.Restore([]);
             _context.Disk.FlushDirectory(Directory);
         }
@@ -260,6 +299,7 @@ internal sealed class OpenLog
         (SnapshotOffset, _flushedPosition) = (baseOffset, 0);
         (EndOffset, FlushedOffset) = (Offset.Max(EndOffset, baseOffset), Offset.Max(FlushedOffset, baseOffset));
         Volatile.Write(ref _segments, [.. Segments, segment]);
+        IsHalfChanged = false;
     }
 
     /// <summary>Raises the start offset; durable on return. Retention later deletes the segments below it.</summary>
@@ -286,6 +326,17 @@ internal sealed class OpenLog
             (ReadableStart, StartOffset) = before;
             Epochs.Restore(epochsBefore);
             throw;
+        }
+    }
+
+    /// <summary>Replaces the leader epoch of the last batch in the history.</summary>
+    public void CorrectEpoch(Offset offset, LeaderEpoch epoch)
+    {
+        Epochs.TruncateTo(offset);
+        Epochs.Append(epoch, Offset.Max(offset, StartOffset));
+        if (SnapshotOffset > offset)
+        {
+            WriteState();
         }
     }
 
@@ -333,6 +384,7 @@ internal sealed class OpenLog
     public void ResetTo(Offset start, Offset readable, byte[]? producers)
     {
         Invariant.Holds(start >= EndOffset);
+        IsHalfChanged = true;
         _context.Disk.CreateDirectory(Directory);
         if (producers is not null)
         {
@@ -352,19 +404,28 @@ internal sealed class OpenLog
         Offset start = Offset.Max(StartOffset, segments[count].BaseOffset);
         SetStartOffsets(staysReadable ? ReadableStart : start, start);
         Volatile.Write(ref _segments, segments[count..]);
-        foreach (Segment segment in segments[..count])
+        try
         {
-            segment.Discard(nowMs);
-            segment.Retire();
+            Array.ForEach(segments[..count], segment => segment.Discard(nowMs));
+        }
+        finally
+        {
+            Array.ForEach(segments[..count], segment => segment.Retire());
         }
     }
 
-    /// <summary>Replaces adjacent segments with the segment that compaction merged them into.</summary>
+    /// <summary>Replaces adjacent segments with the segment that compaction merged them into; durable on return.</summary>
     public void Replace(IReadOnlyList<Segment> old, Segment merged)
     {
         Segment[] segments = Segments;
         int at = Array.IndexOf(segments, old[0]);
         Invariant.Holds(at >= 0 && segments[at + old.Count - 1] == old[^1]);
+        // Allow gaps first; otherwise readers and crash recovery would treat the missing offsets as corruption.
+        AllowGapsBelow(old[^1].NextOffset);
+        IsHalfChanged = true;
+        new CompactionCommit([.. old.Select(segment => segment.BaseOffset)]).Write(_context.Disk, Directory);
+        CompactionCommit.Finish(_context.Disk, Directory);
+        IsHalfChanged = false;
         Volatile.Write(ref _segments, [.. segments[..at], merged, .. segments[(at + old.Count)..]]);
         foreach (Segment segment in old)
         {

@@ -58,6 +58,12 @@ public sealed partial class PartitionLog
     // A pending truncation that the next open must apply. Guarded by Writer.
     private Offset? _cutTo;
 
+    // True if a failed change may have left names in the directory that are not durable. Guarded by Writer.
+    private bool _areNamesInDoubt;
+
+    // What the first recovery has found, until it is checked. Guarded by Writer.
+    private LoneEpoch? _loneEpoch;
+
     // The value of Truncations. Raised under Writer, before the files change; any thread may read it.
     private volatile int _truncations;
 
@@ -190,6 +196,12 @@ public sealed partial class PartitionLog
     /// <summary>The epoch in which appends are accepted, or <see cref="LeaderEpoch.Unknown"/>.</summary>
     public LeaderEpoch Epoch => Term.Epoch;
 
+    /// <summary>True if no other replica can refill this log. Recovery then never gives lost offsets to new records.</summary>
+    public bool IsOnlyReplica { get; set; }
+
+    /// <summary>True while <see cref="Config"/> only stands in for the topic's configuration.</summary>
+    public bool AwaitsConfig { get; set; }
+
     /// <summary>True while the log holds open files.</summary>
     public bool IsOpen => Current is not null;
 
@@ -273,6 +285,29 @@ public sealed partial class PartitionLog
                 return Term.LastEpoch;
             }
         });
+
+    /// <summary>
+    /// Like <see cref="RecoverAsync"/>, and treats a last batch with an impossible leader epoch as damaged. Call it before any change.
+    /// </summary>
+    /// <param name="newestAt">Returns the newest epoch in which the log can end at an offset, if that is known. Must not block.</param>
+    public Task RecoverCheckedAsync(Func<Offset, LeaderEpoch> newestAt) =>
+        _context.Io.Reads.RunAsync(() =>
+            UnderLock(log =>
+            {
+                if (_loneEpoch is { } lone && lone.Epoch == LastEpoch && lone.Correct(newestAt(log.EndOffset)) is { } epoch)
+                {
+                    log.CorrectEpoch(lone.Offset, epoch);
+                    Term.Correct(epoch);
+                    if (log.StartOffset < log.EndOffset)
+                    {
+                        LogWrongEpoch(_context.Logger, Label, lone.Offset, log.EndOffset, lone.Epoch);
+                        _context.Metrics.Damaged();
+                        Health.NoteDamage(lone.Offset, log.StartOffset);
+                    }
+                }
+                _loneEpoch = null;
+            })
+        );
 
     /// <summary>
     /// Begins to serve as leader in an epoch, which must be newer than any in the log. The caller holds the partition's leadership in
@@ -566,8 +601,7 @@ public sealed partial class PartitionLog
         });
 
     /// <summary>Reads and checks every byte; see <see cref="IPartitionGrain.Verify"/>.</summary>
-    public Task<VerifyReply> VerifyAsync() =>
-        _context.Io.Maintenance.RunAsync(() => KeepOpen(() => LogVerifier.Verify(EnsureOpen(), _context.Metrics)));
+    public Task<VerifyReply> VerifyAsync() => _context.Io.Maintenance.RunAsync(() => KeepOpen(Verify));
 
     /// <summary>Runs retention and compaction if they are due.</summary>
     public Task MaintainAsync() => MaintainAsync(maintenance => maintenance.Run());
@@ -651,6 +685,8 @@ public sealed partial class PartitionLog
     internal bool HasTier => RemotePart is not null;
 
     internal bool IsTiered => HasTier && Config.IsTiered;
+
+    internal bool MayBeTiered => HasTier && (AwaitsConfig || Config.IsTiered);
 
     internal RemoteLog Remote =>
         RemotePart?.Value ?? throw new TierException("The records are in the cluster's tier, but this silo was started without --tier.");
@@ -744,6 +780,17 @@ public sealed partial class PartitionLog
             {
                 // The kernel reports a failed flush only once, so a later one would acknowledge the lost appends.
                 TruncateAfter(exception, log.FlushedOffset);
+                throw;
+            }
+            catch (IOException) when (log == _open)
+            {
+                _areNamesInDoubt = true;
+                // Otherwise the log stays open, because a disk that has become read-only could not open it again.
+                if (log.IsHalfChanged)
+                {
+                    Close();
+                    EnsureOpen();
+                }
                 throw;
             }
             Publish(log);
@@ -841,7 +888,7 @@ public sealed partial class PartitionLog
     {
         OpenLog log = _open!;
         GuardDisk(log.FlushedOffset, log.SettleFlush);
-        log.ResetTo(start, readable, producers);
+        UnderLock(open => open.ResetTo(start, readable, producers));
         Segment[] segments = log.Segments;
         ReleaseFiles();
         foreach (Segment segment in segments.Where(segment => segment.BaseOffset < start))
@@ -866,6 +913,19 @@ public sealed partial class PartitionLog
         {
             // The topic was deleted meanwhile. The caller's other logs still need their turn.
         }
+    }
+
+    private VerifyReply Verify()
+    {
+        OpenLog log = EnsureOpen();
+        VerifyReply reply = LogVerifier.Verify(log, _context.Metrics);
+        // With other replicas, the scrub repairs it in place, which costs less than a refill.
+        if (IsOnlyReplica && !log.IsReleased && reply.Damage.FirstOrDefault(range => range.To > log.StartOffset) is { } first)
+        {
+            Health.NoteDamage(first.From, log.StartOffset);
+            Changed?.Invoke();
+        }
+        return reply;
     }
 
     private DeleteRecordsReply DeleteRecords(Offset before)
@@ -987,10 +1047,15 @@ public sealed partial class PartitionLog
     {
         ObjectDisposedException.ThrowIf(_removed, this);
         _context.LimitOpenFiles();
+        if (_areNamesInDoubt && _context.Disk.List(Directory).Count > 0)
+        {
+            _context.Disk.FlushDirectory(Directory);
+        }
+        _areNamesInDoubt = true;
         if (end is { } cutTo)
         {
             _truncations++;
-            LogTruncation.Truncate(_context, Directory, cutTo);
+            LogTruncation.Truncate(_context, Directory, cutTo, IsOnlyReplica);
         }
         OpenLog log = LogRecovery.Open(
             _context,
@@ -998,7 +1063,7 @@ public sealed partial class PartitionLog
             isFirst: end is null && !_recovered,
             flushed: end is null ? FlushedOffset : Offset.Zero
         );
-        _cutTo = null;
+        (_cutTo, _areNamesInDoubt) = (null, false);
         if (end is not null)
         {
             // Truncation removed the entire batch that contained the offset.
@@ -1029,6 +1094,7 @@ public sealed partial class PartitionLog
         if (!_recovered)
         {
             _recovered = true;
+            _loneEpoch = log.LoneEpoch;
             Positions.Recovered(log);
             if (Config.IndexesKeys)
             {
@@ -1089,6 +1155,14 @@ public sealed partial class PartitionLog
             + "were discarded. {Reason}"
     )]
     private static partial void LogDiskFailed(ILogger logger, string directory, Offset certainEnd, Offset endOffset, string reason);
+
+    [LoggerMessage(
+        LogEvents.Damage,
+        LogLevel.Error,
+        "{Directory}: offsets {From} up to {To} cannot be read: their batch has leader epoch {Epoch}, in which no leader wrote there. "
+            + "Other offsets remain readable. Check the disk."
+    )]
+    private static partial void LogWrongEpoch(ILogger logger, string directory, Offset from, Offset to, LeaderEpoch epoch);
 
     [LoggerMessage(
         LogEvents.Shrunk,

@@ -34,7 +34,7 @@ public static class Succession
             : all.Length > needed ? (all, needed + 1)
             : isRestAway ? (all, needed)
             : ([], needed);
-        LogEnd[] complete = [.. counted.Where(end => counted.Count(other => !IsAhead(other, end)) >= count)];
+        LogEnd[] complete = FindComplete(counted, count);
         return complete.Any(end => end == own || LogComparison.Contains(log, end))
             ? own
             : complete.OrderBy(end => end.IsImpaired).FirstOrDefault();
@@ -46,6 +46,25 @@ public static class Succession
     /// </summary>
     public static bool SuspectsOlderCopy(IReadOnlyList<LogEnd> ends) =>
         ends.Any(one => !one.IsVerified && ends.Any(other => !other.IsVerified && one.EndOffset < other.CommittedOffset));
+
+    private static LogEnd[] FindComplete(LogEnd[] ends, int count)
+    {
+        LogEnd[] credible = [.. ends.Where(end => !IsRefuted(end, ends))];
+        return [.. credible.Where(end => ends.Length - credible.Count(other => IsAhead(other, end)) >= count)];
+    }
+
+    // No CRC covers a restarted replica's last epoch (ADR 0063). Nothing was committed in it if an older epoch has the same offsets, and
+    // they are committed there, or in two logs, of which only one can be an older copy.
+    private static bool IsRefuted(LogEnd end, LogEnd[] ends)
+    {
+        LogEnd[] older =
+        [
+            .. ends.Where(other =>
+                other.LastEpoch != LeaderEpoch.Unknown && other.LastEpoch < end.LastEpoch && other.EndOffset >= end.EndOffset
+            ),
+        ];
+        return !end.IsVerified && (older.Length > 1 || older.Any(other => other.CommittedOffset >= end.EndOffset));
+    }
 
     // No candidate has other records where committed ones belong, so the length would do. The epoch exposes an older copy of a disk that
     // ends in replaced records. It is unknown if retention has emptied the log.

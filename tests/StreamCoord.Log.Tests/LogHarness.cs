@@ -12,7 +12,7 @@ namespace StreamCoord.Log.Tests;
 /// <summary>One partition's log with a simulated disk and a fake clock. It is a leader's log by default.</summary>
 internal sealed class LogHarness : IAsyncDisposable
 {
-    private static readonly TopicId Topic = new(Guid.Parse("11111111-1111-1111-1111-111111111111"));
+    public static readonly TopicId Topic = new(Guid.Parse("11111111-1111-1111-1111-111111111111"));
 
     private readonly List<LogManager> _managers = [];
     private int _epoch;
@@ -46,6 +46,8 @@ internal sealed class LogHarness : IAsyncDisposable
 
     /// <summary>The initial commit limit after each start, or null to commit without replication.</summary>
     public Offset? CommitLimit { get; set; }
+
+    public bool IsOnlyReplica { get; set; }
 
     public RecordHold[] Holds { get; set; } = [];
 
@@ -124,6 +126,7 @@ internal sealed class LogHarness : IAsyncDisposable
         _managers.Add(manager);
         Log = manager.Get(Topic, 0, Config);
         Log.CommitLimit = CommitLimit ?? Log.CommitLimit;
+        Log.IsOnlyReplica = IsOnlyReplica;
         if (Leads)
         {
             await LeadAsync();

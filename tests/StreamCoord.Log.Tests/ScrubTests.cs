@@ -40,7 +40,8 @@ public sealed class ScrubTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task AWrongLength_IsRepairedFromAShorterCopy_IfTheRestIsIntact(bool isRestDamaged)
+    [InlineData(false, true)]
+    public async Task AWrongLength_IsRepairedFromAShorterCopy_IfTheRestIsIntact(bool isRestDamaged, bool hasTwoWrongBits = false)
     {
         await using LogHarness log = await FillAsync(),
             copy = await FillAsync();
@@ -48,6 +49,11 @@ public sealed class ScrubTests
         string segment = Assert.Single(log.Simulated.Find(".log"));
         byte[] whole = log.Simulated.Read(segment);
         log.Simulated.FlipBit(segment, (whole.Length / 3) + 11, bit: 2);
+        if (hasTwoWrongBits)
+        {
+            // The scan then cannot find the batch's end by itself.
+            log.Simulated.FlipBit(segment, (whole.Length / 3) + 11, bit: 1);
+        }
         if (isRestDamaged)
         {
             log.Simulated.FlipBit(segment, whole.Length - 3, bit: 2);

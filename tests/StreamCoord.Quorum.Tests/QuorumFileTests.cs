@@ -38,6 +38,27 @@ public sealed class QuorumFileTests
     }
 
     [Fact]
+    public Task AFailedCall_AndACrashAtAnyLaterStep_KeepEveryCompletedSave() =>
+        FaultSweep.RunAsync<int>(
+            async run =>
+            {
+                run.Disk.CreateDirectory("/data");
+                var file = QuorumFile.Create(run.Disk, "/data", new("c", Guid.Parse(Id), 0), Guid.Parse(Id), Save.Empty, roomBytes: 150);
+                run.Arm();
+                for (int term = 1; term <= 5; run.Promised = term++)
+                {
+                    int attempts = 0;
+                    await run.RetryAsync(() => file.Write(attempts++ > 0 || term == 4 ? Save.Empty with { Term = term } : InTerm(term)));
+                }
+            },
+            (disk, term) =>
+            {
+                Assert.InRange(Read(disk).Term, term, term + 1);
+                return Task.CompletedTask;
+            }
+        );
+
+    [Fact]
     public void CorruptByte_InAnyRecord_IsFound()
     {
         (SimulatedDisk disk, QuorumFile file) = Create();

@@ -45,6 +45,16 @@ public sealed class SuccessionTests
         Assert.Equal(1, Choose(true, Restarted(0, 30), Restarted(1, 20) with { LastEpoch = new LeaderEpoch(4) }));
 
     [Fact]
+    public void ANewerEpoch_LosesToTwoLongerLogs_OrToCommittedRecords()
+    {
+        LogEnd flipped = Restarted(0, 20) with { LastEpoch = new LeaderEpoch(7) };
+
+        Assert.Equal(2, Choose(false, flipped, Restarted(1, 23), Restarted(2, 24)));
+        Assert.Equal(1, Choose(true, flipped, Restarted(1, 23) with { CommittedOffset = new Offset(20) }));
+        Assert.Equal(0, Choose(false, flipped, Restarted(1, 23), Restarted(2, 19)));
+    }
+
+    [Fact]
     public void AnEmptiedLog_IsComparedByItsOffset() =>
         Assert.Equal(1, Choose(false, End(0, 20), End(1, 30) with { LastEpoch = LeaderEpoch.Unknown }));
 

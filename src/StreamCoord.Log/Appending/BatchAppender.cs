@@ -171,7 +171,7 @@ internal sealed class BatchAppender(OpenLog log, LogContext context)
         long ageMs = firstTimestampMs >= 0 ? batch.MaxTimestampMs - firstTimestampMs : log.ActiveAgeMs;
         return sizeBytes + batch.SizeBytes > config.SegmentBytes
             || next + batch.LastOffsetDelta - active.BaseOffset > OffsetSpanMax
-            || active.IndexSizeBytes + 2 * SegmentIndex.EntrySizeBytes > config.SegmentIndexBytes
+            || active.IndexSizeBytes + 3 * SegmentIndex.EntrySizeBytes > config.SegmentIndexBytes
             || ageMs > config.SegmentMs - JitterMs(active, config);
     }
 

@@ -10,7 +10,7 @@ internal sealed class LogTerm
     // The value of Epoch. Set under both the log's lock and _gate; reset to Unknown under either.
     private volatile int _epoch = LeaderEpoch.Unknown.Value;
 
-    // The value of LastEpoch; never decreases. Written under the log's lock.
+    // The value of LastEpoch; only Correct lowers it. Written under the log's lock.
     private volatile int _lastEpoch = LeaderEpoch.Unknown.Value;
 
     /// <summary>The epoch in which appends are accepted, or <see cref="LeaderEpoch.Unknown"/>.</summary>
@@ -57,6 +57,9 @@ internal sealed class LogTerm
             Uncommitted.EndTerm(error, message);
         }
     }
+
+    /// <summary>Replaces a recovered epoch that was corrupt. Requires the log's lock.</summary>
+    public void Correct(LeaderEpoch epoch) => _lastEpoch = epoch.Value;
 
     /// <summary>Records an epoch found in replicated or recovered batches.</summary>
     public void Observe(LeaderEpoch epoch) => _lastEpoch = Math.Max(_lastEpoch, epoch.Value);

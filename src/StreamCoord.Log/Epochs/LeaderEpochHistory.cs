@@ -100,7 +100,7 @@ public sealed class LeaderEpochHistory
     /// field, which the CRC does not cover. Safe to call concurrently with the writer.
     /// </summary>
     public bool Allows(LeaderEpoch epoch, Offset offset) =>
-        EpochOf(offset) is var known && (known == epoch || known == LeaderEpoch.Unknown);
+        EpochOf(offset) is var known && (known == epoch || (known == LeaderEpoch.Unknown && epoch > known));
 
     /// <summary>
     /// Implements Kafka's OffsetForLeaderEpoch: returns the end of <paramref name="epoch"/> or of the latest earlier epoch. Returns an

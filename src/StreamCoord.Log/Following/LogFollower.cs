@@ -114,9 +114,14 @@ internal sealed class LogFollower(LogContext context, PartitionLog owner, LogFlu
             return log;
         }
         owner.Truncate(end, ErrorCode.NotLeaderOrFollower, "The log was truncated to match the leader.");
+        Offset? damaged = owner.EnsureOpen().DamagedLastBatch;
+        if (damaged is { } from)
+        {
+            owner.Truncate(from, ErrorCode.NotLeaderOrFollower, "The log was truncated, so that the leader resends a damaged batch.");
+        }
         log = owner.EnsureOpen();
         // A damaged batch before the cut can go with it. Appending behind that would pass its absence off as a gap of compaction.
-        return log.EndOffset < end && log.EndOffset >= log.GapsBelow
+        return log.EndOffset < end && (damaged is not null || log.EndOffset >= log.GapsBelow)
             ? throw new IOException($"The log was truncated to offset {log.EndOffset} instead of {end}, because the next batch is damaged.")
             : log;
     }

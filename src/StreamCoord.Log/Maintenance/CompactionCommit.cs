@@ -35,6 +35,8 @@ internal sealed record CompactionCommit(IReadOnlyList<Offset> Replaced)
         {
             return;
         }
+        // The write of the commit may have ended before its name was durable.
+        disk.FlushDirectory(directory);
         var target = new Offset(BinaryPrimitives.ReadInt64BigEndian(content));
         string logPath = Path.Combine(directory, SegmentFileName.Log(target));
         disk.Delete(Path.Combine(directory, SegmentFileName.Index(target)));

@@ -3,6 +3,7 @@ using StreamCoord.Log.Producers;
 using StreamCoord.Log.Reading;
 using StreamCoord.Log.Segments;
 using StreamCoord.Log.Storage;
+using StreamCoord.Partitions;
 using StreamCoord.Records;
 
 namespace StreamCoord.Log.Maintenance;
@@ -88,26 +89,26 @@ internal sealed partial class Compactor(LogContext context, PartitionLog owner, 
         string path = group[0].LogPath + SegmentFileName.CleanedSuffix;
         _cleaner.HasChanged = false;
         int? sizeBytes = WriteCleaned(group, path, mappedTo, indispensable);
-        if (sizeBytes is not { } size || (group.Count == 1 && !_cleaner.HasChanged))
+        if (sizeBytes is not { } size || (group.Count == 1 && !_cleaner.HasChanged && !LacksAnchors(group[0])))
         {
             _cleaner.HasSeenAll &= sizeBytes is not null;
             context.Disk.DeleteInSteps(path);
             return true;
         }
         WriteCleanedAborts(group);
-        var merged = Segment.Finished(context.Disk, log.Directory, group[0].BaseOffset, size, group[^1].NextOffset);
+        // On a follower, a gap can lie between the group's last batch and the next segment.
+        Offset next = log.SegmentsFrom(group[^1].BaseOffset)[1].BaseOffset;
+        var merged = Segment.Finished(context.Disk, log.Directory, group[0].BaseOffset, size, next);
         using var replaced = new ReplacedFiles(context.Disk);
         bool exchanged = WhileCurrent(() =>
         {
             replaced.Hold(group);
-            // Allow gaps first; otherwise readers and crash recovery would treat the missing offsets as corruption.
-            log.AllowGapsBelow(group[^1].NextOffset);
-            new CompactionCommit([.. group.Select(segment => segment.BaseOffset)]).Write(context.Disk, log.Directory);
-            CompactionCommit.Finish(context.Disk, log.Directory);
             log.Replace(group, merged);
         });
         if (exchanged)
         {
+            // Now, so that the anchors come from the pages that were just written.
+            Seal(merged);
             replaced.FreeInSteps(_budget);
         }
         else
@@ -116,6 +117,16 @@ internal sealed partial class Compactor(LogContext context, PartitionLog owner, 
             context.Disk.Delete(group[0].AbortedPath + SegmentFileName.CleanedSuffix);
         }
         return exchanged;
+    }
+
+    // An earlier release has written its index.
+    private bool LacksAnchors(Segment segment) =>
+        segment.SizeBytes > 0 && segment.BaseOffset < log.CleanedTo && segment.Index.FindLastAnchor() is null;
+
+    private void Seal(Segment merged)
+    {
+        merged.EnsureSealed(config.IndexIntervalBytes);
+        merged.Index.Flush();
     }
 
     // Consumers drop a producer's records from the start of an aborted transaction until its marker, so the index entry must be removed
@@ -130,6 +141,11 @@ internal sealed partial class Compactor(LogContext context, PartitionLog owner, 
                 group[0].AbortedPath + SegmentFileName.CleanedSuffix,
                 [.. before.Where(range => _cleaner.KeptMarkers.Contains(range.MarkerOffset))]
             );
+        }
+        else
+        {
+            // A failed pass may have left one, for another group.
+            context.Disk.Delete(group[0].AbortedPath + SegmentFileName.CleanedSuffix);
         }
     }
 
@@ -154,9 +170,12 @@ internal sealed partial class Compactor(LogContext context, PartitionLog owner, 
                 _budget.Use(scanner.Header.SizeBytes);
                 context.Metrics.Compacted(scanner.Header.SizeBytes);
             }
-            if (result != ScanResult.End)
+            // In the new segment, a hole would pass as a gap.
+            DamagedRange? hole =
+                result == ScanResult.End && segment.LacksEnd() ? LostRecords.FindHole(log, segment, scanner.NextOffset) : null;
+            if (result != ScanResult.End || hole is not null)
             {
-                LogSkipsDamaged(context.Logger, log.Directory, segment.FileName, scanner.Position, scanner.Problem);
+                LogSkipsDamaged(context.Logger, log.Directory, segment.FileName, scanner.Position, hole?.Reason ?? scanner.Problem);
                 return null;
             }
         }

@@ -73,24 +73,14 @@ internal static class LogReader
                 {
                     return outcome;
                 }
+                if (i < segments.Count - 1 && segment.NextOffset <= limit && LostRecords.FindHole(log, segment, from) is { } hole)
+                {
+                    return new ReadOutcome(RecordData.Empty, hole, false);
+                }
             }
             finally
             {
                 segment.Release();
-            }
-            if (i < segments.Count - 1 && IsHole(log, segment, from, limit))
-            {
-                return new ReadOutcome(
-                    RecordData.Empty,
-                    new DamagedRange(
-                        from,
-                        segment.NextOffset,
-                        segment.FileName,
-                        segment.SizeBytes,
-                        "Offsets are missing between this segment and the next."
-                    ),
-                    false
-                );
             }
             from = Offset.Max(from, segment.NextOffset);
         }
@@ -200,10 +190,6 @@ internal static class LogReader
         }
     }
 
-    // If a sealed segment that cannot have gaps returned nothing, its end is missing.
-    private static bool IsHole(OpenLog log, Segment segment, Offset from, Offset limit) =>
-        from < segment.NextOffset && segment.NextOffset <= limit && segment.BaseOffset >= log.GapsBelow;
-
     private static ReadOutcome ReadSegment(Segment segment, BatchRules rules, Offset from, Offset limit, ReadSize size)
     {
         int sizeBytes = segment.SizeBytes;
@@ -282,7 +268,12 @@ internal static class LogReader
     private static IndexEntry FindStart(Segment segment, Offset from)
     {
         var beginning = new IndexEntry(segment.BaseOffset, 0, -1);
-        if (segment.Index.FloorOffset(from) is not { } entry || entry.Position < 0 || entry.Position >= segment.SizeBytes)
+        // Any run of zeros would confirm an entry for offset 0.
+        if (
+            segment.Index.FloorOffset(from) is not { BaseOffset.Value: > 0 } entry
+            || entry.Position < 0
+            || entry.Position >= segment.SizeBytes
+        )
         {
             return beginning;
         }
@@ -402,6 +393,10 @@ internal static class LogReader
         (Offset from, Offset limit) = range;
         int skipped = 0;
         int at = 0;
+        Segment segment = rules.Segment;
+        bool needsAnchors =
+            segment.BaseOffset < rules.Log.GapsBelow && !segment.Validated.Contains((int)position, (int)position + bytes.Length);
+        AnchorCursor? anchors = needsAnchors && (rules.MayBlock || segment.IsOpen) ? new(segment.Index, rules.MayBlock) : null;
         while (BatchHeader.TryRead(bytes[at..], out BatchHeader header))
         {
             if (expected >= limit)
@@ -412,12 +407,19 @@ internal static class LogReader
             {
                 return new Walk(skipped, at - skipped, expected, header.SizeBytes, false, false);
             }
-            // The CRC does not cover the base offset, so a higher one is trusted only where gaps are possible, within the limit, and unless
-            // the next batch contradicts it.
+            Offset? anchor = null;
+            if (needsAnchors && anchors?.TryFind(position + at, out anchor) != true)
+            {
+                // Nothing is kept, so a read that may wait for the index follows.
+                return default;
+            }
+            // The CRC does not cover the base offset. Without an anchor, a higher one is trusted only where gaps are possible, within the
+            // limit, and unless the next batch contradicts it.
             ReadOnlySpan<byte> rest = bytes[(at + header.SizeBytes)..];
-            bool fits =
-                header.BaseOffset == expected
-                || (header.NextOffset <= limit && IsGapPlausible(header, expected, rules, rest, position + at + header.SizeBytes));
+            bool fits = anchor is not null
+                ? header.BaseOffset == anchor
+                : header.BaseOffset == expected
+                    || (header.NextOffset <= limit && IsGapPlausible(header, expected, rules, rest, position + at + header.SizeBytes));
             bool sound =
                 fits
                 && rules.Log.Epochs.Allows(header.LeaderEpoch, header.BaseOffset)

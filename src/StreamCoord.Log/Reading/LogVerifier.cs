@@ -12,7 +12,8 @@ internal static class LogVerifier
         long batchCount = 0;
         long sizeBytes = 0;
         var damage = new List<DamagedRange>();
-        foreach (Segment segment in log.Segments)
+        Segment[] segments = log.Segments;
+        foreach (Segment segment in segments)
         {
             if (!segment.TryAcquire())
             {
@@ -20,7 +21,7 @@ internal static class LogVerifier
             }
             try
             {
-                batchCount += VerifySegment(log, segment, damage);
+                batchCount += VerifySegment(log, segment, isFinished: segment != segments[^1], damage);
                 sizeBytes += segment.SizeBytes;
             }
             finally
@@ -32,7 +33,7 @@ internal static class LogVerifier
         return new VerifyReply(ErrorCode.None, null, batchCount, sizeBytes, damage);
     }
 
-    private static long VerifySegment(OpenLog log, Segment segment, List<DamagedRange> damage)
+    private static long VerifySegment(OpenLog log, Segment segment, bool isFinished, List<DamagedRange> damage)
     {
         long batchCount = 0;
         using var scanner = segment.Scan(0, segment.BaseOffset, segment.BaseOffset < log.GapsBelow, log.Epochs);
@@ -52,6 +53,10 @@ internal static class LogVerifier
                     );
                     return batchCount;
                 default:
+                    if (isFinished && LostRecords.FindHole(log, segment, scanner.NextOffset) is { } hole)
+                    {
+                        damage.Add(hole);
+                    }
                     return batchCount;
             }
         }

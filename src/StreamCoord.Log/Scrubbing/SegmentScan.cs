@@ -79,7 +79,7 @@ internal sealed class SegmentScan : IDisposable
         {
             ScanResult.Damage => (_scanner.Describe(_segment.FileName), _scanner.NextPosition),
             ScanResult.Torn => (_scanner.Describe(_segment.FileName) with { To = _end.Next }, _end.SizeBytes),
-            ScanResult.End when !_mayHaveGaps && _scanner.NextOffset < _end.Next => (
+            ScanResult.End when _scanner.NextOffset < _end.Next && LostRecords.MayHaveHole(_open, _segment) => (
                 new DamagedRange(
                     _scanner.NextOffset,
                     _end.Next,
@@ -110,8 +110,21 @@ internal sealed class SegmentScan : IDisposable
             // The kernel reports a failed flush only once, so this one must not cover any append.
             _log.UnderLock(open => open.Flush());
             using ILogFile file = _log.Context.Disk.Open(_segment.LogPath);
-            file.Write(batches, damage.PositionBytes);
-            file.Flush();
+            // A handle cannot write the same bytes twice.
+            using ILogFile undo = _log.Context.Disk.Open(_segment.LogPath);
+            byte[] damaged = new byte[batches.Length];
+            file.Read(damaged, damage.PositionBytes);
+            try
+            {
+                file.Write(batches, damage.PositionBytes);
+                file.Flush();
+            }
+            catch (IOException)
+            {
+                // Otherwise the retry would find the repair in the page cache, and the disk would keep the damage.
+                undo.Write(damaged, damage.PositionBytes);
+                throw;
+            }
             _log.Health.ForgetDamageIn(damage.From, damage.To);
             return true;
         }
@@ -168,7 +181,7 @@ internal sealed class SegmentScan : IDisposable
             bool follows = header.BaseOffset == next || (_mayHaveGaps && header.BaseOffset > next);
             if (
                 !follows
-                || _open.Epochs.EpochOf(header.BaseOffset) != header.LeaderEpoch
+                || !_open.Epochs.Allows(header.LeaderEpoch, header.BaseOffset)
                 || BatchValidator.CheckStored(batch) != BatchProblem.None
             )
             {

@@ -22,8 +22,8 @@ internal enum ScanResult
 }
 
 /// <summary>
-/// Reads and validates a segment batch by batch. After a corrupt batch, it resumes at a valid one located through the batch length or the
-/// index. It never searches the bytes, so record content cannot be mistaken for a batch.
+/// Reads and validates a segment batch by batch. After a corrupt batch, it resumes at a valid one located through the batch's length and
+/// CRC, or the index. It never searches the bytes, so record content cannot be mistaken for a batch.
 /// </summary>
 /// <remarks>
 /// Owns its buffer, not the file. Not safe for concurrent use. <see cref="Bytes"/> are valid until the next <see cref="Next"/>.
@@ -31,6 +31,9 @@ internal enum ScanResult
 internal sealed class BatchScanner : IDisposable
 {
     private const int WindowBytes = 1024 * 1024;
+
+    // Bounds the memory for checking one guess of a damaged batch's size.
+    private const int GuessedBytesMax = 128 * 1024 * 1024;
 
     private readonly ILogFile _file;
     private readonly SegmentIndex? _index;
@@ -52,6 +55,7 @@ internal sealed class BatchScanner : IDisposable
         _file = file;
         _index = index;
         _rules = rules;
+        Anchors = index is null ? null : new AnchorCursor(index);
         _end = end;
         Position = position;
         NextPosition = position;
@@ -79,6 +83,12 @@ internal sealed class BatchScanner : IDisposable
     /// <summary>After <see cref="ScanResult.Damage"/>: the first offset that is lost.</summary>
     public Offset DamagedFrom { get; private set; }
 
+    /// <summary>After <see cref="ScanResult.Damage"/>: the batch's leader epoch, if its CRC shows that its records are intact.</summary>
+    public LeaderEpoch? DamagedEpoch { get; private set; }
+
+    /// <summary>What base offsets are checked against. By default, the anchors of the index.</summary>
+    public AnchorCursor? Anchors { get; init; }
+
     /// <summary>Finds the next batch, damage or end.</summary>
     public ScanResult Next()
     {
@@ -105,7 +115,10 @@ internal sealed class BatchScanner : IDisposable
 
     private bool TryResume()
     {
-        if (TryHeaderAt(Position, out BatchHeader header) && TryResumeAt(Position + header.SizeBytes))
+        bool hasHeader = TryHeaderAt(Position, out BatchHeader header);
+        BatchHeader? mended = TryMendHeader();
+        DamagedEpoch = mended?.LeaderEpoch;
+        if ((hasHeader || mended is not null) && TryResumeAt(Position + (mended ?? header).SizeBytes))
         {
             return true;
         }
@@ -118,7 +131,56 @@ internal sealed class BatchScanner : IDisposable
             }
             behind = entry.Position;
         }
-        return TryEndBehindWholeBatch(header);
+        // Where the end offset is known, the caller reports everything up to it.
+        if (mended is not { } whole || _rules.Limit != LogPositions.NoLimit)
+        {
+            return TryEndBehindWholeBatch(header);
+        }
+        Offset first = Anchors?.Find(Position) ?? (MayFollowGap(whole.BaseOffset) ? whole.BaseOffset : NextOffset);
+        (NextPosition, NextOffset) = (Position + whole.SizeBytes, Offset.Max(first, NextOffset) + whole.LastOffsetDelta + 1);
+        return true;
+    }
+
+    private bool MayFollowGap(Offset baseOffset) => _rules.GapsAllowed && !(baseOffset > _rules.GapsEndBy);
+
+    // A wrong length makes a whole batch look like a torn one, and hides those after it.
+    private BatchHeader? TryMendHeader()
+    {
+        long leftBytes = _end - Position;
+        if (
+            leftBytes < BatchLayout.HeaderSizeBytes
+            || Buffered(Position, BatchLayout.HeaderSizeBytes) is not { Length: BatchLayout.HeaderSizeBytes } header
+        )
+        {
+            return null;
+        }
+        foreach (
+            long size in DamagedHeaders
+                .GuessSizes(header.Span)
+                .Append(leftBytes)
+                .Where(size => size <= Math.Min(leftBytes, GuessedBytesMax))
+        )
+        {
+            if (
+                MayEndAt(size)
+                && Buffered(Position, (int)size) is var bytes
+                && bytes.Length == size
+                && DamagedHeaders.TryMend(bytes.Span) is { } mended
+            )
+            {
+                return mended;
+            }
+        }
+        return null;
+    }
+
+    // A large guess is worth reading only if a header follows it, or it could be the last batch of the log.
+    private bool MayEndAt(long sizeBytes)
+    {
+        Span<byte> magic = stackalloc byte[1];
+        long next = Position + sizeBytes + BatchLayout.MagicAt;
+        return sizeBytes <= WindowBytes
+            || (next < _end ? _file.Read(magic, next) == 1 && magic[0] == BatchLayout.MagicV2 : _rules.Limit == LogPositions.NoLimit);
     }
 
     // A killed process leaves the last batch truncated, never complete but wrong. A complete batch was corrupted later and may have been
@@ -127,7 +189,7 @@ internal sealed class BatchScanner : IDisposable
     {
         bool isWhole =
             Position + header.SizeBytes == _end
-            && header.BaseOffset == NextOffset
+            && header.BaseOffset == (Anchors?.Find(Position) ?? NextOffset)
             && header.Magic == BatchLayout.MagicV2
             && header.RecordCount > 0
             && header.RecordCount == header.LastOffsetDelta + 1
@@ -171,7 +233,18 @@ internal sealed class BatchScanner : IDisposable
                     : $"The batch has offset {header.BaseOffset}; expected {expected}.";
             return false;
         }
-        if (header.BaseOffset > expected && ScanRules.ContradictsGap(header, expected, ReadHeaderAfter(position, header.SizeBytes)))
+        Offset? anchor = Anchors?.Find(position);
+        bool isStrayGap = position == Position && header.BaseOffset > expected && !MayFollowGap(header.BaseOffset);
+        if (anchor is null ? isStrayGap : anchor != header.BaseOffset)
+        {
+            problem = $"The batch has offset {header.BaseOffset}; expected {anchor ?? expected}.";
+            return false;
+        }
+        if (
+            anchor is null
+            && header.BaseOffset > expected
+            && ScanRules.ContradictsGap(header, expected, ReadHeaderAfter(position, header.SizeBytes))
+        )
         {
             problem = $"The batch has offset {header.BaseOffset}, so it overlaps the next batch.";
             return false;

@@ -9,6 +9,9 @@ namespace StreamCoord.Log.Segments;
 /// <param name="Epochs">The epoch history to check against; null to trust the batch headers.</param>
 internal readonly record struct ScanRules(Offset Limit, bool GapsAllowed, LeaderEpochHistory? Epochs = null)
 {
+    /// <summary>No gap ends after this offset. Null if that is not known.</summary>
+    public Offset? GapsEndBy { get; init; }
+
     /// <summary>
     /// The CRC does not cover a batch's base offset, so damage to it looks like a gap. Returns true if the following batch reveals that: it
     /// overlaps this batch, and would not if there were no gap.

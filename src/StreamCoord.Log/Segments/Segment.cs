@@ -15,6 +15,9 @@ internal sealed class Segment(ILogDisk disk, string directory, Offset baseOffset
 {
     private const int TailMarksMax = 16;
 
+    // Limits the entries that a rebuild holds in memory.
+    private const int RebuiltBatchesMax = 2_048;
+
     // A read that finds only some of its pages in the cache is repeated, so a large one is made in steps.
     private const int CachedStepBytes = 128 * 1024;
 
@@ -36,8 +39,8 @@ internal sealed class Segment(ILogDisk disk, string directory, Offset baseOffset
     // The bytes visible to readers. Published under the log's lock with a volatile write, after the data is in the file.
     private int _sizeBytes;
 
-    // The file position from which the next index interval is measured; at most _sizeBytes. Guarded by the log's lock.
-    private int _indexedUpTo;
+    // The value of Indexer; null until it is needed. Guarded by the log's lock.
+    private SegmentIndexer? _indexer;
 
     // The number of marks written, which selects the next slot in _tail. Guarded by the log's lock.
     private int _tailCount;
@@ -126,6 +129,8 @@ internal sealed class Segment(ILogDisk disk, string directory, Offset baseOffset
 
     /// <summary>True once the segment is retired and has no readers. It cannot be acquired again.</summary>
     public bool IsClosed => Volatile.Read(ref _users) == 0;
+
+    private SegmentIndexer Indexer => _indexer ??= new SegmentIndexer(this, _sizeBytes);
 
     /// <summary>Adds a reference that keeps the files open. Returns false if the segment is already closed.</summary>
     public bool TryAcquire()
@@ -232,11 +237,7 @@ internal sealed class Segment(ILogDisk disk, string directory, Offset baseOffset
     public void Note(in BatchHeader batch, int indexIntervalBytes)
     {
         Invariant.Holds(batch.BaseOffset >= NextOffset);
-        if (_sizeBytes - _indexedUpTo >= indexIntervalBytes && _sizeBytes > 0)
-        {
-            Index.Add(new IndexEntry(batch.BaseOffset, _sizeBytes, MaxTimestampMs));
-            _indexedUpTo = _sizeBytes;
-        }
+        Indexer.Note(new IndexEntry(batch.BaseOffset, _sizeBytes, MaxTimestampMs), batch.BaseOffset > NextOffset, indexIntervalBytes);
         if (FirstTimestampMs < 0)
         {
             FirstTimestampMs = batch.MaxTimestampMs;
@@ -247,8 +248,9 @@ internal sealed class Segment(ILogDisk disk, string directory, Offset baseOffset
     }
 
     /// <summary>Advances the size and next offset past a corrupt range that stays in the file.</summary>
-    public void NoteDamage(int sizeBytes, Offset nextOffset)
+    public void NoteDamage(int sizeBytes, Offset nextOffset, Offset? anchor)
     {
+        Indexer.NoteDamage(anchor is { } offset ? new IndexEntry(offset, _sizeBytes, MaxTimestampMs) : null);
         NextOffset = nextOffset;
         Volatile.Write(ref _sizeBytes, checked(_sizeBytes + sizeBytes));
     }
@@ -287,21 +289,26 @@ internal sealed class Segment(ILogDisk disk, string directory, Offset baseOffset
     }
 
     /// <summary>Completes the indexes after the last write and flushes all files of the segment.</summary>
-    public void Seal()
+    /// <param name="next">Where the next segment must begin, unless records are lost.</param>
+    public void Seal(Offset next)
     {
         Aborted.Save();
-        Index.Add(new IndexEntry(NextOffset, _sizeBytes, MaxTimestampMs));
+        Indexer.Seal(new IndexEntry(next, _sizeBytes, MaxTimestampMs), isAfterGap: next > NextOffset);
         Index.WriteAdded();
         Index.Flush();
         Flush();
     }
+
+    /// <summary>True if a finished segment's seal proves that its last batches, or the next segment, are lost.</summary>
+    public bool LacksEnd() =>
+        Index.FindLastAnchor() is { } seal && (seal.Position > SizeBytes || (seal.Position == SizeBytes && seal.BaseOffset < NextOffset));
 
     /// <summary>Restores the recovered state at a file position and drops the index entries from there on.</summary>
     public void Resume(int position, Offset nextOffset, long maxTimestampMs, long firstTimestampMs)
     {
         Index.TruncateTo(position);
         Volatile.Write(ref _sizeBytes, position);
-        _indexedUpTo = position;
+        _indexer = null;
         NextOffset = nextOffset;
         MaxTimestampMs = maxTimestampMs;
         FirstTimestampMs = firstTimestampMs;
@@ -324,7 +331,8 @@ internal sealed class Segment(ILogDisk disk, string directory, Offset baseOffset
             {
                 return;
             }
-            IndexEntry? seal = Index.FindSeal(_sizeBytes);
+            // A new index would hide the loss.
+            IndexEntry? seal = Index.FindSeal(_sizeBytes) ?? (LacksEnd() ? Index.FindLastAnchor() : null);
             MaxTimestampMs = seal is { } entry ? entry.MaxTimestampBeforeMs : RebuildIndex(indexIntervalBytes);
             _isSealLoaded = true;
         }
@@ -344,7 +352,8 @@ internal sealed class Segment(ILogDisk disk, string directory, Offset baseOffset
     /// The time from which the segment ages. As in Kafka, this is its largest timestamp or, without one, the file's modification time.
     /// Returns <paramref name="nowMs"/> if neither is known.
     /// </summary>
-    public long ReadNewestMs(long nowMs) => MaxTimestampMs >= 0 || SizeBytes == 0 ? MaxTimestampMs : Log.ModifiedMs ?? nowMs;
+    public long ReadNewestMs(long nowMs) =>
+        MaxTimestampMs >= 0 || (SizeBytes == 0 && !LacksEnd()) ? MaxTimestampMs : Log.ModifiedMs ?? nowMs;
 
     /// <summary>Deletes the indexes and snapshot, and renames the log file with a timestamp for delayed deletion.</summary>
     public void Discard(long nowMs)
@@ -372,22 +381,25 @@ internal sealed class Segment(ILogDisk disk, string directory, Offset baseOffset
     {
         Index.Clear();
         long maxTimestampMs = -1;
-        long indexedUpTo = 0;
+        var indexer = new SegmentIndexer(this, position: 0);
+        (Offset end, int batchCount) = (BaseOffset, 0);
         using var scanner = new BatchScanner(Log, null, 0, _sizeBytes, BaseOffset, new ScanRules(NextOffset, GapsAllowed: true));
         ScanResult result;
         while ((result = scanner.Next()) is ScanResult.Batch or ScanResult.Damage)
         {
             if (result == ScanResult.Batch)
             {
-                if (scanner.Position - indexedUpTo >= indexIntervalBytes && scanner.Position > 0)
+                var entry = new IndexEntry(scanner.Header.BaseOffset, (int)scanner.Position, maxTimestampMs);
+                indexer.Note(entry, isAfterGap: entry.BaseOffset > end, indexIntervalBytes);
+                end = scanner.NextOffset;
+                if (++batchCount % RebuiltBatchesMax == 0)
                 {
-                    Index.Add(new IndexEntry(scanner.Header.BaseOffset, (int)scanner.Position, maxTimestampMs));
-                    indexedUpTo = scanner.Position;
+                    WriteIndexIfThereIsRoom();
                 }
                 maxTimestampMs = Math.Max(maxTimestampMs, scanner.Header.MaxTimestampMs);
             }
         }
-        Index.Add(new IndexEntry(NextOffset, _sizeBytes, maxTimestampMs));
+        indexer.Seal(new IndexEntry(NextOffset, _sizeBytes, maxTimestampMs), isAfterGap: end < NextOffset);
         WriteIndexIfThereIsRoom();
         return maxTimestampMs;
     }

@@ -65,8 +65,9 @@ internal static class SegmentFiles
 
     public static void DeleteRetired(LogContext context, Segment segment)
     {
-        context.Disk.Delete(segment.LogPath);
+        // The index goes first, because a retry finds only the segments whose log file is left.
         context.Disk.Delete(segment.IndexPath);
+        context.Disk.Delete(segment.LogPath);
         context.Disk.Delete(segment.AbortedPath);
     }
 }

@@ -1,4 +1,6 @@
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
+using System.Runtime.Intrinsics;
 using StreamCoord.Log.Storage;
 
 namespace StreamCoord.Log.Segments;
@@ -7,8 +9,8 @@ namespace StreamCoord.Log.Segments;
 /// A segment's sparse offset and time index. It is not held in memory: a search makes about ten small reads of the page cache.
 /// </summary>
 /// <remarks>
-/// Owns its file. Supports one writer and concurrent searches. The index is only a hint: it can be rebuilt from the segment, and callers
-/// must validate the batch that an entry points to. Offsets, positions and timestamps never decrease. A sealed segment's index is complete
+/// Owns its file. Supports one writer and concurrent searches. A single entry is only a hint: it can be rebuilt from the segment, and
+/// callers must validate the batch it points to. Offsets, positions and timestamps never decrease. A sealed segment's index is complete
 /// only if it ends with a seal, an entry whose position is the segment size. Layout: docs/internals/log-files.md.
 /// </remarks>
 internal sealed class SegmentIndex : IDisposable
@@ -46,6 +48,9 @@ internal sealed class SegmentIndex : IDisposable
 
     /// <summary>The size on disk, including entries not yet written.</summary>
     public int SizeBytes => HeaderSizeBytes + (_count + _unwritten.Count) * EntrySizeBytes;
+
+    /// <summary>The number of entries in the file.</summary>
+    public int Count => Volatile.Read(ref _count);
 
     /// <summary>Opens an index, or creates an empty one if the file is missing or has an invalid header.</summary>
     public static SegmentIndex Open(ILogDisk disk, string path, Offset segmentBase)
@@ -140,8 +145,46 @@ internal sealed class SegmentIndex : IDisposable
     /// <summary>The seal, when the index ends with one for a segment of this size.</summary>
     public IndexEntry? FindSeal(long segmentSizeBytes)
     {
-        IndexEntry? last = Last();
-        return last is { } entry && entry.Position == segmentSizeBytes ? entry : null;
+        (IndexEntry? before, IndexEntry? last) = ReadLastTwo();
+        // Retention deletes by this timestamp. The entry before it never has a larger one, unless one of them is corrupt.
+        return last is { } entry && entry.Position == segmentSizeBytes
+            ? entry with
+            {
+                MaxTimestampBeforeMs = Math.Max(entry.MaxTimestampBeforeMs, before?.MaxTimestampBeforeMs ?? -1),
+            }
+            : null;
+    }
+
+    /// <summary>The anchor with which the index ends, or null.</summary>
+    public IndexEntry? FindLastAnchor()
+    {
+        Span<byte> entries = stackalloc byte[2 * EntrySizeBytes];
+        return Count - 2 is >= 0 and var first && TryFill(entries, first, mayBlock: true) && IsAnchor(entries) ? Parse(entries) : null;
+    }
+
+    /// <summary>True if the first two entries are the same. The zeros that a power failure can leave do not count.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static bool IsAnchor(ReadOnlySpan<byte> entries) =>
+        Vector128.Create(entries) is var first && first == Vector128.Create(entries[EntrySizeBytes..]) && first != Vector128<byte>.Zero;
+
+    public static int ParsePosition(ReadOnlySpan<byte> entry) => BinaryPrimitives.ReadInt32BigEndian(entry[4..]);
+
+    public Offset ParseOffset(ReadOnlySpan<byte> entry) => _segmentBase + BinaryPrimitives.ReadUInt32BigEndian(entry);
+
+    /// <summary>The position of the last entry, or -1.</summary>
+    public int ReadLastPosition() => ReadLastTwo().Last?.Position ?? -1;
+
+    /// <summary>Counts the entries before a position. Returns -1 if it would have to wait for the disk, and must not.</summary>
+    public int CountBefore(long position, bool mayBlock) => Search(entry => entry.Position < position, mayBlock, out _);
+
+    /// <summary>Reads consecutive entries. Returns false if it would have to wait for the disk, and must not.</summary>
+    public bool TryFill(Span<byte> bytes, int firstEntry, bool mayBlock)
+    {
+        if (mayBlock)
+        {
+            Fill(bytes, firstEntry);
+        }
+        return mayBlock || _file!.TryReadCached(bytes, PositionOf(firstEntry));
     }
 
     /// <summary>The last entry whose batch begins at or before an offset, or null.</summary>
@@ -206,10 +249,10 @@ internal sealed class SegmentIndex : IDisposable
 
     private static long PositionOf(int entry) => HeaderSizeBytes + (long)entry * EntrySizeBytes;
 
-    private IndexEntry? Last()
+    private (IndexEntry? Before, IndexEntry? Last) ReadLastTwo()
     {
-        int count = Volatile.Read(ref _count);
-        return count == 0 ? null : Read(count - 1);
+        int count = Count;
+        return (count < 2 ? null : Read(count - 2), count < 1 ? null : Read(count - 1));
     }
 
     private IndexEntry? LastWhere(Func<IndexEntry, bool> condition) =>
@@ -230,11 +273,7 @@ internal sealed class SegmentIndex : IDisposable
             {
                 (blockFrom, blockTo) = high - low <= BlockEntries ? (low, high) : (middle, middle + 1);
                 Span<byte> bytes = block[..((blockTo - blockFrom) * EntrySizeBytes)];
-                if (mayBlock)
-                {
-                    Fill(bytes, blockFrom);
-                }
-                else if (!_file!.TryReadCached(bytes, PositionOf(blockFrom)))
+                if (!TryFill(bytes, blockFrom, mayBlock))
                 {
                     return -1;
                 }
@@ -262,9 +301,5 @@ internal sealed class SegmentIndex : IDisposable
     private void Fill(Span<byte> bytes, int firstEntry) => bytes[_file!.Read(bytes, PositionOf(firstEntry))..].Clear();
 
     private IndexEntry Parse(ReadOnlySpan<byte> bytes) =>
-        new(
-            _segmentBase + BinaryPrimitives.ReadUInt32BigEndian(bytes),
-            BinaryPrimitives.ReadInt32BigEndian(bytes[4..]),
-            BinaryPrimitives.ReadInt64BigEndian(bytes[8..])
-        );
+        new(ParseOffset(bytes), ParsePosition(bytes), BinaryPrimitives.ReadInt64BigEndian(bytes[8..]));
 }

@@ -80,7 +80,10 @@ internal static class CheckedFile
             return null;
         }
         version = BinaryPrimitives.ReadUInt16BigEndian(bytes.AsSpan(4));
-        return version <= versionMax ? content.ToArray() : throw new NewerFormatException(path, version, versionMax);
+        // The CRC does not cover the version, which starts at 1.
+        return version == 0 ? null
+            : version <= versionMax ? content.ToArray()
+            : throw new NewerFormatException(path, version, versionMax);
     }
 
     /// <summary>Returns the bytes of a small file without checking them, or null if it is missing or too large.</summary>

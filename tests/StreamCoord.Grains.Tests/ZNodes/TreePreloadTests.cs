@@ -74,6 +74,28 @@ public sealed class TreePreloadTests : IDisposable
         Assert.InRange(disk.FlushCount, sizeBytes / LargeFiles.StepBytes, int.MaxValue);
     }
 
+    [Fact]
+    public Task Write_WithAFailedCall_AndACrashAtAnyLaterStep_KeepsACheckpoint() =>
+        FaultSweep.RunAsync<long>(
+            async run =>
+            {
+                var files = new CheckpointFiles(run.Disk, ZNodePlace.In("/data"));
+                var tree = new ZNodeTree();
+                files.List();
+                files.Write(tree);
+                run.Arm();
+                tree.CompleteBatch(new Offset(1));
+                await run.RetryAsync(() => files.Write(tree));
+                run.Promised = 1;
+            },
+            (disk, offset) =>
+            {
+                var files = new CheckpointFiles(disk, ZNodePlace.In("/data"));
+                Assert.InRange(files.TryRead(files.List()[0])!.NextOffset.Value, offset, 1);
+                return Task.CompletedTask;
+            }
+        );
+
     private void Write(long offset)
     {
         var tree = new ZNodeTree();

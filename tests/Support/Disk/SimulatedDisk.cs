@@ -5,7 +5,7 @@ namespace StreamCoord.TestSupport.Disk;
 /// <summary>
 /// An in-memory file system with fault injection: it can fill up, fail a flush, and lose any unflushed data in a crash. A file's
 /// contents are durable after its flush, and a new file's name after its directory's. Renames, deletions and directories are durable
-/// immediately. Thread-safe.
+/// immediately, except in <see cref="CopyFlushed"/>. Thread-safe.
 /// </summary>
 public sealed class SimulatedDisk : ILogDisk
 {
@@ -15,6 +15,9 @@ public sealed class SimulatedDisk : ILogDisk
 
     // The files created since their directory was last flushed.
     private readonly HashSet<string> _unflushedNames = [];
+
+    // The files of each directory at its last flush. Only kept for a FaultSweep.
+    private readonly Dictionary<string, KeyValuePair<string, SimulatedFile>[]> _flushedNames = [];
 
     /// <summary>The limit on the total size of all files. A write that exceeds it is truncated and fails.</summary>
     public long CapacityBytes { get; set; } = long.MaxValue;
@@ -65,6 +68,9 @@ public sealed class SimulatedDisk : ILogDisk
     /// <summary>The bytes copied by reads so far.</summary>
     public long ReadBytes { get; private set; }
 
+    /// <summary>Receives each call and its path beforehand, under the disk's lock. Returns true to make it fail.</summary>
+    internal Func<string, string, bool>? Fails { get; init; }
+
     /// <summary>
     /// Returns the disk after a crash: all flushed data, plus the unflushed files and bytes that <paramref name="random"/> selects.
     /// </summary>
@@ -84,6 +90,12 @@ public sealed class SimulatedDisk : ILogDisk
             return next;
         }
     }
+
+    /// <summary>Returns the disk after a kill, which loses nothing.</summary>
+    public SimulatedDisk Copy() => CopyOf(_files, file => file.Content());
+
+    /// <summary>Returns the disk after a power failure that loses all that it may, also renames and deletions.</summary>
+    internal SimulatedDisk CopyFlushed() => CopyOf(_flushedNames.Values.SelectMany(files => files), file => file.DurableContent());
 
     /// <summary>Returns a file's contents, to inspect or corrupt.</summary>
     public byte[] Read(string path)
@@ -130,6 +142,7 @@ public sealed class SimulatedDisk : ILogDisk
             {
                 throw new DirectoryNotFoundException($"No directory for '{path}'.");
             }
+            Call("open", path);
             if (!_files.TryGetValue(path, out SimulatedFile? file))
             {
                 SpendChange();
@@ -137,7 +150,7 @@ public sealed class SimulatedDisk : ILogDisk
                 _files.Add(path, file);
                 _unflushedNames.Add(path);
             }
-            return OpenExisting(file);
+            return OpenExisting(file, path);
         }
     }
 
@@ -145,7 +158,8 @@ public sealed class SimulatedDisk : ILogDisk
     {
         lock (_gate)
         {
-            return _files.TryGetValue(path, out SimulatedFile? file) ? OpenExisting(file) : throw new FileNotFoundException(path);
+            Call("open", path);
+            return _files.TryGetValue(path, out SimulatedFile? file) ? OpenExisting(file, path) : throw new FileNotFoundException(path);
         }
     }
 
@@ -162,6 +176,7 @@ public sealed class SimulatedDisk : ILogDisk
         lock (_gate)
         {
             SpendChange();
+            Call("rename", path);
             _files[newPath] = _files.Remove(path, out SimulatedFile? file) ? file : throw new FileNotFoundException(path);
             _unflushedNames.Remove(newPath);
         }
@@ -172,6 +187,7 @@ public sealed class SimulatedDisk : ILogDisk
         lock (_gate)
         {
             SpendChange();
+            Call("delete", path);
             _files.Remove(path);
         }
     }
@@ -180,6 +196,7 @@ public sealed class SimulatedDisk : ILogDisk
     {
         lock (_gate)
         {
+            Call("create", path);
             for (string? at = path; !string.IsNullOrEmpty(at); at = Path.GetDirectoryName(at))
             {
                 _directories.Add(at);
@@ -208,6 +225,11 @@ public sealed class SimulatedDisk : ILogDisk
                 throw new DirectoryNotFoundException(path);
             }
             SpendChange();
+            Call("flush", path);
+            if (Fails is not null)
+            {
+                _flushedNames[path] = [.. _files.Where(pair => Path.GetDirectoryName(pair.Key) == path)];
+            }
             _unflushedNames.RemoveWhere(file => Path.GetDirectoryName(file) == path);
         }
     }
@@ -219,12 +241,35 @@ public sealed class SimulatedDisk : ILogDisk
         lock (_gate)
         {
             CallCount++;
+            Call("list", path);
             return
             [
                 .. _files
                     .Where(pair => Path.GetDirectoryName(pair.Key) == path)
                     .Select(pair => new DiskEntry(Path.GetFileName(pair.Key), pair.Value.LengthBytes)),
             ];
+        }
+    }
+
+    private SimulatedDisk CopyOf(IEnumerable<KeyValuePair<string, SimulatedFile>> files, Func<SimulatedFile, byte[]> content)
+    {
+        lock (_gate)
+        {
+            var next = new SimulatedDisk();
+            next._directories.UnionWith(_directories);
+            foreach ((string path, SimulatedFile file) in files)
+            {
+                next._files[path] = new SimulatedFile(content(file));
+            }
+            return next;
+        }
+    }
+
+    private void Call(string name, string path)
+    {
+        if (Fails?.Invoke(name, path) == true)
+        {
+            throw new IOException("Input/output error");
         }
     }
 
@@ -236,14 +281,14 @@ public sealed class SimulatedDisk : ILogDisk
         }
     }
 
-    private Handle OpenExisting(SimulatedFile file)
+    private Handle OpenExisting(SimulatedFile file, string path)
     {
         OpenFiles++;
         CallCount++;
-        return new Handle(this, file);
+        return new Handle(this, file, path);
     }
 
-    private sealed class Handle(SimulatedDisk disk, SimulatedFile file) : ILogFile
+    private sealed class Handle(SimulatedDisk disk, SimulatedFile file, string path) : ILogFile
     {
         private bool _disposed;
 
@@ -272,6 +317,7 @@ public sealed class SimulatedDisk : ILogDisk
             {
                 ObjectDisposedException.ThrowIf(_disposed, this);
                 disk.CallCount++;
+                disk.Call("read", path);
                 disk.ReadBytes += buffer.Length;
                 return file.Read(buffer, position);
             }
@@ -288,6 +334,11 @@ public sealed class SimulatedDisk : ILogDisk
                 ObjectDisposedException.ThrowIf(_disposed, this);
                 disk.SpendChange();
                 disk.CallCount++;
+                if (disk.Fails?.Invoke("write", path) == true)
+                {
+                    file.Write(bytes[..(bytes.Length / 2)], position);
+                    throw new IOException("Input/output error");
+                }
                 long growth = Math.Max(0, position + bytes.Length - file.LengthBytes);
                 long room = disk.CapacityBytes - disk._files.Values.Sum(other => other.LengthBytes);
                 if (growth > room)
@@ -313,6 +364,7 @@ public sealed class SimulatedDisk : ILogDisk
             lock (disk._gate)
             {
                 disk.SpendChange();
+                disk.Call("truncate", path);
                 file.SetLength(lengthBytes);
             }
         }
@@ -325,6 +377,10 @@ public sealed class SimulatedDisk : ILogDisk
                 disk.SpendChange();
                 disk.FlushCount++;
                 disk.CallCount++;
+                if (disk.Fails?.Invoke("flush", path) == true)
+                {
+                    disk.FlushFailures++;
+                }
                 if (disk.FlushFailures > 0)
                 {
                     disk.FlushFailures--;

@@ -21,6 +21,8 @@ internal sealed class SimulatedFile
 
     public byte[] Content() => _content[.._length];
 
+    public byte[] DurableContent() => _durable[.._durableLength];
+
     public int Read(Span<byte> buffer, long position)
     {
         int count = (int)Math.Clamp(_length - position, 0, buffer.Length);

@@ -112,6 +112,7 @@ internal sealed partial class PartitionReplica : IDisposable
         };
         _follower.TableSays(row.LeaderEpoch, row.LeaderNode == Self.Node, row.InSync.MayLead(Self));
         (log.Changed, log.EpochEnded) = (Wake, EndTerm);
+        (log.IsOnlyReplica, log.AwaitsConfig) = (row.HasOneCopy, !isInternal);
         if (!row.HasOneCopy)
         {
             log.CommitLimit = Offset.Zero;
@@ -213,7 +214,7 @@ internal sealed partial class PartitionReplica : IDisposable
     {
         using (_gate.Enter())
         {
-            (Log.Config, _settings) = (settings.Log, settings);
+            (Log.Config, Log.AwaitsConfig, _settings) = (settings.Log, false, settings);
             AdoptOptions();
             Settle();
             (_hasConfig, _isConfigCurrent) = (true, isCurrent);
@@ -507,6 +508,7 @@ internal sealed partial class PartitionReplica : IDisposable
             }
             _context.Metrics.RowChanged(Self.Node, _row, row);
             Volatile.Write(ref _row, row);
+            Log.IsOnlyReplica = row.HasOneCopy;
             AdoptOptions();
             _leader?.TableSays(row.LeaderEpoch, row.InSync);
             _leader?.ReplicateTo(row.Replicas, _context.Clock.NowMs);
@@ -810,7 +812,8 @@ internal sealed partial class PartitionReplica : IDisposable
     {
         if (!_isRecovered)
         {
-            await Log.RecoverAsync();
+            // A silo cannot work without its internal topics, and here a wrong epoch misleads no other replica.
+            await (IsInternal && Row.HasOneCopy ? Log.RecoverAsync() : Log.RecoverCheckedAsync(FindNewestEpochAt));
             _isRecovered = true;
             if (Row.HasOneCopy)
             {
@@ -819,6 +822,10 @@ internal sealed partial class PartitionReplica : IDisposable
         }
         return Log.LastEpoch;
     }
+
+    // Every epoch is in the table before its first record is written, and no record is committed before its epoch (ADR 0063).
+    private LeaderEpoch FindNewestEpochAt(Offset end) =>
+        !Row.HasOneCopy && Committed is var mark && mark.Offset == end ? mark.Epoch : Row.LeaderEpoch;
 
     private void BeginEpoch(LeadershipRow won, LeaderReplica? previous)
     {
