@@ -16,7 +16,7 @@ internal interface ITopicRestores
         int partitionCount,
         long sizeBytes,
         IReadOnlyDictionary<string, string> configs,
-        (string Topic, IReadOnlyList<string> Acls) source
+        (string Topic, IReadOnlyList<string>? Acls) source
     );
 
     /// <summary>Appends the batches that the log lacks, at their own offsets. The log must have reached <paramref name="from"/>.</summary>

@@ -76,7 +76,7 @@ internal static class RestoreRoutes
                         body.Partitions,
                         sizeBytes,
                         body.Configs ?? new Dictionary<string, string>(),
-                        (body.SourceTopic ?? topic, body.SourceAcls ?? [])
+                        (body.SourceTopic ?? topic, body.SourceAcls)
                     )
             )
             : throw Invalid($"The body needs an 'id' of {RestoreMark.IdLength} lower-case hexadecimal digits.");

@@ -14,24 +14,36 @@ public sealed class UndoRightsTests(SecureSiloFixture fixture)
     [Fact]
     public async Task ATopic_NeedsReadOnItsOldName_AndCreateOnBoth()
     {
-        (string old, string renamed) = (fixture.NewName(), fixture.NewName());
+        string renamed = fixture.NewName();
         await using KafkaClient admin = await fixture.LogInAsync("admin");
-        await admin.CreateTopicAsync(old);
-        await SendAsync("admin", HttpMethod.Delete, $"/v3/clusters/{fixture.ClusterId}/topics/{old}");
-        string route = await FindRouteAsync(old);
         await admin.AllowAsync("User:bob", renamed, KafkaOperations.Topic(AclOperation.Create));
 
+        string route = await DeleteAsync(admin, fixture.NewName());
         Assert.Equal(HttpStatusCode.NotFound, await SendAsync("bob", HttpMethod.Post, $"{route}?as={renamed}"));
         Assert.Equal(HttpStatusCode.NotFound, await SendAsync(null, HttpMethod.Post, route));
         Assert.Equal(HttpStatusCode.NotFound, await SendAsync(null, HttpMethod.Delete, route));
-        await admin.AllowAsync("User:bob", old, KafkaOperations.Topic(AclOperation.Describe));
+        route = await DeleteAsync(admin, fixture.NewName(), AclOperation.Describe);
         Assert.Equal(HttpStatusCode.Forbidden, await SendAsync("bob", HttpMethod.Post, $"{route}?as={renamed}"));
-        await admin.AllowAsync("User:bob", old, KafkaOperations.Topic(AclOperation.Read));
+        route = await DeleteAsync(admin, fixture.NewName(), AclOperation.Read);
         Assert.Equal(HttpStatusCode.Forbidden, await SendAsync("bob", HttpMethod.Post, $"{route}?as={renamed}"));
-        await admin.AllowAsync("User:bob", old, KafkaOperations.Topic(AclOperation.Create));
+        route = await DeleteAsync(admin, fixture.NewName(), AclOperation.Read, AclOperation.Create);
         Assert.Equal(HttpStatusCode.Forbidden, await SendAsync("bob", HttpMethod.Post, $"{route}?as={fixture.NewName()}"));
         Assert.Equal(HttpStatusCode.Forbidden, await SendAsync("bob", HttpMethod.Delete, route));
         Assert.Equal(HttpStatusCode.OK, await SendAsync("bob", HttpMethod.Post, $"{route}?as={renamed}"));
+    }
+
+    [Fact]
+    public async Task ATopicWithoutAcls_StaysClosedToTheNextOwnerOfItsName()
+    {
+        string name = fixture.NewName();
+        await using KafkaClient admin = await fixture.LogInAsync("admin");
+        string route = await DeleteAsync(admin, name);
+        await admin.AllowAsync("User:bob", name, KafkaOperations.Topic(AclOperation.All));
+
+        Assert.Equal(HttpStatusCode.Forbidden, await SendAsync("bob", HttpMethod.Post, route));
+        Assert.Equal(HttpStatusCode.Forbidden, await SendAsync("bob", HttpMethod.Delete, route));
+        Assert.NotEqual(HttpStatusCode.OK, await SendAsync("admin", HttpMethod.Post, route));
+        Assert.Equal(HttpStatusCode.OK, await SendAsync("admin", HttpMethod.Post, $"{route}?as={fixture.NewName()}"));
     }
 
     [Fact]
@@ -55,6 +67,18 @@ public sealed class UndoRightsTests(SecureSiloFixture fixture)
         Assert.Equal(HttpStatusCode.Forbidden, await SendAsync("bob", HttpMethod.Post, route));
         await admin.AllowAsync("User:bob", name, new Right(AclOperation.Read, AclResourceType.Group));
         Assert.Equal(HttpStatusCode.OK, await SendAsync("bob", HttpMethod.Post, route));
+    }
+
+    // Returns the route that undoes the deletion of a new topic on which bob had these permissions.
+    private async Task<string> DeleteAsync(KafkaClient admin, string name, params AclOperation[] allowed)
+    {
+        await admin.CreateTopicAsync(name);
+        foreach (AclOperation operation in allowed)
+        {
+            await admin.AllowAsync("User:bob", name, KafkaOperations.Topic(operation));
+        }
+        await SendAsync("admin", HttpMethod.Delete, $"/v3/clusters/{fixture.ClusterId}/topics/{name}");
+        return await FindRouteAsync(name);
     }
 
     private async Task<string> FindRouteAsync(string name)

@@ -22,20 +22,20 @@ internal sealed class ReturningAcls(ISecurityStore store, AuthorizationOptions o
 
     /// <summary>Returns the ACLs that a name needs before a topic returns under it.</summary>
     /// <param name="formerName">The topic's name when it was deleted or backed up.</param>
-    /// <param name="former">Its rules at that time. If none are known, the present rules of that name count.</param>
+    /// <param name="former">Its rules at that time. If they are not known, the present rules of that name count.</param>
     /// <param name="name">Its new name, which may be the same.</param>
     /// <exception cref="OperationRefusedException">An ACL of the new name would give a principal access.</exception>
-    public AclBinding[] Plan(string formerName, IReadOnlyList<AclRule> former, string name)
+    public AclBinding[] Plan(string formerName, IReadOnlyList<AclRule>? former, string name)
     {
         (AclRule[] present, AclRule[] target) = (RulesOf(formerName), RulesOf(name));
-        former = former.Count > 0 ? former : present;
-        if (!options.Enabled || former.Count == 0)
+        former = former is null || IsOpen(former) ? present : former;
+        if (!options.Enabled || IsOpen(former))
         {
             return [];
         }
         RefuseGains(formerName, former, name, target);
         IEnumerable<AclRule> needed = former.Union(present).Where(rule => rule.Permission == AclEffect.Deny);
-        if (target is [] && options.AllowIfNoAcl)
+        if (IsOpen(target))
         {
             // A permission that was revoked since does not return.
             needed = needed.Union(present is [] ? former : former.Intersect(present)).DefaultIfEmpty(Closed);
@@ -53,6 +53,8 @@ internal sealed class ReturningAcls(ISecurityStore store, AuthorizationOptions o
     }
 
     private static AclPattern PatternOf(string topic) => new(AclResourceType.Topic, topic, AclPatternType.Literal);
+
+    private bool IsOpen(IReadOnlyList<AclRule> rules) => rules.Count == 0 && options.AllowIfNoAcl;
 
     private void RefuseGains(string formerName, IEnumerable<AclRule> former, string name, AclRule[] target)
     {

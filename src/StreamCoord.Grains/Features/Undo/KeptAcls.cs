@@ -5,14 +5,9 @@ using StreamCoord.Security;
 namespace StreamCoord.Grains.Undo;
 
 /// <summary>Saves the rules that apply to a topic when it is deleted. Thread-safe.</summary>
-internal sealed class KeptAcls(
-    DeletedTopicStore deleted,
-    DeletedTopicCache cache,
-    TopicStore topics,
-    ReturningAcls acls,
-    ISecurityStore security,
-    AuthorizationOptions options
-) : INamedTopicState, IFormerAcls
+internal sealed class KeptAcls(DeletedTopicStore deleted, ReturningAcls acls, ISecurityStore security, AuthorizationOptions options)
+    : INamedTopicState,
+        IFormerAcls
 {
     private const string Kind = "acls";
     private const int RulesPerZNode = 100;
@@ -44,17 +39,8 @@ internal sealed class KeptAcls(
             ? [.. parts.SelectMany(json => AclNode.TryRead(json.Span) ?? AclNode.Unreadable).Distinct()]
             : null;
 
-    public async Task<AclSet?> FindAsync(string changeId)
-    {
-        if (await deleted.FindLatestAsync(changeId[1..]) is not { } topic || await ReadAsync(topic) is not { } rules)
-        {
-            return null;
-        }
-        // A topic without ACLs had no owner, so the name's ACLs count as its own until another topic gets the name.
-        return rules is [] && !await HasSuccessorAsync(topic) ? null : ReturningAcls.SetOf(topic.Name, rules);
-    }
-
-    private async Task<bool> HasSuccessorAsync(DeletedTopic topic) =>
-        cache.All.Any(other => other.Name == topic.Name && other.DeletedMs > topic.DeletedMs)
-        || (await topics.ReadAsync(topic.Name) is { } stored && stored.TopicId != topic.TopicId);
+    public async Task<AclSet?> FindAsync(string changeId) =>
+        await deleted.FindLatestAsync(changeId[1..]) is { } topic && await ReadAsync(topic) is { } rules
+            ? ReturningAcls.SetOf(topic.Name, rules)
+            : null;
 }

@@ -95,7 +95,7 @@ internal sealed class TopicUndoer(
                 await FindMissingSubjectAsync(topic, name)
             ),
         ];
-        AclBinding[] added = acls.Plan(topic.Name, await keptAcls.ReadAsync(topic) ?? [], name);
+        AclBinding[] added = acls.Plan(topic.Name, await keptAcls.ReadAsync(topic), name);
         int groupCount = (await offsets.ReadAsync(topic)).Count;
         string?[] notices =
         [

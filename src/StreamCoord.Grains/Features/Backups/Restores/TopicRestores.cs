@@ -36,7 +36,7 @@ internal sealed class TopicRestores(
         int partitionCount,
         long sizeBytes,
         IReadOnlyDictionary<string, string> configs,
-        (string Topic, IReadOnlyList<string> Acls) source
+        (string Topic, IReadOnlyList<string>? Acls) source
     )
     {
         if (RestoreMark.IdOf(configs) is not null)
@@ -125,7 +125,7 @@ internal sealed class TopicRestores(
         int partitionCount,
         long sizeBytes,
         IReadOnlyDictionary<string, string> configs,
-        (string Topic, IReadOnlyList<string> Acls) source
+        (string Topic, IReadOnlyList<string>? Acls) source
     )
     {
         if (topic == schemas.Topic)
@@ -137,7 +137,9 @@ internal sealed class TopicRestores(
         }
         RequireUpgraded(nodes.Alive.Select(replica => replica.Node));
         await space.RequireAsync(topic, sizeBytes);
-        AclRule[] former = [.. source.Acls.SelectMany(json => AclNode.TryRead(Encoding.UTF8.GetBytes(json ?? "")) ?? AclNode.Unreadable)];
+        AclRule[]? former = source
+            .Acls?.SelectMany(json => AclNode.TryRead(Encoding.UTF8.GetBytes(json ?? "")) ?? AclNode.Unreadable)
+            .ToArray();
         await acls.CreateAsync(acls.Plan(source.Topic, former, topic));
         ConfigChange[] changes =
         [
