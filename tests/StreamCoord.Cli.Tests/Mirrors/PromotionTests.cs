@@ -115,12 +115,14 @@ public sealed class PromotionTests(TwoSites sites) : MirrorTest(sites)
         Assert.Contains("may be missing", await MoveAsync("failover"));
         await Target.WriteAsync(Name, "d e");
         await Target.CommitAsync(Name, Name, 5);
+        await Source.RunAsync($"acls add --principal User:alice --operation Read --topic {Name}");
         Assert.Contains("already has records here", await Source.RunAsync($"mirror create {Name} {Flags(Target.Kafka)}"));
         Assert.Contains("Offsets 3 to 6", await Source.RunAsync($"mirror resync {Name} {Patient}"));
         await Source.RunAsync($"mirror promote {Name} {Patient}");
         await Source.RunAsync($"mirror delete {Name}");
 
         Assert.Equal("0:a-lost 1:x 2:y 3:z", await Source.ReadAsync($"{Name}.unmirrored"));
+        Assert.Contains($"{Name}.unmirrored", await Source.RunAsync("acls list"));
         Assert.Equal("0:a 1:b 2:c 4:d 5:e", await Source.ReadAsync(Name));
         Assert.Equal("5:e", await Source.ReadAsync(Name, group: Name));
     }

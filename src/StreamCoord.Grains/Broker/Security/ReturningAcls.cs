@@ -72,8 +72,8 @@ internal sealed class ReturningAcls(ISecurityStore store, AuthorizationOptions o
         {
             throw new OperationRefusedException(
                 ErrorCode.PolicyViolation,
-                $"An ACL for the name '{name}' gives {gain}, which it did not have on the former topic '{formerName}'. "
-                    + "Choose another name with --as, or remove that ACL until the topic has returned."
+                $"An ACL for the name '{name}' gives {gain}, which it did not have on the topic '{formerName}'. "
+                    + "Remove that ACL until the records are there. An undo or a restore can also take another name with --as."
             );
         }
     }

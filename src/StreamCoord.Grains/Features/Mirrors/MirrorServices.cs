@@ -4,6 +4,7 @@ using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Replicas;
+using StreamCoord.Grains.Security;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Grains.ZNodes.Copies;
 using StreamCoord.Groups;
@@ -39,7 +40,8 @@ internal sealed record MirrorServices(
     TimeProvider Time,
     ILogger<MirrorServices> Logger,
     IZNodeMirrors ZNodes,
-    CopyCalls Copies
+    CopyCalls Copies,
+    ReturningAcls Acls
 )
 {
     public TopicSelection SelectionOf(MirrorSettings settings) => new(settings, Schemas.Topic);

@@ -91,7 +91,8 @@ internal sealed partial class MirrorTaskGrain(MirrorServices services) : Grain, 
     }
 
     private PartitionTask TaskOf(TopicPartition partition, PartitionReplica replica) =>
-        _tasks.GetValueOrDefault(replica) ?? (_tasks[replica] = new PartitionTask(partition, replica, GrainFactory, services.Time, text =>
+        _tasks.GetValueOrDefault(replica)
+        ?? (_tasks[replica] = new PartitionTask(partition, replica, GrainFactory, services.Acls, services.Time, text =>
             {
                 LogWarning(services.Logger, Name, partition, text);
                 _warnings.Add(new MirrorWarning(partition, text));

@@ -1,6 +1,7 @@
 using StreamCoord.Clocks;
 using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Replicas;
+using StreamCoord.Grains.Security;
 using StreamCoord.Mirrors;
 using StreamCoord.Protocol.Kafka.Client;
 
@@ -14,6 +15,7 @@ internal sealed class PartitionTask(
     TopicPartition name,
     PartitionReplica replica,
     IGrainFactory grains,
+    ReturningAcls acls,
     TimeProvider time,
     Action<string> warn
 )
@@ -117,7 +119,7 @@ internal sealed class PartitionTask(
                     + $"Save those from offset {shared} on, and delete the topic here to copy it again."
             );
         }
-        var tail = new SavedTail(log, grains);
+        var tail = new SavedTail(log, grains, acls);
         await tail.SaveAsync(shared, partitionCount, stop);
         if (_step != MirrorStep.Truncating || log.Log.Config.Mirror is null || log.Log.EndOffset != end)
         {

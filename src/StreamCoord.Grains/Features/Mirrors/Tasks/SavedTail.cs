@@ -1,3 +1,4 @@
+using StreamCoord.Grains.Security;
 using StreamCoord.Mirrors;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
@@ -6,10 +7,10 @@ using StreamCoord.Topics;
 namespace StreamCoord.Grains.Mirrors;
 
 /// <summary>
-/// Copies the records that a truncation will remove to the same partition of another topic, where any client can read them. Aborted records
-/// are left out. After a crash, some may be saved twice.
+/// Copies the records that a truncation will remove to the same partition of another topic, which is as private as the first. Aborted
+/// records are left out. After a crash, some may be saved twice.
 /// </summary>
-internal sealed class SavedTail(MirroredLog local, IGrainFactory grains)
+internal sealed class SavedTail(MirroredLog local, IGrainFactory grains, ReturningAcls acls)
 {
     public const string Suffix = ".unmirrored";
 
@@ -57,6 +58,7 @@ internal sealed class SavedTail(MirroredLog local, IGrainFactory grains)
     {
         if (Count == 0)
         {
+            await acls.CreateAsync(acls.Plan(local.Name.Topic, former: null, Topic));
             ITopicGrain topic = grains.GetGrain<ITopicGrain>(Topic);
             // These records were acknowledged, and this becomes their only place. The default may be a single replica.
             short replicationFactor = (short)local.Term.ReplicationFactor;
