@@ -57,8 +57,8 @@ internal static partial class LogRecovery
     {
         (string directory, LogConfig config) = (log.Directory, log.Owner.Config);
         LogState? state = LogState.TryRead(context.Disk, directory);
-        // With a tier, the records of lost segments may still be readable.
-        if (state is { RemoteStart: null } && !log.Owner.MayBeTiered)
+        // With a tier, the records of lost segments may still be readable. In doubt, another replica refills this one.
+        if (state is { RemoteStart: null } && !(log.Owner.IsOnlyReplica ? log.Owner.MayBeTiered : log.Owner.IsTiered))
         {
             LostRecords.KeepStart(context.Disk, directory, segments, state);
         }

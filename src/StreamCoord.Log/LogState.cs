@@ -29,6 +29,9 @@ internal sealed record LogState(Offset StartOffset, Offset CleanedTo, Offset Gap
     /// <summary>The first offset that clients may read, if earlier records are in the tier. Only then is version 3 written.</summary>
     public Offset? RemoteStart { get; init; }
 
+    /// <summary>True if a first segment at this offset shows that earlier ones are lost. A log with gaps may begin with one.</summary>
+    public bool HadRecordsBelow(Offset first) => first > GapsBelow || (Epochs is [var oldest, ..] && oldest.StartOffset < first);
+
     public void Write(ILogDisk disk, string directory) => CheckedFile.Write(disk, Path.Combine(directory, FileName), ToBytes());
 
     /// <summary>The content of the file.</summary>

@@ -144,7 +144,7 @@ internal sealed class OpenLog
         StartOffset = startOffset;
         // The tier deletes what is below the readable start, so lost segments or a lost or outdated state file must not raise it. If the
         // tier has no such records, the leader corrects it.
-        bool mayHaveLostFiles = _owner.HasTier && startOffset > (state?.GapsBelow ?? Offset.Zero);
+        bool mayHaveLostFiles = _owner.HasTier && state?.HadRecordsBelow(startOffset) != false;
         ReadableStart = state?.RemoteStart ?? (mayHaveLostFiles ? state?.StartOffset ?? Offset.Zero : startOffset);
         EndOffset = endOffset;
         (FlushedOffset, _flushedPosition) = (endOffset, Segments is [.., Segment active] ? active.SizeBytes : 0);

@@ -34,8 +34,8 @@ internal static class LostRecords
         {
             return;
         }
-        // A log with gaps can begin with one. An index that is left over shows that this one did not.
-        if (first > state.GapsBelow || disk.Exists(Path.Combine(directory, SegmentFileName.Index(state.StartOffset))))
+        // The state in a backup has no epochs, so an index that is left over counts too.
+        if (state.HadRecordsBelow(first) || disk.Exists(Path.Combine(directory, SegmentFileName.Index(state.StartOffset))))
         {
             var empty = new Segment(disk, directory, state.StartOffset);
             try

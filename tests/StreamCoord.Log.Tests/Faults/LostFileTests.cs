@@ -31,6 +31,20 @@ public sealed class LostFileTests
         Assert.Null(harness.Log.DamagedFrom);
     }
 
+    [Theory]
+    [InlineData("delete")]
+    [InlineData("compact")]
+    public async Task AFirstSegment_ThatIsLostWithItsIndex_DoesNotRaiseTheStart(string policy)
+    {
+        await using LogHarness harness = await LoseAsync(policy, segment: 0, Deleted);
+        harness.Simulated.Delete(harness.Simulated.Find(".index")[0]);
+
+        await harness.RestartAsync();
+
+        Assert.Equal(Offset.Zero, harness.Log.StartOffset);
+        Assert.Equal(Offset.Zero, harness.Log.DamagedFrom);
+    }
+
     [Fact]
     public async Task AReplicaThatIsRefilled_DoesNotRecoverFromTheSnapshotOfItsLostEnd()
     {
