@@ -181,18 +181,38 @@ internal static class ZNodeCommands
         return ExitCodes.Done;
     }
 
+    // The silo ends the stream of a client that falls behind, as when a large subtree returns.
     private static async Task<int> WatchAsync(Invocation call)
     {
-        await foreach (
-            SseItem<string> item in call.Gateway.StreamAsync(ZNodeApi.Watch(PathOf(call), call.Value(Mode)).ToRequest(), call.Stop)
-        )
+        string? position = null;
+        do
+        {
+            position = await PrintChangesAsync(call, position);
+            call.Stop.ThrowIfCancellationRequested();
+        } while (position is not null);
+        throw new CliException(
+            ExitCodes.Refused,
+            $"The silo has ended the watch of '{call.Value(Path)}', because it is stopping or is cut off. Run the command again."
+        );
+    }
+
+    // Returns the id of the stream's last event, or null if it had none.
+    private static async Task<string?> PrintChangesAsync(Invocation call, string? after)
+    {
+        using HttpRequestMessage request = ZNodeApi.Watch(PathOf(call), call.Value(Mode)).ToRequest();
+        if (after is not null)
+        {
+            request.Headers.Add("Last-Event-ID", after);
+        }
+        string? last = null;
+        await foreach (SseItem<string> item in call.Gateway.StreamAsync(request, call.Stop))
         {
             JsonNode change = JsonNode.Parse(item.Data)!;
-            change["type"] = item.EventType;
+            (change["type"], last) = (item.EventType, item.EventId);
             call.Out.WriteLine(call.IsJson ? Invocation.Write(change) : $"{item.EventType} {change["path"]} {change["zxid"]}");
             await call.Out.FlushAsync(call.Stop);
         }
-        return ExitCodes.Done;
+        return last;
     }
 
     private static async Task<int> CreateAsync(Invocation call)

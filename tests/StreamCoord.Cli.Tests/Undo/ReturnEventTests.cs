@@ -37,6 +37,32 @@ public sealed class ReturnEventTests(UndoSite fixture) : IClassFixture<UndoSite>
         await Poll.ForAsync(() => Site.ReadAsync(name), read => read.EndsWith("4: 5:leaf", StringComparison.Ordinal));
     }
 
+    [Fact, RunsIn(TestTier.Soak)]
+    public async Task TheToolsWatch_ContinuesAfterMoreEventsThanItsStreamHolds()
+    {
+        const int Count = 500;
+        await using Site site = await Site.StartAsync(new() { Settings = { ["Http:StreamQueuedEventsMax"] = "5" } });
+        using var stop = new CancellationTokenSource();
+        using var watched = new AwaitedWriter();
+        string[] command = ["znodes", "watch", "/many", "--mode", "recursive", "--url", $"{site.Server.HttpAddress}"];
+        await site.RunAsync("znodes create /many");
+        Task<int> watch = Tool.RunUntilAsync(command, watched, TextWriter.Null, "", stop.Token);
+        while (!watched.HasText)
+        {
+            await site.RunAsync("znodes create -s /many/tick-");
+        }
+
+        var burst = new MultiOperation([.. Enumerable.Range(1, Count).Select(i => new CreateOperation($"/many/{i}", null, AclEntry.Open))]);
+        Assert.True((await site.Server.Services.GetRequiredService<ICoordination>().RequestAsync(ZNodeCaller.Anonymous, burst)).IsOk);
+
+        for (int i = 1; i <= Count; i++)
+        {
+            await watched.AwaitAsync($"created /many/{i} 0x");
+        }
+        await stop.CancelAsync();
+        await watch;
+    }
+
     private ValueTask<List<string>> ReadAsync(string path, WatchKinds kinds, Zxid after) =>
         Tree.ReadHistoryAsync(ZNodeCaller.Anonymous, path, kinds, after, TestContext.Current.CancellationToken)
             .Select(change => $"{change.Type} {change.Path}")
