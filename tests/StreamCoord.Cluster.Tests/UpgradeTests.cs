@@ -37,9 +37,17 @@ public sealed class UpgradeTests(SharedCluster shared, PostgreSqlServer server, 
         }
     }
 
-    // A build with tables has all capabilities that were released.
-    private static bool HasCapabilities(ClusterNode node) =>
-        node.Build is null || File.Exists(Path.Combine(Path.GetDirectoryName(node.Build)!, "StreamCoord.Tables.dll"));
+    // The release with tables also brought key indexes, job handling, tokens and the majority rule.
+    private static bool HasCapabilities(ClusterNode node) => HasAssembly(node, "StreamCoord.Tables.dll");
+
+    // The release with Azure's storage also brought protected topics and partitioned tables.
+    private static bool HasLaterCapabilities(ClusterNode node) => HasAssembly(node, "Azure.Storage.Blobs.dll");
+
+    // The silos of the other build run without one.
+    private static bool HasTier(ClusterNode node) => node.Build is null;
+
+    private static bool HasAssembly(ClusterNode node, string name) =>
+        node.Build is null || File.Exists(Path.Combine(Path.GetDirectoryName(node.Build)!, name));
 
     // Each silo chooses where a topic's grain runs, from what both builds say about it.
     private static async Task CheckTopicsAsync(TestCluster cluster, ClusterNode upgraded)
@@ -62,7 +70,7 @@ public sealed class UpgradeTests(SharedCluster shared, PostgreSqlServer server, 
         ClusterNode upgraded,
         string name,
         string value = "true",
-        bool needsThisBuild = false
+        Func<ClusterNode, bool>? needs = null
     )
     {
         string topics = $"{await cluster.FindClusterPathAsync()}/topics";
@@ -71,11 +79,7 @@ public sealed class UpgradeTests(SharedCluster shared, PostgreSqlServer server, 
             """;
         HttpAnswer answer = await cluster.SendUntilAsync(HttpMethod.Post, topics, body, HttpStatusCode.OK, HttpStatusCode.BadRequest);
         TestContext.Current.TestOutputHelper?.WriteLine(answer.Body);
-        // The silos of the other build run without a tier, and lack the guards of topics.
-        Assert.Equal(
-            cluster.Nodes.All(node => needsThisBuild ? node.Build is null : HasCapabilities(node)),
-            answer.Status == HttpStatusCode.OK
-        );
+        Assert.Equal(cluster.Nodes.All(needs ?? HasCapabilities), answer.Status == HttpStatusCode.OK);
     }
 
     // The stopped silo may return with an older version, unless one with key indexes has created the cluster.
@@ -187,12 +191,12 @@ public sealed class UpgradeTests(SharedCluster shared, PostgreSqlServer server, 
             );
             RealTime.AssertUnder(HandOverLimit, gap);
             await CheckTopicsAsync(cluster, node);
-            await CheckNewTopicConfigAsync(cluster, node, "remote.storage.enable", needsThisBuild: true);
+            await CheckNewTopicConfigAsync(cluster, node, "remote.storage.enable", needs: HasTier);
             await CheckNewTopicConfigAsync(cluster, node, "streamcoord.delete.finished.jobs");
             await CheckNewTopicConfigAsync(cluster, node, "streamcoord.key.index");
-            await CheckNewTopicConfigAsync(cluster, node, "streamcoord.protected", needsThisBuild: true);
-            await CheckNewTopicConfigAsync(cluster, node, "streamcoord.table", "append", needsThisBuild: true);
-            await CheckNewTopicConfigAsync(cluster, node, "streamcoord.table.partitioning", "day", needsThisBuild: true);
+            await CheckNewTopicConfigAsync(cluster, node, "streamcoord.protected", needs: HasLaterCapabilities);
+            await CheckNewTopicConfigAsync(cluster, node, "streamcoord.table", "append", needs: HasTier);
+            await CheckNewTopicConfigAsync(cluster, node, "streamcoord.table.partitioning", "day", needs: HasLaterCapabilities);
             await CheckQueuesAsync(cluster, node);
             await CheckTokensAndSubscriptionsAsync(cluster, node, isUpgrade);
             await CheckCommitRuleAsync(cluster, node, gainsCapabilities);
