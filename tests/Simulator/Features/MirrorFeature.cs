@@ -73,8 +73,14 @@ internal sealed class MirrorFeature(Cluster cluster, TopicClients clients) : Fea
     {
         MirrorSourceLeader[] leaders = [.. _source.Select(_ => new MirrorSourceLeader("source:9092", Epoch: 0))];
         var order = new MirrorTopicOrder(FixedTopic.Name, partition.TopicId, Guid.Empty, MirrorStep.Copying, CaughtUpMs: 0, leaders);
-        var task = new PartitionTask(new(order.Name, partition.Partition), replica, silo.Get<IGrainFactory>(), silo.Process, warning =>
-            partition.Require(false, warning)
+        // Only a resync needs ACLs, which these silos lack.
+        var task = new PartitionTask(
+            new(order.Name, partition.Partition),
+            replica,
+            silo.Get<IGrainFactory>(),
+            acls: null!,
+            silo.Process,
+            warning => partition.Require(false, warning)
         );
         using var metrics = new MirrorMetrics();
         var fetcher = new BrokerFetcher("source", new Source(this, silo), new BytePace(silo.Process), metrics, silo.Process);
