@@ -68,7 +68,8 @@ public sealed class ConsumerGroupTests : IAsyncLifetime
         await using GroupReader reader = Join("lasting", null);
         await ProduceAsync("lasting", 0, 100);
         await Poll.UntilAsync(() => reader.Values.Distinct().Count() == 100);
-        await Poll.UntilAsync(() => reader.CommitCount > 0);
+        // librdkafka queues the commits that it cannot send, and may send them after newer ones, which moves the offsets back.
+        await Poll.UntilAsync(() => reader.CommittedTotal == 100);
         string endpoint = _silo.Kafka;
         await process.KillAsync();
         await _silo.DisposeAsync();
@@ -76,6 +77,7 @@ public sealed class ConsumerGroupTests : IAsyncLifetime
         _silo = await InProcessSilo.StartAsync(_directory.Path, [.. Options, $"--StreamCoord:Kafka:Endpoint={endpoint}"]);
         await ProduceAsync("lasting", 100, 200);
         await Poll.UntilAsync(() => reader.Values.Distinct().Count() == 200);
+        await Poll.UntilAsync(() => reader.CommittedTotal == 200);
         await reader.CloseAsync();
 
         await using GroupReader later = Join("lasting", null);

@@ -11,8 +11,8 @@ internal sealed class GroupReader : IAsyncDisposable
     private readonly Task _running;
     private readonly ConcurrentQueue<ConsumeResult<Ignore, int>> _results = new();
     private readonly ConcurrentQueue<KafkaPartition> _revoked = new();
+    private readonly ConcurrentDictionary<KafkaPartition, long> _committed = new();
     private volatile IReadOnlyList<KafkaPartition> _partitions = [];
-    private int _commitCount;
     private int _rebalanceCount;
 
     public GroupReader(ConsumerConfig config, string topic)
@@ -43,12 +43,13 @@ internal sealed class GroupReader : IAsyncDisposable
     /// <summary>The revoked partitions, in order of revocation.</summary>
     public IReadOnlyCollection<KafkaPartition> Revoked => _revoked;
 
-    public int CommitCount => _commitCount;
+    /// <summary>The sum of the partitions' last offsets whose commit was acknowledged.</summary>
+    public long CommittedTotal => _committed.Values.Sum();
 
     /// <summary>The number of assignments received.</summary>
     public int RebalanceCount => _rebalanceCount;
 
-    /// <summary>Commits, leaves the group unless it is a static member, and ends.</summary>
+    /// <summary>Tries to commit, leaves the group unless it is a static member, and ends.</summary>
     public async Task CloseAsync()
     {
         await _closing.CancelAsync();
@@ -63,9 +64,12 @@ internal sealed class GroupReader : IAsyncDisposable
 
     private void Count(CommittedOffsets committed)
     {
-        if (!committed.Error.IsError)
+        foreach (TopicPartitionOffsetError each in committed.Offsets)
         {
-            Interlocked.Increment(ref _commitCount);
+            if (!committed.Error.IsError && !each.Error.IsError && !each.Offset.IsSpecial)
+            {
+                _committed[each.TopicPartition] = each.Offset.Value;
+            }
         }
     }
 
