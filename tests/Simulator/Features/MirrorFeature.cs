@@ -73,12 +73,10 @@ internal sealed class MirrorFeature(Cluster cluster, TopicClients clients) : Fea
     {
         MirrorSourceLeader[] leaders = [.. _source.Select(_ => new MirrorSourceLeader("source:9092", Epoch: 0))];
         var order = new MirrorTopicOrder(FixedTopic.Name, partition.TopicId, Guid.Empty, MirrorStep.Copying, CaughtUpMs: 0, leaders);
-        // Only a resync needs ACLs, which these silos lack.
         var task = new PartitionTask(
             new(order.Name, partition.Partition),
             replica,
-            silo.Get<IGrainFactory>(),
-            acls: null!,
+            _ => throw new NotSupportedException("These silos have no topics in which a resync could save records."),
             silo.Process,
             warning => partition.Require(false, warning)
         );

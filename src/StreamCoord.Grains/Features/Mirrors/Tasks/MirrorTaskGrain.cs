@@ -92,11 +92,19 @@ internal sealed partial class MirrorTaskGrain(MirrorServices services) : Grain, 
 
     private PartitionTask TaskOf(TopicPartition partition, PartitionReplica replica) =>
         _tasks.GetValueOrDefault(replica)
-        ?? (_tasks[replica] = new PartitionTask(partition, replica, GrainFactory, services.Acls, services.Time, text =>
-            {
-                LogWarning(services.Logger, Name, partition, text);
-                _warnings.Add(new MirrorWarning(partition, text));
-            }));
+        ?? (
+            _tasks[replica] = new PartitionTask(
+                partition,
+                replica,
+                log => new SavedTail(log, GrainFactory, services.Acls),
+                services.Time,
+                text =>
+                {
+                    LogWarning(services.Logger, Name, partition, text);
+                    _warnings.Add(new MirrorWarning(partition, text));
+                }
+            )
+        );
 
     private void Assign(IEnumerable<PartitionFollower> followers, long bytesPerSecond)
     {

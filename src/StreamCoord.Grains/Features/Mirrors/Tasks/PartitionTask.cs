@@ -1,7 +1,6 @@
 using StreamCoord.Clocks;
 using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Replicas;
-using StreamCoord.Grains.Security;
 using StreamCoord.Mirrors;
 using StreamCoord.Protocol.Kafka.Client;
 
@@ -14,8 +13,7 @@ namespace StreamCoord.Grains.Mirrors;
 internal sealed class PartitionTask(
     TopicPartition name,
     PartitionReplica replica,
-    IGrainFactory grains,
-    ReturningAcls acls,
+    Func<MirroredLog, SavedTail> tailOf,
     TimeProvider time,
     Action<string> warn
 )
@@ -119,7 +117,7 @@ internal sealed class PartitionTask(
                     + $"Save those from offset {shared} on, and delete the topic here to copy it again."
             );
         }
-        var tail = new SavedTail(log, grains, acls);
+        SavedTail tail = tailOf(log);
         await tail.SaveAsync(shared, partitionCount, stop);
         if (_step != MirrorStep.Truncating || log.Log.Config.Mirror is null || log.Log.EndOffset != end)
         {
