@@ -1,7 +1,11 @@
+using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Groups;
+using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Tests.ZNodes;
+using StreamCoord.Grains.ZNodes;
 using StreamCoord.Groups;
+using StreamCoord.Replication;
 using StreamCoord.TestSupport;
 using StreamCoord.Topics;
 
@@ -50,6 +54,31 @@ public sealed class MixedGroupTests : IAsyncDisposable
             Assert.True(classic.Generation > generation);
             Assert.Equal(20 + round, await new GroupClient(_silo.Grains, "g").FetchAsync());
         }
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task AfterALossOfHistory_AClassicMemberMustJoinAgain_ButOnlyOnce(bool isMixed)
+    {
+        await StartAsync();
+        (ClassicClient classic, ConsumerClient consumer) = (Classic(), Consumer("c"));
+        await classic.JoinAsync();
+        await (isMixed ? ShareAsync(classic, consumer) : Task.CompletedTask);
+        Assert.Equal(ErrorCode.None, await classic.CommitAsync(1));
+        IEnumerable<PartitionReplica> replicas = _silo!.Services.GetRequiredService<ReplicaRegistry>().All;
+        foreach (PartitionReplica offsets in replicas.Where(each => each.IsInternal && each.TopicId != TreePartition.TopicId))
+        {
+            await offsets.LeadAsync(isNewTerm: true, above: new(UncleanEpochs.Step - 1));
+        }
+        await _silo.RestartAsync();
+
+        Assert.Equal(ErrorCode.UnknownMemberId, await classic.On(_silo.Grains).CommitAsync(9));
+        await (isMixed ? consumer.On(_silo.Grains).UntilAsync(Partitions) : Task.CompletedTask);
+        await (classic = Classic()).JoinAsync();
+        Assert.Equal(1, await new GroupClient(_silo.Grains, "g").FetchAsync());
+        await _silo.RestartAsync();
+        Assert.Equal(ErrorCode.None, await classic.On(_silo.Grains).CommitAsync(2));
     }
 
     [Fact]

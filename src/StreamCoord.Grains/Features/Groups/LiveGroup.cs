@@ -101,6 +101,11 @@ internal sealed partial class LiveGroup
         }
         _group = _consumers?.Group ?? _streams?.Group ?? (IGroup)_classic;
         _ = CloseWithTermAsync();
+        if (_stored.TakeOutdatedMembers() is [_, ..] outdated)
+        {
+            // If this is not stored, the term ends, and the next one does it again.
+            _ = LeaveAsync(outdated);
+        }
     }
 
     /// <summary>True when this instance no longer serves requests.</summary>

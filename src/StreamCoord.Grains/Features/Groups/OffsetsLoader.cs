@@ -3,6 +3,7 @@ using StreamCoord.Grains.Coordinators;
 using StreamCoord.Groups.Shares;
 using StreamCoord.Groups.Storage;
 using StreamCoord.Records;
+using StreamCoord.Replication;
 
 namespace StreamCoord.Grains.Groups;
 
@@ -18,8 +19,10 @@ internal sealed class OffsetsLoader
     /// <summary>Reads everything below an offset.</summary>
     public async Task<ConcurrentDictionary<string, StoredGroup>> LoadAsync(CoordinatorLog log, Offset end)
     {
-        await log.LoadAsync(end, Take, (producerId, marker) =>
-            OffsetsTerm.EndTransaction(_groups.Values, _shares.Values, producerId, marker.IsCommit)
+        await log.LoadAsync(
+            end,
+            (in batch, in record) => Take(batch, record, UncleanEpochs.IsBetween(batch.LeaderEpoch, log.Epoch)),
+            (producerId, marker) => OffsetsTerm.EndTransaction(_groups.Values, _shares.Values, producerId, marker.IsCommit)
         );
         foreach ((string groupId, StoredGroup group) in _groups)
         {
@@ -32,11 +35,13 @@ internal sealed class OffsetsLoader
         return _groups;
     }
 
-    private void Take(in BatchHeader batch, in RecordView record)
+    private void Take(in BatchHeader batch, in RecordView record, bool precedesLoss)
     {
         if (ConsumerGroupRecords.Read(record.Key.Span, record.Value.Span, record.Value.IsNull) is { } consumers)
         {
-            _groups.GetOrAdd(consumers.GroupId, static groupId => new StoredGroup(groupId)).Apply([consumers.Change]);
+            StoredGroup mixed = _groups.GetOrAdd(consumers.GroupId, static groupId => new StoredGroup(groupId));
+            mixed.Apply([consumers.Change]);
+            mixed.PrecedesLoss = precedesLoss;
             return;
         }
         if (StreamsGroupRecords.Read(record.Key.Span, record.Value.Span, record.Value.IsNull) is { } streams)
@@ -65,6 +70,7 @@ internal sealed class OffsetsLoader
         if (key.Partition is not { } partition)
         {
             group.Metadata = record.Value.IsNull ? null : GroupRecords.ReadMetadata(record.Value.Span);
+            group.PrecedesLoss = precedesLoss;
         }
         else if (batch.IsTransactional && !record.Value.IsNull)
         {

@@ -78,6 +78,9 @@ internal sealed class StoredGroup(string groupId)
     /// <summary>When the grain last changed <see cref="Listing"/>, on the monotonic clock. Set before it.</summary>
     public long ListedAtMs { get; set; }
 
+    /// <summary>True if history was given up after the members were stored (ADR 0064). Set while the term loads.</summary>
+    public bool PrecedesLoss { get; set; }
+
     public bool IsEmpty
     {
         get
@@ -86,6 +89,24 @@ internal sealed class StoredGroup(string groupId)
             {
                 return !HasType && Offsets.Count == 0 && !Offsets.HasPending;
             }
+        }
+    }
+
+    /// <summary>
+    /// Returns the members that must leave because of <see cref="PrecedesLoss"/>, only once. A classic member may not check leader epochs,
+    /// so it would continue at a lost offset, and skip the new records before it. When it joins again, it starts at the committed offset.
+    /// </summary>
+    public LeavingMember[] TakeOutdatedMembers()
+    {
+        lock (Gate)
+        {
+            IEnumerable<string> ids =
+                !PrecedesLoss ? []
+                : _consumers.Exists
+                    ? _consumers.Subscriptions.Where(member => member.Value.Classic is not null).Select(member => member.Key)
+                : _metadata?.Members.Select(member => member.MemberId) ?? [];
+            PrecedesLoss = false;
+            return [.. ids.Select(id => new LeavingMember(id, null))];
         }
     }
 
