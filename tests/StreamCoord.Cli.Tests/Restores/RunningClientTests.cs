@@ -99,12 +99,12 @@ public sealed class RunningClientTests : IAsyncLifetime
     [Theory, RunsIn(TestTier.Soak)]
     [InlineData("failover")]
     [InlineData("promote")]
-    public async Task APromotedMirror_RaisesTheCounters_AndKeepsTheSessionsOfItsOwnClients(string command)
+    public async Task APromotedMirror_ReusesNoId_AndKeepsTheSessionsOfItsOwnClients(string command)
     {
         await using Site spare = await Site.StartAsync();
         await spare.RunAsync("znodes create /jobs");
-        await IssueAsync(_site);
-        await spare.Server.Services.GetRequiredService<IProducerIds>().NextAsync();
+        long moved = (await IssueAsync(_site))["producer id"];
+        Assert.NotEqual(moved, await spare.Server.Services.GetRequiredService<IProducerIds>().NextAsync());
         await using var relay = new KafkaRelay(_kafka);
         await spare.RunAsync($"mirror create dr --kafka {relay.Address}");
         await spare.RunAsync($"mirror sync dr {MirrorTest.Patient}");
@@ -114,7 +114,9 @@ public sealed class RunningClientTests : IAsyncLifetime
 
         await spare.RunAsync($"mirror {command} dr {MirrorTest.Patient}");
 
-        Assert.Empty(NotRaised(lost, await IssueAsync(spare)).Intersect(["zxid", "producer id", "schema id"]));
+        Dictionary<string, long> issued = await IssueAsync(spare);
+        Assert.Empty(NotRaised(lost, issued).Intersect(command == "failover" ? ["zxid", "producer id", "schema id"] : ["schema id"]));
+        Assert.NotInRange(issued["producer id"], moved - 1_000, moved + 1_000);
         Assert.True(SessionId.TryParse((string)session["id"]!, out SessionId own) && TreeOf(spare).IsAlive(own));
     }
 

@@ -25,6 +25,16 @@ public sealed class LostHistoryTests
     }
 
     [Fact]
+    public void EachCluster_HasProducerIdsOfItsOwn_BetweenKafkasAndThoseAfterALoss()
+    {
+        long[] firsts = [.. Enumerable.Range(0, 20).Select(number => LostHistory.ProducerIdMin($"cluster-{number}", new(7)))];
+        long afterLoss = LostHistory.ProducerIdMin("any", new(UncleanEpochs.Step));
+
+        Assert.Distinct(firsts);
+        Assert.All(firsts, first => Assert.InRange(first, 1_000_000_000, afterLoss - 1_000_000_000));
+    }
+
+    [Fact]
     public void ANewerBackup_ThatIsRestoredAfterAnOlder_GetsAHigherEpoch()
     {
         var now = new DateTimeOffset(2027, 1, 1, 0, 0, 0, TimeSpan.Zero);

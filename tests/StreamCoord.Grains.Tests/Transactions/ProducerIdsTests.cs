@@ -2,6 +2,7 @@ using System.Text;
 using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Groups;
+using StreamCoord.Grains.Recovery;
 using StreamCoord.Grains.Tests.ZNodes;
 using StreamCoord.Grains.Transactions;
 using StreamCoord.Groups;
@@ -98,7 +99,8 @@ public sealed class ProducerIdsTests
 
     private static async Task<long> ClaimTwoBlocksAsync(TreeSilo silo)
     {
-        Assert.Equal(0, await NextAsync(silo));
+        string clusterId = silo.Services.GetRequiredService<ClusterIdentity>().ClusterId;
+        Assert.Equal(LostHistory.ProducerIdMin(clusterId, new(0)), await NextAsync(silo));
         await silo.RestartAsync();
         return await NextAsync(silo);
     }

@@ -31,7 +31,7 @@ internal sealed partial class ProducerIds(ServiceTree tree, MetadataStart start,
     private long _next;
     private long _end;
 
-    private long IdMin => LostHistory.ProducerIdMin(tree.AppliedZxid.Epoch);
+    private long IdMin => LostHistory.ProducerIdMin(identity.ClusterId, tree.AppliedZxid.Epoch);
 
     /// <inheritdoc/>
     public void Dispose() => _gate.Dispose();

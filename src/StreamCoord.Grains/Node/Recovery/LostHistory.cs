@@ -1,3 +1,6 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text;
 using StreamCoord.Replication;
 
 namespace StreamCoord.Grains.Recovery;
@@ -21,8 +24,9 @@ internal static class LostHistory
     /// <summary>Keeps every id below 2^53, which JSON's numbers can hold.</summary>
     private const long ProducerIdsPerEpoch = 1_000_000;
 
-    /// <summary>Below this epoch, producer ids count from 0, as in Kafka.</summary>
-    private const int OwnProducerIdsEpochMin = 1_000;
+    // A new cluster takes the producer ids of one of these epochs, which are well below the first unclean one.
+    private const uint FirstProducerRangeMin = 1_000;
+    private const uint FirstProducerRanges = 90_000;
 
     /// <summary>Other registries start at ids such as 100,001, and an import keeps them.</summary>
     private const long ImportedSchemaIdMax = 10_000_000;
@@ -43,14 +47,17 @@ internal static class LostHistory
     }
 
     /// <summary>
-    /// Returns the epoch that continues a complete copy, of whose source only the producer ids are unknown. It varies, because the source
-    /// may have been such a copy too.
+    /// The lowest producer id that a cluster may issue in an epoch of its tree. Each cluster begins at a number of its own, far above
+    /// Kafka's, because a producer keeps its id when it moves to a mirror's target.
     /// </summary>
-    public static LeaderEpoch EpochApart(DateTimeOffset now) =>
-        new(OwnProducerIdsEpochMin + (int)(now.ToUnixTimeMilliseconds() % LostEpochsMax));
-
-    /// <summary>The lowest producer id that may be issued in an epoch of the tree.</summary>
-    public static long ProducerIdMin(LeaderEpoch tree) => tree.Value < OwnProducerIdsEpochMin ? 0 : tree.Value * ProducerIdsPerEpoch;
+    public static long ProducerIdMin(string clusterId, LeaderEpoch tree) =>
+        ProducerIdsPerEpoch
+        * (
+            tree.Value < UncleanEpochs.Step
+                ? FirstProducerRangeMin
+                    + (BinaryPrimitives.ReadUInt32BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(clusterId))) % FirstProducerRanges)
+                : tree.Value
+        );
 
     /// <summary>The highest schema id that counts as taken in an epoch of the tree.</summary>
     public static int TakenSchemaIdMax(LeaderEpoch tree) =>

@@ -140,9 +140,9 @@ internal sealed class LiveMirror : IAsyncDisposable
         _surveys.RunAsync(async () => SourceProblem = await Attempts.TryAsync(ReadAndApplyAsync)).WaitAsync(stop);
 
     /// <summary>Skips the zxids, producer ids and schema ids that the source may have issued without this mirror's knowledge.</summary>
-    public async Task GiveUpSourceAsync(bool isCaughtUp)
+    public async Task GiveUpSourceAsync()
     {
-        string? problem = await Attempts.TryAsync(() => _services.Copies.ExceedUnknownAsync(_services.Time.GetUtcNow(), isCaughtUp));
+        string? problem = await Attempts.TryAsync(() => _services.Copies.ExceedUnknownAsync(_services.Time.GetUtcNow()));
         MirrorException.ThrowIfFailed(problem is null ? ErrorCode.None : ErrorCode.RequestTimedOut, problem);
     }
 

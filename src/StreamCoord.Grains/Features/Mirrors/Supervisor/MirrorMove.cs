@@ -188,7 +188,7 @@ internal sealed class MirrorMove(LiveMirror mirror, string[]? names, TimeProvide
     {
         await mirror.Turn.RunAsync(async () =>
         {
-            await (mirror.Store.Mirror.IsPromoted ? Task.CompletedTask : mirror.GiveUpSourceAsync(isCaughtUp: warning is null));
+            await (mirror.Store.Mirror.IsPromoted || warning is null ? Task.CompletedTask : mirror.GiveUpSourceAsync());
             stop.ThrowIfCancellationRequested();
             await (names is null ? mirror.Store.SaveAsync(mirror.Store.Mirror with { IsPromoted = true }) : Task.CompletedTask);
             _isDecided = true;

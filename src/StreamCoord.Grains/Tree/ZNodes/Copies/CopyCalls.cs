@@ -30,14 +30,9 @@ internal sealed class CopyCalls(ZNodeGrains grains, TreeFeed feed, IClusterNodes
     public Task ExceedAsync(Zxid source) => CallAsync(() => Sequencer.RaiseEpoch(CopyRules.EpochAbove(source)));
 
     /// <summary>Makes this cluster's counters continue above those that a mirror's source may have issued.</summary>
-    public async Task ExceedUnknownAsync(DateTimeOffset now, bool isCaughtUp)
+    public async Task ExceedUnknownAsync(DateTimeOffset now)
     {
-        // Topics that are promoted one by one share one step.
-        if (isCaughtUp && LostHistory.ProducerIdMin(feed.Tree.Applied.Epoch) > 0)
-        {
-            return;
-        }
-        LeaderEpoch epoch = isCaughtUp ? LostHistory.EpochApart(now) : LostHistory.EpochAfter(LeaderEpoch.Unknown, now, now);
+        LeaderEpoch epoch = LostHistory.EpochAfter(LeaderEpoch.Unknown, now, now);
         await CallAsync(() => Sequencer.RaiseEpoch(epoch));
         await SyncAsync();
     }
