@@ -53,7 +53,7 @@ public sealed class LogMetrics : IDisposable
         );
         _meter.CreateObservableCounter(
             "streamcoord.log.damaged_ranges",
-            () => Interlocked.Read(ref _damagedRanges),
+            () => DamagedRanges,
             "{range}",
             "Damaged ranges found by reads, recovery, scrubbing and verification."
         );
@@ -145,6 +145,8 @@ public sealed class LogMetrics : IDisposable
     internal void Flushed(TimeSpan duration) => _flushSeconds.Record(duration.TotalSeconds);
 
     internal void DiskFailed() => Interlocked.Increment(ref _diskFailures);
+
+    internal long DamagedRanges => Interlocked.Read(ref _damagedRanges);
 
     internal void Damaged() => Interlocked.Increment(ref _damagedRanges);
 

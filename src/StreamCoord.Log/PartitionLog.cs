@@ -310,6 +310,25 @@ public sealed partial class PartitionLog
         );
 
     /// <summary>
+    /// Continues at a later offset, which the log is known to have reached. The offsets in between count as damage. Durable on completion.
+    /// Call it before <see cref="BeginEpochAsync"/>.
+    /// </summary>
+    public Task SkipLostAsync(Offset end) =>
+        _context.Io.Appends.RunAsync(() =>
+        {
+            using (Writer.Enter())
+            {
+                Offset from = EnsureOpen().EndOffset;
+                Invariant.Holds(from < end);
+                ReportLost(from, end);
+                Health.NoteDamage(from);
+                UnderLock(log => log.RollAfterHole(end));
+                ReleaseFiles();
+                EnsureOpen();
+            }
+        });
+
+    /// <summary>
     /// Begins to serve as leader in an epoch, which must be newer than any in the log. The caller holds the partition's leadership in
     /// that epoch.
     /// </summary>
@@ -638,6 +657,9 @@ public sealed partial class PartitionLog
     /// <summary>Permanently deletes the log. It cannot be used afterwards.</summary>
     public Task RemoveAsync() => _context.Io.Appends.RunAsync(Remove);
 
+    /// <summary>True once this process has found anchors in the segments, or begun to add them. Maintenance thread only.</summary>
+    internal bool IsAnchored { get; set; }
+
     internal CompactionLook LastLook
     {
         set => _lastLook = value;
@@ -826,6 +848,13 @@ public sealed partial class PartitionLog
         _context.Metrics.Damaged();
         Health.NoteDamage(damage.From, LocalStartOffset);
         Changed?.Invoke();
+    }
+
+    /// <summary>Logs and counts records that have vanished without a trace in the log's files. Any thread.</summary>
+    internal void ReportLost(Offset from, Offset to)
+    {
+        LogLost(_context.Logger, Label, from, to);
+        _context.Metrics.Damaged();
     }
 
     /// <summary>Acknowledges the appends below the high watermark. Any thread.</summary>
@@ -1163,6 +1192,14 @@ public sealed partial class PartitionLog
             + "Other offsets remain readable. Check the disk."
     )]
     private static partial void LogWrongEpoch(ILogger logger, string directory, Offset from, Offset to, LeaderEpoch epoch);
+
+    [LoggerMessage(
+        LogEvents.Damage,
+        LogLevel.Error,
+        "{Directory}: offsets {From} up to {To} are missing from the log's files. Other offsets remain readable. "
+            + "Check the disk, and that no other program changes the data directory. To get the records back, restore a backup."
+    )]
+    private static partial void LogLost(ILogger logger, string directory, Offset from, Offset to);
 
     [LoggerMessage(
         LogEvents.Shrunk,

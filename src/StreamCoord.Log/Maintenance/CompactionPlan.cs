@@ -11,9 +11,16 @@ internal sealed record CompactionPlan(IReadOnlyList<Segment> Candidates, Offset 
     /// <summary>
     /// Plans a pass. Returns null if the dirty ratio is below <c>min.cleanable.dirty.ratio</c> and no dirty data exceeds
     /// <c>max.compaction.lag.ms</c>. Excludes the active segment, segments that extend beyond <paramref name="limit"/> and segments younger
-    /// than <c>min.compaction.lag.ms</c>.
+    /// than <c>min.compaction.lag.ms</c>. A pass is also due if it can reach the segment <paramref name="outdated"/>.
     /// </summary>
-    public static CompactionPlan? Make(Segment[] segments, Offset cleanedTo, Offset limit, LogConfig config, ClockReading now)
+    public static CompactionPlan? Make(
+        Segment[] segments,
+        Offset cleanedTo,
+        Offset limit,
+        Segment? outdated,
+        LogConfig config,
+        ClockReading now
+    )
     {
         Segment[] candidates =
         [
@@ -25,15 +32,16 @@ internal sealed record CompactionPlan(IReadOnlyList<Segment> Candidates, Offset 
                 ),
         ];
         Segment[] dirty = [.. candidates.Where(segment => segment.NextOffset > cleanedTo)];
-        if (dirty.Length == 0)
-        {
-            return null;
-        }
         long totalBytes = candidates.Sum(segment => (long)segment.SizeBytes);
         long dirtyBytes = dirty.Sum(segment => (long)segment.SizeBytes);
-        bool isOverdue = config.MaxCompactionLagMs < long.MaxValue && now.AgeMs(dirty[0].FirstTimestampMs) > config.MaxCompactionLagMs;
+        bool isOverdue =
+            dirty.Length > 0
+            && config.MaxCompactionLagMs < long.MaxValue
+            && now.AgeMs(dirty[0].FirstTimestampMs) > config.MaxCompactionLagMs;
         bool isDirtyEnough = dirtyBytes > 0 && dirtyBytes >= config.MinCleanableDirtyRatio * totalBytes;
-        return isDirtyEnough || isOverdue ? new CompactionPlan(candidates, Offset.Max(cleanedTo, candidates[0].BaseOffset)) : null;
+        return isDirtyEnough || isOverdue || (outdated is not null && candidates.Contains(outdated))
+            ? new CompactionPlan(candidates, Offset.Max(cleanedTo, candidates[0].BaseOffset))
+            : null;
     }
 
     /// <summary>

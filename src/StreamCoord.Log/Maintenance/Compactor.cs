@@ -23,6 +23,10 @@ internal sealed partial class Compactor(LogContext context, PartitionLog owner, 
     private readonly IoBudget _budget = new(context.Time, context.Options.MaintenanceBytesPerSecond);
     private readonly BatchCleaner _cleaner = new(config, context.Options.CompactionKeysMax, context.Now);
 
+    /// <summary>True for a finished segment that may have gaps, and whose index an earlier release has written (ADR 0063).</summary>
+    public static bool LacksAnchors(OpenLog log, Segment segment) =>
+        segment.SizeBytes > 0 && segment.BaseOffset < log.GapsBelow && segment.Index.FindLastAnchor() is null;
+
     /// <summary>Carries out a plan.</summary>
     public void Run(CompactionPlan plan)
     {
@@ -89,7 +93,7 @@ internal sealed partial class Compactor(LogContext context, PartitionLog owner, 
         string path = group[0].LogPath + SegmentFileName.CleanedSuffix;
         _cleaner.HasChanged = false;
         int? sizeBytes = WriteCleaned(group, path, mappedTo, indispensable);
-        if (sizeBytes is not { } size || (group.Count == 1 && !_cleaner.HasChanged && !LacksAnchors(group[0])))
+        if (sizeBytes is not { } size || (group.Count == 1 && !_cleaner.HasChanged && !LacksAnchors(log, group[0])))
         {
             _cleaner.HasSeenAll &= sizeBytes is not null;
             context.Disk.DeleteInSteps(path);
@@ -118,10 +122,6 @@ internal sealed partial class Compactor(LogContext context, PartitionLog owner, 
         }
         return exchanged;
     }
-
-    // An earlier release has written its index.
-    private bool LacksAnchors(Segment segment) =>
-        segment.SizeBytes > 0 && segment.BaseOffset < log.CleanedTo && segment.Index.FindLastAnchor() is null;
 
     private void Seal(Segment merged)
     {

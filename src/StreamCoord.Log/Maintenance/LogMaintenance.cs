@@ -252,7 +252,10 @@ internal sealed partial class LogMaintenance(LogContext context, PartitionLog ow
         owner.Held.NoteUncompacted(heldBytes);
         Offset limit = Offset.Min(owner.LastStableOffset, owner.CompactionLimit);
         limit = released < dirty.Length ? Offset.Min(limit, dirty[released].BaseOffset) : limit;
-        CompactionPlan? plan = CompactionPlan.Make(log.Segments, log.CleanedTo, limit, _config, _now);
+        Segment? outdated = owner.IsAnchored ? null : log.Segments.SkipLast(1).LastOrDefault(each => Compactor.LacksAnchors(log, each));
+        CompactionPlan? plan = CompactionPlan.Make(log.Segments, log.CleanedTo, limit, outdated, _config, _now);
+        // One pass must do, because a damaged segment is never rewritten.
+        owner.IsAnchored = outdated is null || plan?.Candidates.Contains(outdated) == true;
         // A pass may leave something for the next one.
         return (plan, plan is null ? CompactionPlan.DueInMs(log.Segments, log.CleanedTo, limit, _config, _now) : 0);
     }

@@ -45,9 +45,10 @@ internal sealed class PartitionSilo : IAsyncDisposable
         return silo;
     }
 
-    public async Task RestartAsync()
+    public async Task RestartAsync(Action? between = null)
     {
         await StopAsync();
+        between?.Invoke();
         _database = await _source.OpenAsync();
         var builder = new InProcessTestClusterBuilder(1);
         builder.Options.ServiceId = "streamcoord";

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using StreamCoord.Log.Scrubbing;
+using StreamCoord.Log.Segments;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
 using StreamCoord.TestSupport.Disk;
@@ -60,6 +61,22 @@ public sealed class FlippedHeaderTests
         bytes[5] ^= (byte)(1 << bit);
 
         Assert.Null(LogState.TryParse(bytes));
+    }
+
+    [Fact]
+    public async Task AQuietLog_ThatAnEarlierReleaseHasCompacted_GetsAnchors()
+    {
+        await using LogHarness log = await MakeAsync("compacted");
+        await log.Log.CloseAsync();
+        string path = log.Simulated.Find(".index")[0];
+        byte[] anchored = log.Simulated.Read(path);
+        int headerBytes = anchored.Length % SegmentIndex.EntrySizeBytes;
+        log.Simulated.Overwrite(path, [.. anchored[..headerBytes], .. anchored[^SegmentIndex.EntrySizeBytes..]]);
+        await log.RestartAsync();
+
+        await log.Log.MaintainAsync();
+
+        Assert.Equal(anchored, log.Simulated.Read(path));
     }
 
     [Fact]

@@ -158,6 +158,24 @@ public sealed class TierTests
         Assert.Equal(50, (await restored.ReadAsync()).Count);
     }
 
+    [Theory]
+    [InlineData(true, 0)]
+    [InlineData(false, 1)]
+    public async Task ALostFirstSegment_IsReported_UnlessTheTierHasIt(bool isUploaded, int reports)
+    {
+        await using var cluster = new TieredCluster("segment.bytes=400");
+        TieredNode node = await cluster.Add().LeadAsync();
+        await node.WriteAsync(Enumerable.Range(0, 20));
+        await (isUploaded ? node.SettleAsync() : Task.CompletedTask);
+        SimulatedDisk disk = node.Disk.Copy();
+        disk.Delete(disk.Find(".log")[0]);
+
+        TieredNode restarted = await cluster.Add(disk).LeadAsync();
+
+        Assert.Equal(reports, restarted.Log.Context.Metrics.DamagedRanges);
+        Assert.Equal(isUploaded, (await restarted.ReadAsync()).Count == 20);
+    }
+
     [Fact]
     public async Task Readers_NeedFewRequests_AndStayWithinTheCache()
     {

@@ -27,6 +27,7 @@ internal sealed partial class PartitionReplica : IDisposable
     private readonly ReplicaLogView _view;
     private readonly LeaderPushes _pushes;
     private readonly LeadershipClaims _claims;
+    private readonly OnlyCopy _onlyCopy;
 
     // Completed once, when the high watermark is first known.
     private readonly TaskCompletionSource _committedKnown = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -97,6 +98,7 @@ internal sealed partial class PartitionReplica : IDisposable
         _view = new ReplicaLogView(log);
         _claims = new LeadershipClaims(this, unused, _view, context);
         _pushes = new LeaderPushes(this, context);
+        _onlyCopy = new OnlyCopy(log, committed, context);
         Impairment = new Impairment(log, context);
         _options = ReplicationRules.Make(_settings, _row, _context.Rows.Roles, IsInternal);
         // Lease promises are not persisted: after a restart, assume a full lease unless this node was the leader or there was none.
@@ -185,6 +187,9 @@ internal sealed partial class PartitionReplica : IDisposable
 
     /// <summary>What this replica knows to be committed.</summary>
     public CommitMark Committed => Decide(static (leader, follower) => leader?.Committed ?? follower?.Committed ?? CommitMark.None);
+
+    /// <summary>What this replica must still have after a restart.</summary>
+    public CommitMark Checkpoint => Row.HasOneCopy ? _onlyCopy.ReadMark() : Committed;
 
     /// <summary>False if the log may lack records that this replica has acknowledged, as after a restart.</summary>
     public bool IsVerified =>
@@ -320,7 +325,8 @@ internal sealed partial class PartitionReplica : IDisposable
                     : await RecoverAsync();
                 // Read before the claim, which ends that term.
                 LeaderReplica? previous = Volatile.Read(ref _leader);
-                LeadershipRow won = await _claims.ClaimAsync(LeaderEpoch.Max(written, above ?? written), isNewTerm);
+                LeaderEpoch floor = IsInternal ? _onlyCopy.GiveUpLost(Row, written) : written;
+                LeadershipRow won = await _claims.ClaimAsync(LeaderEpoch.Max(floor, above ?? floor), isNewTerm);
                 // In these two cases, no other replica has shown that this log has all that was uploaded.
                 if (
                     !IsInternal
@@ -329,7 +335,7 @@ internal sealed partial class PartitionReplica : IDisposable
                 {
                     await TierWriter.CatchUpAsync(Log, won.LeaderEpoch);
                 }
-                await Log.BeginEpochAsync(won.LeaderEpoch);
+                await _onlyCopy.BeginEpochAsync(won);
                 Offset end = Log.EndOffset;
                 BeginEpoch(won, previous);
                 return (won.LeaderEpoch, end);
@@ -681,6 +687,10 @@ internal sealed partial class PartitionReplica : IDisposable
     /// <summary>Resumes the ticks after a change. Does not block.</summary>
     internal void Wake()
     {
+        if (_isAlone)
+        {
+            _context.Ticks.NoteBusy();
+        }
         if (Interlocked.Exchange(ref _isSkipped, false))
         {
             _context.Ticks.Schedule(this);

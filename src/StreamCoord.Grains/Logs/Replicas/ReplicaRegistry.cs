@@ -261,7 +261,7 @@ internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifec
 
     private async Task LoadAsync()
     {
-        await (IsAlone ? Task.CompletedTask : _watermarks.LoadAsync());
+        await _watermarks.LoadAsync();
         await _context.FinalLogs.LoadAsync(_context.Self);
         IReadOnlyList<LeadershipRow> rows = await _context.Table.ReadAllAsync();
         Dictionary<(TopicId, int), LeadershipRow> claimed = (await _unused.ClaimAsync(rows)).ToDictionary(row =>
@@ -284,7 +284,7 @@ internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifec
     {
         _ticking = Task.Run(TickAsync, CancellationToken.None);
         _reading = IsAlone ? Task.CompletedTask : Task.Run(() => _poller.RunAsync(_stopping.Token), CancellationToken.None);
-        _saving = IsAlone ? Task.CompletedTask : Task.Run(() => _watermarks.RunAsync(() => All, _stopping.Token), CancellationToken.None);
+        _saving = Task.Run(() => _watermarks.RunAsync(() => All, _stopping.Token), CancellationToken.None);
         return Task.CompletedTask;
     }
 

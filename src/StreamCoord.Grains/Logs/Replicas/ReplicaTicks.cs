@@ -31,7 +31,7 @@ internal sealed class ReplicaTicks
     // Set by WakeAll. The tick clears it, so that it also wakes a replica that became idle during the change.
     private bool _wakesAll;
 
-    // Set when a replica gets a tick, and cleared by TakeWasBusy.
+    // Set by NoteBusy, and cleared by TakeWasBusy.
     private bool _wasBusy;
 
     public ReplicaTicks(IPeers peers, IClusterNodes nodes, MonotonicClock clock)
@@ -68,7 +68,17 @@ internal sealed class ReplicaTicks
     /// <summary>Handles another node's renewal. Returns false if the lease has ended.</summary>
     public bool TryRenew(Guid grant) => Grants.TryRenew(grant, _clock.NowMs);
 
-    /// <summary>Returns whether any replica has had a tick since the last call. If not, none has changed.</summary>
+    /// <summary>Notes that a replica may have changed. A partition's only replica calls it, because it gets no ticks.</summary>
+    public void NoteBusy()
+    {
+        // A write for each append would move the cache line between the cores.
+        if (!Volatile.Read(ref _wasBusy))
+        {
+            Volatile.Write(ref _wasBusy, true);
+        }
+    }
+
+    /// <summary>Returns whether any replica may have changed since the last call.</summary>
     public bool TakeWasBusy() => Interlocked.Exchange(ref _wasBusy, false);
 
     /// <summary>Sends the due renewals, then runs an action for each replica that is not idle.</summary>
@@ -105,7 +115,7 @@ internal sealed class ReplicaTicks
             }
             work(replica);
             replica.EndTick();
-            Volatile.Write(ref _wasBusy, true);
+            NoteBusy();
         }
     }
 

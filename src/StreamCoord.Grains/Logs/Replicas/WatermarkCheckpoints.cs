@@ -6,7 +6,7 @@ using StreamCoord.Replication;
 namespace StreamCoord.Grains.Replicas;
 
 /// <summary>
-/// Stores the high watermarks of the replicated partitions, so that a restarted replica knows which records it must not truncate. They may
+/// Stores the high watermarks, so that a restarted replica knows which records it must have, and must not truncate. They may
 /// be a few seconds old. One per silo; thread-safe, but only one caller may load or save.
 /// </summary>
 internal sealed partial class WatermarkCheckpoints(LogManager logs, ReplicaContext context)
@@ -15,7 +15,7 @@ internal sealed partial class WatermarkCheckpoints(LogManager logs, ReplicaConte
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
     // The loaded marks of the replicas that have not been created yet.
-    private readonly ConcurrentDictionary<(TopicId, int), CommitMark> _loaded = new();
+    private readonly ConcurrentDictionary<(TopicId TopicId, int Partition), CommitMark> _loaded = new();
 
     // Identifies the content that was last saved.
     private int _savedHash = new HashCode().ToHashCode();
@@ -57,16 +57,18 @@ internal sealed partial class WatermarkCheckpoints(LogManager logs, ReplicaConte
     {
         var hash = new HashCode();
         List<TopicMarks> topics = [];
-        foreach (IGrouping<TopicId, PartitionReplica> topic in replicas.Where(each => !each.Row.HasOneCopy).GroupBy(each => each.TopicId))
+        // A partition's only replica is created at its first use, which may come after many restarts.
+        IEnumerable<IGrouping<TopicId, PartitionMark>> all = _loaded
+            .Where(each => context.Rows.Find(each.Key.TopicId, each.Key.Partition)?.Keeps(context.Self) == true)
+            .Select(each => (each.Key.TopicId, each.Key.Partition, Mark: each.Value))
+            .Concat(replicas.Select(replica => (replica.TopicId, replica.Partition, Mark: replica.Checkpoint)))
+            .GroupBy(each => each.TopicId, each => new PartitionMark(each.Partition, each.Mark.Offset, each.Mark.Epoch));
+        foreach (IGrouping<TopicId, PartitionMark> topic in all)
         {
-            List<PartitionMark> marks = [];
-            foreach (PartitionReplica replica in topic)
+            List<PartitionMark> marks = [.. topic.Where(mark => mark.Offset > Offset.Zero)];
+            foreach (PartitionMark mark in marks)
             {
-                if (replica.Committed is { Offset.Value: > 0 } mark)
-                {
-                    marks.Add(new PartitionMark(replica.Partition, mark.Offset, mark.Epoch));
-                    hash.Add(marks[^1]);
-                }
+                hash.Add(mark);
             }
             topics.Add(new TopicMarks(topic.Key, context.Topics.FindName(topic.Key) ?? "", marks));
             hash.Add(topics[^1].Name);

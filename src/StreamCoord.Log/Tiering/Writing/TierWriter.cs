@@ -76,6 +76,13 @@ public sealed class TierWriter
                 ? 0
                 : FindCommonEnd(log, writer.Manifest);
         await (end < writer.Manifest.End ? writer.CutAsync(end, stop) : Task.CompletedTask);
+        // Recovery cannot tell whether the first segments were uploaded or lost.
+        Offset local = log.LocalStartOffset;
+        var missing = new Offset(Math.Max(log.StartOffset.Value, Math.Max(writer.Manifest.Start, writer.Manifest.End)));
+        if (missing < local)
+        {
+            log.ReportLost(missing, local);
+        }
         if (log.StartOffset.Value < writer.Manifest.Start || writer.Manifest.Entries.Count == 0)
         {
             await log.RaiseStartOffsetAsync(writer.Manifest.Entries.Count == 0 ? log.LocalStartOffset : new(writer.Manifest.Start));

@@ -1,0 +1,67 @@
+using Microsoft.Extensions.Logging;
+using StreamCoord.Grains.Leadership;
+using StreamCoord.Log;
+using StreamCoord.Replication;
+
+namespace StreamCoord.Grains.Replicas;
+
+/// <summary>
+/// A partition's only replica has no other log to compare with. Its stored high watermark shows whether its newest records have vanished
+/// (ADR 0062). Any thread may read the mark; the other members require the replica's turn.
+/// </summary>
+internal sealed partial class OnlyCopy(PartitionLog log, CommitMark stored, ReplicaContext context)
+{
+    // Until then, the stored mark is the only evidence of a loss, and must be saved again as it is.
+    private volatile bool _hasLed;
+
+    /// <summary>Returns how far the log is committed and flushed.</summary>
+    public CommitMark ReadMark()
+    {
+        while (_hasLed)
+        {
+            // A truncation begins a new epoch, which must not be paired with an earlier offset.
+            LeaderEpoch epoch = log.LastEpoch;
+            Offset offset = Offset.Min(log.HighWatermark, log.FlushedOffset);
+            if (epoch == log.LastEpoch)
+            {
+                return new(offset, epoch);
+            }
+        }
+        return stored;
+    }
+
+    /// <summary>
+    /// An internal topic cannot be loaded across a hole, so it gives up its lost records as an unclean election would. Returns the epoch
+    /// that the next one must exceed.
+    /// </summary>
+    public LeaderEpoch GiveUpLost(LeadershipRow row, LeaderEpoch written)
+    {
+        if (!HasLostRecords(row))
+        {
+            return written;
+        }
+        LogGivenUp(context.Logger, context.Topics.Of(row.TopicId), row.Partition, log.EndOffset, stored.Offset);
+        return new(UncleanEpochs.After(LeaderEpoch.Max(row.LeaderEpoch, written)).Value - 1);
+    }
+
+    /// <summary>Begins the log's epoch, after any offsets that it has lost. A mirror copies those again instead.</summary>
+    public async Task BeginEpochAsync(LeadershipRow won)
+    {
+        if (HasLostRecords(won) && log.Config.Mirror is null)
+        {
+            await log.SkipLostAsync(stored.Offset);
+        }
+        await log.BeginEpochAsync(won.LeaderEpoch);
+        _hasLed = true;
+    }
+
+    private bool HasLostRecords(LeadershipRow row) => !_hasLed && row.HasOneCopy && stored.In(row.LeaderEpoch).Offset > log.EndOffset;
+
+    [LoggerMessage(
+        2893,
+        LogLevel.Error,
+        "Offsets {From} up to {To} of partition {Partition} of topic {Topic} are missing from its files, and it has no other replica. "
+            + "It continues without them, as after an unclean election. Check the disk. To get them back, restore a backup."
+    )]
+    private static partial void LogGivenUp(ILogger logger, string topic, int partition, Offset from, Offset to);
+}
