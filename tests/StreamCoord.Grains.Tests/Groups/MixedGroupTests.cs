@@ -3,7 +3,6 @@ using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Groups;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Tests.ZNodes;
-using StreamCoord.Grains.ZNodes;
 using StreamCoord.Groups;
 using StreamCoord.Replication;
 using StreamCoord.TestSupport;

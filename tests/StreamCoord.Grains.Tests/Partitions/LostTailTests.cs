@@ -1,5 +1,4 @@
 using StreamCoord.Grains.Tests.ZNodes;
-using StreamCoord.Partitions;
 using StreamCoord.Records;
 using StreamCoord.TestSupport.Disk;
 using StreamCoord.ZNodes;
