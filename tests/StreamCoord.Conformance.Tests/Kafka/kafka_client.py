@@ -70,10 +70,21 @@ def join_by_kafka_python(endpoint, topic, group, count):
     consumer.close(autocommit=False)
 
 
+def commit_by_confluent(consumer):
+    from confluent_kafka import KafkaError, KafkaException
+    try:
+        consumer.commit(asynchronous=False)
+    except KafkaException as failure:
+        # It has read nothing since the last rebalance.
+        if failure.args[0].code() != KafkaError._NO_OFFSET:
+            raise
+
+
 def join_by_confluent(endpoint, topic, group, count):
     from confluent_kafka import Consumer
     consumer = Consumer({'bootstrap.servers': endpoint, 'group.id': group, 'auto.offset.reset': 'earliest', 'enable.auto.commit': False})
-    consumer.subscribe([topic])
+    # A rebalance makes librdkafka forget the offsets that it has not committed.
+    consumer.subscribe([topic], on_revoke=lambda member, _: commit_by_confluent(member))
     seen = 0
     while seen < count:
         message = consumer.poll(IDLE_MS / 1000)
@@ -83,8 +94,7 @@ def join_by_confluent(endpoint, topic, group, count):
             sys.exit('not received: %s' % message.error())
         print(message.value().decode())
         seen += 1
-    if seen:
-        consumer.commit(asynchronous=False)
+    commit_by_confluent(consumer)
     consumer.close()
 
 
