@@ -46,10 +46,10 @@ internal sealed class LeaseSchedule(World world) : ISchedule
         world.Note($"{isolated.Machine} is isolated");
         Cluster.Network.Isolate(isolated.Machine.Number, Cluster.AllMachines);
         world.Every(20, () => RequireOneHolder(healthy));
-        foreach (LockHolder holder in _holders.Where(holder => holder.Silo == isolated && world.Chance(60)))
+        foreach (LockHolder holder in _holders.Where(holder => holder.Silo == isolated && world.Chance(80)))
         {
             // The worst case: the silo still responds for a while, and then cannot even close the connection.
-            world.After(world.Between(0.3, 0.7) * holder.TimeoutMs, () => holder.IsCutOff = true);
+            world.After(world.Between(0.5, 0.65) * holder.TimeoutMs, () => holder.IsCutOff = true);
         }
         await Task.WhenAll(RequireSilenceAsync(isolated, client, fenced), RequireSameTermAsync(leader.Silo, isolated));
 
