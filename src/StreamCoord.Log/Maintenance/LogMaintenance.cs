@@ -220,11 +220,13 @@ internal sealed partial class LogMaintenance(LogContext context, PartitionLog ow
         Offset end = owner.EndOffset;
         try
         {
-            (CompactionPlan? plan, long dueInMs) = Plan(log);
+            (CompactionPlan? plan, long dueInMs, bool anchors) = Plan(log);
             if (plan is not null)
             {
                 new Compactor(context, owner, log, _config).Run(plan);
             }
+            // One complete pass must do, because a damaged segment is never rewritten.
+            owner.IsAnchored = anchors;
             owner.LastLook = new CompactionLook(
                 end,
                 _config,
@@ -237,7 +239,7 @@ internal sealed partial class LogMaintenance(LogContext context, PartitionLog ow
         }
     }
 
-    private (CompactionPlan? Plan, long DueInMs) Plan(OpenLog log)
+    private (CompactionPlan? Plan, long DueInMs, bool Anchors) Plan(OpenLog log)
     {
         LearnTimes(log);
         if (_config.MaxCompactionLagMs < long.MaxValue)
@@ -254,10 +256,9 @@ internal sealed partial class LogMaintenance(LogContext context, PartitionLog ow
         limit = released < dirty.Length ? Offset.Min(limit, dirty[released].BaseOffset) : limit;
         Segment? outdated = owner.IsAnchored ? null : log.Segments.SkipLast(1).LastOrDefault(each => Compactor.LacksAnchors(log, each));
         CompactionPlan? plan = CompactionPlan.Make(log.Segments, log.CleanedTo, limit, outdated, _config, _now);
-        // One pass must do, because a damaged segment is never rewritten.
-        owner.IsAnchored = outdated is null || plan?.Candidates.Contains(outdated) == true;
+        bool anchors = outdated is null || plan?.Candidates.Contains(outdated) == true;
         // A pass may leave something for the next one.
-        return (plan, plan is null ? CompactionPlan.DueInMs(log.Segments, log.CleanedTo, limit, _config, _now) : 0);
+        return (plan, plan is null ? CompactionPlan.DueInMs(log.Segments, log.CleanedTo, limit, _config, _now) : 0, anchors);
     }
 
     private void RollOverdue(OpenLog log)

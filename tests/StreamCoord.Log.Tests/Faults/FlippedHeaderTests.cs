@@ -63,8 +63,10 @@ public sealed class FlippedHeaderTests
         Assert.Null(LogState.TryParse(bytes));
     }
 
-    [Fact]
-    public async Task AQuietLog_ThatAnEarlierReleaseHasCompacted_GetsAnchors()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public async Task AQuietLog_ThatAnEarlierReleaseHasCompacted_GetsAnchors(int failedPasses)
     {
         await using LogHarness log = await MakeAsync("compacted");
         await log.Log.CloseAsync();
@@ -74,7 +76,11 @@ public sealed class FlippedHeaderTests
         log.Simulated.Overwrite(path, [.. anchored[..headerBytes], .. anchored[^SegmentIndex.EntrySizeBytes..]]);
         await log.RestartAsync();
 
-        await log.Log.MaintainAsync();
+        log.Simulated.FlushFailures = failedPasses;
+        for (int pass = 0; pass <= failedPasses; pass++)
+        {
+            await log.Log.MaintainAsync();
+        }
 
         Assert.Equal(anchored, log.Simulated.Read(path));
     }
