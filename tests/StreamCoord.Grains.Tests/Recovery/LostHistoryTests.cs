@@ -24,11 +24,14 @@ public sealed class LostHistoryTests
         }
     }
 
-    [Fact]
-    public void EachCluster_HasProducerIdsOfItsOwn_BetweenKafkasAndThoseAfterALoss()
+    [Theory]
+    [InlineData(7)]
+    [InlineData(UncleanEpochs.Step + 1)]
+    [InlineData(400 * UncleanEpochs.Step)]
+    public void EachCluster_HasProducerIdsOfItsOwn_BetweenKafkasAndThoseAfterALoss(int epoch)
     {
-        long[] firsts = [.. Enumerable.Range(0, 20).Select(number => LostHistory.ProducerIdMin($"cluster-{number}", new(7)))];
-        long afterLoss = LostHistory.ProducerIdMin("any", new(UncleanEpochs.Step));
+        long[] firsts = [.. Enumerable.Range(0, 20).Select(number => LostHistory.ProducerIdMin($"cluster-{number}", new(epoch)))];
+        long afterLoss = LostHistory.ProducerIdMin("any", UncleanEpochs.After(new(epoch)));
 
         Assert.Distinct(firsts);
         Assert.All(firsts, first => Assert.InRange(first, 1_000_000_000, afterLoss - 1_000_000_000));

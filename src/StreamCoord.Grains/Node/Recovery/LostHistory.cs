@@ -14,6 +14,9 @@ internal static class LostHistory
     /// <summary>The rest of each step is left to ordinary elections, which must not reach the next unclean epoch.</summary>
     private const int SecondsPerStep = UncleanEpochs.Step * 4 / 5;
 
+    /// <summary>The clock skips the first epochs of each step, which every cluster reaches alike by an unclean election.</summary>
+    private const int ElectedEpochsMax = 1_000;
+
     /// <summary>A later time is ignored, so that a wrong clock leaves half of all epochs.</summary>
     private const long ClockSecondsMax = 10_000L * SecondsPerStep;
 
@@ -24,7 +27,7 @@ internal static class LostHistory
     /// <summary>Keeps every id below 2^53, which JSON's numbers can hold.</summary>
     private const long ProducerIdsPerEpoch = 1_000_000;
 
-    // A new cluster takes the producer ids of one of these epochs, which are well below the first unclean one.
+    // Where the clock has not chosen the epoch, a cluster takes the producer ids of one of these epochs of its step.
     private const uint FirstProducerRangeMin = 1_000;
     private const uint FirstProducerRanges = 90_000;
 
@@ -43,21 +46,23 @@ internal static class LostHistory
         long byAge = (nextStep * SecondsPerStep) + Math.Clamp((long)(now - copiedAt).TotalSeconds, 0, AgeSecondsMax);
         long byClock = (long)(now - ClockOrigin).TotalSeconds;
         (long steps, long rest) = Math.DivRem(byClock > ClockSecondsMax ? byAge : Math.Max(byAge, byClock), SecondsPerStep);
-        return new LeaderEpoch(checked((int)((steps * UncleanEpochs.Step) + rest + 1)));
+        return new LeaderEpoch(checked((int)((steps * UncleanEpochs.Step) + ElectedEpochsMax + rest)));
     }
 
     /// <summary>
     /// The lowest producer id that a cluster may issue in an epoch of its tree. Each cluster begins at a number of its own, far above
     /// Kafka's, because a producer keeps its id when it moves to a mirror's target.
     /// </summary>
-    public static long ProducerIdMin(string clusterId, LeaderEpoch tree) =>
-        ProducerIdsPerEpoch
-        * (
-            tree.Value < UncleanEpochs.Step
-                ? FirstProducerRangeMin
-                    + (BinaryPrimitives.ReadUInt32BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(clusterId))) % FirstProducerRanges)
-                : tree.Value
-        );
+    public static long ProducerIdMin(string clusterId, LeaderEpoch tree)
+    {
+        (long steps, long rest) = Math.DivRem(tree.Value, UncleanEpochs.Step);
+        if (steps == 0 || rest < ElectedEpochsMax)
+        {
+            uint hash = BinaryPrimitives.ReadUInt32BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(clusterId)));
+            rest = FirstProducerRangeMin + (hash % FirstProducerRanges);
+        }
+        return ProducerIdsPerEpoch * ((steps * UncleanEpochs.Step) + rest);
+    }
 
     /// <summary>The highest schema id that counts as taken in an epoch of the tree.</summary>
     public static int TakenSchemaIdMax(LeaderEpoch tree) =>
