@@ -12,6 +12,9 @@ public static class UncleanEpochs
     /// <summary>Returns the epoch of an unclean election that follows this epoch.</summary>
     public static LeaderEpoch After(LeaderEpoch epoch) => new(checked(((epoch.Value / Step) + 1) * Step));
 
+    /// <summary>Returns the last epoch before that election. Where it ends in a log, the history of this epoch ends.</summary>
+    public static LeaderEpoch LastOf(LeaderEpoch epoch) => new(After(epoch).Value - 1);
+
     /// <summary>True for the epoch of an unclean election.</summary>
     public static bool Contains(LeaderEpoch epoch) => epoch.Value > 0 && epoch.Value % Step == 0;
 

@@ -121,11 +121,18 @@ public sealed class RestartTests : IAsyncLifetime
         await using Consumer consumer = _host.Client().ReadAll(numbers.Name);
         await consumer.TakeAsync(2);
         var group = new ConsumerOptions { GroupId = "away", Partitions = [new(numbers.Name, 0)] };
+        // This one has read no record whose epoch it could check.
+        await using Consumer idle = _host
+            .Client()
+            .CreateConsumer(new() { Partitions = group.Partitions, OffsetReset = OffsetReset.Latest });
+        Task<int> awaited = idle.ReadAsync(numbers, Stop).Select(record => record.Value).FirstAsync(Stop).AsTask();
+        await Poll.UntilAsync(() => Task.FromResult(idle.Partitions is [{ HighWatermark.Value: 2 }]));
         LeaderEpoch epoch = (await _host.Client().Topics.DescribeAsync(group.Partitions[0], Stop)).LeaderEpoch;
 
         await using SiloProcess restored = await ContinueFromAsync(earlier.Path, numbers.Name);
 
         Assert.Equal(2, (await consumer.ReadAsync(numbers, Stop).FirstAsync(Stop)).Value);
+        Assert.Equal(2, await awaited);
 
         // As after an unclean election, which keeps the group's offset.
         await using Consumer before = _host.Client().CreateConsumer(group);

@@ -66,4 +66,8 @@ public sealed record FetchReply(
     /// <summary>The topic that was read, so that a reader notices when its name passes to another. Null if unknown.</summary>
     [Id(10)]
     public TopicId? TopicId { get; init; }
+
+    /// <summary>The leader's epoch, so that a reader notices a truncation before it has read any record. Null if unknown.</summary>
+    [Id(11)]
+    public LeaderEpoch? LeaderEpoch { get; init; }
 }

@@ -47,6 +47,10 @@ public sealed record ShareHead(
     /// <summary>When an unfinished record was last found deleted, in milliseconds since 1970.</summary>
     [Id(12)]
     public long DeletedMs { get; init; }
+
+    /// <summary>The epoch of the leader that stored this, which tells whether its offsets were used again. Null if unknown.</summary>
+    [Id(13)]
+    public LeaderEpoch? StoredIn { get; init; }
 }
 
 /// <summary>The state of a share partition, or a change of it. Pages are keyed by their number; a null page is deleted.</summary>

@@ -83,7 +83,7 @@ internal sealed class FetchLoop(ConsumerOptions options, GrainCalls calls, ILogg
             {
                 backoff = new Backoff(FirstBackoffMs, BackoffMsMax);
                 cursor.HighWatermark = options.Isolation == IsolationLevel.ReadCommitted ? reply.LastStableOffset : reply.HighWatermark;
-                epoch = LastEpochOf(reply, epoch);
+                epoch = LastEpochOf(reply, epoch == LeaderEpoch.Unknown ? reply.LeaderEpoch ?? epoch : epoch);
                 Offset end = Take(cursor, reply, from, resetTo);
                 (resetTo, from) = (end == from ? resetTo : Offset.None, end);
                 continue;

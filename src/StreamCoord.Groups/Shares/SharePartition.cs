@@ -49,7 +49,12 @@ public sealed class SharePartition
         beyond.ForEach(Finish);
         foreach (long offset in stored.InTransactions ?? [])
         {
-            if (_records[offset] is { State: not (ShareState.Finished or ShareState.Withheld or ShareState.Archiving) } entry)
+            if (offset >= End)
+            {
+                // Deletes the completion, which would otherwise finish the next record with that offset.
+                EndTransaction(offset, isCommit: true, now.SteadyMs);
+            }
+            else if (_records[offset] is { State: not (ShareState.Finished or ShareState.Withheld or ShareState.Archiving) } entry)
             {
                 _records[offset] = entry with { State = ShareState.Committing, Deliveries = (byte)(entry.Deliveries + 1) };
             }
@@ -90,6 +95,9 @@ public sealed class SharePartition
     internal UnfinishedRecords Records => _records;
 
     internal ShareTotals Totals { get; }
+
+    /// <summary>Has the state stored again, although no record has changed.</summary>
+    public void MarkChanged() => Version++;
 
     /// <summary>Returns the first offset in a range that may have a record to deliver, or null.</summary>
     public long? FindNext(long from, long to)

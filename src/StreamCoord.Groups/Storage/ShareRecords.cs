@@ -98,6 +98,10 @@ public static class ShareRecords
         writer.Int64(stored.Head.Deleted);
         writer.Int64(stored.Head.DroppedMs);
         writer.Int64(stored.Head.DeletedMs);
+        if (stored.Head.StoredIn is { } epoch)
+        {
+            writer.Int32(epoch.Value);
+        }
         return new(partition, HeadPage, writer.ToArray());
     }
 
@@ -120,6 +124,7 @@ public static class ShareRecords
                 Deleted = reader.Int64(),
                 DroppedMs = reader.Int64(),
                 DeletedMs = reader.Int64(),
+                StoredIn = reader.At < value.Length ? new LeaderEpoch(reader.Int32()) : null,
             };
         }
         return new(writer, version, partitionCount, head);

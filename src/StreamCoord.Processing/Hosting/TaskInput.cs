@@ -72,6 +72,14 @@ internal sealed class TaskInput : IAsyncDisposable
             {
                 await _coming.ConfigureAwait(false);
             }
+            catch (OffsetGoneException gone) when (gone.Offset >= gone.LogStart)
+            {
+                throw new ProcessingException(
+                    $"The application has processed {Partition} up to offset {gone.Offset}, but the partition has lost some of those "
+                        + "records, or was created again. Restart the application. If this error stays, set its consumer group's offset.",
+                    gone
+                );
+            }
             catch (OffsetGoneException gone)
             {
                 throw new ProcessingException(

@@ -28,6 +28,8 @@ internal sealed class PartitionSilo : IAsyncDisposable
     /// <summary>Additional configuration for the next start of the silo.</summary>
     public Action<ISiloBuilder> Extension { get; set; } = static _ => { };
 
+    public IServiceProvider Services => _cluster!.GetSiloServiceProvider();
+
     public IGrainFactory Grains => _cluster!.GetSiloServiceProvider().GetRequiredService<IGrainFactory>();
 
     public ILocalPartitions Local => _cluster!.GetSiloServiceProvider().GetRequiredService<ILocalPartitions>();

@@ -70,6 +70,7 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain,
             async replica =>
             {
                 PartitionLog log = replica.Log;
+                LeaderEpoch epoch = log.Epoch;
                 if (request.MaxWaitMs == 0)
                 {
                     // A reader that does not wait takes the high watermark for the end.
@@ -92,7 +93,7 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain,
                     request.Isolation,
                     request.BatchBytesMax == 0 ? int.MaxValue : request.BatchBytesMax
                 );
-                return reply with { TopicId = replica.TopicId };
+                return reply with { TopicId = replica.TopicId, LeaderEpoch = epoch };
             },
             leader => leader.Fetch(request),
             PartitionFailures.RefuseFetch

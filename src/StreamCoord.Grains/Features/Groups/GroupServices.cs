@@ -7,12 +7,14 @@ namespace StreamCoord.Grains.Groups;
 /// <summary>The metadata that consumer groups track in the znode tree.</summary>
 /// <param name="Topics">The topics.</param>
 /// <param name="OffsetTopics">The topics that offsets belong to.</param>
+/// <param name="Histories">The losses of history that offsets have outlived.</param>
 /// <param name="Configs">The group configurations.</param>
 /// <param name="NewId">Makes member ids.</param>
 /// <param name="Events">The audit, if the silo has one.</param>
 internal sealed record GroupServices(
     TopicImages Topics,
     OffsetTopics OffsetTopics,
+    OffsetHistories Histories,
     GroupConfigStore Configs,
     IdSource NewId,
     IEventLog? Events = null

@@ -67,7 +67,18 @@ internal sealed class LedConsumerGroupGrain(
 
     public Task<JoinGroupReply> Join(JoinGroupRequest request) =>
         RunAsync(
-            live => Admit(live, request.MemberId == "" && !live.Has("", request.GroupInstanceId)).JoinAsync(request),
+            async live =>
+            {
+                // If this waited until the member fetches its offsets, it would have to join twice.
+                await live.TryRewindAsync();
+                return live.IsClosed
+                    ? JoinGroupReply.Refused(
+                        ErrorCode.NotCoordinator,
+                        "The group was unloaded. Rediscover the coordinator.",
+                        request.MemberId
+                    )
+                    : await Admit(live, request.MemberId == "" && !live.Has("", request.GroupInstanceId)).JoinAsync(request);
+            },
             (error, message) => JoinGroupReply.Refused(error, message, request.MemberId),
             () => Task.FromResult(JoinGroupReply.Refused(ErrorCode.InconsistentGroupProtocol, IdIsTaken, request.MemberId))
         );
@@ -162,6 +173,7 @@ internal sealed class LedConsumerGroupGrain(
             {
                 // The offsets are hidden even if their tombstones cannot be written.
                 await live.ForgetDeletedTopicsAsync(partitions);
+                await live.RewindAsync(partitions);
                 return live.HoldsLease
                     ? live.Fetch(partitions, member, isStable)
                     : new FetchOffsetsReply(
@@ -205,6 +217,7 @@ internal sealed class LedConsumerGroupGrain(
             {
                 await live.MaintainAsync();
                 await live.ForgetDeletedTopicsAsync();
+                await live.TryRewindAsync();
                 return true;
             },
             (_, _) => false
@@ -220,9 +233,17 @@ internal sealed class LedConsumerGroupGrain(
         {
             int returns = _returns;
             IReadOnlyDictionary<string, TopicId?> topicIds = await around.OffsetTopics.IdentifyAsync(request);
-            return returns != _returns
-                ? await CommitAsync(request, commit)
-                : await RunAsync(live => commit(Admit(live, isNewMember: false), topicIds), OffsetsReply.Refused);
+            return await RunAsync(
+                async live =>
+                {
+                    if (request.GenerationId >= 0)
+                    {
+                        await live.RewindAsync([.. request.Offsets.Select(offset => offset.Partition)]);
+                    }
+                    return await (returns != _returns ? CommitAsync(request, commit) : commit(Admit(live, isNewMember: false), topicIds));
+                },
+                OffsetsReply.Refused
+            );
         }
         catch (CoordinatorUnavailableException exception)
         {

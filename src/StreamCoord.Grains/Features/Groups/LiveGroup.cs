@@ -58,6 +58,9 @@ internal sealed partial class LiveGroup
     // The commits among those. The stored state does not show them yet, and a tombstone would be written after them.
     private readonly HashSet<KeyValuePair<TopicPartition, CommittedOffset?>[]> _committing = [];
 
+    // The deletions of offsets among those.
+    private int _deletionsInFlight;
+
     // Counts the calls of ReturnAsync. A topic that was found deleted before one of them may be back.
     private int _returns;
 
@@ -77,7 +80,7 @@ internal sealed partial class LiveGroup
         (_term, _stored, _changed) = (term, term.Find(groupId), changed);
         (_options, _around, _time, _logger) = (context.Options, context.Around, context.Time, context.Logger);
         (_audit, _committedMs) = (_around.Events is { } events ? new GroupAudit(groupId, events, _around.Topics, _time) : null, NowMs);
-        _offsets = new StoredOffsets(groupId, _stored, _options);
+        _offsets = new StoredOffsets(groupId, _stored, _options, _around.Histories);
         _classic = _stored.Metadata is { } metadata
             ? new ClassicGroup(groupId, _options, ToSteady(metadata), NowMs)
             : new ClassicGroup(groupId, _options, NowMs);
@@ -680,10 +683,18 @@ internal sealed partial class LiveGroup
             ? Task.FromResult(Outcome(ErrorCode.NotCoordinator))
             : WriteDeletionsAsync([.. partitions.Except(_committing.SelectMany(offsets => offsets).Select(offset => offset.Key))]);
 
-    private Task<GroupReply> WriteDeletionsAsync(IReadOnlyList<TopicPartition> partitions)
+    private async Task<GroupReply> WriteDeletionsAsync(IReadOnlyList<TopicPartition> partitions)
     {
         KeyValuePair<TopicPartition, CommittedOffset?>[] deletions = [.. partitions.Select(Deletion)];
-        return AppendTombstonesAsync(_offsets.Records(deletions), (batch, at) => _offsets.Apply(deletions[batch], at));
+        _deletionsInFlight++;
+        try
+        {
+            return await AppendTombstonesAsync(_offsets.Records(deletions), (batch, at) => _offsets.Apply(deletions[batch], at));
+        }
+        finally
+        {
+            _deletionsInFlight--;
+        }
     }
 
     // Offsets accumulate over many commits, so their tombstones may need several batches. All are queued before any later commit.

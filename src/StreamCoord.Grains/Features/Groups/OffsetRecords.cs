@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Text;
 using StreamCoord.Grains.Coordinators;
 using StreamCoord.Groups.Offsets;
@@ -13,6 +14,7 @@ namespace StreamCoord.Grains.Groups;
 internal static class OffsetRecords
 {
     private const string TopicIdHeader = "topic.id";
+    private const string StoredInHeader = "partition.epoch";
     private const int TopicIdBytes = 16;
 
     /// <summary>Encodes an offset, or a tombstone for null.</summary>
@@ -20,7 +22,7 @@ internal static class OffsetRecords
         new(
             GroupRecords.OffsetKey(groupId, partition),
             committed is null ? null : GroupRecords.OffsetValue(committed),
-            committed?.TopicId is { } topicId ? new RecordHeader(TopicIdHeader, topicId.Value.ToByteArray(bigEndian: true)) : null
+            committed?.TopicId is { } topicId ? HeadersOf(topicId, committed.StoredIn) : null
         );
 
     /// <exception cref="GroupFormatException">The record is malformed or has a newer version.</exception>
@@ -31,14 +33,33 @@ internal static class OffsetRecords
         {
             if (Ascii.Equals(header.NameUtf8, TopicIdHeader))
             {
-                return header.Value.Span.Length == TopicIdBytes
-                    ? committed with
-                    {
-                        TopicId = new TopicId(new Guid(header.Value.Span, bigEndian: true)),
-                    }
-                    : throw new GroupFormatException($"Its header {TopicIdHeader} does not have {TopicIdBytes} bytes.");
+                committed = committed with { TopicId = new TopicId(new Guid(ValueOf(header, TopicIdBytes), bigEndian: true)) };
+            }
+            else if (Ascii.Equals(header.NameUtf8, StoredInHeader))
+            {
+                committed = committed with
+                {
+                    StoredIn = new LeaderEpoch(BinaryPrimitives.ReadInt32BigEndian(ValueOf(header, sizeof(int)))),
+                };
             }
         }
         return committed;
     }
+
+    private static RecordHeader[] HeadersOf(TopicId topicId, LeaderEpoch? storedIn)
+    {
+        var topic = new RecordHeader(TopicIdHeader, topicId.Value.ToByteArray(bigEndian: true));
+        if (storedIn is not { } epoch)
+        {
+            return [topic];
+        }
+        byte[] bytes = new byte[sizeof(int)];
+        BinaryPrimitives.WriteInt32BigEndian(bytes, epoch.Value);
+        return [topic, new RecordHeader(StoredInHeader, bytes)];
+    }
+
+    private static ReadOnlySpan<byte> ValueOf(RecordHeaderView header, int sizeBytes) =>
+        header.Value.Span.Length == sizeBytes
+            ? header.Value.Span
+            : throw new GroupFormatException($"Its header {Encoding.UTF8.GetString(header.NameUtf8)} does not have {sizeBytes} bytes.");
 }

@@ -100,12 +100,20 @@ internal sealed class StoredGroup(string groupId)
     {
         lock (Gate)
         {
-            IEnumerable<string> ids =
-                !PrecedesLoss ? []
-                : _consumers.Exists
-                    ? _consumers.Subscriptions.Where(member => member.Value.Classic is not null).Select(member => member.Key)
-                : _metadata?.Members.Select(member => member.MemberId) ?? [];
+            LeavingMember[] outdated = PrecedesLoss ? ListClassicMembers() : [];
             PrecedesLoss = false;
+            return outdated;
+        }
+    }
+
+    /// <summary>Lists the members of the classic protocol that may have partitions.</summary>
+    public LeavingMember[] ListClassicMembers()
+    {
+        lock (Gate)
+        {
+            IEnumerable<string> ids = _consumers.Exists
+                ? _consumers.Subscriptions.Where(member => member.Value.Classic is not null).Select(member => member.Key)
+                : _metadata?.Members.Select(member => member.MemberId) ?? [];
             return [.. ids.Select(id => new LeavingMember(id, null))];
         }
     }

@@ -9,7 +9,7 @@ namespace StreamCoord.Grains.Groups;
 /// Reads a group's stored offsets, encodes changes as records and applies them once they are durable. A change to null is a deletion.
 /// Thread-safe: it takes the stored group's lock.
 /// </summary>
-internal sealed class StoredOffsets(string groupId, StoredGroup stored, GroupOptions options)
+internal sealed class StoredOffsets(string groupId, StoredGroup stored, GroupOptions options, OffsetHistories histories)
 {
     /// <summary>True if there are no committed or pending offsets.</summary>
     public bool IsEmpty()
@@ -125,12 +125,14 @@ internal sealed class StoredOffsets(string groupId, StoredGroup stored, GroupOpt
                     .Select(pair =>
                         KeyValuePair.Create(
                             pair.First.Partition,
-                            (CommittedOffset?)(
-                                CommitRules.Accept(pair.First, request.RetentionMs, nowMs) with
-                                {
-                                    TopicId = topicIds[pair.First.Partition.Topic],
-                                }
-                            )
+                            (CommittedOffset?)
+                                histories.Stamp(
+                                    pair.First.Partition,
+                                    CommitRules.Accept(pair.First, request.RetentionMs, nowMs) with
+                                    {
+                                        TopicId = topicIds[pair.First.Partition.Topic],
+                                    }
+                                )
                         )
                     ),
             ]

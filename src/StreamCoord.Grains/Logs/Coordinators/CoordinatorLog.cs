@@ -142,7 +142,7 @@ internal sealed partial class CoordinatorLog : IDisposable
             long nowMs = _time.GetUtcNow().ToUnixTimeMilliseconds();
             foreach (CoordinatorRecord record in records)
             {
-                _builder.Append(nowMs, record.Key, record.Value, record.Header is { } header ? [header] : []);
+                _builder.Append(nowMs, record.Key, record.Value, record.Headers ?? []);
             }
             if (_builder.SizeBytes > BatchBytesMax)
             {

@@ -41,6 +41,10 @@ internal sealed record StartList([property: Id(0)] Dictionary<TopicId, Dictionar
     /// <summary>The names of the topics that it reads, even if they are created again.</summary>
     [Id(1)]
     public HashSet<string> Followed { get; init; } = [];
+
+    /// <summary>Each partition's <see cref="ShareHead.StoredIn"/>. Null from older silos.</summary>
+    [Id(2)]
+    public Dictionary<(TopicId TopicId, int Partition), LeaderEpoch?>? StoredIn { get; init; }
 }
 
 /// <summary>The stored state of a share partition; null if it has none.</summary>

@@ -242,6 +242,10 @@ internal sealed class LedShareGroupGrain(
             )
             {
                 Followed = [.. group?.Followed.Keys ?? []],
+                StoredIn = group?.Heads.ToDictionary(
+                    each => (each.Partition.TopicId, each.Partition.Partition),
+                    each => each.Head.StoredIn
+                ),
             },
             (_, _) => new(null)
         );

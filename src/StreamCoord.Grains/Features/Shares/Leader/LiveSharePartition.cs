@@ -47,7 +47,8 @@ internal sealed partial class LiveSharePartition(SharePartition core, ShareTerm 
     private long NowMs => services.Time.Read().SteadyMs;
 
     /// <inheritdoc cref="CompletionWatch.Resume"/>
-    public void ResumeTransactions(ShareSnapshot stored) => _completions.Resume(stored.InTransactions ?? []);
+    public void ResumeTransactions(ShareSnapshot stored) =>
+        _completions.Resume(stored.InTransactions?.Where(offset => offset < core.End) ?? []);
 
     /// <summary>Catches up with the settings, retention and the clock.</summary>
     public void Advance()

@@ -144,8 +144,8 @@ internal sealed class SharePartitionGrain(ShareServices services) : Grain, IShar
         ShareSnapshot? stored = await term.OpenAsync(null);
         if ((stored ?? (take is null ? null : await term.OpenAsync(await FindStartAsync(take, term.Settings)))) is { } state)
         {
+            SharePartition core = await term.LoadAsync(state, Log);
             term.RequireLease();
-            var core = new SharePartition(state, term.Log.EndOffset.Value, term.Settings, services.Time.Read());
             _live = new LiveSharePartition(core, term, services, OnChanged) { IsNew = stored is null };
             _live.ResumeTransactions(state);
         }

@@ -3,6 +3,8 @@ using StreamCoord.Grains.Replicas;
 using StreamCoord.Groups;
 using StreamCoord.Groups.Shares;
 using StreamCoord.Log;
+using StreamCoord.Partitions;
+using StreamCoord.Replication;
 using StreamCoord.Shares;
 
 namespace StreamCoord.Grains.Shares;
@@ -63,6 +65,25 @@ internal sealed class ShareTerm(string groupId, SharePartitionId partition, Lead
         return opened.State;
     }
 
+    /// <summary>Loads the state, without what it says about offsets that the partition has given up since (ADR 0064).</summary>
+    public async Task<SharePartition> LoadAsync(ShareSnapshot stored, IPartitionGrain log)
+    {
+        Offset end = Log.EndOffset;
+        bool needsEpoch = stored.Head is { StoredIn: null, End: > 0 };
+        if (stored.Head.StoredIn is { } storedIn && UncleanEpochs.IsBetween(storedIn, leader.Epoch))
+        {
+            EpochEndReply kept = await log.FindEpochEnd(UncleanEpochs.LastOf(storedIn), leader.Epoch);
+            end = kept is { Error: ErrorCode.None, EndOffset.Value: >= 0 } ? kept.EndOffset : throw NotLeader(partition);
+            needsEpoch = true;
+        }
+        var core = new SharePartition(stored, end.Value, Settings, services.Time.Read());
+        if (needsEpoch)
+        {
+            core.MarkChanged();
+        }
+        return core;
+    }
+
     public Task<GroupReply> AddCompletionAsync(long offset, JobTransaction transaction) =>
         services.Store.AddCompletionAsync(groupId, partition, _writer, offset, transaction);
 
@@ -92,6 +113,7 @@ internal sealed class ShareTerm(string groupId, SharePartitionId partition, Lead
             // Lets the acknowledgements that are already queued join this write.
             await Task.Yield();
             (long version, ShareSnapshot changes) = (core.Version, core.TakeChanges(services.Time.Read(), services.Store.AreAllUpgraded));
+            changes = changes with { Head = changes.Head with { StoredIn = leader.Epoch } };
             while (!HasEnded)
             {
                 GroupReply reply = await services.Store.WriteAsync(groupId, partition, _writer, version, changes);

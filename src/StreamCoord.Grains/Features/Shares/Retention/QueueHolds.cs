@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using StreamCoord.Clocks;
 using StreamCoord.Grains.Groups;
 using StreamCoord.Grains.Jobs;
+using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Partitions;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Groups;
@@ -23,6 +24,7 @@ internal sealed partial class QueueHolds : IRecordHolders
     private readonly GroupConfigStore _configs;
     private readonly ShareRoutes _routes;
     private readonly TopicImages _topics;
+    private readonly LeadershipCache _rows;
     private readonly ShareOptions _options;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
@@ -37,12 +39,13 @@ internal sealed partial class QueueHolds : IRecordHolders
         GroupConfigStore configs,
         ShareRoutes routes,
         TopicImages topics,
+        LeadershipCache rows,
         GroupOptions options,
         TimeProvider time,
         ILogger<QueueHolds> logger
     )
     {
-        (_configs, _routes, _topics, _options, _time, _logger) = (configs, routes, topics, options.Shares, time, logger);
+        (_configs, _routes, _topics, _rows, _options, _time, _logger) = (configs, routes, topics, rows, options.Shares, time, logger);
         configs.Changed += _ =>
         {
             lock (_lock)
@@ -70,7 +73,8 @@ internal sealed partial class QueueHolds : IRecordHolders
             survey = _survey;
         }
         (QueueStarts[] queues, string? name) = (await survey, _topics.FindName(topicId));
-        return new([.. queues.Select(queue => queue.Find(topicId, name, partition)).OfType<RecordHold>()]);
+        LeaderEpoch epoch = _rows.Find(topicId, partition)?.LeaderEpoch ?? LeaderEpoch.Unknown;
+        return new([.. queues.Select(queue => queue.Find(topicId, name, partition, epoch)).OfType<RecordHold>()]);
     }
 
     private async Task<QueueStarts[]> SurveyAsync(Task previous)

@@ -1,4 +1,5 @@
 using StreamCoord.Log;
+using StreamCoord.Replication;
 
 namespace StreamCoord.Grains.Shares;
 
@@ -10,6 +11,12 @@ internal sealed record QueueStarts(string GroupId, long BytesMax, StartList Star
 {
     /// <summary>For the reader of a queue's dead letters, the topic that the queue is configured with.</summary>
     public string? Letters { get; init; }
+
+    /// <summary>A start from before a loss of history may be beyond new jobs, so it releases nothing.</summary>
+    public RecordHold? Find(TopicId topicId, string? name, int partition, LeaderEpoch epoch) =>
+        Starts.StoredIn?.GetValueOrDefault((topicId, partition)) is { } storedIn && UncleanEpochs.IsBetween(storedIn, epoch)
+            ? new(Offset.Zero, BytesMax)
+            : Find(topicId, name, partition);
 
     /// <summary>Returns null if the group does not read the topic. A partition or a topic that it has not opened yet starts at 0.</summary>
     public RecordHold? Find(TopicId topicId, string? name, int partition) =>
