@@ -11,12 +11,18 @@ internal sealed class LogHealth(TimeProvider time)
     // When the last write failed, or None if it succeeded. Written under the log's lock; any thread may read it.
     private long _failedTimestamp = None;
 
+    private volatile bool _hasLostRecords;
+
+    public bool HasLostRecords => _hasLostRecords;
+
     /// <summary>The first offset that is known to be corrupt or missing, or null.</summary>
     public Offset? DamagedFrom => Volatile.Read(ref _damagedFrom) is var from and not None ? new Offset(from) : null;
 
     /// <summary>The time since the last disk failure; null unless the last write failed.</summary>
     public TimeSpan? SinceDiskFailure =>
         Volatile.Read(ref _failedTimestamp) is var failed and not None ? time.GetElapsedTime(failed) : null;
+
+    public void NoteLost() => _hasLostRecords = true;
 
     public void WriteSucceeded() => Volatile.Write(ref _failedTimestamp, None);
 

@@ -226,6 +226,9 @@ public sealed partial class PartitionLog
     /// </summary>
     public Offset? DamagedFrom => Health.DamagedFrom is { } from && from >= LocalStartOffset ? from : null;
 
+    /// <summary>True from <see cref="NoteLost"/> until the process ends.</summary>
+    public bool HasLostRecords => Health.HasLostRecords;
+
     /// <summary>True if the last write failed because the disk is full or faulty.</summary>
     public bool IsDiskFailing => SinceDiskFailure is not null;
 
@@ -309,6 +312,9 @@ public sealed partial class PartitionLog
             })
         );
 
+    /// <summary>Notes that the log continues without some of its records, and that no damaged range stands for them.</summary>
+    public void NoteLost() => Health.NoteLost();
+
     /// <summary>
     /// Continues at a later offset, which the log is known to have reached. The offsets in between count as damage. Durable on completion.
     /// Call it before <see cref="BeginEpochAsync"/>.
@@ -319,7 +325,11 @@ public sealed partial class PartitionLog
             using (Writer.Enter())
             {
                 Offset from = EnsureOpen().EndOffset;
-                Invariant.Holds(from < end);
+                if (from >= end)
+                {
+                    // An earlier attempt failed after its last step, and recovery has found the hole.
+                    return;
+                }
                 ReportLost(from, end);
                 Health.NoteDamage(from);
                 UnderLock(log => log.RollAfterHole(end));

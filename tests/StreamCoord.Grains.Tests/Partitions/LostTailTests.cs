@@ -1,5 +1,11 @@
+using Microsoft.Extensions.DependencyInjection;
+using StreamCoord.Grains.Brokers;
+using StreamCoord.Grains.Groups;
+using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Tests.ZNodes;
+using StreamCoord.Log;
 using StreamCoord.Records;
+using StreamCoord.TestSupport;
 using StreamCoord.TestSupport.Disk;
 using StreamCoord.ZNodes;
 
@@ -39,9 +45,26 @@ public sealed class LostTailTests
     }
 
     [Fact]
+    public async Task Maintenance_ReportsTheLoss_OfAnUnusedTopic()
+    {
+        await using PartitionSilo silo = await PartitionSilo.StartAsync();
+        await silo.CreateAsync("unused");
+        await silo.AppendAsync("unused", "first");
+        await silo.AppendAsync("unused", "second");
+        silo.Extension = builder =>
+            builder.AddGroups(new()).Services.Configure<LogOptions>(options => options.MaintenanceIntervalMs = 1_000);
+
+        await silo.RestartAsync(() => KeepBatches(silo.Disk, Assert.Single(silo.TopicLogs), below: new Offset(1)));
+
+        ScrubRounds scrubber = silo.Services.GetRequiredService<ScrubRounds>();
+        await Poll.UntilAsync(() => Task.FromResult(scrubber.Problems.Any()));
+        Assert.Contains("damaged records in 1 partition", Assert.Single(scrubber.Problems).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task TheTree_GivesUpItsHistory()
     {
-        await using TreeSilo silo = await TreeSilo.StartAsync();
+        await using TreeSilo silo = await TreeSilo.StartAsync(new TreeSiloOptions { Silo = builder => builder.AddBrokers() });
         ZNodeCaller holder = await silo.OpenSessionAsync(timeoutMs: 40_000);
         await silo.MustAsync(new CreateOperation("/lock", null, AclEntry.Open, CreateMode.Ephemeral), holder);
         Offset end = (await silo.Log.Describe()).LogEndOffset;
@@ -51,6 +74,8 @@ public sealed class LostTailTests
 
         await silo.MustAsync(new CreateOperation("/lock", null, AclEntry.Open));
         Assert.False(silo.Tree.IsAlive(holder.Session));
+        ScrubRounds scrubber = silo.Services.GetRequiredService<ScrubRounds>();
+        Assert.Contains("has lost records of 1 partition", Assert.Single(scrubber.Problems).Message, StringComparison.Ordinal);
     }
 
     private static void KeepBatches(SimulatedDisk disk, string path, Offset below)

@@ -22,6 +22,7 @@ public sealed class FailedCallTests
         ["checkpoint"] = Of("", CheckpointAsync),
         ["key index"] = Of("streamcoord.key.index=true", IndexKeysAsync),
         ["repair"] = SweepRepairAsync,
+        ["lost end"] = SweepLostEndAsync,
         ["write-ahead log"] = SweepWalAsync,
         ["tier"] = SweepTierAsync,
     };
@@ -202,6 +203,37 @@ public sealed class FailedCallTests
             new LogScrubber(harness.Log, [async (from, maxBytes) => (await copy.Log.ReadForReplicaAsync(from, maxBytes)).Data], _ =>
                 Task.CompletedTask
             ).ScrubSegmentAsync(Offset.Zero);
+    }
+
+    // The promise is whether the offsets were skipped. Until then, the stored high watermark makes each start try again.
+    private static Task SweepLostEndAsync(int stride, int failures)
+    {
+        var reached = new Offset(9);
+        return FaultSweep.RunAsync<bool>(
+            async run =>
+            {
+                await using LogHarness harness = await StartAsync(run.Disk);
+                await harness.Log.FillAsync(count: 4, keys: 4);
+                run.Arm();
+                await run.RetryAsync(() => SkipAsync(harness.Log));
+                run.Promised = true;
+            },
+            async (disk, isSkipped) =>
+            {
+                await using LogHarness harness = await StartAsync(disk);
+                if (!isSkipped)
+                {
+                    await SkipAsync(harness.Log);
+                }
+                await harness.RestartAsync();
+                Assert.Equal([(new Offset(4), reached)], (await harness.Log.VerifyAsync()).Damage.Select(range => (range.From, range.To)));
+                Assert.Equal(reached, (await harness.AppendAsync(harness.Record("next", "next"))).BaseOffset);
+            },
+            stride,
+            failures
+        );
+
+        Task SkipAsync(PartitionLog log) => log.EndOffset < reached ? log.SkipLostAsync(reached) : log.RecoverAsync();
     }
 
     // The promise is the segment's content. The log starts, fills up, is replayed by a second process, and is deleted.

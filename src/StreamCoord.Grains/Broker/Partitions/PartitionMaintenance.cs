@@ -45,6 +45,11 @@ internal sealed class PartitionMaintenance(
                 if (await replicas.FindAsync(topicId, row.Partition) is { } replica && (replica.IsConfigured || replica.IsInternal))
                 {
                     await replica.Log.MaintainAsync();
+                    if (replica.HasLostEnd)
+                    {
+                        // A new epoch reports the loss. By the partition's next use, no backup may have the records any more.
+                        await Attempts.TryAsync(replica.EnsureTermAsync);
+                    }
                 }
             }
         }

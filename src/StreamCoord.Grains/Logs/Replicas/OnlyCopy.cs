@@ -7,7 +7,7 @@ namespace StreamCoord.Grains.Replicas;
 
 /// <summary>
 /// A partition's only replica has no other log to compare with. Its stored high watermark shows whether its newest records have vanished
-/// (ADR 0062). Any thread may read the mark; the other members require the replica's turn.
+/// (ADR 0062). Any thread may read; the members that change the log require the replica's turn.
 /// </summary>
 internal sealed partial class OnlyCopy(PartitionLog log, CommitMark stored, ReplicaContext context)
 {
@@ -41,7 +41,8 @@ internal sealed partial class OnlyCopy(PartitionLog log, CommitMark stored, Repl
             return written;
         }
         LogGivenUp(context.Logger, context.Topics.Of(row.TopicId), row.Partition, log.EndOffset, stored.Offset);
-        return new(UncleanEpochs.After(LeaderEpoch.Max(row.LeaderEpoch, written)).Value - 1);
+        log.NoteLost();
+        return UncleanEpochs.LastOf(LeaderEpoch.Max(row.LeaderEpoch, written));
     }
 
     /// <summary>Begins the log's epoch, after any offsets that it has lost. A mirror copies those again instead.</summary>
@@ -55,7 +56,8 @@ internal sealed partial class OnlyCopy(PartitionLog log, CommitMark stored, Repl
         _hasLed = true;
     }
 
-    private bool HasLostRecords(LeadershipRow row) => !_hasLed && row.HasOneCopy && stored.In(row.LeaderEpoch).Offset > log.EndOffset;
+    /// <summary>True if the recovered log ends too early, and no epoch has dealt with that yet.</summary>
+    public bool HasLostRecords(LeadershipRow row) => !_hasLed && row.HasOneCopy && stored.In(row.LeaderEpoch).Offset > log.EndOffset;
 
     [LoggerMessage(
         2893,

@@ -191,6 +191,9 @@ internal sealed partial class PartitionReplica : IDisposable
     /// <summary>What this replica must still have after a restart.</summary>
     public CommitMark Checkpoint => Row.HasOneCopy ? _onlyCopy.ReadMark() : Committed;
 
+    /// <inheritdoc cref="OnlyCopy.HasLostRecords"/>
+    public bool HasLostEnd => _onlyCopy.HasLostRecords(Row);
+
     /// <summary>False if the log may lack records that this replica has acknowledged, as after a restart.</summary>
     public bool IsVerified =>
         Decide((leader, follower) => leader is null ? follower?.IsVerified == true : Log.EndOffset >= leader.Committed.Offset);
@@ -396,7 +399,7 @@ internal sealed partial class PartitionReplica : IDisposable
             {
                 throw new LeadershipRefusedException(NotLeading().Message);
             }
-            LeadershipRow won = await _claims.ClaimAsync(new LeaderEpoch(UncleanEpochs.After(epoch).Value - 1), isNewTerm: true);
+            LeadershipRow won = await _claims.ClaimAsync(UncleanEpochs.LastOf(epoch), isNewTerm: true);
             Log.TieredEnd = Offset.Zero;
             await Log.TruncateAsync(end);
             // The old limit would count the next records as committed before any follower has them.

@@ -59,6 +59,11 @@ internal sealed class ScrubRounds(
                 yield return $"Node {replicas.Self} has damaged records in {damaged} partition(s) without another replica. "
                     + "Its log names them. Restore them from a backup, or delete the records up to the damage.";
             }
+            if (replicas.All.Count(replica => replica.Log.HasLostRecords) is > 0 and var lost)
+            {
+                yield return $"Node {replicas.Self} has lost records of {lost} partition(s), which continue without them. "
+                    + "Its log names them. Check its disk. Then restore a backup, or restart the node to accept the loss.";
+            }
             if (Stuck.FirstOrDefault() is { } stuck)
             {
                 yield return $"Node {replicas.Self} has the only copy of damaged records in partition {stuck.Partition} "

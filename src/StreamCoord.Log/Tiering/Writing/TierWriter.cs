@@ -82,6 +82,7 @@ public sealed class TierWriter
         if (missing < local)
         {
             log.ReportLost(missing, local);
+            log.NoteLost();
         }
         if (log.StartOffset.Value < writer.Manifest.Start || writer.Manifest.Entries.Count == 0)
         {
