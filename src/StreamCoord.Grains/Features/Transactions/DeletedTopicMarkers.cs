@@ -27,6 +27,9 @@ internal sealed class DeletedTopicMarkers(
     /// <summary>After this many failures, the marker is deferred, so that the producer can continue.</summary>
     private const int AttemptsMax = 4;
 
+    /// <inheritdoc cref="DeletedTopicCache.Loaded"/>
+    public Task Loaded => deleted.Loaded;
+
     /// <summary>True while a topic is unknown to clients, but this silo cannot tell yet whether it is kept.</summary>
     public async Task<bool> IsUndecidedAsync(string topic)
     {

@@ -46,6 +46,11 @@ internal sealed partial class TransactionMarkers(
         Outcome[] outcomes = await Task.WhenAll(
             decided.Partitions.Select(partition => RetryAsync(transactionalId, partition, () => WriteByNameAsync(partition, marker), term))
         );
+        // A silo can become a coordinator before it has read the tree.
+        if (await Task.WhenAny(deleted.Loaded, term.Ended) != deleted.Loaded)
+        {
+            return false;
+        }
         // Listed afterwards, so that it has every topic that lost its name before its marker arrived.
         IEnumerable<Task<Outcome>> former =
             from partition in decided.Partitions

@@ -21,6 +21,7 @@ internal sealed class DeletedTopicCache : IDisposable
     private readonly TimeProvider _time;
     private readonly WorkQueue<string> _changed;
     private readonly Lock _lock = new();
+    private readonly TaskCompletionSource _loaded = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     // By the deletion's id, with the time at which this silo saw that version. Replaced under _lock.
     private volatile ImmutableSortedDictionary<string, (DeletedTopic Topic, long SeenAt)> _known = ImmutableSortedDictionary.Create<
@@ -44,6 +45,9 @@ internal sealed class DeletedTopicCache : IDisposable
 
     /// <summary>Raised after a record has changed. Handlers must not block.</summary>
     public event Action<DeletedTopic>? Changed;
+
+    /// <summary>Completes when all records have been read once. Until then, a topic that is not listed may be deleted too.</summary>
+    public Task Loaded => _loaded.Task;
 
     public IEnumerable<DeletedTopic> All => _known.Values.Select(each => each.Topic);
 
@@ -84,6 +88,7 @@ internal sealed class DeletedTopicCache : IDisposable
                 _changed.Add(id);
             }
         }
+        _loaded.TrySetResult();
     }
 
     /// <summary>Applies an announcement. It may be so late that the record is gone, which the tree then shows.</summary>
