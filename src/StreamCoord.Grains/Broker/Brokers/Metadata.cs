@@ -25,6 +25,7 @@ internal sealed class Metadata(
     /// <inheritdoc/>
     public void Participate(ISiloLifecycle lifecycle)
     {
+        parts.Deleted.ExpectLoad();
         lifecycle.Subscribe(
             nameof(Metadata),
             StartupStage.Services,

@@ -73,7 +73,7 @@ internal sealed class OffsetTopics(
     {
         try
         {
-            await syncing.WaitAsync(SyncLimit, time);
+            await Task.WhenAll(syncing, deletions.Loaded).WaitAsync(SyncLimit, time);
             // A topic has its offsets until they are saved and its name is free, and gets them back just before it returns.
             return TopicRules.CheckName(name) is not null ? null
                 : await store.ReadAsync(name) is { } topic ? topic.TopicId

@@ -47,7 +47,7 @@ internal sealed class DeletedTopicCache : IDisposable
     public event Action<DeletedTopic>? Changed;
 
     /// <summary>Completes when all records have been read once. Until then, a topic that is not listed may be deleted too.</summary>
-    public Task Loaded => _loaded.Task;
+    public Task Loaded { get; private set; } = Task.CompletedTask;
 
     public IEnumerable<DeletedTopic> All => _known.Values.Select(each => each.Topic);
 
@@ -73,6 +73,9 @@ internal sealed class DeletedTopicCache : IDisposable
     /// <summary>How long this silo has known the record's latest version.</summary>
     public TimeSpan AgeOf(DeletedTopic topic) =>
         _known.TryGetValue(topic.Id, out var known) ? _time.GetElapsedTime(known.SeenAt) : TimeSpan.Zero;
+
+    /// <summary>Call it before the silo starts. A silo without brokers has no topics, and never loads.</summary>
+    public void ExpectLoad() => Loaded = _loaded.Task;
 
     public async Task LoadAsync()
     {
