@@ -1,10 +1,12 @@
 using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Groups;
+using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Tests.ZNodes;
 using StreamCoord.Log;
 using StreamCoord.Records;
+using StreamCoord.Replication;
 using StreamCoord.TestSupport;
 using StreamCoord.TestSupport.Disk;
 using StreamCoord.ZNodes;
@@ -59,6 +61,25 @@ public sealed class LostTailTests
         ScrubRounds scrubber = silo.Services.GetRequiredService<ScrubRounds>();
         await Poll.UntilAsync(() => Task.FromResult(scrubber.Problems.Any()));
         Assert.Contains("damaged records in 1 partition", Assert.Single(scrubber.Problems).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task ATopic_ThatIsMovedBeforeItIsUsed_GivesUpItsHistory()
+    {
+        await using PartitionSilo silo = await PartitionSilo.StartAsync();
+        await silo.CreateAsync("moved");
+        await silo.AppendAsync("moved", "first");
+        await silo.AppendAsync("moved", "second");
+        TopicId topicId = silo.Services.GetRequiredService<ReplicaRegistry>().All.First(each => !each.IsInternal).TopicId;
+        await silo.RestartAsync(() => KeepBatches(silo.Disk, Assert.Single(silo.TopicLogs), below: new Offset(1)));
+
+        ReplicaContext context = silo.Services.GetRequiredService<ReplicaContext>();
+        LeadershipRow row = (await context.Table.FindAsync(topicId, 0))!;
+        context.Rows.See((await context.Table.AssignAsync(topicId, 0, row.InSync.Version, row.Assignment.MoveTo([new(1), new(2)])))!);
+
+        await Poll.UntilAsync(async () => (await silo.Partition("moved").Describe()).Error == ErrorCode.None);
+        Assert.True(UncleanEpochs.IsBetween(row.LeaderEpoch, (await silo.Partition("moved").Describe()).LeaderEpoch));
+        Assert.Single(silo.Services.GetRequiredService<ScrubRounds>().Problems);
     }
 
     [Fact]

@@ -31,8 +31,8 @@ internal sealed partial class OnlyCopy(PartitionLog log, CommitMark stored, Repl
     }
 
     /// <summary>
-    /// An internal topic cannot be loaded across a hole, so it gives up its lost records as an unclean election would. Returns the epoch
-    /// that the next one must exceed.
+    /// An internal topic cannot be loaded across a hole, and a new replica cannot copy one. So they give up the lost records as an unclean
+    /// election would. Returns the epoch that the next one must exceed.
     /// </summary>
     public LeaderEpoch GiveUpLost(LeadershipRow row, LeaderEpoch written)
     {
@@ -57,7 +57,11 @@ internal sealed partial class OnlyCopy(PartitionLog log, CommitMark stored, Repl
     }
 
     /// <summary>True if the recovered log ends too early, and no epoch has dealt with that yet.</summary>
-    public bool HasLostRecords(LeadershipRow row) => !_hasLed && row.HasOneCopy && stored.In(row.LeaderEpoch).Offset > log.EndOffset;
+    public bool HasLostRecords(LeadershipRow row) => !_hasLed && IsAlone(row) && stored.In(row.LeaderEpoch).Offset > log.EndOffset;
+
+    // Replicas that a move is adding have nothing to compare with yet.
+    private bool IsAlone(LeadershipRow row) =>
+        row is { Assignment.Origin.Count: 1, InSync: { Members: [var only], Eligible.Count: 0 } } && only == context.Self;
 
     [LoggerMessage(
         2893,

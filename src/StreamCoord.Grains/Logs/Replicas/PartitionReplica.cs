@@ -328,7 +328,7 @@ internal sealed partial class PartitionReplica : IDisposable
                     : await RecoverAsync();
                 // Read before the claim, which ends that term.
                 LeaderReplica? previous = Volatile.Read(ref _leader);
-                LeaderEpoch floor = IsInternal ? _onlyCopy.GiveUpLost(Row, written) : written;
+                LeaderEpoch floor = IsInternal || !Row.HasOneCopy ? _onlyCopy.GiveUpLost(Row, written) : written;
                 LeadershipRow won = await _claims.ClaimAsync(LeaderEpoch.Max(floor, above ?? floor), isNewTerm);
                 // In these two cases, no other replica has shown that this log has all that was uploaded.
                 if (
