@@ -27,6 +27,9 @@ public sealed record RecordedEvent(string Kind, string Name, string Text)
     /// <summary>The id that this topic had, so that offsets are never put back into another topic of its name.</summary>
     public Guid? TopicId { get; init; }
 
+    /// <summary>By partition, two leader epochs of each previous offset: the one it named, and the one it was stored in, or -1.</summary>
+    public IReadOnlyDictionary<int, IReadOnlyList<int>>? Epochs { get; init; }
+
     /// <summary>The znode transactions, as pairs of numbers: the distance from the end of the previous run, and the run's length.</summary>
     public IReadOnlyList<long>? Zxids { get; init; }
 

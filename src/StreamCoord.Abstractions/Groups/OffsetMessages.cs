@@ -16,6 +16,10 @@ public sealed record OffsetToCommit(
     /// <summary>The topic that was read, if known. Once it is deleted, the offset gets <see cref="ErrorCode.UnknownTopicId"/>.</summary>
     [Id(4)]
     public TopicId? TopicId { get; init; }
+
+    /// <summary>For an earlier offset that is put back: its partition's leader epoch when it was first committed. Otherwise null.</summary>
+    [Id(5)]
+    public LeaderEpoch? StoredIn { get; init; }
 }
 
 /// <summary>Commits offsets (Kafka's OffsetCommit).</summary>

@@ -66,6 +66,10 @@ public sealed class GroupOffsets
     public CommittedOffset? Find(TopicPartition partition) =>
         _committed.TryGetValue(partition, out Stored? stored) && !IsHidden(partition, stored) ? stored.Committed : null;
 
+    /// <summary>The offsets that open transactions have committed for a partition.</summary>
+    public IEnumerable<CommittedOffset> FindPending(TopicPartition partition) =>
+        _pending.Values.Select(offsets => offsets.GetValueOrDefault(partition)?.Committed).OfType<CommittedOffset>();
+
     /// <summary>Whether an open transaction has committed an offset for the partition.</summary>
     public bool IsUnstable(TopicPartition partition) => _pending.Values.Any(offsets => offsets.ContainsKey(partition));
 

@@ -5,8 +5,10 @@ using StreamCoord.Grains.Shares;
 using StreamCoord.Grains.Tests.Groups;
 using StreamCoord.Grains.Tests.Partitions;
 using StreamCoord.Groups;
+using StreamCoord.Groups.Offsets;
 using StreamCoord.Replication;
 using StreamCoord.Shares;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Grains.Tests.Recovery;
 
@@ -73,6 +75,47 @@ public sealed class ReusedOffsetTests : IAsyncLifetime
         Assert.Equal(2, await Group.FetchAsync());
     }
 
+    [Fact]
+    public async Task AnIdleMemberOfTheConsumerProtocol_JoinsAgain()
+    {
+        await CommitAsync(storedIn: null);
+        var member = new ConsumerClient(_silo.Grains, "g", "c", "t");
+        await member.UntilAsync(2);
+
+        await ReplaceAsync();
+
+        await Poll.UntilAsync(async () => await member.BeatAsync() == ErrorCode.UnknownMemberId);
+        Assert.Equal(2, await Group.FetchAsync());
+    }
+
+    [Fact]
+    public async Task AnOffset_ThatAnUndoPutsBack_IsMovedBackToo()
+    {
+        await ReplaceAsync();
+
+        await CommitAsync(storedIn: new LeaderEpoch(0));
+
+        Assert.Equal(2, await Group.FetchAsync());
+    }
+
+    [Fact]
+    public async Task AnOpenTransaction_KeepsAMemberFromCommitting()
+    {
+        var member = new ClassicClient(_silo.Grains, "g", 2);
+        await member.JoinAsync();
+        PartitionReplica replica = await FindReplicaAsync();
+        StoredGroup group = _silo.Services.GetRequiredService<OffsetsPartitions>().Of("g").Loaded!.Find("g");
+        var pending = new CommittedOffset(new(4), LeaderEpoch.Unknown, "", 0, null) { TopicId = replica.TopicId, StoredIn = new(0) };
+        lock (group.Gate)
+        {
+            group.Offsets.ApplyPending(producerId: 7, new("t", 0), pending, Offset.Zero);
+        }
+
+        await ReplaceAsync();
+
+        Assert.Equal(ErrorCode.IllegalGeneration, await member.CommitAsync(5));
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -103,6 +146,15 @@ public sealed class ReusedOffsetTests : IAsyncLifetime
 
         Assert.Equal(new Offset(4), queue.Find(replica.TopicId, "t", 0, replica.Log.Epoch)?.From);
         Assert.Equal(Offset.Zero, queue.Find(replica.TopicId, "t", 0, UncleanEpochs.After(replica.Log.Epoch))?.From);
+    }
+
+    private async Task CommitAsync(LeaderEpoch? storedIn)
+    {
+        var offset = new OffsetToCommit(new("t", 0), new(4), LeaderEpoch.Unknown, null) { StoredIn = storedIn };
+        Assert.Equal(
+            ErrorCode.None,
+            (await Group.Group.CommitOffsets(new(CommitOffsetsRequest.NoGeneration, "", null, -1, [offset]))).Error
+        );
     }
 
     private async Task<List<long>> WorkAsync()

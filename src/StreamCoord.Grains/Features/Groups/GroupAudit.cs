@@ -35,7 +35,7 @@ internal sealed class GroupAudit(string groupId, IEventLog events, ITopicNames t
     /// <summary>The group's consumers are members, so the next commit without one is a reset.</summary>
     public void MemberCommitted() => _committedMs.Clear();
 
-    public void Committed(IReadOnlyList<FetchedOffset> before, IReadOnlyList<FetchedOffset> after, bool isReset, long nowMs)
+    public void Committed(IReadOnlyList<OffsetToCommit> before, IReadOnlyList<OffsetToCommit> after, bool isReset, long nowMs)
     {
         Origin origin = Origin.Current;
         bool isRegular =
@@ -59,18 +59,18 @@ internal sealed class GroupAudit(string groupId, IEventLog events, ITopicNames t
     /// </summary>
     public void Record(
         string action,
-        IReadOnlyList<FetchedOffset> before,
-        IReadOnlyList<FetchedOffset> after,
+        IReadOnlyList<OffsetToCommit> before,
+        IReadOnlyList<OffsetToCommit> after,
         EventPartition partition = EventPartition.Changes
     )
     {
-        ILookup<TopicPartition, FetchedOffset> current = after.ToLookup(offset => offset.Partition);
+        ILookup<TopicPartition, OffsetToCommit> current = after.ToLookup(offset => offset.Partition);
         long nowMs = time.Read().NowMs;
-        IEnumerable<FetchedOffset[]> parts = before
+        IEnumerable<OffsetToCommit[]> parts = before
             .DistinctBy(offset => offset.Partition)
             .GroupBy(offset => offset.Partition.Topic)
             .SelectMany(topic => topic.Chunk(Math.Max(1, EventLog.StateCharsMax / (topic.Key.Length + NumberCharsMax))));
-        foreach (FetchedOffset[] part in parts)
+        foreach (OffsetToCommit[] part in parts)
         {
             var change = new RecordedEvent(SubjectKinds.Group, groupId, action)
             {
@@ -79,6 +79,11 @@ internal sealed class GroupAudit(string groupId, IEventLog events, ITopicNames t
                 Topic = part[0].Partition.Topic,
                 TopicId = topics.FindId(part[0].Partition.Topic)?.Value,
                 Before = Describe(part),
+                Epochs = part.Where(offset => offset.Offset != Offset.None)
+                    .ToDictionary(
+                        offset => offset.Partition.Partition,
+                        IReadOnlyList<int> (offset) => [offset.LeaderEpoch.Value, (offset.StoredIn ?? LeaderEpoch.Unknown).Value]
+                    ),
                 After = Describe(part.SelectMany(offset => current[offset.Partition].Take(1))),
             };
             if (change.Before != change.After)
@@ -88,7 +93,7 @@ internal sealed class GroupAudit(string groupId, IEventLog events, ITopicNames t
         }
     }
 
-    private static string Describe(IEnumerable<FetchedOffset> offsets) =>
+    private static string Describe(IEnumerable<OffsetToCommit> offsets) =>
         string.Join(
             '\n',
             offsets

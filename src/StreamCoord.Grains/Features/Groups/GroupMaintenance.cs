@@ -7,13 +7,12 @@ using StreamCoord.Groups;
 namespace StreamCoord.Grains.Groups;
 
 /// <summary>
-/// Runs maintenance on groups whose offsets may expire, or belong to a deleted topic or a lost history, and on groups with members, whose
-/// sessions would otherwise never expire after a restart.
+/// Runs maintenance on groups whose offsets may expire or belong to a deleted topic, and on groups with members, whose sessions would
+/// otherwise never expire after a restart.
 /// </summary>
 internal sealed class GroupMaintenance(
     OffsetsPartitions partitions,
     OffsetTopics topics,
-    OffsetHistories histories,
     IGrainFactory grains,
     GroupOptions options,
     TimeProvider time,
@@ -29,9 +28,7 @@ internal sealed class GroupMaintenance(
             ClockReading now = Time.Read();
             foreach (
                 StoredGroup group in term.Groups.Where(group =>
-                    group.NeedsMaintenance(options.OffsetsRetentionMs, now)
-                    || !group.ListTopics().All(topics.IsCurrent)
-                    || histories.FindOutdated(group).Count > 0
+                    group.NeedsMaintenance(options.OffsetsRetentionMs, now) || !group.ListTopics().All(topics.IsCurrent)
                 )
             )
             {

@@ -63,6 +63,7 @@ internal sealed class GroupsFeature : IFeature
         services.AddSingleton<CoordinatorCoverage>();
         services.AddParticipant<OffsetsPartitions>();
         services.AddParticipant<GroupMaintenance>();
+        services.AddParticipant<RewindRounds>();
         services.AddParticipant<TopicImages>();
         services.AddParticipant<DeletedTopicOffsets>();
         services.AddParticipant<GroupConfigStore>();

@@ -62,6 +62,7 @@ internal sealed class KeptOffsets(
             )
             {
                 TopicId = topic.TopicId,
+                StoredIn = saved.StoredIn is { } epoch ? new LeaderEpoch(epoch) : null,
             });
             foreach (OffsetToCommit[] offsets in all.Chunk(CommitOffsetsMax))
             {

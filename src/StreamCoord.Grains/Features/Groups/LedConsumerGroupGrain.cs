@@ -238,7 +238,7 @@ internal sealed class LedConsumerGroupGrain(
                 {
                     if (request.GenerationId >= 0)
                     {
-                        await live.RewindAsync([.. request.Offsets.Select(offset => offset.Partition)]);
+                        await live.CheckHistoryAsync(request);
                     }
                     return await (returns != _returns ? CommitAsync(request, commit) : commit(Admit(live, isNewMember: false), topicIds));
                 },

@@ -53,7 +53,8 @@ internal sealed class LedGroupCatalogueGrain(OffsetsPartitions partitions, TimeP
                             each.Key.Partition,
                             each.Value.Offset.Value,
                             each.Value.LeaderEpoch.Value,
-                            each.Value.Metadata
+                            each.Value.Metadata,
+                            each.Value.StoredIn?.Value
                         )
                     );
                 }

@@ -40,6 +40,21 @@ internal sealed partial class LiveGroup
         }
     }
 
+    /// <summary>Keeps a member from committing a position that it may have reached by skipping new records.</summary>
+    /// <exception cref="CoordinatorUnavailableException">It must retry, or abort its transaction.</exception>
+    public async ValueTask CheckHistoryAsync(CommitOffsetsRequest request)
+    {
+        TopicPartition[] partitions = [.. request.Offsets.Select(offset => offset.Partition)];
+        await RewindAsync(partitions);
+        if (_around.Histories.HasOutdatedTransaction(_stored, partitions))
+        {
+            throw new CoordinatorUnavailableException(
+                ErrorCode.IllegalGeneration,
+                $"A partition has lost records during an open transaction of group '{_group.GroupId}'. Abort it, and join the group again."
+            );
+        }
+    }
+
     private async Task RewindAllAsync()
     {
         IReadOnlyList<KeyValuePair<TopicPartition, CommittedOffset>> asked = _around.Histories.FindOutdated(_stored);
@@ -59,7 +74,7 @@ internal sealed partial class LiveGroup
             return;
         }
         // A member may have read beyond its commit. It leaves first, because the correction removes the only sign that it must.
-        if (_stored.ListClassicMembers() is [_, ..] members)
+        if (_stored.ListMembers(onlyClassic: false) is [_, ..] members)
         {
             _ = LeaveAsync(members);
         }

@@ -325,7 +325,7 @@ internal sealed partial class LiveGroup
             topicIds,
             Now.NowMs
         );
-        IReadOnlyList<FetchedOffset>? before = request.GenerationId < 0 ? OffsetsOf([.. accepted.Select(offset => offset.Key)]) : null;
+        IReadOnlyList<OffsetToCommit>? before = request.GenerationId < 0 ? OffsetsOf([.. accepted.Select(offset => offset.Key)]) : null;
         GroupReply written = Outcome(
             await WriteCommitAsync(accepted, records => _term.AppendAsync(records, at => _offsets.Apply(accepted, at)))
         );
@@ -419,7 +419,7 @@ internal sealed partial class LiveGroup
         IEnumerable<TopicPartition> allowed = outcomes
             .Where(outcome => outcome.Error == ErrorCode.None)
             .Select(outcome => outcome.Partition);
-        IReadOnlyList<FetchedOffset> before = OffsetsOf(partitions);
+        IReadOnlyList<OffsetToCommit> before = OffsetsOf(partitions);
         GroupReply written = await WriteDeletionsAsync(_offsets.FindCommitted(allowed));
         if (written.Error == ErrorCode.None)
         {
@@ -437,7 +437,7 @@ internal sealed partial class LiveGroup
             return new GroupReply(ErrorCode.GroupIdNotFound, $"There is no group '{_group.GroupId}'.");
         }
         GroupReply ended = _group.TryEnd();
-        IReadOnlyList<FetchedOffset> before = OffsetsOf(null);
+        IReadOnlyList<OffsetToCommit> before = OffsetsOf(null);
         GroupReply deleted = ended.Error == ErrorCode.None ? await ForgetAsync() : ended;
         if (deleted.Error == ErrorCode.None)
         {
@@ -521,8 +521,7 @@ internal sealed partial class LiveGroup
 
     private LiveStreamsGroup Host(StreamsGroup group) => new(group, _stored, AppendAsync);
 
-    private IReadOnlyList<FetchedOffset> OffsetsOf(IReadOnlyList<TopicPartition>? partitions) =>
-        _offsets.Fetch(partitions, isStable: false).Offsets;
+    private IReadOnlyList<OffsetToCommit> OffsetsOf(IReadOnlyList<TopicPartition>? partitions) => _offsets.Save(partitions);
 
     private void RecordReasons()
     {

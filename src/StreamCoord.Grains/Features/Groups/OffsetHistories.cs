@@ -15,9 +15,14 @@ internal sealed class OffsetHistories(LeadershipCache rows, IGrainFactory grains
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
-    /// <summary>Sets the <see cref="CommittedOffset.StoredIn"/> of a new commit.</summary>
+    /// <summary>Sets the <see cref="CommittedOffset.StoredIn"/> of a commit, unless it is an earlier one that returns.</summary>
     public CommittedOffset Stamp(TopicPartition partition, CommittedOffset committed) =>
-        committed.LeaderEpoch == LeaderEpoch.Unknown ? committed with { StoredIn = FindEpoch(partition, committed) } : committed;
+        committed.LeaderEpoch == LeaderEpoch.Unknown
+            ? committed with
+            {
+                StoredIn = committed.StoredIn ?? FindEpoch(partition, committed),
+            }
+            : committed;
 
     /// <summary>
     /// Lists a group's offsets, in some partitions or in all, that were stored before a loss of history. It leaves out those that an open
@@ -34,9 +39,8 @@ internal sealed class OffsetHistories(LeadershipCache rows, IGrainFactory grains
             foreach (TopicPartition partition in partitions ?? group.Offsets.Partitions)
             {
                 if (
-                    group.Offsets.Find(partition) is { StoredIn: { } storedIn } committed
-                    && FindEpoch(partition, committed) is { } current
-                    && UncleanEpochs.IsBetween(storedIn, current)
+                    group.Offsets.Find(partition) is { } committed
+                    && IsOutdated(partition, committed)
                     && !group.Offsets.IsUnstable(partition)
                 )
                 {
@@ -45,6 +49,16 @@ internal sealed class OffsetHistories(LeadershipCache rows, IGrainFactory grains
             }
         }
         return outdated;
+    }
+
+    /// <summary>True if an open transaction has an offset in one of these partitions from before a loss of history.</summary>
+    public bool HasOutdatedTransaction(StoredGroup group, IEnumerable<TopicPartition> partitions)
+    {
+        lock (group.Gate)
+        {
+            return group.Offsets.HasPending
+                && partitions.Any(partition => group.Offsets.FindPending(partition).Any(pending => IsOutdated(partition, pending)));
+        }
     }
 
     /// <summary>Limits an outdated offset to the end of the kept history. Returns null if the partition's leader cannot tell.</summary>
@@ -68,6 +82,9 @@ internal sealed class OffsetHistories(LeadershipCache rows, IGrainFactory grains
             }
             : null;
     }
+
+    private bool IsOutdated(TopicPartition partition, CommittedOffset committed) =>
+        committed.StoredIn is { } storedIn && FindEpoch(partition, committed) is { } current && UncleanEpochs.IsBetween(storedIn, current);
 
     private LeaderEpoch? FindEpoch(TopicPartition partition, CommittedOffset committed) =>
         committed.TopicId is { } topicId ? rows.FindNamed(topicId, partition)?.LeaderEpoch : null;

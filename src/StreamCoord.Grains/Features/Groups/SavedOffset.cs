@@ -9,7 +9,8 @@ internal sealed record SavedOffset(
     [property: Id(1)] int Partition,
     [property: Id(2)] long Offset,
     [property: Id(3)] int LeaderEpoch,
-    [property: Id(4)] string Metadata
+    [property: Id(4)] string Metadata,
+    [property: Id(5)] int? StoredIn = null
 );
 
 /// <summary>The offsets that one node has, and the partitions of <c>__consumer_offsets</c> that it has searched.</summary>

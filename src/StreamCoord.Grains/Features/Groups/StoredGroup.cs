@@ -100,19 +100,19 @@ internal sealed class StoredGroup(string groupId)
     {
         lock (Gate)
         {
-            LeavingMember[] outdated = PrecedesLoss ? ListClassicMembers() : [];
+            LeavingMember[] outdated = PrecedesLoss ? ListMembers(onlyClassic: true) : [];
             PrecedesLoss = false;
             return outdated;
         }
     }
 
-    /// <summary>Lists the members of the classic protocol that may have partitions.</summary>
-    public LeavingMember[] ListClassicMembers()
+    /// <summary>Lists the consumers that may have partitions.</summary>
+    public LeavingMember[] ListMembers(bool onlyClassic)
     {
         lock (Gate)
         {
             IEnumerable<string> ids = _consumers.Exists
-                ? _consumers.Subscriptions.Where(member => member.Value.Classic is not null).Select(member => member.Key)
+                ? _consumers.Subscriptions.Where(member => !onlyClassic || member.Value.Classic is not null).Select(member => member.Key)
                 : _metadata?.Members.Select(member => member.MemberId) ?? [];
             return [.. ids.Select(id => new LeavingMember(id, null))];
         }

@@ -100,6 +100,20 @@ internal sealed class StoredOffsets(string groupId, StoredGroup stored, GroupOpt
         }
     }
 
+    /// <summary>Returns the commits that would put back the offsets of some partitions, or of all.</summary>
+    public IReadOnlyList<OffsetToCommit> Save(IReadOnlyList<TopicPartition>? partitions)
+    {
+        lock (stored.Gate)
+        {
+            return
+            [
+                .. from each in Fetch(partitions, isStable: false).Offsets
+                let storedIn = stored.Offsets.Find(each.Partition)?.StoredIn
+                select new OffsetToCommit(each.Partition, each.Offset, each.LeaderEpoch, each.Metadata) { StoredIn = storedIn },
+            ];
+        }
+    }
+
     /// <summary>Validates each offset of a commit and returns the changes to write.</summary>
     public (PartitionOutcome[] Outcomes, KeyValuePair<TopicPartition, CommittedOffset?>[] Accepted) Accept(
         CommitOffsetsRequest request,
@@ -131,6 +145,7 @@ internal sealed class StoredOffsets(string groupId, StoredGroup stored, GroupOpt
                                     CommitRules.Accept(pair.First, request.RetentionMs, nowMs) with
                                     {
                                         TopicId = topicIds[pair.First.Partition.Topic],
+                                        StoredIn = pair.First.StoredIn,
                                     }
                                 )
                         )

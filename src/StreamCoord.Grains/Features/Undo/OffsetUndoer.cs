@@ -81,7 +81,8 @@ internal sealed class OffsetUndoer(EventLog events, ITopicNames topics, DeletedT
                 new(part.Topic!, partition),
                 new(part.TopicId!.Value),
                 before.GetValueOrDefault(partition, Offset.None),
-                after.GetValueOrDefault(partition, Offset.None)
+                after.GetValueOrDefault(partition, Offset.None),
+                part.Epochs?.GetValueOrDefault(partition)
             ));
     }
 
@@ -104,11 +105,7 @@ internal sealed class OffsetUndoer(EventLog events, ITopicNames topics, DeletedT
     private async Task RunAsync(Mistake mistake, IConsumerGroupGrain group, Replaced[] replaced)
     {
         ILookup<bool, Replaced> hadOffset = replaced.ToLookup(each => each.Before != Offset.None);
-        OffsetToCommit[] offsets =
-        [
-            .. hadOffset[true]
-                .Select(each => new OffsetToCommit(each.Partition, each.Before, LeaderEpoch.Unknown, null) { TopicId = each.TopicId }),
-        ];
+        OffsetToCommit[] offsets = [.. hadOffset[true].Select(each => each.ToCommit())];
         Require(await group.CommitOffsets(new(CommitOffsetsRequest.NoGeneration, "", null, -1, offsets) { IsReset = true }), mistake.Name);
         if (hadOffset.Contains(false))
         {
@@ -145,5 +142,14 @@ internal sealed class OffsetUndoer(EventLog events, ITopicNames topics, DeletedT
     private string? FindName(TopicId topicId) =>
         topics.FindName(topicId) ?? deleted.Kept.FirstOrDefault(topic => topic.TopicId == topicId)?.Name;
 
-    private sealed record Replaced(TopicPartition Partition, TopicId TopicId, Offset Before, Offset After);
+    private sealed record Replaced(TopicPartition Partition, TopicId TopicId, Offset Before, Offset After, IReadOnlyList<int>? Epochs)
+    {
+        // The epochs show if the partition has given up that offset since.
+        public OffsetToCommit ToCommit() =>
+            new(Partition, Before, Epochs is [var named, _] ? new(named) : LeaderEpoch.Unknown, null)
+            {
+                TopicId = TopicId,
+                StoredIn = Epochs is [_, >= 0 and var storedIn] ? new LeaderEpoch(storedIn) : null,
+            };
+    }
 }
