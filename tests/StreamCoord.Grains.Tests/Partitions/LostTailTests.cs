@@ -1,7 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Groups;
-using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Tests.ZNodes;
 using StreamCoord.Log;
