@@ -20,7 +20,7 @@ public sealed class StressTests(SampleCluster sample)
     public async Task APageThatFollowsRecords_SurvivesAKilledSilo()
     {
         using var directory = new TemporaryDirectory();
-        await using SiloProcess first = await SiloProcess.StartAsync(directory.Path);
+        await using SiloProcess first = await SiloProcess.StartAsync(directory.Path, QuorumAddresses.Pin("Http:Endpoint"));
         await first.Http.PutAsync("/v1/topics/t/records:import", new StringContent("before the kill"), Stop);
         await using Tab tab = await sample.OpenAsync("topic?name=t&follow=true", first.Http.BaseAddress);
         await tab.ShowsAsync("before the kill");

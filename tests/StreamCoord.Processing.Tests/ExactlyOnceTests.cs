@@ -28,7 +28,7 @@ public sealed class ExactlyOnceTests(ITestOutputHelper output) : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        _silo = await SiloProcess.StartAsync(_directory.Path);
+        _silo = await SiloProcess.StartAsync(_directory.Path, QuorumAddresses.Pin("Orleans:GatewayEndpoint"));
         _clusterId = await ClientHost.ClusterIdAsync(_silo);
         _host = await ClientHost.StartAsync(_silo.Gateway, _clusterId);
         foreach (string topic in (string[])[AppProcess.Numbers, AppProcess.Copies, AppProcess.Counts])

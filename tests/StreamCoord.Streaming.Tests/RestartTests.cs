@@ -75,7 +75,7 @@ public sealed class RestartTests(TopicsFixture topics)
     public async Task WhenTheSiloOfTheTopicsIsKilled_StreamsContinueWhenItIsBack()
     {
         using var directory = new TemporaryDirectory();
-        SiloProcess silo = await SiloProcess.StartAsync(directory.Path);
+        SiloProcess silo = await SiloProcess.StartAsync(directory.Path, QuorumAddresses.Pin("Orleans:GatewayEndpoint"));
         string gateway = silo.Gateway;
         await using AppCluster app = await AppCluster.StartAsync(gateway, await ClientHost.ClusterIdAsync(silo), options =>
             options.Topics["killed"] = 2

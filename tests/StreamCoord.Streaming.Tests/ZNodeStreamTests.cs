@@ -181,7 +181,7 @@ public sealed class ZNodeStreamTests(TopicsFixture topics)
     public async Task BrokersAndLeaders_AreSeenComingAndGoing()
     {
         using var directory = new TemporaryDirectory();
-        SiloProcess silo = await SiloProcess.StartAsync(directory.Path);
+        SiloProcess silo = await SiloProcess.StartAsync(directory.Path, QuorumAddresses.Pin("Orleans:GatewayEndpoint"));
         string gateway = silo.Gateway;
         (string members, string leaders) = (topics.NewName(), topics.NewName());
         await using AppCluster app = await AppCluster.StartAsync(

@@ -12,7 +12,7 @@ public sealed class OutageTests
     public async Task AnOutage_IsLoggedOnce_AndAnAppCanWaitForItsSilo()
     {
         using var directory = new TemporaryDirectory();
-        await using SiloProcess lost = await SiloProcess.StartAsync(directory.Path);
+        await using SiloProcess lost = await SiloProcess.StartAsync(directory.Path, QuorumAddresses.Pin("Orleans:GatewayEndpoint"));
         await using var app = new TestApp(services => services.AddStreamCoordClient(lost.Gateway).AddHealthChecks().AddStreamCoord());
         await app.StartAsync();
         Topic<int, Parcel> parcels = app.Host.Client().Topic<int, Parcel>("parcels");

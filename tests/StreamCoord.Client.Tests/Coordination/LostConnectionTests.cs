@@ -62,7 +62,7 @@ public sealed class LostConnectionTests(ITestOutputHelper output)
     public async Task SessionAndItsWatches_OutliveTheSilo()
     {
         using var directory = new TemporaryDirectory();
-        await using SiloProcess first = await SiloProcess.StartAsync(directory.Path);
+        await using SiloProcess first = await SiloProcess.StartAsync(directory.Path, QuorumAddresses.Pin("Orleans:GatewayEndpoint"));
         string gateway = await ClientHost.GatewayAsync(directory.Path);
         using IHost host = await ClientHost.StartAsync(first, directory.Path);
         await using ZNodeSession session = await host.Client().OpenSessionAsync(new ZNodeSessionOptions { TimeoutMs = 40_000 }, Stop);

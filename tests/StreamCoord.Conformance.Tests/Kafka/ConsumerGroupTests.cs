@@ -159,7 +159,7 @@ public sealed class ConsumerGroupTests : IAsyncLifetime
     private async Task<SiloProcess> MoveToProcessAsync()
     {
         await _silo.DisposeAsync();
-        SiloProcess process = await SiloProcess.StartAsync(_directory.Path, Options);
+        SiloProcess process = await SiloProcess.StartAsync(_directory.Path, [.. Options, QuorumAddresses.Pin("Kafka:Endpoint")]);
         _silo = process;
         return process;
     }

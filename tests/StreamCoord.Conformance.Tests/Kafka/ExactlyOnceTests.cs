@@ -17,7 +17,8 @@ public sealed class ExactlyOnceTests : IAsyncLifetime
     private readonly TemporaryDirectory _directory = new();
     private SiloProcess _silo = null!;
 
-    public async ValueTask InitializeAsync() => _silo = await SiloProcess.StartAsync(_directory.Path);
+    public async ValueTask InitializeAsync() =>
+        _silo = await SiloProcess.StartAsync(_directory.Path, QuorumAddresses.Pin("Kafka:Endpoint"));
 
     public async ValueTask DisposeAsync()
     {

@@ -213,7 +213,7 @@ public sealed class MixedGroupTests : IAsyncLifetime
     private async Task<SiloProcess> MoveToProcessAsync()
     {
         await _silo.DisposeAsync();
-        SiloProcess process = await SiloProcess.StartAsync(_directory.Path, Options);
+        SiloProcess process = await SiloProcess.StartAsync(_directory.Path, [.. Options, QuorumAddresses.Pin("Kafka:Endpoint")]);
         _silo = process;
         return process;
     }

@@ -16,6 +16,9 @@ public static class QuorumAddresses
     /// <summary>Returns free addresses below the ephemeral ports, so that no other test is given one while its silo is down.</summary>
     public static string Choose(int count) => string.Join(',', ChoosePorts(count).Select(port => $"{IPAddress.Loopback}:{port}"));
 
+    /// <summary>Returns the option that gives a listener such an address, for a silo that will restart on the same port.</summary>
+    public static string Pin(string key) => $"--StreamCoord:{key}={Choose(1)}";
+
     /// <summary>Returns the ports of such addresses.</summary>
     public static int[] ChoosePorts(int count) =>
         [

@@ -17,7 +17,11 @@ public sealed class RestartTests : IAsyncLifetime
     private SiloProcess _silo = null!;
 
     public async ValueTask InitializeAsync() =>
-        _silo = await SiloProcess.StartAsync(_directory.Path, "--StreamCoord:ZooKeeper:TickTimeMs=6000");
+        _silo = await SiloProcess.StartAsync(
+            _directory.Path,
+            "--StreamCoord:ZooKeeper:TickTimeMs=6000",
+            QuorumAddresses.Pin("ZooKeeper:Endpoint")
+        );
 
     public async ValueTask DisposeAsync()
     {
