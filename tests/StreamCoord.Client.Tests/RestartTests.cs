@@ -23,7 +23,10 @@ public sealed class RestartTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        _silo = await SiloProcess.StartAsync(_directory.Path, OutsideFixture.FastGroups);
+        _silo = await SiloProcess.StartAsync(
+            _directory.Path,
+            [.. OutsideFixture.FastGroups, QuorumAddresses.Pin("Orleans:GatewayEndpoint")]
+        );
         _gateway = await ClientHost.GatewayAsync(_directory.Path);
         _host = await ClientHost.StartAsync(_silo, _directory.Path);
     }
@@ -106,6 +109,28 @@ public sealed class RestartTests : IAsyncLifetime
             {
                 return read.Count;
             }
+        }
+    }
+
+    [Fact]
+    public async Task InAnOutage_QueuedBatchesFailByTheirOwnTimeout_SoTheProducerCloses()
+    {
+        await _host.Client().Topics.CreateAsync("queued", Partitions, cancellationToken: Stop);
+        Producer producer = _host.Client().CreateProducer(new ProducerOptions { BatchBytes = 1_024, DeliveryTimeoutMs = 500 });
+        await producer.SendAsync("queued", OutgoingRecord.Of(null, "finds the topic"), Stop);
+        await _silo.KillAsync();
+        List<Delivery> deliveries = [];
+        for (int i = 0; i < 1_000; i++)
+        {
+            deliveries.Add(await producer.SendAsync("queued", OutgoingRecord.Of($"{i}", new string('x', 1_000)), Stop));
+        }
+
+        await producer.DisposeAsync().AsTask().WaitAsync(RealTime.Limit(seconds: 20), Stop);
+
+        foreach (Delivery delivery in deliveries)
+        {
+            var failure = await Assert.ThrowsAsync<DeliveryFailedException>(() => delivery.WaitAsync(Stop).AsTask());
+            Assert.Equal(ErrorCode.RequestTimedOut, failure.Code);
         }
     }
 

@@ -26,10 +26,15 @@ internal sealed class BatchSender(TopicPartition partition, SenderContext contex
     private ProducerIdentity? _identity;
     private int _nextSequence;
 
+    // The clock's timestamp when a batch last failed with a retriable error, or null.
+    private long? _gaveUpAt;
+
     /// <summary>Sends a batch. Never throws.</summary>
     public async Task<BatchOutcome> SendAsync(ProducerBatch batch)
     {
-        (BatchOutcome outcome, ProducerIdentity? identity) = await SendPartAsync(batch, identity: null).ConfigureAwait(false);
+        // In an outage, an attempt for each of the queued batches would keep a flush waiting for hours.
+        bool hasExpired = _gaveUpAt is { } at && FindTimeLeft(batch, at) <= TimeSpan.Zero;
+        (BatchOutcome outcome, ProducerIdentity? identity) = await SendPartAsync(batch, identity: null, hasExpired).ConfigureAwait(false);
         if (outcome.Refusal is not { } refusal)
         {
             Report(identity, outcome.Failure);
@@ -40,7 +45,7 @@ internal sealed class BatchSender(TopicPartition partition, SenderContext contex
         while (!split.IsSettled)
         {
             split.Fill(batch);
-            (outcome, identity) = await SendPartAsync(batch, split.IsInDoubt ? identity : null).ConfigureAwait(false);
+            (outcome, identity) = await SendPartAsync(batch, split.IsInDoubt ? identity : null, hasExpired: false).ConfigureAwait(false);
             Report(identity, split.Apply(outcome));
         }
         return split.ToOutcome();
@@ -55,14 +60,19 @@ internal sealed class BatchSender(TopicPartition partition, SenderContext contex
     }
 
     // Sends the records that the batch has now, with the current identity unless one is given.
-    private async ValueTask<(BatchOutcome, ProducerIdentity?)> SendPartAsync(ProducerBatch batch, ProducerIdentity? identity)
+    private async ValueTask<(BatchOutcome, ProducerIdentity?)> SendPartAsync(
+        ProducerBatch batch,
+        ProducerIdentity? identity,
+        bool hasExpired
+    )
     {
         BatchOutcome outcome;
         try
         {
-            identity ??= await IdentifyAsync().ConfigureAwait(false);
+            // An expired batch needs its identity too, so that its transaction fails.
+            identity ??= await IdentifyAsync(hasExpired ? TimeSpan.Zero : FindPatience(batch)).ConfigureAwait(false);
             int recordCount = batch.RecordCount;
-            outcome = await SendAsync(batch, identity).ConfigureAwait(false);
+            outcome = hasExpired ? Expire() : await SendAsync(batch, identity).ConfigureAwait(false);
             if (outcome.Failure is null)
             {
                 _nextSequence = (int)(((long)_nextSequence + recordCount) & int.MaxValue);
@@ -99,15 +109,29 @@ internal sealed class BatchSender(TopicPartition partition, SenderContext contex
         {
             outcome = BatchOutcome.Failed(new BatchFailure(ErrorCode.UnknownServerError, bug.Message, MayBeWritten: true, bug));
         }
+        if (!hasExpired && outcome.Failure!.Code.IsRetriable())
+        {
+            _gaveUpAt = context.Time.GetTimestamp();
+        }
         batch.Reset();
         return (outcome, identity);
     }
 
+    private BatchOutcome Expire() =>
+        BatchOutcome.Failed(
+            new BatchFailure(
+                ErrorCode.RequestTimedOut,
+                $"The records for {partition} were not sent within {context.Options.DeliveryTimeoutMs} ms, because earlier ones "
+                    + "could not be delivered. Check that the leader's silo is running.",
+                MayBeWritten: false
+            )
+        );
+
     private string? FencedIdOf(StreamCoordException refusal) => refusal is ProducerFencedException ? context.Options.TransactionalId : null;
 
-    private async ValueTask<ProducerIdentity> IdentifyAsync()
+    private async ValueTask<ProducerIdentity> IdentifyAsync(TimeSpan patience)
     {
-        ProducerIdentity identity = await context.Identities.GetAsync(context.Closing).ConfigureAwait(false);
+        ProducerIdentity identity = await context.Identities.GetAsync(patience, context.Closing).ConfigureAwait(false);
         if (!ReferenceEquals(identity, _identity))
         {
             (_identity, _nextSequence) = (identity, 0);
@@ -161,8 +185,16 @@ internal sealed class BatchSender(TopicPartition partition, SenderContext contex
         }
     }
 
-    private bool IsLate(ProducerBatch batch) =>
-        context.Time.GetElapsedTime(batch.Started).TotalMilliseconds >= context.Options.DeliveryTimeoutMs;
+    private bool IsLate(ProducerBatch batch) => FindTimeLeft(batch, context.Time.GetTimestamp()) <= TimeSpan.Zero;
+
+    private TimeSpan FindTimeLeft(ProducerBatch batch, long timestamp) =>
+        TimeSpan.FromMilliseconds(context.Options.DeliveryTimeoutMs) - context.Time.GetElapsedTime(batch.Started, timestamp);
+
+    // A batch that has only lingered for too long still gets one attempt.
+    private TimeSpan FindPatience(ProducerBatch batch) =>
+        TimeSpan.FromMilliseconds(
+            Math.Max(context.Calls.AttemptTimeoutMs, FindTimeLeft(batch, context.Time.GetTimestamp()).TotalMilliseconds)
+        );
 
     private async ValueTask<bool> TryWaitAsync(Backoff backoff, CancellationToken given)
     {

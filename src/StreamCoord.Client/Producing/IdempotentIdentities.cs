@@ -16,8 +16,8 @@ internal sealed class IdempotentIdentities(GrainCalls calls, bool isIdempotent) 
     private volatile ProducerIdentity? _current = isIdempotent ? null : ProducerIdentity.None;
 
     /// <inheritdoc/>
-    public ValueTask<ProducerIdentity> GetAsync(CancellationToken cancellationToken) =>
-        _current is { } current ? new(current) : AskAsync(cancellationToken);
+    public ValueTask<ProducerIdentity> GetAsync(TimeSpan patience, CancellationToken cancellationToken) =>
+        _current is { } current ? new(current) : AskWithinAsync(patience, cancellationToken);
 
     /// <inheritdoc/>
     public void Failed(ProducerIdentity? identity, BatchFailure failure)
@@ -31,6 +31,23 @@ internal sealed class IdempotentIdentities(GrainCalls calls, bool isIdempotent) 
 
     /// <inheritdoc/>
     public void Dispose() => _gate.Dispose();
+
+    private async ValueTask<ProducerIdentity> AskWithinAsync(TimeSpan patience, CancellationToken cancellationToken)
+    {
+        using var limit = new CancellationTokenSource(patience, calls.Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+        try
+        {
+            return await AskAsync(either.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw new StreamCoordException(
+                ErrorCode.RequestTimedOut,
+                "The cluster did not issue a producer id in time. Check that a silo is reachable."
+            );
+        }
+    }
 
     private async ValueTask<ProducerIdentity> AskAsync(CancellationToken cancellationToken)
     {

@@ -52,7 +52,7 @@ internal sealed class TransactionLine(GrainCalls calls, string transactionalId, 
     public void RequireOpen() => Require(TransactionStage.Open);
 
     /// <inheritdoc/>
-    public ValueTask<ProducerIdentity> GetAsync(CancellationToken cancellationToken)
+    public ValueTask<ProducerIdentity> GetAsync(TimeSpan patience, CancellationToken cancellationToken)
     {
         lock (_gate)
         {
