@@ -50,6 +50,20 @@ public sealed class AccessTests : IAsyncLifetime
         );
     }
 
+    [Theory]
+    [InlineData("admin:admin", 200)]
+    [InlineData("admin:wrong", 503)]
+    [InlineData("alice:wonder:land", 503)]
+    [InlineData(null, 503)]
+    public async Task UntilAclsAreLoaded_OnlyASuperUser_CanElectALeaderForThem(string? user, int status)
+    {
+        _host.Security.Loaded = new TaskCompletionSource().Task;
+        As(user);
+
+        Assert.Equal(status, (await _host.SendAsync(HttpMethod.Post, "/v1/unclean-elections?accept_loss=true", null)).Status);
+        Assert.Equal(503, (await _host.GetAsync($"{GatewayHost.V3Topics}/open")).Status);
+    }
+
     [Fact]
     public async Task AnAclOfOneOperation_AllowsThatOneAlone()
     {

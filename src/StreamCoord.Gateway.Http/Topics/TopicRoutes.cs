@@ -245,6 +245,7 @@ internal static class TopicRoutes
             routes.ServiceProvider.GetRequiredService<UncleanElectionResource>().PostAllAsync,
             "Topics",
             "Elect such a leader for every partition that needs one",
+            new WorksWithoutAcls(),
             new ClusterNeeds(AclOperation.Alter),
             new ApiParameter("accept_loss", "query", "true to elect; otherwise only reports what would be lost.")
         );

@@ -14,4 +14,7 @@ public sealed class FakeElection : IUncleanElection
                 new Offset(7)
             )
         );
+
+    public async Task<IReadOnlyList<(TopicPartition Partition, UncleanElectionReply Reply)>> ElectAllAsync(bool acceptLoss) =>
+        [(new("__znodes", 0), await ElectAsync(default, 0, acceptLoss))];
 }

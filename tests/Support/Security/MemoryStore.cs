@@ -7,7 +7,7 @@ public sealed class MemoryStore : ISecurityStore
 {
     public SecuritySnapshot Current { get; set; } = SecuritySnapshot.Empty;
 
-    public Task Loaded { get; init; } = Task.CompletedTask;
+    public Task Loaded { get; set; } = Task.CompletedTask;
 
     /// <summary>If set, every ACL write fails with this outcome.</summary>
     public StoreOutcome? Refusal { get; set; }

@@ -30,6 +30,10 @@ internal sealed partial class HttpAuthentication(
 
     private const string WrongPassword = "The user or the password is wrong.";
 
+    private const string NotLoaded =
+        "ACLs are not loaded yet. Try again. If the znodes have lost their replicas, run 'streamcoord cluster elect-unclean --all' "
+        + "as a super user whose password is in the silo's options.";
+
     private static readonly UTF8Encoding StrictUtf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
     /// <summary>Authenticates and authorizes a request. The response to a wrong password is delayed to slow down guessing.</summary>
@@ -45,6 +49,12 @@ internal sealed partial class HttpAuthentication(
             when (refusal.Error.Status == StatusCodes.Status401Unauthorized && context.Request.Headers.Authorization.Count > 0)
         {
             await DelayFailureAsync(context, context.Features.Get<SaslException>()?.ForLog ?? refusal.Error.Detail);
+            throw;
+        }
+        catch (RequestException refusal) when (refusal.Error.Detail == NotLoaded && WorksWithoutAcls(context))
+        {
+            // This too may have been a guess of a super user's password.
+            await Task.Delay(TimeSpan.FromMilliseconds(options.FailedAuthenticationDelayMs), time, context.RequestAborted);
             throw;
         }
     }
@@ -168,9 +178,9 @@ internal sealed partial class HttpAuthentication(
         {
             return;
         }
-        if (!store.Loaded.IsCompletedSuccessfully)
+        if (!store.Loaded.IsCompletedSuccessfully && !IsSuperUserWithoutAcls(context))
         {
-            RequestException.Throw(GatewayErrors.Unavailable("ACLs are not loaded yet. Try again."));
+            RequestException.Throw(GatewayErrors.Unavailable(NotLoaded));
         }
         SecuritySnapshot current = store.Current;
         TokenUser? user = Identify(context.Request);
@@ -203,6 +213,23 @@ internal sealed partial class HttpAuthentication(
             context.RequireTopic(needs.Operation, topic);
         }
     }
+
+    private static bool WorksWithoutAcls(HttpContext context) =>
+        context.GetEndpoint()?.Metadata.GetMetadata<WorksWithoutAcls>() is not null;
+
+    // Super users are in the options, and no ACL can deny them anything.
+    private bool IsSuperUserWithoutAcls(HttpContext context) =>
+        WorksWithoutAcls(context)
+        && (
+            context.Features.Get<TokenUser>()?.Name
+            ?? (
+                TryReadBasic(context.Request.Headers.Authorization) is ({ } user, { } password) && users.Verify(user, password)
+                    ? user
+                    : null
+            )
+        )
+            is { } name
+        && options.SuperUsers.Contains(Principal.User(name).ToString());
 
     /// <summary>Whether ACLs are enforced.</summary>
     public bool IsEnabled => options.Enabled;
