@@ -47,6 +47,7 @@ public sealed class ReferenceTableTests
             "StreamCoord.Api",
             "StreamCoord.Client",
             "StreamCoord.Records",
+            "StreamCoord.Replication",
             "StreamCoord.Schemas",
             "StreamCoord.Security",
         ],

@@ -141,6 +141,50 @@ public sealed class RecordStreamTests
         Assert.Contains(events.Comments, comment => comment.Contains("Resuming at offset 2", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Records_that_have_replaced_lost_ones_are_not_skipped(bool resumes)
+    {
+        await using GatewayHost host = await GatewayHost.StartAsync();
+        host.Cluster.Create("t");
+        FakePartition partition = host.Cluster.Partition("t", 0);
+        partition.Add("kept");
+        partition.Add("lost");
+        await using EventReader running = await EventReader.OpenAsync(host, "/v1/topics/t/records:stream", "0=1");
+        Assert.Equal(("0=2", "lost"), await running.NextAsync());
+
+        partition.Replace(from: 1, "a", "b");
+
+        await using EventReader resumed = await EventReader.OpenAsync(host, "/v1/topics/t/records:stream", "0=2");
+        EventReader events = resumes ? resumed : running;
+        Assert.Equal(("0=2;0=1", "a"), await events.NextAsync());
+        Assert.Equal(("0=3;0=1", "b"), await events.NextAsync());
+        Assert.Contains(events.Comments, comment => comment.Contains("given up. Resuming at offset 1", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("0=2;0=1", null)]
+    [InlineData(null, "0=2")]
+    [InlineData(null, null)]
+    public async Task A_position_from_after_a_loss_or_a_seek_repeats_nothing(string? id, string? seek)
+    {
+        await using GatewayHost host = await GatewayHost.StartAsync();
+        host.Cluster.Create("t");
+        FakePartition partition = host.Cluster.Partition("t", 0);
+        partition.Replace(from: 0, "a", "b");
+        if (id is null && seek is null)
+        {
+            await using EventReader latest = await EventReader.OpenAsync(host, "/v1/topics/t/records:stream");
+            id = await latest.NextPositionAsync();
+        }
+        partition.Add("c");
+
+        await using EventReader events = await EventReader.OpenAsync(host, "/v1/topics/t/records:stream", id, body: seek);
+
+        Assert.Equal(("0=3;0=1", "c"), await events.NextAsync());
+    }
+
     [Fact]
     public async Task Failures_that_pass_do_not_end_a_stream()
     {

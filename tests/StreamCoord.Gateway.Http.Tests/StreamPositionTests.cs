@@ -29,12 +29,14 @@ public sealed class StreamPositionTests
             if (partition != 7)
             {
                 position.Set(partition, new Offset(lowest + (partition % 17 * step)));
+                position.Set(partition, new ReadHistory(partition == 9 ? 400 : 0));
             }
         }
         using var buffer = new PooledBuffer();
         position.Write(buffer);
         StreamPosition read = StreamPosition.Parse(Encoding.UTF8.GetString(buffer.WrittenSpan))!;
         Assert.All(Enumerable.Range(0, partitionCount + 1), partition => Assert.Equal(position[partition], read[partition]));
+        Assert.Equal((new ReadHistory(0), new ReadHistory(400)), (read.FindHistory(8), read.FindHistory(9)));
         Assert.True(step > 2000 || buffer.WrittenBytes < partitionCount * 4);
     }
 
@@ -54,5 +56,8 @@ public sealed class StreamPositionTests
     [InlineData("0=-1")]
     [InlineData("0=9223372036854775808")]
     [InlineData("0x1=1")]
+    [InlineData("0=1;")]
+    [InlineData("0=1;0=1;0=1")]
+    [InlineData("0=1;0=21474")]
     public void Anything_else_is_no_position(string text) => Assert.Null(StreamPosition.Parse(text));
 }

@@ -107,7 +107,7 @@ internal static class RecordRoutes
             RecordFormats.KeyParameter,
             RecordFormats.ValueParameter,
             ExpectedTopicId.Parameter,
-            new ApiBody(["text/plain"], "The event id to resume after."),
+            new ApiBody(["text/plain"], "The event id to resume after, or the offset at which each partition starts: 0=12,1=7."),
             events
         );
     }

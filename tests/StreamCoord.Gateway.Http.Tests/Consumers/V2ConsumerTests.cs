@@ -49,6 +49,23 @@ public sealed class V2ConsumerTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_consumer_reads_the_records_that_have_replaced_lost_ones()
+    {
+        Add(0, "1");
+        Add(0, "2");
+        string consumer = await AssignedAsync(Earliest);
+        Assert.Equal(["1", "2"], await _host.ReadAsync(consumer));
+
+        _host.Cluster.Partition("t", 0).Replace(from: 1, "3", "4");
+
+        // The coordinator can move this commit back, because it names the epoch that it was read in.
+        await _host.DoneAsync("POST", $"{consumer}/offsets");
+        Assert.Equal(new LeaderEpoch(0), Group.Commits.Single().Offsets.Single().StoredIn);
+        Assert.Equal(["3", "4"], await _host.ReadAsync(consumer));
+        Assert.Empty(await _host.ReadAsync(consumer, "?timeout=0"));
+    }
+
+    [Fact]
     public async Task A_record_is_written_as_its_format_says()
     {
         Add(0, """{"a":1}""");

@@ -1,5 +1,6 @@
 using StreamCoord.Partitions;
 using StreamCoord.Records;
+using StreamCoord.Replication;
 using StreamCoord.Topics;
 
 namespace StreamCoord.Gateway.Http.Tests.Fakes;
@@ -15,6 +16,11 @@ public sealed class FakePartition(FakeCluster cluster, string topic, int partiti
     private long _next;
     private long _logStart;
     private int _appendsInFlight;
+
+    // Where each earlier history ends.
+    private readonly List<long> _losses = [];
+
+    private LeaderEpoch Epoch => new(_losses.Count * UncleanEpochs.Step);
 
     /// <summary>Awaited by each append before it does anything.</summary>
     public Func<Task>? BeforeAppend { get; set; }
@@ -86,6 +92,17 @@ public sealed class FakePartition(FakeCluster cluster, string topic, int partiti
     /// <summary>Sets the log start offset.</summary>
     public void TrimTo(long offset) => _logStart = offset;
 
+    /// <summary>Gives up the batches from an offset on, as an unclean election does, and at once appends others.</summary>
+    public void Replace(long from, params string[] values)
+    {
+        lock (_gate)
+        {
+            _batches.RemoveAll(batch => BatchHeader.TryRead(batch, out BatchHeader header) && header.BaseOffset.Value >= from);
+            _losses.Add(_next = from);
+            Add(values);
+        }
+    }
+
     public Task<TermReply> BeginTerm() => throw new NotSupportedException();
 
     public async Task<AppendReply> Append(AppendRequest request)
@@ -134,11 +151,12 @@ public sealed class FakePartition(FakeCluster cluster, string topic, int partiti
         }
         lock (_gate)
         {
-            return Read(request);
+            return Read(request) with { LeaderEpoch = Epoch };
         }
     }
 
-    public Task<EpochEndReply> FindEpochEnd(LeaderEpoch epoch, LeaderEpoch currentEpoch) => throw new NotSupportedException();
+    public Task<EpochEndReply> FindEpochEnd(LeaderEpoch epoch, LeaderEpoch currentEpoch) =>
+        Task.FromResult(new EpochEndReply(ErrorCode.None, null, epoch, new Offset(_losses.Skip(epoch.Value / UncleanEpochs.Step).Min())));
 
     public Task<ProducersReply> DescribeProducers() => throw new NotSupportedException();
 
@@ -160,7 +178,7 @@ public sealed class FakePartition(FakeCluster cluster, string topic, int partiti
             );
         }
         long offset = timestampMs == OffsetTimestamps.Earliest ? _logStart : _next;
-        return Task.FromResult(new OffsetReply(ErrorCode.None, null, new Offset(offset), -1, new LeaderEpoch(0)));
+        return Task.FromResult(new OffsetReply(ErrorCode.None, null, new Offset(offset), -1, Epoch));
     }
 
     public Task<DeleteRecordsReply> DeleteRecords(Offset before) => throw new NotSupportedException();

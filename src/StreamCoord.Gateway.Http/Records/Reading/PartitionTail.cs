@@ -5,7 +5,7 @@ namespace StreamCoord.Gateway.Http.Records;
 
 /// <summary>
 /// Tails one partition and sends its records in order until canceled or the partition is deleted. Retries transient failures. Skips deleted
-/// or corrupt offsets and notifies the client. One loop, one caller.
+/// or corrupt offsets, moves back after a loss of history, and notifies the client of both. One loop, one caller.
 /// </summary>
 internal sealed class PartitionTail(IPartitionGrain leader, int partition, int maxBytes, StreamOutput output, TimeProvider time)
 {
@@ -14,7 +14,7 @@ internal sealed class PartitionTail(IPartitionGrain leader, int partition, int m
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Tails from an offset. If the partition is deleted, notifies the client and returns.</summary>
-    public async Task RunAsync(TopicId topicId, Offset from, CancellationToken stop)
+    public async Task RunAsync(TopicId topicId, Offset from, ReadHistory? history, CancellationToken stop)
     {
         while (true)
         {
@@ -30,6 +30,20 @@ internal sealed class PartitionTail(IPartitionGrain leader, int partition, int m
                 await output.CloseAsync("Stream closed: The topic was deleted and created again.", stop);
                 return;
             }
+            if (ReadHistory.Of(reply) is { } current && current != history)
+            {
+                reply.Data.Dispose();
+                if (await (history ?? current).ResumeAsync(leader, from, reply, stop) is { } resumed)
+                {
+                    await output.ChangeHistoryAsync(partition, current, resumed < from ? resumed : null, stop);
+                    (from, history) = (resumed, current);
+                }
+                else
+                {
+                    await Task.Delay(RetryDelay, time, stop);
+                }
+                continue;
+            }
             Offset? next = NextOffset(from, reply);
             if (next is null)
             {
@@ -38,13 +52,7 @@ internal sealed class PartitionTail(IPartitionGrain leader, int partition, int m
             }
             if (reply.NeededBytes > 0)
             {
-                from = await output.WriteLargeAsync(
-                    partition,
-                    from,
-                    reply.NeededBytes,
-                    () => TryFetchAsync(from, stop, reply.NeededBytes),
-                    stop
-                );
+                from = await output.WriteLargeAsync(partition, from, reply.NeededBytes, () => TryFetchAgainAsync(from, reply, stop), stop);
             }
             else if (next != from)
             {
@@ -57,6 +65,18 @@ internal sealed class PartitionTail(IPartitionGrain leader, int partition, int m
                 await Task.Delay(RetryDelay, time, stop);
             }
         }
+    }
+
+    // Fetches the large batch that a reply has announced. Other records may have its offset by now.
+    private async Task<FetchReply?> TryFetchAgainAsync(Offset from, FetchReply first, CancellationToken stop)
+    {
+        FetchReply? again = await TryFetchAsync(from, stop, first.NeededBytes);
+        if (again is not null && (again.TopicId, again.LeaderEpoch) != (first.TopicId, first.LeaderEpoch))
+        {
+            again.Data.Dispose();
+            return null;
+        }
+        return again;
     }
 
     private async Task<FetchReply?> TryFetchAsync(Offset from, CancellationToken stop, int batchBytesMax = RequestMemory.BatchBytesMax)

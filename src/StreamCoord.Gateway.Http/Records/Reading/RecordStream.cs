@@ -38,7 +38,10 @@ internal sealed class RecordStream(
         try
         {
             await events.WritePositionAsync($"topic {topic}", ended.Token);
-            Offset[] starts = [.. Enumerable.Range(0, partitionCount).Select(partition => position[partition] ?? Offset.Zero)];
+            (Offset, ReadHistory?)[] starts =
+            [
+                .. Enumerable.Range(0, partitionCount).Select(each => (position[each] ?? Offset.Zero, position.FindHistory(each))),
+            ];
             AddTails(partitionCount, partition => starts[partition], events, ended.Token);
             heartbeats = BeatAsync(events, ended.Token);
             await _ended.Task.WaitAsync(ended.Token);
@@ -55,7 +58,12 @@ internal sealed class RecordStream(
         }
     }
 
-    private void AddTails(int partitionCount, Func<int, Offset> startOf, StreamOutput events, CancellationToken stop)
+    private void AddTails(
+        int partitionCount,
+        Func<int, (Offset From, ReadHistory? History)> startOf,
+        StreamOutput events,
+        CancellationToken stop
+    )
     {
         int maxBytes = Math.Clamp(FetchBytesOfAllPartitions / Math.Max(1, partitionCount), FetchBytesMin, FetchBytesMax);
         for (int partition = _tails.Count; partition < partitionCount; partition++)
@@ -66,9 +74,9 @@ internal sealed class RecordStream(
     }
 
     // The stream ends as soon as any tail ends, for any reason.
-    private async Task FollowAsync(PartitionTail tail, Offset from, CancellationToken stop)
+    private async Task FollowAsync(PartitionTail tail, (Offset From, ReadHistory? History) start, CancellationToken stop)
     {
-        Task following = tail.RunAsync(topicId, from, stop);
+        Task following = tail.RunAsync(topicId, start.From, start.History, stop);
         await following.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _ended.TrySetFromTask(following);
     }
@@ -80,7 +88,7 @@ internal sealed class RecordStream(
         {
             await events.WritePositionAsync("heartbeat", stop);
             int partitionCount = await CountPartitionsAsync(stop);
-            AddTails(partitionCount, _ => Offset.Zero, events, stop);
+            AddTails(partitionCount, _ => (Offset.Zero, null), events, stop);
         }
     }
 

@@ -53,15 +53,18 @@ internal sealed class RecordStreamResource(
 
     private async Task<StreamPosition> FindStartAsync(TopicDescription topic, long timestamp, CancellationToken stop)
     {
-        Offset[] offsets = await Task.WhenAll(
+        OffsetReply[] starts = await Task.WhenAll(
             topic.Partitions.Select(partition =>
-                reads.RequireOffsetAsync(new TopicPartition(topic.Name, partition.Partition), timestamp, stop)
+                reads.FindOffsetAsync(new TopicPartition(topic.Name, partition.Partition), timestamp, stop)
             )
         );
         var position = new StreamPosition();
-        for (int partition = 0; partition < offsets.Length; partition++)
+        for (int partition = 0; partition < starts.Length; partition++)
         {
-            position.Set(partition, offsets[partition]);
+            OffsetReply start = starts[partition];
+            OperationRefusedException.ThrowIfFailed(start.Error, start.Message);
+            position.Set(partition, start.Offset);
+            position.Set(partition, ReadHistory.Of(start.LeaderEpoch));
         }
         return position;
     }
@@ -78,7 +81,7 @@ internal sealed class RecordStreamResource(
     private static async Task<StreamPosition> ReadPositionAsync(HttpContext context)
     {
         using var body = new StreamReader(context.Request.Body);
-        return StreamPosition.Parse((await body.ReadToEndAsync(context.RequestAborted)).Trim())
+        return StreamPosition.Parse((await body.ReadToEndAsync(context.RequestAborted)).Trim(), maySeek: true)
             ?? throw new RequestException(GatewayErrors.InvalidRequest("The body is not a valid event id for this stream."));
     }
 

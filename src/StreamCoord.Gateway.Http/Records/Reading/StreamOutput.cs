@@ -47,6 +47,21 @@ internal sealed class StreamOutput(
     /// <summary>Sends a comment line and the position from which the stream can resume.</summary>
     public Task WritePositionAsync(string text, CancellationToken stop) => WriteInTurnAsync(() => _events.WritePosition(text), stop);
 
+    /// <summary>Moves a partition's position into another history. If it moves back, also notifies the client.</summary>
+    public Task ChangeHistoryAsync(int partition, ReadHistory history, Offset? backTo, CancellationToken stop) =>
+        WriteInTurnAsync(
+            () =>
+            {
+                position.Set(partition, history);
+                if (backTo is { } offset)
+                {
+                    position.Set(partition, offset);
+                    _events.WritePosition($"partition {partition}: The newest records were given up. Resuming at offset {offset}.");
+                }
+            },
+            stop
+        );
+
     /// <summary>
     /// Sends a fetch result and disposes it. Returns the next offset to fetch, which is before the end of the result if the client was
     /// slow.

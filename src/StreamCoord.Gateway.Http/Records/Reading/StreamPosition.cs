@@ -8,7 +8,8 @@ namespace StreamCoord.Gateway.Http.Records;
 /// <summary>
 /// The next offset of each partition of a stream, used as the event id: <c>0=12,1=7</c>. With many partitions the id is compact: <c>~</c>
 /// followed by base64url-encoded varints. These are the partition count, the lowest offset, and per partition (offset - lowest + 1), or 0
-/// if unknown. Not thread-safe.
+/// if unknown. If partitions have lost history, a semicolon and their <see cref="ReadHistory"/> numbers follow, in the same form. Not
+/// thread-safe.
 /// </summary>
 internal sealed class StreamPosition
 {
@@ -19,9 +20,16 @@ internal sealed class StreamPosition
     private const int TextEntriesMax = 256;
 
     private const char CompactMark = '~';
+    private const char HistoryMark = ';';
     private const int VarintBytesMax = 10;
 
-    private readonly SortedDictionary<int, long> _next = [];
+    private SortedDictionary<int, long> _next = [];
+
+    // Only the numbers above 0.
+    private SortedDictionary<int, long> _histories = [];
+
+    /// <summary>True if a program may have written these offsets itself, to read whichever records have them now.</summary>
+    public bool IsSeek { get; private init; }
 
     /// <summary>The next offset of a partition, or null when it is not known.</summary>
     public Offset? this[int partition] => _next.TryGetValue(partition, out long next) ? new Offset(next) : null;
@@ -29,16 +37,61 @@ internal sealed class StreamPosition
     /// <summary>Sets a partition's next offset.</summary>
     public void Set(int partition, Offset next) => _next[partition] = next.Value;
 
+    /// <summary>The history that a partition's offset belongs to, or null when it is not known.</summary>
+    public ReadHistory? FindHistory(int partition) => IsSeek ? null : new ReadHistory((int)_histories.GetValueOrDefault(partition));
+
+    /// <summary>Sets the history that a partition's offset belongs to.</summary>
+    public void Set(int partition, ReadHistory history)
+    {
+        if (history.Number > 0)
+        {
+            _histories[partition] = history.Number;
+        }
+        else
+        {
+            _histories.Remove(partition);
+        }
+    }
+
     /// <summary>Adds the event id to the buffer.</summary>
     public void Write(PooledBuffer output)
     {
-        if (_next.Count > TextEntriesMax)
+        Write(output, _next);
+        if (_histories.Count > 0)
         {
-            WriteCompact(output);
+            output.Write([(byte)HistoryMark]);
+            Write(output, _histories);
+        }
+    }
+
+    /// <summary>Parses an event id. Returns null if it is malformed.</summary>
+    /// <param name="text">The id.</param>
+    /// <param name="maySeek">Whether a list of offsets alone is a seek, and not the id of an event from before any loss.</param>
+    public static StreamPosition? Parse(string text, bool maySeek = false)
+    {
+        string[] parts = text.Split(HistoryMark, 2);
+        return
+            ParseEntries(parts[0]) is { } next
+            && (parts is [_, var suffix] ? ParseEntries(suffix) : []) is { } histories
+            && histories.Values.All(number => number <= ReadHistory.NumberMax)
+            ? new StreamPosition
+            {
+                _next = next,
+                _histories = histories,
+                IsSeek = maySeek && parts is [_] && !text.StartsWith(CompactMark),
+            }
+            : null;
+    }
+
+    private static void Write(PooledBuffer output, SortedDictionary<int, long> entries)
+    {
+        if (entries.Count > TextEntriesMax)
+        {
+            WriteCompact(output, entries);
             return;
         }
         bool first = true;
-        foreach ((int partition, long next) in _next)
+        foreach ((int partition, long next) in entries)
         {
             Span<byte> target = output.GetSpan((2 * NumberBytesMax) + 2);
             int at = 0;
@@ -55,14 +108,13 @@ internal sealed class StreamPosition
         }
     }
 
-    /// <summary>Parses an event id. Returns null if it is malformed.</summary>
-    public static StreamPosition? Parse(string text)
+    private static SortedDictionary<int, long>? ParseEntries(string text)
     {
         if (text.StartsWith(CompactMark))
         {
             return ParseCompact(text.AsSpan(1));
         }
-        var position = new StreamPosition();
+        SortedDictionary<int, long> entries = [];
         foreach (Range range in text.AsSpan().Split(','))
         {
             ReadOnlySpan<char> entry = text.AsSpan()[range].Trim();
@@ -71,34 +123,34 @@ internal sealed class StreamPosition
                 equals < 0
                 || !int.TryParse(entry[..equals], NumberStyles.None, CultureInfo.InvariantCulture, out int partition)
                 || !long.TryParse(entry[(equals + 1)..], NumberStyles.None, CultureInfo.InvariantCulture, out long next)
-                || position._next.Count >= EntriesMax
-                || !position._next.TryAdd(partition, next)
+                || entries.Count >= EntriesMax
+                || !entries.TryAdd(partition, next)
             )
             {
                 return null;
             }
         }
-        return position;
+        return entries;
     }
 
-    private void WriteCompact(PooledBuffer output)
+    private static void WriteCompact(PooledBuffer output, SortedDictionary<int, long> entries)
     {
-        int partitionCount = _next.Keys.Last() + 1;
-        long lowest = _next.Values.Min();
+        int partitionCount = entries.Keys.Last() + 1;
+        long lowest = entries.Values.Min();
         byte[] numbers = ArrayPool<byte>.Shared.Rent(VarintBytesMax * (partitionCount + 2));
         int length = 0;
         WriteNumber(numbers, ref length, (ulong)partitionCount);
         WriteNumber(numbers, ref length, (ulong)lowest);
         for (int partition = 0; partition < partitionCount; partition++)
         {
-            WriteNumber(numbers, ref length, _next.TryGetValue(partition, out long next) ? (ulong)(next - lowest) + 1 : 0);
+            WriteNumber(numbers, ref length, entries.TryGetValue(partition, out long next) ? (ulong)(next - lowest) + 1 : 0);
         }
         output.Write([(byte)CompactMark]);
         output.Advance(Base64Url.EncodeToUtf8(numbers.AsSpan(0, length), output.GetSpan(Base64Url.GetEncodedLength(length))));
         ArrayPool<byte>.Shared.Return(numbers);
     }
 
-    private static StreamPosition? ParseCompact(ReadOnlySpan<char> text)
+    private static SortedDictionary<int, long>? ParseCompact(ReadOnlySpan<char> text)
     {
         if (!Base64Url.IsValid(text))
         {
@@ -113,7 +165,7 @@ internal sealed class StreamPosition
         {
             return null;
         }
-        var position = new StreamPosition();
+        SortedDictionary<int, long> entries = [];
         for (int partition = 0; partition < (int)partitionCount; partition++)
         {
             if (!TryReadNumber(ref numbers, out ulong above))
@@ -127,10 +179,10 @@ internal sealed class StreamPosition
                 {
                     return null;
                 }
-                position._next.Add(partition, (long)next);
+                entries.Add(partition, (long)next);
             }
         }
-        return numbers.IsEmpty ? position : null;
+        return numbers.IsEmpty ? entries : null;
     }
 
     private static void WriteNumber(Span<byte> target, ref int length, ulong number)

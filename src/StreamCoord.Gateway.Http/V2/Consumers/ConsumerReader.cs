@@ -129,7 +129,21 @@ internal sealed class ConsumerReader(
 
     private async Task<bool> TakeAsync(ConsumedRecords records, FetchPlan plan, FetchReply reply, CancellationToken stop)
     {
-        switch (state.TryBind(plan, reply.TopicId) ? reply.Error : ErrorCode.OffsetOutOfRange)
+        bool isSameTopic = state.TryBind(plan, reply.TopicId);
+        if (isSameTopic && ReadHistory.Of(reply) is { } current && current != plan.History)
+        {
+            IPartitionGrain leader = TopicLookup.Leader(grains, plan.Partition.Topic, plan.Partition.Partition);
+            if (await (plan.History ?? current).ResumeAsync(leader, plan.From, reply, stop) is not { } resumed)
+            {
+                return false;
+            }
+            state.ChangeHistory(plan, current, resumed);
+            if (resumed < plan.From)
+            {
+                return true;
+            }
+        }
+        switch (isSameTopic ? reply.Error : ErrorCode.OffsetOutOfRange)
         {
             case ErrorCode.None:
                 await records.PrepareAsync(plan, reply);

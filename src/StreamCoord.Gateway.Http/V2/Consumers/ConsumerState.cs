@@ -1,3 +1,4 @@
+using StreamCoord.Gateway.Http.Records;
 using StreamCoord.Groups;
 
 namespace StreamCoord.Gateway.Http.V2;
@@ -59,6 +60,7 @@ internal sealed class ConsumerState
                     .Select(partition => new OffsetToCommit(partition, _partitions[partition].Position!.Value, LeaderEpoch.Unknown, null)
                     {
                         TopicId = _partitions[partition].TopicId,
+                        StoredIn = _partitions[partition].History?.FirstEpoch,
                     }),
             ]
         );
@@ -136,6 +138,17 @@ internal sealed class ConsumerState
             return progress.TopicId == read;
         });
 
+    /// <summary>Moves the plan's position into the history that a fetch has read.</summary>
+    public void ChangeHistory(FetchPlan plan, ReadHistory history, Offset position) =>
+        Locked(() =>
+        {
+            if (IsValid(plan))
+            {
+                _partitions[plan.Partition] = _partitions[plan.Partition] with { Position = position, History = history };
+            }
+            return 0;
+        });
+
     /// <summary>Clears the plan's out-of-range position so that it is looked up again.</summary>
     public void Forget(FetchPlan plan) =>
         Locked(() =>
@@ -160,7 +173,7 @@ internal sealed class ConsumerState
             }
             foreach ((TopicPartition partition, Offset position) in positions)
             {
-                _partitions[partition] = _partitions[partition] with { Position = position, TopicId = null };
+                _partitions[partition] = _partitions[partition] with { Position = position, TopicId = null, History = null };
             }
             return null;
         });
@@ -180,7 +193,10 @@ internal sealed class ConsumerState
                     .Skip(first)
                     .Concat(_order.Take(first))
                     .Where(partition => _partitions[partition].Position is not null)
-                    .Select(partition => new FetchPlan(partition, _partitions[partition].Position!.Value, _assignment)),
+                    .Select(partition => new FetchPlan(partition, _partitions[partition].Position!.Value, _assignment)
+                    {
+                        History = _partitions[partition].History,
+                    }),
             ];
         });
 
@@ -263,5 +279,5 @@ internal sealed class ConsumerState
         }
     }
 
-    private readonly record struct Progress(Offset? Position, Offset? Committed, TopicId? TopicId = null);
+    private readonly record struct Progress(Offset? Position, Offset? Committed, TopicId? TopicId = null, ReadHistory? History = null);
 }
