@@ -50,6 +50,7 @@ internal sealed class TransactionsFeature : IFeature
         services.AddSingleton<TransactionVotes>();
         services.AddParticipant<TransactionPartitions>();
         services.AddParticipant<TransactionMaintenance>();
+        services.AddParticipant<OrphanedTransactions>();
 
         static string Text(int number) => number.ToString(CultureInfo.InvariantCulture);
     }
