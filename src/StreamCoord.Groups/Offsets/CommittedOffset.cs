@@ -20,7 +20,7 @@ public sealed record CommittedOffset(
     /// <summary>The topic that the offset belongs to. If it is null, the offset counts for whichever topic has the name.</summary>
     public TopicId? TopicId { get; init; }
 
-    /// <summary>The partition's leader epoch at the time of a commit that named no epoch itself. Null if unknown.</summary>
+    /// <summary>The partition's leader epoch at the time of the commit. Null if unknown.</summary>
     public LeaderEpoch? StoredIn { get; init; }
 
     /// <summary>A retention in milliseconds that overrides the configured one, or null.</summary>

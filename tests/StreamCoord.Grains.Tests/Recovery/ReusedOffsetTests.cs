@@ -76,6 +76,18 @@ public sealed class ReusedOffsetTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task AnOffsetWithALeaderEpoch_IsMovedBackToo_ButOnlyOnce()
+    {
+        await CommitAsync(storedIn: null, named: new LeaderEpoch(0));
+
+        await ReplaceAsync();
+
+        Assert.Equal(2, await Group.FetchAsync());
+        await CommitAsync(storedIn: null, named: new LeaderEpoch(0));
+        Assert.Equal(4, await Group.FetchAsync());
+    }
+
+    [Fact]
     public async Task AnIdleMemberOfTheConsumerProtocol_JoinsAgain()
     {
         await CommitAsync(storedIn: null);
@@ -148,9 +160,9 @@ public sealed class ReusedOffsetTests : IAsyncLifetime
         Assert.Equal(Offset.Zero, queue.Find(replica.TopicId, "t", 0, UncleanEpochs.After(replica.Log.Epoch))?.From);
     }
 
-    private async Task CommitAsync(LeaderEpoch? storedIn)
+    private async Task CommitAsync(LeaderEpoch? storedIn, LeaderEpoch? named = null)
     {
-        var offset = new OffsetToCommit(new("t", 0), new(4), LeaderEpoch.Unknown, null) { StoredIn = storedIn };
+        var offset = new OffsetToCommit(new("t", 0), new(4), named ?? LeaderEpoch.Unknown, null) { StoredIn = storedIn };
         Assert.Equal(
             ErrorCode.None,
             (await Group.Group.CommitOffsets(new(CommitOffsetsRequest.NoGeneration, "", null, -1, [offset]))).Error

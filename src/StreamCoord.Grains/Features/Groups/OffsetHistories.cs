@@ -7,8 +7,8 @@ using StreamCoord.Replication;
 namespace StreamCoord.Grains.Groups;
 
 /// <summary>
-/// A partition that gives up history uses its offsets again. A consumer that commits no leader epochs cannot notice that, so its
-/// coordinator does (ADR 0064). One per silo; thread-safe.
+/// A partition that gives up history uses its offsets again. Most consumers do not notice that, so their coordinator does
+/// (ADR 0064). One per silo; thread-safe.
 /// </summary>
 /// <remarks>This silo's rows can lag. That can repeat records, but skips none, because the next commit is checked again.</remarks>
 internal sealed class OffsetHistories(LeadershipCache rows, IGrainFactory grains, TimeProvider time)
@@ -16,13 +16,12 @@ internal sealed class OffsetHistories(LeadershipCache rows, IGrainFactory grains
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
     /// <summary>Sets the <see cref="CommittedOffset.StoredIn"/> of a commit, unless it is an earlier one that returns.</summary>
+    /// <remarks>The epoch that a commit names cannot replace it, because a client can repeat an old one with newer offsets.</remarks>
     public CommittedOffset Stamp(TopicPartition partition, CommittedOffset committed) =>
-        committed.LeaderEpoch == LeaderEpoch.Unknown
-            ? committed with
-            {
-                StoredIn = committed.StoredIn ?? FindEpoch(partition, committed),
-            }
-            : committed;
+        committed with
+        {
+            StoredIn = committed.StoredIn ?? FindEpoch(partition, committed),
+        };
 
     /// <summary>
     /// Lists a group's offsets, in some partitions or in all, that were stored before a loss of history. It leaves out those that an open
