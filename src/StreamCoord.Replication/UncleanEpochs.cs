@@ -9,6 +9,15 @@ public static class UncleanEpochs
     /// <summary>Far more epochs than a partition normally has, and leaves room for 21,474 unclean elections.</summary>
     public const int Step = 100_000;
 
+    /// <summary>The first epochs of each step are left to an unclean election and its successors. A restore skips them.</summary>
+    public const int ElectedMax = 1_000;
+
+    /// <summary>True if a log with this epoch has ever given up history.</summary>
+    public static bool FollowsLoss(LeaderEpoch epoch) => epoch.Value >= Step;
+
+    /// <summary>True if an epoch's history began with an unclean election, and not with a restore.</summary>
+    public static bool FollowsElection(LeaderEpoch epoch) => FollowsLoss(epoch) && epoch.Value % Step < ElectedMax;
+
     /// <summary>Returns the epoch of an unclean election that follows this epoch.</summary>
     public static LeaderEpoch After(LeaderEpoch epoch) => new(checked(((epoch.Value / Step) + 1) * Step));
 

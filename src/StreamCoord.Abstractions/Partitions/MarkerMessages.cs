@@ -11,7 +11,15 @@ public readonly record struct ProducerMarker(
     [property: Id(1)] short ProducerEpoch,
     [property: Id(2)] bool IsCommit,
     [property: Id(3)] int CoordinatorEpoch
-);
+)
+{
+    /// <summary>
+    /// The last epoch in which the producer has aborted a transaction; null if there is none, or it is unknown. A partition that has lost
+    /// markers does not commit records from that epoch or an earlier one.
+    /// </summary>
+    [Id(4)]
+    public short? AbortedEpoch { get; init; }
+}
 
 /// <summary>The result of writing a marker, which is durable on success.</summary>
 /// <param name="Error"><see cref="ErrorCode.None"/> on success.</param>

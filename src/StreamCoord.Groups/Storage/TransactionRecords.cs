@@ -18,8 +18,9 @@ public static class TransactionRecords
     private const uint ClientVersionTag = 2;
     private const short ClientRaisesEpoch = 2;
 
-    // A StreamCoord extension. Kafka's tools skip it.
+    // StreamCoord's extensions. Kafka's tools and older silos skip them.
     private const uint VotePathTag = 1_000;
+    private const uint AbortedEpochTag = 1_001;
 
     /// <summary>The key of a transactional id.</summary>
     public static byte[] Key(string transactionalId)
@@ -152,7 +153,8 @@ public static class TransactionRecords
     {
         bool hasPrevious = image.PreviousProducerId != TransactionImage.NoProducer;
         bool hasNext = image.NextProducerId != TransactionImage.NoProducer;
-        writer.Varint((hasPrevious ? 1u : 0) + (hasNext ? 1u : 0) + (image.RaisesEpoch ? 1u : 0) + (image.VotePath is null ? 0 : 1u));
+        ReadOnlySpan<bool> tags = [hasPrevious, hasNext, image.RaisesEpoch, image.VotePath is not null, image.AbortedEpoch is not null];
+        writer.Varint((uint)tags.Count(true));
         if (hasPrevious)
         {
             WriteTag(PreviousProducerIdTag, image.PreviousProducerId);
@@ -170,6 +172,12 @@ public static class TransactionRecords
         if (image.VotePath is { } path)
         {
             writer.Tagged(VotePathTag, Encoding.UTF8.GetBytes(path));
+        }
+        if (image.AbortedEpoch is { } aborted)
+        {
+            writer.Varint(AbortedEpochTag);
+            writer.Varint(sizeof(short));
+            writer.Int16(aborted);
         }
 
         void WriteTag(uint tag, long value)
@@ -193,6 +201,7 @@ public static class TransactionRecords
                 NextProducerIdTag => image with { NextProducerId = field.Int64() },
                 ClientVersionTag => image with { RaisesEpoch = field.Int16() >= ClientRaisesEpoch },
                 VotePathTag => image with { VotePath = Encoding.UTF8.GetString(bytes) },
+                AbortedEpochTag => image with { AbortedEpoch = field.Int16() },
                 _ => image,
             };
         }

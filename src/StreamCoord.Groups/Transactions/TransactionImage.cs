@@ -50,6 +50,9 @@ public sealed record TransactionImage(
     /// <summary>The znode that decides this transaction (<see cref="TransactionVote"/>), or null if the producer decides.</summary>
     public string? VotePath { get; init; }
 
+    /// <inheritdoc cref="StreamCoord.Partitions.ProducerMarker.AbortedEpoch"/>
+    public short? AbortedEpoch { get; init; }
+
     /// <summary>In <c>Prepare…</c>, whether the producer id is retired after the markers. Not persisted.</summary>
     internal bool IsRetiring { get; init; }
 

@@ -226,6 +226,7 @@ public static class TransactionRules
                     PreviousProducerId = decided.ProducerId,
                     NextProducerId = TransactionImage.NoProducer,
                     ProducerEpoch = 0,
+                    AbortedEpoch = null,
                 };
         return decided.IsRetiring ? Retire(complete) : complete;
     }
@@ -293,6 +294,7 @@ public static class TransactionRules
         {
             State = isCommit ? TransactionState.PrepareCommit : TransactionState.PrepareAbort,
             UpdatedMs = nowMs,
+            AbortedEpoch = isCommit ? current.AbortedEpoch : current.ProducerEpoch,
         };
 
     // The epoch bump fences the current producer.

@@ -41,6 +41,9 @@ public sealed class LostTailTests
             Assert.Equal(2, (await silo.AppendAsync(topic, "third")).BaseOffset.Value);
             Assert.Equal(ErrorCode.CorruptMessage, (await silo.Partition(topic).Fetch(new(new Offset(1), 1_000, 0))).Error);
             Assert.Equal(["third"], await silo.ReadAsync(topic, from: 2));
+            // Readers beyond the stored high watermark are moved back to it.
+            Assert.True(UncleanEpochs.FollowsLoss((await silo.Partition(topic).Describe()).LeaderEpoch));
+            Assert.Equal(2, (await silo.Partition(topic).FindEpochEnd(UncleanEpochs.LastOf(new(0)), LeaderEpoch.Unknown)).EndOffset.Value);
         }
         Assert.Equal(["first"], await silo.ReadAsync("shortened"));
     }

@@ -12,50 +12,139 @@ using StreamCoord.Transactions;
 
 namespace StreamCoord.Grains.Tests.Transactions;
 
-/// <summary><c>__transaction_state</c> gives up the records of an open transaction, and its partitions keep theirs.</summary>
-public sealed class OrphanedTransactionTests
+/// <summary>A partition keeps the records of a transaction, and it or the coordinator gives up their outcome.</summary>
+public sealed class OrphanedTransactionTests : IAsyncDisposable
 {
+    private const int NeverMs = 600_000;
     private static readonly TopicPartition Partition = new("t", 0);
+
+    private TreeSilo _silo = null!;
+    private TopicId _topicId;
+
+    private IPartitionGrain Leader => _silo.Grains.GetGrain<IPartitionGrain>(Partition.ToString());
+
+    public ValueTask DisposeAsync() => _silo.DisposeAsync();
 
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task ATransactionThatItsCoordinatorHasLost_IsAborted_AndALiveOneIsNot(bool keepsProducer)
     {
-        await using TreeSilo silo = await TreeSilo.StartAsync(
+        TransactionClient lost = await StartAsync(raisesEpoch: true, checkIntervalMs: 20);
+        PartitionReplica states = FindReplica(TransactionHosting.TransactionStateId);
+        Offset kept = keepsProducer ? states.Log.EndOffset : Offset.Zero;
+        Assert.Equal(ErrorCode.None, await lost.AppendAsync(Partition, "orphan"));
+        Assert.Equal(ErrorCode.None, await lost.CommitOffsetAsync("g", 1));
+
+        await ElectAsync(states, kept);
+
+        var live = new TransactionClient(_silo.Services, "live", raisesEpoch: true);
+        await Poll.UntilAsync(async () => await live.InitAsync() == ErrorCode.None);
+        Assert.Equal(ErrorCode.None, await live.AppendAsync(Partition, "live"));
+        IConsumerGroupGrain group = _silo.Grains.GetGrain<IConsumerGroupGrain>("g");
+        await Poll.UntilAsync(async () =>
+            (await group.FetchOffsets([Partition], isStable: true)).Offsets is [{ Error: ErrorCode.None, Offset.Value: -1 }]
+        );
+        await UntilEndedAsync(lost);
+        Assert.Equal(ErrorCode.None, await live.EndAsync(isCommit: true));
+        await UntilEndedAsync(live);
+        Assert.Equal(["live"], await TransactionClient.ReadAsync(_silo.Grains, Partition));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task AbortedRecords_AreNotCommittedWithTheNextTransaction(bool raisesEpoch)
+    {
+        TransactionClient client = await StartAsync(raisesEpoch, NeverMs);
+        await RunAsync(client, "aborted", isCommit: false);
+
+        await ElectAsync(FindReplica(_topicId), new Offset(1));
+
+        Assert.Equal(ErrorCode.TransactionAbortable, await client.AppendAsync(Partition, "refused"));
+        Assert.Equal(ErrorCode.None, await client.EndAsync(isCommit: false));
+        await Poll.UntilAsync(async () => await client.InitAsync() == ErrorCode.None);
+        await RunAsync(client, "next", isCommit: true);
+        Assert.Equal(["next"], await TransactionClient.ReadAsync(_silo.Grains, Partition));
+    }
+
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public async Task ACommitAcrossTheLoss_ShowsTheKeptRecords_OnlyIfTheyWereNotAborted(bool raisesEpoch, bool wasCommitted)
+    {
+        TransactionClient client = await StartAsync(raisesEpoch, NeverMs);
+        await RunAsync(client, "kept", wasCommitted);
+        Assert.Equal(ErrorCode.None, await client.AppendAsync(Partition, "lost"));
+
+        await ElectAsync(FindReplica(_topicId), new Offset(1));
+        await _silo.RestartAsync();
+
+        ITransactionGrain coordinator = _silo.Grains.GetGrain<ITransactionGrain>("x");
+        var commit = new EndTransactionRequest(client.ProducerId, client.ProducerEpoch, true, raisesEpoch);
+        Assert.Equal(ErrorCode.None, (await coordinator.End(commit)).Error);
+        await UntilEndedAsync(client);
+        Assert.Equal(wasCommitted ? ["kept"] : [], await TransactionClient.ReadAsync(_silo.Grains, Partition));
+    }
+
+    [Fact]
+    public async Task AnIdleProducer_WhoseMarkerWasLost_BlocksNoConsumer_AndContinues()
+    {
+        TransactionClient client = await StartAsync(raisesEpoch: false, checkIntervalMs: 20);
+        await RunAsync(client, "aborted", isCommit: false);
+
+        await ElectAsync(FindReplica(_topicId), new Offset(1));
+
+        await UntilEndedAsync(client);
+        await Poll.UntilAsync(() => FindReplica(_topicId).Doubts.IsEmpty);
+        await RunAsync(client, "next", isCommit: true);
+        Assert.Equal(["next"], await TransactionClient.ReadAsync(_silo.Grains, Partition));
+    }
+
+    // The log gives up its end, and gets a leader in the next history.
+    private static async Task ElectAsync(PartitionReplica replica, Offset kept)
+    {
+        await replica.TruncateAsync(kept, replica.Log.Epoch);
+        await replica.LeadAsync(isNewTerm: true);
+    }
+
+    private async Task<TransactionClient> StartAsync(bool raisesEpoch, int checkIntervalMs)
+    {
+        _silo = await TreeSilo.StartAsync(
             new TreeSiloOptions
             {
                 Silo = silo =>
                     silo.AddBrokers()
                         .AddGroups(new GroupOptions { OffsetsPartitions = 1 })
-                        .AddTransactions(new TransactionOptions { StatePartitions = 1, CheckIntervalMs = 20 }),
+                        .AddTransactions(new TransactionOptions { StatePartitions = 1, CheckIntervalMs = checkIntervalMs }),
             }
         );
-        await silo.Grains.GetGrain<ITopicGrain>("t").Create(new CreateTopicRequest(1, null, new Dictionary<string, string>(), false));
-        var lost = new TransactionClient(silo.Services, "lost", raisesEpoch: true);
-        await lost.InitAsync();
-        PartitionReplica states = silo
-            .Services.GetRequiredService<ReplicaRegistry>()
-            .TryFind(TransactionHosting.TransactionStateId, partition: 0)!;
-        Offset kept = keepsProducer ? states.Log.EndOffset : Offset.Zero;
-        Assert.Equal(ErrorCode.None, await lost.AppendAsync(Partition, "orphan"));
-        Assert.Equal(ErrorCode.None, await lost.CommitOffsetAsync("g", 1));
+        var request = new CreateTopicRequest(1, null, new Dictionary<string, string>(), false);
+        _topicId = (await _silo.Grains.GetGrain<ITopicGrain>(Partition.Topic).Create(request)).Topic!.TopicId;
+        var client = new TransactionClient(_silo.Services, "x", raisesEpoch);
+        Assert.Equal(ErrorCode.None, await client.InitAsync());
+        return client;
+    }
 
-        await states.TruncateAsync(kept, states.Log.Epoch);
+    private static async Task RunAsync(TransactionClient client, string value, bool isCommit)
+    {
+        Assert.Equal(ErrorCode.None, await client.AppendAsync(Partition, value));
+        Assert.Equal(ErrorCode.None, await client.EndAsync(isCommit));
+        await Poll.ForAsync(client.Coordinator.Describe, now =>
+            now.State is TransactionState.CompleteCommit or TransactionState.CompleteAbort
+        );
+    }
 
-        var live = new TransactionClient(silo.Services, "live", raisesEpoch: true);
-        await Poll.UntilAsync(async () => await live.InitAsync() == ErrorCode.None);
-        Assert.Equal(ErrorCode.None, await live.AppendAsync(Partition, "live"));
-        IConsumerGroupGrain group = silo.Grains.GetGrain<IConsumerGroupGrain>("g");
-        await Poll.UntilAsync(async () =>
-            (await group.FetchOffsets([Partition], isStable: true)).Offsets is [{ Error: ErrorCode.None, Offset.Value: -1 }]
+    private PartitionReplica FindReplica(TopicId topicId) => _silo.Services.GetRequiredService<ReplicaRegistry>().TryFind(topicId, 0)!;
+
+    private async Task UntilEndedAsync(TransactionClient client)
+    {
+        await Poll.ForAsync(Leader.DescribeProducers, reply =>
+            reply.Producers.Any(each => each.ProducerId == client.ProducerId && each.OpenTransactionFrom == Offset.None)
         );
-        await Poll.UntilAsync(async () =>
-            (await silo.Grains.GetGrain<IPartitionGrain>(Partition.ToString()).DescribeProducers())
-                .Producers.Single(each => each.ProducerId == lost.ProducerId)
-                .OpenTransactionFrom == Offset.None
-        );
-        Assert.Equal(ErrorCode.None, await live.EndAsync(isCommit: true));
-        Assert.Equal(["live"], await Poll.ForAsync(() => TransactionClient.ReadAsync(silo.Grains, Partition), values => values.Count > 0));
+        // The marker is in the log before it is committed.
+        await Poll.ForAsync(Leader.Describe, now => now.HighWatermark == now.LogEndOffset);
     }
 }

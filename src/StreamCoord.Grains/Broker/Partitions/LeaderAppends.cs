@@ -48,7 +48,14 @@ internal sealed class LeaderAppends(
     }
 
     /// <summary>See <see cref="IPartitionGrain.WriteMarker"/>.</summary>
-    public async Task<MarkerReply> WriteMarkerAsync(TopicPartition partition, PartitionReplica replica, ProducerMarker marker)
+    public async Task<MarkerReply> WriteMarkerAsync(TopicPartition partition, PartitionReplica replica, ProducerMarker marker) =>
+        await TryEndDoubtedAsync(partition, replica, marker) ?? await AppendMarkerAsync(partition, replica, marker);
+
+    /// <summary>Writes a marker only if it ends one of the <see cref="DoubtedTransactions"/>. Otherwise returns null.</summary>
+    public Task<MarkerReply?> TryEndDoubtedAsync(TopicPartition partition, PartitionReplica replica, ProducerMarker marker) =>
+        replica.Doubts.TryEndAsync(marker, decided => AppendMarkerAsync(partition, replica, decided));
+
+    private async Task<MarkerReply> AppendMarkerAsync(TopicPartition partition, PartitionReplica replica, ProducerMarker marker)
     {
         if (TopicName.IsInternal(partition.Topic))
         {
@@ -83,6 +90,7 @@ internal sealed class LeaderAppends(
     {
         TransactionReply admitted = await TransactionInquiry.AdmitAsync(
             replica.Log.Transactions,
+            replica.Doubts,
             grains,
             transactionalId,
             request.Data.Bytes,

@@ -56,7 +56,7 @@ internal sealed class LocalPartitions(IGrainFactory grains, LeadershipCache rows
         bool enters
     ) =>
         Find(partition) is { } replica
-            ? TransactionInquiry.AdmitAsync(replica.Log.Transactions, grains, transactionalId, batch, partition, enters)
+            ? TransactionInquiry.AdmitAsync(replica.Log.Transactions, replica.Doubts, grains, transactionalId, batch, partition, enters)
             : new(new TransactionReply(ErrorCode.NotLeaderOrFollower, $"This node is not the leader of {partition}."));
 
     /// <inheritdoc/>

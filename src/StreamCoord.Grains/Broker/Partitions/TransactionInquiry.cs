@@ -1,3 +1,4 @@
+using StreamCoord.Grains.Replicas;
 using StreamCoord.Log.Producers;
 using StreamCoord.Records;
 using StreamCoord.Transactions;
@@ -14,6 +15,7 @@ internal static class TransactionInquiry
     /// reject.
     /// </summary>
     /// <param name="admission">The partition's admitted producers.</param>
+    /// <param name="doubts">The partition's transactions that must not continue.</param>
     /// <param name="grains">Used to reach the coordinator.</param>
     /// <param name="transactionalId">The producer's transactional id.</param>
     /// <param name="batch">The batch to append.</param>
@@ -21,6 +23,7 @@ internal static class TransactionInquiry
     /// <param name="enters">True to add the partition to the transaction; false to verify that it was already added.</param>
     public static ValueTask<TransactionReply> AdmitAsync(
         TransactionAdmission admission,
+        DoubtedTransactions doubts,
         IGrainFactory grains,
         string transactionalId,
         ReadOnlyMemory<byte> batch,
@@ -30,6 +33,7 @@ internal static class TransactionInquiry
         BatchHeader.TryRead(batch.Span, out BatchHeader header) && header is { IsTransactional: true, HasProducer: true }
             ? AdmitAsync(
                 admission,
+                doubts,
                 grains,
                 new TransactionalWriter(transactionalId, header.ProducerId, header.ProducerEpoch, enters),
                 partition
@@ -38,11 +42,13 @@ internal static class TransactionInquiry
 
     /// <summary>Ensures that the partition is part of the writer's transaction. Success is cached until the transaction ends.</summary>
     /// <param name="admission">The partition's admitted producers.</param>
+    /// <param name="doubts">The partition's transactions that must not continue.</param>
     /// <param name="grains">Used to reach the coordinator.</param>
     /// <param name="writer">The producer.</param>
     /// <param name="partition">The target partition.</param>
     public static async ValueTask<TransactionReply> AdmitAsync(
         TransactionAdmission admission,
+        DoubtedTransactions doubts,
         IGrainFactory grains,
         TransactionalWriter writer,
         TopicPartition partition
@@ -50,7 +56,7 @@ internal static class TransactionInquiry
     {
         for (int attempt = 1; !admission.IsKnown(writer.ProducerId, writer.ProducerEpoch); attempt++)
         {
-            TransactionReply? reply = await TryAdmitAsync(admission, grains, writer, partition);
+            TransactionReply? reply = await TryAdmitAsync(admission, doubts, grains, writer, partition);
             if (reply is not null)
             {
                 return reply;
@@ -69,6 +75,7 @@ internal static class TransactionInquiry
     // Returns null if a marker was written during the call, usually the previous transaction's. The response may refer to that transaction.
     private static async ValueTask<TransactionReply?> TryAdmitAsync(
         TransactionAdmission admission,
+        DoubtedTransactions doubts,
         IGrainFactory grains,
         TransactionalWriter writer,
         TopicPartition partition
@@ -88,6 +95,14 @@ internal static class TransactionInquiry
                         writer.Enters ? EnterMode.AddByLeader : EnterMode.Verify
                     )
                 );
+            // Refused only now, so that the transaction includes the partition and its abort ends the doubt.
+            if (reply.Error == ErrorCode.None && doubts.Contains(writer.ProducerId))
+            {
+                return new TransactionReply(
+                    ErrorCode.TransactionAbortable,
+                    $"{partition} has lost records during a transaction of this producer. Abort the transaction and start a new one."
+                );
+            }
             inquiry.TransactionalId = reply.Error == ErrorCode.None ? writer.TransactionalId : inquiry.TransactionalId;
             isAdmitted = reply.Error == ErrorCode.None && admission.TryAdmit(inquiry);
             return isAdmitted || reply.Error != ErrorCode.None ? reply : null;

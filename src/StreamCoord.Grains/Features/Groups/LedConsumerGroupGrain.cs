@@ -148,6 +148,7 @@ internal sealed class LedConsumerGroupGrain(
                 var writer = new TransactionalWriter(request.TransactionalId, request.ProducerId, request.ProducerEpoch, request.Enters);
                 TransactionReply admitted = await TransactionInquiry.AdmitAsync(
                     live.Transactions,
+                    live.Doubts,
                     GrainFactory,
                     writer,
                     partitions.Of(GroupId).Partition

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using StreamCoord.Clocks;
 using StreamCoord.Events;
 using StreamCoord.Grains.Coordinators;
+using StreamCoord.Grains.Replicas;
 using StreamCoord.Groups;
 using StreamCoord.Groups.Classic;
 using StreamCoord.Groups.Consumer;
@@ -351,6 +352,9 @@ internal sealed partial class LiveGroup
 
     /// <summary>The producers admitted to commit transactional offsets.</summary>
     public TransactionAdmission Transactions => _term.Transactions;
+
+    /// <inheritdoc cref="OffsetsTerm.Doubts"/>
+    public DoubtedTransactions Doubts => _term.Doubts;
 
     /// <summary>Commits offsets that take effect when the producer's transaction commits.</summary>
     public async Task<OffsetsReply> CommitAsync(

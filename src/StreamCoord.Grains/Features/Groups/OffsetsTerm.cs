@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using StreamCoord.Grains.Coordinators;
+using StreamCoord.Grains.Replicas;
 using StreamCoord.Groups.Shares;
 using StreamCoord.Log.Producers;
 using StreamCoord.Partitions;
@@ -36,6 +37,9 @@ internal sealed class OffsetsTerm(CoordinatorLog log, ConcurrentDictionary<strin
 
     /// <summary>The producers admitted to commit transactional offsets to this partition.</summary>
     public TransactionAdmission Transactions { get; } = new();
+
+    /// <inheritdoc cref="PartitionReplica.Doubts"/>
+    public DoubtedTransactions Doubts => log.Doubts;
 
     /// <summary>The number of groups of all kinds.</summary>
     public int Count => groups.Count + Shares.Count;

@@ -56,7 +56,7 @@ internal sealed class RewindRounds(
 
     private void See(LeadershipRow row)
     {
-        if (row.LeaderEpoch.Value >= UncleanEpochs.Step)
+        if (UncleanEpochs.FollowsLoss(row.LeaderEpoch))
         {
             _hasLosses = true;
             Wake();

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using StreamCoord.Grains.InternalLogs;
 using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Leadership;
+using StreamCoord.Grains.Partitions;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Groups;
 using StreamCoord.Partitions;
@@ -20,6 +21,7 @@ internal sealed partial class OrphanedTransactions(
     LeadershipCache rows,
     InternalTopics internalTopics,
     ITopicNames names,
+    LeaderAppends appends,
     IGrainFactory grains,
     TransactionOptions options,
     TimeProvider time,
@@ -27,13 +29,13 @@ internal sealed partial class OrphanedTransactions(
 ) : BackgroundJob(new JobSchedule(options.CheckIntervalMs) { RunsAtStartup = false }, time, logger)
 {
     // The first open transaction of each partition in the last round. Most end before the next, and so cost no call.
-    private HashSet<(TopicPartition Partition, Offset From)> _open = [];
+    private HashSet<Held> _open = [];
 
     protected override async Task RunRoundAsync(CancellationToken stopping)
     {
-        HashSet<(TopicPartition Partition, Offset From)> before = _open;
+        HashSet<Held> before = _open;
         _open = [.. ListOpen()];
-        TopicPartition[] held = [.. _open.Intersect(before).Select(each => each.Partition)];
+        Held[] held = [.. _open.Intersect(before)];
         if (held.Length == 0)
         {
             return;
@@ -46,61 +48,61 @@ internal sealed partial class OrphanedTransactions(
             return;
         }
         ILookup<long, TransactionDescription> byProducer = known.Transactions.ToLookup(each => each.ProducerId);
-        foreach ((TopicPartition partition, ProducerDescription[] producers) in held.Zip(open))
+        foreach ((Held each, ProducerDescription[] producers) in held.Zip(open))
         {
-            stopping.ThrowIfCancellationRequested();
-            if (producers.Where(each => !byProducer[each.ProducerId].Any(state => MayEnd(state, each))).ToArray() is [_, ..] orphans)
+            foreach (ProducerDescription producer in producers.Intersect(await ReadOpenAsync(each)))
             {
-                foreach (ProducerDescription orphan in orphans.Intersect(await ReadOpenAsync(partition)))
+                stopping.ThrowIfCancellationRequested();
+                if (await TryAbortAsync(each, producer, [.. byProducer[producer.ProducerId]]) is { Error: ErrorCode.None })
                 {
-                    await AbortAsync(partition, orphan);
+                    LogAborted(logger, producer.ProducerId, producer.OpenTransactionFrom, each.Partition);
                 }
             }
         }
     }
 
-    // A producer that still has its epoch can begin another transaction, which a marker from here would abort.
-    private static bool MayEnd(TransactionDescription state, ProducerDescription open) =>
-        state.ProducerEpoch <= open.Epoch
-        || state.State is not (TransactionState.Empty or TransactionState.CompleteCommit or TransactionState.CompleteAbort);
-
-    private static bool HasLostHistory(LeadershipRow row) => row.LeaderEpoch.Value >= UncleanEpochs.Step;
+    private static bool IsOpen(TransactionDescription state) =>
+        state.State is not (TransactionState.Empty or TransactionState.CompleteCommit or TransactionState.CompleteAbort);
 
     // The transactions of a mirror's copy, and of a topic that is being restored, belong to another cluster.
-    private IEnumerable<(TopicPartition, Offset)> ListOpen()
+    private IEnumerable<Held> ListOpen()
     {
         bool haveCoordinatorsLost =
-            internalTopics.Find(CoordinatorTopics.TransactionState) is { } states && rows.RowsOf(states.TopicId).Any(HasLostHistory);
+            internalTopics.Find(CoordinatorTopics.TransactionState) is { } states
+            && rows.RowsOf(states.TopicId).Any(row => UncleanEpochs.FollowsLoss(row.LeaderEpoch));
         return from replica in replicas.All
-            where replica.IsLeading && (haveCoordinatorsLost || HasLostHistory(replica.Row))
+            where replica.IsLeading && (haveCoordinatorsLost || !replica.Doubts.IsEmpty)
             where replica.IsInternal || replica is { IsConfigured: true, Log.Config.Mirror: null }
             let start = replica.Log.LastStableOffset
             where start < replica.Log.HighWatermark
             let name = names.FindName(replica.TopicId)
             where name is not null
-            select (new TopicPartition(name, replica.Partition), start);
+            select new Held(new TopicPartition(name, replica.Partition), replica, start);
     }
 
-    private async Task<ProducerDescription[]> ReadOpenAsync(TopicPartition partition) =>
-        [.. (await LeaderOf(partition).DescribeProducers()).Producers.Where(each => each.OpenTransactionFrom != Offset.None)];
-
-    private async Task AbortAsync(TopicPartition partition, ProducerDescription orphan)
+    private async Task<ProducerDescription[]> ReadOpenAsync(Held held)
     {
-        MarkerReply reply = await LeaderOf(partition)
-            .WriteMarker(new ProducerMarker(orphan.ProducerId, orphan.Epoch, IsCommit: false, orphan.CoordinatorEpoch));
-        if (reply.Error == ErrorCode.None)
-        {
-            LogAborted(logger, orphan.ProducerId, orphan.OpenTransactionFrom, partition);
-        }
+        ProducersReply reply = await grains.GetGrain<IPartitionGrain>(held.Partition.ToString()).DescribeProducers();
+        return [.. reply.Producers.Where(each => each.OpenTransactionFrom != Offset.None)];
     }
 
-    private IPartitionGrain LeaderOf(TopicPartition partition) => grains.GetGrain<IPartitionGrain>(partition.ToString());
+    // Returns null if a coordinator may still end the transaction, or if the marker could end the producer's next one.
+    private async Task<MarkerReply?> TryAbortAsync(Held held, ProducerDescription producer, TransactionDescription[] states)
+    {
+        var marker = new ProducerMarker(producer.ProducerId, producer.Epoch, IsCommit: false, producer.CoordinatorEpoch);
+        bool isFenced = Array.TrueForAll(states, state => !IsOpen(state) && state.ProducerEpoch > producer.Epoch);
+        return isFenced ? await appends.WriteMarkerAsync(held.Partition, held.Replica, marker)
+            : Array.Exists(states, state => state.Partitions.Contains(held.Partition)) ? null
+            : await appends.TryEndDoubtedAsync(held.Partition, held.Replica, marker);
+    }
 
     [LoggerMessage(
         2713,
         LogLevel.Warning,
-        "The transaction of producer {ProducerId} from offset {From} of {Partition} was aborted, because its outcome was lost in an unclean "
-            + "election or a recovery. Other partitions may have committed it."
+        "The transaction of producer {ProducerId} from offset {From} of {Partition} was aborted, because the record of its outcome "
+            + "was lost. Other partitions may have committed it."
     )]
     private static partial void LogAborted(ILogger logger, long producerId, Offset from, TopicPartition partition);
+
+    private readonly record struct Held(TopicPartition Partition, PartitionReplica Replica, Offset From);
 }

@@ -42,7 +42,10 @@ internal sealed partial class TransactionMarkers(
             decided.ProducerEpoch,
             decided.State == TransactionState.PrepareCommit,
             term.CoordinatorEpoch
-        );
+        )
+        {
+            AbortedEpoch = decided.AbortedEpoch,
+        };
         Outcome[] outcomes = await Task.WhenAll(
             decided.Partitions.Select(partition => RetryAsync(transactionalId, partition, () => WriteByNameAsync(partition, marker), term))
         );

@@ -70,6 +70,9 @@ internal sealed partial class CoordinatorLog : IDisposable
     /// <summary>The partition's leader epoch for this term.</summary>
     public LeaderEpoch Epoch => _leader.Epoch;
 
+    /// <inheritdoc cref="PartitionReplica.Doubts"/>
+    public DoubtedTransactions Doubts => _leader.Doubts;
+
     /// <summary>Completes when the term ends.</summary>
     public Task Ended => _ended.Task;
 

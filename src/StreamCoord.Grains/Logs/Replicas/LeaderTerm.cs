@@ -24,6 +24,9 @@ internal sealed class LeaderTerm(PartitionReplica replica, LeaderEpoch epoch)
     /// <summary>The log. An append that names <see cref="Epoch"/> is refused once the term has ended.</summary>
     public PartitionLog Log => replica.Log;
 
+    /// <inheritdoc cref="PartitionReplica.Doubts"/>
+    public DoubtedTransactions Doubts => replica.Doubts;
+
     /// <summary>Cancelled when the replica steps down, hands over, is removed or needs a new epoch after a disk failure.</summary>
     public CancellationToken Ended => _ended.Token;
 

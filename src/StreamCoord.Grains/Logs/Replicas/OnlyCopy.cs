@@ -14,6 +14,9 @@ internal sealed partial class OnlyCopy(PartitionLog log, CommitMark stored, Repl
     // Until then, the stored mark is the only evidence of a loss, and must be saved again as it is.
     private volatile bool _hasLed;
 
+    // The stored mark, if the log must continue there. It is kept here, because a mark does not count in the next history.
+    private Offset _skipsTo = Offset.Zero;
+
     /// <summary>Returns how far the log is committed and flushed.</summary>
     public CommitMark ReadMark()
     {
@@ -31,26 +34,36 @@ internal sealed partial class OnlyCopy(PartitionLog log, CommitMark stored, Repl
     }
 
     /// <summary>
-    /// An internal topic cannot be loaded across a hole, and a new replica cannot copy one. So they give up the lost records as an unclean
-    /// election would. Returns the epoch that the next one must exceed.
+    /// Gives up the lost records as an unclean election would, because the mark lags and later offsets may have been read too. Returns the
+    /// epoch that the next one must exceed. A mirror copies the records again instead.
     /// </summary>
-    public LeaderEpoch GiveUpLost(LeadershipRow row, LeaderEpoch written)
+    /// <param name="row">The row before the claim.</param>
+    /// <param name="written">The log's last epoch.</param>
+    /// <param name="allowsHole">False if the log cannot be loaded across a hole, or a new replica must copy it.</param>
+    public LeaderEpoch GiveUpLost(LeadershipRow row, LeaderEpoch written, bool allowsHole)
     {
-        if (!HasLostRecords(row))
+        if (!HasLostRecords(row) || (allowsHole && log.Config.Mirror is not null))
         {
             return written;
         }
-        LogGivenUp(context.Logger, context.Topics.Of(row.TopicId), row.Partition, log.EndOffset, stored.Offset);
-        log.NoteLost();
+        if (allowsHole)
+        {
+            _skipsTo = stored.Offset;
+        }
+        else
+        {
+            LogGivenUp(context.Logger, context.Topics.Of(row.TopicId), row.Partition, log.EndOffset, stored.Offset);
+            log.NoteLost();
+        }
         return UncleanEpochs.LastOf(LeaderEpoch.Max(row.LeaderEpoch, written));
     }
 
-    /// <summary>Begins the log's epoch, after any offsets that it has lost. A mirror copies those again instead.</summary>
+    /// <summary>Begins the log's epoch, after the offsets that it is known to have lost.</summary>
     public async Task BeginEpochAsync(LeadershipRow won)
     {
-        if (HasLostRecords(won) && log.Config.Mirror is null)
+        if (!_hasLed && _skipsTo > log.EndOffset)
         {
-            await log.SkipLostAsync(stored.Offset);
+            await log.SkipLostAsync(_skipsTo);
         }
         await log.BeginEpochAsync(won.LeaderEpoch);
         _hasLed = true;

@@ -130,6 +130,9 @@ internal sealed partial class PartitionReplica : IDisposable
     /// <summary>The replica's log.</summary>
     public PartitionLog Log { get; }
 
+    /// <summary>The transactions whose outcome the log may have lost. Valid while this replica leads.</summary>
+    public DoubtedTransactions Doubts { get; } = new();
+
     /// <summary>The newest known leadership row.</summary>
     public LeadershipRow Row => Volatile.Read(ref _row);
 
@@ -328,7 +331,7 @@ internal sealed partial class PartitionReplica : IDisposable
                     : await RecoverAsync();
                 // Read before the claim, which ends that term.
                 LeaderReplica? previous = Volatile.Read(ref _leader);
-                LeaderEpoch floor = IsInternal || !Row.HasOneCopy ? _onlyCopy.GiveUpLost(Row, written) : written;
+                LeaderEpoch floor = _onlyCopy.GiveUpLost(Row, written, allowsHole: !IsInternal && Row.HasOneCopy);
                 LeadershipRow won = await _claims.ClaimAsync(LeaderEpoch.Max(floor, above ?? floor), isNewTerm);
                 // In these two cases, no other replica has shown that this log has all that was uploaded.
                 if (
@@ -339,6 +342,7 @@ internal sealed partial class PartitionReplica : IDisposable
                     await TierWriter.CatchUpAsync(Log, won.LeaderEpoch);
                 }
                 await _onlyCopy.BeginEpochAsync(won);
+                await Doubts.LoadAsync(Log, won.LeaderEpoch);
                 Offset end = Log.EndOffset;
                 BeginEpoch(won, previous);
                 return (won.LeaderEpoch, end);

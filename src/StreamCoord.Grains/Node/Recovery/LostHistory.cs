@@ -14,9 +14,6 @@ internal static class LostHistory
     /// <summary>The rest of each step is left to ordinary elections, which must not reach the next unclean epoch.</summary>
     private const int SecondsPerStep = UncleanEpochs.Step * 4 / 5;
 
-    /// <summary>The clock skips the first epochs of each step, which every cluster reaches alike by an unclean election.</summary>
-    private const int ElectedEpochsMax = 1_000;
-
     /// <summary>A later time is ignored, so that a wrong clock leaves half of all epochs.</summary>
     private const long ClockSecondsMax = 10_000L * SecondsPerStep;
 
@@ -46,7 +43,7 @@ internal static class LostHistory
         long byAge = (nextStep * SecondsPerStep) + Math.Clamp((long)(now - copiedAt).TotalSeconds, 0, AgeSecondsMax);
         long byClock = (long)(now - ClockOrigin).TotalSeconds;
         (long steps, long rest) = Math.DivRem(byClock > ClockSecondsMax ? byAge : Math.Max(byAge, byClock), SecondsPerStep);
-        return new LeaderEpoch(checked((int)((steps * UncleanEpochs.Step) + ElectedEpochsMax + rest)));
+        return new LeaderEpoch(checked((int)((steps * UncleanEpochs.Step) + UncleanEpochs.ElectedMax + rest)));
     }
 
     /// <summary>
@@ -56,7 +53,7 @@ internal static class LostHistory
     public static long ProducerIdMin(string clusterId, LeaderEpoch tree)
     {
         (long steps, long rest) = Math.DivRem(tree.Value, UncleanEpochs.Step);
-        if (steps == 0 || rest < ElectedEpochsMax)
+        if (steps == 0 || rest < UncleanEpochs.ElectedMax)
         {
             uint hash = BinaryPrimitives.ReadUInt32BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(clusterId)));
             rest = FirstProducerRangeMin + (hash % FirstProducerRanges);

@@ -201,6 +201,7 @@ internal sealed class LedShareGroupGrain(
                 OffsetsTerm term = await EnterAsync(creates: false);
                 TransactionReply admitted = await TransactionInquiry.AdmitAsync(
                     term.Transactions,
+                    term.Doubts,
                     GrainFactory,
                     new TransactionalWriter(id, producerId, epoch, Enters: true),
                     logs.Of(GroupId).Partition
