@@ -159,7 +159,12 @@ internal static class TierCommands
             call.Print(found, [.. found.Keys, $"Unexplained: {Describe(found)}."]);
             return ExitCodes.Done;
         }
-        if (!await call.Terminal.ConfirmAsync($"This deletes {Describe(found)}. After a rollback, they hold the newer records.", call.Stop))
+        if (
+            !await call.Terminal.ConfirmAsync(
+                $"This deletes {Describe(found)}. After a rollback or a loss of znodes, they hold the newer records.",
+                call.Stop
+            )
+        )
         {
             return ExitCodes.Refused;
         }

@@ -28,6 +28,7 @@ public static class BrokerHosting
         silo.Services.AddSingleton<IProblemSource, Partitions.KeyIndexProblems>();
         silo.Services.AddSingleton<IProblemSource, SiloProblems>().AddSingleton<IProblemSource, PartitionProblems>();
         silo.Services.AddParticipant<ReplicaConfigs>();
+        silo.Services.AddParticipant<UnnamedTopics>();
         silo.Services.AddSingleton<IBrokerSettings>(provider => provider.GetRequiredService<BrokerSettingsStore>());
         silo.Services.AddParticipant<BrokerSettingsStore>();
         silo.Services.AddParticipant<InternalTopicConfigs>();

@@ -61,8 +61,10 @@ internal sealed class ScrubRounds(
             }
             if (replicas.All.Count(replica => replica.Log.HasLostRecords) is > 0 and var lost)
             {
+                bool hasTreeLost = replicas.TryFind(TreePartition.TopicId, 0)?.Log.HasLostRecords == true;
                 yield return $"Node {replicas.Self} has lost records of {lost} partition(s), which continue without them. "
-                    + "Its log names them. Check its disk. Then restore a backup, or restart the node to accept the loss.";
+                    + "Its log names them. Check its disk. Then restore a backup, or restart the node to accept the loss."
+                    + (hasTreeLost ? " The znodes are among them, so check the newest ACLs, users and topic settings." : "");
             }
             if (Stuck.FirstOrDefault() is { } stuck)
             {

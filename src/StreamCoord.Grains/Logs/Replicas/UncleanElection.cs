@@ -16,6 +16,9 @@ internal sealed partial class UncleanElection(ReplicaContext context, ILogger<Un
 {
     private const int ConcurrentMax = 32;
 
+    private const string TreeLoss =
+        " They can include the newest topics, deletions, settings and ACLs, and the list of the tier's newest objects.";
+
     /// <inheritdoc/>
     public async Task<UncleanElectionReply> ElectAsync(TopicId topicId, int partition, bool acceptLoss)
     {
@@ -38,12 +41,13 @@ internal sealed partial class UncleanElection(ReplicaContext context, ILogger<Un
                 );
         }
         string lost = string.Join(", ", holders);
+        string further = topicId == TreePartition.TopicId ? TreeLoss : "";
         if (!acceptLoss)
         {
             return new UncleanElectionReply(
                 ErrorCode.None,
                 $"Node {chosen.Node} would lead: its log ends at offset {end}. "
-                    + $"Records that only node {lost} has would be lost permanently.",
+                    + $"Records that only node {lost} has would be lost permanently.{further}",
                 chosen.Node,
                 end
             );
@@ -65,7 +69,7 @@ internal sealed partial class UncleanElection(ReplicaContext context, ILogger<Un
         return new UncleanElectionReply(
             ErrorCode.None,
             $"Node {chosen.Node} will become the leader in a few seconds, at offset {end}. "
-                + $"Records that only node {lost} has are lost.",
+                + $"Records that only node {lost} has are lost.{further}",
             chosen.Node,
             end
         );
