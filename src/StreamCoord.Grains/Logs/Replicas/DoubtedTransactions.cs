@@ -42,8 +42,15 @@ internal sealed class DoubtedTransactions
         // A backup has the logs and their coordinators at one instant, so a restore leaves no doubt.
         if (UncleanEpochs.FollowsElection(epoch))
         {
-            IEnumerable<EpochStart> later = (await log.ReadEpochsAsync()).Where(each => !UncleanEpochs.IsBetween(each.Epoch, epoch));
-            (lossAt, producers) = (later.Select(each => each.StartOffset).FirstOrDefault(log.EndOffset), await log.ReadProducersAsync());
+            IReadOnlyList<EpochStart> epochs = await log.ReadEpochsAsync();
+            // Once retention has passed the loss, the first epoch starts with the log, and may be beyond a later transaction's start.
+            if (epochs.Count(each => UncleanEpochs.IsBetween(each.Epoch, epoch)) is > 0 and var earlier)
+            {
+                (lossAt, producers) = (
+                    earlier < epochs.Count ? epochs[earlier].StartOffset : log.EndOffset,
+                    await log.ReadProducersAsync()
+                );
+            }
         }
         lock (_gate)
         {
