@@ -88,7 +88,7 @@ public sealed class MovingTests
     }
 
     [Fact]
-    public async Task ARestoredBackup_HasTheSchemas_AndContinuesTheirIds()
+    public async Task ARestoredBackup_HasTheSchemas_AndSkipsTheIdsThatTheOriginalMayHaveIssued()
     {
         using var directory = new TemporaryDirectory();
         await using RegistryServer source = await StartAsync();
@@ -99,7 +99,11 @@ public sealed class MovingTests
 
         await using RegistryServer restored = await StartAsync(directory.Combine("data"));
         await AssertEqualAsync(source, restored);
-        await restored.RegisterAsync("new", RecordOf("n"), "{'id':6}");
+        await source.RegisterAsync("lost", RecordOf("l"), "{'id':6}");
+        int first = (int)(await restored.RegisterAsync("new", RecordOf("n"), "{}"))!["id"]!;
+        Assert.InRange(first, 10_000_001, int.MaxValue);
+        await restored.RegisterAsync("next", RecordOf("x"), $"{{'id':{first + 1}}}");
+        await restored.ExpectAsync("GET /schemas/ids/6", 40403);
     }
 
     private static async Task FillAsync(RegistryServer server)
