@@ -28,6 +28,9 @@ public sealed class Tier(IObjectStore store, ITierCatalog catalog, TierOptions o
     /// <summary>Decides whether this cluster may write and delete in its folder. Null if nothing checks that.</summary>
     public StoreClaim? Claim { get; init; }
 
+    /// <summary>Makes the random part of an object's key. A page's checksum, and so the size of a manifest, depends on it.</summary>
+    public Func<Guid> NewId { get; init; } = Guid.NewGuid;
+
     /// <summary>Why a client's read failed within the last minute, or null. Kafka's fetch responses have no room for it.</summary>
     public string? ReadProblem => _readFailure is var (message, at) && time.GetElapsedTime(at) < Recent ? message : null;
 

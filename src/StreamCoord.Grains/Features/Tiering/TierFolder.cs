@@ -1,12 +1,19 @@
-using System.Security.Cryptography;
 using System.Text;
+using StreamCoord.Grains.Cluster;
 using StreamCoord.Log.Tiering;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Grains.Tiering;
 
 /// <summary>The folder of the tier in which this cluster writes. The silos agree on its name through a znode. Thread-safe.</summary>
-internal sealed class TierFolder(TierTree tree, TierPins pins, TierSetup setup, ClaimLedger ledger, ClusterIdentity identity)
+internal sealed class TierFolder(
+    TierTree tree,
+    TierPins pins,
+    TierSetup setup,
+    ClaimLedger ledger,
+    ClusterIdentity identity,
+    IdSource newId
+)
 {
     // Guards _agreed, which is replaced after a failure, and when the cluster has branched off.
     private readonly Lock _lock = new();
@@ -100,7 +107,7 @@ internal sealed class TierFolder(TierTree tree, TierPins pins, TierSetup setup, 
     // The name is random, because a new or restored cluster may be given an old one's id.
     private async Task OfferAsync(ZNodeReply? root)
     {
-        string name = $"{Uri.EscapeDataString(identity.ClusterId)}-{RandomNumberGenerator.GetHexString(12, lowercase: true)}";
+        string name = $"{Uri.EscapeDataString(identity.ClusterId)}-{newId().ToString("n")[..12]}";
         byte[] offer = Encoding.UTF8.GetBytes(name);
         await setup.Store.PutAsync(TierSetup.MarkerOf(name), offer, CancellationToken.None);
         WriteOperation[] writes = root is null

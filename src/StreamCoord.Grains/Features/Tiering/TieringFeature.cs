@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Encryption;
 using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Startup;
@@ -31,6 +32,7 @@ internal sealed class TieringFeature : IFeature
             )
             {
                 Claim = provider.GetRequiredService<TierFolder>().Claim,
+                NewId = provider.GetRequiredService<IdSource>().Invoke,
             });
             services.AddParticipant<TierSweepJob>();
             services.AddReportingParticipant<TierJob>();

@@ -27,8 +27,8 @@ internal static class TierKeys
 
     public static string Trash(string owner) => $"{owner}/trash/";
 
-    public static string Of(string owner, TierPartition partition, long from, long generation, long attempt, string kind) =>
-        $"{partition.FolderIn(owner)}{from:D20}-{generation}-{attempt}-{Guid.NewGuid().ToString("n")[..8]}.{kind}";
+    public static string Of(string owner, TierPartition partition, long from, long generation, long attempt, Guid id, string kind) =>
+        $"{partition.FolderIn(owner)}{from:D20}-{generation}-{attempt}-{id.ToString("n")[..8]}.{kind}";
 
     public static string OwnerOf(string key) => key[..key.IndexOf('/', StringComparison.Ordinal)];
 

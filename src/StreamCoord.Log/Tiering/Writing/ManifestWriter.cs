@@ -162,7 +162,15 @@ internal sealed class ManifestWriter
     {
         lock (_uploads)
         {
-            string key = TierKeys.Of(Owner, _remote.Partition, from, _current.Generation, _nextAttempt, Tier.Store.KeyMark + kind);
+            string key = TierKeys.Of(
+                Owner,
+                _remote.Partition,
+                from,
+                _current.Generation,
+                _nextAttempt,
+                Tier.NewId(),
+                Tier.Store.KeyMark + kind
+            );
             _uploads.Add(key, _nextAttempt++);
             return key;
         }
