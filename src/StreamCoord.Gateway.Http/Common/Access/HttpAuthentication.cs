@@ -51,10 +51,11 @@ internal sealed partial class HttpAuthentication(
             await DelayFailureAsync(context, context.Features.Get<SaslException>()?.ForLog ?? refusal.Error.Detail);
             throw;
         }
-        catch (RequestException refusal) when (refusal.Error.Detail == NotLoaded && WorksWithoutAcls(context))
+        catch (RequestException refusal)
+            when (refusal.Error.Detail == NotLoaded && WorksWithoutAcls(context) && context.Request.Headers.Authorization.Count > 0)
         {
             // This too may have been a guess of a super user's password.
-            await Task.Delay(TimeSpan.FromMilliseconds(options.FailedAuthenticationDelayMs), time, context.RequestAborted);
+            await DelayFailureAsync(context, "ACLs are not loaded yet, and the login is not that of a super user.");
             throw;
         }
     }
