@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using StreamCoord.Figures;
 using StreamCoord.Grains.Coordinators;
 using StreamCoord.Grains.Partitions.Checks;
@@ -16,10 +17,11 @@ namespace StreamCoord.Grains.Partitions;
 /// A coordinator answers from memory, so a batch that reached its log in another way would make its answers wrong. The topic's name alone
 /// therefore decides who writes, and nothing that can change with the leadership.
 /// </remarks>
-internal sealed class LeaderAppends(
+internal sealed partial class LeaderAppends(
     IGrainFactory grains,
     AppendChecks checks,
     IEnumerable<IMarkedTopic> markedTopics,
+    ILogger<LeaderAppends> logger,
     RecentWriters? writers = null
 )
 {
@@ -53,7 +55,23 @@ internal sealed class LeaderAppends(
 
     /// <summary>Writes a marker only if it ends one of the <see cref="DoubtedTransactions"/>. Otherwise returns null.</summary>
     public Task<MarkerReply?> TryEndDoubtedAsync(TopicPartition partition, PartitionReplica replica, ProducerMarker marker) =>
-        replica.Doubts.TryEndAsync(marker, decided => AppendMarkerAsync(partition, replica, decided));
+        replica.Doubts.TryEndAsync(marker, async decided =>
+        {
+            MarkerReply reply = await AppendMarkerAsync(partition, replica, decided);
+            if (reply.Error == ErrorCode.None && decided.IsCommit != marker.IsCommit)
+            {
+                LogAbortedInstead(logger, marker.ProducerId, partition);
+            }
+            return reply;
+        });
+
+    [LoggerMessage(
+        2714,
+        LogLevel.Error,
+        "Producer {ProducerId} has committed a transaction, but its open records in {Partition} were aborted. The partition has lost its "
+            + "newest records, so these may belong to a transaction that the producer aborted. Other partitions have committed theirs."
+    )]
+    private static partial void LogAbortedInstead(ILogger logger, long producerId, TopicPartition partition);
 
     private async Task<MarkerReply> AppendMarkerAsync(TopicPartition partition, PartitionReplica replica, ProducerMarker marker)
     {
