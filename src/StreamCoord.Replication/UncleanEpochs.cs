@@ -24,6 +24,12 @@ public static class UncleanEpochs
     /// <summary>Returns the last epoch before that election. Where it ends in a log, the history of this epoch ends.</summary>
     public static LeaderEpoch LastOf(LeaderEpoch epoch) => new(After(epoch).Value - 1);
 
+    /// <summary>
+    /// Returns the epoch to claim in place of <paramref name="next"/>. Ordinary elections must not run into those of an unclean one, which
+    /// put open transactions in doubt. They skip the <see cref="LastOf"/> epoch too, so that only a deliberate claim follows it.
+    /// </summary>
+    public static LeaderEpoch Avoid(LeaderEpoch next) => next.Value % Step == Step - 1 ? new(After(next).Value + ElectedMax) : next;
+
     /// <summary>True for the epoch of an unclean election.</summary>
     public static bool Contains(LeaderEpoch epoch) => epoch.Value > 0 && epoch.Value % Step == 0;
 

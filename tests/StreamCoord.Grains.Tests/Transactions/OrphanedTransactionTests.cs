@@ -6,6 +6,7 @@ using StreamCoord.Grains.Tests.ZNodes;
 using StreamCoord.Grains.Transactions;
 using StreamCoord.Groups;
 using StreamCoord.Partitions;
+using StreamCoord.Replication;
 using StreamCoord.TestSupport;
 using StreamCoord.Topics;
 using StreamCoord.Transactions;
@@ -87,6 +88,23 @@ public sealed class OrphanedTransactionTests : IAsyncDisposable
         Assert.Equal(ErrorCode.None, (await coordinator.End(commit)).Error);
         await UntilEndedAsync(client);
         Assert.Equal(wasCommitted ? ["kept"] : [], await TransactionClient.ReadAsync(_silo.Grains, Partition));
+    }
+
+    [Fact]
+    public async Task OrdinaryElections_PutNoTransactionInDoubt_WhateverEpochTheyReach()
+    {
+        TransactionClient client = await StartAsync(raisesEpoch: false, NeverMs);
+        await RunAsync(client, "aborted", isCommit: false);
+        Assert.Equal(ErrorCode.None, await client.AppendAsync(Partition, "committed"));
+
+        PartitionReplica replica = FindReplica(_topicId);
+        await replica.LeadAsync(isNewTerm: true, above: new LeaderEpoch(UncleanEpochs.Step - 2));
+        await replica.LeadAsync(isNewTerm: true);
+
+        Assert.True(UncleanEpochs.FollowsLoss(replica.Log.Epoch));
+        Assert.Equal(ErrorCode.None, await client.EndAsync(isCommit: true));
+        await UntilEndedAsync(client);
+        Assert.Equal(["committed"], await TransactionClient.ReadAsync(_silo.Grains, Partition));
     }
 
     [Fact]

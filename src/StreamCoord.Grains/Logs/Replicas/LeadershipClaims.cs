@@ -184,7 +184,7 @@ internal sealed partial class LeadershipClaims(PartitionReplica replica, UnusedE
             next = LeaderEpoch.Max(next, new LeaderEpoch(_firstEpoch.Value + Recovery.Histories.SkippedEpochs));
         }
         // Coordinators use the epoch as the upper half of their ids, so it must be above zero.
-        return isNewTerm && next.Value == 0 ? next.Next() : next;
+        return isNewTerm && next.Value == 0 ? next.Next() : UncleanEpochs.Avoid(next);
     }
 
     private bool IsLedByAnother(LeadershipRow row, FollowerReplica follower) =>

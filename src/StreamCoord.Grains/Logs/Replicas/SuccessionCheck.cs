@@ -69,7 +69,7 @@ internal sealed partial class SuccessionCheck(PartitionReplica replica, IReplica
     /// <summary>Claims the next epoch for a replica with a longer log, which then takes over from itself.</summary>
     public async Task PassAsync(LeadershipRow won, LogEnd better)
     {
-        if (await context.Table.TryClaimForAsync(better.Replica, won, won.LeaderEpoch.Next()) is { } row)
+        if (await context.Table.TryClaimForAsync(better.Replica, won, UncleanEpochs.Avoid(won.LeaderEpoch.Next())) is { } row)
         {
             context.Rows.See(row);
             replica.See(row);

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using StreamCoord.Grains.Leadership;
+using StreamCoord.Replication;
 
 namespace StreamCoord.Grains.Replicas;
 
@@ -25,7 +26,8 @@ internal sealed class UnusedEpochs(ReplicaContext context)
     {
         Claim[] claims =
         [
-            .. rows.Where(IsOnlyLocal).Select(row => new Claim(row.TopicId, row.Partition, row.LeaderEpoch, row.LeaderEpoch.Next())),
+            .. rows.Where(IsOnlyLocal)
+                .Select(row => new Claim(row.TopicId, row.Partition, row.LeaderEpoch, UncleanEpochs.Avoid(row.LeaderEpoch.Next()))),
         ];
         LeadershipRow?[] found = await Task.WhenAll(claims.Select(context.Claims.ClaimAsync));
         foreach ((Claim claim, LeadershipRow? row) in claims.Zip(found))
