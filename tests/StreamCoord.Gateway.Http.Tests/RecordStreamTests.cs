@@ -1,5 +1,6 @@
 using System.IO.Pipelines;
 using System.Net.Http.Headers;
+using System.Text;
 using System.Text.Json;
 using Microsoft.Extensions.Time.Testing;
 using StreamCoord.Gateway.Http.Records;
@@ -156,7 +157,7 @@ public sealed class RecordStreamTests
 
         partition.Replace(from: 1, "a", "b");
 
-        await using EventReader resumed = await EventReader.OpenAsync(host, "/v1/topics/t/records:stream", "0=2");
+        await using EventReader resumed = await EventReader.OpenAsync(host, "/v1/topics/t/records:stream?after_loss=rewind", "0=2");
         EventReader events = resumes ? resumed : running;
         Assert.Equal(("0=2;0=1", "a"), await events.NextAsync());
         Assert.Equal(("0=3;0=1", "b"), await events.NextAsync());
@@ -180,9 +181,51 @@ public sealed class RecordStreamTests
         }
         partition.Add("c");
 
-        await using EventReader events = await EventReader.OpenAsync(host, "/v1/topics/t/records:stream", id, body: seek);
+        string path = seek is null ? "/v1/topics/t/records:stream" : "/v1/topics/t/records:stream?after_loss=continue";
+        await using EventReader events = await EventReader.OpenAsync(host, path, id, body: seek);
 
+        Assert.Equal("0=2;0=1", await events.NextPositionAsync());
         Assert.Equal(("0=3;0=1", "c"), await events.NextAsync());
+    }
+
+    [Theory]
+    [InlineData("0=1", 200)]
+    [InlineData("0=2", 410)]
+    [InlineData("0=3", 410)]
+    [InlineData("0=4", 200)]
+    public async Task An_id_without_a_history_is_refused_only_if_other_records_have_its_offset(string id, int status)
+    {
+        await using GatewayHost host = await GatewayHost.StartAsync();
+        host.Cluster.Create("t");
+        FakePartition partition = host.Cluster.Partition("t", 0);
+        partition.Add("kept");
+        partition.Replace(from: 1, "a", "b");
+
+        foreach ((string? header, string? body) in new[] { (id, default(string)), (null, id) })
+        {
+            if (status == 200)
+            {
+                await using EventReader events = await EventReader.OpenAsync(host, "/v1/topics/t/records:stream", header, body);
+                Assert.Equal(("0=2;0=1", "a"), await events.NextAsync());
+                continue;
+            }
+            using HttpResponseMessage refusal = await EventReader.SendAsync(host, "/v1/topics/t/records:stream", header, body);
+            string problem = await refusal.Content.ReadAsStringAsync(TestContext.Current.CancellationToken);
+            Assert.Equal(status, (int)refusal.StatusCode);
+            Assert.Contains("others have the offsets from 1 on", problem, StringComparison.Ordinal);
+        }
+    }
+
+    [Fact]
+    public async Task The_offsets_that_an_older_tool_posts_are_a_seek()
+    {
+        await using GatewayHost host = await GatewayHost.StartAsync();
+        host.Cluster.Create("t");
+        host.Cluster.Partition("t", 0).Replace(from: 0, "a", "b");
+
+        await using EventReader events = await EventReader.OpenAsync(host, "/v1/topics/t/records:stream", null, "0=1", Encoding.ASCII);
+
+        Assert.Equal(("0=2;0=1", "b"), await events.NextAsync());
     }
 
     [Fact]
@@ -284,24 +327,37 @@ public sealed class RecordStreamTests
 
         public List<string> Comments { get; } = [];
 
-        public static async Task<EventReader> OpenAsync(GatewayHost host, string path, string? lastEventId = null, string? body = null)
+        public static async Task<EventReader> OpenAsync(
+            GatewayHost host,
+            string path,
+            string? lastEventId = null,
+            string? body = null,
+            Encoding? encoding = null
+        )
+        {
+            HttpResponseMessage response = await SendAsync(host, path, lastEventId, body, encoding);
+            Assert.Equal((200, "text/event-stream"), ((int)response.StatusCode, response.Content.Headers.ContentType?.ToString()));
+            return new EventReader(response, await response.Content.ReadAsStreamAsync(TestContext.Current.CancellationToken));
+        }
+
+        public static async Task<HttpResponseMessage> SendAsync(
+            GatewayHost host,
+            string path,
+            string? lastEventId,
+            string? body,
+            Encoding? encoding = null
+        )
         {
             using var request = new HttpRequestMessage(body is null ? HttpMethod.Get : HttpMethod.Post, path)
             {
-                Content = body is null ? null : new StringContent(body),
+                Content = body is null ? null : new StringContent(body, encoding),
             };
             request.Headers.Accept.Add(new MediaTypeWithQualityHeaderValue("text/event-stream"));
             if (lastEventId is not null)
             {
                 request.Headers.Add("Last-Event-ID", lastEventId);
             }
-            HttpResponseMessage response = await host.Client.SendAsync(
-                request,
-                HttpCompletionOption.ResponseHeadersRead,
-                TestContext.Current.CancellationToken
-            );
-            Assert.Equal((200, "text/event-stream"), ((int)response.StatusCode, response.Content.Headers.ContentType?.ToString()));
-            return new EventReader(response, await response.Content.ReadAsStreamAsync(TestContext.Current.CancellationToken));
+            return await host.Client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, TestContext.Current.CancellationToken);
         }
 
         /// <summary>The id of the next event without a record.</summary>

@@ -38,7 +38,7 @@ internal static class RecordApi
         new(Get, $"/v1/topics/{topic}/records:stream", [("from", from), .. decoding.Parameters]);
 
     public static ApiRoute StreamFromPosition(string topic, Decoding decoding) =>
-        new(Post, $"/v1/topics/{topic}/records:stream", decoding.Parameters);
+        new(Post, $"/v1/topics/{topic}/records:stream", [("after_loss", "continue"), .. decoding.Parameters]);
 
     public static ApiRoute Search(
         RecordSelection selection,

@@ -92,6 +92,7 @@ internal static class RecordRoutes
             RecordFormats.KeyParameter,
             RecordFormats.ValueParameter,
             ExpectedTopicId.Parameter,
+            ReusedOffsets.Parameter,
             new ApiParameter("Last-Event-ID", "header", "The event id to resume after."),
             events
         );
@@ -107,7 +108,8 @@ internal static class RecordRoutes
             RecordFormats.KeyParameter,
             RecordFormats.ValueParameter,
             ExpectedTopicId.Parameter,
-            new ApiBody(["text/plain"], "The event id to resume after, or the offset at which each partition starts: 0=12,1=7."),
+            ReusedOffsets.Parameter,
+            new ApiBody(["text/plain"], "The event id to resume after."),
             events
         );
     }

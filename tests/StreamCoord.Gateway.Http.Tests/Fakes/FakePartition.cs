@@ -20,7 +20,7 @@ public sealed class FakePartition(FakeCluster cluster, string topic, int partiti
     // Where each earlier history ends.
     private readonly List<long> _losses = [];
 
-    private LeaderEpoch Epoch => new(_losses.Count * UncleanEpochs.Step);
+    public LeaderEpoch Epoch => new(_losses.Count * UncleanEpochs.Step);
 
     /// <summary>Awaited by each append before it does anything.</summary>
     public Func<Task>? BeforeAppend { get; set; }

@@ -142,7 +142,7 @@ public sealed class FakeTopic(FakeCluster cluster, string name) : ITopicGrain
     private PartitionAssignment Partition(int partition) =>
         _targets.TryGetValue(partition, out IReadOnlyList<NodeId>? target)
             ? new PartitionAssignment(partition, Node, [.. target, Node], [Node]) { Adding = target, Removing = [Node] }
-            : new PartitionAssignment(partition, Node, [Node], [Node]);
+            : new PartitionAssignment(partition, Node, [Node], [Node]) { Epoch = cluster.Partition(name, partition).Epoch };
 
     private Task<TopicReply> Unknown() => Refused(ErrorCode.UnknownTopicOrPartition, $"There is no topic '{name}'.");
 

@@ -14,7 +14,7 @@ internal sealed class PartitionTail(IPartitionGrain leader, int partition, int m
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Tails from an offset. If the partition is deleted, notifies the client and returns.</summary>
-    public async Task RunAsync(TopicId topicId, Offset from, ReadHistory? history, CancellationToken stop)
+    public async Task RunAsync(TopicId topicId, Offset from, ReadHistory history, CancellationToken stop)
     {
         while (true)
         {
@@ -33,7 +33,7 @@ internal sealed class PartitionTail(IPartitionGrain leader, int partition, int m
             if (ReadHistory.Of(reply) is { } current && current != history)
             {
                 reply.Data.Dispose();
-                if (await (history ?? current).ResumeAsync(leader, from, reply, stop) is { } resumed)
+                if (await history.ResumeAsync(leader, from, reply, stop) is { } resumed)
                 {
                     await output.ChangeHistoryAsync(partition, current, resumed < from ? resumed : null, stop);
                     (from, history) = (resumed, current);

@@ -12,7 +12,11 @@ internal readonly record struct ReadHistory(int Number)
 {
     public const int NumberMax = (int.MaxValue / UncleanEpochs.Step) - 1;
 
+    public static ReadHistory First => default;
+
     public LeaderEpoch FirstEpoch => new(Number * UncleanEpochs.Step);
+
+    public LeaderEpoch LastEpoch => UncleanEpochs.LastOf(FirstEpoch);
 
     public static ReadHistory Of(LeaderEpoch epoch) => new(epoch.Value / UncleanEpochs.Step);
 
@@ -31,7 +35,7 @@ internal readonly record struct ReadHistory(int Number)
         }
         try
         {
-            EpochEndReply kept = await leader.FindEpochEnd(UncleanEpochs.LastOf(FirstEpoch), reply.LeaderEpoch!.Value).WaitAsync(stop);
+            EpochEndReply kept = await leader.FindEpochEnd(LastEpoch, reply.LeaderEpoch!.Value).WaitAsync(stop);
             return kept is { Error: ErrorCode.None, EndOffset.Value: >= 0 }
                 ? Offset.Min(position, Offset.Max(kept.EndOffset, reply.LogStartOffset))
                 : null;

@@ -38,7 +38,7 @@ internal sealed class RecordStream(
         try
         {
             await events.WritePositionAsync($"topic {topic}", ended.Token);
-            (Offset, ReadHistory?)[] starts =
+            (Offset, ReadHistory)[] starts =
             [
                 .. Enumerable.Range(0, partitionCount).Select(each => (position[each] ?? Offset.Zero, position.FindHistory(each))),
             ];
@@ -60,7 +60,7 @@ internal sealed class RecordStream(
 
     private void AddTails(
         int partitionCount,
-        Func<int, (Offset From, ReadHistory? History)> startOf,
+        Func<int, (Offset From, ReadHistory History)> startOf,
         StreamOutput events,
         CancellationToken stop
     )
@@ -74,7 +74,7 @@ internal sealed class RecordStream(
     }
 
     // The stream ends as soon as any tail ends, for any reason.
-    private async Task FollowAsync(PartitionTail tail, (Offset From, ReadHistory? History) start, CancellationToken stop)
+    private async Task FollowAsync(PartitionTail tail, (Offset From, ReadHistory History) start, CancellationToken stop)
     {
         Task following = tail.RunAsync(topicId, start.From, start.History, stop);
         await following.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -88,7 +88,7 @@ internal sealed class RecordStream(
         {
             await events.WritePositionAsync("heartbeat", stop);
             int partitionCount = await CountPartitionsAsync(stop);
-            AddTails(partitionCount, _ => (Offset.Zero, null), events, stop);
+            AddTails(partitionCount, _ => (Offset.Zero, ReadHistory.First), events, stop);
         }
     }
 

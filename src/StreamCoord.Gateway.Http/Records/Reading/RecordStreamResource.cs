@@ -23,12 +23,17 @@ internal sealed class RecordStreamResource(
     {
         string topic = access.Readable(context);
         long start = StartTimestamp(RequestParameters.Query(context, "from") ?? "latest");
+        string afterLoss = ReusedOffsets.ReadChoice(context);
         StreamPosition? resumeAt = HttpMethods.IsPost(context.Request.Method)
             ? await ReadPositionAsync(context)
             : ResumePosition(context.Request);
         using IDisposable slot = slots.Take();
         TopicDescription description = await TopicLookup.DescribeAsync(grains, topic);
         ExpectedTopicId.Require(context, topic, description.TopicId);
+        if (resumeAt is not null)
+        {
+            await new ReusedOffsets(grains, reads).SettleAsync(resumeAt, description, afterLoss, context.RequestAborted);
+        }
         StreamPosition position = resumeAt ?? await FindStartAsync(description, start, context.RequestAborted);
         await StreamAsync(context, description, position);
     }
@@ -81,7 +86,7 @@ internal sealed class RecordStreamResource(
     private static async Task<StreamPosition> ReadPositionAsync(HttpContext context)
     {
         using var body = new StreamReader(context.Request.Body);
-        return StreamPosition.Parse((await body.ReadToEndAsync(context.RequestAborted)).Trim(), maySeek: true)
+        return StreamPosition.Parse((await body.ReadToEndAsync(context.RequestAborted)).Trim())
             ?? throw new RequestException(GatewayErrors.InvalidRequest("The body is not a valid event id for this stream."));
     }
 

@@ -28,17 +28,14 @@ internal sealed class StreamPosition
     // Only the numbers above 0.
     private SortedDictionary<int, long> _histories = [];
 
-    /// <summary>True if a program may have written these offsets itself, to read whichever records have them now.</summary>
-    public bool IsSeek { get; private init; }
-
     /// <summary>The next offset of a partition, or null when it is not known.</summary>
     public Offset? this[int partition] => _next.TryGetValue(partition, out long next) ? new Offset(next) : null;
 
     /// <summary>Sets a partition's next offset.</summary>
     public void Set(int partition, Offset next) => _next[partition] = next.Value;
 
-    /// <summary>The history that a partition's offset belongs to, or null when it is not known.</summary>
-    public ReadHistory? FindHistory(int partition) => IsSeek ? null : new ReadHistory((int)_histories.GetValueOrDefault(partition));
+    /// <summary>The history that a partition's offset belongs to.</summary>
+    public ReadHistory FindHistory(int partition) => new((int)_histories.GetValueOrDefault(partition));
 
     /// <summary>Sets the history that a partition's offset belongs to.</summary>
     public void Set(int partition, ReadHistory history)
@@ -65,21 +62,14 @@ internal sealed class StreamPosition
     }
 
     /// <summary>Parses an event id. Returns null if it is malformed.</summary>
-    /// <param name="text">The id.</param>
-    /// <param name="maySeek">Whether a list of offsets alone is a seek, and not the id of an event from before any loss.</param>
-    public static StreamPosition? Parse(string text, bool maySeek = false)
+    public static StreamPosition? Parse(string text)
     {
         string[] parts = text.Split(HistoryMark, 2);
         return
             ParseEntries(parts[0]) is { } next
             && (parts is [_, var suffix] ? ParseEntries(suffix) : []) is { } histories
             && histories.Values.All(number => number <= ReadHistory.NumberMax)
-            ? new StreamPosition
-            {
-                _next = next,
-                _histories = histories,
-                IsSeek = maySeek && parts is [_] && !text.StartsWith(CompactMark),
-            }
+            ? new StreamPosition { _next = next, _histories = histories }
             : null;
     }
 
