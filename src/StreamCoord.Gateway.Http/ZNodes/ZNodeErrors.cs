@@ -5,9 +5,6 @@ namespace StreamCoord.Gateway.Http.ZNodes;
 /// <summary>Maps znode errors to HTTP statuses. The <c>code</c> is ZooKeeper's error name.</summary>
 internal static class ZNodeErrors
 {
-    /// <summary>The <c>code</c> for resuming a watch from before the start of the log. ZooKeeper has no equivalent.</summary>
-    public const string HistoryGone = "HistoryGone";
-
     /// <summary>Returns the response for a znode error.</summary>
     public static GatewayError Of(ZNodeError error, string? message)
     {
@@ -37,9 +34,6 @@ internal static class ZNodeErrors
     /// <summary>A read that this silo cannot serve yet. Safe to retry: 503.</summary>
     public static GatewayError NotYet(string detail) =>
         new(StatusCodes.Status503ServiceUnavailable, nameof(ZNodeError.OperationTimeout), StatusCodes.Status503ServiceUnavailable, detail);
-
-    /// <summary>A watch stream that cannot be resumed: 410.</summary>
-    public static GatewayError Gone(string detail) => new(StatusCodes.Status410Gone, HistoryGone, StatusCodes.Status410Gone, detail);
 
     /// <summary>Throws unless the tree reports success.</summary>
     public static void ThrowIfFailed(ZNodeReply reply)

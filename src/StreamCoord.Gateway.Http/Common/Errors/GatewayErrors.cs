@@ -29,6 +29,9 @@ internal static class GatewayErrors
     public static GatewayError PartitionNotFound(string detail) =>
         new(StatusCodes.Status404NotFound, ErrorCode.UnknownTopicOrPartition.WireName(), ConfluentPartitionNotFound, detail);
 
+    /// <summary>A stream that cannot be resumed, or a version that is no longer kept: 410.</summary>
+    public static GatewayError Gone(string detail) => new(StatusCodes.Status410Gone, "HistoryGone", StatusCodes.Status410Gone, detail);
+
     /// <summary>Any other missing resource: 404.</summary>
     public static GatewayError NotFound(string detail) =>
         new(StatusCodes.Status404NotFound, "NOT_FOUND", StatusCodes.Status404NotFound, detail);

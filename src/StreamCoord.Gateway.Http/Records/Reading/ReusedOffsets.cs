@@ -1,5 +1,4 @@
 using System.Net.Http.Headers;
-using StreamCoord.Gateway.Http.ZNodes;
 using StreamCoord.Partitions;
 using StreamCoord.Replication;
 using StreamCoord.Topics;
@@ -65,7 +64,7 @@ internal sealed class ReusedOffsets(IGrainFactory grains, PartitionReads reads)
         if (kept.EndOffset < next && next <= end.Offset)
         {
             RequestException.Throw(
-                ZNodeErrors.Gone(
+                GatewayErrors.Gone(
                     $"{partition} has given up records, and others have the offsets from {kept.EndOffset} on. The event id does not say "
                         + $"which of them you have read. Add {Name}={Rewind} to read from that offset and miss nothing, or "
                         + $"{Name}={Continue} if you got the id after the loss."

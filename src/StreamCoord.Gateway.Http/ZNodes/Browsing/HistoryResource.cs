@@ -85,7 +85,7 @@ internal sealed class HistoryResource(ITreeInspector tree, ZNodeRequests request
         await requests.RequireReadableOrMissingAsync(caller, path);
         return await tree.FindRevisionAsync(caller, path, zxid, stop) switch
         {
-            null => throw new RequestException(ZNodeErrors.Gone($"{path} has no retained version with zxid {zxid} that you may read.")),
+            null => throw new RequestException(GatewayErrors.Gone($"{path} has no retained version with zxid {zxid} that you may read.")),
             { Kind: RevisionKind.Deleted } => throw Invalid($"Transaction {zxid} deleted {path}. Choose an earlier version."),
             var revision => revision,
         };
@@ -99,7 +99,7 @@ internal sealed class HistoryResource(ITreeInspector tree, ZNodeRequests request
         }
         catch (HistoryGoneException gone)
         {
-            throw new RequestException(ZNodeErrors.Gone(gone.Message));
+            throw new RequestException(GatewayErrors.Gone(gone.Message));
         }
     }
 }

@@ -105,7 +105,7 @@ internal sealed class ZNodeWatchResource(
         {
             await missed.DisposeAsync();
             RequestException.Throw(
-                ZNodeErrors.Gone($"{exception.Message} Read the znode again and open a new stream, without the header Last-Event-ID.")
+                GatewayErrors.Gone($"{exception.Message} Read the znode again and open a new stream, without the header Last-Event-ID.")
             );
         }
         await missed.DisposeAsync();
