@@ -45,6 +45,7 @@ public sealed class SupportTableTests
         - Unlike in ZooKeeper, resuming a session with a wrong password does not disconnect its owner.
         - A resumed session gets the newly requested timeout, within the bounds. A silo restart restores the original until the
           client reconnects.
+        - Resuming a session takes a zxid. The client then sees every write of its earlier connections that takes effect.
         - A client that has seen a newer zxid waits two seconds for the silo to catch up, then is disconnected.
         - Reads after sync see every transaction committed before it.
         - A silo that is cut off [disconnects its clients](../operating/faults.md#sessions-and-locks) before they can expire.

@@ -44,7 +44,7 @@ public interface ICoordination
     /// <param name="password">The session password.</param>
     /// <param name="timeoutMs">
     /// The new timeout, clamped to the configured range. If set, the session moves to the calling connection and writes from older
-    /// connections are rejected. If null, the session does not move.
+    /// connections are rejected. This silo has then applied those that took effect. If null, the session does not move.
     /// </param>
     Task<ZNodeReply> ResumeSessionAsync(SessionId session, ReadOnlyMemory<byte> password, int? timeoutMs);
 

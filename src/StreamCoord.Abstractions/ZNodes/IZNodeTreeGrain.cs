@@ -37,7 +37,7 @@ public interface IZNodeTreeGrain : IGrainWithStringKey
 }
 
 /// <summary>A batch of writes from one sender. The sequencer processes each sender's batches in number order.</summary>
-/// <param name="Sender">Identifies the sending silo process. Empty for an unordered batch.</param>
+/// <param name="Sender">Identifies a sequence of batches. Empty for an unordered batch.</param>
 /// <param name="Number">0 for the sender's first batch to this term of the sequencer.</param>
 /// <param name="Term">
 /// The epoch that the number belongs to. If it is not current, the whole batch fails with <see cref="ZNodeError.ConnectionLoss"/>.
@@ -49,7 +49,16 @@ public sealed record WriteBatch(
     [property: Id(1)] long Number,
     [property: Id(2)] LeaderEpoch Term,
     [property: Id(3)] IReadOnlyList<WriteRequest> Requests
-);
+)
+{
+    /// <summary>Names the process that the sender belongs to. Empty if the sender replaces no other.</summary>
+    [Id(4)]
+    public Guid Series { get; init; }
+
+    /// <summary>The sender's place in its series. Once a batch of a later sender has arrived, those of this one are refused.</summary>
+    [Id(5)]
+    public long Generation { get; init; }
+}
 
 /// <summary>The replies to a batch, in request order. Immutable, so it is passed by reference within a silo.</summary>
 [GenerateSerializer, Immutable, Alias("StreamCoord.WriteBatchReply")]

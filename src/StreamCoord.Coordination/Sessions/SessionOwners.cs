@@ -7,8 +7,8 @@ namespace StreamCoord.Coordination.Sessions;
 /// SESSIONMOVED, however late they arrive.
 /// </summary>
 /// <remarks>
-/// Owner numbers increase, also across terms. A new term learns them from writes, so an older connection can still write until the newest
-/// one has written once. In memory only; not thread-safe.
+/// Owner numbers increase, also across terms. A new term learns them only from writes, so the silo of an older connection must find the
+/// moves of earlier terms in its tree. In memory only; not thread-safe.
 /// </remarks>
 /// <param name="term">The sequencer's leader epoch.</param>
 public sealed class SessionOwners(LeaderEpoch term)
@@ -22,7 +22,10 @@ public sealed class SessionOwners(LeaderEpoch term)
     private long _last = (long)term.Value << CounterBits;
 
     /// <summary>Assigns a session to a new connection and returns its owner number.</summary>
-    public long Take(SessionId session) => _owners[session] = ++_last;
+    public long Take(SessionId session) => Take(session, Zxid.Zero);
+
+    /// <summary>Does the same with the zxid of the transaction that opens or moves the session, which becomes the number.</summary>
+    public long Take(SessionId session, Zxid zxid) => _owners[session] = _last = Math.Max(_last + 1, zxid.Value);
 
     /// <summary>Returns whether this owner may still write. Records the number if it is the newest seen.</summary>
     public bool Admits(SessionId session, long owner)

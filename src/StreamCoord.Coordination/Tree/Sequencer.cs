@@ -143,6 +143,26 @@ public sealed class Sequencer
         }
     }
 
+    /// <summary>Records that a live session has a new connection, by writing its record again.</summary>
+    /// <param name="session">The session.</param>
+    /// <param name="timeoutMs">Its timeout, which is used only if the tree has not applied the first record yet.</param>
+    /// <param name="nowMs">The transaction's time, milliseconds since 1970.</param>
+    public ZNodeReply Move(SessionId session, int timeoutMs, long nowMs)
+    {
+        lock (_tree.Gate)
+        {
+            Settle(nowMs);
+            if (IsSuperseded)
+            {
+                return Refuse(ZNodeError.ConnectionLoss, "This sequencer was fenced by a newer one.");
+            }
+            Invariant.Holds(IsAlive(session));
+            // The stored timeout never changes, because silos derive the connection's lease from it.
+            _emit.Session(session, LastZxid.Next(), _tree.Sessions.GetValueOrDefault(session, timeoutMs));
+            return Commit(new ZNodeReply { Zxid = LastZxid.Next() });
+        }
+    }
+
     /// <summary>Deletes an expired container or TTL znode, assuming that the wall clock was never adjusted.</summary>
     public ZNodeReply Reap(string path, long nowMs) => Reap(path, ClockReading.FromInt64(nowMs));
 

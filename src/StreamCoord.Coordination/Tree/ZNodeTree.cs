@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text;
 using StreamCoord.Clocks;
 using StreamCoord.Coordination.Copies;
@@ -22,6 +23,9 @@ public sealed class ZNodeTree : IWatcherSets
     private readonly ProjectionTable _projections = new();
     private readonly Dictionary<SessionId, int> _sessions = [];
     private readonly Dictionary<SessionId, HashSet<ZNode>> _ephemerals = [];
+
+    // When each session last got a new connection, if that was after the load. Read without the lock.
+    private readonly ConcurrentDictionary<SessionId, Zxid> _moves = new();
 
     // All container and TTL znodes.
     private readonly HashSet<ZNode> _reapable = [];
@@ -304,6 +308,9 @@ public sealed class ZNodeTree : IWatcherSets
         return node;
     }
 
+    /// <summary>Returns true if a session has got a new connection after a zxid, and since the load. Needs no lock.</summary>
+    public bool HasMovedAfter(SessionId session, Zxid zxid) => _moves.TryGetValue(session, out Zxid moved) && moved > zxid;
+
     /// <summary>The ephemeral znodes of a session.</summary>
     public IEnumerable<string> EphemeralPathsOf(SessionId session) => EphemeralsOf(session).Select(node => node.Path);
 
@@ -429,9 +436,14 @@ public sealed class ZNodeTree : IWatcherSets
         if (isTombstone)
         {
             _sessions.Remove(session);
+            _moves.TryRemove(session, out _);
         }
         else
         {
+            if (_isLoaded && _sessions.ContainsKey(session))
+            {
+                _moves[session] = _applying;
+            }
             _sessions[session] = TreeRecordCodec.ReadSession(value);
         }
     }

@@ -22,6 +22,7 @@ internal sealed class CoordinationConnection : ICoordinationConnection, IWatcher
     private readonly CoordinationService _service;
     private readonly Outbox _outbox;
     private readonly WatchAllowance _allowance;
+    private readonly WriteChain _chain = new();
 
     // Guards _line, _written, _openWrites and _isRunning. Outbox slots are reserved under it, so they are in request order.
     private readonly Lock _lock = new();
@@ -335,9 +336,7 @@ internal sealed class CoordinationConnection : ICoordinationConnection, IWatcher
 
     private void Complete(OutboxSlot slot, ZNodeReply reply)
     {
-        // Break the connection instead of sending these errors. REQUESTTIMEOUT is client-side only: ZooKeeper never sends it, and it
-        // crashes kazoo's reader thread. On SESSIONMOVED, ZooKeeper closes the connection without a response.
-        if (reply.Error is ZNodeError.ConnectionLoss or ZNodeError.RequestTimeout or ZNodeError.SessionMoved)
+        if (WriteChain.IsBrokenBy(reply))
         {
             _outbox.Break(reply.Message!);
         }
@@ -536,7 +535,8 @@ internal sealed class CoordinationConnection : ICoordinationConnection, IWatcher
         }
     }
 
-    private sealed class ConnectionWrite(CoordinationConnection connection, OutboxSlot slot, WriteRequest request) : PendingWrite(request)
+    private sealed class ConnectionWrite(CoordinationConnection connection, OutboxSlot slot, WriteRequest request)
+        : PendingWrite(request, connection._chain)
     {
         public override void Complete(ZNodeReply reply) => connection.Complete(slot, reply);
 

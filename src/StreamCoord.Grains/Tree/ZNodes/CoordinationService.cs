@@ -95,8 +95,16 @@ internal sealed class CoordinationService(
     public ICoordinationConnection Connect(ZNodeCaller caller, IConnectionSink sink) => new CoordinationConnection(this, caller, sink);
 
     /// <inheritdoc/>
-    public Task<ZNodeReply> ResumeSessionAsync(SessionId session, ReadOnlyMemory<byte> password, int? timeoutMs) =>
-        Sequencer.ResumeSession(session, password, timeoutMs);
+    public async Task<ZNodeReply> ResumeSessionAsync(SessionId session, ReadOnlyMemory<byte> password, int? timeoutMs)
+    {
+        ZNodeReply reply = await Sequencer.ResumeSession(session, password, timeoutMs);
+        // A client that has lost a write's reply looks for its effect next. If it misses a znode that it has created, it creates another.
+        if (reply.IsOk && timeoutMs is not null)
+        {
+            await feed.WaitAppliedAsync(reply.Zxid);
+        }
+        return reply;
+    }
 
     /// <inheritdoc/>
     public async Task<TreeDescription> DescribeAsync()

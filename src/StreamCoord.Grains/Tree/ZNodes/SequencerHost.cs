@@ -113,7 +113,7 @@ internal sealed partial class SequencerHost(
 
     // A resumption fences the session's other connections, so it must not run before the lease shows that it can succeed.
     public async Task<ZNodeReply> ResumeSessionAsync(SessionId session, ReadOnlyMemory<byte> password, int? timeoutMs) =>
-        (await ConfirmAsync(term => term)).Resume(session, password.Span, timeoutMs);
+        await (await ConfirmAsync(term => term)).ResumeAsync(session, password, timeoutMs);
 
     public async Task<ZNodeReply> CopyAsync(string copy, CopyStep[] steps) =>
         await (await ConfirmAsync(term => term)).CopyAsync(copy, steps);

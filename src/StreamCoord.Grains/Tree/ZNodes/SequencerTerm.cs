@@ -117,17 +117,13 @@ internal sealed partial class SequencerTerm : IDisposable
         {
             return Lost(batch.Requests.Count);
         }
-        if (!_senders.TryGetValue(batch.Sender, out SenderOrder? sender))
+        Guid series = batch.Series == Guid.Empty ? batch.Sender : batch.Series;
+        if (!_senders.TryGetValue(series, out SenderOrder? sender))
         {
-            _senders.Add(batch.Sender, sender = new SenderOrder());
+            _senders.Add(series, sender = new SenderOrder());
         }
-        if (!await sender.TryTakeTurnAsync(batch.Number))
-        {
-            return Lost(batch.Requests.Count);
-        }
-        Task<WriteBatchReply> executed = ExecuteAsync(batch);
-        sender.Advance();
-        return await executed;
+        await sender.WaitAsync(batch.Generation, batch.Number);
+        return sender.TryTakeTurn(batch.Generation, batch.Number) ? await ExecuteAsync(batch) : Lost(batch.Requests.Count);
     }
 
     /// <inheritdoc cref="TermAppender.CommitAsync"/>
@@ -148,9 +144,9 @@ internal sealed partial class SequencerTerm : IDisposable
     /// A renegotiated timeout is not written to the log, but the next term on this silo inherits it. After a restart, a session has its
     /// original timeout until the client reconnects and renegotiates.
     /// </remarks>
-    public ZNodeReply Resume(SessionId session, ReadOnlySpan<byte> password, int? timeoutMs)
+    public async Task<ZNodeReply> ResumeAsync(SessionId session, ReadOnlyMemory<byte> password, int? timeoutMs)
     {
-        if (!_password.IsOf(session, password))
+        if (!_password.IsOf(session, password.Span))
         {
             return ZNodeReply.Refused(ZNodeError.AuthFailed, $"Wrong password for session {session}.", CommittedZxid);
         }
@@ -158,15 +154,24 @@ internal sealed partial class SequencerTerm : IDisposable
         {
             return ZNodeReply.Refused(ZNodeError.SessionExpired, $"Session {session} has ended.", CommittedZxid);
         }
-        if (timeoutMs is { } asked)
+        if (timeoutMs is not { } asked)
         {
-            _tracker.Add(session, _sequencer.NegotiateTimeoutMs(asked));
+            return new ZNodeReply { Zxid = CommittedZxid, Session = Grant(session, _tracker.TimeoutMsOf(session), SessionOwners.Nobody) };
         }
-        return new ZNodeReply
+        EndIfExhausted();
+        if (HasEnded)
         {
-            Zxid = CommittedZxid,
-            Session = Grant(session, _tracker.TimeoutMsOf(session), timeoutMs is null ? SessionOwners.Nobody : _owners.Take(session)),
-        };
+            return Lost(1).Replies[0];
+        }
+        ZNodeReply moved = _sequencer.Move(session, _tracker.TimeoutMsOf(session), NowMs);
+        if (!moved.IsOk)
+        {
+            End(moved.Message);
+            return moved;
+        }
+        _tracker.Add(session, _sequencer.NegotiateTimeoutMs(asked));
+        SessionGrant grant = Grant(session, _tracker.TimeoutMsOf(session), _owners.Take(session, moved.Zxid));
+        return await CommitAsync() ? moved with { Session = grant } : Lost(1).Replies[0];
     }
 
     /// <summary>Closes expired sessions.</summary>
@@ -242,7 +247,7 @@ internal sealed partial class SequencerTerm : IDisposable
             WriteRequest request = batch.Requests[i];
             replies[i] = _owners.Admits(request.Caller.Session, request.Caller.Owner)
                 ? Finish(_sequencer.Execute(request.Caller, request.Operation, nowMs), request)
-                : Moved(request.Caller.Session);
+                : Moved(request.Caller.Session, _sequencer.LastZxid);
             if (replies[i].Error == ZNodeError.ConnectionLoss)
             {
                 End(replies[i].Message);
@@ -277,7 +282,7 @@ internal sealed partial class SequencerTerm : IDisposable
         if (reply.Session is { } opened)
         {
             _tracker.Add(opened.Session, opened.TimeoutMs);
-            return reply with { Session = Grant(opened.Session, opened.TimeoutMs, _owners.Take(opened.Session)) };
+            return reply with { Session = Grant(opened.Session, opened.TimeoutMs, _owners.Take(opened.Session, reply.Zxid)) };
         }
         return reply;
     }
@@ -301,8 +306,8 @@ internal sealed partial class SequencerTerm : IDisposable
     private SessionGrant Grant(SessionId session, int timeoutMs, long owner) =>
         new(session, _password.Of(session), timeoutMs) { Owner = owner };
 
-    private ZNodeReply Moved(SessionId session) =>
-        ZNodeReply.Refused(ZNodeError.SessionMoved, $"Session {session} has moved to another connection.", _sequencer.LastZxid);
+    internal static ZNodeReply Moved(SessionId session, Zxid zxid) =>
+        ZNodeReply.Refused(ZNodeError.SessionMoved, $"Session {session} has moved to another connection.", zxid);
 
     // The reason is null when the grain disposes the term.
     private void End(string? reason)

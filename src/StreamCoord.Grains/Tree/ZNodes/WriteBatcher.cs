@@ -1,3 +1,4 @@
+using StreamCoord.Coordination.Sessions;
 using StreamCoord.Grains.ZNodes.Inspection;
 using StreamCoord.ZNodes;
 
@@ -10,7 +11,7 @@ namespace StreamCoord.Grains.ZNodes;
 /// <remarks>
 /// One per silo; thread-safe. A write completes when its transaction is durable and applied on this silo. If a call fails or the
 /// sequencer's term ends, in-flight writes fail with <see cref="ZNodeError.ConnectionLoss"/> and later writes go to the next term.
-/// Invariant: the zxids of successful writes are in call order.
+/// Invariant: writes take effect in call order, including those whose outcome is unknown. A connection's writes also have no gaps.
 /// </remarks>
 internal sealed class WriteBatcher(ZNodeGrains grains, TreeFeed feed, ZNodeAudit? audit = null)
 {
@@ -27,13 +28,17 @@ internal sealed class WriteBatcher(ZNodeGrains grains, TreeFeed feed, ZNodeAudit
     // Writes not yet sent, in arrival order.
     private readonly Queue<PendingWrite> _waiting = [];
 
-    // Identifies the current sequence of batches to the sequencer. Renewed on each connect.
-    private Guid _sender = Guid.NewGuid();
+    // Identifies this process to the sequencer.
+    private readonly Guid _series = Guid.NewGuid();
+
+    // The current sequence of batches. Both change on each connect. A sequencer of an older release knows only the id.
+    private Guid _sender;
+    private long _generation;
 
     // The sequencer's epoch. Unknown while disconnected; nothing is sent then.
     private LeaderEpoch _term = LeaderEpoch.Unknown;
 
-    // The next batch number. Restarts at 0 with each new _sender.
+    // The next batch number. Restarts at 0 with each generation.
     private long _nextNumber;
 
     // Batches in flight, including those of earlier terms.
@@ -88,16 +93,49 @@ internal sealed class WriteBatcher(ZNodeGrains grains, TreeFeed feed, ZNodeAudit
         }
         while (_waiting.Count > 0 && _inFlight < BatchesInFlightMax)
         {
-            var writes = new PendingWrite[Math.Min(_waiting.Count, BatchRequestsMax)];
-            var requests = new WriteRequest[writes.Length];
-            for (int i = 0; i < writes.Length; i++)
+            List<PendingWrite> writes = new(Math.Min(_waiting.Count, BatchRequestsMax));
+            while (writes.Count < BatchRequestsMax && _waiting.TryDequeue(out PendingWrite? write))
             {
-                writes[i] = _waiting.Dequeue();
-                requests[i] = writes[i].Request;
+                if (TryAdmit(write))
+                {
+                    writes.Add(write);
+                }
             }
-            _inFlight++;
-            _ = SendAsync(new WriteBatch(_sender, _nextNumber++, _term, requests), writes);
+            if (writes.Count > 0)
+            {
+                _inFlight++;
+                WriteRequest[] requests = [.. writes.Select(write => write.Request)];
+                _ = SendAsync(
+                    new WriteBatch(_sender, _nextNumber++, _term, requests) { Series = _series, Generation = _generation },
+                    writes
+                );
+            }
         }
+    }
+
+    // The caller holds _lock.
+    private bool TryAdmit(PendingWrite write)
+    {
+        ZNodeCaller caller = write.Request.Caller;
+        // The sequencer knows only the moves of its own term. This silo's tree has those of all earlier ones.
+        if (caller.Owner != SessionOwners.Nobody && feed.Tree.HasMovedAfter(caller.Session, new Zxid(caller.Owner)))
+        {
+            Drop(write, SequencerTerm.Moved(caller.Session, feed.Tree.Applied));
+            return false;
+        }
+        if (write.Chain?.TrySend(_generation) == false)
+        {
+            Drop(write, Untouched("An earlier write of its connection may have been lost."));
+            return false;
+        }
+        return true;
+    }
+
+    // The caller holds _lock.
+    private static void Drop(PendingWrite write, ZNodeReply refusal)
+    {
+        write.Chain?.Break();
+        write.Complete(refusal);
     }
 
     private async Task ConnectAsync()
@@ -106,7 +144,10 @@ internal sealed class WriteBatcher(ZNodeGrains grains, TreeFeed feed, ZNodeAudit
         string problem = "";
         try
         {
-            term = await Task.Run(() => Sequencer.GetTerm());
+            LeaderEpoch named = await Task.Run(() => Sequencer.GetTerm());
+            // TryAdmit needs every transaction of the earlier terms.
+            await feed.WaitAppliedAsync(Zxid.FirstOf(named));
+            term = named;
         }
 #pragma warning disable CA1031 // Any failure must be reported to the queued writes.
         catch (Exception exception)
@@ -117,21 +158,21 @@ internal sealed class WriteBatcher(ZNodeGrains grains, TreeFeed feed, ZNodeAudit
         lock (_lock)
         {
             _isConnecting = false;
-            (_term, _sender, _nextNumber) = (term, Guid.NewGuid(), 0);
+            (_term, _sender, _generation, _nextNumber) = (term, Guid.NewGuid(), _generation + 1, 0);
             if (term == LeaderEpoch.Unknown)
             {
                 // None of these writes has been sent.
                 ZNodeReply refusal = Untouched(problem);
                 while (_waiting.TryDequeue(out PendingWrite? write))
                 {
-                    write.Complete(refusal);
+                    Drop(write, refusal);
                 }
             }
             SendWaiting(hasJustConnected: true);
         }
     }
 
-    private async Task SendAsync(WriteBatch batch, PendingWrite[] writes)
+    private async Task SendAsync(WriteBatch batch, List<PendingWrite> writes)
     {
         // Leave the calling grain's scheduler before sending or completing. Batches are numbered, so reordering is harmless.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
@@ -162,12 +203,16 @@ internal sealed class WriteBatcher(ZNodeGrains grains, TreeFeed feed, ZNodeAudit
         {
             _inFlight--;
             // Reset before completing the writes: their callers may write again immediately, and must not use the lost term.
-            if (isLost && batch.Term == _term && batch.Sender == _sender)
+            if (isLost && batch.Generation == _generation)
             {
                 _term = LeaderEpoch.Unknown;
             }
+            for (int i = 0; i < writes.Count; i++)
+            {
+                writes[i].Chain?.Settle(lost ?? replies![i]);
+            }
         }
-        for (int i = 0; i < writes.Length; i++)
+        for (int i = 0; i < writes.Count; i++)
         {
             writes[i].Complete(lost ?? replies![i]);
         }
