@@ -35,6 +35,8 @@ internal sealed class ChangeFeed(PartitionLog log, LeaderEpoch term, string path
     public async Task RunAsync(CancellationToken stop)
     {
         ChangePosition? position = await FindPositionAsync(stop);
+        // The previous leader's tree may have been ahead of this one. The watch would then report changes that are already written.
+        await tree.SyncAsync().WaitAsync(stop);
         var channel = new ChangeChannel(ChangesMax);
         await using ICoordinationConnection connection = tree.Connect(ZNodeCaller.Anonymous, channel);
         connection.AddWatch(0, path, WatchKinds.PersistentRecursive);
