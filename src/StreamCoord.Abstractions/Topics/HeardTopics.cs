@@ -31,7 +31,7 @@ public sealed class HeardTopics(ITopicNames heard, TimeProvider time)
             TopicReply reply = await asked.WaitAsync(Patience, time);
             return reply.Error == ErrorCode.LeaderNotAvailable && heard.Describe(name) is { } known ? TopicReply.Done(known) : reply;
         }
-        catch (Exception failure) when (failure is OrleansException or TimeoutException)
+        catch (Exception failure) when (failure.IsUnavailable())
         {
             return heard.Describe(name) is { } known ? TopicReply.Done(known) : await asked;
         }
@@ -79,7 +79,7 @@ public sealed class HeardTopics(ITopicNames heard, TimeProvider time)
         {
             return await asked.WaitAsync(Patience, time);
         }
-        catch (Exception failure) when (failure is OrleansException or TimeoutException)
+        catch (Exception failure) when (failure.IsUnavailable())
         {
             return heard.List() is { Count: > 0 } names ? names : await asked;
         }

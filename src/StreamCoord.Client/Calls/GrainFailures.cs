@@ -7,5 +7,5 @@ namespace StreamCoord.Client.Calls;
 internal static class GrainFailures
 {
     /// <summary>Whether a retry may succeed: the call was rejected or timed out, or the silo was unreachable.</summary>
-    public static bool IsTransient(Exception failure) => failure is OrleansException or TimeoutException or IOException;
+    public static bool IsTransient(Exception failure) => failure.IsUnavailable() || failure is IOException;
 }

@@ -157,7 +157,7 @@ internal sealed class StreamExplanationResource(
             ];
             return (found, all.Error == ErrorCode.None ? [] : [Gap]);
         }
-        catch (Exception failure) when (failure is OrleansException or TimeoutException)
+        catch (Exception failure) when (failure.IsUnavailable())
         {
             return ([], [Gap]);
         }

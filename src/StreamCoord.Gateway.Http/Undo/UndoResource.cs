@@ -150,7 +150,7 @@ internal sealed class UndoResource(IEnumerable<IUndoer> undoers, ZNodeRequests z
                 && (undoer.Kind != SubjectKinds.Group || context.AllowsGroup(AclOperation.Describe, mistake.Name))
             );
         }
-        catch (Exception failure) when (failure is IOException or OperationCanceledException or OrleansException or TimeoutException)
+        catch (Exception failure) when (failure.IsUnavailable() || failure is IOException or OperationCanceledException)
         {
             string reason = failure is OperationCanceledException ? "Their history was not read in time." : failure.Message;
             throw new RequestException(

@@ -28,7 +28,7 @@ internal static class TopicLookup
         {
             return await call();
         }
-        catch (Exception failure) when (failure is OrleansException or TimeoutException)
+        catch (Exception failure) when (failure.IsUnavailable())
         {
             return TopicReply.Refused(unanswered, $"The node that manages the topic could not be reached: {failure.Message}");
         }

@@ -65,7 +65,7 @@ internal sealed class PartitionLeaders(ILocalPartitions locals, ILocalFollowers 
             PartitionDescription description = await grains.GetGrain<IPartitionGrain>(partition.ToString()).Describe();
             return IsLedElsewhere(partition) ? ErrorCode.NotLeaderOrFollower : description.Error;
         }
-        catch (Exception failure) when (failure is OrleansException or TimeoutException)
+        catch (Exception failure) when (failure.IsUnavailable())
         {
             return ErrorCode.NotLeaderOrFollower;
         }

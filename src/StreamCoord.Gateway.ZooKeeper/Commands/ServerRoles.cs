@@ -18,7 +18,7 @@ internal sealed class ServerRoles(ZooKeeperListener listener, Lazy<IGrainFactory
             TopicReply tree = await grains.Value.GetGrain<ITopicGrain>(IZNodeTreeGrain.TreeName).Describe();
             return tree.Topic is { } topic ? ServerRole.Of(listener.NodeId, topic.Partitions[0]) : ServerRole.Unknown;
         }
-        catch (Exception failure) when (failure is OrleansException or TimeoutException)
+        catch (Exception failure) when (failure.IsUnavailable())
         {
             return ServerRole.Unknown;
         }

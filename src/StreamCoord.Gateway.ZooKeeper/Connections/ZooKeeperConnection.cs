@@ -108,7 +108,7 @@ internal sealed partial class ZooKeeperConnection(IDuplexPipe pipe, ClientAddres
         {
             // The client disconnected or the silo is stopping.
         }
-        catch (Exception failure) when (failure is OrleansException or TimeoutException)
+        catch (Exception failure) when (failure.IsUnavailable())
         {
             LogClosed(logger, client, Session, $"The znode tree cannot be reached now: {failure.Message}");
         }

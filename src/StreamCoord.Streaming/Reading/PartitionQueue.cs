@@ -189,7 +189,7 @@ internal sealed class PartitionQueue : IQueueAdapterReceiver, IQueueCache, ICall
                     await OnNewsAsync(news);
                 }
             }
-            catch (Exception failure) when (failure is OrleansException or TimeoutException)
+            catch (Exception failure) when (failure.IsUnavailable())
             {
                 await Task.Delay(RetryPause, _context.Time, stopping)
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);

@@ -1,3 +1,4 @@
+using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Mirrors;
 using StreamCoord.Mirrors;
 using StreamCoord.Protocol.Kafka.Client;
@@ -78,10 +79,18 @@ internal sealed class MirrorFeature(Cluster cluster, TopicClients clients) : Fea
             replica,
             _ => throw new NotSupportedException("These silos have no topics in which a resync could save records."),
             silo.Process,
-            warning => partition.Require(false, warning)
+            warning => partition.Require(false, warning),
+            silo.Get<Attempts>()
         );
         using var metrics = new MirrorMetrics();
-        var fetcher = new BrokerFetcher("source", new Source(this, silo), new BytePace(silo.Process), metrics, silo.Process);
+        var fetcher = new BrokerFetcher(
+            "source",
+            new Source(this, silo),
+            new BytePace(silo.Process),
+            metrics,
+            silo.Process,
+            silo.Get<Attempts>()
+        );
         for (Task fetching = Task.CompletedTask; replica.MayLead && !replica.IsRemoved && !silo.IsStopping; )
         {
             task.Follow(order, cluster: null, CancellationToken.None);

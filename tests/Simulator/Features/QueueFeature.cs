@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Shares;
 using StreamCoord.Groups;
 using StreamCoord.Groups.Shares;
@@ -134,6 +135,7 @@ internal sealed class QueueFeature(Cluster cluster, TopicClients clients) : Feat
             new ShareMetrics(silo.Process),
             silo.Get<IGrainFactory>(),
             silo.Process,
+            silo.Get<Attempts>(),
             silo.Get<ILogger<ShareServices>>()
         );
 

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Tiering;
 using StreamCoord.Log;
 using StreamCoord.Log.Tiering;
@@ -31,7 +32,9 @@ internal sealed class TierFeature(Cluster cluster, TopicClients clients) : Featu
                 {
                     if (silo.FindConfigured(partition) is { } replica)
                     {
-                        tiered.GetOrAdd(replica, _ => new(replica, around, limits, silo.Process)).Tick(CancellationToken.None);
+                        tiered
+                            .GetOrAdd(replica, _ => new(replica, around, limits, silo.Process, silo.Get<Attempts>()))
+                            .Tick(CancellationToken.None);
                     }
                     return Task.CompletedTask;
                 });

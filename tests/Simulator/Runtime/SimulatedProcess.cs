@@ -82,7 +82,7 @@ internal sealed class SimulatedProcess(World world, int machine) : TimeProvider,
 
     public ILogger CreateLogger(string categoryName) => this;
 
-    public bool IsEnabled(LogLevel logLevel) => IsAlive && (world.IsTraced || logLevel == LogLevel.Critical);
+    public bool IsEnabled(LogLevel logLevel) => IsAlive && (world.IsTraced || logLevel >= LogLevel.Warning);
 
     public IDisposable? BeginScope<TState>(TState state)
         where TState : notnull => null;
@@ -95,7 +95,11 @@ internal sealed class SimulatedProcess(World world, int machine) : TimeProvider,
         Func<TState, Exception?, string> formatter
     )
     {
-        if (IsEnabled(logLevel))
+        if (IsEnabled(logLevel) && exception?.IsUnexpected() == true)
+        {
+            world.Fail($"node {machine} has logged an unexpected exception: {exception}");
+        }
+        else if (IsAlive && (world.IsTraced || logLevel == LogLevel.Critical))
         {
             string line = $"node {machine} {logLevel}: {formatter(state, exception)} {exception?.Message}";
             (logLevel == LogLevel.Critical && HasStarted ? (Action<string>)world.Fail : world.Trace)(line);

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using StreamCoord.Grains.InternalLogs;
+using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Tests.Leadership;
 using StreamCoord.Log;
@@ -43,7 +44,15 @@ public sealed class CopyRemovalTests : IAsyncLifetime
         );
         var moves = new LeadershipMoves(context, NullLogger<LeadershipMoves>.Instance);
         var outage = new DatabaseOutage("database", TimeProvider.System, NullLogger<DatabaseOutage>.Instance);
-        _silo = new ReplicaRegistry(_logs, topics, moves, outage, context, NullLogger<ReplicaRegistry>.Instance);
+        _silo = new ReplicaRegistry(
+            _logs,
+            topics,
+            moves,
+            outage,
+            context,
+            new Attempts(TimeProvider.System, NullLogger<Attempts>.Instance),
+            NullLogger<ReplicaRegistry>.Instance
+        );
         var lifecycle = new FirstStages();
         _silo.Participate(lifecycle);
         await lifecycle.StartAsync(ServiceLifecycleStage.RuntimeStorageServices);

@@ -65,7 +65,7 @@ internal sealed class NameResource(
         {
             return (await grains.GetGrain<IGroupCatalogueGrain>(0).List().WaitAsync(Timeout, time)).Groups.Select(group => group.GroupId);
         }
-        catch (Exception failure) when (failure is OrleansException or TimeoutException)
+        catch (Exception failure) when (failure.IsUnavailable())
         {
             // The other names are still useful while a coordinator is unreachable.
             return [];

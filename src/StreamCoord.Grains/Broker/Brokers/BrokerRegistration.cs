@@ -29,6 +29,7 @@ internal sealed partial class BrokerRegistration : IAsyncDisposable
     private readonly ControllerElection _election;
     private readonly NodeId _node;
     private readonly TimeProvider _time;
+    private readonly Attempts _attempts;
     private readonly ILogger<BrokerRegistration> _logger;
     private readonly CancellationTokenSource _stopping = new();
     private readonly SemaphoreSlim _wake = new(0, 1);
@@ -44,9 +45,11 @@ internal sealed partial class BrokerRegistration : IAsyncDisposable
         ControllerElection election,
         ClusterIdentity identity,
         TimeProvider time,
+        Attempts attempts,
         ILogger<BrokerRegistration> logger
     )
     {
+        _attempts = attempts;
         (_tree, _start, _election, _node, _time, _logger) = (tree, start, election, identity.NodeId, time, logger);
         watch.Changed += change =>
         {
@@ -129,7 +132,7 @@ internal sealed partial class BrokerRegistration : IAsyncDisposable
 
     private async Task TryAsync(Func<Task> round)
     {
-        if (await Attempts.TryAsync(round) is { } reason && !_stopping.IsCancellationRequested)
+        if (await _attempts.TryAsync(round) is { } reason && !_stopping.IsCancellationRequested)
         {
             LogFailed(_logger, _node, reason);
         }

@@ -20,6 +20,7 @@ internal sealed class PartitionMaintenance(
     ReplicaConfigs configs,
     IOptions<LogOptions> options,
     TimeProvider time,
+    Attempts attempts,
     ILogger<PartitionMaintenance> logger
 ) : BackgroundJob(new JobSchedule(options.Value.MaintenanceIntervalMs) { RunsAtStartup = false }, time, logger)
 {
@@ -48,7 +49,7 @@ internal sealed class PartitionMaintenance(
                     if (replica.HasLostEnd)
                     {
                         // A new epoch reports the loss. By the partition's next use, no backup may have the records any more.
-                        await Attempts.TryAsync(replica.EnsureTermAsync);
+                        await attempts.TryAsync(replica.EnsureTermAsync);
                     }
                 }
             }

@@ -48,7 +48,7 @@ internal sealed class PartitionTopics(
             await asked.WaitAsync(HeardTopics.Patience, time);
             return null;
         }
-        catch (Exception failure) when (failure is OrleansException or TimeoutException)
+        catch (Exception failure) when (failure.IsUnavailable())
         {
             return
                 names.Value?.FindId(partition.Topic) is { } topicId && await replicas.FindRowAsync(topicId, partition.Partition) is not null

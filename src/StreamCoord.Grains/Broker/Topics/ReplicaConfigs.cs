@@ -34,6 +34,7 @@ internal sealed partial class ReplicaConfigs : BackgroundJob
     private readonly ChangeFeeds _feeds;
     private readonly MetadataStart _start;
     private readonly Lazy<ITopicNames?> _names;
+    private readonly Attempts _attempts;
     private readonly ILogger<ReplicaConfigs> _logger;
     private readonly TopicLookups<bool> _refreshes = new();
 
@@ -61,10 +62,12 @@ internal sealed partial class ReplicaConfigs : BackgroundJob
         ChangeFeeds feeds,
         TreeFollowing tree,
         Lazy<ITopicNames?> names,
+        Attempts attempts,
         ILogger<ReplicaConfigs> logger
     )
         : base(new JobSchedule(IntervalMs), tree.Time, logger)
     {
+        _attempts = attempts;
         (_replicas, _rows, _nodes, _internalTopics, _store) = (replicas, rows, nodes, internalTopics, store);
         (_settings, _capabilities, _feeds, _start, _names, _logger) = (settings, capabilities, feeds, tree.Start, names, logger);
         _deleted = deleted;
@@ -112,11 +115,11 @@ internal sealed partial class ReplicaConfigs : BackgroundJob
         {
             return;
         }
-        Task refreshing = Attempts.TryAsync(() => RefreshAsync(name));
+        Task refreshing = _attempts.TryAsync(() => RefreshAsync(name));
         await Task.WhenAny(refreshing.WaitAsync(HeardTopics.Patience, Time));
         if (replica.CheckConfigured() is not null)
         {
-            await Task.WhenAny(Attempts.TryAsync(() => ReadAsync(name, isSynced: false)).WaitAsync(HeardTopics.Patience, Time));
+            await Task.WhenAny(_attempts.TryAsync(() => ReadAsync(name, isSynced: false)).WaitAsync(HeardTopics.Patience, Time));
         }
         await (isTreeUp && replica.CheckConfigured() is not null ? refreshing : Task.CompletedTask);
     }
@@ -161,7 +164,7 @@ internal sealed partial class ReplicaConfigs : BackgroundJob
         }
         // The next round checks whether this succeeded.
         _isScanDue = true;
-        bool isSynced = await Attempts.TryAsync(SyncAsync) is null;
+        bool isSynced = await _attempts.TryAsync(SyncAsync) is null;
         foreach (TopicId topicId in due)
         {
             stopping.ThrowIfCancellationRequested();
@@ -174,7 +177,7 @@ internal sealed partial class ReplicaConfigs : BackgroundJob
         if (
             _internalTopics.Find(topicId) is null
             && _names.Value?.FindName(topicId) is { } name
-            && await Attempts.TryAsync(() => read(name)) is { } failure
+            && await _attempts.TryAsync(() => read(name)) is { } failure
         )
         {
             LogUnconfigured(_logger, topicId, failure);

@@ -1,4 +1,3 @@
-using System.Data.Common;
 using StreamCoord.Brokers;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Leadership;
@@ -71,7 +70,7 @@ internal sealed class TopicPlaces(
             await table.FindAsync(TreePartition.TopicId, 0);
             return null;
         }
-        catch (Exception failure) when (failure is DbException or DatabaseException or TimeoutException)
+        catch (Exception failure) when (failure.IsUnavailable() || failure is DatabaseException)
         {
             return failure.Message;
         }

@@ -97,7 +97,7 @@ internal sealed partial class Backup(
         {
             await Task.WhenAll(silos.Select(tell));
         }
-        catch (Exception failure) when (failure is OrleansException or TimeoutException or OperationCanceledException)
+        catch (Exception failure) when (failure.IsUnavailable() || failure is OperationCanceledException)
         {
             // A cancelled call must not stop the heartbeats either. The unreachable silo's partitions have moved to silos that were
             // notified.

@@ -46,7 +46,7 @@ internal sealed partial class Backups(
                 }
                 refusal = reply;
             }
-            catch (Exception failure) when (failure is OrleansException or TimeoutException)
+            catch (Exception failure) when (failure.IsUnavailable())
             {
                 refusal = Refused(failure.Message);
             }
@@ -114,7 +114,7 @@ internal sealed partial class Backups(
         {
             return await silo.Release(id);
         }
-        catch (Exception failure) when (failure is OrleansException or TimeoutException or OperationCanceledException)
+        catch (Exception failure) when (failure.IsUnavailable() || failure is OperationCanceledException)
         {
             return false;
         }

@@ -9,7 +9,15 @@ namespace StreamCoord.Grains.Backups;
 /// Takes backups that refer to the uploaded records instead of copying them. The manifests are znodes, so the backup has those of its
 /// instant. Thread-safe.
 /// </summary>
-internal sealed class TierBackups(Backups backups, Tier tier, TierCatalog catalog, TierFolder folder, TierPins pins, TierAudit audit)
+internal sealed class TierBackups(
+    Backups backups,
+    Tier tier,
+    TierCatalog catalog,
+    TierFolder folder,
+    TierPins pins,
+    TierAudit audit,
+    Attempts attempts
+)
 {
     // Why the last backup lacks the producer state of a partition, or null. Backups run one at a time.
     private volatile string? _gap;
@@ -52,7 +60,7 @@ internal sealed class TierBackups(Backups backups, Tier tier, TierCatalog catalo
     public async Task<(string? Gap, bool IsLoss)> CheckAsync(CancellationToken stop)
     {
         int missing = 0;
-        string? failure = await Attempts.TryAsync(async () =>
+        string? failure = await attempts.TryAsync(async () =>
         {
             // From now on, a data directory that does not know this backup cannot delete its objects.
             await folder.Claim.ConfirmAsync(Tier.ClaimsOf(await folder.FindAsync())).WaitAsync(stop);

@@ -102,7 +102,7 @@ internal sealed class Balancer(
         {
             return await call();
         }
-        catch (Exception failure) when (failure is TreeRefusedException or OrleansException or TimeoutException)
+        catch (Exception failure) when (failure.IsUnavailable())
         {
             throw new IOException(
                 $"The balancer is unavailable: {failure.Message} Check 'streamcoord cluster status', and retry.",

@@ -86,7 +86,7 @@ internal sealed class BrokerDrain(
         {
             return new DrainReply(ErrorCode.KafkaStorageError, $"The leadership table could not be read or written: {failure.Message}", 0);
         }
-        catch (Exception failure) when (failure is TreeRefusedException or CoordinationUnavailableException)
+        catch (Exception failure) when (failure.IsUnavailable())
         {
             return new DrainReply(
                 ErrorCode.KafkaStorageError,

@@ -4,7 +4,7 @@ using StreamCoord.Grains.Jobs;
 namespace StreamCoord.Grains.Figures;
 
 /// <summary>Measures the gauges of every <see cref="IGaugeSource"/>, and reads their series. Thread-safe.</summary>
-internal sealed class Gauges(IEnumerable<IGaugeSource> sources, SeriesReader series, TimeProvider time) : IGaugeHistory
+internal sealed class Gauges(IEnumerable<IGaugeSource> sources, SeriesReader series, TimeProvider time, Attempts attempts) : IGaugeHistory
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
 
@@ -27,7 +27,7 @@ internal sealed class Gauges(IEnumerable<IGaugeSource> sources, SeriesReader ser
     private async Task<IReadOnlyList<Gauge>> MeasureAsync(IGaugeSource source)
     {
         IReadOnlyList<Gauge> gauges = [];
-        await Attempts.TryAsync(async () => gauges = await source.MeasureAsync().WaitAsync(Patience, time));
+        await attempts.TryAsync(async () => gauges = await source.MeasureAsync().WaitAsync(Patience, time));
         return gauges;
     }
 }

@@ -3,7 +3,6 @@ using Orleans.Concurrency;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Coordinators;
 using StreamCoord.Grains.Partitions;
-using StreamCoord.Grains.Topics;
 using StreamCoord.Groups;
 using StreamCoord.Memory;
 using StreamCoord.Shares;
@@ -265,7 +264,7 @@ internal sealed class LedConsumerGroupGrain(
         {
             await loading.WaitAsync(TimeSpan.FromMilliseconds(options.LoadWaitMs), time);
         }
-        catch (Exception failure) when (failure is TimeoutException or TreeRefusedException)
+        catch (Exception failure) when (failure.IsUnavailable())
         {
             return refuse(ErrorCode.CoordinatorLoadInProgress, "The coordinator is loading topic metadata. Try again.");
         }

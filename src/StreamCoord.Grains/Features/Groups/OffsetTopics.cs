@@ -83,7 +83,7 @@ internal sealed class OffsetTopics(
         {
             return null;
         }
-        catch (Exception failure) when (failure is OrleansException or TimeoutException)
+        catch (Exception failure) when (failure.IsUnavailable())
         {
             throw new CoordinatorUnavailableException(
                 ErrorCode.CoordinatorLoadInProgress,

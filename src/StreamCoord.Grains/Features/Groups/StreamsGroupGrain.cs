@@ -16,6 +16,7 @@ internal sealed class StreamsGroupGrain(
     CoordinatorLocator leaders,
     CapabilityGate capabilities,
     MetadataStart start,
+    Attempts attempts,
     ClientLimits? limits = null
 ) : Grain, IStreamsGroupGrain
 {
@@ -39,7 +40,7 @@ internal sealed class StreamsGroupGrain(
                     ? StreamsHeartbeatReply.Refused(ErrorCode.InvalidRequest, obstacle)
                     : StreamsHeartbeatReply.Refused(ErrorCode.CoordinatorLoadInProgress, "The silo is starting. Try again.");
             }
-            if (await Attempts.TryAsync(() => capabilities.RecordAsync(Use)) is { } failure)
+            if (await attempts.TryAsync(() => capabilities.RecordAsync(Use)) is { } failure)
             {
                 return StreamsHeartbeatReply.Refused(ErrorCode.CoordinatorNotAvailable, failure);
             }

@@ -1,5 +1,4 @@
 using StreamCoord.Grains.Cluster;
-using StreamCoord.Grains.Jobs;
 using StreamCoord.Mirrors;
 using StreamCoord.Partitions;
 using StreamCoord.Protocol.Kafka.Client;
@@ -74,14 +73,14 @@ internal sealed class MirrorCheck(MirrorServices services)
     {
         (RemoteMetadata metadata, IReadOnlyList<string> znodeProblems) = await ConnectAsync(source, settings, stop);
         TopicSelection selection = services.SelectionOf(settings);
-        SourceSurvey survey = await SourceSurvey.ReadAsync(source, metadata, settings, selection.Includes, stop);
+        SourceSurvey survey = await SourceSurvey.ReadAsync(source, metadata, settings, selection.Includes, services.Attempts, stop);
         HashSet<string> topics = [.. survey.Topics.Select(topic => topic.Name)];
         List<string> problems = [.. survey.Problems, .. znodeProblems, .. FindMissing(selection.Named, metadata)];
         long offsets = 0;
         foreach (RemoteTopic[] some in survey.Topics.Chunk(ProbesMax))
         {
             problems.AddRange(
-                await Attempts.TryEachAsync(
+                await services.Attempts.TryEachAsync(
                     some,
                     topic => $"Topic '{topic.Name}'",
                     async topic => Interlocked.Add(ref offsets, await ProbeAsync(source, topic, stop))
@@ -91,7 +90,7 @@ internal sealed class MirrorCheck(MirrorServices services)
         }
         long? bytes = null;
         // Managed services often hide the sizes.
-        _ = await Attempts.TryAsync(async () =>
+        _ = await services.Attempts.TryAsync(async () =>
             bytes = (await source.ReadSizesAsync(metadata, stop)).Where(size => topics.Contains(size.Key.Topic)).Sum(size => size.Value)
         );
         AclBinding[] acls =
@@ -196,8 +195,8 @@ internal sealed class MirrorCheck(MirrorServices services)
         string[] topics = [.. survey.Topics.Select(topic => topic.Name)];
         Dictionary<string, RemoteConfig[]> configs = await source.ReadConfigsAsync(topics, names: null, stop);
         (string[] users, int quotas) = ([], 0);
-        string? usersProblem = await Attempts.TryAsync(async () => users = await source.ListUsersAsync(stop));
-        string? quotasProblem = await Attempts.TryAsync(async () => quotas = await source.CountQuotasAsync(stop));
+        string? usersProblem = await services.Attempts.TryAsync(async () => users = await source.ListUsersAsync(stop));
+        string? quotasProblem = await services.Attempts.TryAsync(async () => quotas = await source.CountQuotasAsync(stop));
         string?[] findings =
         [
             List(

@@ -18,6 +18,7 @@ internal sealed partial class MirrorKeeper(
     MirrorAdministration mirrors,
     MirrorMetrics metrics,
     TimeProvider time,
+    Attempts attempts,
     ILogger<MirrorKeeper> logger
 ) : BackgroundJob(new JobSchedule(2_000) { RunsAtStartup = false }, time, logger), IProblemSource
 {
@@ -81,7 +82,7 @@ internal sealed partial class MirrorKeeper(
             LogProblem(logger, mirror, problem);
         }
         // The tree reports its own outages.
-        _ = await Attempts.TryAsync(async () => _hasMirrors = all.Count > 0 || await tree.ListAsync(MirrorStore.Root) is not []);
+        _ = await attempts.TryAsync(async () => _hasMirrors = all.Count > 0 || await tree.ListAsync(MirrorStore.Root) is not []);
     }
 
     [LoggerMessage(3102, LogLevel.Warning, "Mirror '{Mirror}': {Problem}")]

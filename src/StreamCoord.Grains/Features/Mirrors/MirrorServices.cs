@@ -3,6 +3,7 @@ using StreamCoord.Events;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Security;
 using StreamCoord.Grains.Topics;
@@ -38,6 +39,7 @@ internal sealed record MirrorServices(
     MirrorMetrics Metrics,
     IEventLog Events,
     TimeProvider Time,
+    Attempts Attempts,
     ILogger<MirrorServices> Logger,
     IZNodeMirrors ZNodes,
     CopyCalls Copies,

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Startup;
 using StreamCoord.Problems;
 
@@ -11,6 +12,7 @@ internal sealed class ProblemsFeature : IFeature
     {
         services.AddParticipant<ClusterProblems>();
         services.AddSingleton<IClusterProblems>(provider => provider.GetRequiredService<ClusterProblems>());
+        services.AddSingleton<IProblemSource, UnexpectedExceptions>();
         services.AddReportingParticipant<MovedKeyProblems>();
     }
 }

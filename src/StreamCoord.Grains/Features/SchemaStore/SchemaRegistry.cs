@@ -125,7 +125,7 @@ internal sealed class SchemaRegistry(
         {
             return await call().WaitAsync(Timeout, time);
         }
-        catch (Exception failure) when (failure is OrleansException or TimeoutException or System.Data.Common.DbException)
+        catch (Exception failure) when (failure.IsUnavailable())
         {
             throw new RegistryException(
                 failure is TimeoutException ? RegistryError.Timeout : RegistryError.ForwardingFailed,

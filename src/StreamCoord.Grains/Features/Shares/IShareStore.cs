@@ -35,7 +35,8 @@ internal interface IShareStore
 }
 
 /// <summary>Keeps the state at the group's coordinator.</summary>
-internal sealed class CoordinatorShareStore(ShareRoutes routes, GroupConfigStore configs, CapabilityGate capabilities) : IShareStore
+internal sealed class CoordinatorShareStore(ShareRoutes routes, GroupConfigStore configs, CapabilityGate capabilities, Attempts attempts)
+    : IShareStore
 {
     private static readonly CapabilityUse Use = SharesFeature.JobHandling.For("A queue");
 
@@ -53,7 +54,7 @@ internal sealed class CoordinatorShareStore(ShareRoutes routes, GroupConfigStore
         {
             return new(ErrorCode.CoordinatorNotAvailable, IShareStore.DescribeSuspension(groupId));
         }
-        if (AreAllUpgraded && await Attempts.TryAsync(() => capabilities.RecordAsync(Use)) is { } failure)
+        if (AreAllUpgraded && await attempts.TryAsync(() => capabilities.RecordAsync(Use)) is { } failure)
         {
             return new(ErrorCode.CoordinatorNotAvailable, failure);
         }

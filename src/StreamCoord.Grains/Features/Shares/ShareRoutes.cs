@@ -52,7 +52,7 @@ internal sealed class ShareRoutes(CoordinatorLocator leaders, IGrainFactory grai
                 ? await call(Find<TGrain>(node, groupId, partition))
                 : refuse(away, $"Node {node} is down, or runs a version without share groups. Try again.");
         }
-        catch (Exception failure) when (failure is OrleansException or TimeoutException)
+        catch (Exception failure) when (failure.IsUnavailable())
         {
             return refuse(away, $"Node {node} could not be reached: {failure.Message}");
         }

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Replicas;
 
 namespace StreamCoord.Grains.Shares;
@@ -11,5 +12,6 @@ internal sealed record ShareServices(
     ShareMetrics Metrics,
     IGrainFactory Grains,
     TimeProvider Time,
+    Attempts Attempts,
     ILogger<ShareServices> Logger
 );

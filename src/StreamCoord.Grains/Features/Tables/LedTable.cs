@@ -183,7 +183,7 @@ internal sealed class LedTable(TableTopic topic, LeaderTerm term, TableServices 
         );
 
     private async Task<Failure?> TryAsync(Failure? before, Func<Task> work) =>
-        await Attempts.TryAsync(work) is { } message && services.Time.GetTimestamp() is var now
+        await services.Attempts.TryAsync(work) is { } message && services.Time.GetTimestamp() is var now
             ? new(message, before?.Since ?? now, now)
             : null;
 

@@ -123,7 +123,7 @@ internal sealed class TableCatalog(TableServices services, TableTopics topics, T
         using var patience = new CancellationTokenSource(TimeSpan.FromMilliseconds(services.Options.FreshWaitMs), services.Time);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellationToken);
         bool isFresh = false;
-        await Attempts.TryAsync(async () => isFresh = await FreshenAsync(topic, stop.Token).WaitAsync(stop.Token));
+        await services.Attempts.TryAsync(async () => isFresh = await FreshenAsync(topic, stop.Token).WaitAsync(stop.Token));
         cancellationToken.ThrowIfCancellationRequested();
         if (await FindAsync(topic) is not (var found, _, var state))
         {
@@ -193,7 +193,7 @@ internal sealed class TableCatalog(TableServices services, TableTopics topics, T
         var partitions = new TablePartitions(found, services);
         Task<long>[] ends = [.. Enumerable.Range(0, count).Select(partition => FindEndAsync(partitions, partition, stop))];
         // While one partition has no leader, the table still gets the records of the others.
-        await Attempts.TryAsync(() =>
+        await services.Attempts.TryAsync(() =>
             Task.WhenAll(ends).WaitAsync(TimeSpan.FromMilliseconds(services.Options.FreshWaitMs / 4.0), services.Time, stop)
         );
         // After a restore, the files may be missing until the writer has copied or rebuilt the table.
@@ -201,7 +201,7 @@ internal sealed class TableCatalog(TableServices services, TableTopics topics, T
         for (int tries = 0; state?.Owner != owner || !await HasAllAsync(state, ends); tries++)
         {
             await Task.Delay(tries == 0 ? TimeSpan.Zero : RetryPause, services.Time, stop);
-            await Attempts.TryAsync(async () => await (await FindWriterAsync(found)).Commit(topic).WaitAsync(stop));
+            await services.Attempts.TryAsync(async () => await (await FindWriterAsync(found)).Commit(topic).WaitAsync(stop));
             await services.Nodes.SyncAsync();
             state = await ReadStateAsync(found.TopicId);
         }
@@ -235,7 +235,7 @@ internal sealed class TableCatalog(TableServices services, TableTopics topics, T
 
     private async Task<TableState?> ReadStateAsync(TopicId topicId) => (await services.Nodes.ReadAsync(topicId)).State;
 
-    private Task<string?> TrySyncAsync() => Attempts.TryAsync(() => services.Nodes.SyncAsync().WaitAsync(Patience, services.Time));
+    private Task<string?> TrySyncAsync() => services.Attempts.TryAsync(() => services.Nodes.SyncAsync().WaitAsync(Patience, services.Time));
 
     private async Task<INodeTablesGrain> FindWriterAsync(TableTopic topic) =>
         await replicas.FindRowAsync(topic.TopicId, 0) is { } row
@@ -247,6 +247,8 @@ internal sealed class TableCatalog(TableServices services, TableTopics topics, T
         string? problem = null;
         Func<Task> ask = async () =>
             problem = await (await FindWriterAsync(topic)).FindProblem(topic.Name).WaitAsync(Patience, services.Time);
-        return await Attempts.TryAsync(ask) is null ? problem : "The leader of partition 0, which writes the table, did not respond.";
+        return await services.Attempts.TryAsync(ask) is null
+            ? problem
+            : "The leader of partition 0, which writes the table, did not respond.";
     }
 }

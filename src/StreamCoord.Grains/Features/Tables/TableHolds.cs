@@ -7,7 +7,7 @@ using StreamCoord.Tables;
 namespace StreamCoord.Grains.Tables;
 
 /// <summary>Tells this silo's replicas which records their topic's table still needs. An old answer only keeps more. Thread-safe.</summary>
-internal sealed class TableHolds(ReplicaRegistry replicas, TableNodes nodes, TableOptions options) : IRecordHolders
+internal sealed class TableHolds(ReplicaRegistry replicas, TableNodes nodes, TableOptions options, Attempts attempts) : IRecordHolders
 {
     public async Task<RecordHolds> FindAsync(TopicId topicId, int partition)
     {
@@ -16,7 +16,7 @@ internal sealed class TableHolds(ReplicaRegistry replicas, TableNodes nodes, Tab
             return RecordHolds.None;
         }
         long from = 0;
-        await Attempts.TryAsync(async () => from = (await nodes.ReadAsync(topicId)).State?.OffsetOf(partition) ?? 0);
+        await attempts.TryAsync(async () => from = (await nodes.ReadAsync(topicId)).State?.OffsetOf(partition) ?? 0);
         return new([new RecordHold(new Offset(Math.Max(from, 0)), options.RetentionWaitBytes) { IsPassive = true }]);
     }
 }

@@ -73,7 +73,7 @@ internal sealed partial class TableJob(TableTopics topics, ReplicaRegistry repli
     protected override async Task RunRoundAsync(CancellationToken stopping)
     {
         // A partition that cannot be led now is a problem of its own.
-        await Attempts.TryEachAsync(topics.All.Select(topic => topic.Name).Union(_led.Keys), name => name, EnsureAsync);
+        await services.Attempts.TryEachAsync(topics.All.Select(topic => topic.Name).Union(_led.Keys), name => name, EnsureAsync);
         HashSet<(string, string)> failing =
         [
             .. Tables.Where(table => table.Problem is not null).Select(table => (table.Topic.Name, table.Problem!)),

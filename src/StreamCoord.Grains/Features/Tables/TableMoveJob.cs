@@ -43,7 +43,7 @@ internal sealed class TableMoveJob(
         {
             if (
                 services.Images.FindName(topicId) is { } name
-                && await Attempts.TryAsync(() => MoveAsync(name, state, stopping)) is { } failure
+                && await services.Attempts.TryAsync(() => MoveAsync(name, state, stopping)) is { } failure
             )
             {
                 string message = $"The table of topic '{name}' cannot be copied to this cluster's own folder. {failure}";

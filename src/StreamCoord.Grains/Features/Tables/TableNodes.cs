@@ -10,7 +10,7 @@ namespace StreamCoord.Grains.Tables;
 
 /// <summary>The znodes of tables: one for each topic's state and each deletion. Failures are <see cref="TableException"/>s.</summary>
 /// <remarks>Thread-safe. A state's znode stays until its topic is deleted, so that its version never repeats.</remarks>
-internal sealed class TableNodes(ServiceTree tree, TimeProvider time) : ITableDeletions, ITierTenant
+internal sealed class TableNodes(ServiceTree tree, TimeProvider time, Attempts attempts) : ITableDeletions, ITierTenant
 {
     private const string Root = "/streamcoord/tables";
     private const string States = $"{Root}/topics";
@@ -52,7 +52,7 @@ internal sealed class TableNodes(ServiceTree tree, TimeProvider time) : ITableDe
     public async Task<string?> DescribeCopyingAsync(Func<Task<string>> findFolder)
     {
         int count = 0;
-        return await Attempts.TryAsync(async () => count = (await ListElsewhereAsync(findFolder)).Count) is { } failure
+        return await attempts.TryAsync(async () => count = (await ListElsewhereAsync(findFolder)).Count) is { } failure
                 ? $"Tables may still have to be copied: {failure}"
             : count > 0
                 ? $"{count} table(s) are still being copied from a data directory, or from the cluster that this one was restored or "
@@ -128,7 +128,7 @@ internal sealed class TableNodes(ServiceTree tree, TimeProvider time) : ITableDe
         {
             return await call.WaitAsync(Timeout, time);
         }
-        catch (Exception failure) when (failure is TimeoutException or OrleansException or CoordinationUnavailableException)
+        catch (Exception failure) when (failure.IsUnavailable())
         {
             throw new TableException($"The tables' znodes are unavailable: {failure.Message}", failure);
         }

@@ -1,4 +1,3 @@
-using StreamCoord.Grains.Jobs;
 using StreamCoord.Partitions;
 using StreamCoord.Schemas.Payloads;
 using StreamCoord.Schemas.Registry;
@@ -62,7 +61,7 @@ internal sealed class TablePartitions(TableTopic topic, TableServices services) 
     {
         T reply = default!;
         IPartitionGrain grain = services.Grains.GetGrain<IPartitionGrain>(new TopicPartition(topic.Name, partition).ToString());
-        return await Attempts.TryAsync(async () => reply = await call(grain).WaitAsync(timeout, services.Time)) is { } failure
+        return await services.Attempts.TryAsync(async () => reply = await call(grain).WaitAsync(timeout, services.Time)) is { } failure
                 ? refuse(ErrorCode.LeaderNotAvailable, $"Its leader did not respond. {failure}")
             : HasItsName() ? reply
             : refuse(ErrorCode.UnknownTopicOrPartition, "The topic was deleted.");

@@ -1,4 +1,5 @@
 using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Schemas;
 using StreamCoord.Tables;
@@ -16,7 +17,8 @@ internal sealed record TableServices(
     ISchemaRegistry Schemas,
     IGrainFactory Grains,
     IdSource Ids,
-    TimeProvider Time
+    TimeProvider Time,
+    Attempts Attempts
 )
 {
     /// <summary>Each running append holds a commit's rows in memory. A small heap has room for one.</summary>

@@ -37,7 +37,7 @@ internal sealed class TableSweepJob(Controller controller, TableServices service
     {
         var sweep = new TableSweep(services.Nodes, services.Stores, services.Options, Time) { IsResponsibleFor = IsResponsibleFor };
         bool hasWork = controller.Term is not null || services.Stores.MayHaveLocalFiles;
-        _failure = hasWork ? await Attempts.TryAsync(() => sweep.RunAsync(stopping)) : null;
+        _failure = hasWork ? await services.Attempts.TryAsync(() => sweep.RunAsync(stopping)) : null;
     }
 
     private bool IsResponsibleFor(TableDeletion deletion) =>

@@ -19,7 +19,9 @@ internal interface INodeTierGrain : IGrainWithStringKey
 
 /// <inheritdoc cref="INodeTierGrain"/>
 [Reentrant, NodePlacement, GrainType(TypeName)]
-internal sealed class NodeTierGrain(TierSetup? setup = null, TierJob? job = null, TierFolder? folder = null) : Grain, INodeTierGrain
+internal sealed class NodeTierGrain(Attempts attempts, TierSetup? setup = null, TierJob? job = null, TierFolder? folder = null)
+    : Grain,
+        INodeTierGrain
 {
     public const string TypeName = "node-tier";
     public const string NoTier = "It has no tier. Start all silos with --tier s3://bucket/prefix, or with a directory that they share.";
@@ -36,5 +38,5 @@ internal sealed class NodeTierGrain(TierSetup? setup = null, TierJob? job = null
             }
         );
 
-    public async Task<string?> FindObstacle() => folder is null ? NoTier : await Attempts.TryAsync(folder.FindAsync) ?? folder.Conflict;
+    public async Task<string?> FindObstacle() => folder is null ? NoTier : await attempts.TryAsync(folder.FindAsync) ?? folder.Conflict;
 }

@@ -1,4 +1,3 @@
-using StreamCoord.Grains.Jobs;
 using StreamCoord.Log.Tiering;
 
 namespace StreamCoord.Grains.Tiering;
@@ -76,7 +75,7 @@ internal sealed class TierAudit(DeletedTopics topics, TierReplicas replicas, Tie
             bool isInUse =
                 await services.Catalog.ReadAsync(partition) is { } manifest && manifest.Start < entry.Next && entry.From < manifest.End;
             RepairOutcome outcome = RepairOutcome.Damaged;
-            await Attempts.TryAsync(async () =>
+            await services.Attempts.TryAsync(async () =>
                 outcome = isInUse ? await replicas.RepairAsync(partition, entry.Next - 1, acceptsLoss: false) : RepairOutcome.Intact
             );
             left.AddRange(outcome == RepairOutcome.Damaged ? [(partition, entry)] : []);

@@ -27,9 +27,9 @@ internal sealed partial class TierJob(
     private const int RoundsBeforeLogging = 5;
 
     private readonly ConcurrentDictionary<PartitionReplica, TieredReplica> _tiered = new();
-    private readonly TierStep _listing = new(services.Time);
-    private readonly TierStep _claiming = new(services.Time);
-    private readonly TierStep _pinCheck = new(services.Time);
+    private readonly TierStep _listing = new(services.Time, services.Attempts);
+    private readonly TierStep _claiming = new(services.Time, services.Attempts);
+    private readonly TierStep _pinCheck = new(services.Time, services.Attempts);
 
     // The folder in which this process has renewed the claim. From then on, an earlier copy of the cluster knows that it is one.
     private volatile string? _claimed;
@@ -129,7 +129,7 @@ internal sealed partial class TierJob(
         }
         foreach (PartitionReplica replica in replicas.All.Where(IsConcerned))
         {
-            _tiered.GetOrAdd(replica, each => new TieredReplica(each, services, limits, services.Time));
+            _tiered.GetOrAdd(replica, each => new TieredReplica(each, services, limits, services.Time, services.Attempts));
         }
         foreach ((PartitionReplica replica, TieredReplica tiered) in _tiered)
         {

@@ -6,7 +6,13 @@ using StreamCoord.Log.Tiering;
 namespace StreamCoord.Grains.Tiering;
 
 /// <summary>Asks the replicas of a tiered partition, on any silo. Thread-safe. Calls throw <see cref="IOException"/>.</summary>
-internal sealed class TierReplicas(IGrainFactory grains, IClusterNodes nodes, IClusterManifestProvider manifests, LeadershipCache rows)
+internal sealed class TierReplicas(
+    IGrainFactory grains,
+    IClusterNodes nodes,
+    IClusterManifestProvider manifests,
+    LeadershipCache rows,
+    Attempts attempts
+)
 {
     /// <summary>Returns what a node's disk has of a partition, or null if it has no replica.</summary>
     public Task<LocalPart?> FindLocalPartAsync(NodeId node, TierPartition partition) =>
@@ -19,7 +25,7 @@ internal sealed class TierReplicas(IGrainFactory grains, IClusterNodes nodes, IC
         IEnumerable<NodeId> inSync = rows.Find(partition.TopicId, partition.Partition)?.InSync.Members.Select(each => each.Node) ?? [];
         foreach (NodeId node in inSync.Where(node => node != nodes.Self))
         {
-            await Attempts.TryAsync(async () =>
+            await attempts.TryAsync(async () =>
                 followers.AddRange(await FindLocalPartAsync(node, partition) is { } part ? [new(part.Start, UploadAsync)] : [])
             );
 
@@ -46,7 +52,7 @@ internal sealed class TierReplicas(IGrainFactory grains, IClusterNodes nodes, IC
                 ? await call(grains.GetGrain<INodeTierReplicasGrain>(NodeKey.Of(node, "")))
                 : throw new IOException($"Node {node} is down or runs an older version.");
         }
-        catch (Exception failure) when (failure is OrleansException or TimeoutException)
+        catch (Exception failure) when (failure.IsUnavailable())
         {
             throw new IOException($"Node {node} did not respond: {failure.Message}", failure);
         }

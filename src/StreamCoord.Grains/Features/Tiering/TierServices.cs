@@ -1,3 +1,4 @@
+using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Log.Tiering;
 using StreamCoord.Topics;
@@ -12,7 +13,8 @@ internal sealed record TierServices(
     TierReplicas Replicas,
     TopicStore Topics,
     ITopicNames Names,
-    TimeProvider Time
+    TimeProvider Time,
+    Attempts Attempts
 ) : ITierCluster
 {
     ITierCatalog ITierCluster.Catalog => Catalog;

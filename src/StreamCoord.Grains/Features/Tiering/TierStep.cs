@@ -5,7 +5,7 @@ namespace StreamCoord.Grains.Tiering;
 /// <summary>
 /// Work that runs in the background, once at a time, and pauses after a failure. Started by one caller; read from any thread.
 /// </summary>
-internal sealed class TierStep(TimeProvider time)
+internal sealed class TierStep(TimeProvider time, Attempts attempts)
 {
     private const int PauseMsMax = 10_000;
 
@@ -30,7 +30,7 @@ internal sealed class TierStep(TimeProvider time)
 
     private async Task RunAsync(Func<Task> work)
     {
-        _problem = await Attempts.TryAsync(work);
+        _problem = await attempts.TryAsync(work);
         (_failedAt, _pauseMs) = (time.GetTimestamp(), _problem is null ? 0 : Math.Clamp(2 * _pauseMs, 500, PauseMsMax));
     }
 }

@@ -27,12 +27,12 @@ internal sealed class TierSweepJob(
             return;
         }
         var sweep = new TierSweep(services.Tier);
-        string? sweeping = await Attempts.TryAsync(async () =>
+        string? sweeping = await services.Attempts.TryAsync(async () =>
         {
             await topics.ApplyAsync();
             await sweep.RunAsync(stopping);
         });
-        string? listing = await Attempts.TryAsync(() => audit.RunIfDueAsync(sweep.HasSeenCommand, stopping));
+        string? listing = await services.Attempts.TryAsync(() => audit.RunIfDueAsync(sweep.HasSeenCommand, stopping));
         // Another owner is reported once, by the tier's job.
         _failures = services.Folder.Conflict is not null
             ? []

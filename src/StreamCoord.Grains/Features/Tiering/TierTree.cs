@@ -48,7 +48,7 @@ internal sealed class TierTree(IServiceProvider services, TimeProvider time)
             await Started.WaitAsync(Timeout, time);
             return await call().WaitAsync(Timeout, time);
         }
-        catch (Exception failure) when (failure is TimeoutException or OrleansException or CoordinationUnavailableException)
+        catch (Exception failure) when (failure.IsUnavailable())
         {
             throw new TierException($"The tier's znodes are unavailable: {failure.Message}", failure);
         }

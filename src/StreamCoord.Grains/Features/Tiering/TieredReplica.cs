@@ -11,7 +11,7 @@ namespace StreamCoord.Grains.Tiering;
 /// Runs the tier's work for one local replica. Every replica drops uploaded segments; the leader does the rest. The steps are independent,
 /// so that retention continues while an upload hangs. Ticked by one caller; read from any thread.
 /// </summary>
-internal sealed class TieredReplica(PartitionReplica replica, ITierCluster cluster, TierLimits limits, TimeProvider time)
+internal sealed class TieredReplica(PartitionReplica replica, ITierCluster cluster, TierLimits limits, TimeProvider time, Attempts attempts)
 {
     // After an upload, a short local retention is applied this often for a while, instead of at the next round of maintenance.
     private const int TrimTicks = 10;
@@ -20,12 +20,12 @@ internal sealed class TieredReplica(PartitionReplica replica, ITierCluster clust
     // An operator may put a damaged object back.
     private static readonly TimeSpan RecheckInterval = TimeSpan.FromMinutes(1);
 
-    private readonly TierStep _upkeep = new(time);
-    private readonly TierStep _upload = new(time);
-    private readonly TierStep _rewrite = new(time);
-    private readonly TierStep _check = new(time);
-    private readonly TierStep _trim = new(time);
-    private readonly TierStep _recheck = new(time);
+    private readonly TierStep _upkeep = new(time, attempts);
+    private readonly TierStep _upload = new(time, attempts);
+    private readonly TierStep _rewrite = new(time, attempts);
+    private readonly TierStep _check = new(time, attempts);
+    private readonly TierStep _trim = new(time, attempts);
+    private readonly TierStep _recheck = new(time, attempts);
     private volatile TierWriter? _writer;
 
     // The offsets that a check could not repair, with the time of the last attempt.

@@ -19,6 +19,7 @@ internal sealed class Tiers(
     UntieringCheck untiering,
     TimeProvider time,
     IEnumerable<ITierTenant> tenants,
+    Attempts attempts,
     TierSetup? setup = null,
     Tier? tier = null,
     TierCatalog? catalog = null,
@@ -46,7 +47,7 @@ internal sealed class Tiers(
                 .Select(async node =>
                 {
                     var status = new TierStatus(null, [], []);
-                    string? failure = await Attempts.TryAsync(async () =>
+                    string? failure = await attempts.TryAsync(async () =>
                         status = await GrainOf(node).Describe(topic).WaitAsync(StatusTimeout, time)
                     );
                     string[] problems =
@@ -97,7 +98,7 @@ internal sealed class Tiers(
                 {
                     string? obstacle = "It runs a version without tiered storage. Upgrade all silos first.";
                     string? failure = Upgraded.Contains(node)
-                        ? await Attempts.TryAsync(async () => obstacle = await GrainOf(node).FindObstacle().WaitAsync(CheckTimeout, time))
+                        ? await attempts.TryAsync(async () => obstacle = await GrainOf(node).FindObstacle().WaitAsync(CheckTimeout, time))
                         : null;
                     return (failure ?? obstacle) is { } reason ? $"Tiering cannot be turned on because of node {node}. {reason}" : null;
                 })
@@ -142,7 +143,7 @@ internal sealed class Tiers(
         string? mismatch = null;
         if (setup is null ? nodes is not LoneNode : setup.KnownOwner is null)
         {
-            await Attempts.TryAsync(async () =>
+            await attempts.TryAsync(async () =>
             {
                 await start.Done;
                 mismatch = await (folder?.FindMismatchAsync() ?? FindMissingTierAsync()).WaitAsync(CheckTimeout, time);
@@ -162,7 +163,7 @@ internal sealed class Tiers(
         {
             RepairOutcome outcome = RepairOutcome.Damaged;
             string? failure = verifier.Damage.TryGetValue(problem, out long offset)
-                ? await Attempts.TryAsync(async () => outcome = await replicas.RepairAsync(partition, offset, acceptsLoss).WaitAsync(stop))
+                ? await attempts.TryAsync(async () => outcome = await replicas.RepairAsync(partition, offset, acceptsLoss).WaitAsync(stop))
                 : null;
             resolved += outcome == RepairOutcome.Damaged ? 0 : 1;
             string found = TierException.WithoutRemedy(problem);

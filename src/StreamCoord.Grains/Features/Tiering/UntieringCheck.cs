@@ -31,7 +31,7 @@ internal sealed class UntieringCheck(TierReplicas replicas, IGrainFactory grains
                 losses.AddRange((await Task.WhenAll(chunk.Select(each => FindLossAsync(topic, each, keptMs, keptBytes)))).OfType<string>());
             }
         }
-        catch (Exception failure) when (failure is IOException or OrleansException or TimeoutException)
+        catch (Exception failure) when (failure.IsUnavailable() || failure is IOException)
         {
             return $"Tiering stays on, because it is unknown which records the disks have. {failure.Message} "
                 + "Retry when all replicas are up.";

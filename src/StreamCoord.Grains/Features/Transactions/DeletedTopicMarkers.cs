@@ -18,7 +18,8 @@ internal sealed class DeletedTopicMarkers(
     DeferredMarkers deferred,
     ReplicaRegistry replicas,
     IGrainFactory grains,
-    TimeProvider time
+    TimeProvider time,
+    Attempts attempts
 )
 {
     /// <summary>An earlier coordinator may have noted the transaction's start by another clock. A needless marker is harmless.</summary>
@@ -60,7 +61,7 @@ internal sealed class DeletedTopicMarkers(
             return new(ErrorCode.UnknownTopicOrPartition, null);
         }
         Task<bool> isDeferred = deferred.CoversAsync(topicId, marker, defers: isFailing || deferred.IsOffline(row));
-        if (await Attempts.TryAsync(() => isDeferred) is { } failure)
+        if (await attempts.TryAsync(() => isDeferred) is { } failure)
         {
             return new(ErrorCode.CoordinatorNotAvailable, failure);
         }

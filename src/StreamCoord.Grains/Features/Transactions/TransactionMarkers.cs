@@ -15,6 +15,7 @@ internal sealed partial class TransactionMarkers(
     DeletedTopicMarkers deleted,
     DatabaseOutage outage,
     TimeProvider time,
+    Attempts attempts,
     ILogger<TransactionMarkers> logger
 )
 {
@@ -82,7 +83,7 @@ internal sealed partial class TransactionMarkers(
         LogFencing(logger, transactionalId);
         term.Dispose();
         // That has interrupted the other producers' markers, for which consumers wait. After a failure, the maintenance resumes them.
-        Attempts.TryAsync(() => ResumeAsync(partitions.Of(transactionalId))).Ignore();
+        attempts.TryAsync(() => ResumeAsync(partitions.Of(transactionalId))).Ignore();
     }
 
     private async Task ResumeAsync(CoordinatorPartition<TransactionsTerm> partition)

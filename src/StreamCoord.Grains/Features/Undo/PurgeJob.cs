@@ -32,6 +32,7 @@ internal sealed partial class PurgeJob(
     IEventLog events,
     IGrainFactory grains,
     TimeProvider time,
+    Attempts attempts,
     ILogger<PurgeJob> logger
 ) : BackgroundJob(new JobSchedule(IntervalMs: 1_000), time, logger), IProblemSource
 {
@@ -83,7 +84,7 @@ internal sealed partial class PurgeJob(
 
         async Task TryAsync(string what, Func<Task> step)
         {
-            if (await Attempts.TryAsync(step) is { } reason)
+            if (await attempts.TryAsync(step) is { } reason)
             {
                 failures.Add($"{what}: {reason}");
             }

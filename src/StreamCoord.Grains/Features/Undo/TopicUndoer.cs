@@ -32,7 +32,8 @@ internal sealed class TopicUndoer(
     EventLog events,
     ISchemaRegistry schemas,
     IGrainFactory grains,
-    TimeProvider time
+    TimeProvider time,
+    Attempts attempts
 ) : IUndoer
 {
     /// <summary>Leaves room for a suffix.</summary>
@@ -157,7 +158,7 @@ internal sealed class TopicUndoer(
         );
         measuring.Ignore();
         return
-            await Attempts.TryAsync(() => measuring.WaitAsync(MeasureLimit, time)) is null
+            await attempts.TryAsync(() => measuring.WaitAsync(MeasureLimit, time)) is null
             && await measuring is var logs
             && !logs.Contains(null)
             ? $"It has up to {logs.Sum(log => log!.Value.Records)} record(s), "

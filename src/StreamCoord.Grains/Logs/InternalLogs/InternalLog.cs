@@ -112,13 +112,11 @@ internal sealed class InternalLog(
         {
             return await call;
         }
-        catch (Exception failure) when (IsLostCall(failure))
+        catch (Exception failure) when (failure.IsUnavailable())
         {
             throw fail(ErrorCode.RequestTimedOut, failure.Message, failure);
         }
     }
-
-    private static bool IsLostCall(Exception failure) => failure is OrleansException or TimeoutException;
 
     private async Task<(FetchReply, LogChunk)> FetchAsync(Offset from, Offset? to, CancellationToken cancellationToken)
     {
@@ -139,7 +137,7 @@ internal sealed class InternalLog(
                     : unused.Bytes.IsEmpty ? (ErrorCode.OffsetNotAvailable, $"No records are available at offset {from}.", null)
                     : (ErrorCode.CorruptMessage, $"The batch at offset {from} is malformed.", null);
             }
-            catch (Exception failure) when (IsLostCall(failure))
+            catch (Exception failure) when (failure.IsUnavailable())
             {
                 problem = (ErrorCode.RequestTimedOut, failure.Message, failure);
             }

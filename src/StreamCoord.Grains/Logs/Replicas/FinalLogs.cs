@@ -1,4 +1,3 @@
-using System.Data.Common;
 using Microsoft.Extensions.Logging;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Log;
@@ -61,7 +60,7 @@ internal sealed partial class FinalLogs(IFinalLogTable? table)
                 await saving.WaitAsync(SaveLimit, context.Clock.Time);
             }
         }
-        catch (Exception failure) when (failure is DbException or TimeoutException)
+        catch (Exception failure) when (failure.IsUnavailable())
         {
             LogNotSaved(context.Logger, failure.Message);
         }

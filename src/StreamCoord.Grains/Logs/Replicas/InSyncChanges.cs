@@ -1,4 +1,3 @@
-using System.Data.Common;
 using Microsoft.Extensions.Logging;
 using StreamCoord.Grains.Events;
 using StreamCoord.Grains.Leadership;
@@ -87,7 +86,7 @@ internal sealed partial class InSyncChanges(
 #pragma warning restore CA1031
         {
             // An outage of the database is reported once, and not for every partition.
-            if (failure is not (DbException or TimeoutException))
+            if (!failure.IsUnavailable())
             {
                 LogUnchanged(logger, topics?.Of(before.TopicId) ?? before.TopicId.ToString(), before.Partition, failure.Message);
             }

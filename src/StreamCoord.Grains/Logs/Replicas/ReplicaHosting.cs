@@ -5,6 +5,7 @@ using StreamCoord.Brokers;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Embedding;
 using StreamCoord.Grains.Events;
+using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Startup;
 using StreamCoord.Grains.Topics;
@@ -95,7 +96,7 @@ internal static class ReplicaHosting
         services.AddSingleton<CoordinatorLocator>();
         services.AddSingleton<ICoordinators>(provider => provider.GetRequiredService<CoordinatorLocator>());
         services.AddSingleton<ILocalReplicas, LocalReplicas>();
-        services.AddParticipant<ReplicaRegistry>();
+        services.AddSingleton<Attempts>().AddParticipant<ReplicaRegistry>();
         return services;
     }
 }

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Data.Common;
 using Microsoft.Extensions.Logging;
 using StreamCoord.Grains.InternalLogs;
 using StreamCoord.Grains.Jobs;
@@ -57,6 +56,7 @@ internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifec
     private readonly DatabaseOutage _outage;
     private readonly LeadershipPoller _poller;
     private readonly ReplicaContext _context;
+    private readonly Attempts _attempts;
     private readonly ILogger<ReplicaRegistry> _logger;
 
     // True while RejoinAsync runs. Interlocked.
@@ -73,9 +73,11 @@ internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifec
         LeadershipMoves moves,
         DatabaseOutage outage,
         ReplicaContext context,
+        Attempts attempts,
         ILogger<ReplicaRegistry> logger
     )
     {
+        _attempts = attempts;
         (_logs, _internalTopics, _moves, _outage, _context, _logger) = (logs, internalTopics, moves, outage, context, logger);
         _unused = new UnusedEpochs(context);
         _watermarks = new WatermarkCheckpoints(logs, context);
@@ -253,7 +255,7 @@ internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifec
 
     private async Task TryDeleteAsync(TopicId topicId, int partition)
     {
-        if (await Attempts.TryAsync(() => DeleteAsync(topicId, partition)) is { } reason)
+        if (await _attempts.TryAsync(() => DeleteAsync(topicId, partition)) is { } reason)
         {
             LogNotDeleted(_logger, partition, topicId, reason);
         }
@@ -427,7 +429,7 @@ internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifec
 #pragma warning restore CA1031
         {
             // An outage of the table is reported once, and not for every partition.
-            if (failure is not (DbException or TimeoutException))
+            if (!failure.IsUnavailable())
             {
                 LogNotTakenOver(_logger, _context.Topics.Of(replica.TopicId), replica.Partition, failure.Message);
             }
@@ -457,7 +459,7 @@ internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifec
             !_handingOver.IsCancellationRequested && _context.Rows.Find(TreePartition.TopicId, 0) is { } row && !row.Keeps(_context.Self)
         )
         {
-            await Attempts.TryAsync(async () => await NotifyAsync([await _internalTopics.JoinAsync(row)]));
+            await _attempts.TryAsync(async () => await NotifyAsync([await _internalTopics.JoinAsync(row)]));
             await Task.Delay(RetryDelay, _context.Clock.Time);
         }
         Volatile.Write(ref _isRejoining, false);
@@ -501,7 +503,7 @@ internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifec
         }
         // A deletion that has begun must finish, also if the replica is assigned back, because some of its files may be gone.
         LeadershipRow? moved = null;
-        while (!_stopping.IsCancellationRequested && await Attempts.TryAsync(DeleteIfMovedAsync) is { } failure)
+        while (!_stopping.IsCancellationRequested && await _attempts.TryAsync(DeleteIfMovedAsync) is { } failure)
         {
             LogNotDropped(_logger, partition, _context.Topics.Of(topicId), failure);
             await Task.Delay(RetryDelay, _context.Clock.Time);

@@ -1,4 +1,3 @@
-using System.Data.Common;
 using System.Net;
 using Microsoft.Extensions.Logging;
 
@@ -70,7 +69,7 @@ internal sealed partial class GuardedMembershipTable(
             }
             return _lastRead = read;
         }
-        catch (Exception failure) when (IsOutage(failure) && _lastRead is { } last)
+        catch (Exception failure) when (failure.IsUnavailable() && _lastRead is { } last)
         {
             // Orleans reads without a pause while it waits for a certain version.
             await Task.Delay(SlowRead, time, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -104,13 +103,11 @@ internal sealed partial class GuardedMembershipTable(
         {
             await table.UpdateIAmAliveAsync(entry, default);
         }
-        catch (Exception failure) when (IsOutage(failure))
+        catch (Exception failure) when (failure.IsUnavailable())
         {
             // The next heartbeat then comes on time. Others need fewer votes to evict a silo whose heartbeat is late.
         }
     }
-
-    private static bool IsOutage(Exception failure) => failure is DbException or TimeoutException;
 
     private static MembershipTableData WithoutVotesOfTheDead(MembershipTableData read)
     {
@@ -138,7 +135,7 @@ internal sealed partial class GuardedMembershipTable(
             }
             return isWritten;
         }
-        catch (Exception failure) when (IsOutage(failure))
+        catch (Exception failure) when (failure.IsUnavailable())
         {
             Interlocked.Exchange(ref _troubledAt, time.GetTimestamp());
             return false;

@@ -201,7 +201,7 @@ public sealed partial class NodeLock : IAsyncDisposable
         await command.ExecuteNonQueryAsync(cancellationToken);
     }
 
-    private static bool IsOfTheDatabase(Exception failure) => failure is DbException or InvalidOperationException or TimeoutException;
+    private static bool IsOfTheDatabase(Exception failure) => failure.IsUnavailable() || failure is InvalidOperationException;
 
     private async Task WatchAsync()
     {

@@ -119,7 +119,7 @@ internal sealed class NodeMembership(
             }
             return true;
         }
-        catch (Exception failure) when (failure is OrleansException or TimeoutException)
+        catch (Exception failure) when (failure.IsUnavailable())
         {
             return false;
         }

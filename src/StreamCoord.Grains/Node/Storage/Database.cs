@@ -151,7 +151,7 @@ public sealed class Database : IAsyncDisposable
         catch (Exception failure)
         {
             await database.DisposeAsync();
-            if (failure is DbException or TimeoutException)
+            if (failure.IsUnavailable())
             {
                 throw new DatabaseException($"Cannot use {what}: {failure.Message}", failure);
             }

@@ -146,7 +146,7 @@ internal sealed class TreeLog
                 .Fetch(new FetchRequest(from, maxBytes, LeaderWaitMs))
                 .WaitAsync(LeaderTimeout, _time);
         }
-        catch (Exception failure) when (failure is OrleansException or TimeoutException)
+        catch (Exception failure) when (failure.IsUnavailable())
         {
             throw new CoordinationUnavailableException(
                 $"This silo's replica of the znode log is incomplete, and its leader could not be reached: {failure.Message}"

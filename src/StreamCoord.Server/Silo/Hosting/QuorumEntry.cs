@@ -32,6 +32,7 @@ internal sealed partial class QuorumEntry : IAsyncDisposable
     private readonly StartupWait _wait;
     private readonly ILoggerFactory _logging;
     private readonly ILogger _logger;
+    private readonly Attempts _attempts;
     private readonly QuorumNetwork _network;
     private readonly RestartComparison _comparison;
     private QuorumMember? _member;
@@ -50,6 +51,7 @@ internal sealed partial class QuorumEntry : IAsyncDisposable
     )
     {
         (_options, _directory, _wait, _logging, _logger) = (options, directory, wait, logging, logging.CreateLogger<QuorumEntry>());
+        _attempts = new Attempts(TimeProvider.System, logging.CreateLogger<Attempts>());
         _comparison = new RestartComparison(Path, logging);
         DataDirectory? present = DataDirectory.HasIdentity(options.Node) || RestoredBackup.Find(Path) is not null ? directory(null) : null;
         (QuorumFile File, Save Content)? saved = present is null ? null : ReadFile(present);
@@ -127,7 +129,7 @@ internal sealed partial class QuorumEntry : IAsyncDisposable
             if (OutlivedRecoveries.FindRival(_network.Self, survey) is { } rival)
             {
                 await cancel.CancelAsync();
-                if (await Attempts.TryAsync(() => running) is not null)
+                if (await _attempts.TryAsync(() => running) is not null)
                 {
                     throw await CancelRecoveryAsync(rival);
                 }
@@ -190,7 +192,7 @@ internal sealed partial class QuorumEntry : IAsyncDisposable
             _member = null;
             if (member.Failure is { IsCompleted: true } failure && await failure is QuorumFailedException { HasDiverged: true })
             {
-                await Attempts.TryAsync(() => File.WriteAllBytesAsync(DivergenceMark.PathIn(Path), []));
+                await _attempts.TryAsync(() => File.WriteAllBytesAsync(DivergenceMark.PathIn(Path), []));
             }
             await LingerAsync(member);
             await member.DisposeAsync();

@@ -4,9 +4,7 @@ using StreamCoord.Clocks;
 using StreamCoord.Events;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Capabilities;
-using StreamCoord.Grains.Topics;
 using StreamCoord.Security;
-using StreamCoord.ZNodes;
 
 namespace StreamCoord.Grains.Security;
 
@@ -50,7 +48,7 @@ internal sealed class DelegationTokens(
             // Another silo may just have created or renewed it.
             return IsValid(id) ? store.Cached.GetValueOrDefault(id) : (await store.ReadAsync(id)).Token;
         }
-        catch (Exception failure) when (IsOutage(failure))
+        catch (Exception failure) when (failure.IsUnavailable())
         {
             throw new IOException($"The delegation token {id} cannot be checked now. {failure.Message}", failure);
         }
@@ -67,7 +65,7 @@ internal sealed class DelegationTokens(
                     [.. (await store.ListAsync()).Where(token => DelegationRules.MaySee(caller, token)).OrderBy(token => token.IssuedAtMs)]
                 );
         }
-        catch (Exception failure) when (IsOutage(failure))
+        catch (Exception failure) when (failure.IsUnavailable())
         {
             return (Unavailable(failure).Outcome, []);
         }
@@ -85,7 +83,7 @@ internal sealed class DelegationTokens(
             // Deriving the credentials takes too long for a network thread.
             return await Task.Run(() => StoreNewAsync(caller, request));
         }
-        catch (Exception failure) when (IsOutage(failure))
+        catch (Exception failure) when (failure.IsUnavailable())
         {
             return Unavailable(failure);
         }
@@ -120,7 +118,7 @@ internal sealed class DelegationTokens(
             }
             return StoreOutcome.Done;
         }
-        catch (Exception failure) when (IsOutage(failure))
+        catch (Exception failure) when (failure.IsUnavailable())
         {
             return Unavailable(failure).Outcome;
         }
@@ -141,8 +139,6 @@ internal sealed class DelegationTokens(
     }
 
     public void Dispose() => _creating.Dispose();
-
-    private static bool IsOutage(Exception failure) => failure is TreeRefusedException or CoordinationUnavailableException;
 
     private static DelegationReply Unavailable(Exception failure) =>
         DelegationReply.Refused(ErrorCode.RequestTimedOut, $"The delegation tokens are unavailable. {failure.Message} Try again.");
@@ -226,7 +222,7 @@ internal sealed class DelegationTokens(
             }
             return Contended;
         }
-        catch (Exception failure) when (IsOutage(failure))
+        catch (Exception failure) when (failure.IsUnavailable())
         {
             return Unavailable(failure);
         }

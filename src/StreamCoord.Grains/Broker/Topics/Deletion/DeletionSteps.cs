@@ -19,7 +19,8 @@ internal sealed class DeletionSteps(
     IEnumerable<INamedTopicState> states,
     IClusterNodes nodes,
     IGrainFactory grains,
-    TimeProvider time
+    TimeProvider time,
+    Attempts attempts
 )
 {
     // Below the timeout of the grain call that waits for the steps.
@@ -35,12 +36,12 @@ internal sealed class DeletionSteps(
     public Task PrepareReturnAsync(DeletedTopic topic) => RunAsync(topic, state => state.RestoreAsync(topic));
 
     /// <summary>Notifies the silos that respond. The others learn of the change from the tree.</summary>
-    public Task TryAnnounceAsync(DeletedTopic topic) => Attempts.TryAsync(() => AnnounceAsync(topic));
+    public Task TryAnnounceAsync(DeletedTopic topic) => attempts.TryAsync(() => AnnounceAsync(topic));
 
     private async Task RunAsync(DeletedTopic topic, Func<INamedTopicState, Task> step)
     {
         long begun = time.GetTimestamp();
-        while (await Attempts.TryAsync(AttemptAsync) is { } failure)
+        while (await attempts.TryAsync(AttemptAsync) is { } failure)
         {
             if (time.GetElapsedTime(begun) > Patience)
             {

@@ -30,7 +30,7 @@ internal interface INodeDeletionsGrain : IGrainWithStringKey
 
 /// <inheritdoc cref="INodeDeletionsGrain"/>
 [Reentrant, NodePlacement, GrainType("node-deletions")]
-internal sealed class NodeDeletionsGrain(DeletedTopicCache cache, ReplicaRegistry replicas, LeaderAppends appends)
+internal sealed class NodeDeletionsGrain(DeletedTopicCache cache, ReplicaRegistry replicas, LeaderAppends appends, Attempts attempts)
     : Grain,
         INodeDeletionsGrain
 {
@@ -46,7 +46,7 @@ internal sealed class NodeDeletionsGrain(DeletedTopicCache cache, ReplicaRegistr
         {
             return new(ErrorCode.NotLeaderOrFollower, $"Node {replicas.Self} does not lead the deleted partition {partition}.");
         }
-        return await Attempts.TryAsync(() => replica.LeadAsync(isNewTerm: false)) is { } failure
+        return await attempts.TryAsync(() => replica.LeadAsync(isNewTerm: false)) is { } failure
             ? new(ErrorCode.NotLeaderOrFollower, failure)
             : await PartitionFailures.GuardAsync(
                 partition,

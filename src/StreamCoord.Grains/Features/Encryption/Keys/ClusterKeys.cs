@@ -12,11 +12,15 @@ namespace StreamCoord.Grains.Encryption;
 /// <param name="setup">The key file.</param>
 /// <param name="ledger">Resolved late, because the tree is stored in the logs, which need the tier.</param>
 /// <param name="time">The clock.</param>
+/// <param name="attempts">Runs the steps.</param>
 /// <param name="logger">Receives each change of the key or of the problem.</param>
-internal sealed partial class ClusterKeys(EncryptionSetup setup, Lazy<KeyLedger> ledger, TimeProvider time, ILogger<ClusterKeys> logger)
-    : BackgroundJob(new JobSchedule(setup.Reload is null ? 30_000 : 5_000), time, logger),
-        IKeySource,
-        IProblemSource
+internal sealed partial class ClusterKeys(
+    EncryptionSetup setup,
+    Lazy<KeyLedger> ledger,
+    TimeProvider time,
+    Attempts attempts,
+    ILogger<ClusterKeys> logger
+) : BackgroundJob(new JobSchedule(setup.Reload is null ? 30_000 : 5_000), time, logger), IKeySource, IProblemSource
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(15);
 
@@ -55,7 +59,7 @@ internal sealed partial class ClusterKeys(EncryptionSetup setup, Lazy<KeyLedger>
     {
         if (setup.Reload is { } reload)
         {
-            string? failure = await Attempts.TryAsync(async () => _ring = await reload());
+            string? failure = await attempts.TryAsync(async () => _ring = await reload());
             _fileProblem = failure is null ? null : $"{failure} The silo keeps its keys, but would not start again.";
         }
         await AgreeAsync();
@@ -67,7 +71,7 @@ internal sealed partial class ClusterKeys(EncryptionSetup setup, Lazy<KeyLedger>
     private async Task<KeyChoice> AgreeAsync()
     {
         KeyChoice? choice = null;
-        if (await Attempts.TryAsync(async () => choice = await ledger.Value.AgreeAsync(_ring).WaitAsync(Timeout, Time)) is { } failure)
+        if (await attempts.TryAsync(async () => choice = await ledger.Value.AgreeAsync(_ring).WaitAsync(Timeout, Time)) is { } failure)
         {
             throw new IOException($"The cluster's encryption key could not be looked up: {failure}");
         }

@@ -9,7 +9,8 @@ namespace StreamCoord.Grains.Mirrors;
 
 /// <inheritdoc cref="ITopicPusher"/>
 /// <remarks>Keeps no state between steps, so any silo can serve each of them.</remarks>
-internal sealed class TopicPusher(IGrainFactory grains, RemoteClusters remotes, IEventLog events, TimeProvider time) : ITopicPusher
+internal sealed class TopicPusher(IGrainFactory grains, RemoteClusters remotes, IEventLog events, TimeProvider time, Attempts attempts)
+    : ITopicPusher
 {
     private const int ConcurrentMax = 8;
 
@@ -96,7 +97,7 @@ internal sealed class TopicPusher(IGrainFactory grains, RemoteClusters remotes, 
         do
         {
             next = [.. partitions.Where(each => each.Next < each.To).Take(ConcurrentMax)];
-            problems = await Attempts.TryEachAsync(next, each => $"Partition {each.Index}", each => each.StepAsync(producer, stop));
+            problems = await attempts.TryEachAsync(next, each => $"Partition {each.Index}", each => each.StepAsync(producer, stop));
         } while (next is not [] && problems is [] && time.GetElapsedTime(since) < StepTime);
         return problems.FirstOrDefault();
     }

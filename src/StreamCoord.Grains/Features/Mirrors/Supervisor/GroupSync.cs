@@ -1,4 +1,3 @@
-using StreamCoord.Grains.Jobs;
 using StreamCoord.Groups;
 using StreamCoord.Mirrors;
 using StreamCoord.Protocol.Kafka.Client;
@@ -57,7 +56,7 @@ internal sealed class GroupSync(MirrorStore store, MirrorTasks tasks, MirrorServ
         await SaveAsync(moved, settled);
 
         List<(string Topic, string Group)> setBack = [];
-        List<string> problems = await Attempts.TryEachAsync(
+        List<string> problems = await services.Attempts.TryEachAsync(
             following.Values,
             group => $"Group '{group.Id}'",
             async group => moved.UnionWith(await TryCopyAsync(group, setBack) ? [] : [group.Id])
@@ -79,7 +78,7 @@ internal sealed class GroupSync(MirrorStore store, MirrorTasks tasks, MirrorServ
         Forget(_ => false);
         ListGroupsReply listed = await services.Grains.GetGrain<IGroupCatalogueGrain>(0).List();
         MirrorException.ThrowIfFailed(listed.Error, listed.Message);
-        return await Attempts.TryEachAsync(
+        return await services.Attempts.TryEachAsync(
             listed.Groups,
             group => $"Group '{group.GroupId}' may skip records until you reset its offsets",
             async listing =>
@@ -166,7 +165,7 @@ internal sealed class GroupSync(MirrorStore store, MirrorTasks tasks, MirrorServ
 
     private Task<List<string>> NoteAsync(ILookup<string, string> setBack, bool isComplete)
     {
-        return Attempts.TryEachAsync(
+        return services.Attempts.TryEachAsync(
             store.Topics.Values.Where(topic => setBack.Contains(topic.Name) || HasBegun(topic)),
             topic => $"Topic '{topic.Name}'",
             topic =>

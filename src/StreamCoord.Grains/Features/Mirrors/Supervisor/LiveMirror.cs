@@ -40,6 +40,8 @@ internal sealed class LiveMirror : IAsyncDisposable
         _steps = new TopicSteps(store, Tasks, Groups, services);
     }
 
+    public Attempts Attempts => _services.Attempts;
+
     public Turns Turn { get; } = new();
 
     public CancellationToken Stopping { get; }
@@ -116,7 +118,7 @@ internal sealed class LiveMirror : IAsyncDisposable
             await Store.RequireCurrentAsync();
             bool copies = IsCopying && Metadata is not null;
             ILookup<string, MirrorWarning> warnings = await Tasks.ExchangeAsync(copies ? _source : null, Metadata);
-            RoundProblems = await Attempts.TryEachAsync(
+            RoundProblems = await _services.Attempts.TryEachAsync(
                 Store.Topics.Values,
                 topic => $"Topic '{topic.Name}'",
                 topic => _steps.AdvanceAsync(topic, warnings[topic.Name])
@@ -129,7 +131,10 @@ internal sealed class LiveMirror : IAsyncDisposable
             {
                 ZNodes?.Follow(copies ? _cluster : null);
             }
-            else if (ZNodes is { Status.Step: not MirrorStep.Promoted } && await Attempts.TryAsync(ZNodes.PromoteAsync) is { } problem)
+            else if (
+                ZNodes is { Status.Step: not MirrorStep.Promoted }
+                && await _services.Attempts.TryAsync(ZNodes.PromoteAsync) is { } problem
+            )
             {
                 RoundProblems.Add($"Znodes: {problem}");
             }
@@ -137,12 +142,12 @@ internal sealed class LiveMirror : IAsyncDisposable
 
     /// <summary>Reads the source, beginning after this call, and applies it. A failure becomes the <see cref="SourceProblem"/>.</summary>
     public Task SurveyAsync(CancellationToken stop) =>
-        _surveys.RunAsync(async () => SourceProblem = await Attempts.TryAsync(ReadAndApplyAsync)).WaitAsync(stop);
+        _surveys.RunAsync(async () => SourceProblem = await _services.Attempts.TryAsync(ReadAndApplyAsync)).WaitAsync(stop);
 
     /// <summary>Skips the zxids, producer ids and schema ids that the source may have issued without this mirror's knowledge.</summary>
     public async Task GiveUpSourceAsync()
     {
-        string? problem = await Attempts.TryAsync(() => _services.Copies.ExceedUnknownAsync(_services.Time.GetUtcNow()));
+        string? problem = await _services.Attempts.TryAsync(() => _services.Copies.ExceedUnknownAsync(_services.Time.GetUtcNow()));
         MirrorException.ThrowIfFailed(problem is null ? ErrorCode.None : ErrorCode.RequestTimedOut, problem);
     }
 
@@ -161,7 +166,7 @@ internal sealed class LiveMirror : IAsyncDisposable
         Origin.Current = Self;
         while (!Store.IsStale)
         {
-            RoundProblems = await Attempts.TryAsync(action) is { } problem ? [problem] : RoundProblems;
+            RoundProblems = await _services.Attempts.TryAsync(action) is { } problem ? [problem] : RoundProblems;
             await Task.Delay(interval, _services.Time, Stopping);
         }
     }
@@ -183,6 +188,7 @@ internal sealed class LiveMirror : IAsyncDisposable
             metadata,
             Store.Mirror.Settings,
             topic => Store.Topics.ContainsKey(topic.Name) || Selection.Includes(topic),
+            Attempts,
             Stopping
         );
         int size = metadata.Topics.Count + survey.Groups.Count + (metadata.Topics.Values.Sum(topic => topic.Partitions.Count) / 10);
@@ -213,16 +219,16 @@ internal sealed class LiveMirror : IAsyncDisposable
             (Survey, TopicProblems, SurveyProblems) = (survey, [], []);
             return;
         }
-        TopicProblems = await Attempts.TryEachAsync(
+        TopicProblems = await _services.Attempts.TryEachAsync(
             survey.Topics,
             topic => $"Topic '{topic.Name}'",
             topic => Topics.FollowAsync(topic, survey.Configs.GetValueOrDefault(topic.Name))
         );
         List<string?> problems = [.. survey.Problems];
-        problems.Add(await Attempts.TryAsync(async () => problems.AddRange(await Groups.CopyAsync(survey.Groups))));
+        problems.Add(await _services.Attempts.TryAsync(async () => problems.AddRange(await Groups.CopyAsync(survey.Groups))));
         if (survey.Acls is { } acls && Store.Mirror.Settings.CopiesAcls != false)
         {
-            problems.Add(await Attempts.TryAsync(() => new AclSync(Store, _services.Security).CopyAsync(acls, Selection)));
+            problems.Add(await _services.Attempts.TryAsync(() => new AclSync(Store, _services.Security).CopyAsync(acls, Selection)));
         }
         (Survey, SurveyProblems) = (survey, [.. problems.OfType<string>()]);
     }

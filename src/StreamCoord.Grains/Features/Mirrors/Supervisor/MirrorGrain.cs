@@ -3,11 +3,8 @@ using Orleans.Concurrency;
 using StreamCoord.Events;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Cluster;
-using StreamCoord.Grains.Jobs;
-using StreamCoord.Grains.Topics;
 using StreamCoord.Mirrors;
 using StreamCoord.Protocol.Kafka.Client;
-using StreamCoord.ZNodes;
 
 namespace StreamCoord.Grains.Mirrors;
 
@@ -26,7 +23,7 @@ internal sealed class MirrorGrain(MirrorServices services, MirrorCheck check, Me
     private string Name => this.GetPrimaryKeyString();
 
     public override Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken) =>
-        Attempts.TryAsync(() => CloseAsync().WaitAsync(StopPatience, services.Time, cancellationToken));
+        services.Attempts.TryAsync(() => CloseAsync().WaitAsync(StopPatience, services.Time, cancellationToken));
 
     public async Task<MirrorReply> Run(MirrorCommand command)
     {
@@ -69,13 +66,7 @@ internal sealed class MirrorGrain(MirrorServices services, MirrorCheck check, Me
                 move?.DescribeTimeout() ?? "The source did not respond in time. Check its address."
             );
         }
-        catch (Exception failure)
-            when (failure
-                    is OperationCanceledException
-                        or TreeRefusedException
-                        or CoordinationUnavailableException
-                        or System.Data.Common.DbException
-            )
+        catch (Exception failure) when (failure.IsUnavailable() || failure is OperationCanceledException)
         {
             return new MirrorReply(ErrorCode.RequestTimedOut, $"Mirror '{Name}' was interrupted: {failure.Message} Repeat the request.");
         }
@@ -83,7 +74,7 @@ internal sealed class MirrorGrain(MirrorServices services, MirrorCheck check, Me
 
     // Lets the reply show the first topics and problems. The change itself has succeeded either way.
     private static async Task RefreshAsync(LiveMirror live, CancellationToken stop) =>
-        _ = await Attempts.TryAsync(async () =>
+        _ = await live.Attempts.TryAsync(async () =>
         {
             await (live.IsCopying && live.SourceProblem is null ? live.SurveyAsync(stop) : Task.CompletedTask);
             await live.RoundAsync().WaitAsync(stop);

@@ -1,4 +1,3 @@
-using StreamCoord.Grains.Jobs;
 using StreamCoord.Mirrors;
 using StreamCoord.Protocol.Kafka.Client;
 
@@ -73,7 +72,7 @@ internal sealed class MirrorMove(LiveMirror mirror, string[]? names, TimeProvide
         RequireKnown(mirror.Store.Topics.Keys);
         await mirror.RoundAsync();
         // Offsets that were held back for their records can be applied now. If that fails, consumers only read more again.
-        _ = await Attempts.TryAsync(() => mirror.Turn.RunAsync(() => mirror.Groups.CopyAsync(mirror.Groups.Known)));
+        _ = await mirror.Attempts.TryAsync(() => mirror.Turn.RunAsync(() => mirror.Groups.CopyAsync(mirror.Groups.Known)));
         string contact = mirror.ContactMs is { } ms
             ? $"The source last responded at {DateTimeOffset.FromUnixTimeMilliseconds(ms):u}."
             : "The source has not responded since this silo took over the mirror.";
@@ -95,7 +94,7 @@ internal sealed class MirrorMove(LiveMirror mirror, string[]? names, TimeProvide
             IEnumerable<RemoteTopic> chosen = survey.Topics.Where(topic =>
                 IsChosen(topic.Name) && NeedsResync(mirror.Store.Topics.GetValueOrDefault(topic.Name))
             );
-            problems = await Attempts.TryEachAsync(
+            problems = await mirror.Attempts.TryEachAsync(
                 chosen,
                 topic => $"Topic '{topic.Name}'",
                 topic => mirror.Topics.BeginAsync(topic, MirrorStep.Truncating, survey.Configs.GetValueOrDefault(topic.Name))
@@ -165,7 +164,9 @@ internal sealed class MirrorMove(LiveMirror mirror, string[]? names, TimeProvide
             await SurveyAsync();
             RequireKnown(mirror.Store.Topics.Keys);
             Refuse(isForPromotion && names is null ? mirror.TopicProblems.FirstOrDefault() : null);
-            _problem = await Attempts.TryAsync(async () => ends = await mirror.ReadEndsAsync(Followed().Select(topic => topic.Name), stop));
+            _problem = await mirror.Attempts.TryAsync(async () =>
+                ends = await mirror.ReadEndsAsync(Followed().Select(topic => topic.Name), stop)
+            );
         } while (_problem is not null);
         ILookup<string, KeyValuePair<TopicPartition, Offset>> wanted = ends.ToLookup(end => end.Key.Topic);
         await AwaitRoundsAsync(() =>
@@ -192,7 +193,7 @@ internal sealed class MirrorMove(LiveMirror mirror, string[]? names, TimeProvide
             stop.ThrowIfCancellationRequested();
             await (names is null ? mirror.Store.SaveAsync(mirror.Store.Mirror with { IsPromoted = true }) : Task.CompletedTask);
             _isDecided = true;
-            List<string> problems = await Attempts.TryEachAsync(
+            List<string> problems = await mirror.Attempts.TryEachAsync(
                 Topics.Where(topic => topic.Step < MirrorStep.Finishing),
                 topic => $"Topic '{topic.Name}'",
                 topic => mirror.Store.SaveAsync((warning is null ? topic : topic.Warn(warning(topic))).Finish())

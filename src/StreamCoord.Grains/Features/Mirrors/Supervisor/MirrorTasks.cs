@@ -1,5 +1,4 @@
 using StreamCoord.Grains.Cluster;
-using StreamCoord.Grains.Jobs;
 using StreamCoord.Mirrors;
 using StreamCoord.Protocol.Kafka.Client;
 
@@ -40,7 +39,7 @@ internal sealed class MirrorTasks(MirrorStore store, MirrorServices services)
             sent.Add(_calls[node] = services.Grains.GetGrain<IMirrorTaskGrain>(NodeKey.Of(node, store.Name)).Follow(orders));
         }
         // The partitions of a node that fails show as having no leader.
-        _ = await Attempts.TryAsync(() => Task.WhenAll(sent).WaitAsync(Patience, services.Time));
+        _ = await services.Attempts.TryAsync(() => Task.WhenAll(sent).WaitAsync(Patience, services.Time));
         List<MirrorReport> replies = [];
         foreach ((NodeId node, Task<MirrorReport> call) in _calls.Where(call => call.Value.IsCompleted).ToArray())
         {

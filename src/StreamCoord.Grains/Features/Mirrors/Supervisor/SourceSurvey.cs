@@ -28,6 +28,7 @@ internal sealed record SourceSurvey(
         RemoteMetadata metadata,
         MirrorSettings settings,
         Func<RemoteTopic, bool> isWanted,
+        Attempts attempts,
         CancellationToken stop
     )
     {
@@ -39,12 +40,12 @@ internal sealed record SourceSurvey(
         );
         List<RemoteGroup> groups = [];
         List<string> problems = [];
-        if (settings.CopiesGroups != false && await Attempts.TryAsync(ReadGroupsAsync) is { } groupProblem)
+        if (settings.CopiesGroups != false && await attempts.TryAsync(ReadGroupsAsync) is { } groupProblem)
         {
             problems.Add($"Group offsets are not copied: {groupProblem} To do without them, use --groups false.");
         }
         AclBinding[]? acls = null;
-        string? aclProblem = await Attempts.TryAsync(async () => acls = await source.ReadAclsAsync(stop));
+        string? aclProblem = await attempts.TryAsync(async () => acls = await source.ReadAclsAsync(stop));
         if (aclProblem is not null && settings.CopiesAcls != false)
         {
             problems.Add($"ACLs are not copied: {aclProblem} To do without them, use --acls false.");

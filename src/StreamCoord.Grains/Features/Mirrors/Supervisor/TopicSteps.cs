@@ -1,4 +1,3 @@
-using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Log;
 using StreamCoord.Mirrors;
@@ -96,7 +95,7 @@ internal sealed class TopicSteps(MirrorStore store, MirrorTasks tasks, GroupSync
                 .Ensure(topic.Partitions, [new(TopicConfigs.Mirror, null)]);
             MirrorException.ThrowIfFailed(reply.Error, reply.Message);
         }
-        if (topic.Name == services.Schemas.Topic && await Attempts.TryAsync(TakeOverRegistryAsync) is { } problem)
+        if (topic.Name == services.Schemas.Topic && await services.Attempts.TryAsync(TakeOverRegistryAsync) is { } problem)
         {
             topic = topic.Warn($"The schema registry is still read-only: {problem}");
         }

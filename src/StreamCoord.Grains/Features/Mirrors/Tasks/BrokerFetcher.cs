@@ -8,7 +8,14 @@ namespace StreamCoord.Grains.Mirrors;
 /// <summary>
 /// Fetches for the partitions that one source broker leads. Used on its grain's scheduler.
 /// </summary>
-internal sealed class BrokerFetcher(string mirror, ISourceRecords source, BytePace pace, MirrorMetrics metrics, TimeProvider time)
+internal sealed class BrokerFetcher(
+    string mirror,
+    ISourceRecords source,
+    BytePace pace,
+    MirrorMetrics metrics,
+    TimeProvider time,
+    Attempts attempts
+)
 {
     // Responses in memory: one is flushed and the next written while a third is fetched.
     private const int ResponsesMax = 3;
@@ -34,7 +41,7 @@ internal sealed class BrokerFetcher(string mirror, ISourceRecords source, BytePa
             {
                 await Task.Delay(IdleDelay, time, stop);
             }
-            else if (await Attempts.TryAsync(async () => writing.Enqueue(await FetchAsync(fetches, stop))) is { } problem)
+            else if (await attempts.TryAsync(async () => writing.Enqueue(await FetchAsync(fetches, stop))) is { } problem)
             {
                 fetches.ForEach(fetch => fetch.Follower.Fail(fetch, problem));
             }

@@ -102,7 +102,8 @@ internal sealed partial class MirrorTaskGrain(MirrorServices services) : Grain, 
                 {
                     LogWarning(services.Logger, Name, partition, text);
                     _warnings.Add(new MirrorWarning(partition, text));
-                }
+                },
+                services.Attempts
             )
         );
 
@@ -114,7 +115,7 @@ internal sealed partial class MirrorTaskGrain(MirrorServices services) : Grain, 
         foreach (string broker in _fetchers.Keys.Union(led.Select(each => each.Key)).ToArray())
         {
             BrokerFetcher fetcher = _fetchers.GetValueOrDefault(broker)
-                ?? new BrokerFetcher(Name, new KafkaSourceRecords(_cluster!), _pace, services.Metrics, services.Time);
+                ?? new BrokerFetcher(Name, new KafkaSourceRecords(_cluster!), _pace, services.Metrics, services.Time, services.Attempts);
             (fetcher.Followers, fetcher.BytesPerSecond) = ([.. led[broker]], bytesPerSecond > 0 ? bytesPerSecond : null);
             if (fetcher.Followers.Length == 0)
             {

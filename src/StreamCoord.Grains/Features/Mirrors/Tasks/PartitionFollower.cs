@@ -11,7 +11,13 @@ namespace StreamCoord.Grains.Mirrors;
 /// it fetches the last batch again and compares it. That detects a truncated or recreated source without stored state. Used on its grain's
 /// scheduler.
 /// </summary>
-internal sealed class PartitionFollower(MirroredLog target, RemotePartition source, TimeProvider time, Action<string> warn)
+internal sealed class PartitionFollower(
+    MirroredLog target,
+    RemotePartition source,
+    TimeProvider time,
+    Action<string> warn,
+    Attempts attempts
+)
 {
     private const int RetryDelayMs = 500;
 
@@ -124,7 +130,7 @@ internal sealed class PartitionFollower(MirroredLog target, RemotePartition sour
 
         async Task RunAsync(Task earlier)
         {
-            if (await Attempts.TryAsync(() => CopyAsync(fetch, records, now)) is { } problem)
+            if (await attempts.TryAsync(() => CopyAsync(fetch, records, now)) is { } problem)
             {
                 Fail(fetch, problem);
             }

@@ -15,7 +15,8 @@ internal sealed class PartitionTask(
     PartitionReplica replica,
     Func<MirroredLog, SavedTail> tailOf,
     TimeProvider time,
-    Action<string> warn
+    Action<string> warn,
+    Attempts attempts
 )
 {
     // The step that was last completed, and the term for which that holds.
@@ -42,7 +43,7 @@ internal sealed class PartitionTask(
             Running = RunAsync();
         }
 
-        async Task RunAsync() => _problem = await Attempts.TryAsync(() => StepAsync(order with { Step = _step }, cluster, source, stop));
+        async Task RunAsync() => _problem = await attempts.TryAsync(() => StepAsync(order with { Step = _step }, cluster, source, stop));
     }
 
     public MirrorPartitionReport Report()
@@ -73,7 +74,7 @@ internal sealed class PartitionTask(
         var log = new MirroredLog(name, await replica.EnsureTermAsync());
         if (order.Step == MirrorStep.Copying)
         {
-            Follower = new PartitionFollower(log, source, time, warn) { CaughtUpMs = order.CaughtUpMs };
+            Follower = new PartitionFollower(log, source, time, warn, attempts) { CaughtUpMs = order.CaughtUpMs };
         }
         else if (order.Step == MirrorStep.Sealing && await log.SealAsync(time.Read().NowMs) is > 0 and var aborted)
         {

@@ -25,7 +25,8 @@ internal sealed class ZNodeCopier(
     CheckOperation fence,
     TreeMirrors trees,
     TimeProvider time,
-    TreePosition start
+    TreePosition start,
+    Attempts attempts
 )
 {
     private const string Resync = "'streamcoord mirror resync' saves the znodes that are here, and replaces them with the source's.";
@@ -49,7 +50,7 @@ internal sealed class ZNodeCopier(
         while (!stop.IsCancellationRequested)
         {
             Task attempt = FollowAsync(source, stop);
-            string? problem = await Attempts.TryAsync(() => attempt);
+            string? problem = await attempts.TryAsync(() => attempt);
             _progress = _progress with
             {
                 Lag = null,

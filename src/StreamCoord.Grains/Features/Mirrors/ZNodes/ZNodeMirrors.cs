@@ -8,7 +8,8 @@ using StreamCoord.ZNodes;
 namespace StreamCoord.Grains.Mirrors;
 
 /// <inheritdoc cref="IZNodeMirrors"/>
-internal sealed class ZNodeMirrors(TreeMirrors trees, ServiceTree tree, ZNodeOptions options, TimeProvider time) : IZNodeMirrors
+internal sealed class ZNodeMirrors(TreeMirrors trees, ServiceTree tree, ZNodeOptions options, TimeProvider time, Attempts attempts)
+    : IZNodeMirrors
 {
     private const int RootsMax = 1_000;
 
@@ -18,7 +19,7 @@ internal sealed class ZNodeMirrors(TreeMirrors trees, ServiceTree tree, ZNodeOpt
         MirrorException.ThrowIfFailed(invalid is null ? ErrorCode.None : ErrorCode.InvalidRequest, invalid);
         string?[] problems =
         [
-            await Attempts.TryAsync(() => RemoteTreeLog.OpenAsync(source, stop)),
+            await attempts.TryAsync(() => RemoteTreeLog.OpenAsync(source, stop)),
             ZNodeCopier.DescribeTaken(trees.FindTaken(null, roots)),
         ];
         return [.. problems.OfType<string>()];
@@ -28,7 +29,7 @@ internal sealed class ZNodeMirrors(TreeMirrors trees, ServiceTree tree, ZNodeOpt
     {
         var promotion = new ZNodePromotion(mirror, tree, options.ServiceRoot);
         (TreePosition? promoted, TreePosition? held) = (await promotion.OpenAsync(), await trees.FindAsync(mirror));
-        var copier = new ZNodeCopier(mirror, roots, promotion.Undecided, trees, time, held ?? promoted ?? new());
+        var copier = new ZNodeCopier(mirror, roots, promotion.Undecided, trees, time, held ?? promoted ?? new(), attempts);
         return new ZNodeMirror(mirror, copier, promotion, trees, time, held is null ? promoted : null);
     }
 }

@@ -30,6 +30,7 @@ internal sealed class LedShareGroupGrain(
     ReplicaRegistry replicas,
     GroupOptions options,
     TimeProvider time,
+    Attempts attempts,
     ClientLimits? limits = null
 ) : Grain, ILedShareGroupGrain
 {
@@ -256,7 +257,7 @@ internal sealed class LedShareGroupGrain(
     // A queue must record a topic's name with its first progress there, so a cache that lacks a new queue cannot decide.
     private async Task<string?> TryLearnWhetherQueueAsync() =>
         !partitions.SettingsOf(GroupId).DelaysRetention
-        && await Attempts.TryAsync(() => around.Configs.SyncAsync(GroupId).WaitAsync(LoadWait, time)) is { } failure
+        && await attempts.TryAsync(() => around.Configs.SyncAsync(GroupId).WaitAsync(LoadWait, time)) is { } failure
             ? $"The settings of group '{GroupId}' cannot be read now: {failure} Try again."
             : null;
 

@@ -1,9 +1,7 @@
 using Orleans.Concurrency;
 using StreamCoord.Clocks;
 using StreamCoord.Grains.Cluster;
-using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Replicas;
-using StreamCoord.Grains.Topics;
 using StreamCoord.Groups;
 using StreamCoord.Groups.Shares;
 using StreamCoord.Groups.Storage;
@@ -111,7 +109,7 @@ internal sealed class SharePartitionGrain(ShareServices services) : Grain, IShar
         {
             return refuse(ErrorCode.UnknownServerError, $"The state of group '{_groupId}' cannot be read: {malformed.Message}");
         }
-        catch (Exception failure) when (failure is TreeRefusedException or TimeoutException or System.Data.Common.DbException)
+        catch (Exception failure) when (failure.IsUnavailable())
         {
             return refuse(ErrorCode.CoordinatorNotAvailable, $"The state of group '{_groupId}' is unavailable: {failure.Message}");
         }
@@ -122,11 +120,11 @@ internal sealed class SharePartitionGrain(ShareServices services) : Grain, IShar
     }
 
     // A leader whose disk has failed needs a new epoch, which no producer may ask for.
-    private static async Task<LeaderTerm?> FindTermAsync(PartitionReplica? replica)
+    private async Task<LeaderTerm?> FindTermAsync(PartitionReplica? replica)
     {
         if (replica is { IsLeading: true, Log.NeedsEpoch: true })
         {
-            await Attempts.TryAsync(replica.EnsureTermAsync);
+            await services.Attempts.TryAsync(replica.EnsureTermAsync);
         }
         return replica?.FindTerm();
     }

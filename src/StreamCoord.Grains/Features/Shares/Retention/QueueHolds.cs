@@ -27,6 +27,7 @@ internal sealed partial class QueueHolds : IRecordHolders
     private readonly LeadershipCache _rows;
     private readonly ShareOptions _options;
     private readonly TimeProvider _time;
+    private readonly Attempts _attempts;
     private readonly ILogger _logger;
 
     // Guards _survey and _dueMs. One survey runs at a time.
@@ -42,9 +43,11 @@ internal sealed partial class QueueHolds : IRecordHolders
         LeadershipCache rows,
         GroupOptions options,
         TimeProvider time,
+        Attempts attempts,
         ILogger<QueueHolds> logger
     )
     {
+        _attempts = attempts;
         (_configs, _routes, _topics, _rows, _options, _time, _logger) = (configs, routes, topics, rows, options.Shares, time, logger);
         configs.Changed += _ =>
         {
@@ -81,7 +84,7 @@ internal sealed partial class QueueHolds : IRecordHolders
     {
         await previous;
         Task loading = Task.WhenAll(_configs.EnsureLoadedAsync(), _topics.Ready);
-        if (await Attempts.TryAsync(() => loading.WaitAsync(Patience, _time)) is { } failure)
+        if (await _attempts.TryAsync(() => loading.WaitAsync(Patience, _time)) is { } failure)
         {
             LogUnknown(_logger, failure);
             return [new("", _options.RetainedBytesMax, new(null))];
@@ -103,7 +106,7 @@ internal sealed partial class QueueHolds : IRecordHolders
     private async Task<QueueStarts> AskAsync(QueueStarts queue)
     {
         StartList list = new(null);
-        await Attempts.TryAsync(async () =>
+        await _attempts.TryAsync(async () =>
             list = await _routes
                 .ToCoordinatorAsync(queue.GroupId, group => group.ListStarts(), (_, _) => new(null))
                 .WaitAsync(Patience, _time)

@@ -55,7 +55,7 @@ internal sealed class CopyCalls(ZNodeGrains grains, TreeFeed feed, IClusterNodes
         {
             await call();
         }
-        catch (Exception failure) when (failure is OrleansException or TimeoutException or CoordinationUnavailableException)
+        catch (Exception failure) when (failure.IsUnavailable())
         {
             throw new CopyRefusedException(ZNodeError.ConnectionLoss, $"The znode tree is unavailable: {failure.Message}");
         }

@@ -1,0 +1,27 @@
+using System.Data.Common;
+using System.Diagnostics;
+
+namespace StreamCoord;
+
+/// <summary>Tells an outage from a bug. Code that treats every exception as an outage retries a bug forever, and hides it.</summary>
+internal static class Failures
+{
+    /// <summary>
+    /// Returns true if another silo, the znode tree, the quorum or the database has refused a call for now, or has not responded. The call
+    /// may still take effect, so only an idempotent one may be repeated.
+    /// </summary>
+    public static bool IsUnavailable(this Exception failure) => failure is OrleansException or TimeoutException or DbException;
+
+    /// <summary>Returns true for an exception that no fault or input should cause. A stopping silo disposes what is in use.</summary>
+    public static bool IsUnexpected(this Exception failure) =>
+        failure
+            is NullReferenceException
+                or InvalidCastException
+                or IndexOutOfRangeException
+                or KeyNotFoundException
+                or ArgumentException
+                or ArithmeticException
+                or UnreachableException
+                or InvariantBrokenException
+                or (InvalidOperationException and not ObjectDisposedException);
+}
