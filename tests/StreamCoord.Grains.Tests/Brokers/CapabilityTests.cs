@@ -76,12 +76,32 @@ public sealed class CapabilityTests
 
         await silo.DeleteTopicAsync("t");
         // As if an older silo had configured the queue.
-        await store.EndUseAsync(SharesFeature.JobHandling);
+        await store.EndUseAsync(SharesFeature.JobHandling, version: -1);
         await Poll.UntilAsync(async () =>
         {
             await survey.SurveyUsesAsync();
             return store.Current.InUse.Keys.SequenceEqual([SharesFeature.JobHandling.Name]);
         });
+    }
+
+    [Fact]
+    public async Task AUseThatBeginsWhileItsRecordIsEnding_KeepsTheRecord()
+    {
+        await using TreeSilo silo = await GroupSilo.StartAsync();
+        await silo.Services.GetRequiredService<MetadataStart>().Done;
+        (CapabilityStore store, CapabilityGate gate) = (
+            silo.Services.GetRequiredService<CapabilityStore>(),
+            silo.Services.GetRequiredService<CapabilityGate>()
+        );
+        var later = new Capability("later", "Remove the later setting.");
+        await gate.RecordAsync(later.For("It"));
+        await store.AnnounceEndAsync(later);
+        int version = store.Current.Ending[later.Name];
+
+        await gate.RecordAsync(later.For("It"));
+        await store.EndUseAsync(later, version);
+
+        Assert.True(store.Current.Covers(later));
     }
 
     [Fact]

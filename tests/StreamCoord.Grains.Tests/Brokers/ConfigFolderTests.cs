@@ -51,6 +51,26 @@ public sealed class ConfigFolderTests
         Assert.True(await write);
     }
 
+    [Fact]
+    public async Task AnUnreadConfiguration_IsNotTakenForTheDefaults()
+    {
+        await using TreeSilo silo = await TreeSilo.StartAsync();
+        await silo.MustAsync(new CreateOperation("/test", null, AclEntry.Open));
+        await silo.MustAsync(
+            new CreateOperation("/test/a", TopicConfigNode.Write(new Dictionary<string, string> { ["k"] = "v" }), AclEntry.Open)
+        );
+        TreeFollowing parts = BeforeTheStart(silo, silo.Tree);
+        parts.Start.Complete();
+        using var folder = new ConfigFolder("/test", AclEntry.Open, _ => null, parts, NullLogger.Instance);
+
+        await folder.RefreshAsync("b");
+        Assert.Equal([true, false, true], ((string[])["a", "b", "c"]).Select(name => folder.FindStored(name).IsIncomplete));
+
+        await folder.EnsureLoadedAsync();
+        Assert.Equal("v", folder.Find("a")["k"]);
+        Assert.Equal(StoredConfig.None, folder.FindStored("c"));
+    }
+
     private static TreeFollowing BeforeTheStart(TreeSilo silo, ICoordination tree) =>
         silo.Services.GetRequiredService<TreeFollowing>() with
         {

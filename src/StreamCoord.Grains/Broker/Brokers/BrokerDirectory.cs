@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging;
 using StreamCoord.Brokers;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Replicas;
-using StreamCoord.Grains.Startup;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Grains.Brokers;
@@ -15,10 +14,11 @@ namespace StreamCoord.Grains.Brokers;
 /// <remarks>If this silo has a gateway that knows its listen address, the silo is listed even before it registers.</remarks>
 internal sealed partial class BrokerDirectory : IBrokers, ILifecycleParticipant<ISiloLifecycle>, IDisposable
 {
-    /// <summary>The only work item: every change triggers a full refresh.</summary>
+    /// <summary>The cache's only name: every change leads to a full read.</summary>
     private const string Everything = BrokerPaths.Ids;
 
-    private readonly MetadataStart _start;
+    private static readonly Registered Nothing = new([], null);
+
     private readonly ServiceTree _tree;
     private readonly ZNodeDamage _damage = new();
     private readonly IClusterNodes _nodes;
@@ -26,29 +26,24 @@ internal sealed partial class BrokerDirectory : IBrokers, ILifecycleParticipant<
     private readonly NodeId _self;
     private readonly Lazy<LiveBroker?> _own;
     private readonly ILogger<BrokerDirectory> _logger;
-    private readonly WorkQueue<string> _changed;
-    private readonly SemaphoreSlim _turn = new(1);
+    private readonly ZNodeCache<Registered> _cache;
 
-    // Guards _registered (the last read of the tree) and writes to _view (the snapshot that readers use without locking).
+    // Guards writes to _view, the snapshot that readers use without locking.
     private readonly Lock _gate = new();
-    private Registered _registered = new([], null);
     private volatile View? _view;
 
     // The last registration of each other node, and the process that it was seen with. Guarded by _gate.
     private readonly Dictionary<NodeId, (LiveBroker Broker, SiloAddress Silo)> _known = [];
 
     public BrokerDirectory(
-        MetadataWatch watch,
-        MetadataStart start,
-        ServiceTree tree,
+        TreeFollowing parts,
         IClusterNodes nodes,
         WorkingNodes working,
         Lazy<IEnumerable<IBroker>> own,
-        TimeProvider time,
         ILogger<BrokerDirectory> logger
     )
     {
-        (_start, _tree, _nodes, _self, _logger) = (start, tree, nodes, nodes.Self, logger);
+        (_tree, _nodes, _self, _logger) = (parts.Tree, nodes, nodes.Self, logger);
         _own = new Lazy<LiveBroker?>(() =>
             own
                 .Value.Select(broker => new LiveBroker(broker.NodeId, broker.Host, broker.Port, broker.Rack, null)
@@ -57,11 +52,10 @@ internal sealed partial class BrokerDirectory : IBrokers, ILifecycleParticipant<
                 })
                 .FirstOrDefault()
         );
-        _changed = new WorkQueue<string>(_ => RefreshAsync(), time, logger);
-        watch.Changed += OnChanged;
-        watch.Interrupted += () => _changed.Add(Everything);
+        _cache = new(parts, logger, NameOf, () => Task.FromResult<IEnumerable<string>>([Everything]), _ => ReadAllAsync());
+        _cache.Refreshed += _ => Show();
         _working = working;
-        working.Changed += () => Show(null);
+        working.Changed += () => Show();
     }
 
     /// <inheritdoc/>
@@ -70,64 +64,31 @@ internal sealed partial class BrokerDirectory : IBrokers, ILifecycleParticipant<
     /// <inheritdoc/>
     public NodeId? Controller => Current.Controller;
 
-    private View Current => _view ?? Show(null);
+    private View Current => _view ?? Show();
 
     /// <inheritdoc/>
     public LiveBroker? Find(NodeId node) => Current.ByNode.GetValueOrDefault(node);
 
     /// <inheritdoc/>
-    public void Participate(ISiloLifecycle lifecycle) => lifecycle.StartInBackground(nameof(BrokerDirectory), LoadAsync, _changed.Dispose);
+    public void Participate(ISiloLifecycle lifecycle) => _cache.Participate(lifecycle, nameof(BrokerDirectory));
 
     /// <inheritdoc/>
-    public void Dispose()
-    {
-        _changed.Dispose();
-        _turn.Dispose();
-    }
+    public void Dispose() => _cache.Dispose();
 
-    private void OnChanged(WatchEvent change)
-    {
-        if (change.Path == BrokerPaths.Controller || change.Path.StartsWith(BrokerPaths.Ids, StringComparison.Ordinal))
-        {
-            _changed.Add(Everything);
-        }
-    }
+    private static string? NameOf(WatchEvent change) =>
+        change.Path == BrokerPaths.Controller || change.Path.StartsWith(BrokerPaths.Ids, StringComparison.Ordinal) ? Everything : null;
 
-    private async Task LoadAsync()
+    private async Task<Registered?> ReadAllAsync()
     {
-        try
+        List<LiveBroker> brokers = [];
+        foreach (string child in await _tree.ListAsync(BrokerPaths.Ids))
         {
-            await _start.Done;
-            _changed.Add(Everything);
-        }
-#pragma warning disable CA1031 // Silo startup fails with the same exception and reports it.
-        catch (Exception failure)
-#pragma warning restore CA1031
-        {
-            LogNotLoaded(_logger, failure.Message);
-        }
-    }
-
-    // Refreshes are serialized so that an older read never replaces a newer one.
-    private async Task RefreshAsync()
-    {
-        await _turn.WaitAsync();
-        try
-        {
-            List<LiveBroker> brokers = [];
-            foreach (string child in await _tree.ListAsync(BrokerPaths.Ids))
+            if (await ReadAsync($"{BrokerPaths.Ids}/{child}", data => BrokerNode.TryRead(child, data)) is { } broker)
             {
-                if (await ReadAsync($"{BrokerPaths.Ids}/{child}", data => BrokerNode.TryRead(child, data)) is { } broker)
-                {
-                    brokers.Add(broker);
-                }
+                brokers.Add(broker);
             }
-            Show(new Registered(brokers, await ReadAsync(BrokerPaths.Controller, data => ControllerNode.TryRead(data))));
         }
-        finally
-        {
-            _turn.Release();
-        }
+        return new Registered(brokers, await ReadAsync(BrokerPaths.Controller, data => ControllerNode.TryRead(data)));
     }
 
     private async Task<T?> ReadAsync<T>(string path, Func<ReadOnlyMemory<byte>, T?> read)
@@ -141,12 +102,13 @@ internal sealed partial class BrokerDirectory : IBrokers, ILifecycleParticipant<
         return value;
     }
 
-    private View Show(Registered? registered)
+    private View Show()
     {
         lock (_gate)
         {
-            _registered = registered ?? _registered;
-            foreach (LiveBroker broker in _registered.Brokers.Where(broker => broker.NodeId != _self))
+            // Clients ask again for a broker that is not listed.
+            Registered registered = _cache.Find(Everything, absent: Nothing, unknown: Nothing);
+            foreach (LiveBroker broker in registered.Brokers.Where(broker => broker.NodeId != _self))
             {
                 if (_nodes.Find(broker.NodeId) is { } silo)
                 {
@@ -156,7 +118,7 @@ internal sealed partial class BrokerDirectory : IBrokers, ILifecycleParticipant<
             IEnumerable<LiveBroker> running = _known
                 .Values.Where(known => known.Silo.Equals(_working.Find(known.Broker.NodeId)))
                 .Select(known => known.Broker);
-            Registered all = _registered with { Brokers = [.. _registered.Brokers.UnionBy(running, broker => broker.NodeId)] };
+            Registered all = registered with { Brokers = [.. registered.Brokers.UnionBy(running, broker => broker.NodeId)] };
             return _view = View.Of(all, [.. _nodes.Alive.Select(replica => replica.Node)], _self, _own.Value);
         }
     }
@@ -167,9 +129,6 @@ internal sealed partial class BrokerDirectory : IBrokers, ILifecycleParticipant<
         "The znode {Path} is not a valid broker registration and is ignored. A znode super user can delete it."
     )]
     private static partial void LogDamaged(ILogger logger, string path);
-
-    [LoggerMessage(2552, LogLevel.Warning, "The brokers could not be read from the znode tree: {Reason}")]
-    private static partial void LogNotLoaded(ILogger logger, string reason);
 
     /// <summary>The brokers and the controller registered in the tree.</summary>
     private sealed record Registered(IReadOnlyList<LiveBroker> Brokers, NodeId? Controller);

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using StreamCoord.Events;
 using StreamCoord.Grains.Startup;
@@ -13,9 +12,6 @@ namespace StreamCoord.Grains.Brokers;
 /// </summary>
 internal sealed partial class ConfigFolder : IDisposable
 {
-    /// <summary>The work item that means all configurations. Real names are never empty.</summary>
-    private const string Everything = "";
-
     private readonly string _root;
     private readonly IReadOnlyList<AclEntry> _acl;
     private readonly Func<IReadOnlyDictionary<string, string>, string?> _check;
@@ -24,14 +20,8 @@ internal sealed partial class ConfigFolder : IDisposable
     private readonly ConfigProblems _problems;
     private readonly ZNodeDamage _damage = new();
     private readonly ILogger _logger;
-    private readonly WorkQueue<string> _changed;
+    private readonly ZNodeCache<StoredConfig> _cache;
     private readonly WorkQueue<string> _unrecorded;
-    private readonly ConcurrentDictionary<string, StoredConfig> _inForce = new();
-
-    // Held from a read until Changed returns, so that an older configuration cannot replace a newer one. Never disposed, because refreshes
-    // in progress outlive Dispose.
-    private readonly SemaphoreSlim _refreshing = new(1, 1);
-    private volatile bool _isLoaded;
 
     /// <summary>Tracks the children of a znode. The znode is created with its first child.</summary>
     /// <param name="root">The znode, a child of /config or /streamcoord, which <see cref="MetadataWatch"/> watches.</param>
@@ -48,14 +38,16 @@ internal sealed partial class ConfigFolder : IDisposable
     )
     {
         (_root, _acl, _check, _start, _tree, _logger) = (root, acl, check, parts.Start, parts.Tree, logger);
-        _changed = new WorkQueue<string>(name => name == Everything ? RefreshAllAsync() : RefreshAsync(name), parts.Time, logger);
+        _cache = new(parts, logger, change => TopicPaths.ChildOf(root, change.Path), async () => await ListAsync(), ReadForCacheAsync);
         (_problems, _unrecorded) = (parts.Problems, new WorkQueue<string>(RecordAsync, parts.Time, logger));
-        parts.Watch.Changed += OnChanged;
-        parts.Watch.Interrupted += Load;
     }
 
     /// <summary>Raised after the configuration of a name is refreshed, for one name at a time.</summary>
-    public event Action<string>? Changed;
+    public event Action<string> Changed
+    {
+        add => _cache.Refreshed += value;
+        remove => _cache.Refreshed -= value;
+    }
 
     /// <summary>The ACL of the root, which decides who can list the names.</summary>
     public IReadOnlyList<AclEntry> RootAcl { get; init; } = AclEntry.ReadOnly;
@@ -70,40 +62,26 @@ internal sealed partial class ConfigFolder : IDisposable
     public string SubjectKind { get; init; } = SubjectKinds.Cluster;
 
     /// <summary>The names that have a cached configuration.</summary>
-    public IEnumerable<string> Cached => _inForce.Keys;
+    public IEnumerable<string> Cached => _cache.Names;
 
-    /// <summary>Completes when the cache has had every configuration once. The background load does not tell when it has.</summary>
-    public async Task EnsureLoadedAsync()
-    {
-        foreach (string name in _isLoaded ? [] : (await ListAsync()).Except(_inForce.Keys))
-        {
-            await RefreshAsync(name);
-        }
-        _isLoaded = true;
-    }
+    /// <inheritdoc cref="ZNodeCache{T}.Loaded"/>
+    public Task Loaded => _cache.Loaded;
+
+    /// <inheritdoc cref="ZNodeCache{T}.EnsureKnownAsync"/>
+    public Task EnsureLoadedAsync() => _cache.EnsureKnownAsync();
 
     /// <summary>Returns the cached effective configuration for a name.</summary>
     public IReadOnlyDictionary<string, string> Find(string name) => FindStored(name).InForce;
 
-    /// <summary>Returns the cached configuration for a name, and whether it is complete.</summary>
-    public StoredConfig FindStored(string name) => _inForce.GetValueOrDefault(name, StoredConfig.None);
+    /// <summary>Returns the cached configuration for a name, and whether it is complete. An unread one is not.</summary>
+    public StoredConfig FindStored(string name) => _cache.Find(name, absent: StoredConfig.None, unknown: StoredConfig.Unread);
 
     /// <summary>Loads the configurations after startup, once the tree is available, and stops tracking them at shutdown.</summary>
-    public void Participate(ISiloLifecycle lifecycle, string name) =>
-        lifecycle.Subscribe(
-            name,
-            StartupStage.Services,
-            _ =>
-            {
-                Load();
-                return Task.CompletedTask;
-            },
-            _ =>
-            {
-                Dispose();
-                return Task.CompletedTask;
-            }
-        );
+    public void Participate(ISiloLifecycle lifecycle, string name)
+    {
+        _cache.Participate(lifecycle, name);
+        lifecycle.StartInBackground(name, () => Task.CompletedTask, Dispose);
+    }
 
     /// <summary>Lists the names that have a configuration.</summary>
     public async Task<IReadOnlyList<string>> ListAsync()
@@ -142,16 +120,17 @@ internal sealed partial class ConfigFolder : IDisposable
         return isWritten;
     }
 
+    /// <summary>Updates the cache for a name now.</summary>
+    public Task RefreshAsync(string name) => _cache.RefreshAsync(name);
+
     /// <inheritdoc/>
     public void Dispose()
     {
-        _changed.Dispose();
+        _cache.Dispose();
         _unrecorded.Dispose();
     }
 
     private static TreeRefusedException Refused(ZNodeReply reply) => new($"The znode request failed with {reply.Error}: {reply.Message}");
-
-    private void Load() => _changed.Add(Everything);
 
     private string PathOf(string name) => $"{_root}/{name}";
 
@@ -218,54 +197,16 @@ internal sealed partial class ConfigFolder : IDisposable
         }
     }
 
-    private void OnChanged(WatchEvent change)
+    private async Task<StoredConfig?> ReadForCacheAsync(string name)
     {
-        if (TopicPaths.ChildOf(_root, change.Path) is { } name)
-        {
-            _changed.Add(name);
-        }
-    }
-
-    private async Task RefreshAllAsync()
-    {
-        foreach (string name in (await ListAsync()).Union(_inForce.Keys))
-        {
-            _changed.Add(name);
-        }
-    }
-
-    /// <summary>Updates the cache for a name now.</summary>
-    public async Task RefreshAsync(string name)
-    {
-        await _refreshing.WaitAsync();
-        try
-        {
-            Reading read = await ReadZNodesAsync(name);
-            Apply(name, read.Config);
-            if (read.IsUnrecorded)
-            {
-                _unrecorded.Add(name);
-            }
-        }
-        finally
-        {
-            _refreshing.Release();
-        }
-    }
-
-    private void Apply(string name, StoredConfig config)
-    {
+        Reading read = await ReadZNodesAsync(name);
         string subject = SubjectKind == SubjectKinds.Cluster ? "" : Uri.UnescapeDataString(name);
-        _problems.Report(PathOf(name), (SubjectKind, subject), config);
-        if (config is { InForce.Count: 0, IsIncomplete: false })
+        _problems.Report(PathOf(name), (SubjectKind, subject), read.Config);
+        if (read.IsUnrecorded)
         {
-            _inForce.TryRemove(name, out _);
+            _unrecorded.Add(name);
         }
-        else
-        {
-            _inForce[name] = config;
-        }
-        Changed?.Invoke(name);
+        return read.Config is { InForce.Count: 0, IsIncomplete: false } ? null : read.Config;
     }
 
     [LoggerMessage(2613, LogLevel.Warning, "The configuration in the znode {Path} is ignored: {Problem}")]

@@ -8,35 +8,25 @@ namespace StreamCoord.Grains.Brokers;
 /// <summary>Notifies topic grains when their config znodes change. One per silo.</summary>
 internal sealed class ConfigFollower : IDisposable
 {
-    /// <summary>The work item that means all topics. Topic names are never empty.</summary>
-    private const string Everything = "";
-
     private readonly IGrainFactory _grains;
     private readonly ServiceTree _tree;
-    private readonly WorkQueue<string> _topics;
+    private readonly ZNodeFollower _topics;
 
-    public ConfigFollower(MetadataWatch watch, IGrainFactory grains, ServiceTree tree, TimeProvider time, ILogger<ConfigFollower> logger)
+    public ConfigFollower(TreeFollowing parts, IGrainFactory grains, ILogger<ConfigFollower> logger)
     {
-        (_grains, _tree) = (grains, tree);
-        _topics = new WorkQueue<string>(topic => topic == Everything ? FollowAllAsync() : FollowAsync(topic), time, logger);
-        watch.Changed += OnChanged;
-        watch.Interrupted += () => _topics.Add(Everything);
+        (_grains, _tree) = (grains, parts.Tree);
+        _topics = new ZNodeFollower(parts, logger, NameOf, FollowAllAsync, FollowAsync);
     }
 
     /// <inheritdoc/>
     public void Dispose() => _topics.Dispose();
 
-    private void OnChanged(WatchEvent change)
-    {
-        if (
-            change.Type == WatchEventType.DataChanged
-            && TopicPaths.ChildOf(TopicPaths.Configs, change.Path) is { } topic
-            && TopicRules.CheckName(topic) is null
-        )
-        {
-            _topics.Add(topic);
-        }
-    }
+    private static string? NameOf(WatchEvent change) =>
+        change.Type == WatchEventType.DataChanged
+        && TopicPaths.ChildOf(TopicPaths.Configs, change.Path) is { } topic
+        && TopicRules.CheckName(topic) is null
+            ? topic
+            : null;
 
     private async Task FollowAllAsync()
     {

@@ -17,35 +17,22 @@ namespace StreamCoord.Grains.Brokers;
 /// </remarks>
 internal sealed partial class Controller : IDisposable
 {
-    /// <summary>The work item that means all topics. Topic names are never empty.</summary>
-    private const string Everything = "";
-
     private readonly IGrainFactory _grains;
     private readonly ServiceTree _tree;
     private readonly TopicStore _store;
     private readonly ILogger<Controller> _logger;
-    private readonly WorkQueue<string> _deletions;
+    private readonly ZNodeFollower _deletions;
     private readonly WorkQueue<(string Topic, int Partition)> _publications;
     private readonly ConcurrentDictionary<TopicId, string> _names = new();
 
     // Null while this silo is not the controller.
     private volatile ControllerTerm? _term;
 
-    public Controller(
-        MetadataWatch watch,
-        LeadershipCache rows,
-        IGrainFactory grains,
-        ServiceTree tree,
-        TopicStore store,
-        TimeProvider time,
-        ILogger<Controller> logger
-    )
+    public Controller(TreeFollowing parts, LeadershipCache rows, IGrainFactory grains, TopicStore store, ILogger<Controller> logger)
     {
-        (_grains, _tree, _store, _logger) = (grains, tree, store, logger);
-        _deletions = new WorkQueue<string>(topic => topic == Everything ? LookAtAllAsync() : DeleteAsync(topic), time, logger);
-        _publications = new WorkQueue<(string, int)>(PublishAsync, time, logger);
-        watch.Changed += OnChanged;
-        watch.Interrupted += () => _deletions.Add(Everything);
+        (_grains, _tree, _store, _logger) = (grains, parts.Tree, store, logger);
+        _publications = new WorkQueue<(string, int)>(PublishAsync, parts.Time, logger);
+        _deletions = new ZNodeFollower(parts, logger, OnChanged, LookAtAllAsync, DeleteAsync);
         rows.Changed += OnMoved;
     }
 
@@ -56,7 +43,7 @@ internal sealed partial class Controller : IDisposable
     public void Begin(ControllerTerm term)
     {
         _term = term;
-        _deletions.Add(Everything);
+        _deletions.AddAll();
     }
 
     /// <summary>Stops acting as the controller.</summary>
@@ -70,20 +57,18 @@ internal sealed partial class Controller : IDisposable
         _publications.Dispose();
     }
 
-    private void OnChanged(WatchEvent change)
+    // Returns the topic whose deletion is requested.
+    private string? OnChanged(WatchEvent change)
     {
         if (_term is null || change.Type == WatchEventType.Deleted)
         {
-            return;
+            return null;
         }
         if (TopicPaths.ChildOf(TopicPaths.Topics, change.Path) is { } topic)
         {
             _publications.Add((topic, Publication.Missing));
         }
-        else if (TopicPaths.ChildOf(TopicPaths.Deletions, change.Path) is { } unwanted)
-        {
-            _deletions.Add(unwanted);
-        }
+        return TopicPaths.ChildOf(TopicPaths.Deletions, change.Path);
     }
 
     private void OnMoved(LeadershipRow row)

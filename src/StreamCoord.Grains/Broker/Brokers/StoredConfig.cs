@@ -9,6 +9,9 @@ internal sealed record StoredConfig(IReadOnlyDictionary<string, string> InForce)
 {
     public static StoredConfig None { get; } = new(ReadOnlyDictionary<string, string>.Empty);
 
+    /// <summary>Stands for a configuration that this silo has not read yet.</summary>
+    public static StoredConfig Unread { get; } = None with { IsIncomplete = true };
+
     /// <summary>What a change starts from. It includes the settings that are not understood, so that no change drops them.</summary>
     public IReadOnlyDictionary<string, string> Basis { get; private init; } = InForce;
 

@@ -13,7 +13,7 @@ namespace StreamCoord.Grains.Capabilities;
 /// <param name="own">What this silo can do.</param>
 /// <param name="nodes">The live nodes.</param>
 /// <param name="manifests">Says what their versions can do.</param>
-/// <param name="store">Says it for the other nodes.</param>
+/// <param name="store">Has the capabilities that each node recorded when it last ran.</param>
 /// <param name="places">Resolved lazily, because it reads topics.</param>
 internal sealed class CapabilityGate(
     CapabilitySet own,
@@ -47,7 +47,7 @@ internal sealed class CapabilityGate(
     {
         foreach (CapabilityUse use in uses)
         {
-            while (store.Current is var records && !records.InUse.ContainsKey(use.Capability.Name))
+            while (store.Current is var records && !records.Covers(use.Capability))
             {
                 // This silo may not have seen the older one join yet, but that has written its record before it serves.
                 if (

@@ -14,8 +14,14 @@ internal sealed record CapabilityRecords
     /// <summary>The capabilities in use, each with its <see cref="Capability.Remedy"/>.</summary>
     public ImmutableDictionary<string, string> InUse { get; init; } = [];
 
+    /// <summary>The uses whose records are about to be deleted, with their versions. A new use must renew its record.</summary>
+    public ImmutableDictionary<string, int> Ending { get; init; } = [];
+
     /// <summary>Rises when a use begins, and when a silo starts with other capabilities.</summary>
     public int Version { get; init; }
+
+    /// <summary>Returns true if a new use needs no write.</summary>
+    public bool Covers(Capability capability) => InUse.ContainsKey(capability.Name) && !Ending.ContainsKey(capability.Name);
 
     /// <summary>Returns why something may not be used yet, or null.</summary>
     /// <param name="use">What is to be used.</param>

@@ -18,28 +18,22 @@ internal sealed class CapabilityStore : IDisposable
     public const string InUse = Root + "/in-use";
     public const string Silos = Root + "/silos";
 
-    private readonly ServiceTree _tree;
-    private readonly WorkQueue<string> _changed;
+    // Follows the remedy of a use that is ending. Older silos print the remedy, so it must be invisible.
+    private const char EndingMark = '\n';
 
-    // Held during a refresh, so that an older read cannot replace a newer one. Never disposed, because refreshes outlive Dispose.
-    private readonly SemaphoreSlim _refreshing = new(1, 1);
-    private volatile CapabilityRecords _current = new();
+    private static readonly CapabilityRecords Empty = new();
+
+    private readonly ServiceTree _tree;
+    private readonly ZNodeCache<CapabilityRecords> _cache;
 
     public CapabilityStore(TreeFollowing parts, ILogger<CapabilityStore> logger)
     {
-        (_tree, _changed) = (parts.Tree, new WorkQueue<string>(_ => RefreshAsync(), parts.Time, logger));
-        parts.Watch.Interrupted += () => _changed.Add(Root);
-        parts.Watch.Changed += change =>
-        {
-            if (change.Path.StartsWith(Root, StringComparison.Ordinal))
-            {
-                _changed.Add(Root);
-            }
-        };
+        _tree = parts.Tree;
+        _cache = new(parts, logger, NameOf, () => Task.FromResult<IEnumerable<string>>([Root]), _ => ReadAsync());
     }
 
     /// <summary>Empty until the first refresh, which precedes <see cref="MetadataStart.Done"/>.</summary>
-    public CapabilityRecords Current => _current;
+    public CapabilityRecords Current => _cache.Find(Root, absent: Empty, unknown: Empty);
 
     /// <summary>Records the capabilities of a cluster that this version creates.</summary>
     public static MultiOperation RecordCommon(CapabilitySet own) =>
@@ -56,34 +50,18 @@ internal sealed class CapabilityStore : IDisposable
     public Task<bool> TryRecordUseAsync(Capability capability, CapabilityRecords read) =>
         TryWriteAsync(read, Set(InUse, capability.Name, capability.Remedy));
 
-    public Task EndUseAsync(Capability capability) => WriteAsync(new DeleteOperation($"{InUse}/{capability.Name}"));
+    /// <summary>Adds a use to <see cref="CapabilityRecords.Ending"/>.</summary>
+    public Task AnnounceEndAsync(Capability capability) =>
+        WriteAsync(new SetDataOperation($"{InUse}/{capability.Name}", Encoding.UTF8.GetBytes(capability.Remedy + EndingMark)));
 
-    public async Task RefreshAsync()
-    {
-        await _refreshing.WaitAsync();
-        try
-        {
-            _current = new CapabilityRecords
-            {
-                // Read first, so that it is not newer than the rest.
-                Version = (await RequestAsync(new ExistsOperation(Root))).Stat?.Version ?? 0,
-                Common = [.. (await _tree.ListAsync(Root)).Where(name => $"{Root}/{name}" is not (InUse or Silos))],
-                Silos = (await ReadChildrenAsync(Silos))
-                    .Where(silo => int.TryParse(silo.Key, CultureInfo.InvariantCulture, out _))
-                    .ToImmutableDictionary(
-                        silo => new NodeId(int.Parse(silo.Key, CultureInfo.InvariantCulture)),
-                        silo => silo.Value.Split('\n', StringSplitOptions.RemoveEmptyEntries).ToImmutableHashSet()
-                    ),
-                InUse = await ReadChildrenAsync(InUse),
-            };
-        }
-        finally
-        {
-            _refreshing.Release();
-        }
-    }
+    /// <summary>Deletes the record of a use, unless it has changed since that version.</summary>
+    public Task EndUseAsync(Capability capability, int version) => WriteAsync(new DeleteOperation($"{InUse}/{capability.Name}", version));
 
-    public void Dispose() => _changed.Dispose();
+    public Task RefreshAsync() => _cache.RefreshAsync(Root);
+
+    public void Dispose() => _cache.Dispose();
+
+    private static string? NameOf(WatchEvent change) => change.Path.StartsWith(Root, StringComparison.Ordinal) ? Root : null;
 
     private static CreateOperation Ensure(string path) => new(path, null, AclEntry.ReadOnly, MayExist: true);
 
@@ -109,14 +87,34 @@ internal sealed class CapabilityStore : IDisposable
         await RefreshAsync();
     }
 
-    private async Task<ImmutableDictionary<string, string>> ReadChildrenAsync(string parent)
+    private async Task<CapabilityRecords?> ReadAsync()
     {
-        ImmutableDictionary<string, string> children = [];
+        // Read first, so that it is not newer than the rest.
+        int version = (await RequestAsync(new ExistsOperation(Root))).Stat?.Version ?? 0;
+        Dictionary<string, (string Text, int Version)> uses = await ReadChildrenAsync(InUse);
+        return new CapabilityRecords
+        {
+            Version = version,
+            Common = [.. (await _tree.ListAsync(Root)).Where(name => $"{Root}/{name}" is not (InUse or Silos))],
+            Silos = (await ReadChildrenAsync(Silos))
+                .Where(silo => int.TryParse(silo.Key, CultureInfo.InvariantCulture, out _))
+                .ToImmutableDictionary(
+                    silo => new NodeId(int.Parse(silo.Key, CultureInfo.InvariantCulture)),
+                    silo => silo.Value.Text.Split('\n', StringSplitOptions.RemoveEmptyEntries).ToImmutableHashSet()
+                ),
+            InUse = uses.ToImmutableDictionary(use => use.Key, use => use.Value.Text.TrimEnd(EndingMark)),
+            Ending = uses.Where(use => use.Value.Text.EndsWith(EndingMark)).ToImmutableDictionary(use => use.Key, use => use.Value.Version),
+        };
+    }
+
+    private async Task<Dictionary<string, (string Text, int Version)>> ReadChildrenAsync(string parent)
+    {
+        Dictionary<string, (string, int)> children = [];
         foreach (string name in await _tree.ListAsync(parent))
         {
             if (await RequestAsync(new GetDataOperation($"{parent}/{name}")) is { IsOk: true } found)
             {
-                children = children.Add(name, Encoding.UTF8.GetString(found.Data.GetValueOrDefault().Span));
+                children.Add(name, (Encoding.UTF8.GetString(found.Data.GetValueOrDefault().Span), found.Stat!.Value.Version));
             }
         }
         return children;
@@ -125,7 +123,8 @@ internal sealed class CapabilityStore : IDisposable
     private async Task<ZNodeReply> RequestAsync(ZNodeOperation operation)
     {
         ZNodeReply reply = await _tree.RequestAsync(ZNodeCaller.Service, operation);
-        return reply.IsOk || reply.Error == (operation is MultiOperation ? ZNodeError.BadVersion : ZNodeError.NoNode)
+        return
+            reply.Error is ZNodeError.Ok or ZNodeError.BadVersion || (reply.Error == ZNodeError.NoNode && operation is not MultiOperation)
             ? reply
             : throw new TreeRefusedException($"The znodes below {Root} are unavailable: {reply.Error}: {reply.Message}");
     }

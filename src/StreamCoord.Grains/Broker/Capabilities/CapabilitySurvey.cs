@@ -30,15 +30,21 @@ internal sealed partial class CapabilitySurvey(
     {
         (Capability[] unusedBefore, _unused) = (_unused, []);
         await tree.Tree.SyncAsync();
+        // Read before the uses are listed. A use that begins later renews its record, and so prevents the deletion.
+        CapabilityRecords before = store.Current;
         Capability[] used = [.. (await Task.WhenAll(users.Select(user => user.ListUsedAsync()))).SelectMany(found => found).Distinct()];
         // A share group also runs beside older silos, and then uses nothing that they lack.
         await gate.RecordAsync(used.Select(capability => capability.For(capability.Name)).Where(use => gate.FindObstacle(use) is null));
         Capability[] unused = [.. gate.Own.All.Except(used).Where(capability => store.Current.InUse.ContainsKey(capability.Name))];
-        foreach (Capability capability in unused.Intersect(unusedBefore))
+        foreach (Capability capability in unused)
         {
-            await store.EndUseAsync(capability);
+            await (
+                unusedBefore.Contains(capability) && before.Ending.TryGetValue(capability.Name, out int version)
+                    ? store.EndUseAsync(capability, version)
+                    : store.AnnounceEndAsync(capability)
+            );
         }
-        _unused = [.. unused.Except(unusedBefore)];
+        _unused = unused;
     }
 
     protected override async Task RunRoundAsync(CancellationToken stopping)

@@ -16,22 +16,13 @@ internal sealed partial class SecurityFollower : IDisposable
     private readonly AuthorizationOptions _authorization;
     private readonly ZNodeDamage _damage = new();
     private readonly ILogger<SecurityFollower> _logger;
-    private readonly WorkQueue<string> _changed;
+    private readonly ZNodeFollower _changed;
     private readonly TaskCompletionSource _loaded = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    public SecurityFollower(
-        MetadataWatch watch,
-        ServiceTree tree,
-        OwnedRoots roots,
-        AuthorizationOptions authorization,
-        TimeProvider time,
-        ILogger<SecurityFollower> logger
-    )
+    public SecurityFollower(TreeFollowing parts, OwnedRoots roots, AuthorizationOptions authorization, ILogger<SecurityFollower> logger)
     {
-        (_tree, _roots, _authorization, _logger) = (tree, roots, authorization, logger);
-        _changed = new WorkQueue<string>(FollowAsync, time, logger);
-        watch.Changed += OnChanged;
-        watch.Interrupted += () => SecurityPaths.Roots.ToList().ForEach(root => _changed.Add(root.Path));
+        (_tree, _roots, _authorization, _logger) = (parts.Tree, roots, authorization, logger);
+        _changed = new ZNodeFollower(parts, logger, NameOf, () => Task.WhenAll(SecurityPaths.Roots.Select(ReadAllAsync)), FollowAsync);
     }
 
     public SecurityState State { get; } = new();
@@ -104,13 +95,8 @@ internal sealed partial class SecurityFollower : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _changed.Dispose();
 
-    private void OnChanged(WatchEvent change)
-    {
-        if (SecurityPaths.RootOf(change.Path) is not null || SecurityPaths.Roots.Any(root => root.Path == change.Path))
-        {
-            _changed.Add(change.Path);
-        }
-    }
+    private static string? NameOf(WatchEvent change) =>
+        SecurityPaths.RootOf(change.Path) is not null || SecurityPaths.Roots.Any(root => root.Path == change.Path) ? change.Path : null;
 
     private Task FollowAsync(string path) =>
         SecurityPaths.RootOf(path) is { } root

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using StreamCoord.Events;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.InternalLogs;
+using StreamCoord.Grains.Startup;
 using StreamCoord.Topics;
 using StreamCoord.ZNodes;
 
@@ -64,7 +65,17 @@ internal sealed class InternalTopicConfigs : ILifecycleParticipant<ISiloLifecycl
     }
 
     /// <inheritdoc/>
-    public void Participate(ISiloLifecycle lifecycle) => _folder.Participate(lifecycle, nameof(InternalTopicConfigs));
+    public void Participate(ISiloLifecycle lifecycle)
+    {
+        Topics.AwaitsOverrides = true;
+        _folder.Participate(lifecycle, nameof(InternalTopicConfigs));
+        lifecycle.StartInBackground(nameof(InternalTopicConfigs), async () =>
+        {
+            await _folder.Loaded;
+            Topics.AwaitsOverrides = false;
+            Topics.Ids.ToList().ForEach(_replicas.Reapply);
+        });
+    }
 
     /// <inheritdoc/>
     public void Dispose() => _folder.Dispose();

@@ -266,6 +266,12 @@ internal sealed partial class ReplicaConfigs : BackgroundJob
         return settings with { CommitsOnMajority = isMajority == true ? AllowsMajority : isMajority };
     }
 
+    // The tree has no overrides.
+    private TopicSettings ParseInternal(InternalTopicDefinition definition) =>
+        _internalTopics.AwaitsOverrides && definition.TopicId != TreePartition.TopicId
+            ? Parse(definition.Configs).WithoutDeletion()
+            : Parse(definition.Configs);
+
     // A setting that is unread or not understood may be the one that keeps records.
     private TopicSettings ParseStored(IReadOnlyDictionary<string, string> configs)
     {
@@ -291,7 +297,7 @@ internal sealed partial class ReplicaConfigs : BackgroundJob
     }
 
     private (TopicSettings Config, bool IsCurrent)? Find(TopicId topicId) =>
-        _internalTopics.Find(topicId) is { } definition ? (Parse(definition.Configs), true)
+        _internalTopics.Find(topicId) is { } definition ? (ParseInternal(definition), true)
         : _byId.GetValueOrDefault(topicId) is { Topic: { } topic } known && !_rows.Bindings.IsHidden(topicId)
             ? (ParseStored(topic.Configs), known.IsCurrent)
         : FindDeleted(topicId);

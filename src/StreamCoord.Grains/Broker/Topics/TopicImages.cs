@@ -5,7 +5,6 @@ using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.InternalLogs;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Replicas;
-using StreamCoord.Grains.Startup;
 using StreamCoord.Groups.Consumer;
 using StreamCoord.Topics;
 using StreamCoord.ZNodes;
@@ -16,28 +15,21 @@ namespace StreamCoord.Grains.Topics;
 /// Caches the topics in this silo's tree for group assignment, and keeps them current with a watch. One per silo; thread-safe. An image may
 /// briefly lag the tree; the next heartbeat of any member picks up the change.
 /// </summary>
-internal sealed partial class TopicImages : ITopicNames, ILifecycleParticipant<ISiloLifecycle>, IDisposable
+internal sealed class TopicImages : ITopicNames, ILifecycleParticipant<ISiloLifecycle>, IDisposable
 {
-    /// <summary>The queue key for a full refresh. No topic has an empty name.</summary>
-    private const string Everything = "";
-
     private static readonly Dictionary<string, string> NoConfigs = [];
 
-    private readonly MetadataStart _start;
     private readonly InternalTopics _internalTopics;
     private readonly TopicStore _store;
     private readonly LeadershipCache _rows;
     private readonly ServiceTree _tree;
-    private readonly ILogger<TopicImages> _logger;
     private readonly ConfigProblems _problems;
-    private readonly WorkQueue<string> _changed;
-    private readonly SemaphoreSlim _turn = new(1);
-    private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly ZNodeCache<ImageTopic> _cache;
 
     // The topics with a listed problem, by the path of their record, whose name can differ from theirs.
     private readonly ConcurrentDictionary<string, string> _invalid = new();
 
-    // The latest image. Replaced while holding _turn; read without a lock.
+    // The latest image. Replaced by the cache's reads; read without a lock.
     private volatile TopicImage _current = TopicImage.Empty;
 
     public TopicImages(
@@ -48,11 +40,8 @@ internal sealed partial class TopicImages : ITopicNames, ILifecycleParticipant<I
         ILogger<TopicImages> logger
     )
     {
-        (_start, _internalTopics, _store, _rows, _tree, _logger) = (parts.Start, internalTopics, store, rows, parts.Tree, logger);
-        _changed = new WorkQueue<string>(topic => topic == Everything ? RefreshAllAsync() : RefreshAsync(topic), parts.Time, logger);
-        _problems = parts.Problems;
-        parts.Watch.Changed += OnChanged;
-        parts.Watch.Interrupted += () => _changed.Add(Everything);
+        (_internalTopics, _store, _rows, _tree, _problems) = (internalTopics, store, rows, parts.Tree, parts.Problems);
+        _cache = new(parts, logger, NameOf, ListAsync, ReadAsync);
     }
 
     /// <summary>Raised when a topic is deleted. A new topic with the same name may already exist.</summary>
@@ -65,7 +54,7 @@ internal sealed partial class TopicImages : ITopicNames, ILifecycleParticipant<I
     public event Action<string, StoredTopic?>? Refreshed;
 
     /// <summary>Completes when the first full image is loaded.</summary>
-    public Task Ready => _ready.Task;
+    public Task Ready => _cache.Loaded;
 
     /// <summary>The topics.</summary>
     public TopicImage Current => _current;
@@ -114,75 +103,28 @@ internal sealed partial class TopicImages : ITopicNames, ILifecycleParticipant<I
         && _rows.FindNamed(topic.TopicId, partition) is not null;
 
     /// <inheritdoc/>
-    public void Participate(ISiloLifecycle lifecycle) => lifecycle.StartInBackground(nameof(TopicImages), LoadAsync, _changed.Dispose);
+    public void Participate(ISiloLifecycle lifecycle) => _cache.Participate(lifecycle, nameof(TopicImages));
 
     /// <inheritdoc/>
-    public void Dispose()
-    {
-        _changed.Dispose();
-        _turn.Dispose();
-    }
+    public void Dispose() => _cache.Dispose();
 
-    private void OnChanged(WatchEvent change)
-    {
-        if (
-            (
-                TopicPaths.ChildOf(TopicPaths.Topics, change.Path)
-                ?? TopicPaths.ChildOf(TopicPaths.Deletions, change.Path)
-                ?? TopicPaths.ChildOf(TopicPaths.Configs, change.Path)
-                ?? _invalid.GetValueOrDefault(change.Path)
-            )
-                is { } topic
-            && TopicName.Check(topic) is null
+    private string? NameOf(WatchEvent change) =>
+        (
+            TopicPaths.ChildOf(TopicPaths.Topics, change.Path)
+            ?? TopicPaths.ChildOf(TopicPaths.Deletions, change.Path)
+            ?? TopicPaths.ChildOf(TopicPaths.Configs, change.Path)
+            ?? _invalid.GetValueOrDefault(change.Path)
         )
-        {
-            _changed.Add(topic);
-        }
-    }
+            is { } topic
+        && TopicName.Check(topic) is null
+            ? topic
+            : null;
 
-    private async Task LoadAsync()
-    {
-        try
-        {
-            await _start.Done;
-            _changed.Add(Everything);
-        }
-#pragma warning disable CA1031 // The same failure stops silo startup and is reported there.
-        catch (Exception failure)
-#pragma warning restore CA1031
-        {
-            LogNotLoaded(_logger, failure);
-        }
-    }
+    private async Task<IEnumerable<string>> ListAsync() =>
+        (await _tree.ListAsync(TopicPaths.Topics)).Where(topic => TopicName.Check(topic) is null);
 
-    private async Task RefreshAllAsync()
+    private async Task<ImageTopic?> ReadAsync(string topic)
     {
-        IReadOnlyList<string> topics = await _tree.ListAsync(TopicPaths.Topics);
-        foreach (string topic in topics.Union(_current.Names).Where(topic => TopicName.Check(topic) is null))
-        {
-            try
-            {
-                await RefreshAsync(topic);
-            }
-            catch (TreeRefusedException failure)
-            {
-                // Retry this topic separately, so that it does not block the others.
-                LogUnreadable(_logger, topic, failure.Message);
-                _changed.Add(topic);
-            }
-            catch (TopicZNodeException)
-            {
-                // The queue logs the error.
-                _changed.Add(topic);
-            }
-        }
-        _ready.TrySetResult();
-    }
-
-    // Serialized, so that an older read never overwrites a newer one.
-    private async Task RefreshAsync(string topic)
-    {
-        await _turn.WaitAsync();
         try
         {
             StoredTopic? stored = await _store.ReadAsync(topic);
@@ -200,15 +142,12 @@ internal sealed partial class TopicImages : ITopicNames, ILifecycleParticipant<I
             {
                 Created?.Invoke(topic);
             }
+            return present;
         }
         catch (TopicZNodeException damaged)
         {
             Report(topic, StoredConfig.None with { Problem = damaged.Message, IsIncomplete = true }, writtenProblem: null);
             throw;
-        }
-        finally
-        {
-            _turn.Release();
         }
     }
 
@@ -226,10 +165,4 @@ internal sealed partial class TopicImages : ITopicNames, ILifecycleParticipant<I
             _problems.Report(TopicPaths.Config(topic), (SubjectKinds.Topic, topic), StoredConfig.None with { Problem = writtenProblem });
         }
     }
-
-    [LoggerMessage(2610, LogLevel.Error, "The topics could not be read, so consumer groups cannot be served.")]
-    private static partial void LogNotLoaded(ILogger logger, Exception failure);
-
-    [LoggerMessage(2611, LogLevel.Warning, "Topic '{Topic}' could not be read for consumer groups and will be retried: {Problem}")]
-    private static partial void LogUnreadable(ILogger logger, string topic, string problem);
 }

@@ -63,7 +63,7 @@ internal sealed class GroupConfigStore(GroupConfigs definitions, TreeFollowing p
         );
     }
 
-    /// <summary>Returns a share group's cached settings. While some are not understood, retention waits for all its jobs.</summary>
+    /// <summary>Returns a share group's cached settings. While some are unread or invalid, retention waits for all its jobs.</summary>
     public ShareSettings SettingsOf(string groupId)
     {
         StoredConfig stored = Find(groupId);
@@ -78,7 +78,7 @@ internal sealed class GroupConfigStore(GroupConfigs definitions, TreeFollowing p
     public Task<IReadOnlyDictionary<string, string>> ReadInForceAsync(string groupId) =>
         _folder.ReadInForceAsync(GroupConfigPaths.NameOf(groupId));
 
-    /// <summary>Fills the cache, which has only the defaults just after startup.</summary>
+    /// <summary>Reads a group's configuration, which is unknown just after startup.</summary>
     public Task RefreshAsync(string groupId) => _folder.RefreshAsync(GroupConfigPaths.NameOf(groupId));
 
     /// <summary>Like <see cref="RefreshAsync"/>, but also sees a change that has not reached this silo yet.</summary>

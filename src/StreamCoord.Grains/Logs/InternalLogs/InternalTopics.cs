@@ -45,6 +45,9 @@ internal sealed class InternalTopics : ILifecycleParticipant<ISiloLifecycle>
         _present = [(TreeTopic(options), 1)];
     }
 
+    /// <summary>True until the overrides have been read once. One of them may keep records for longer.</summary>
+    public bool AwaitsOverrides { get; set; }
+
     /// <summary>All internal topics.</summary>
     public IReadOnlyList<TopicDescription> All => [.. _present.Select(topic => Describe(topic.Definition, topic.PartitionCount))];
 

@@ -3,7 +3,6 @@ using Microsoft.Extensions.Logging;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Replicas;
-using StreamCoord.ZNodes;
 
 namespace StreamCoord.Grains.Topics;
 
@@ -13,13 +12,11 @@ namespace StreamCoord.Grains.Topics;
 /// </summary>
 internal sealed class DeletedTopicCache : IDisposable
 {
-    private const string Everything = "";
-
     private readonly DeletedTopicStore _store;
     private readonly LeadershipCache _rows;
     private readonly ReplicaRegistry _replicas;
     private readonly TimeProvider _time;
-    private readonly WorkQueue<string> _changed;
+    private readonly ZNodeFollower _changed;
     private readonly Lock _lock = new();
     private readonly TaskCompletionSource _loaded = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -38,9 +35,13 @@ internal sealed class DeletedTopicCache : IDisposable
     )
     {
         (_store, _rows, _replicas, _time) = (store, rows, replicas, tree.Time);
-        _changed = new WorkQueue<string>(id => id == Everything ? LoadAsync() : RefreshAsync(id), tree.Time, logger);
-        tree.Watch.Changed += OnChanged;
-        tree.Watch.Interrupted += () => _changed.Add(Everything);
+        _changed = new ZNodeFollower(
+            tree,
+            logger,
+            change => TopicPaths.ChildOf(TopicPaths.Decisions, change.Path),
+            LoadAsync,
+            RefreshAsync
+        );
     }
 
     /// <summary>Raised after a record has changed. Handlers must not block.</summary>
@@ -102,14 +103,6 @@ internal sealed class DeletedTopicCache : IDisposable
     }
 
     public void Dispose() => _changed.Dispose();
-
-    private void OnChanged(WatchEvent change)
-    {
-        if (TopicPaths.ChildOf(TopicPaths.Decisions, change.Path) is { } id)
-        {
-            _changed.Add(id);
-        }
-    }
 
     private async Task RefreshAsync(string id)
     {
