@@ -556,7 +556,7 @@ public sealed partial class PartitionLog
     public Task<long> FindTimestampAsync(Offset from) =>
         IsRemote(from) ? TierSearch.FindTimestampAsync(this, from) : _context.Io.Reads.RunAsync(() => _queries.FindTimestamp(from));
 
-    /// <summary>Raises the start offset; see <see cref="IPartitionGrain.DeleteRecords"/>.</summary>
+    /// <summary>Durably raises the start offset, to the high watermark for <see cref="Offset.None"/>.</summary>
     public Task<DeleteRecordsReply> DeleteRecordsAsync(Offset before) => _context.Io.Appends.RunAsync(() => DeleteRecords(before));
 
     /// <summary>Raises the start offset to the leader's, capped at the high watermark. Never lowers it.</summary>

@@ -31,6 +31,19 @@ public sealed partial class SourceTextTests
             Path.GetFileNameWithoutExtension(path) != nameof(SourceTextTests) && LeftOver().IsMatch(Repository.Read(path))
         );
 
+    /// <summary>Lists that are spelled out drift apart. These files tell the kinds of an outage apart.</summary>
+    [Fact]
+    public void Outages_AreRecognizedInOnePlace() =>
+        Assert.Equal(
+            ["Failures", "FailureTranslation", "FaultLogging", "MetadataStart", "PartitionReads", "SiloProgram"],
+            FindFilesWith(OutageList())
+        );
+
+    /// <summary>Others use a ZNodeFollower or a ZNodeCache. The first two must act within the event, before any later read.</summary>
+    [Fact]
+    public void ServiceZNodes_AreFollowedInOnePlace() =>
+        Assert.Equal(["BrokerRegistration", "ReplicaConfigs", "ZNodeFollower"], FindFilesWith(WatchSubscription()));
+
     /// <summary>Alerts and docs refer to the silo's log messages by their four-digit event id.</summary>
     [Fact]
     public void LogEventIds_AreUnique()
@@ -40,6 +53,19 @@ public sealed partial class SourceTextTests
         Assert.NotEmpty(ids);
         Assert.Distinct(ids);
     }
+
+    private static IEnumerable<string?> FindFilesWith(Regex code) =>
+        Repository
+            .Files("src", ".cs")
+            .Where(path => Repository.CodeLines(path).Any(line => code.IsMatch(line.Text)))
+            .Select(Path.GetFileNameWithoutExtension)
+            .Order(StringComparer.OrdinalIgnoreCase);
+
+    [GeneratedRegex(@"[wW]atch\.(Changed|Interrupted) \+=")]
+    private static partial Regex WatchSubscription();
+
+    [GeneratedRegex(@"\bOrleansException\b(?!\()|DbException or TimeoutException|TimeoutException or DbException")]
+    private static partial Regex OutageList();
 
     [GeneratedRegex(@"\bpartial (class|struct|record)\b")]
     private static partial Regex PartialType();

@@ -14,7 +14,11 @@ public interface ITopicPusher
 /// <param name="TargetTopic">An existing topic there, with at least as many partitions.</param>
 /// <param name="From">The first offset of each partition. Those beyond the list begin at their start.</param>
 /// <param name="To">The end of each partition. Those beyond the list end at their high watermark.</param>
-public sealed record PushRequest(string Topic, MirrorSource Target, string TargetTopic, IReadOnlyList<long> From, IReadOnlyList<long> To);
+public sealed record PushRequest(string Topic, MirrorSource Target, string TargetTopic, IReadOnlyList<long> From, IReadOnlyList<long> To)
+{
+    /// <summary>The topic that the offsets belong to, or null for the one that has the name now.</summary>
+    public TopicId? TopicId { get; init; }
+}
 
 /// <summary>The outcome of a step. The target's in-sync replicas have all records before the next offsets.</summary>
 /// <param name="Records">The number of records that this step has copied.</param>
@@ -22,4 +26,8 @@ public sealed record PushRequest(string Topic, MirrorSource Target, string Targe
 /// <param name="To">The offset at which each partition ends.</param>
 /// <param name="Problem">Why the copy cannot continue, or null.</param>
 /// <param name="Warnings">What was lost or changed.</param>
-public sealed record PushProgress(long Records, long[] Next, long[] To, string? Problem, string[] Warnings);
+public sealed record PushProgress(long Records, long[] Next, long[] To, string? Problem, string[] Warnings)
+{
+    /// <summary>The topic that the offsets belong to. Pass it to the next step.</summary>
+    public TopicId TopicId { get; init; }
+}

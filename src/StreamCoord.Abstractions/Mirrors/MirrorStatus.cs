@@ -58,7 +58,12 @@ public sealed record MirroredTopicStatus(
     [property: Id(2)] int Partitions,
     [property: Id(3)] long? Lag,
     [property: Id(4)] long[] PromotedAt
-);
+)
+{
+    /// <summary>The id of the copy, or null if it is not known.</summary>
+    [Id(5)]
+    public TopicId? TopicId { get; init; }
+}
 
 /// <summary>A group of the source. Once it has moved here, its offsets are no longer copied.</summary>
 [GenerateSerializer, Immutable, Alias("StreamCoord.MirroredGroupStatus")]

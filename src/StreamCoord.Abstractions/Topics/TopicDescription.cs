@@ -66,6 +66,10 @@ public sealed record TopicReply(
     [Id(3)]
     public IReadOnlyDictionary<string, string>? EffectiveConfigs { get; init; }
 
+    /// <summary>The version of the configuration that changes were validated against. Zero in other replies and from older silos.</summary>
+    [Id(4)]
+    internal Zxid ConfigZxid { get; init; }
+
     /// <summary>Creates an error response. Nothing was changed.</summary>
     public static TopicReply Refused(ErrorCode error, string message) => new(error, message, null);
 

@@ -78,7 +78,11 @@ public sealed record MirrorDetail(
 /// <param name="State">resyncing, copying, paused, stopped, promoting or promoted.</param>
 /// <param name="Lag">The source's offsets that are not here; null if unknown.</param>
 /// <param name="PromotedAt">After the promotion, the offset of each partition at which the copy ended.</param>
-public sealed record MirrorTopic(string Name, string State, int Partitions, long? Lag, IReadOnlyList<long> PromotedAt);
+public sealed record MirrorTopic(string Name, string State, int Partitions, long? Lag, IReadOnlyList<long> PromotedAt)
+{
+    /// <summary>The id of the copy, if it is known.</summary>
+    public string? TopicId { get; init; }
+}
 
 /// <summary>A group of the source. Once it has moved here, its offsets are no longer copied.</summary>
 public sealed record MirrorGroup(string Name, bool HasMoved, bool IsActiveAtSource);
@@ -113,7 +117,11 @@ public sealed record TopicPush(
     string? TargetTopic = null,
     IReadOnlyList<long>? From = null,
     IReadOnlyList<long>? To = null
-);
+)
+{
+    /// <summary>The topic that the offsets belong to. The step is refused if another topic has the name now.</summary>
+    public string? TopicId { get; init; }
+}
 
 /// <summary>How far a step has copied. The copy is complete when the next offsets equal the ends.</summary>
 /// <param name="Problem">Why the copy cannot continue, or null.</param>
@@ -123,4 +131,8 @@ public sealed record TopicPushResult(
     IReadOnlyList<long> To,
     string? Problem,
     IReadOnlyList<string> Warnings
-);
+)
+{
+    /// <summary>The topic that the offsets belong to. Pass it to the next step.</summary>
+    public string? TopicId { get; init; }
+}

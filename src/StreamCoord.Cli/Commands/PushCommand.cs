@@ -45,7 +45,7 @@ internal static class PushCommand
 
     private static async Task<int> RunAsync(Invocation call)
     {
-        var push = new TopicPush(await Target.ReadAsync(call, isRequired: true), call.Value(TargetTopic), await FindStartsAsync(call));
+        TopicPush push = await AddStartsAsync(call, new TopicPush(await Target.ReadAsync(call, isRequired: true), call.Value(TargetTopic)));
         var progress = new ProgressLine(call.Terminal);
         var total = new TopicPushResult(0, [], [], null, []);
         try
@@ -55,7 +55,7 @@ internal static class PushCommand
                 call.Stop.ThrowIfCancellationRequested();
                 TopicPushResult step = await StepAsync(call, push);
                 total = step with { Records = total.Records + step.Records, Warnings = [.. total.Warnings.Union(step.Warnings)] };
-                push = push with { From = step.Next, To = step.To };
+                push = push with { From = step.Next, To = step.To, TopicId = step.TopicId ?? push.TopicId };
                 progress.Show(
                     $"{Counted.Of(total.Records, "record")} copied, {Counted.Of(step.To.Sum() - step.Next.Sum(), "offset")} left"
                 );
@@ -110,19 +110,23 @@ internal static class PushCommand
         }
     }
 
-    private static async Task<IReadOnlyList<long>?> FindStartsAsync(Invocation call)
+    private static async Task<TopicPush> AddStartsAsync(Invocation call, TopicPush push)
     {
         if (call.Value(Mirror) is not { } name)
         {
-            return call.Value(From)?.Split(',').Select(ParseOffset).ToArray();
+            return push with { From = call.Value(From)?.Split(',').Select(ParseOffset).ToArray() };
         }
         if (call.Value(From) is not null)
         {
             throw CliException.Usage($"Give either {From.Name} or {Mirror.Name}.");
         }
         MirrorDetail mirror = await call.SendAsync(MirrorApi.Describe(name));
-        return mirror.Topics.FirstOrDefault(topic => topic.Name == call.Value(Topic)) is { PromotedAt: [_, ..] offsets }
-            ? offsets
+        return mirror.Topics.FirstOrDefault(topic => topic.Name == call.Value(Topic)) is { PromotedAt: [_, ..] } promoted
+            ? push with
+            {
+                From = promoted.PromotedAt,
+                TopicId = promoted.TopicId,
+            }
             : throw new CliException(
                 ExitCodes.Refused,
                 $"Mirror '{name}' has not promoted topic '{call.Value(Topic)}'. See 'streamcoord mirror status'."

@@ -23,7 +23,7 @@ public sealed class TopicAdmin
     /// <summary>Describes a topic. Returns null if it does not exist.</summary>
     public async Task<TopicDescription?> FindAsync(string name, CancellationToken cancellationToken = default)
     {
-        TopicReply reply = await AskAsync(name, topic => topic.Describe(), cancellationToken).ConfigureAwait(false);
+        TopicReply reply = await DescribeTopicAsync(name, cancellationToken).ConfigureAwait(false);
         return reply.Error is ErrorCode.UnknownTopicOrPartition or ErrorCode.InvalidTopicException ? null : Require(reply);
     }
 
@@ -61,15 +61,13 @@ public sealed class TopicAdmin
         string name,
         int partitionCount,
         CancellationToken cancellationToken = default
-    ) =>
-        Require(
-            await _calls
-                .AskOnceAsync(
-                    grains => grains.GetGrain<ITopicGrain>(name).SetPartitionCount(partitionCount, validateOnly: false),
-                    cancellationToken
-                )
-                .ConfigureAwait(false)
+    )
+    {
+        TopicHandle topic = await OpenAsync(name, cancellationToken).ConfigureAwait(false);
+        return Require(
+            await _calls.AskOnceAsync(_ => topic.SetPartitionCountAsync(partitionCount), cancellationToken).ConfigureAwait(false)
         );
+    }
 
     /// <summary>Alters topic configs atomically: if one change is invalid, none is applied.</summary>
     /// <exception cref="StreamCoordException">The topic does not exist, or a change is invalid.</exception>
@@ -77,23 +75,31 @@ public sealed class TopicAdmin
         string name,
         IReadOnlyList<ConfigChange> changes,
         CancellationToken cancellationToken = default
-    ) => Require(await AskAsync(name, topic => topic.AlterConfigs(changes, validateOnly: false), cancellationToken).ConfigureAwait(false));
+    ) =>
+        Require(
+            await TopicHandle
+                .AlterConfigsAsync(_calls.Grains, name, changes, validateOnly: false, call => AskAsync(call, cancellationToken))
+                .ConfigureAwait(false)
+        );
 
     /// <summary>Permanently deletes a topic and its records. Returns false if the topic does not exist.</summary>
     /// <exception cref="StreamCoordException">The topic may not be deleted.</exception>
     public async Task<bool> DeleteAsync(string name, CancellationToken cancellationToken = default)
     {
         int attempts = 0;
-        TopicReply reply = await AskAsync(
-                name,
-                topic =>
-                {
-                    attempts++;
-                    return topic.Delete();
-                },
-                cancellationToken
-            )
-            .ConfigureAwait(false);
+        TopicReply reply = await DescribeTopicAsync(name, cancellationToken).ConfigureAwait(false);
+        if (reply.Topic is { } topic)
+        {
+            reply = await AskAsync(
+                    () =>
+                    {
+                        attempts++;
+                        return new TopicHandle(_calls.Grains, topic).DeleteAsync();
+                    },
+                    cancellationToken
+                )
+                .ConfigureAwait(false);
+        }
         if (reply.Error == ErrorCode.UnknownTopicOrPartition)
         {
             // Assume that an earlier attempt deleted it and the response was lost.
@@ -164,12 +170,12 @@ public sealed class TopicAdmin
     /// </exception>
     public async Task<Offset> DeleteRecordsAsync(TopicPartition partition, Offset before, CancellationToken cancellationToken = default)
     {
+        TopicHandle topic = await OpenAsync(partition.Topic, cancellationToken).ConfigureAwait(false);
+        // Found once, so that a retry spares the records that were written meanwhile.
+        Offset end =
+            before == Offset.None ? (await DescribeAsync(partition, cancellationToken).ConfigureAwait(false)).HighWatermark : before;
         DeleteRecordsReply reply = await _calls
-            .AskAsync(
-                grains => grains.GetGrain<IPartitionGrain>(partition.ToString()).DeleteRecords(before),
-                found => found.Error,
-                cancellationToken
-            )
+            .AskAsync(_ => topic.DeleteRecordsAsync(partition.Partition, end), found => found.Error, cancellationToken)
             .ConfigureAwait(false);
         GrainCalls.Require(reply.Error, reply.Message);
         return reply.LogStartOffset;
@@ -178,13 +184,19 @@ public sealed class TopicAdmin
     /// <summary>Describes a topic that must exist, together with the defaults that it inherits.</summary>
     internal async Task<TopicReply> RequireAsync(string name, CancellationToken stop = default)
     {
-        TopicReply reply = await AskAsync(name, topic => topic.Describe(), stop).ConfigureAwait(false);
+        TopicReply reply = await DescribeTopicAsync(name, stop).ConfigureAwait(false);
         GrainCalls.Require(reply.Error, reply.Message);
         return reply;
     }
 
-    private Task<TopicReply> AskAsync(string name, Func<ITopicGrain, Task<TopicReply>> call, CancellationToken cancellationToken) =>
-        _calls.AskAsync(grains => call(grains.GetGrain<ITopicGrain>(name)), reply => reply.Error, cancellationToken);
+    private async Task<TopicHandle> OpenAsync(string name, CancellationToken stop) =>
+        new(_calls.Grains, Require(await DescribeTopicAsync(name, stop).ConfigureAwait(false)));
+
+    private Task<TopicReply> DescribeTopicAsync(string name, CancellationToken stop) =>
+        AskAsync(_calls.Grains.GetGrain<ITopicGrain>(name).Describe, stop);
+
+    private Task<TopicReply> AskAsync(Func<Task<TopicReply>> call, CancellationToken stop) =>
+        _calls.AskAsync(_ => call(), reply => reply.Error, stop);
 
     private static TopicDescription Require(TopicReply reply)
     {

@@ -73,7 +73,10 @@ internal static class MirrorModels
                     topic.Partitions,
                     topic.Lag,
                     topic.PromotedAt
-                )),
+                )
+                {
+                    TopicId = topic.TopicId?.ToString(),
+                }),
             ],
             [.. mirror.Groups.Select(group => new MirrorGroup(group.Name, group.HasMoved, group.IsActiveAtSource))],
             mirror.ZNodes is { } znodes ? new(NameOf(znodes.Step), znodes.Zxid, znodes.Lag) : null,

@@ -51,7 +51,7 @@ internal static class MirrorRoutes
             new ApiBody(
                 ["application/json"],
                 "target (like a mirror's source), target_topic, and from and to with an offset for each partition. "
-                    + "Repeat it with the response's next as from, and its to, until they are equal or it has a problem."
+                    + "Repeat it with the response's next as from, and its to and topic_id, until they are equal or it has a problem."
             )
         );
 
@@ -99,9 +99,15 @@ internal static class MirrorRoutes
             RequestParameters.RequireValid(body.TargetTopic ?? topic),
             body.From ?? [],
             body.To ?? []
-        );
+        )
+        {
+            TopicId =
+                body.TopicId is null ? null
+                : Guid.TryParse(body.TopicId, out Guid id) ? new TopicId(id)
+                : throw new RequestException(GatewayErrors.InvalidRequest("'topic_id' is not valid. Pass that of the previous response.")),
+        };
         PushProgress step = await CallAsync(context, (ITopicPusher pusher) => pusher.PushAsync(request, context.RequestAborted));
-        return new TopicPushResult(step.Records, step.Next, step.To, step.Problem, step.Warnings);
+        return new TopicPushResult(step.Records, step.Next, step.To, step.Problem, step.Warnings) { TopicId = step.TopicId.ToString() };
     }
 
     private static async Task<MirrorDetail> DefineAsync(HttpContext context, MirrorAction action)

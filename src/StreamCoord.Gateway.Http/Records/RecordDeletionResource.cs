@@ -28,7 +28,7 @@ internal sealed class RecordDeletionResource(IGrainFactory grains)
                 )
             );
         }
-        DeleteRecordsReply reply = await TopicLookup.Leader(grains, name, partition).DeleteRecords(new Offset(before));
+        DeleteRecordsReply reply = await new TopicHandle(grains, topic).DeleteRecordsAsync(partition, new Offset(before));
         RequestException.ThrowIfFailed(reply.Error, reply.Message);
         return new PartitionStart(name, partition, reply.LogStartOffset.Value);
     }

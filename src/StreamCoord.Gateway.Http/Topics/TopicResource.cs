@@ -67,17 +67,16 @@ internal sealed class TopicResource(IGrainFactory grains, ClusterIdentity cluste
         {
             throw new RequestException(GatewayErrors.Unprocessable("Payload error. 'partitions_count' is required."));
         }
-        await TakeMutationsAsync(context, name, present => count - present);
-        TopicDescription topic = TopicLookup.Unwrap(await grains.GetGrain<ITopicGrain>(name).SetPartitionCount(count, validateOnly: false));
-        return ModelOf(context, topic);
+        TopicHandle topic = await TakeMutationsAsync(context, name, present => count - present);
+        return ModelOf(context, TopicLookup.Unwrap(await topic.SetPartitionCountAsync(count)));
     }
 
     public async Task DeleteAsync(HttpContext context)
     {
         RequestParameters.RequireCluster(context, cluster);
         string name = RequestParameters.WritableTopic(context);
-        await TakeMutationsAsync(context, name, present => present);
-        TopicReply reply = await TopicDeletion.DeleteAsync(grains, await TopicLookup.DescribeAsync(grains, name));
+        TopicHandle topic = await TakeMutationsAsync(context, name, present => present);
+        TopicReply reply = await topic.DeleteAsync();
         RequestException.ThrowIfFailed(reply.Error, reply.Message);
         context.Response.StatusCode = StatusCodes.Status204NoContent;
     }
@@ -101,12 +100,14 @@ internal sealed class TopicResource(IGrainFactory grains, ClusterIdentity cluste
         return new V3Links(context.Request, cluster).PartitionOf(topic.Name, topic.Partitions[partition]);
     }
 
-    private async Task TakeMutationsAsync(HttpContext context, string topic, Func<int, int> countOf)
+    private async Task<TopicHandle> TakeMutationsAsync(HttpContext context, string name, Func<int, int> countOf)
     {
-        if (quotas.HasQuotas && countOf((await TopicLookup.DescribeAsync(grains, topic)).Partitions.Count) is > 0 and var count)
+        TopicDescription topic = await TopicLookup.DescribeAsync(grains, name);
+        if (quotas.HasQuotas && countOf(topic.Partitions.Count) is > 0 and var count)
         {
             quotas.TakeMutations(context, count);
         }
+        return new TopicHandle(grains, topic);
     }
 
     private Task<TopicDescription> DescribeAsync(HttpContext context)

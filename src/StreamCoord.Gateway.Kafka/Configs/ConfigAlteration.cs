@@ -40,7 +40,7 @@ internal sealed class ConfigAlteration(IGrainFactory grains, IBrokerSettings bro
             ConfigResourceType.Topic when TopicName.Check(resourceName) is { } illegal => Task.FromResult(
                 TopicReply.Refused(ErrorCode.InvalidTopicException, illegal)
             ),
-            ConfigResourceType.Topic => grains.GetGrain<ITopicGrain>(resourceName).AlterConfigs(changes, validateOnly),
+            ConfigResourceType.Topic => TopicHandle.AlterConfigsAsync(grains, resourceName, changes, validateOnly),
             ConfigResourceType.Group when resourceName.Length == 0 => Refuse("The group id must not be empty."),
             ConfigResourceType.Group => AlterGroupAsync(grains.GetGrain<IGroupConfigGrain>(resourceName), changes, validateOnly),
             ConfigResourceType.Broker when resourceName.Length == 0 => AlterBrokerAsync(null, changes, validateOnly),

@@ -50,9 +50,13 @@ internal sealed class AlterPartitionReassignmentsHandler(IGrainFactory grains)
         NodeId[]? target = wanted.Replicas is { } replicas ? [.. replicas.Select(id => new NodeId(id))] : null;
         TopicReply reply = TopicName.Check(topic) is { } illegal
             ? TopicReply.Refused(ErrorCode.InvalidTopicException, illegal)
-            : await TopicLookup.ChangeAsync(() =>
-                grains.GetGrain<ITopicGrain>(topic).MoveReplicas(wanted.PartitionIndex, target, keepsFactor)
-            );
+            : await TopicLookup.ChangeAsync(async () =>
+            {
+                TopicReply found = await grains.GetGrain<ITopicGrain>(topic).Describe();
+                return found.Topic is null
+                    ? found
+                    : await new TopicHandle(grains, found.Topic).MoveReplicasAsync(wanted.PartitionIndex, target, keepsFactor);
+            });
         return new AlterPartitionReassignmentsResponse.ReassignablePartitionResponse
         {
             PartitionIndex = wanted.PartitionIndex,

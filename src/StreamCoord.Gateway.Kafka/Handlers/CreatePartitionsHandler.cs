@@ -51,7 +51,7 @@ internal sealed class CreatePartitionsHandler(IGrainFactory grains) : ApiHandler
             && !context.Throttle.TryMutate(wanted.Count - topic.Partitions.Count, context.Version >= FirstStrictVersion)
             ? Mutations.Exceeded
             : await TopicLookup.ChangeAsync(() =>
-                grains.GetGrain<ITopicGrain>(wanted.Name).SetPartitionCount(wanted.Count, validateOnly, Assignments(wanted))
+                new TopicHandle(grains, topic).SetPartitionCountAsync(wanted.Count, validateOnly, Assignments(wanted))
             );
     }
 

@@ -34,7 +34,7 @@ internal sealed class DeleteRecordsHandler(IGrainFactory grains, PartitionLeader
             Partitions = await Task.WhenAll(
                 wanted.Partitions.Select(partition =>
                     refusal == ErrorCode.None
-                        ? DeleteAsync(wanted.Name, partition)
+                        ? DeleteAsync(reply.Topic!, partition)
                         : Task.FromResult(Refuse(partition.PartitionIndex, refusal))
                 )
             ),
@@ -48,15 +48,18 @@ internal sealed class DeleteRecordsHandler(IGrainFactory grains, PartitionLeader
             : ErrorCode.None;
     }
 
-    private async Task<PartitionAnswer> DeleteAsync(string topic, WantedPartition wanted)
+    private async Task<PartitionAnswer> DeleteAsync(TopicDescription topic, WantedPartition wanted)
     {
-        var partition = new TopicPartition(topic, wanted.PartitionIndex);
+        var partition = new TopicPartition(topic.Name, wanted.PartitionIndex);
         if (await leaders.EnsureLedAsync(partition) is var unserved and not ErrorCode.None)
         {
             return Refuse(wanted.PartitionIndex, unserved);
         }
-        // -1 means the high watermark in both the request and the grain call.
-        DeleteRecordsReply reply = await grains.GetGrain<IPartitionGrain>(partition.ToString()).DeleteRecords(new Offset(wanted.Offset));
+        // -1 means the high watermark in both the request and this call.
+        DeleteRecordsReply reply = await new TopicHandle(grains, topic).DeleteRecordsAsync(
+            wanted.PartitionIndex,
+            new Offset(wanted.Offset)
+        );
         return reply.Error != ErrorCode.None
             ? Refuse(wanted.PartitionIndex, reply.Error)
             : new PartitionAnswer { PartitionIndex = wanted.PartitionIndex, LowWatermark = reply.LogStartOffset.Value };

@@ -78,7 +78,7 @@ internal sealed class ElectLeadersHandler(IGrainFactory grains, IBrokers brokers
                         : !TopicLookup.HasPartition(description, partition)
                             ? (ErrorCode.UnknownTopicOrPartition, $"The topic has {description.Partitions.Count} partitions.")
                         : electionType == Unclean ? Elections.CheckUnclean(description.Partitions[partition], brokers)
-                        : await ElectPreferredAsync(topic, partition);
+                        : await ElectPreferredAsync(description, partition);
                     return new PartitionAnswer
                     {
                         PartitionId = partition,
@@ -90,9 +90,9 @@ internal sealed class ElectLeadersHandler(IGrainFactory grains, IBrokers brokers
         };
     }
 
-    private async Task<(ErrorCode Error, string? Message)> ElectPreferredAsync(string topic, int partition)
+    private async Task<(ErrorCode Error, string? Message)> ElectPreferredAsync(TopicDescription topic, int partition)
     {
-        TopicReply reply = await TopicLookup.ChangeAsync(() => grains.GetGrain<ITopicGrain>(topic).ElectPreferredLeader(partition));
+        TopicReply reply = await TopicLookup.ChangeAsync(() => new TopicHandle(grains, topic).ElectPreferredLeaderAsync(partition));
         return (reply.Error, reply.Message);
     }
 }

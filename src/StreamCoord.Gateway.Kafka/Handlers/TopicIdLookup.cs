@@ -47,7 +47,7 @@ internal sealed class TopicIdLookup(ITopicNames names, IGrainFactory grains)
         {
             return await TopicCatalogue.ListAsync(grains);
         }
-        catch (Exception failure) when (failure is OrleansException or TimeoutException)
+        catch (Exception failure) when (failure.IsUnavailable())
         {
             // Clients retry after an unknown topic id error.
             return [];

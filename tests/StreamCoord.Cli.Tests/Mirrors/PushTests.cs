@@ -1,5 +1,7 @@
 using Confluent.Kafka;
+using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Client;
+using StreamCoord.Mirrors;
 using StreamCoord.Protocol.Kafka.Messages;
 using StreamCoord.TestSupport;
 
@@ -58,6 +60,24 @@ public sealed class PushTests(TwoSites sites) : MirrorTest(sites)
             await producer.ProduceAsync(Name, OutgoingRecord.Of(null, value), Stop);
             return transaction;
         }
+    }
+
+    [Fact]
+    public async Task ATopicThatIsCreatedAgain_StopsTheCopy()
+    {
+        await Target.RunAsync($"topics create {Name}");
+        await Source.RunAsync($"topics create {Name}");
+        var pusher = Target.Server.Services.GetRequiredService<ITopicPusher>();
+        var request = new PushRequest(Name, new MirrorSource(Source.Kafka), Name, [], []);
+        PushProgress step = await pusher.PushAsync(request, Stop);
+        await Target.Server.Client.Topics.DeleteAsync(Name, Stop);
+        await Target.RunAsync($"topics create {Name}");
+
+        var refusal = await Assert.ThrowsAsync<MirrorException>(() =>
+            pusher.PushAsync(request with { From = step.Next, TopicId = step.TopicId }, Stop)
+        );
+
+        Assert.Equal(ErrorCode.UnknownTopicId, refusal.Error);
     }
 
     [Fact]

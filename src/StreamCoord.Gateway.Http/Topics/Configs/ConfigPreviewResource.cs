@@ -27,7 +27,7 @@ internal sealed class ConfigPreviewResource(
         (IReadOnlyList<ConfigChange> changes, _) = await ConfigChanges.ReadListAsync(context, name => name);
         string name = RequestParameters.WritableTopic(context);
         await TopicConfigResource.RequireNamesAsync(grains, name, changes);
-        TopicDescription changed = TopicLookup.Unwrap(await grains.GetGrain<ITopicGrain>(name).AlterConfigs(changes, validateOnly: true));
+        TopicDescription changed = TopicLookup.Unwrap(await TopicHandle.AlterConfigsAsync(grains, name, changes, validateOnly: true));
         TopicDescription topic = await TopicLookup.DescribeAsync(grains, name);
         BrokerSettings current = settings.Current;
         RecordLoss loss = await CountAsync([

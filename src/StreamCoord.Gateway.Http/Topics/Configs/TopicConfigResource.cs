@@ -58,7 +58,7 @@ internal sealed class TopicConfigResource(IGrainFactory grains, ClusterIdentity 
     private async Task AlterAsync(HttpContext context, IReadOnlyList<ConfigChange> changes, bool validateOnly)
     {
         await RequireNamesAsync(grains, RequestParameters.WritableTopic(context), changes);
-        TopicReply reply = await grains.GetGrain<ITopicGrain>(RequestParameters.WritableTopic(context)).AlterConfigs(changes, validateOnly);
+        TopicReply reply = await TopicHandle.AlterConfigsAsync(grains, RequestParameters.WritableTopic(context), changes, validateOnly);
         RequestException.ThrowIfFailed(reply.Error, reply.Message);
         context.Response.StatusCode = StatusCodes.Status204NoContent;
     }

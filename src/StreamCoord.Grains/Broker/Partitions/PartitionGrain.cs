@@ -10,6 +10,7 @@ using StreamCoord.Log.Epochs;
 using StreamCoord.Log.Storage;
 using StreamCoord.Mirrors;
 using StreamCoord.Partitions;
+using StreamCoord.Topics;
 
 namespace StreamCoord.Grains.Partitions;
 
@@ -146,6 +147,14 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain,
             ServeAsync,
             async replica =>
             {
+                if (!TopicHandle.IsMeant(replica.TopicId))
+                {
+                    return new DeleteRecordsReply(
+                        ErrorCode.UnknownTopicOrPartition,
+                        $"Topic '{_partition.Topic}' was deleted.",
+                        Offset.None
+                    );
+                }
                 if (replica.CheckConfigured() is var (error, message))
                 {
                     return new DeleteRecordsReply(error, message, Offset.None);
@@ -179,7 +188,9 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain,
                 }
                 return reply;
             },
+#pragma warning disable RS0030 // The caller's context flows with the call.
             leader => leader.DeleteRecords(before),
+#pragma warning restore RS0030
             (error, message) => new DeleteRecordsReply(error, message, Offset.None)
         );
 
@@ -341,7 +352,7 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain,
         {
             return await passOn(_led.On(leader, _partition.ToString(), GrainFactory));
         }
-        catch (Exception failure) when (failure is OrleansException or TimeoutException)
+        catch (Exception failure) when (failure.IsUnavailable())
         {
             return (ifUnanswered ?? refuse)(
                 ErrorCode.NotLeaderOrFollower,

@@ -10,3 +10,18 @@ internal interface IMirroredTopicGrain : IGrainWithStringKey
     [Alias("Ensure")]
     Task<TopicReply> Ensure(int partitionCount, IReadOnlyList<ConfigChange> changes);
 }
+
+internal static class MirroredTopics
+{
+    /// <summary>Calls <see cref="IMirroredTopicGrain.Ensure"/> for the topic with this id. Without an id, it only creates one.</summary>
+    public static Task<TopicReply> EnsureTopicAsync(
+        this IGrainFactory grains,
+        string name,
+        TopicId? id,
+        int partitionCount,
+        params IReadOnlyList<ConfigChange> changes
+    ) =>
+        new TopicHandle(grains, name, id ?? default).CallAsync(() =>
+            grains.GetGrain<IMirroredTopicGrain>(name).Ensure(partitionCount, changes)
+        );
+}

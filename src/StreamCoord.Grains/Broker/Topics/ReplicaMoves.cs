@@ -15,7 +15,7 @@ internal sealed class ReplicaMoves(ILeadershipTable table, LeadershipCache rows,
 {
     private const int WritesMax = 8;
 
-    /// <summary>See <see cref="ITopicGrain.MoveReplicas"/>. Returns null if the reassignment has started.</summary>
+    /// <summary>See <see cref="TopicHandle.MoveReplicasAsync"/>. Returns null if the reassignment has started.</summary>
     public async Task<TopicReply?> MoveAsync(TopicId topicId, int partition, IReadOnlyList<NodeId>? target, bool keepsFactor)
     {
         (TopicReply? refusal, LeadershipRow? begun) = await WriteAsync(topicId, partition, target, keepsFactor);
@@ -62,7 +62,7 @@ internal sealed class ReplicaMoves(ILeadershipTable table, LeadershipCache rows,
         return refusals.FirstOrDefault();
     }
 
-    /// <summary>See <see cref="ITopicGrain.ElectPreferredLeader"/>. Null when the preferred replica leads now.</summary>
+    /// <summary>See <see cref="TopicHandle.ElectPreferredLeaderAsync"/>. Null when the preferred replica leads now.</summary>
     public async Task<TopicReply?> ElectPreferredAsync(TopicId topicId, int partition)
     {
         if (await table.FindAsync(topicId, partition) is not { } row)

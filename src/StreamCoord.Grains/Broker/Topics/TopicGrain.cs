@@ -143,7 +143,7 @@ internal sealed partial class TopicGrain(
         int partitionCount,
         bool validateOnly,
         IReadOnlyList<IReadOnlyList<NodeId>>? assignments = null
-    ) => ChangeExistingAsync(topic => GrowAsync(topic, partitionCount, validateOnly, assignments, isByMirror: false));
+    ) => ChangeMeantAsync(topic => GrowAsync(topic, partitionCount, validateOnly, assignments, isByMirror: false));
 
     public Task<TopicReply> MoveReplicas(int partition, IReadOnlyList<NodeId>? target, bool keepsFactor) =>
         MoveAsync(target is null ? "Cancelled a reassignment of" : "Reassigned a partition of", partition, async topic =>
@@ -160,12 +160,16 @@ internal sealed partial class TopicGrain(
     {
         return TopicName.IsInternal(Name)
             ? AlterInternalAsync(changes, validateOnly)
-            : ChangeExistingAsync(topic => ConfigureAsync(topic, changes, validateOnly, isByMirror: false));
+            : ChangeMeantAsync(topic => ConfigureAsync(topic, changes, validateOnly, isByMirror: false));
     }
 
     public Task<TopicReply> Ensure(int partitionCount, IReadOnlyList<ConfigChange> changes) =>
         ChangeAsync(async () =>
         {
+            if (!TopicHandle.IsMeant(_topic?.TopicId ?? default))
+            {
+                return _topic is null ? Unknown() : Collides(Name);
+            }
             if (_topic is null)
             {
                 return TopicRules.TryChange(new Dictionary<string, string>(), changes, out Dictionary<string, string> configs)
@@ -183,11 +187,7 @@ internal sealed partial class TopicGrain(
         });
 
     public Task<TopicReply> Delete() =>
-        ChangeExistingAsync(async topic =>
-            TopicDeletion.Meant is { } meant && meant != topic.TopicId
-                ? Unknown()
-                : await CheckRulesAsync(new TopicChange.Delete(topic)) ?? await DeleteAsync(topic)
-        );
+        ChangeMeantAsync(async topic => await CheckRulesAsync(new TopicChange.Delete(topic)) ?? await DeleteAsync(topic));
 
     public Task<TopicReply> FollowConfig(Zxid written)
     {
@@ -318,7 +318,16 @@ internal sealed partial class TopicGrain(
     {
         for (int attempt = 1; ; attempt++)
         {
-            if (TopicRules.TryChange(_stored!.Configs, changes, out Dictionary<string, string> configs) is { } refusal)
+            // Another activation may have replaced the topic.
+            if (_stored!.TopicId != topic.TopicId)
+            {
+                return Unknown();
+            }
+            if (!TopicHandle.IsConfigMeant(_stored.Written.Zxid))
+            {
+                return TopicReply.Refused(ErrorCode.InvalidUpdateVersion, $"The configuration of topic '{Name}' has changed. Try again.");
+            }
+            if (TopicRules.TryChange(_stored.Configs, changes, out Dictionary<string, string> configs) is { } refusal)
             {
                 return refusal;
             }
@@ -333,7 +342,7 @@ internal sealed partial class TopicGrain(
             }
             if (validateOnly)
             {
-                return TopicReply.Done(topic with { Configs = configs });
+                return TopicReply.Done(topic with { Configs = configs }) with { ConfigZxid = _stored.Written.Zxid };
             }
             ZNodeReply written = await store.ConfigureAsync(Name, _stored, configs);
             if (written.IsOk)
@@ -382,7 +391,7 @@ internal sealed partial class TopicGrain(
 
     private async Task<TopicReply> MoveAsync(string action, int partition, Func<TopicId, Task<TopicReply?>> move)
     {
-        if (_topic is not { } topic || partition < 0 || partition >= topic.Partitions.Count)
+        if (_topic is not { } topic || !TopicHandle.IsMeant(topic.TopicId) || partition < 0 || partition >= topic.Partitions.Count)
         {
             return Unknown();
         }
@@ -418,6 +427,9 @@ internal sealed partial class TopicGrain(
     private Task<TopicReply> ChangeExistingAsync(Func<TopicDescription, Task<TopicReply>> change) =>
         ChangeAsync(async () => _topic is null ? Unknown() : await change(_topic));
 
+    private Task<TopicReply> ChangeMeantAsync(Func<TopicDescription, Task<TopicReply>> change) =>
+        ChangeExistingAsync(async topic => TopicHandle.IsMeant(topic.TopicId) ? await change(topic) : Unknown());
+
     /// <summary>Runs a change after all earlier ones, first completing any unfinished deletion.</summary>
     private async Task<TopicReply> ChangeAsync(Func<Task<TopicReply>> change)
     {
@@ -446,14 +458,7 @@ internal sealed partial class TopicGrain(
             _hasFailed = true;
             DeactivateOnIdle();
             LogFailedChange(logger, failure, Name);
-            return
-                failure
-                    is DbException
-                        or TreeRefusedException
-                        or CoordinationUnavailableException
-                        or IOException
-                        or OrleansException
-                        or TimeoutException
+            return failure.IsUnavailable() || failure is IOException
                 ? TopicReply.Refused(
                     ErrorCode.KafkaStorageError,
                     $"The znode tree or the leadership table failed while changing topic '{Name}': "
@@ -581,7 +586,7 @@ internal sealed partial class TopicGrain(
         {
             _topic = await SettleAsync();
         }
-        catch (Exception failure) when (failure is DbException or DatabaseException or TimeoutException)
+        catch (Exception failure) when (failure.IsUnavailable() || failure is DatabaseException)
         {
             LogUnsettled(logger, Name, failure.Message);
             _topic = Show(_stored!);

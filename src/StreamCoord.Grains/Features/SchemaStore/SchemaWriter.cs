@@ -6,7 +6,6 @@ using StreamCoord.Schemas.Formats;
 using StreamCoord.Schemas.Registry;
 using StreamCoord.Schemas.Writing;
 using StreamCoord.Topics;
-using StreamCoord.ZNodes;
 
 namespace StreamCoord.Grains.SchemaStore;
 
@@ -76,7 +75,7 @@ internal sealed class SchemaWriter(SchemaTopic topic, SchemaLedger ledger, Schem
                     }
                 }
             }
-            catch (Exception failure) when (failure is TreeRefusedException or CoordinationUnavailableException)
+            catch (Exception failure) when (failure.IsUnavailable())
             {
                 var refusal = new RegistryException(
                     RegistryError.StoreFailed,
@@ -156,7 +155,12 @@ internal sealed class SchemaWriter(SchemaTopic topic, SchemaLedger ledger, Schem
         if (!reply.Topic.Configs.ContainsKey(TopicConfigs.CleanupPolicy))
         {
             // The policy is the brokers' default, which can change.
-            reply = await topic.Topic.AlterConfigs([new ConfigChange(TopicConfigs.CleanupPolicy, "compact")], validateOnly: false);
+            reply = await TopicHandle.AlterConfigsAsync(
+                grains,
+                reply.Topic.Name,
+                [new ConfigChange(TopicConfigs.CleanupPolicy, "compact")],
+                validateOnly: false
+            );
             topic.Check(reply.Error, reply.Message);
         }
     }

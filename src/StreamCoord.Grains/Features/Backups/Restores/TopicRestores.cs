@@ -85,9 +85,9 @@ internal sealed class TopicRestores(
             (Offset start, Offset end) = ranges[partition.Partition];
             return CallLeaderAsync(partition, topicId, leader => leader.Seal(topicId, start, end, committed));
         });
-        // Sealing can take long enough for the name to pass to another topic.
+        // Explains the common refusal: sealing can take long enough for the name to pass to another topic.
         await FindAsync(topic, topicId);
-        Require(await grains.GetGrain<IMirroredTopicGrain>(topic).Ensure(partitionCount: 0, [new(TopicConfigs.Mirror, null)]));
+        Require(await grains.EnsureTopicAsync(topic, topicId, partitionCount: 0, new ConfigChange(TopicConfigs.Mirror, null)));
         events.Changed("Restored a backup into", SubjectKinds.Topic, topic, after: $"partitions={ranges.Count}\nrestore={progress.Id}");
     }
 
@@ -146,7 +146,7 @@ internal sealed class TopicRestores(
             new(TopicConfigs.Mirror, RestoreMark.Of(id)),
             .. RestoredConfigs.Of(configs).Select(config => new ConfigChange(config.Key, config.Value)),
         ];
-        return Require(await grains.GetGrain<IMirroredTopicGrain>(topic).Ensure(partitionCount, changes));
+        return Require(await grains.EnsureTopicAsync(topic, id: null, partitionCount, changes));
     }
 
     private async Task<RestoreProgress> MeasureAsync(TopicDescription topic)

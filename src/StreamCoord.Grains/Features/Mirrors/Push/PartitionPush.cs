@@ -9,7 +9,7 @@ namespace StreamCoord.Grains.Mirrors;
 /// Copies a range of one partition to the same partition of another cluster. Records keep their bytes, timestamps and codec, but are
 /// put into new batches and lose their conditions. One call at a time.
 /// </summary>
-internal sealed class PartitionPush(int index, IPartitionGrain leader, Offset from, Offset to)
+internal sealed class PartitionPush(TopicId topicId, int index, IPartitionGrain leader, Offset from, Offset to)
 {
     // Below Kafka's default limit for a batch, even without compression.
     private const int BatchBytes = 512 * 1024;
@@ -30,11 +30,19 @@ internal sealed class PartitionPush(int index, IPartitionGrain leader, Offset fr
 
     public HashSet<string> Warnings { get; } = [];
 
+    /// <summary>Refuses offsets of another topic. Null is an id that is not known.</summary>
+    public static void RequireTopic(TopicId? meant, TopicId? found) =>
+        MirrorException.ThrowIfFailed(
+            meant is null || found is null || meant == found ? ErrorCode.None : ErrorCode.UnknownTopicId,
+            "The topic was deleted and created again, so the offsets belong to other records. Copy the new topic from its start."
+        );
+
     /// <summary>Copies the records of one read.</summary>
     public async Task StepAsync(RemoteProducer producer, CancellationToken stop)
     {
         FetchReply read = await leader.Fetch(new(Next, BatchBytes, WaitMs, IsolationLevel.ReadCommitted));
         using RecordData data = read.Data;
+        RequireTopic(topicId, read.TopicId);
         if (read.Error == ErrorCode.OffsetOutOfRange && read.LogStartOffset > Next)
         {
             Offset start = Offset.Min(read.LogStartOffset, to);

@@ -18,7 +18,10 @@ internal sealed class TopicPusher(IGrainFactory grains, RemoteClusters remotes, 
 
     public async Task<PushProgress> PushAsync(PushRequest request, CancellationToken cancellationToken)
     {
-        PartitionPush[] partitions = await PlanAsync(request);
+        TopicDescription source = await FindSourceAsync(request);
+        PartitionPush[] partitions = await Task.WhenAll(
+            source.Partitions.Select(each => PlanAsync(request, source.TopicId, each.Partition))
+        );
         try
         {
             using KafkaCluster target = remotes.Open(request.Target, ClusterRole.Target);
@@ -35,7 +38,10 @@ internal sealed class TopicPusher(IGrainFactory grains, RemoteClusters remotes, 
                 [.. partitions.Select(each => each.To.Value)],
                 problem,
                 [.. partitions.SelectMany(each => each.Warnings).Distinct()]
-            );
+            )
+            {
+                TopicId = source.TopicId,
+            };
         }
         catch (KafkaClientException failure)
         {
@@ -61,20 +67,21 @@ internal sealed class TopicPusher(IGrainFactory grains, RemoteClusters remotes, 
         return topic;
     }
 
-    private async Task<PartitionPush[]> PlanAsync(PushRequest request)
+    private async Task<TopicDescription> FindSourceAsync(PushRequest request)
     {
         Require(!TopicName.IsInternal(request.Topic), $"Topic '{request.Topic}' is internal, and has no meaning in another cluster.");
         TopicReply reply = await grains.GetGrain<ITopicGrain>(request.Topic).Describe();
         MirrorException.ThrowIfFailed(reply.Error, reply.Message);
-        int count = reply.Topic!.Partitions.Count;
+        PartitionPush.RequireTopic(request.TopicId, reply.Topic!.TopicId);
+        int count = reply.Topic.Partitions.Count;
         Require(
             request.From.Count <= count && request.To.Count <= count,
             $"Topic '{request.Topic}' has {count} partition(s). Give at most one offset for each."
         );
-        return await Task.WhenAll(Enumerable.Range(0, count).Select(index => PlanAsync(request, index)));
+        return reply.Topic;
     }
 
-    private async Task<PartitionPush> PlanAsync(PushRequest request, int index)
+    private async Task<PartitionPush> PlanAsync(PushRequest request, TopicId topicId, int index)
     {
         IPartitionGrain leader = grains.GetGrain<IPartitionGrain>(new TopicPartition(request.Topic, index).ToString());
         PartitionDescription log = await leader.Describe();
@@ -85,7 +92,7 @@ internal sealed class TopicPusher(IGrainFactory grains, RemoteClusters remotes, 
             Offset.Zero <= from && from <= to && to <= log.LogEndOffset,
             $"Partition {index} ends at offset {log.HighWatermark}, so it cannot be copied from {from} to {to}. Correct the offsets."
         );
-        return new PartitionPush(index, leader, from, to);
+        return new PartitionPush(topicId, index, leader, from, to);
     }
 
     // Returns the first problem. The partitions that are in flight then still finish their read, so that their offsets are exact.

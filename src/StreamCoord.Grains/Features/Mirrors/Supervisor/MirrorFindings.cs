@@ -31,7 +31,10 @@ internal static class MirrorFindings
                     topic.Partitions,
                     isDisconnected && topic.Step < MirrorStep.Sealing ? null : mirror.FindLag(topic),
                     topic.PromotedAt
-                )),
+                )
+                {
+                    TopicId = topic.TopicId == Guid.Empty ? null : new TopicId(topic.TopicId),
+                }),
             ],
             stored.IsPromoted ? [] : groups,
             isDisconnected && mirror.ZNodes?.Status is { } znodes ? znodes with { Lag = null } : mirror.ZNodes?.Status,

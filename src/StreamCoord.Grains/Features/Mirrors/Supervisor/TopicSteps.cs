@@ -84,15 +84,18 @@ internal sealed class TopicSteps(MirrorStore store, MirrorTasks tasks, GroupSync
 
     private async Task<MirroredTopic> ReleaseAsync(MirroredTopic topic)
     {
-        if (await ResolveAsync(topic) is not null)
+        if (await ResolveAsync(topic) is { } local)
         {
             if (!topic.ListPartitions().All(partition => tasks.Find(partition) is { IsDone: true }))
             {
                 return topic;
             }
-            TopicReply reply = await services
-                .Grains.GetGrain<IMirroredTopicGrain>(topic.Name)
-                .Ensure(topic.Partitions, [new(TopicConfigs.Mirror, null)]);
+            TopicReply reply = await services.Grains.EnsureTopicAsync(
+                topic.Name,
+                new TopicId(local.TopicId),
+                topic.Partitions,
+                new ConfigChange(TopicConfigs.Mirror, null)
+            );
             MirrorException.ThrowIfFailed(reply.Error, reply.Message);
         }
         if (topic.Name == services.Schemas.Topic && await services.Attempts.TryAsync(TakeOverRegistryAsync) is { } problem)

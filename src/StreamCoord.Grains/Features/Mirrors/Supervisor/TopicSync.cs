@@ -108,9 +108,12 @@ internal sealed class TopicSync(MirrorStore store, MirrorServices services)
             // Saved first, so that a crash does not make the new values look like a user's.
             await store.SaveAsync(topic with { Configs = applied, PendingConfigs = configs });
         }
-        local = await services
-            .Grains.GetGrain<IMirroredTopicGrain>(topic.Name)
-            .Ensure(source.Partitions.Count, [new(TopicConfigs.Mirror, store.Name), .. changes]);
+        local = await services.Grains.EnsureTopicAsync(
+            topic.Name,
+            local.Topic?.TopicId,
+            source.Partitions.Count,
+            [new(TopicConfigs.Mirror, store.Name), .. changes]
+        );
         MirrorException.ThrowIfFailed(local.Error, local.Message);
         await store.SaveAsync(
             topic with

@@ -65,7 +65,9 @@ internal sealed class SavedTail(MirroredLog local, IGrainFactory grains, Returni
             TopicReply reply = await topic.Create(new(partitionCount, replicationFactor, Configs, ValidateOnly: false));
             reply = reply.Error == ErrorCode.TopicAlreadyExists ? await topic.Describe() : reply;
             reply =
-                reply.Topic?.Partitions.Count < partitionCount ? await topic.SetPartitionCount(partitionCount, validateOnly: false) : reply;
+                reply.Topic?.Partitions.Count < partitionCount
+                    ? await new TopicHandle(grains, reply.Topic).SetPartitionCountAsync(partitionCount)
+                    : reply;
             MirrorException.ThrowIfFailed(reply.Error, reply.Message);
         }
         Count += saved.RecordCount;
