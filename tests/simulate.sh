@@ -8,6 +8,8 @@
 #   tests/simulate.sh --brokers            whole silos, and Kafka clients with transactions, groups, queues and topics
 #   tests/simulate.sh --undo               whole silos, and topics that are deleted, return and are purged
 #   tests/simulate.sh --leases             whole silos, one of which is cut off while clients hold locks
+#   tests/simulate.sh --znodes             whole silos, and ZooKeeper clients with sessions, watches and locks
+#   tests/simulate.sh --apps               whole silos, and programs with the C# client
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 

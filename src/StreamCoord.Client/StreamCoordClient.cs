@@ -46,12 +46,16 @@ public sealed class StreamCoordClient
         StreamCoordClientOptions? options,
         ILoggerFactory? logging,
         TimeProvider? time,
-        ILocalServer? server
+        ILocalServer? server,
+        Func<Guid>? newId = null
     )
     {
         options ??= new StreamCoordClientOptions();
         Require(options.Check(), typeof(StreamCoordClientOptions));
-        _calls = new GrainCalls(grains, time ?? TimeProvider.System, options.AttemptTimeoutMs, options.RetryTimeoutMs, server);
+        _calls = new GrainCalls(grains, time ?? TimeProvider.System, options.AttemptTimeoutMs, options.RetryTimeoutMs, server)
+        {
+            NewId = newId ?? Guid.NewGuid,
+        };
         (_logging, _retryTimeoutMs) = (logging ?? NullLoggerFactory.Instance, options.RetryTimeoutMs);
         _connections = new ZNodeConnections(_calls);
         _producer = new(() => CreateProducer(new() { LingerMs = 0, RecordBytesMax = SharedRecordBytesMax }));

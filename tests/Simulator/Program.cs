@@ -11,7 +11,9 @@ var keys = new Option<bool>("--keys") { Description = "Give the topic a key inde
 var brokers = new Option<bool>("--brokers") { Description = "Run whole silos, and Kafka clients with transactions, groups and topics." };
 var undo = new Option<bool>("--undo") { Description = "Run whole silos, and a client that deletes topics and undoes that." };
 var leases = new Option<bool>("--leases") { Description = "Run whole silos, and cut one off while clients hold locks." };
-Option<bool>[] kinds = [keys, brokers, undo, leases];
+var znodes = new Option<bool>("--znodes") { Description = "Run whole silos, and ZooKeeper clients with sessions, watches and locks." };
+var apps = new Option<bool>("--apps") { Description = "Run whole silos, and programs with the C# client." };
+Option<bool>[] kinds = [keys, brokers, undo, leases, znodes, apps];
 var command = new RootCommand("Runs StreamCoord's production code on simulated machines. A seed repeats a schedule exactly.")
 {
     seed,
@@ -22,12 +24,14 @@ var command = new RootCommand("Runs StreamCoord's production code on simulated m
     brokers,
     undo,
     leases,
+    znodes,
+    apps,
 };
 command.Validators.Add(given =>
 {
     if (kinds.Count(given.GetValue) > 1)
     {
-        given.AddError("Give only one of --keys, --brokers, --undo and --leases.");
+        given.AddError("Give only one of --keys, --brokers, --undo, --leases, --znodes and --apps.");
     }
 });
 command.SetAction(given =>

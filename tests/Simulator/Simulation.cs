@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using StreamCoord.Simulator.Schedules;
+using StreamCoord.Simulator.Workloads;
 
 namespace StreamCoord.Simulator;
 
@@ -42,7 +43,10 @@ internal sealed class Simulation(int firstSeed, int count, int failuresMax, bool
             var world = new World(_seed, isTraced ? Console.Out : null);
             ISchedule schedule = kind switch
             {
-                "--brokers" or "--undo" => new BrokerSchedule(world, undoes: kind == "--undo"),
+                "--brokers" => new BrokerSchedule(world, Focus.Kafka),
+                "--undo" => new BrokerSchedule(world, Focus.Undo),
+                "--znodes" => new BrokerSchedule(world, Focus.ZooKeeper),
+                "--apps" => new BrokerSchedule(world, Focus.Apps),
                 "--leases" => new LeaseSchedule(world),
                 _ => new Schedule(world, kind == "--keys"),
             };

@@ -1,4 +1,3 @@
-using System.Globalization;
 using StreamCoord.TestSupport;
 using static StreamCoord.TestSupport.Simulation.SimulatorProcess;
 
@@ -12,10 +11,7 @@ public sealed class BrokerSimulationTests
     [Fact]
     public async Task AnySchedule_GivesEveryClientTheRightResults()
     {
-        // The variable counts schedules without grains, which are shorter.
-        int count = Environment.GetEnvironmentVariable("STREAMCOORD_SCHEDULES") is { } named
-            ? (int.Parse(named, CultureInfo.InvariantCulture) + 1) / 2
-            : TestSeed.Repetitions(32);
+        int count = CountWithGrains(TestSeed.Repetitions(32));
 
         Dictionary<string, long> activity = ActivityIn(await SimulateAsync(TestSeed.Next(), count, Brokers));
 

@@ -21,6 +21,9 @@ internal sealed class GrainCalls(
     /// <summary>The clock.</summary>
     public TimeProvider Time => time;
 
+    /// <summary>Makes the random ids that can decide an order. A simulation seeds them.</summary>
+    public Func<Guid> NewId { get; init; } = Guid.NewGuid;
+
     /// <summary>The timeout of one attempt, in milliseconds.</summary>
     public int AttemptTimeoutMs => attemptTimeoutMs;
 

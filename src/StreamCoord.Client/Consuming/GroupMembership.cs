@@ -25,7 +25,7 @@ internal sealed class GroupMembership(
     private const int BackoffMsMax = 1_000;
     private const int DefaultIntervalMs = 5_000;
 
-    private readonly string _memberId = Guid.NewGuid().ToString("n");
+    private readonly string _memberId = calls.NewId().ToString("n");
 
     // The owned partitions, shared with the reconciliation task. Guarded by locking the set itself.
     private readonly HashSet<TopicPartition> _owned = [];

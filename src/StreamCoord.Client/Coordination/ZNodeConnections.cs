@@ -33,7 +33,7 @@ internal sealed class ZNodeConnections(GrainCalls calls) : IConnectionsObserver
     /// <summary>Creates a connection, which receives events until it is disposed.</summary>
     public ZNodeConnection Open(WatchTable watches)
     {
-        var connection = new ZNodeConnection(this, Guid.NewGuid(), watches);
+        var connection = new ZNodeConnection(this, calls.NewId(), watches);
         _connections[connection.Id] = connection;
         return connection;
     }

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.CompilerServices;
-using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
 using StreamCoord.Client.Calls;
 using StreamCoord.Client.Coordination;
@@ -540,7 +539,7 @@ public sealed class Producer : IAsyncDisposable
                 known.Update(found);
                 return known;
             }
-            return _topics.GetOrAdd(topic, new TopicWriter(found, _context, (uint)RandomNumberGenerator.GetInt32(int.MaxValue)));
+            return _topics.GetOrAdd(topic, new TopicWriter(found, _context, (uint)(_calls.NewId().GetHashCode() & int.MaxValue)));
         }
         finally
         {

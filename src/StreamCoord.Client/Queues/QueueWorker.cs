@@ -14,7 +14,7 @@ internal sealed class QueueWorker(string topic, string group, JobOptions options
     private const int WaitMs = 5_000;
     private const int BytesMax = 1024 * 1024;
 
-    private readonly string _memberId = $"{Guid.NewGuid()}";
+    private readonly string _memberId = $"{calls.NewId()}";
     private readonly IQueueGrain _queue = calls.Grains.GetGrain<IQueueGrain>(group);
     private readonly CancellationTokenSource _stopping = new();
     private readonly Queue<QueueJob> _prefetched = new();

@@ -57,9 +57,7 @@ internal sealed class GrainCalls(SimulatedSilo silo) : IGrainReferenceRuntime, I
         }
     }
 
-    private static Response Unavailable(string reason) => Response.FromException(new SiloUnavailableException(reason));
-
-    private async Task<Response> CallAsync(GrainId target, IInvokable request)
+    public async Task<Response> CallAsync(GrainId target, IInvokable request)
     {
         var reply = new TaskCompletionSource<Response>(TaskCreationOptions.RunContinuationsAsynchronously);
         using ITimer timeout = silo.Process.CreateTimer(
@@ -88,6 +86,8 @@ internal sealed class GrainCalls(SimulatedSilo silo) : IGrainReferenceRuntime, I
             );
         }
     }
+
+    public static Response Unavailable(string reason) => Response.FromException(new SiloUnavailableException(reason));
 
     // Returns the silo that will respond.
     private SimulatedSilo Send(GrainCall call)
@@ -125,6 +125,10 @@ internal sealed class GrainCalls(SimulatedSilo silo) : IGrainReferenceRuntime, I
             return Task.FromResult(host.Address);
         }
         PlacementStrategy strategy = GrainClasses.Of(grain).Placement;
+        if (strategy is PreferLocalPlacement)
+        {
+            return Task.FromResult(silo.Address);
+        }
         IPlacementDirector director = silo.Services.GetKeyedService<IPlacementDirector>(strategy.GetType())
             ?? throw NotSimulated.Member(strategy.GetType().Name);
         return director.OnAddActivation(strategy, new PlacementTarget(grain, [], default, 0), this);

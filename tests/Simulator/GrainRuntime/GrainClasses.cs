@@ -77,7 +77,7 @@ internal static class GrainClasses
         {
             // The class and the proxy of a derived interface implement this one too.
             GrainType grain =
-                contract == typeof(IReplicaService)
+                contract == typeof(IReplicaService) || contract.IsAssignableTo(typeof(IGrainObserver))
                     ? default
                     : Classes
                         .Where(each => each.Value.Type.IsAssignableTo(contract))

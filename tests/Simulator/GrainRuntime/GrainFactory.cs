@@ -1,4 +1,6 @@
 using System.Reflection;
+using StreamCoord.Simulator.Apps;
+using StreamCoord.ZNodes;
 
 namespace StreamCoord.Simulator.GrainRuntime;
 
@@ -8,9 +10,9 @@ internal class GrainFactory : DispatchProxy
 #pragma warning restore CA1852
 {
     private readonly Dictionary<(Type Contract, IdSpan Key), object> _proxies = [];
-    private GrainCalls _calls = null!;
+    private IGrainReferenceRuntime _calls = null!;
 
-    public static IGrainFactory Create(GrainCalls calls)
+    public static IGrainFactory Create(IGrainReferenceRuntime calls)
     {
         IGrainFactory factory = Create<IGrainFactory, GrainFactory>();
         ((GrainFactory)factory)._calls = calls;
@@ -19,8 +21,13 @@ internal class GrainFactory : DispatchProxy
 
     protected override object Invoke(MethodInfo? targetMethod, object?[]? args)
     {
+        if (args is [IConnectionsObserver observer] && _calls is App app)
+        {
+            return app.Register(observer);
+        }
         (Type contract, IdSpan key) = args switch
         {
+            [Guid id, null] => (targetMethod!.ReturnType, GrainIdKeyExtensions.CreateGuidKey(id)),
             [string text, null] => (targetMethod!.ReturnType, IdSpan.Create(text)),
             [long number, null] => (targetMethod!.ReturnType, GrainIdKeyExtensions.CreateIntegerKey(number)),
             [GrainId grain, GrainInterfaceType type] => (GrainClasses.ContractOf(type), grain.Key),

@@ -1,8 +1,5 @@
 using System.Buffers;
-using System.Buffers.Binary;
-using System.IO.Pipelines;
 using System.Net;
-using Microsoft.AspNetCore.Connections;
 using StreamCoord.Gateway.Kafka.Connections;
 using StreamCoord.Protocol.Kafka;
 using StreamCoord.Simulator.Networks;
@@ -10,27 +7,24 @@ using StreamCoord.Simulator.Networks;
 namespace StreamCoord.Simulator.Kafka;
 
 /// <summary>A client's connection to a silo's Kafka gateway. Requests are bytes, and several can be in flight.</summary>
-#pragma warning disable CA1001 // A wire holds only memory.
 internal sealed class KafkaLink
-#pragma warning restore CA1001
 {
     private readonly World _world;
-    private readonly Wire _requests;
-    private readonly Wire _responses;
+    private readonly ClientConnection _connection;
     private readonly Queue<TaskCompletionSource<byte[]?>> _pending = [];
 
     public KafkaLink(BrokerSilo silo)
     {
-        Cluster cluster = silo.Cluster;
-        _world = cluster.World;
-        _requests = new Wire(cluster.Network, cluster.Outside, silo.Process) { Reset = Close };
-        _responses = new Wire(cluster.Network, silo.Process, cluster.Outside) { Reset = Close };
-        silo.Process.Ended += () => _world.After(1, Close);
-        silo.Process.Run(() => _world.Spawn(() => ServeAsync(silo)));
-        _world.Spawn(ReadAsync);
+        _world = silo.Cluster.World;
+        _connection = new ClientConnection(
+            silo,
+            silo.Get<KafkaConnectionHandler>(),
+            frame => _pending.Dequeue().SetResult(frame),
+            FailPending
+        );
     }
 
-    public bool IsClosed { get; private set; }
+    public bool IsClosed => _connection.IsClosed;
 
     /// <summary>Returns null if the connection ends or the client gives up. The request may then still run.</summary>
     public async Task<TResponse?> AskAsync<TResponse>(IKafkaBody request, short version)
@@ -38,7 +32,7 @@ internal sealed class KafkaLink
     {
         var response = new TaskCompletionSource<byte[]?>(TaskCreationOptions.RunContinuationsAsynchronously);
         _pending.Enqueue(response);
-        await _requests.WriteAsync(Frame<TResponse>(request, version));
+        _connection.Send(Frame<TResponse>(request, version).Span);
         _world.After(_world.Between(2_000, 12_000), () => (response.Task.IsCompleted ? null : (Action)Close)?.Invoke());
         if (await response.Task is not { } frame)
         {
@@ -54,9 +48,12 @@ internal sealed class KafkaLink
 
     public void Close()
     {
-        IsClosed = true;
-        _requests.SendEnd();
-        _responses.End();
+        _connection.Close();
+        FailPending();
+    }
+
+    private void FailPending()
+    {
         while (_pending.TryDequeue(out TaskCompletionSource<byte[]?>? response))
         {
             response.SetResult(null);
@@ -81,30 +78,4 @@ internal sealed class KafkaLink
         writer.CopyTo(frame);
         return frame.WrittenMemory;
     }
-
-    private async Task ServeAsync(BrokerSilo silo)
-    {
-        await using var connection = new DefaultConnectionContext("")
-        {
-            Transport = new Transport(PipeReader.Create(_requests.Received), PipeWriter.Create(_responses)),
-            RemoteEndPoint = new IPEndPoint(IPAddress.Loopback, 0),
-        };
-        await silo.Get<KafkaConnectionHandler>().OnConnectedAsync(connection);
-        _responses.SendEnd();
-    }
-
-    private async Task ReadAsync()
-    {
-        byte[] size = new byte[sizeof(int)];
-        while (await TryFillAsync(size) && new byte[BinaryPrimitives.ReadInt32BigEndian(size)] is var frame && await TryFillAsync(frame))
-        {
-            _pending.Dequeue().SetResult(frame);
-        }
-        Close();
-    }
-
-    private async Task<bool> TryFillAsync(byte[] buffer) =>
-        await _responses.Received.ReadAtLeastAsync(buffer, buffer.Length, throwOnEndOfStream: false) == buffer.Length && !IsClosed;
-
-    private sealed record Transport(PipeReader Input, PipeWriter Output) : IDuplexPipe;
 }

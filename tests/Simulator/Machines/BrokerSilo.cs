@@ -5,6 +5,8 @@ using Microsoft.Extensions.Hosting;
 using StreamCoord.Brokers;
 using StreamCoord.Gateway.Kafka;
 using StreamCoord.Gateway.Kafka.Connections;
+using StreamCoord.Gateway.ZooKeeper;
+using StreamCoord.Gateway.ZooKeeper.Connections;
 using StreamCoord.Grains.Backups;
 using StreamCoord.Grains.Balancing;
 using StreamCoord.Grains.Brokers;
@@ -33,13 +35,14 @@ using StreamCoord.ZNodes;
 
 namespace StreamCoord.Simulator.Machines;
 
-/// <summary>A whole silo, from the Kafka gateway to the logs. It starts from the same list of features as a real one.</summary>
+/// <summary>A whole silo, from the gateways to the logs. It starts from the same list of features as a real one.</summary>
 internal sealed class BrokerSilo : SimulatedSilo
 {
     /// <summary>Few, so that most moves and elections concern a coordinator that is in use.</summary>
     public const int CoordinatorPartitions = 2;
 
     private const int KafkaPort = 9092;
+    private const int ZooKeeperPort = 2181;
 
     private static readonly BackupSchedule EveryTenSeconds = new(CronExpression.Parse("*/10 * * * * *", CronFormat.IncludeSeconds));
 
@@ -55,6 +58,12 @@ internal sealed class BrokerSilo : SimulatedSilo
             .AddKafkaGateway(new(), new KafkaListener(machine.Node, View.DnsHostName, KafkaPort, Rack: null), new(1, 3, AutoCreate: false))
             .AddSingleton<KafkaConnectionHandler>()
             .AddSingleton(_ => new UserDirectory(new Dictionary<string, string>(), Get<ISecurityStore>(), secret: [0]));
+        if (cluster.Setup.HasZooKeeper)
+        {
+            services
+                .AddZooKeeperGateway(new(), new ZooKeeperListener(machine.Node, View.DnsHostName, ZooKeeperPort, IsEncrypted: false, 100))
+                .AddSingleton<ZooKeeperConnectionHandler>();
+        }
         AddGrainRuntime(services);
         services.AddBrokerFeatures(
             new ConfigurationBuilder().Build(),
@@ -77,7 +86,7 @@ internal sealed class BrokerSilo : SimulatedSilo
 
     public override ClusterMembershipSnapshot Membership => View.CurrentSnapshot;
 
-    /// <summary>True while the Kafka gateway accepts connections.</summary>
+    /// <summary>True while the gateways accept connections.</summary>
     public bool IsListening { get; private set; }
 
     private BackupManifest? Restored => Machine.Number == 1 ? Cluster.Setup.Restored : null;

@@ -42,6 +42,9 @@ internal sealed record Setup
     /// <summary>True if the silos have all their grains and the Kafka gateway. Clients then create the topics.</summary>
     public bool HasBrokers { get; init; }
 
+    /// <summary>True if whole silos also have the ZooKeeper gateway.</summary>
+    public bool HasZooKeeper { get; init; }
+
     /// <summary>True if whole silos take scheduled backups, one of which is restored in the end.</summary>
     public bool HasBackups { get; init; }
 

@@ -36,7 +36,7 @@ internal sealed class Wire(Network network, SimulatedProcess from, SimulatedProc
         _pipe.Writer.Complete();
     }
 
-    private void Send(byte[] segment)
+    public void Send(byte[] segment)
     {
         if (!_isEndSent)
         {

@@ -1,48 +1,29 @@
 using StreamCoord.Simulator.Checks;
-using StreamCoord.Simulator.Features;
 using StreamCoord.Simulator.Workloads;
 
 namespace StreamCoord.Simulator.Schedules;
 
-/// <summary>Whole silos serve Kafka clients through random faults. One of the <see cref="LongFaults"/> and a restore may follow.</summary>
+/// <summary>Whole silos serve clients through random faults. One of the <see cref="LongFaults"/> and a restore may follow.</summary>
 internal sealed class BrokerSchedule : ISchedule
 {
     private const int FaultyMs = 30_000;
 
     private readonly World _world;
+    private readonly Focus _focus;
     private readonly RandomFaults _faults;
     private readonly LongFaults _longFaults;
     private readonly CoordinatorCheck _coordinators;
     private readonly ProblemCheck _problems;
     private readonly Workload[] _clients;
     private readonly Workload _operator;
+    private readonly Workload[] _auditors;
 
-    public BrokerSchedule(World world, bool undoes)
+    public BrokerSchedule(World world, Focus focus)
     {
-        _world = world;
-        Cluster = new Cluster(world, Setup.DrawWithBrokers(world));
+        (_world, _focus) = (world, focus);
+        Cluster = new Cluster(world, Setup.DrawWithBrokers(world) with { HasZooKeeper = focus is Focus.ZooKeeper or Focus.Apps });
         (_faults, _coordinators, _problems) = (new RandomFaults(Cluster), new CoordinatorCheck(Cluster), new ProblemCheck(Cluster));
-        (Workload Workload, int Percent)[] all =
-        [
-            (new TransactionalProducer(Cluster, "old-flow", raisesEpochs: false), 25),
-            (new TransactionalProducer(Cluster, "new-flow", raisesEpochs: true), 25),
-            (new IdempotentProducer(Cluster), 25),
-            (new OffsetCommitter(Cluster), 25),
-            (new RecreatedTopic(Cluster), 20),
-            (new CompactedTopic(Cluster), 20),
-            (new ClassicGroup(Cluster), 15),
-            (new ConsumerGroup(Cluster), 15),
-            (new StreamsGroup(Cluster), 15),
-            (new QueueWorker(Cluster), 20),
-            (new TransactionalWorker(Cluster), 15),
-            (new TableReader(Cluster), Cluster.Setup.Feature == FeatureKind.Tier ? 50 : 0),
-            (new OrderedWriter(Cluster), Cluster.Setup.HasBackups ? 70 : 0),
-        ];
-        // All clients have one address, so the others would share the leak's refusals.
-        _clients =
-            undoes ? [new UndoneTopic(Cluster)]
-            : Cluster.Setup.HasFewGroups ? [new GroupLeak(Cluster)]
-            : [.. all.Where(each => world.Chance(each.Percent)).DefaultIfEmpty(all[0]).Select(each => each.Workload)];
+        (_clients, _auditors) = WorkloadMix.Draw(Cluster, focus);
         _operator =
             world.Chance(70) ? new Operator(Cluster)
             : world.Chance(60) ? new Maintainer(Cluster)
@@ -56,7 +37,7 @@ internal sealed class BrokerSchedule : ISchedule
 
     public IEnumerable<(string Name, int Count)> Activity =>
         [
-            .. _clients.Append(_operator).SelectMany(workload => workload.Activity),
+            .. _clients.Append(_operator).Concat(_auditors).SelectMany(workload => workload.Activity),
             ("duplicate activations", Cluster.Directory.DuplicateCount),
             ("reloaded coordinators", _coordinators.Count),
             ("uploads", Cluster.Bucket.UploadCount),
@@ -78,9 +59,9 @@ internal sealed class BrokerSchedule : ISchedule
             _faults.Start();
         }
         Cluster.Network.LateCallPercent = _world.Pick(0, 0, 5);
-        Array.ForEach(_clients, client => client.MayMove = _operator is Operator);
+        Array.ForEach(_clients, client => (client.MayMove, client.MayFail) = (_operator is Operator, true));
         await _world.DelayAsync(FaultyMs);
-        Array.ForEach(_clients, client => client.MayMove = false);
+        Array.ForEach(_clients, client => (client.MayMove, client.MayFail) = (false, false));
         Cluster.Network.LateCallPercent = 0;
         _world.Note("all faults end");
         _faults.End();
@@ -89,6 +70,14 @@ internal sealed class BrokerSchedule : ISchedule
         await (_world.Chance(15) ? _longFaults.RunAnyAsync() : Task.CompletedTask);
         _faults.End();
         await _world.EndAsync(_clients);
+        if (_focus == Focus.Undo && _world.Chance(20))
+        {
+            await _world.UntilAsync(_problems.FindUnhealthy);
+            await new StrandedTopic(Cluster).RunAsync();
+            _faults.End();
+        }
+        Array.ForEach(_auditors, auditor => _world.Spawn(auditor.RunAsync));
+        await _world.EndAsync(_auditors);
         await _world.UntilAsync(_problems.FindUnhealthy);
         await _coordinators.RunAsync();
         await (Cluster.Setup.HasBackups ? new Restore(Cluster, _clients).RunAsync() : Task.CompletedTask);

@@ -2,6 +2,7 @@ using StreamCoord.Grains.Backups;
 using StreamCoord.Log.Storage;
 using StreamCoord.Simulator.Kafka;
 using StreamCoord.Simulator.Workloads;
+using StreamCoord.Simulator.ZooKeeper;
 using StreamCoord.TestSupport.Disk;
 
 namespace StreamCoord.Simulator.Schedules;
@@ -14,6 +15,7 @@ internal sealed class Restore(Cluster original, Workload[] clients)
     public async Task RunAsync()
     {
         await _world.UntilAsync(() => original.Bucket.Archives is [] ? "no backup is stored." : null);
+        ZooKeeperSession? running = original.Setup.HasZooKeeper ? await OpenSessionAsync() : null;
         original.ShutDown();
         // A deletion may be in flight.
         await _world.DelayAsync(100);
@@ -30,6 +32,8 @@ internal sealed class Restore(Cluster original, Workload[] clients)
             }
         );
         restored.Machines[0].Drive.Replace(disk);
+        running?.Cluster = restored;
+        int? connectionCount = running?.History!.Connections.Count;
         foreach (Machine machine in restored.AllMachines)
         {
             machine.Start();
@@ -39,6 +43,11 @@ internal sealed class Restore(Cluster original, Workload[] clients)
                     : $"the restored {machine} has not started."
             );
         }
+        await _world.UntilAsync(() => running is { HasEnded: false, Connected: null } ? "a running client gets no response." : null);
+        if (running?.History!.Connections.Count != connectionCount)
+        {
+            _world.Fail("A session has resumed on the restored tree, so its client relies on locks that the tree may have forgotten.");
+        }
         double beganMs = (manifest.TakenAt - SimulatedProcess.Origin).TotalMilliseconds / SimulatedProcess.RateMax;
         foreach (Workload workload in clients)
         {
@@ -47,6 +56,16 @@ internal sealed class Restore(Cluster original, Workload[] clients)
             await _world.UntilAsync(() => check.IsCompleted ? null : $"{client} cannot finish. Last: {client.LastAttempt}");
             await check;
         }
+    }
+
+    // Returns a session that every backup has.
+    private async Task<ZooKeeperSession> OpenSessionAsync()
+    {
+        var session = new ZooKeeperSession(original, "a running client", []);
+        await session.AwaitConnectedAsync();
+        string[] earlier = [.. original.Bucket.Archives.Select(archive => archive.Name)];
+        await _world.UntilAsync(() => original.Bucket.Archives.Any(each => earlier.Contains(each.Name)) ? "old backups stay." : null);
+        return session;
     }
 
     private async Task<BackupManifest> UnpackAsync(string name, SimulatedDisk disk)

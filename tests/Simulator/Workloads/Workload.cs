@@ -2,7 +2,7 @@ using StreamCoord.Simulator.Kafka;
 
 namespace StreamCoord.Simulator.Workloads;
 
-/// <summary>A Kafka client that repeats some work, and checks every result against what it has been promised.</summary>
+/// <summary>A client that repeats some work, and checks every result against what it has been promised.</summary>
 /// <param name="cluster">The cluster.</param>
 /// <param name="name">Names the client, and its topic, group and transactional id.</param>
 /// <param name="pauseMs">The mean pause between two rounds.</param>
@@ -15,6 +15,9 @@ internal abstract class Workload(Cluster cluster, string name, int pauseMs)
 
     /// <summary>Lets the workload move its own partitions at the worst moment, which a random operator rarely hits.</summary>
     public bool MayMove { get; set; }
+
+    /// <summary>Lets the workload kill and pause its own processes.</summary>
+    public bool MayFail { get; set; }
 
     public bool HasEnded { get; private set; }
 

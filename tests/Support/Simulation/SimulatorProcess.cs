@@ -7,6 +7,12 @@ namespace StreamCoord.TestSupport.Simulation;
 /// <summary>Runs the simulator (docs/internals/simulator.md). It needs a process of its own, whose thread pool has one worker.</summary>
 internal static partial class SimulatorProcess
 {
+    /// <summary>Returns how many schedules of whole silos to run. The variable counts those without grains, which are shorter.</summary>
+    public static int CountWithGrains(int byDefault) =>
+        Environment.GetEnvironmentVariable("STREAMCOORD_SCHEDULES") is { } named
+            ? (int.Parse(named, CultureInfo.InvariantCulture) + 1) / 2
+            : byDefault;
+
     /// <summary>Reads how often each thing happened.</summary>
     public static Dictionary<string, long> ActivityIn(string printed) =>
         Activity()

@@ -1,10 +1,11 @@
+using StreamCoord.Grains.Cluster;
 using StreamCoord.Transactions;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Grains.Transactions;
 
 /// <summary>The coordinator's side of <see cref="TransactionVote"/>, in which a znode decides a transaction. Thread-safe.</summary>
-internal sealed class TransactionVotes(ICoordination tree, ZNodeOptions options)
+internal sealed class TransactionVotes(ICoordination tree, ZNodeOptions options, IdSource newId)
 {
     public const string ParentPath = "/streamcoord/votes";
 
@@ -22,7 +23,7 @@ internal sealed class TransactionVotes(ICoordination tree, ZNodeOptions options)
             || (
                 await AskAsync(() => tree.RequestAsync(ZNodeCaller.Service, new CreateOperation(_parent, null, CreateOnly, MayExist: true)))
             ).IsOk;
-        return _hasParent ? $"{_parent}/{Guid.NewGuid():N}" : null;
+        return _hasParent ? $"{_parent}/{newId():N}" : null;
     }
 
     /// <summary>
@@ -55,7 +56,7 @@ internal sealed class TransactionVotes(ICoordination tree, ZNodeOptions options)
         {
             return await ask();
         }
-        catch (Exception failure) when (failure is OrleansException or TimeoutException)
+        catch (Exception failure) when (failure.IsUnavailable())
         {
             return ZNodeReply.Refused(ZNodeError.ConnectionLoss, failure.Message);
         }

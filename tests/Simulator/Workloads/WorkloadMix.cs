@@ -1,0 +1,81 @@
+using StreamCoord.Simulator.Apps;
+using StreamCoord.Simulator.Features;
+using StreamCoord.TestSupport.Histories;
+
+namespace StreamCoord.Simulator.Workloads;
+
+/// <summary>The clients that a schedule of whole silos is mainly about. It may have any of the others beside them.</summary>
+internal enum Focus
+{
+    Kafka,
+    Undo,
+    ZooKeeper,
+    Apps,
+}
+
+/// <summary>The clients of one schedule, and those that check after the others have ended.</summary>
+internal sealed record WorkloadMix(Workload[] Clients, Workload[] Auditors)
+{
+    private const int BesidePercent = 25;
+
+    public static WorkloadMix Draw(Cluster cluster, Focus focus)
+    {
+        if (focus is Focus.Kafka or Focus.Undo)
+        {
+            return new(focus == Focus.Undo ? [new UndoneTopic(cluster)] : DrawKafka(cluster), []);
+        }
+        World world = cluster.World;
+        List<SessionHistory> histories = [];
+        Workload[] zooKeeper = focus == Focus.ZooKeeper || world.Chance(BesidePercent) ? DrawZooKeeper(cluster, histories) : [];
+        Workload[] apps = !cluster.Setup.HasFewGroups && (focus == Focus.Apps || world.Chance(BesidePercent)) ? DrawApps(cluster) : [];
+        return new(
+            [.. zooKeeper, .. apps, .. world.Chance(BesidePercent) || (zooKeeper, apps) is ([], []) ? DrawKafka(cluster) : []],
+            zooKeeper is [] ? [] : [new TreeAuditor(cluster, histories)]
+        );
+    }
+
+    private static Workload[] DrawKafka(Cluster cluster)
+    {
+        (Workload Workload, int Percent)[] all =
+        [
+            (new TransactionalProducer(cluster, "old-flow", raisesEpochs: false), 25),
+            (new TransactionalProducer(cluster, "new-flow", raisesEpochs: true), 25),
+            (new IdempotentProducer(cluster), 25),
+            (new OffsetCommitter(cluster), 25),
+            (new RecreatedTopic(cluster), 20),
+            (new CompactedTopic(cluster), 20),
+            (new ClassicGroup(cluster), 15),
+            (new ConsumerGroup(cluster), 15),
+            (new StreamsGroup(cluster), 15),
+            (new QueueWorker(cluster), 20),
+            (new TransactionalWorker(cluster), 15),
+            (new TableReader(cluster), cluster.Setup.Feature == FeatureKind.Tier ? 50 : 0),
+            (new OrderedWriter(cluster), cluster.Setup.HasBackups ? 70 : 0),
+        ];
+        // All clients have one address, so the others would share the leak's refusals.
+        return cluster.Setup.HasFewGroups
+            ? [new GroupLeak(cluster)]
+            : [.. all.Where(each => cluster.World.Chance(each.Percent)).DefaultIfEmpty(all[0]).Select(each => each.Workload)];
+    }
+
+    private static Workload[] DrawZooKeeper(Cluster cluster, List<SessionHistory> histories) =>
+        [
+            .. Enumerable.Range(1, 3).Select(number => new ZNodeUser(cluster, $"user-{number}", histories)),
+            .. Enumerable.Range(1, cluster.World.Pick(0, 2, 3)).Select(number => new LockUser(cluster, $"locker-{number}", histories)),
+        ];
+
+    private static Workload[] DrawApps(Cluster cluster)
+    {
+        var fenced = new FencedWriter.History();
+        Workload[][] all =
+        [
+            [new Ledger(cluster)],
+            [new FencedWriter(cluster, "first-writer", fenced), new FencedWriter(cluster, "second-writer", fenced)],
+            [new ChangeFollower(cluster)],
+            [new HostedHandlers(cluster, isQueue: false)],
+            [new HostedHandlers(cluster, isQueue: true)],
+            [new TopicAdministrator(cluster)],
+        ];
+        return [.. all.Where(_ => cluster.World.Chance(35)).DefaultIfEmpty(all[0]).SelectMany(each => each)];
+    }
+}
