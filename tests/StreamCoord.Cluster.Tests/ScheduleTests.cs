@@ -49,6 +49,7 @@ public sealed class ScheduleTests(SharedCluster shared, ITestOutputHelper output
         {
             using Traffic traffic = await Traffic.BeginAsync(cluster, $"schedule-{seed}", seed);
             using TieredTraffic tiered = await TieredTraffic.BeginAsync(cluster, $"schedule-{seed}-tiered", seed);
+            using var users = new ZNodeUsers(cluster, $"/schedule-{seed}-users", seed);
             await using var disks = new SmallDisks(cluster);
             await cluster.SetBalancingAsync(isOn: true);
             var logs = new LogWatch(cluster);
@@ -64,6 +65,7 @@ public sealed class ScheduleTests(SharedCluster shared, ITestOutputHelper output
             }
             await cluster.SetBalancingAsync(isOn: false);
             await Task.WhenAll(traffic.CheckAsync(), tiered.CheckAsync());
+            output.WriteLine(await users.CheckAsync());
             Assert.DoesNotContain("lacks committed records", logs.Text, StringComparison.Ordinal);
             Assert.DoesNotContain("Too many silo connections", logs.Text, StringComparison.Ordinal);
             await Task.WhenAll(cluster.Nodes.Select(node => TestCluster.AwaitAnswerAsync(node, "/metrics", FewSiloConnections)));
