@@ -1,10 +1,13 @@
 #!/usr/bin/env bash
 # Shows that the simulations catch known bugs. Applies each patch in tests/StreamCoord.<Name>.Tests/PlantedBugs to a temporary copy of
-# the working tree, and runs that project's *SimulationTests classes. Fails if a bug is missed.
+# the working tree, and runs that project's *SimulationTests classes. A patch with a line such as "Schedules: --apps" instead gets ten
+# minutes of the simulator with that option. Fails if a bug is missed.
 #
 #   tests/planted-bugs.sh                 all projects that have planted bugs
 #   tests/planted-bugs.sh Quorum          one project
 #   tests/planted-bugs.sh Quorum vote     its patches whose names contain "vote"
+#
+# STREAMCOORD_FIRST_SEED gives the simulator other seeds than those from 1.
 set -euo pipefail
 
 root=$(cd "$(dirname "$0")/.." && pwd)
@@ -29,6 +32,14 @@ simulate() {
   timeout 600 dotnet "$output/StreamCoord.$name.Tests.dll" -class '*SimulationTests' -trait- Tier=Soak -stopOnFail -noColor >test.log 2>&1
 }
 
+run_schedules() {
+  timeout 600 dotnet "$output/StreamCoord.Simulator.dll" "$schedules" --seed "$1" --count "$2" >test.log 2>&1
+}
+
+require_pass() {
+  "$@" || { cat test.log; echo "$name: the simulations fail without a planted bug." >&2; exit 2; }
+}
+
 # Builds only the projects that a patch changes, and gives their assemblies to the tests.
 rebuild() {
   for project in $(git apply --numstat "$1" | cut -f3 | cut -d/ -f2 | sort -u); do
@@ -43,14 +54,22 @@ for folder in tests/StreamCoord.${1:-*}.Tests/PlantedBugs; do
   name=${folder#tests/StreamCoord.} name=${name%.Tests/*}
   output=tests/StreamCoord.$name.Tests/bin/Release/net10.0
   build "${folder%/*}"
-  simulate || { cat test.log; echo "$name: the simulations fail without a planted bug." >&2; exit 2; }
+  [ -z "$(grep -L '^Schedules: ' "$folder"/*.patch)" ] || require_pass simulate
   rm -rf clean && cp -r "$output" clean
 
   for patch in "$folder"/*"${2:-}"*.patch; do
     git apply "$patch"
     rebuild "$patch"
-    status=0 && simulate || status=$?
-    if [ "$status" -eq 0 ]; then
+    schedules=$(sed -n 's/^Schedules: //p' "$patch") seed='' status=0
+    if [ -n "$schedules" ]; then
+      run_schedules "${STREAMCOORD_FIRST_SEED:-1}" 100000 || status=$?
+      seed=$(sed -nE 's/^Seed (-?[0-9]+) fails.*/\1/p' test.log)
+    else
+      simulate || status=$?
+    fi
+    if [ -n "$seed" ]; then
+      verdict=caught reason="seed $seed: $(grep -m1 '^Seed' test.log | sed -E 's/.*\. At [0-9.]+ s: //' | cut -c1-110)"
+    elif [ "$status" -eq 0 ]; then
       verdict=missed reason='' missed=$((missed + 1))
     elif [ "$status" -eq 124 ] && ! grep -q '\[FAIL\]' test.log; then
       verdict=missed reason='the tests did not end in time, which a busy machine can cause too' missed=$((missed + 1))
@@ -61,6 +80,7 @@ for folder in tests/StreamCoord.${1:-*}.Tests/PlantedBugs; do
     printf '%s  %-50s %s\n' "$verdict" "$name/$(basename "$patch" .patch)" "$reason"
     git apply --reverse "$patch"
     cp clean/*.dll "$output/"
+    [ -z "$seed" ] || require_pass run_schedules "$seed" 1
   done
 done
 [ "$missed" -eq 0 ] || { echo "Missed: $missed." >&2; exit 1; }
