@@ -35,6 +35,9 @@ internal sealed class App : IGrainReferenceRuntime
 
     public StreamCoordClient Client { get; }
 
+    /// <summary>Until then, the app runs but reaches no gateway.</summary>
+    public double CutUntilMs { get; set; }
+
     /// <summary>Completes when the process ends. Its own tasks then never do.</summary>
     public Task Ended => _ended.Task;
 
@@ -72,7 +75,7 @@ internal sealed class App : IGrainReferenceRuntime
 
     private async Task<Response> CallAsync(GrainId target, IInvokable request)
     {
-        if (FindGateway(target) is not { } gateway)
+        if (_world.NowMs < CutUntilMs || FindGateway(target) is not { } gateway)
         {
             await DelayAsync(_world.Between(1, 100));
             return GrainCalls.Unavailable("No gateway accepts connections.");

@@ -5,6 +5,7 @@ using StreamCoord.TestSupport.Histories;
 using StreamCoord.Topics;
 using StreamCoord.Undo;
 using StreamCoord.ZNodes;
+using StreamCoord.ZNodes.Copies;
 
 namespace StreamCoord.Simulator.Apps;
 
@@ -108,7 +109,7 @@ internal sealed class ChangeFollower(Cluster cluster) : AppWorkload(cluster, "ch
                     }
                     return found.Length;
                 }
-                catch (OperationRefusedException)
+                catch (Exception failure) when (failure is OperationRefusedException or CopyRefusedException)
                 {
                     return 0;
                 }

@@ -6,15 +6,17 @@ using StreamCoord.Topics;
 
 namespace StreamCoord.Simulator.Apps;
 
-/// <summary>Competes for a lock, and writes to the topic that the lock fences. It is sometimes paused until another has the lock.</summary>
+/// <summary>Competes for a lock, and writes to the topic that the lock fences. It is sometimes paused or cut off.</summary>
 internal sealed class FencedWriter(Cluster cluster, string name, FencedWriter.History history) : AppWorkload(cluster, name, pauseMs: 300)
 {
     private const string Topic = "fenced",
         Lock = "/fence";
 
     private int _pauseCount;
+    private int _cutCount;
 
-    public override IEnumerable<(string Name, int Count)> Activity => [("fenced writes", RoundCount), ("paused holders", _pauseCount)];
+    public override IEnumerable<(string Name, int Count)> Activity =>
+        [("fenced writes", RoundCount), ("paused holders", _pauseCount), ("holders cut off", _cutCount)];
 
     protected override Task PrepareAsync()
     {
@@ -56,6 +58,14 @@ internal sealed class FencedWriter(Cluster cluster, string name, FencedWriter.Hi
                 StopRelying();
                 app.Pause(World.Between(5_000, 18_000));
                 _pauseCount++;
+            }
+            else if (MayFail && World.Chance(10))
+            {
+                // A holder that is cut off keeps working until its client reports the loss.
+                double cutMs = World.Between(15_000, 25_000);
+                app.CutUntilMs = World.NowMs + cutMs;
+                _cutCount++;
+                await Task.WhenAny(app.DelayAsync(cutMs, hold.Lost));
             }
             await last;
         }
