@@ -310,8 +310,8 @@ public sealed class Producer : IAsyncDisposable
             return await tree(new MultiOperation(operations)).ConfigureAwait(false);
         }
         ZNodeReply reply = await tree(new MultiOperation([TransactionVote.For(vote), .. operations])).ConfigureAwait(false);
-        // A retry after a lost response finds that the vote znode already exists.
-        bool isUnknown = ZNodeErrors.IsUnknown(reply.Error) || reply.Results is [{ Error: ZNodeError.NodeExists }, ..];
+        // A retry after a lost response finds that the vote already exists, or that the coordinator has ended the transaction.
+        bool isUnknown = ZNodeErrors.IsUnknown(reply.Error) || reply.Results is [{ Error: ZNodeError.NodeExists or ZNodeError.NoNode }, ..];
         bool? isFor = isUnknown ? null : reply.IsOk;
         bool isCommitted = await Transactions.EndAsVotedAsync(isFor, cancellationToken).ConfigureAwait(false);
         IReadOnlyList<ZNodeReply> results = isUnknown ? [] : [.. (reply.Results ?? []).Skip(1)];

@@ -343,6 +343,34 @@ public sealed class TransactionGrainTests : IAsyncDisposable
         }
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task AMultiThatArrivesAfterItsTransactionHasEnded_ChangesNothing(bool isCommit)
+    {
+        await StartAsync();
+        TransactionClient client = Client("x", raisesEpoch: true);
+        Assert.Equal(ErrorCode.None, await client.InitAsync());
+        Assert.Equal(ErrorCode.None, await client.AppendAsync(Partitions[0], "record"));
+        var request = new LeaveToTreeRequest(client.ProducerId, client.ProducerEpoch);
+        string vote = (await client.Coordinator.LeaveToTree(request)).Path!;
+        Assert.Equal(vote, (await client.Coordinator.LeaveToTree(request)).Path);
+        if (isCommit)
+        {
+            Assert.True((await _silo!.Tree.RequestAsync(ZNodeCaller.Anonymous, TransactionVote.For(vote))).IsOk);
+        }
+        Assert.Equal(ErrorCode.None, await client.EndAsync(isCommit));
+        await UntilSettledAsync("x");
+
+        ZNodeReply late = await _silo!.Tree.RequestAsync(
+            ZNodeCaller.Anonymous,
+            new MultiOperation([TransactionVote.For(vote), new CreateOperation("/late", null, AclEntry.Open)])
+        );
+
+        Assert.Equal(ZNodeError.NoNode, late.Error);
+        Assert.Empty(await ListBallotsAsync());
+    }
+
     /// <summary>A transaction's records and znodes commit atomically, whenever the silo crashes.</summary>
     [Fact]
     public async Task PowerFailures_LeaveTransactionsWithTheTree_WholeOrAway()
@@ -380,9 +408,9 @@ public sealed class TransactionGrainTests : IAsyncDisposable
             $"seed {seed}: {string.Join(' ', acknowledged.Except(done))} were acknowledged and are not there"
         );
         Assert.NotEmpty(acknowledged);
-        await Poll.UntilAsync(async () =>
-            (await _silo.Tree.RequestAsync(ZNodeCaller.Service, new GetChildrenOperation("/streamcoord/votes"))).Names is { Count: 0 }
-        );
+        // A crash between a ballot and its record leaves the ballot to its TTL.
+        await Poll.UntilAsync(async () => (await ListBallotsAsync()).All(ballot => ballot.ChildCount == 0));
+        Assert.InRange((await ListBallotsAsync()).Count, 0, CrashRuns);
 
         async Task WorkAsync(TransactionClient client)
         {
@@ -425,6 +453,18 @@ public sealed class TransactionGrainTests : IAsyncDisposable
         {
             await _silo.DisposeAsync();
         }
+    }
+
+    private async Task<List<ZNodeStat>> ListBallotsAsync()
+    {
+        const string Votes = "/streamcoord/votes";
+        List<ZNodeStat> ballots = [];
+        foreach (string name in (await _silo!.Tree.RequestAsync(ZNodeCaller.Service, new GetChildrenOperation(Votes))).Names!)
+        {
+            ZNodeReply ballot = await _silo.Tree.RequestAsync(ZNodeCaller.Service, new GetDataOperation($"{Votes}/{name}"));
+            ballots.AddRange(ballot.Stat is { } stat ? [stat] : []);
+        }
+        return ballots;
     }
 
     private static void RecordsOf(TransactionClient client, out long producerId, out short epoch) =>

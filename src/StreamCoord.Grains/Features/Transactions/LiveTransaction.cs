@@ -96,7 +96,13 @@ internal sealed class LiveTransaction(string transactionalId, TransactionsTerm t
         ProducerReply reply = await StepAsync(
             (image, _) => ValueTask.FromResult(TransactionRules.LeaveToTree(image, request, path, NowMs))
         );
-        return new VoteReply(reply.Error, reply.Message, reply.Error == ErrorCode.None ? Image?.VotePath : null);
+        string? recorded = reply.Error == ErrorCode.None ? Image?.VotePath : null;
+        // After a failed write, the next coordinator may find the path recorded.
+        if (recorded != path && reply.Error != ErrorCode.NotCoordinator)
+        {
+            await context.Votes.DiscardAsync(path);
+        }
+        return new VoteReply(reply.Error, reply.Message, recorded);
     }
 
     public async Task<ProducerReply> EndAsync(EndTransactionRequest request)

@@ -4,37 +4,60 @@ using StreamCoord.ZNodes;
 
 namespace StreamCoord.Grains.Transactions;
 
-/// <summary>The coordinator's side of <see cref="TransactionVote"/>, in which a znode decides a transaction. Thread-safe.</summary>
-internal sealed class TransactionVotes(ICoordination tree, ZNodeOptions options, IdSource newId)
+/// <summary>
+/// The coordinator's side of <see cref="TransactionVote"/>, in which a znode decides a transaction. Each vote has a parent of its own, the
+/// ballot, which is created before anyone knows its name and is deleted with the vote. A producer's multi that arrives after the
+/// transaction has ended therefore fails. Thread-safe.
+/// </summary>
+internal sealed class TransactionVotes(ICoordination tree, ZNodeOptions options, IdSource newId, TimeProvider time)
 {
     public const string ParentPath = "/streamcoord/votes";
+
+    private const string InBallot = "/vote";
+
+    // Removes the ballot of a coordinator that crashed before it recorded the name. A ballot that holds a vote does not expire.
+    private const long BallotTtlMs = 24 * 60 * 60 * 1_000;
+
+    private static readonly TimeSpan ProbeInterval = TimeSpan.FromSeconds(5);
 
     // Any client that knows a vote's path can vote, but clients cannot list the paths.
     private readonly string _parent = options.ServiceRoot.ToAbsolute(ParentPath);
     private static readonly AclEntry[] CreateOnly = [new(ZNodePermissions.Create, "world", "anyone")];
 
     private volatile bool _hasParent;
+    private long _probed = time.GetTimestamp() - (time.TimestampFrequency * (long)ProbeInterval.TotalSeconds);
 
-    /// <summary>Ensures that the parent znode exists and returns a new vote path, or null if the tree is unavailable.</summary>
+    /// <summary>Creates a ballot and returns the path of its vote, or null if the tree is unavailable.</summary>
     public async ValueTask<string?> PrepareAsync()
     {
-        _hasParent =
-            _hasParent
-            || (
-                await AskAsync(() => tree.RequestAsync(ZNodeCaller.Service, new CreateOperation(_parent, null, CreateOnly, MayExist: true)))
-            ).IsOk;
-        return _hasParent ? $"{_parent}/{newId():N}" : null;
+        _hasParent = _hasParent || (await AskAsync(new CreateOperation(_parent, null, CreateOnly, MayExist: true))).IsOk;
+        string ballot = $"{_parent}/{newId():N}";
+        ZNodeReply created = await AskAsync(new CreateOperation(ballot, null, CreateOnly, CreateMode.PersistentWithTtl, BallotTtlMs));
+        if (!created.IsOk)
+        {
+            _hasParent = false;
+            return null;
+        }
+        if (await MayClientsVoteAsync(ballot + InBallot))
+        {
+            return ballot + InBallot;
+        }
+        await DiscardAsync(ballot + InBallot);
+        return $"{_parent}/{newId():N}";
     }
+
+    /// <summary>Deletes a ballot that no transaction uses.</summary>
+    public Task DiscardAsync(string path) => BallotOf(path) is { } ballot ? AskAsync(new DeleteOperation(ballot)) : Task.CompletedTask;
 
     /// <summary>
     /// Closes the vote and returns its final outcome: true to commit, false to abort, null if the tree is unavailable. No vote means abort.
     /// </summary>
     public async Task<bool?> CloseAsync(string path)
     {
-        ZNodeReply against = await AskAsync(() => tree.RequestAsync(ZNodeCaller.Service, TransactionVote.Against(path)));
+        ZNodeReply against = await AskAsync(TransactionVote.Against(path));
         if (against.Error != ZNodeError.NodeExists)
         {
-            return against.IsOk ? false : null;
+            return against.Error is ZNodeError.Ok or ZNodeError.NoNode ? false : null;
         }
         ZNodeReply vote = await AskAsync(async () =>
         {
@@ -44,11 +67,35 @@ internal sealed class TransactionVotes(ICoordination tree, ZNodeOptions options,
         return vote.IsOk ? TransactionVote.IsFor(vote.Data) : null;
     }
 
-    /// <summary>Deletes a vote after its markers are written. Returns false if the tree is unavailable.</summary>
-    public async Task<bool> TryForgetAsync(string path) =>
-        (await AskAsync(() => tree.RequestAsync(ZNodeCaller.Service, new DeleteOperation(path)))).Error
-            is ZNodeError.Ok
-                or ZNodeError.NoNode;
+    /// <summary>Deletes a vote and its ballot after the markers are written. Returns false if the tree is unavailable.</summary>
+    public async Task<bool> TryForgetAsync(string path)
+    {
+        WriteOperation delete = BallotOf(path) is { } ballot
+            ? new MultiOperation([new DeleteOperation(path), new DeleteOperation(ballot)])
+            : new DeleteOperation(path);
+        return (await AskAsync(delete)).Error is ZNodeError.Ok or ZNodeError.NoNode;
+    }
+
+    // Null for a vote that an older silo has named, or that an older silo must accept.
+    private static string? BallotOf(string path) => path.EndsWith(InBallot, StringComparison.Ordinal) ? path[..^InBallot.Length] : null;
+
+    // With authorization, an older leader of the tree lets clients vote only without a ballot. A multi that votes twice always fails.
+    private async ValueTask<bool> MayClientsVoteAsync(string path)
+    {
+        if (time.GetElapsedTime(Volatile.Read(ref _probed)) < ProbeInterval)
+        {
+            return true;
+        }
+        var probe = new MultiOperation([TransactionVote.For(path), TransactionVote.For(path)]);
+        if ((await AskAsync(() => tree.RequestAsync(ZNodeCaller.Anonymous, probe))).Results is [{ Error: ZNodeError.NoAuth }, ..])
+        {
+            return false;
+        }
+        Volatile.Write(ref _probed, time.GetTimestamp());
+        return true;
+    }
+
+    private Task<ZNodeReply> AskAsync(WriteOperation write) => AskAsync(() => tree.RequestAsync(ZNodeCaller.Service, write));
 
     private static async Task<ZNodeReply> AskAsync(Func<Task<ZNodeReply>> ask)
     {
