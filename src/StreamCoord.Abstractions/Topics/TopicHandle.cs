@@ -20,6 +20,9 @@ internal sealed class TopicHandle(IGrainFactory grains, string name, TopicId id)
     public TopicHandle(IGrainFactory grains, TopicDescription topic)
         : this(grains, topic.Name, topic.TopicId) { }
 
+    /// <summary>Names no id, for a caller that may not describe the topic and so cannot learn it.</summary>
+    public bool IsByName { get; init; }
+
     private ITopicGrain Topic => grains.GetGrain<ITopicGrain>(name);
 
     /// <summary>In a grain: false if the caller has named another topic than this one.</summary>
@@ -105,7 +108,7 @@ internal sealed class TopicHandle(IGrainFactory grains, string name, TopicId id)
     }
 
     /// <summary>Makes a call of another interface of the topic's grain.</summary>
-    public Task<T> CallAsync<T>(Func<Task<T>> call) => CallAsync(id, Zxid.Zero, call);
+    public Task<T> CallAsync<T>(Func<Task<T>> call) => CallAsync(IsByName ? null : id, Zxid.Zero, call);
 
     // Async, so that the context does not reach the caller's later calls.
     private static async Task<T> CallAsync<T>(TopicId? meant, Zxid config, Func<Task<T>> call)

@@ -87,19 +87,24 @@ public sealed class TopicAdmin
     public async Task<bool> DeleteAsync(string name, CancellationToken cancellationToken = default)
     {
         int attempts = 0;
-        TopicReply reply = await DescribeTopicAsync(name, cancellationToken).ConfigureAwait(false);
-        if (reply.Topic is { } topic)
+        TopicHandle topic;
+        try
         {
-            reply = await AskAsync(
-                    () =>
-                    {
-                        attempts++;
-                        return new TopicHandle(_calls.Grains, topic).DeleteAsync();
-                    },
-                    cancellationToken
-                )
-                .ConfigureAwait(false);
+            topic = await OpenAsync(name, cancellationToken).ConfigureAwait(false);
         }
+        catch (StreamCoordException failure) when (failure.Code == ErrorCode.UnknownTopicOrPartition)
+        {
+            return false;
+        }
+        TopicReply reply = await AskAsync(
+                () =>
+                {
+                    attempts++;
+                    return topic.DeleteAsync();
+                },
+                cancellationToken
+            )
+            .ConfigureAwait(false);
         if (reply.Error == ErrorCode.UnknownTopicOrPartition)
         {
             // Assume that an earlier attempt deleted it and the response was lost.
@@ -189,8 +194,18 @@ public sealed class TopicAdmin
         return reply;
     }
 
-    private async Task<TopicHandle> OpenAsync(string name, CancellationToken stop) =>
-        new(_calls.Grains, Require(await DescribeTopicAsync(name, stop).ConfigureAwait(false)));
+    private async Task<TopicHandle> OpenAsync(string name, CancellationToken stop)
+    {
+        try
+        {
+            return new(_calls.Grains, Require(await DescribeTopicAsync(name, stop).ConfigureAwait(false)));
+        }
+        catch (StreamCoordException failure) when (failure.Code == ErrorCode.TopicAuthorizationFailed)
+        {
+            // The change needs only its own permission, and its refusal names that one.
+            return new(_calls.Grains, name, default) { IsByName = true };
+        }
+    }
 
     private Task<TopicReply> DescribeTopicAsync(string name, CancellationToken stop) =>
         AskAsync(_calls.Grains.GetGrain<ITopicGrain>(name).Describe, stop);
