@@ -66,7 +66,6 @@ public sealed class PushTests(TwoSites sites) : MirrorTest(sites)
     public async Task ATopicThatIsCreatedAgain_StopsTheCopy()
     {
         await Target.RunAsync($"topics create {Name}");
-        await Source.RunAsync($"topics create {Name}");
         var pusher = Target.Server.Services.GetRequiredService<ITopicPusher>();
         var request = new PushRequest(Name, new MirrorSource(Source.Kafka), Name, [], []);
         PushProgress step = await pusher.PushAsync(request, Stop);
