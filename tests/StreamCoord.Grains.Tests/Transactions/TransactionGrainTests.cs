@@ -1,3 +1,4 @@
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Groups;
@@ -369,6 +370,22 @@ public sealed class TransactionGrainTests : IAsyncDisposable
 
         Assert.Equal(ZNodeError.NoNode, late.Error);
         Assert.Empty(await ListBallotsAsync());
+    }
+
+    /// <summary>An older silo names a vote without a ballot, and so does a newer one for an older leader of the tree.</summary>
+    [Fact]
+    public async Task AnAbortedVoteWithoutABallot_KeepsOutALateMulti()
+    {
+        await StartAsync();
+        TransactionVotes votes = _silo!.Services.GetRequiredService<TransactionVotes>();
+        await votes.DiscardAsync((await votes.PrepareAsync())!);
+        string vote = $"{TransactionVotes.ParentPath}/older";
+
+        Assert.False(await votes.CloseAsync(vote));
+        Assert.True(await votes.TryForgetAsync(vote, isCommit: false));
+
+        Assert.Equal(ZNodeError.NodeExists, (await _silo.Tree.RequestAsync(ZNodeCaller.Anonymous, TransactionVote.For(vote))).Error);
+        Assert.False(await votes.CloseAsync(vote));
     }
 
     /// <summary>A transaction's records and znodes commit atomically, whenever the silo crashes.</summary>

@@ -233,7 +233,10 @@ internal sealed class LiveTransaction(string transactionalId, TransactionsTerm t
 
     private async Task<bool> TryMarkAsync(TransactionImage decided) =>
         await context.Markers.WriteAsync(transactionalId, decided, term)
-        && (decided.VotePath is null || await context.Votes.TryForgetAsync(decided.VotePath));
+        && (
+            decided.VotePath is null
+            || await context.Votes.TryForgetAsync(decided.VotePath, decided.State == TransactionState.PrepareCommit)
+        );
 
     private async Task CompleteAsync(TransactionImage decided)
     {

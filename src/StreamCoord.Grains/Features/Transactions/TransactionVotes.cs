@@ -17,6 +17,7 @@ internal sealed class TransactionVotes(ICoordination tree, ZNodeOptions options,
 
     // Removes the ballot of a coordinator that crashed before it recorded the name. A ballot that holds a vote does not expire.
     private const long BallotTtlMs = 24 * 60 * 60 * 1_000;
+    private const long AbortTtlMs = 30 * BallotTtlMs;
 
     private static readonly TimeSpan ProbeInterval = TimeSpan.FromSeconds(5);
 
@@ -68,12 +69,14 @@ internal sealed class TransactionVotes(ICoordination tree, ZNodeOptions options,
     }
 
     /// <summary>Deletes a vote and its ballot after the markers are written. Returns false if the tree is unavailable.</summary>
-    public async Task<bool> TryForgetAsync(string path)
+    public async Task<bool> TryForgetAsync(string path, bool isCommit)
     {
-        WriteOperation delete = BallotOf(path) is { } ballot
-            ? new MultiOperation([new DeleteOperation(path), new DeleteOperation(ballot)])
-            : new DeleteOperation(path);
-        return (await AskAsync(delete)).Error is ZNodeError.Ok or ZNodeError.NoNode;
+        // Without a ballot, only the vote itself keeps out the multi of an aborted transaction. So it is replaced with one that expires.
+        WriteOperation[] rest =
+            BallotOf(path) is { } ballot ? [new DeleteOperation(ballot)]
+            : isCommit ? []
+            : [TransactionVote.Against(path) with { Mode = CreateMode.PersistentWithTtl, TtlMs = AbortTtlMs }];
+        return (await AskAsync(new MultiOperation([new DeleteOperation(path), .. rest]))).Error is ZNodeError.Ok or ZNodeError.NoNode;
     }
 
     // Null for a vote that an older silo has named, or that an older silo must accept.
