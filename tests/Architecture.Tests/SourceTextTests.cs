@@ -34,9 +34,17 @@ public sealed partial class SourceTextTests
     /// <summary>Lists that are spelled out drift apart. These files tell the kinds of an outage apart.</summary>
     [Fact]
     public void Outages_AreRecognizedInOnePlace() =>
+        Assert.Equal(["Failures", "FailureTranslation", "FaultLogging", "MetadataStart", "SiloProgram"], FindFilesWith(OutageList()));
+
+    /// <summary>
+    /// Others use Retry, or repeat until they are stopped. In these files, the deadline belongs to a batch, is checked for Orleans, or
+    /// spans attempts that differ.
+    /// </summary>
+    [Fact]
+    public void CallsAreRepeatedUntilADeadline_InOnePlace() =>
         Assert.Equal(
-            ["Failures", "FailureTranslation", "FaultLogging", "MetadataStart", "PartitionReads", "SiloProgram"],
-            FindFilesWith(OutageList())
+            ["BatchSender", "ClusterConnection", "KeyWriteResource", "QuorumAdministration", "Retry"],
+            FindFilesWith(RetryPause()).Intersect(FindFilesWith(Deadline()))
         );
 
     /// <summary>Others use a ZNodeFollower or a ZNodeCache. The first two must act within the event, before any later read.</summary>
@@ -60,6 +68,12 @@ public sealed partial class SourceTextTests
             .Where(path => Repository.CodeLines(path).Any(line => code.IsMatch(line.Text)))
             .Select(Path.GetFileNameWithoutExtension)
             .Order(StringComparer.OrdinalIgnoreCase);
+
+    [GeneratedRegex(@"Task\.Delay\(.*\bRetry|[bB]ackoff\.WaitAsync\(")]
+    private static partial Regex RetryPause();
+
+    [GeneratedRegex(@"GetElapsedTime\(.*(Timeout|Limit|Patience|Deadline|\blimit)|DeliveryTimeoutMs\) - ")]
+    private static partial Regex Deadline();
 
     [GeneratedRegex(@"[wW]atch\.(Changed|Interrupted) \+=")]
     private static partial Regex WatchSubscription();

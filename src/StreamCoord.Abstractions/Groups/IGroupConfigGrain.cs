@@ -26,6 +26,10 @@ public sealed record GroupConfigReply(
     [property: Id(2)] IReadOnlyDictionary<string, string> Configs
 )
 {
+    /// <summary>The version of the configuration that changes were validated against. Zero in other replies and from older silos.</summary>
+    [Id(3)]
+    internal Zxid ConfigZxid { get; init; }
+
     /// <summary>Creates an error response. Nothing was changed.</summary>
     public static GroupConfigReply Refused(ErrorCode error, string message) => new(error, message, new Dictionary<string, string>());
 }

@@ -49,6 +49,10 @@ public sealed record AppendRequest(
     /// <summary>Names the client to people who ask who writes the topic, or null. It proves nothing.</summary>
     [Id(8)]
     public string? Writer { get; init; }
+
+    /// <summary>The topic that the sender means. The next topic of its name refuses the batches. Null means any.</summary>
+    [Id(9)]
+    internal TopicId? TopicId { get; init; }
 }
 
 /// <summary>The result of starting a coordinator's term.</summary>

@@ -6,8 +6,6 @@ namespace StreamCoord.Partitions;
 /// </summary>
 internal sealed class PartitionReads(IGrainFactory grains, TimeProvider time)
 {
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
-
     /// <summary>The time that a leader failover takes.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
@@ -39,28 +37,10 @@ internal sealed class PartitionReads(IGrainFactory grains, TimeProvider time)
 
     private IPartitionGrain LeaderOf(TopicPartition partition) => grains.GetGrain<IPartitionGrain>(partition.ToString());
 
-    private async Task<T> RunAsync<T>(Func<Task<T>> read, Func<T, ErrorCode> errorOf, CancellationToken stop)
-    {
-        long start = time.GetTimestamp();
-        while (true)
-        {
-            bool mayRetry = time.GetElapsedTime(start) < Patience;
-            try
-            {
-                T reply = await read().WaitAsync(stop);
-                if (
-                    !mayRetry
-                    || errorOf(reply) is not (ErrorCode.NotLeaderOrFollower or ErrorCode.LeaderNotAvailable or ErrorCode.OffsetNotAvailable)
-                )
-                {
-                    return reply;
-                }
-            }
-            catch (Exception failure) when (mayRetry && failure is OrleansException)
-            {
-                // Retry; another silo takes over shortly.
-            }
-            await Task.Delay(RetryDelay, time, stop);
-        }
-    }
+    private Task<T> RunAsync<T>(Func<Task<T>> read, Func<T, ErrorCode> errorOf, CancellationToken stop) =>
+        new Retry(time, Patience, PauseMs: 100).IdempotentAsync(
+            () => read().WaitAsync(stop),
+            reply => errorOf(reply) is ErrorCode.NotLeaderOrFollower or ErrorCode.LeaderNotAvailable or ErrorCode.OffsetNotAvailable,
+            stop: stop
+        );
 }

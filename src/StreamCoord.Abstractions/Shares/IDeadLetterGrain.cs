@@ -34,6 +34,10 @@ public sealed record LetterTopicReply(
 {
     /// <summary>Creates an error response.</summary>
     public static LetterTopicReply Refused(ErrorCode error, string message) => new(error, message, []);
+
+    /// <summary>The topic that the offsets of the letters belong to. Null from an older silo.</summary>
+    [Id(3)]
+    internal TopicId? TopicId { get; init; }
 }
 
 /// <summary>How many letters were changed, and why the first of the others were not. After an error, some may be changed.</summary>

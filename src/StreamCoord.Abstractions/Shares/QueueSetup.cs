@@ -14,8 +14,7 @@ public static class QueueSetup
     private const int LetterBytesExtra = 64 * 1024;
 
     // A topic that has just been created may not have a leader yet.
-    private const int AttemptsMax = 50;
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
+    private static readonly Retry Steps = new(TimeProvider.System, TimeSpan.FromSeconds(5), PauseMs: 100) { LeavesContext = true };
 
     private static readonly Dictionary<string, string> Retaining = new()
     {
@@ -31,7 +30,11 @@ public static class QueueSetup
     };
 
     /// <summary>Creates a queue. Returns <see cref="ErrorCode.DuplicateResource"/> and changes nothing if the share group exists.</summary>
-    public static async Task<GroupReply> CreateAsync(IGrainFactory grains, QueueDefinition queue)
+    public static Task<GroupReply> CreateAsync(IGrainFactory grains, QueueDefinition queue) =>
+        CreateAsync(grains, queue, CancellationToken.None);
+
+    /// <summary>A caller that stops waiting must cancel, or the remaining steps could undo a later change of the queue.</summary>
+    internal static async Task<GroupReply> CreateAsync(IGrainFactory grains, QueueDefinition queue, CancellationToken stop)
     {
         if (await CheckGroupAsync(grains, queue).ConfigureAwait(false) is { Error: not ErrorCode.None } obstacle)
         {
@@ -51,19 +54,24 @@ public static class QueueSetup
         [
             () => Task.FromResult(present.Error == ErrorCode.None ? CheckTopics(queue) : new(present.Error, present.Message)),
             // The dead letter topic is checked once it exists.
-            () => ConfigureAsync(grains, queue.Name, configs.Where(each => each.Key != ShareConfigs.DeadLetterTopic), validateOnly: true),
+            () => ConfigureAsync(queue.Name, configs.Where(each => each.Key != ShareConfigs.DeadLetterTopic), validateOnly: true),
             () => CreateTopicsAsync(grains, queue),
             // First, so that retention waits for every letter that the queue can write.
-            () => ConfigureAsync(grains, reader, ofLetters),
-            () => ConfigureAsync(grains, queue.Name, configs),
+            () => ConfigureAsync(reader, ofLetters),
+            () => ConfigureAsync(queue.Name, configs),
             () => StartAsync(grains, reader, queue.DeadLetterTopic),
             () => StartAsync(grains, queue.Name, queue.Topic),
             // A silo asks again which topics retention must wait for when a configuration is written, and otherwise after 10 s.
-            () => ConfigureAsync(grains, queue.Name, configs.Where(each => each.Key == ShareConfigs.RetentionWaits)),
+            () => ConfigureAsync(queue.Name, configs.Where(each => each.Key == ShareConfigs.RetentionWaits)),
         ];
         foreach (Func<Task<GroupReply>> step in steps)
         {
-            if (await RepeatAsync(step).ConfigureAwait(false) is { Error: not ErrorCode.None } refusal)
+            if (
+                await Steps
+                    .IdempotentAsync(() => step().WaitAsync(stop), reply => reply.Error.IsRetriable(), stop: stop)
+                    .ConfigureAwait(false) is
+                { Error: not ErrorCode.None } refusal
+            )
             {
                 return refusal.Error.IsRetriable()
                     ? refusal with
@@ -74,6 +82,16 @@ public static class QueueSetup
             }
         }
         return GroupReply.Done;
+
+        async Task<GroupReply> ConfigureAsync(string groupId, IEnumerable<KeyValuePair<string, string>> values, bool validateOnly = false)
+        {
+            IGroupConfigGrain group = grains.GetGrain<IGroupConfigGrain>(groupId);
+            ConfigChange[] changes = [.. values.Select(config => new ConfigChange(config.Key, config.Value))];
+            GroupConfigReply reply = await (
+                validateOnly ? group.Alter(changes, validateOnly) : GroupChanges.AlterAsync(group, changes, call => call().WaitAsync(stop))
+            ).ConfigureAwait(false);
+            return new(reply.Error, reply.Message);
+        }
     }
 
     /// <summary>Gives a group its start in a topic unless it has one, by taking no records.</summary>
@@ -84,17 +102,6 @@ public static class QueueSetup
             .Take(topic, new TakeRequest($"{Guid.NewGuid()}", RecordsMax: 0, BytesMax: 0, WaitMs: 0) { StartsAtEarliest = true })
             .ConfigureAwait(false);
         return new(reply.Error, reply.Message);
-    }
-
-    private static async Task<GroupReply> RepeatAsync(Func<Task<GroupReply>> step)
-    {
-        GroupReply reply = await step().ConfigureAwait(false);
-        for (int attempt = 1; attempt < AttemptsMax && reply.Error.IsRetriable(); attempt++)
-        {
-            await Task.Delay(RetryDelay, TimeProvider.System).ConfigureAwait(false);
-            reply = await step().ConfigureAwait(false);
-        }
-        return reply;
     }
 
     private static GroupReply CheckTopics(QueueDefinition queue) =>
@@ -160,17 +167,5 @@ public static class QueueSetup
         }
         reply = await topic.Create(new(partitions, queue.ReplicationFactor, configs, ValidateOnly: false)).ConfigureAwait(false);
         return reply.Error is ErrorCode.None or ErrorCode.TopicAlreadyExists ? await topic.Describe().ConfigureAwait(false) : reply;
-    }
-
-    private static async Task<GroupReply> ConfigureAsync(
-        IGrainFactory grains,
-        string groupId,
-        IEnumerable<KeyValuePair<string, string>> configs,
-        bool validateOnly = false
-    )
-    {
-        ConfigChange[] changes = [.. configs.Select(config => new ConfigChange(config.Key, config.Value))];
-        GroupConfigReply reply = await grains.GetGrain<IGroupConfigGrain>(groupId).Alter(changes, validateOnly).ConfigureAwait(false);
-        return new(reply.Error, reply.Message);
     }
 }

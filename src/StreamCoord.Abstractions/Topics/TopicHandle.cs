@@ -15,12 +15,11 @@ internal sealed class TopicHandle(IGrainFactory grains, string name, TopicId id)
 {
     // Older silos check this key for deletions.
     private const string IdKey = "streamcoord.deleted-topic";
-    private const string ConfigKey = "streamcoord.topic-config";
 
     public TopicHandle(IGrainFactory grains, TopicDescription topic)
         : this(grains, topic.Name, topic.TopicId) { }
 
-    /// <summary>Names no id, for a caller that may not describe the topic and so cannot learn it.</summary>
+    /// <summary>Names no id, for a caller that may not describe the topic and so cannot learn it. It must not retry.</summary>
     public bool IsByName { get; init; }
 
     private ITopicGrain Topic => grains.GetGrain<ITopicGrain>(name);
@@ -28,20 +27,13 @@ internal sealed class TopicHandle(IGrainFactory grains, string name, TopicId id)
     /// <summary>In a grain: false if the caller has named another topic than this one.</summary>
     public static bool IsMeant(TopicId present) => RequestContext.Get(IdKey) is not Guid meant || meant == present.Value;
 
-    /// <summary>In a grain: false if the caller has checked its changes against another version of the configuration.</summary>
-    public static bool IsConfigMeant(Zxid present) =>
-        RequestContext.Get(ConfigKey) is not long meant || meant is 0 || meant == present.Value;
-
-    /// <summary>
-    /// Alters the configuration of the topic that has this name now. A late duplicate would undo later changes, such as the end of a short
-    /// retention. So the changes are validated first, and applied only to the version that they were validated against.
-    /// </summary>
+    /// <summary>Alters the configuration of the topic that has this name now, as <see cref="ConfigVersion"/> describes.</summary>
     /// <param name="grains">The grain factory.</param>
     /// <param name="name">The topic's name.</param>
     /// <param name="changes">The changes.</param>
     /// <param name="validateOnly">Validates the changes without applying them.</param>
     /// <param name="ask">Makes each call, and may retry it. By default, a call is made once.</param>
-    public static async Task<TopicReply> AlterConfigsAsync(
+    public static Task<TopicReply> AlterConfigsAsync(
         IGrainFactory grains,
         string name,
         IReadOnlyList<ConfigChange> changes,
@@ -49,26 +41,17 @@ internal sealed class TopicHandle(IGrainFactory grains, string name, TopicId id)
         Func<Func<Task<TopicReply>>, Task<TopicReply>>? ask = null
     )
     {
-        ask ??= call => call();
         ITopicGrain topic = grains.GetGrain<ITopicGrain>(name);
-        // A round is repeated only if another change has succeeded.
-        for (TopicId? meant = null; ; )
-        {
-            TopicReply valid = await AlterAsync(meant, Zxid.Zero, isDry: true).ConfigureAwait(false);
-            if (validateOnly || valid.Error != ErrorCode.None)
-            {
-                return valid;
-            }
-            meant = valid.Topic?.TopicId;
-            TopicReply reply = await AlterAsync(meant, valid.ConfigZxid, isDry: false).ConfigureAwait(false);
-            if (reply.Error != ErrorCode.InvalidUpdateVersion)
-            {
-                return reply;
-            }
-        }
+        TopicId? meant = null;
+        return validateOnly ? AlterAsync(isDry: true) : ConfigVersion.AlterAsync(AlterAsync, Read, ask);
 
-        Task<TopicReply> AlterAsync(TopicId? meant, Zxid config, bool isDry) =>
-            ask(() => CallAsync(meant, config, () => topic.AlterConfigs(changes, isDry)));
+        Task<TopicReply> AlterAsync(bool isDry) => CallAsync(meant, () => topic.AlterConfigs(changes, isDry));
+
+        (ErrorCode, Zxid) Read(TopicReply reply)
+        {
+            meant ??= reply.Topic?.TopicId;
+            return (reply.Error, reply.ConfigZxid);
+        }
     }
 
     /// <inheritdoc cref="ITopicGrain.Delete"/>
@@ -108,17 +91,17 @@ internal sealed class TopicHandle(IGrainFactory grains, string name, TopicId id)
     }
 
     /// <summary>Makes a call of another interface of the topic's grain.</summary>
-    public Task<T> CallAsync<T>(Func<Task<T>> call) => CallAsync(IsByName ? null : id, Zxid.Zero, call);
+    public Task<T> CallAsync<T>(Func<Task<T>> call) => CallAsync(IsByName ? null : id, call);
 
-    // Async, so that the context does not reach the caller's later calls.
-    private static async Task<T> CallAsync<T>(TopicId? meant, Zxid config, Func<Task<T>> call)
+    /// <summary>Makes a call that names a topic's id, or none.</summary>
+    /// <remarks>Async, so that the context does not reach the caller's later calls.</remarks>
+    public static async Task<T> CallAsync<T>(TopicId? meant, Func<Task<T>> call)
     {
         RequestContext.Remove(IdKey);
         if (meant is { } topicId)
         {
             RequestContext.Set(IdKey, topicId.Value);
         }
-        RequestContext.Set(ConfigKey, config.Value);
         return await call().ConfigureAwait(false);
     }
 }

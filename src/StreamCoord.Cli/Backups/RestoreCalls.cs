@@ -11,9 +11,6 @@ internal sealed class RestoreCalls(Invocation call, string topic)
 {
     private const int SilentAttemptsMax = 8;
 
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(250);
-    private static readonly TimeSpan RetryLimit = TimeSpan.FromMinutes(1);
-
     public string TargetName => topic;
 
     /// <summary>Returns the unfinished restore, or null if the name is free. Fails if another topic has the name.</summary>
@@ -62,27 +59,23 @@ internal sealed class RestoreCalls(Invocation call, string topic)
 
     private static JsonContent BodyOf<T>(T model) => JsonContent.Create(model, ApiJson.Of<T>());
 
-    private async Task<T> RetryAsync<T>(Func<Task<T>> send)
+    private Task<T> RetryAsync<T>(Func<Task<T>> send)
     {
-        TimeProvider time = call.Terminal.Time;
-        long began = time.GetTimestamp();
-        for (int attempt = 1; ; attempt++)
+        int failures = 0;
+        return new Retry(call.Terminal.Time, TimeSpan.FromMinutes(1), PauseMs: 250).IdempotentAsync(
+            send,
+            mayPass: MayPass,
+            stop: call.Stop
+        );
+
+        bool MayPass(Exception failure)
         {
-            try
+            bool isBusy = failure is CliException { Status: HttpStatusCode.ServiceUnavailable or HttpStatusCode.TooManyRequests };
+            if (isBusy && ++failures == SilentAttemptsMax)
             {
-                return await send();
+                call.Terminal.Note($"Retrying for up to a minute. {failure.Message}");
             }
-            catch (CliException refusal)
-                when (refusal.Status is HttpStatusCode.ServiceUnavailable or HttpStatusCode.TooManyRequests
-                    && time.GetElapsedTime(began) < RetryLimit
-                )
-            {
-                if (attempt == SilentAttemptsMax)
-                {
-                    call.Terminal.Note($"Retrying for up to a minute. {refusal.Message}");
-                }
-                await Task.Delay(RetryDelay, time, call.Stop);
-            }
+            return isBusy;
         }
     }
 }

@@ -101,11 +101,9 @@ public sealed class GroupAdmin
     /// <exception cref="StreamCoordException">A name or value is invalid.</exception>
     public async Task AlterConfigsAsync(string groupId, IReadOnlyList<ConfigChange> changes, CancellationToken cancellationToken = default)
     {
-        GroupConfigReply reply = await _calls
-            .AskAsync(
-                grains => grains.GetGrain<IGroupConfigGrain>(groupId).Alter(changes, validateOnly: false),
-                found => found.Error,
-                cancellationToken
+        GroupConfigReply reply = await GroupChanges
+            .AlterAsync(_calls.Grains.GetGrain<IGroupConfigGrain>(groupId), changes, call =>
+                _calls.AskAsync(_ => call(), found => found.Error, cancellationToken)
             )
             .ConfigureAwait(false);
         GrainCalls.Require(reply.Error, reply.Message);
@@ -116,21 +114,26 @@ public sealed class GroupAdmin
     public async Task<bool> DeleteAsync(string groupId, CancellationToken cancellationToken = default)
     {
         int attempts = 0;
-        GroupReply reply = await AskAsync(
-                groupId,
-                group =>
+        IConsumerGroupGrain group = _calls.Grains.GetGrain<IConsumerGroupGrain>(groupId);
+        GroupReply reply = await GroupChanges
+            .SendAsync(
+                () =>
                 {
                     attempts++;
                     return group.Delete();
                 },
-                found => found.Error,
-                cancellationToken
+                call =>
+                {
+                    // Only retries count.
+                    attempts--;
+                    return _calls.AskAsync(_ => call(), found => found.Error, cancellationToken);
+                }
             )
             .ConfigureAwait(false);
         if (reply.Error == ErrorCode.GroupIdNotFound)
         {
             // Assume that an earlier attempt deleted it and the response was lost.
-            return attempts > 1;
+            return attempts > 0;
         }
         GrainCalls.Require(reply.Error, reply.Message);
         return true;
@@ -142,7 +145,10 @@ public sealed class GroupAdmin
         CancellationToken cancellationToken
     )
     {
-        OffsetsReply reply = await AskAsync(groupId, call, found => found.Error, cancellationToken).ConfigureAwait(false);
+        IConsumerGroupGrain group = _calls.Grains.GetGrain<IConsumerGroupGrain>(groupId);
+        OffsetsReply reply = await GroupChanges
+            .SendAsync(() => call(group), attempt => _calls.AskAsync(_ => attempt(), found => found.Error, cancellationToken))
+            .ConfigureAwait(false);
         GrainCalls.Require(reply.Error, reply.Message);
         foreach (PartitionOutcome outcome in reply.Partitions)
         {

@@ -96,12 +96,14 @@ public sealed class TopicAdmin
         {
             return false;
         }
-        TopicReply reply = await AskAsync(
+        TopicReply reply = await ChangeAsync(
+                topic,
                 () =>
                 {
                     attempts++;
                     return topic.DeleteAsync();
                 },
+                found => found.Error,
                 cancellationToken
             )
             .ConfigureAwait(false);
@@ -179,8 +181,12 @@ public sealed class TopicAdmin
         // Found once, so that a retry spares the records that were written meanwhile.
         Offset end =
             before == Offset.None ? (await DescribeAsync(partition, cancellationToken).ConfigureAwait(false)).HighWatermark : before;
-        DeleteRecordsReply reply = await _calls
-            .AskAsync(_ => topic.DeleteRecordsAsync(partition.Partition, end), found => found.Error, cancellationToken)
+        DeleteRecordsReply reply = await ChangeAsync(
+                topic,
+                () => topic.DeleteRecordsAsync(partition.Partition, end),
+                found => found.Error,
+                cancellationToken
+            )
             .ConfigureAwait(false);
         GrainCalls.Require(reply.Error, reply.Message);
         return reply.LogStartOffset;
@@ -206,6 +212,10 @@ public sealed class TopicAdmin
             return new(_calls.Grains, name, default) { IsByName = true };
         }
     }
+
+    // Without an id, a first attempt could reach the next topic of that name after its retry had succeeded.
+    private Task<T> ChangeAsync<T>(TopicHandle topic, Func<Task<T>> call, Func<T, ErrorCode> errorOf, CancellationToken stop) =>
+        topic.IsByName ? _calls.AskOnceAsync(_ => call(), stop) : _calls.AskAsync(_ => call(), errorOf, stop);
 
     private Task<TopicReply> DescribeTopicAsync(string name, CancellationToken stop) =>
         AskAsync(_calls.Grains.GetGrain<ITopicGrain>(name).Describe, stop);

@@ -12,9 +12,6 @@ internal sealed class GrainCalls(
     ILocalServer? server = null
 )
 {
-    private const int FirstBackoffMs = 20;
-    private const int BackoffMsMax = 1_000;
-
     /// <summary>The grain factory.</summary>
     public IGrainFactory Grains => grains;
 
@@ -63,28 +60,22 @@ internal sealed class GrainCalls(
     /// <exception cref="StreamCoordException">No silo responded in time.</exception>
     public async Task<T> AskAsync<T>(Func<IGrainFactory, Task<T>> call, Func<T, ErrorCode> errorOf, CancellationToken cancellationToken)
     {
-        long start = time.GetTimestamp();
-        var backoff = new Backoff(FirstBackoffMs, BackoffMsMax);
-        while (true)
+        var retry = new Retry(time, TimeSpan.FromMilliseconds(retryTimeoutMs), PauseMs: 20, PauseMsMax: 1_000) { LeavesContext = true };
+        try
+        {
+            return await retry
+                .IdempotentAsync(AskAgainAsync, reply => errorOf(reply).IsRetriable(), GrainFailures.IsTransient, cancellationToken)
+                .ConfigureAwait(false);
+        }
+        catch (Exception failure) when (GrainFailures.IsTransient(failure))
+        {
+            throw Unanswered(failure);
+        }
+
+        Task<T> AskAgainAsync()
         {
             RequireServer();
-            bool isLate = time.GetElapsedTime(start).TotalMilliseconds >= retryTimeoutMs;
-            try
-            {
-                T reply = await AttemptAsync(call(grains), 0, cancellationToken).ConfigureAwait(false);
-                if (isLate || !errorOf(reply).IsRetriable())
-                {
-                    return reply;
-                }
-            }
-            catch (Exception failure) when (GrainFailures.IsTransient(failure))
-            {
-                if (isLate)
-                {
-                    throw Unanswered(failure);
-                }
-            }
-            await backoff.WaitAsync(time, cancellationToken).ConfigureAwait(false);
+            return AttemptAsync(call(grains), 0, cancellationToken);
         }
     }
 

@@ -67,28 +67,35 @@ internal sealed class SessionLife : IAsyncDisposable
     /// <exception cref="ZNodeException">The cluster rejected the request or did not respond in time.</exception>
     public async Task OpenAsync(int timeoutMs, CancellationToken cancellationToken)
     {
-        long start = _calls.Time.GetTimestamp();
-        var backoff = ZNodeErrors.Backoff();
-        while (true)
+        var retry = new Retry(_calls.Time, TimeSpan.FromMilliseconds(timeoutMs), ZNodeErrors.FirstBackoffMs, ZNodeErrors.BackoffMsMax)
+        {
+            LeavesContext = true,
+        };
+        // A session that a lost attempt has opened expires unused.
+        ZNodeReply? refusal = await retry
+            .IdempotentAsync(TryOpenAsync, reply => reply is not null && ZNodeErrors.Passes(reply.Error), stop: cancellationToken)
+            .ConfigureAwait(false);
+        if (refusal is not null)
+        {
+            throw ZNodeException.Of(refusal);
+        }
+
+        async Task<ZNodeReply?> TryOpenAsync()
         {
             RequireServer();
             long sent = _calls.Time.GetTimestamp();
             (ZNodeConnection connection, ZNodeReply reply) = await EstablishAsync(grain => grain.OpenSession(_options.TimeoutMs))
                 .ConfigureAwait(false);
-            if (reply is { IsOk: true, Session: { } grant })
+            if (reply is not { IsOk: true, Session: { } grant })
             {
-                Grant = grant;
-                _expiry = _calls.Time.CreateTimer(_ => Expire(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-                Confirm(sent, reply.Zxid);
-                _running = Background.Run(() => RunAsync(connection));
-                return;
+                connection.Dispose();
+                return reply;
             }
-            connection.Dispose();
-            if (!ZNodeErrors.Passes(reply.Error) || _calls.Time.GetElapsedTime(start).TotalMilliseconds >= timeoutMs)
-            {
-                throw ZNodeException.Of(reply);
-            }
-            await backoff.WaitAsync(_calls.Time, cancellationToken).ConfigureAwait(false);
+            Grant = grant;
+            _expiry = _calls.Time.CreateTimer(_ => Expire(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+            Confirm(sent, reply.Zxid);
+            _running = Background.Run(() => RunAsync(connection));
+            return null;
         }
     }
 

@@ -6,8 +6,8 @@ namespace StreamCoord.Client.Coordination;
 /// <summary>Classifies znode errors for retries. Stateless.</summary>
 internal static class ZNodeErrors
 {
-    private const int FirstBackoffMs = 20;
-    private const int BackoffMsMax = 500;
+    public const int FirstBackoffMs = 20;
+    public const int BackoffMsMax = 500;
 
     /// <summary>Creates the backoff for retries.</summary>
     public static Backoff Backoff() => new(FirstBackoffMs, BackoffMsMax);

@@ -14,7 +14,7 @@ namespace StreamCoord.Client.Producing;
 /// outcome is unknown, the producer identity is not used again. A batch that is refused for its conditions is sent again in parts, before
 /// any later batch.
 /// </remarks>
-internal sealed class BatchSender(TopicPartition partition, SenderContext context)
+internal sealed class BatchSender(TopicPartition partition, TopicId topicId, SenderContext context)
 {
     private const int FirstBackoffMs = 20;
     private const int BackoffMsMax = 1_000;
@@ -25,6 +25,9 @@ internal sealed class BatchSender(TopicPartition partition, SenderContext contex
     private readonly byte[] _header = new byte[BatchLayout.HeaderSizeBytes];
     private ProducerIdentity? _identity;
     private int _nextSequence;
+
+    // Keeps an attempt that arrives late out of the next topic of this name. A producer that cannot retry does not send it.
+    private TopicId _topicId = topicId;
 
     // The clock's timestamp when a batch last failed with a retriable error, or null.
     private long? _gaveUpAt;
@@ -233,6 +236,7 @@ internal sealed class BatchSender(TopicPartition partition, SenderContext contex
                     Conditions = conditions,
                     Origins = origins,
                     Writer = Writer,
+                    TopicId = identity.ProducerId < 0 ? null : _topicId,
                 }
             );
             // A non-idempotent batch cannot be retried, so the attempt timeout does not apply.
@@ -282,11 +286,12 @@ internal sealed class BatchSender(TopicPartition partition, SenderContext contex
         bool mayPass = reply.Error.IsRetriable();
         if (reply.Error == ErrorCode.UnknownTopicOrPartition)
         {
-            // The topic was either deleted or is too new for every silo to know it.
+            // The topic was deleted, was created again, or is too new for every silo to know it.
             TopicReply topic = await context
                 .Calls.AskAsync(grains => grains.GetGrain<ITopicGrain>(partition.Topic).Describe(), found => found.Error, context.Closing)
                 .ConfigureAwait(false);
             mayPass = topic.Topic is { } known && partition.Partition < known.Partitions.Count;
+            _topicId = topic.Topic?.TopicId ?? _topicId;
         }
         return (BatchOutcome.Failed(failure), IsUncertain: reply.Error.IsRetriable() && !IsNothingWritten(reply.Error), mayPass);
     }

@@ -10,8 +10,13 @@ namespace StreamCoord.Client.Producing;
 /// Owns its batches. A batch is sent when it is full, its linger time expires or it is flushed. The send loop runs only while there are
 /// batches to send. A batch's memory returns to the budget when the batch completes.
 /// </remarks>
-internal sealed class PartitionSender(TopicPartition partition, SenderContext context, Action<int> batchClosed, Action partitionMissed)
-    : IDisposable
+internal sealed class PartitionSender(
+    TopicPartition partition,
+    TopicId topicId,
+    SenderContext context,
+    Action<int> batchClosed,
+    Action partitionMissed
+) : IDisposable
 {
     /// <summary>Memory is reserved in chunks of this size, so that a small batch does not reserve a full batch's worth.</summary>
     private const int PartBytes = 16 * 1024;
@@ -21,7 +26,7 @@ internal sealed class PartitionSender(TopicPartition partition, SenderContext co
 
     // Closed batches waiting to be sent, oldest first.
     private readonly Queue<ProducerBatch> _ready = [];
-    private readonly BatchSender _sender = new(partition, context);
+    private readonly BatchSender _sender = new(partition, topicId, context);
 
     // The batch being filled, or null.
     private ProducerBatch? _open;

@@ -112,7 +112,13 @@ internal sealed class TopicWriter
                     .. _senders,
                     .. Enumerable
                         .Range(_senders.Length, topic.PartitionCount - _senders.Length)
-                        .Select(partition => new PartitionSender(new TopicPartition(topic.Name, partition), _context, MoveOn, Expire)),
+                        .Select(partition => new PartitionSender(
+                            new TopicPartition(topic.Name, partition),
+                            topic.Id,
+                            _context,
+                            MoveOn,
+                            Expire
+                        )),
                 ];
                 Volatile.Write(ref _senders, more);
             }

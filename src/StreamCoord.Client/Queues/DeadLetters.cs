@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using StreamCoord.Client.Calls;
 using StreamCoord.Records;
 using StreamCoord.Shares;
+using StreamCoord.Topics;
 
 namespace StreamCoord.Client;
 
@@ -22,11 +23,8 @@ public sealed class DeadLetters
     /// <summary>Lists the letters that were neither put back nor purged. They are read in pages, as the caller enumerates them.</summary>
     public async IAsyncEnumerable<DeadLetterRecord> ReadAsync([EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
+        LetterTopicReply located = await LocateAsync(cancellationToken).ConfigureAwait(false);
         IDeadLetterGrain grain = FindGrain();
-        LetterTopicReply located = await _calls
-            .AskAsync(_ => grain.Locate(), reply => reply.Error, cancellationToken)
-            .ConfigureAwait(false);
-        GrainCalls.Require(located.Error, located.Message);
         foreach (TopicPartition partition in located.Partitions)
         {
             for (long? next = 0; next is { } from; )
@@ -68,6 +66,8 @@ public sealed class DeadLetters
         CancellationToken stop
     )
     {
+        // The offsets must not be used in the next topic of that name.
+        TopicId? topicId = (await LocateAsync(stop).ConfigureAwait(false)).TopicId;
         // All are selected first, so that a job which fails again at once does not go round forever.
         ILookup<TopicPartition, long> selected = await ReadAsync(stop)
             .Where(selects)
@@ -78,7 +78,9 @@ public sealed class DeadLetters
         {
             foreach (long[] offsets in partition.Chunk(IDeadLetterGrain.LettersMax))
             {
-                LetterChangeReply reply = await _calls.AskOnceAsync(_ => change(partition.Key, offsets), stop).ConfigureAwait(false);
+                LetterChangeReply reply = await _calls
+                    .AskOnceAsync(_ => TopicHandle.CallAsync(topicId, () => change(partition.Key, offsets)), stop)
+                    .ConfigureAwait(false);
                 GrainCalls.Require(reply.Error, reply.Message);
                 report = new(
                     report.Count + reply.Count,
@@ -88,6 +90,13 @@ public sealed class DeadLetters
             }
         }
         return report;
+    }
+
+    private async Task<LetterTopicReply> LocateAsync(CancellationToken stop)
+    {
+        LetterTopicReply located = await _calls.AskAsync(_ => FindGrain().Locate(), reply => reply.Error, stop).ConfigureAwait(false);
+        GrainCalls.Require(located.Error, located.Message);
+        return located;
     }
 
     private IDeadLetterGrain FindGrain()

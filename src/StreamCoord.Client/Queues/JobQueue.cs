@@ -33,9 +33,15 @@ public sealed class JobQueue
             ReplicationFactor = options.ReplicationFactor,
             Configs = options.Configs.AsReadOnly(),
         };
-        GroupReply reply = await _calls
-            .AskAsync(grains => QueueSetup.CreateAsync(grains, queue), found => found.Error, cancellationToken)
-            .ConfigureAwait(false);
+        using var returned = new CancellationTokenSource();
+        Task<GroupReply> creation = _calls.AskAsync(
+            grains => QueueSetup.CreateAsync(grains, queue, returned.Token),
+            found => found.Error,
+            cancellationToken
+        );
+        await ((Task)creation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await returned.CancelAsync().ConfigureAwait(false);
+        GroupReply reply = await creation.ConfigureAwait(false);
         GrainCalls.Require(reply.Error == ErrorCode.DuplicateResource ? ErrorCode.None : reply.Error, reply.Message);
         return reply.Error == ErrorCode.None;
     }

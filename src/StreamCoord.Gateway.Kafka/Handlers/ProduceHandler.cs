@@ -89,7 +89,14 @@ internal sealed class ProduceHandler(
                         refusal is null
                             ? context.Client.Appends.FollowAsync(
                                 place,
-                                await BeginAppendAsync(place, partition.Records, mark, request, context),
+                                await BeginAppendAsync(
+                                    place,
+                                    names is null ? null : new(topic.TopicId),
+                                    partition.Records,
+                                    mark,
+                                    request,
+                                    context
+                                ),
                                 mark
                             )
                             : Task.FromResult(refusal)
@@ -114,6 +121,7 @@ internal sealed class ProduceHandler(
 
     private async ValueTask<Task<AppendReply>> BeginAppendAsync(
         TopicPartition partition,
+        TopicId? topicId,
         ReadOnlyMemory<byte>? records,
         SequenceMark mark,
         ProduceRequest request,
@@ -136,6 +144,7 @@ internal sealed class ProduceHandler(
             Sender = context.Client.NameAs(context.ClientId),
             Writer = context.Client.DescribeAs(context.ClientId),
             ClientId = context.ClientId,
+            TopicId = topicId,
             FollowsUnconfirmed = context.Client.Appends.FollowsUnconfirmed(partition, mark),
         };
         if (locals.TryAppend(partition, append) is { } begun)

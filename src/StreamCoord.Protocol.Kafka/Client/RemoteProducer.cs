@@ -11,9 +11,6 @@ public sealed class RemoteProducer
     private const short AllReplicas = -1;
     private const int ReplicationTimeoutMs = 20_000;
 
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(250);
-    private static readonly TimeSpan RetryTime = TimeSpan.FromSeconds(30);
-
     private readonly KafkaCluster _cluster;
     private volatile RemoteTopic _topic;
 
@@ -30,44 +27,42 @@ public sealed class RemoteProducer
     public static async Task<RemoteProducer> OpenAsync(KafkaCluster cluster, RemoteTopic topic, CancellationToken stop)
     {
         var request = new InitProducerIdRequest { TransactionalId = null, TransactionTimeoutMs = int.MaxValue };
-        for (long since = cluster.Time.GetTimestamp(); ; await Task.Delay(RetryDelay, cluster.Time, stop))
-        {
-            var response = await cluster.AskAsync<InitProducerIdRequest, InitProducerIdResponse>(null, request, (0, 4), stop);
-            if (!((ErrorCode)response.ErrorCode).IsRetriable() || cluster.Time.GetElapsedTime(since) > RetryTime)
-            {
-                KafkaClientException.ThrowIfFailed(response.ErrorCode, "begin idempotent writes", ClusterRole.Target);
-                return new RemoteProducer(cluster, topic, response.ProducerId, response.ProducerEpoch);
-            }
-        }
+        InitProducerIdResponse response = await RetryOf(cluster)
+            .IdempotentAsync(
+                () => cluster.AskAsync<InitProducerIdRequest, InitProducerIdResponse>(null, request, (0, 4), stop),
+                found => ((ErrorCode)found.ErrorCode).IsRetriable(),
+                stop: stop
+            );
+        KafkaClientException.ThrowIfFailed(response.ErrorCode, "begin idempotent writes", ClusterRole.Target);
+        return new RemoteProducer(cluster, topic, response.ProducerId, response.ProducerEpoch);
     }
 
     /// <summary>
     /// Completes when all in-sync replicas have the batch. Returns false if the broker is known to have replaced its timestamps. After a
     /// retriable error, the batch may or may not be stored.
     /// </summary>
-    public async Task<bool> SendAsync(int partition, ReadOnlyMemory<byte> batch, CancellationToken stop)
+    public Task<bool> SendAsync(int partition, ReadOnlyMemory<byte> batch, CancellationToken stop)
     {
-        long since = _cluster.Time.GetTimestamp();
-        for (bool isRetry = false; ; isRetry = true)
+        int attempts = 0;
+        return RetryOf(_cluster).IdempotentAsync(AttemptAsync, mayPass: MayPass, stop: stop);
+
+        async Task<bool> AttemptAsync()
         {
-            try
+            bool isRetry = attempts++ > 0;
+            if (isRetry && (await _cluster.ReadMetadataAsync([_topic.Name], stop)).Topics.GetValueOrDefault(_topic.Name) is { } fresh)
             {
-                if (isRetry && (await _cluster.ReadMetadataAsync([_topic.Name], stop)).Topics.GetValueOrDefault(_topic.Name) is { } fresh)
-                {
-                    _topic = fresh;
-                }
-                // For a duplicate, Kafka reports the batch's own timestamp as its append time.
-                return await ProduceAsync(partition, batch, stop) || isRetry;
+                _topic = fresh;
             }
-            catch (KafkaClientException failure) when (MayPass(failure.Error) && _cluster.Time.GetElapsedTime(since) < RetryTime)
-            {
-                await Task.Delay(RetryDelay, _cluster.Time, stop);
-            }
+            // For a duplicate, Kafka reports the batch's own timestamp as its append time.
+            return await ProduceAsync(partition, batch, stop) || isRetry;
         }
     }
 
+    private static Retry RetryOf(KafkaCluster cluster) => new(cluster.Time, TimeSpan.FromSeconds(30), PauseMs: 250);
+
     // A broker may learn of a new topic after the one that described it.
-    private static bool MayPass(ErrorCode error) => error.IsRetriable() || error == ErrorCode.UnknownTopicOrPartition;
+    private static bool MayPass(Exception failure) =>
+        failure is KafkaClientException { Error: var error } && (error.IsRetriable() || error == ErrorCode.UnknownTopicOrPartition);
 
     private static KafkaClientException Failure(ErrorCode error, string? detail = null) =>
         new(error, $"{KafkaClientException.Describe(error, "write", ClusterRole.Target)} {detail}".TrimEnd());

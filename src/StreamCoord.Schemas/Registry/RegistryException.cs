@@ -1,7 +1,7 @@
 namespace StreamCoord.Schemas.Registry;
 
 /// <summary>A refusal with the <c>error_code</c> that registry clients expect.</summary>
-internal sealed class RegistryException(RegistryError error, string message) : Exception(message)
+internal sealed class RegistryException(RegistryError error, string message, Exception? cause = null) : Exception(message, cause)
 {
     public RegistryError Error => error;
 
@@ -25,6 +25,9 @@ internal enum RegistryError
     NoSubjectConfig = 40408,
     NoSubjectMode = 40409,
     Incompatible = 40901,
+
+    /// <summary>The <see cref="ChangeTickets.Refusal"/>. Only silos see it.</summary>
+    NoTicket = 40999,
     InvalidSchema = 42201,
     InvalidVersion = 42202,
     InvalidCompatibility = 42203,

@@ -12,7 +12,7 @@ public sealed class InternalLogTests
 
     private static readonly ReadRules Patient = new()
     {
-        Retries = new(error => error != ErrorCode.CorruptMessage, TimeSpan.Zero, TimeSpan.MaxValue, TimeProvider.System),
+        Retries = new(error => error != ErrorCode.CorruptMessage, new(TimeProvider.System, TimeSpan.MaxValue, PauseMs: 0)),
     };
 
     [Fact]
@@ -53,7 +53,7 @@ public sealed class InternalLogTests
     public async Task ALeaderChange_IsAwaited_UpToTheLimit()
     {
         FetchReply moved = Reply(ErrorCode.NotLeaderOrFollower, end: -1);
-        var hasty = new ReadRules { Retries = Patient.Retries! with { Limit = TimeSpan.Zero } };
+        var hasty = new ReadRules { Retries = Patient.Retries! with { Retry = new(TimeProvider.System, TimeSpan.Zero, PauseMs: 0) } };
 
         Assert.Equal("0 1", await ReadAsync(Patient, 0, null, null, moved, Batch(0, end: 2)));
         Assert.Equal("NotLeaderOrFollower", await ReadAsync(hasty, 0, 0, moved));

@@ -8,7 +8,6 @@ internal static class CoordinatorWait
 {
     // Enough for a handover. After a crash, the caller may have to retry.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
 
     /// <summary>Lists all groups of all types.</summary>
     /// <exception cref="RequestException">A coordinator is still unavailable.</exception>
@@ -36,16 +35,10 @@ internal static class CoordinatorWait
             : view;
     }
 
-    private static async Task<T> RetryAsync<T>(HttpContext context, Func<Task<T>> read, Func<T, bool> isIncomplete)
-    {
-        TimeProvider time = context.RequestServices.GetRequiredService<TimeProvider>();
-        long begunAt = time.GetTimestamp();
-        T result = await read();
-        while (isIncomplete(result) && time.GetElapsedTime(begunAt) < Patience)
-        {
-            await Task.Delay(Pause, time, context.RequestAborted);
-            result = await read();
-        }
-        return result;
-    }
+    private static Task<T> RetryAsync<T>(HttpContext context, Func<Task<T>> read, Func<T, bool> isIncomplete) =>
+        new Retry(context.RequestServices.GetRequiredService<TimeProvider>(), Patience, PauseMs: 250).IdempotentAsync(
+            read,
+            isIncomplete,
+            stop: context.RequestAborted
+        );
 }

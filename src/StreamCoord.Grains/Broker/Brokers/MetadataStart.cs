@@ -8,8 +8,6 @@ namespace StreamCoord.Grains.Brokers;
 /// <summary>Signals when the base znodes exist. One per silo; thread-safe.</summary>
 internal sealed partial class MetadataStart(IClusterNodes nodes, LeadershipCache rows, TimeProvider time, ILogger<MetadataStart> logger)
 {
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(250);
-
     /// <summary>How often an unchanged reason for waiting is logged again.</summary>
     private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(30);
 
@@ -36,23 +34,16 @@ internal sealed partial class MetadataStart(IClusterNodes nodes, LeadershipCache
     public Task RetryAsync(Func<Task> attempt, CancellationToken stop) => RetryAsync(attempt, TimeSpan.MaxValue, stop);
 
     /// <inheritdoc cref="RetryAsync(Func{Task}, CancellationToken)"/>
-    public async Task RetryAsync(Func<Task> attempt, TimeSpan limit, CancellationToken stop)
-    {
-        long since = time.GetTimestamp();
-        while (true)
-        {
-            try
+    public Task RetryAsync(Func<Task> attempt, TimeSpan limit, CancellationToken stop) =>
+        new Retry(time, limit, PauseMs: 250).IdempotentAsync(
+            async () =>
             {
                 await attempt();
-                return;
-            }
-            catch (Exception failure) when (MayHeal(failure) && time.GetElapsedTime(since) < limit)
-            {
-                Log(failure.Message);
-                await Task.Delay(RetryDelay, time, stop);
-            }
-        }
-    }
+                return true;
+            },
+            mayPass: TryWaitFor,
+            stop: stop
+        );
 
     /// <summary>Logs which silos startup is waiting for, until the base znodes exist.</summary>
     public async Task ReportAsync(CancellationToken stop)
@@ -89,9 +80,17 @@ internal sealed partial class MetadataStart(IClusterNodes nodes, LeadershipCache
         LogWaits(logger, reason);
     }
 
-    private bool MayHeal(Exception failure) =>
-        failure is TimeoutException
-        || (nodes is not LoneNode && failure is OrleansException and not CoordinationUnavailableException { IsLasting: true });
+    private bool TryWaitFor(Exception failure)
+    {
+        bool mayHeal =
+            failure is TimeoutException
+            || (nodes is not LoneNode && failure is OrleansException and not CoordinationUnavailableException { IsLasting: true });
+        if (mayHeal)
+        {
+            Log(failure.Message);
+        }
+        return mayHeal;
+    }
 
     [LoggerMessage(2551, LogLevel.Information, "The znode tree cannot be served yet. {Reason}")]
     private static partial void LogWaits(ILogger logger, string reason);

@@ -23,9 +23,8 @@ internal sealed class ZNodeCache<T> : IDisposable
     private readonly ConcurrentDictionary<string, (bool IsRead, T? Value)> _entries = new();
     private volatile bool _isListed;
 
-    // Held from a read until Refreshed returns, so that an older value cannot replace a newer one. Never disposed, because refreshes in
-    // progress outlive Dispose.
-#pragma warning disable CA2213
+    // Held from a read until Refreshed returns, so that an older value cannot replace a newer one.
+#pragma warning disable CA2213 // Refreshes in progress outlive Dispose.
     private readonly SemaphoreSlim _turn = new(1, 1);
 #pragma warning restore CA2213
 

@@ -28,6 +28,12 @@ internal sealed partial class LeaderAppends(
     /// <summary>See <see cref="IPartitionGrain.Append"/>. Without a transactional id, the batches are queued before this returns.</summary>
     public Task<AppendReply> AppendAsync(TopicPartition partition, PartitionReplica replica, AppendRequest request)
     {
+        if (request.TopicId is { } meant && meant != replica.TopicId)
+        {
+            return Task.FromResult(
+                AppendReply.Refused(ErrorCode.UnknownTopicOrPartition, $"Topic '{partition.Topic}' was created again. Retry.")
+            );
+        }
         if ((replica.CheckAppend(request.Acks) ?? replica.CheckConfigured()) is var (error, message))
         {
             return Task.FromResult(AppendReply.Refused(error, message));

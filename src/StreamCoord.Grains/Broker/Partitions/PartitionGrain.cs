@@ -51,7 +51,7 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain,
         RunAsync(
             LeadAsync,
             replica => replica.Log.Stalls.WaitAsync(parts.Appends.AppendAsync(_partition, replica, request), request.Data),
-            leader => leader.Append(request),
+            leader => leader.Append(request.TopicId is null ? request with { TopicId = _topicId } : request),
             AppendReply.Refused
         );
 

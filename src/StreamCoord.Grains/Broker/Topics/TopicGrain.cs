@@ -323,7 +323,7 @@ internal sealed partial class TopicGrain(
             {
                 return Unknown();
             }
-            if (!TopicHandle.IsConfigMeant(_stored.Written.Zxid))
+            if (!ConfigVersion.IsMeant(_stored.Written.Zxid))
             {
                 return TopicReply.Refused(ErrorCode.InvalidUpdateVersion, $"The configuration of topic '{Name}' has changed. Try again.");
             }

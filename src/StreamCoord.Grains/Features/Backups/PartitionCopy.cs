@@ -30,9 +30,7 @@ internal sealed class PartitionCopy(
     // The partition's leader may change while it is copied.
     private readonly ReadRetries _retries = new(
         error => error is not (ErrorCode.CorruptMessage or ErrorCode.UnknownTopicOrPartition),
-        Delay: TimeSpan.FromMilliseconds(200),
-        Limit: TimeSpan.FromSeconds(60),
-        time
+        new Retry(time, TimeSpan.FromSeconds(60), PauseMs: 200)
     );
 
     private readonly string _directory = LogLayout.DirectoryOf(cut.TopicId, cut.Partition.Partition);

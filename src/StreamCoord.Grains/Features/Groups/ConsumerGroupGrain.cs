@@ -39,7 +39,10 @@ internal sealed class ConsumerGroupGrain(CoordinatorLocator leaders, ClientLimit
         CallAsync(led => led.ForgetTopic(topic, committedUntilMs), Refuse);
 
     public Task<OffsetsReply> CommitOffsets(CommitOffsetsRequest request) =>
-        CallAsync(led => led.CommitOffsets(request), OffsetsReply.Refused);
+        CallAsync(
+            led => request.IsReset ? GroupChanges.SendAsync(() => led.CommitOffsets(request)) : led.CommitOffsets(request),
+            OffsetsReply.Refused
+        );
 
     public Task<OffsetsReply> CommitTransactionOffsets(CommitTransactionOffsetsRequest request) =>
         CallAsync(led => led.CommitTransactionOffsets(request), OffsetsReply.Refused);
@@ -51,12 +54,12 @@ internal sealed class ConsumerGroupGrain(CoordinatorLocator leaders, ClientLimit
     ) => CallAsync(led => led.FetchOffsets(partitions, member, isStable), (error, message) => new FetchOffsetsReply(error, message, []));
 
     public Task<OffsetsReply> DeleteOffsets(IReadOnlyList<TopicPartition> partitions) =>
-        CallAsync(led => led.DeleteOffsets(partitions), OffsetsReply.Refused);
+        CallAsync(led => GroupChanges.SendAsync(() => led.DeleteOffsets(partitions)), OffsetsReply.Refused);
 
     public Task<GroupDescription> Describe() =>
         CallAsync(led => led.Describe(), (error, message) => GroupDescription.Refused(error, message, GroupId));
 
-    public Task<GroupReply> Delete() => CallAsync(led => led.Delete(), Refuse);
+    public Task<GroupReply> Delete() => CallAsync(led => GroupChanges.SendAsync(led.Delete), Refuse);
 
     public Task Maintain() => Led.Maintain();
 

@@ -35,6 +35,11 @@ internal sealed partial class GroupConfigGrain(
             for (int attempt = 1; attempt <= AttemptsMax; attempt++)
             {
                 (IReadOnlyDictionary<string, string> present, ZNodeVersion version) = await store.ReadAsync(GroupId);
+                Zxid lastChange = await store.FindLastChangeAsync(GroupId);
+                if (!ConfigVersion.IsMeant(lastChange))
+                {
+                    return GroupConfigReply.Refused(ErrorCode.InvalidUpdateVersion, ChangeTickets.RefusalMessage);
+                }
                 if (TryChange(present, changes, out Dictionary<string, string> changed) is { } refusal)
                 {
                     return refusal;
@@ -63,7 +68,7 @@ internal sealed partial class GroupConfigGrain(
                             RecordedEvent.Lines(changed)
                         );
                     }
-                    return new GroupConfigReply(ErrorCode.None, null, changed);
+                    return new GroupConfigReply(ErrorCode.None, null, changed) { ConfigZxid = validateOnly ? lastChange : Zxid.Zero };
                 }
             }
             return GroupConfigReply.Refused(

@@ -95,6 +95,9 @@ internal sealed class GroupConfigStore(GroupConfigs definitions, TreeFollowing p
     public Task<(IReadOnlyDictionary<string, string> Configs, ZNodeVersion Version)> ReadAsync(string groupId) =>
         _folder.ReadAsync(GroupConfigPaths.NameOf(groupId));
 
+    /// <inheritdoc cref="ConfigFolder.FindLastChangeAsync"/>
+    public Task<Zxid> FindLastChangeAsync(string groupId) => _folder.FindLastChangeAsync(GroupConfigPaths.NameOf(groupId));
+
     /// <summary>Writes a group's overrides. Returns false and changes nothing if the version does not match.</summary>
     public Task<bool> TryWriteAsync(string groupId, IReadOnlyDictionary<string, string> configs, ZNodeVersion version) =>
         _folder.TryWriteAsync(GroupConfigPaths.NameOf(groupId), configs, version);

@@ -187,14 +187,14 @@ internal sealed class LedConsumerGroupGrain(
         );
 
     public Task<OffsetsReply> DeleteOffsets(IReadOnlyList<TopicPartition> partitions) =>
-        RunAsync(live => live.DeleteOffsetsAsync(partitions), OffsetsReply.Refused);
+        RunAsync(live => UseTicket(live).DeleteOffsetsAsync(partitions), OffsetsReply.Refused);
 
     public Task<GroupDescription> Describe() =>
         RunAsync(live => Task.FromResult(live.Describe()), (error, message) => GroupDescription.Refused(error, message, GroupId));
 
     public Task<GroupReply> Delete() =>
         RunAsync(
-            live => live.DeleteAsync(),
+            live => UseTicket(live).DeleteAsync(),
             (error, message) => new GroupReply(error, message),
             () => GrainFactory.GetGrain<IShareGroupGrain>(GroupId).Delete()
         );
@@ -240,7 +240,12 @@ internal sealed class LedConsumerGroupGrain(
                     {
                         await live.CheckHistoryAsync(request);
                     }
-                    return await (returns != _returns ? CommitAsync(request, commit) : commit(Admit(live, isNewMember: false), topicIds));
+                    if (returns != _returns)
+                    {
+                        return await CommitAsync(request, commit);
+                    }
+                    bool isAdministrative = request.IsReset || ChangeTickets.IsCarried;
+                    return await commit(Admit(isAdministrative ? UseTicket(live) : live, isNewMember: false), topicIds);
                 },
                 OffsetsReply.Refused
             );
@@ -251,10 +256,24 @@ internal sealed class LedConsumerGroupGrain(
         }
     }
 
-    private LiveGroup Admit(LiveGroup live, bool isNewMember) =>
-        limits?.TryAddToGroup(IsNew(live), isNewMember) is { } refusal
-            ? throw new CoordinatorUnavailableException(ErrorCode.PolicyViolation, refusal)
-            : live;
+    private LiveGroup Admit(LiveGroup live, bool isNewMember)
+    {
+        bool isNew = IsNew(live);
+        if (limits?.TryAddToGroup(isNew, isNewMember) is { } refusal)
+        {
+            throw new CoordinatorUnavailableException(ErrorCode.PolicyViolation, refusal);
+        }
+        if (isNew || isNewMember)
+        {
+            live.Tickets.Revoke(GroupId);
+        }
+        return live;
+    }
+
+    private LiveGroup UseTicket(LiveGroup live) =>
+        live.Tickets.TryPass(GroupId)
+            ? live
+            : throw new CoordinatorUnavailableException(ChangeTickets.Refusal, ChangeTickets.RefusalMessage);
 
     private bool IsNew(LiveGroup live) => !live.HasMembers && partitions.Of(GroupId).Loaded?.Has(GroupId) == false;
 

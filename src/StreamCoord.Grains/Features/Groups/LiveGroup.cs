@@ -123,6 +123,9 @@ internal sealed partial class LiveGroup
     /// <summary>When <see cref="Advance"/> is next due, on the <see cref="NowMs"/> clock.</summary>
     public long NextDeadlineMs => _group.NextDeadlineMs;
 
+    /// <inheritdoc cref="OffsetsTerm.Tickets"/>
+    public ChangeTickets Tickets => _term.Tickets;
+
     public bool HasMembers => _group.HasMembers;
 
     /// <inheritdoc cref="ClassicGroup.Has"/>

@@ -38,6 +38,9 @@ internal sealed class OffsetsTerm(CoordinatorLog log, ConcurrentDictionary<strin
     /// <summary>The producers admitted to commit transactional offsets to this partition.</summary>
     public TransactionAdmission Transactions { get; } = new();
 
+    /// <summary>The tickets of administrative changes, by group id. A new group and a new member revoke them too.</summary>
+    public ChangeTickets Tickets { get; } = new();
+
     /// <inheritdoc cref="PartitionReplica.Doubts"/>
     public DoubtedTransactions Doubts => log.Doubts;
 

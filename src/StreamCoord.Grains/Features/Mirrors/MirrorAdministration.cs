@@ -51,7 +51,10 @@ internal sealed class MirrorAdministration(MirrorServices services, MirrorCheck 
 
     private async Task<MirrorStatus> CommandAsync(string name, MirrorCommand command)
     {
-        MirrorReply reply = await SendAsync(name, command);
+        MirrorReply reply =
+            command.Action == MirrorAction.Describe
+                ? await SendAsync(name, command)
+                : await ChangeTickets.SendAsync(() => SendAsync(name, command), found => found.Error == ChangeTickets.Refusal);
         Commanded?.Invoke();
         return StatusOf(reply);
     }

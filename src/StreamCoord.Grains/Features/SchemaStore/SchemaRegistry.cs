@@ -26,7 +26,6 @@ internal sealed class SchemaRegistry(
     /// <summary>Longer than a failover.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 
     private static readonly RegistryState Empty = new();
 
@@ -34,7 +33,7 @@ internal sealed class SchemaRegistry(
 
     public RegistryState Current => topic.Loaded?.State ?? Empty;
 
-    public async Task<RegistryState> SyncAsync() => (await RetryAsync(topic.SyncAsync)).State;
+    public async Task<RegistryState> SyncAsync() => (await RetryAsync(() => CallAsync(topic.SyncAsync))).State;
 
     public async Task<(RegistryState State, bool IsCurrent)> TrySyncAsync()
     {
@@ -48,10 +47,10 @@ internal sealed class SchemaRegistry(
         // Repeating "delete the latest version" after an unknown outcome would delete another one.
         if (command is Register or SetMode or SetConfig { Fields: not null })
         {
-            return await RetryAsync(async () => await SendAsync(await FindWriterAsync(), command));
+            return await RetryAsync(async () => await SendAsync(await CallAsync(FindWriterAsync), command));
         }
-        NodeId node = await RetryAsync(FindWriterAsync);
-        Outcome outcome = await CallAsync(() => SendAsync(node, command));
+        NodeId node = await RetryAsync(() => CallAsync(FindWriterAsync));
+        Outcome outcome = await SendAsync(node, command);
         // Reads by id do not sync, and must not find what this silo has just deleted.
         await TrySyncAsync();
         return outcome;
@@ -93,31 +92,25 @@ internal sealed class SchemaRegistry(
     {
         if (node == nodes.Self)
         {
-            return await writer.WriteAsync(command);
+            return await CallAsync(() => writer.WriteAsync(command));
         }
-        (int error, string text) = await grains
-            .GetGrain<ISchemaWriterGrain>(NodeKey.Of(node, ""))
-            .Write(JsonSerializer.Serialize(command, RegistryJson.Default.Command));
+        string json = JsonSerializer.Serialize(command, RegistryJson.Default.Command);
+        (int error, string text) = await ChangeTickets.SendAsync(
+            () => grains.GetGrain<ISchemaWriterGrain>(NodeKey.Of(node, "")).Write(json),
+            reply => reply.Error == (int)RegistryError.NoTicket,
+            CallAsync
+        );
         return error == 0
             ? JsonSerializer.Deserialize(text, RegistryJson.Default.Outcome)!
             : throw new RegistryException((RegistryError)error, text);
     }
 
-    private async Task<T> RetryAsync<T>(Func<Task<T>> call)
-    {
-        for (long since = time.GetTimestamp(); ; await Task.Delay(RetryDelay, time))
-        {
-            try
-            {
-                return await CallAsync(call);
-            }
-            catch (RegistryException failure)
-                when (failure.Status >= 500 && time.GetElapsedTime(since) < Timeout && !replicas.HandingOver.IsCancellationRequested)
-            {
-                // The topic's leader may be changing.
-            }
-        }
-    }
+    // The topic's leader may be changing. An attempt that has timed out has used up the deadline.
+    private Task<T> RetryAsync<T>(Func<Task<T>> call) =>
+        new Retry(time, Timeout, PauseMs: 100).IdempotentAsync(call, mayPass: failure =>
+            failure is RegistryException { Status: >= 500, InnerException: not TimeoutException }
+            && !replicas.HandingOver.IsCancellationRequested
+        );
 
     private async Task<T> CallAsync<T>(Func<Task<T>> call)
     {
@@ -129,7 +122,8 @@ internal sealed class SchemaRegistry(
         {
             throw new RegistryException(
                 failure is TimeoutException ? RegistryError.Timeout : RegistryError.ForwardingFailed,
-                $"The leader of '{parser.Options.Topic}' did not respond: {failure.Message} Retry later."
+                $"The leader of '{parser.Options.Topic}' did not respond: {failure.Message} Retry later.",
+                failure
             );
         }
     }

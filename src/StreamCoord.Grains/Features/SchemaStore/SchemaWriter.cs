@@ -24,6 +24,7 @@ internal sealed class SchemaWriter(SchemaTopic topic, SchemaLedger ledger, Schem
 
     // Its own lock, which also guards _isRunning.
     private readonly Queue<Waiting> _waiting = new();
+    private readonly ChangeTickets _tickets = new();
     private bool _isRunning;
 
     // Used only by the running loop. Null after an append of unknown outcome.
@@ -37,6 +38,10 @@ internal sealed class SchemaWriter(SchemaTopic topic, SchemaLedger ledger, Schem
             if (_waiting.Count >= WaitingMax)
             {
                 throw new RegistryException(RegistryError.Timeout, "Too many changes are waiting for the registry's writer. Retry later.");
+            }
+            if (!_tickets.TryPass(command.Subject, revokes: command is not Register))
+            {
+                throw new RegistryException(RegistryError.NoTicket, ChangeTickets.RefusalMessage);
             }
             _waiting.Enqueue(waiting);
             if (!_isRunning)

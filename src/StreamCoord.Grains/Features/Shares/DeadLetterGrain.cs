@@ -2,6 +2,7 @@ using Orleans.Concurrency;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Records;
 using StreamCoord.Shares;
+using StreamCoord.Topics;
 
 namespace StreamCoord.Grains.Shares;
 
@@ -14,7 +15,10 @@ internal sealed class DeadLetterGrain(ISharePartitions shares, IShareJobs jobs, 
     public Task<LetterTopicReply> Locate() =>
         RunAsync(
             named: null,
-            found => Task.FromResult(new LetterTopicReply(ErrorCode.None, null, [.. found.Partitions.Select(each => each.Named)])),
+            found =>
+                Task.FromResult(
+                    new LetterTopicReply(ErrorCode.None, null, [.. found.Partitions.Select(each => each.Named)]) { TopicId = found.TopicId }
+                ),
             LetterTopicReply.Refused
         );
 
@@ -62,7 +66,8 @@ internal sealed class DeadLetterGrain(ISharePartitions shares, IShareJobs jobs, 
                     ? refuse(ErrorCode.InvalidRequest, $"There is no queue '{GroupId}' with a dead letter topic.")
                 : await shares.FindTopicAsync(name) is not { } found
                     ? refuse(ErrorCode.InvalidRequest, $"The dead letter topic '{name}' of queue '{GroupId}' does not exist.")
-                : named is { } letters && (letters.Topic != name || found.Find(letters.Partition) is null)
+                : named is { } letters
+                && (letters.Topic != name || !TopicHandle.IsMeant(found.TopicId) || found.Find(letters.Partition) is null)
                     ? refuse(ErrorCode.InvalidRequest, $"{letters} does not have the dead letters of queue '{GroupId}'. List them again.")
                 : await use(found);
         }

@@ -19,8 +19,7 @@ internal sealed partial class TransactionMarkers(
     ILogger<TransactionMarkers> logger
 )
 {
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(2);
+    private const int PauseMsMax = 2_000;
 
     private enum Outcome
     {
@@ -74,7 +73,7 @@ internal sealed partial class TransactionMarkers(
         // No term can begin without the cluster's store. Until that is back, only this producer waits, and this term serves the others.
         while (!term.HasEnded && outage.Describe() is not null)
         {
-            await Task.WhenAny(term.Ended, Task.Delay(LongestPause, time));
+            await Task.WhenAny(term.Ended, Task.Delay(TimeSpan.FromMilliseconds(PauseMsMax), time));
         }
         if (term.HasEnded)
         {
@@ -99,7 +98,7 @@ internal sealed partial class TransactionMarkers(
         TransactionsTerm term
     )
     {
-        (TimeSpan pause, Outcome success) = (FirstPause, Outcome.Written);
+        (Backoff backoff, Outcome success) = (new(50, PauseMsMax), Outcome.Written);
         while (!term.HasEnded)
         {
             MarkerReply reply = await TryWriteAsync(write);
@@ -114,8 +113,7 @@ internal sealed partial class TransactionMarkers(
             success = reply.MayArriveLate ? Outcome.MayArriveAgain : success;
             LogPending(logger, transactionalId, partition, reply.Error.WireName(), reply.Message);
             // Stop waiting early if the term ends.
-            await Task.WhenAny(term.Ended, Task.Delay(pause, time));
-            pause = TimeSpan.FromTicks(Math.Min(2 * pause.Ticks, LongestPause.Ticks));
+            await Task.WhenAny(term.Ended, backoff.WaitAsync(time, CancellationToken.None));
         }
         return Outcome.Interrupted;
     }

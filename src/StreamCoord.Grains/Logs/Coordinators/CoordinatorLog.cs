@@ -58,9 +58,7 @@ internal sealed partial class CoordinatorLog : IDisposable
             {
                 Retries = new(
                     error => error is ErrorCode.NotLeaderOrFollower or ErrorCode.OffsetNotAvailable,
-                    Delay: TimeSpan.FromMilliseconds(20),
-                    Limit: TimeSpan.FromSeconds(5),
-                    time
+                    new Retry(time, TimeSpan.FromSeconds(5), PauseMs: 20)
                 ),
             },
         };

@@ -120,10 +120,14 @@ internal sealed class InternalLog(
 
     private async Task<(FetchReply, LogChunk)> FetchAsync(Offset from, Offset? to, CancellationToken cancellationToken)
     {
-        long since = Rules.Retries?.Time.GetTimestamp() ?? 0;
-        while (true)
+        (ErrorCode Error, string Message, Exception? Cause) problem = (ErrorCode.None, "", null);
+        (FetchReply, LogChunk)? fetched = Rules.Retries is var (isTransient, retry)
+            ? await retry.IdempotentAsync(TryFetchAsync, found => found is null && isTransient(problem.Error), stop: cancellationToken)
+            : await TryFetchAsync();
+        return fetched ?? throw fail(problem.Error, problem.Message, problem.Cause);
+
+        async Task<(FetchReply, LogChunk)?> TryFetchAsync()
         {
-            (ErrorCode Error, string Message, Exception? Cause) problem;
             try
             {
                 FetchReply reply = await fetch(new FetchRequest(from, FetchBytesMax, MaxWaitMs: 0));
@@ -141,15 +145,7 @@ internal sealed class InternalLog(
             {
                 problem = (ErrorCode.RequestTimedOut, failure.Message, failure);
             }
-            if (
-                Rules.Retries is not { } retries
-                || !retries.IsTransient(problem.Error)
-                || retries.Time.GetElapsedTime(since) >= retries.Limit
-            )
-            {
-                throw fail(problem.Error, problem.Message, problem.Cause);
-            }
-            await Task.Delay(retries.Delay, retries.Time, cancellationToken);
+            return null;
         }
     }
 

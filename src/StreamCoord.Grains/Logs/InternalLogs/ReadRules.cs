@@ -12,7 +12,5 @@ internal sealed record ReadRules
 
 /// <summary>Repeats a fetch that failed, for example while the partition's leader changes.</summary>
 /// <param name="IsTransient">Whether to retry after an error. Records that are not yet committed count as OFFSET_NOT_AVAILABLE.</param>
-/// <param name="Delay">The pause between attempts.</param>
-/// <param name="Limit">How long to retry at one offset.</param>
-/// <param name="Time">The clock.</param>
-internal sealed record ReadRetries(Func<ErrorCode, bool> IsTransient, TimeSpan Delay, TimeSpan Limit, TimeProvider Time);
+/// <param name="Retry">How long to retry at one offset.</param>
+internal sealed record ReadRetries(Func<ErrorCode, bool> IsTransient, Retry Retry);

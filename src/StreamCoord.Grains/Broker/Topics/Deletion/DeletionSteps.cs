@@ -26,7 +26,6 @@ internal sealed class DeletionSteps(
     // Below the timeout of the grain call that waits for the steps.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan AnnounceLimit = TimeSpan.FromSeconds(3);
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(250);
 
     /// <summary>Hides the topic on every live silo. One that missed it would append the next topic's records to this one.</summary>
     /// <exception cref="IOException">A silo or a coordinator is unavailable.</exception>
@@ -40,14 +39,10 @@ internal sealed class DeletionSteps(
 
     private async Task RunAsync(DeletedTopic topic, Func<INamedTopicState, Task> step)
     {
-        long begun = time.GetTimestamp();
-        while (await attempts.TryAsync(AttemptAsync) is { } failure)
+        var retry = new Retry(time, Patience, PauseMs: 250);
+        if (await retry.IdempotentAsync(() => attempts.TryAsync(AttemptAsync), failure => failure is not null) is { } last)
         {
-            if (time.GetElapsedTime(begun) > Patience)
-            {
-                throw new IOException($"A silo or a group coordinator is unavailable, so the change will be finished later: {failure}");
-            }
-            await Task.Delay(RetryDelay, time);
+            throw new IOException($"A silo or a group coordinator is unavailable, so the change will be finished later: {last}");
         }
 
         async Task AttemptAsync()

@@ -18,6 +18,7 @@ internal sealed class MirrorGrain(MirrorServices services, MirrorCheck check, Me
 
     // Opening and closing _live take turns.
     private readonly Turns _opening = new();
+    private readonly ChangeTickets _tickets = new();
     private LiveMirror? _live;
 
     private string Name => this.GetPrimaryKeyString();
@@ -27,6 +28,10 @@ internal sealed class MirrorGrain(MirrorServices services, MirrorCheck check, Me
 
     public async Task<MirrorReply> Run(MirrorCommand command)
     {
+        if (command.Action != MirrorAction.Describe && !_tickets.TryPass(Name))
+        {
+            return new MirrorReply(ChangeTickets.Refusal, ChangeTickets.RefusalMessage);
+        }
         using var timeout = new CancellationTokenSource(TimeSpan.FromMilliseconds(command.TimeoutMs), services.Time);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, services.Replicas.HandingOver);
         MirrorMove? move = null;

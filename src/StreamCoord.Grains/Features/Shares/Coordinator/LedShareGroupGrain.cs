@@ -303,6 +303,10 @@ internal sealed class LedShareGroupGrain(
     private async Task<GroupReply> AdministerAsync(string action, Func<ShareGroup, SharePartitionId[]> change, bool creates = false)
     {
         SharePartitionId[] changed = [];
+        if (await GuardAsync(UseTicketAsync, (error, message) => new(error, message)) is { Error: not ErrorCode.None } refusal)
+        {
+            return refusal;
+        }
         GroupReply reply = await ChangeAsync(
             group =>
                 changed =
@@ -318,6 +322,11 @@ internal sealed class LedShareGroupGrain(
         await AskLeadersAsync(changed, reloads: true);
         return reply;
     }
+
+    private async Task<GroupReply> UseTicketAsync() =>
+        (await EnterAsync(creates: false)).Tickets.TryPass(GroupId)
+            ? GroupReply.Done
+            : new(ChangeTickets.Refusal, ChangeTickets.RefusalMessage);
 
     private Task<GroupReply> ChangeAsync(Action<ShareGroup> change, bool creates = false) =>
         RunAsync(
@@ -335,6 +344,11 @@ internal sealed class LedShareGroupGrain(
             async () =>
             {
                 OffsetsTerm term = await EnterAsync(creates);
+                if (creates)
+                {
+                    // A member joins, a partition gets its start, or the group is reset.
+                    term.Tickets.Revoke(GroupId);
+                }
                 await term.RequireLeaseAsync();
                 if (!term.Shares.TryGetValue(GroupId, out ShareGroup? group))
                 {

@@ -23,11 +23,13 @@ internal sealed class ShareGroupGrain(ShareRoutes routes, ClientLimits? limits =
 
     public Task<ShareProgressReply> DescribeProgress() => CallAsync(led => led.DescribeProgress(), ShareProgressReply.Refused);
 
-    public Task<OffsetsReply> Reset(IReadOnlyList<OffsetToCommit> offsets) => CallAsync(led => led.Reset(offsets), OffsetsReply.Refused);
+    public Task<OffsetsReply> Reset(IReadOnlyList<OffsetToCommit> offsets) =>
+        CallAsync(led => GroupChanges.SendAsync(() => led.Reset(offsets)), OffsetsReply.Refused);
 
-    public Task<GroupReply> Forget(string topic) => CallAsync(led => led.Forget(topic), (error, message) => new(error, message));
+    public Task<GroupReply> Forget(string topic) =>
+        CallAsync(led => GroupChanges.SendAsync(() => led.Forget(topic)), (error, message) => new(error, message));
 
-    public Task<GroupReply> Delete() => CallAsync(led => led.Delete(), (error, message) => new(error, message));
+    public Task<GroupReply> Delete() => CallAsync(led => GroupChanges.SendAsync(led.Delete), (error, message) => new(error, message));
 
     private Task<T> CallAsync<T>(Func<ILedShareGroupGrain, Task<T>> call, Func<ErrorCode, string, T> refuse) =>
         Stay.ForwardAsync(() => routes.ToCoordinatorAsync(GroupId, call, refuse), refuse);

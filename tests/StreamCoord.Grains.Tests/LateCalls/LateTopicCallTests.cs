@@ -1,13 +1,14 @@
 using StreamCoord.Grains.Tests.Groups;
+using StreamCoord.Grains.Tests.Topics;
 using StreamCoord.Grains.Tests.ZNodes;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
 using StreamCoord.Topics;
 
-namespace StreamCoord.Grains.Tests.Topics;
+namespace StreamCoord.Grains.Tests.LateCalls;
 
 /// <summary>Delivers the calls that change a topic twice, and after its name has passed to another topic.</summary>
-public sealed class LateCallTests
+public sealed class LateTopicCallTests
 {
     private const string Name = "t";
 
@@ -16,48 +17,33 @@ public sealed class LateCallTests
     /// <summary>Each case prepares a call as its caller does, and returns a function that delivers it.</summary>
     private static readonly Dictionary<string, Func<Target, Task<Func<Task>>>> Changes = new()
     {
-        [nameof(ITopicGrain.Create)] = Once(target => target.Topic.Create(Creation)),
-        [nameof(ITopicGrain.DescribeOrCreate)] = Once(target => target.Topic.DescribeOrCreate()),
-        [nameof(ITopicGrain.SetPartitionCount)] = Once(target => target.Handle.SetPartitionCountAsync(3)),
-        [nameof(ITopicGrain.MoveReplicas)] = Refused(target => target.Handle.MoveReplicasAsync(0, [new NodeId(1)], keepsFactor: true)),
-        [nameof(ITopicGrain.ElectPreferredLeader)] = Refused(target => target.Handle.ElectPreferredLeaderAsync(0)),
-        [nameof(ITopicGrain.AlterConfigs)] = target => CaptureAlterationAsync(target.Grains, new(TopicConfigs.RetentionMs, "123456789")),
-        [nameof(ITopicGrain.Delete)] = Once(target => target.Handle.DeleteAsync()),
-        [nameof(IMirroredTopicGrain.Ensure)] = Once(target => target.Grains.EnsureTopicAsync(Name, target.Id, partitionCount: 3)),
-        [nameof(ITopicKeeperGrain.FollowConfig)] = Once(target => target.Keeper.FollowConfig(new Zxid(1))),
-        [nameof(ITopicKeeperGrain.FinishDeletion)] = Once(target => target.Keeper.FinishDeletion()),
-        [nameof(IPartitionGrain.DeleteRecords)] = Once(target => target.Handle.DeleteRecordsAsync(0, new Offset(1))),
-        [nameof(IPartitionGrain.Remove)] = Once(target => target.Partition.Remove(target.Id)),
-        [nameof(IPartitionGrain.Reconfigure)] = Once(target => target.Partition.Reconfigure()),
-        [nameof(IPartitionGrain.Maintain)] = Once(target => target.Partition.Maintain()),
+        [$"{nameof(ITopicGrain)}.{nameof(ITopicGrain.Create)}"] = Once(target => target.Topic.Create(Creation)),
+        [$"{nameof(ITopicGrain)}.{nameof(ITopicGrain.DescribeOrCreate)}"] = Once(target => target.Topic.DescribeOrCreate()),
+        [$"{nameof(ITopicGrain)}.{nameof(ITopicGrain.SetPartitionCount)}"] = Once(target => target.Handle.SetPartitionCountAsync(3)),
+        [$"{nameof(ITopicGrain)}.{nameof(ITopicGrain.MoveReplicas)}"] = Refused(target =>
+            target.Handle.MoveReplicasAsync(0, [new NodeId(1)], keepsFactor: true)
+        ),
+        [$"{nameof(ITopicGrain)}.{nameof(ITopicGrain.ElectPreferredLeader)}"] = Refused(target =>
+            target.Handle.ElectPreferredLeaderAsync(0)
+        ),
+        [$"{nameof(ITopicGrain)}.{nameof(ITopicGrain.AlterConfigs)}"] = target =>
+            CaptureAlterationAsync(target.Grains, new(TopicConfigs.RetentionMs, "123456789")),
+        [$"{nameof(ITopicGrain)}.{nameof(ITopicGrain.Delete)}"] = Once(target => target.Handle.DeleteAsync()),
+        [$"{nameof(IMirroredTopicGrain)}.{nameof(IMirroredTopicGrain.Ensure)}"] = Once(target =>
+            target.Grains.EnsureTopicAsync(Name, target.Id, partitionCount: 3)
+        ),
+        [$"{nameof(ITopicKeeperGrain)}.{nameof(ITopicKeeperGrain.FollowConfig)}"] = Once(target => target.Keeper.FollowConfig(new Zxid(1))),
+        [$"{nameof(ITopicKeeperGrain)}.{nameof(ITopicKeeperGrain.FinishDeletion)}"] = Once(target => target.Keeper.FinishDeletion()),
+        [$"{nameof(IPartitionGrain)}.{nameof(IPartitionGrain.DeleteRecords)}"] = Once(target =>
+            target.Handle.DeleteRecordsAsync(0, new Offset(1))
+        ),
+        [$"{nameof(IPartitionGrain)}.{nameof(IPartitionGrain.Append)}"] = Once(target => AppendAsync(target, producerId: 7)),
+        [$"{nameof(IPartitionGrain)}.{nameof(IPartitionGrain.Remove)}"] = Once(target => target.Partition.Remove(target.Id)),
+        [$"{nameof(IPartitionGrain)}.{nameof(IPartitionGrain.Reconfigure)}"] = Once(target => target.Partition.Reconfigure()),
+        [$"{nameof(IPartitionGrain)}.{nameof(IPartitionGrain.Maintain)}"] = Once(target => target.Partition.Maintain()),
     };
 
-    private static readonly string[] Reads =
-    [
-        nameof(IPartitionGrain.Describe),
-        nameof(IPartitionGrain.DescribeProducers),
-        nameof(IPartitionGrain.Fetch),
-        nameof(IPartitionGrain.FindEpochEnd),
-        nameof(IPartitionGrain.FindOffset),
-        nameof(IPartitionGrain.Verify),
-    ];
-
-    private static readonly Dictionary<string, string> Exempt = new()
-    {
-        [nameof(IPartitionGrain.Append)] = "As in Kafka, a producer writes to a name. Sequence numbers find duplicates.",
-        [nameof(IPartitionGrain.WriteMarker)] = "The coordinator's epoch fences it.",
-        [nameof(IPartitionGrain.BeginTerm)] = "Only internal topics have terms, and they are never deleted.",
-        [nameof(ITopicKeeperGrain.Publish)] = "It copies the present topic's rows to its znodes.",
-        [nameof(ITopicKeeperGrain.Undelete)] = "It names the deletion, and is refused while the name is taken.",
-    };
-
-    [Fact]
-    public void EveryMethod_IsARead_ACase_OrExempt() =>
-        Assert.Empty(
-            ((Type[])[typeof(ITopicGrain), typeof(IMirroredTopicGrain), typeof(ITopicKeeperGrain), typeof(IPartitionGrain)])
-                .SelectMany(grain => grain.GetMethods(), (_, method) => method.Name)
-                .Except([.. Reads, .. Changes.Keys, .. Exempt.Keys])
-        );
+    public static IEnumerable<string> Methods => Changes.Keys;
 
     [Fact]
     public async Task ACall_ChangesNothingTheSecondTime_AndSparesTheNextTopic()
@@ -141,11 +127,20 @@ public sealed class LateCallTests
     private static async Task<Target> CreateAsync(TreeSilo silo)
     {
         var target = new Target(silo.Grains, await silo.CreateTopicAsync(Name));
+        Assert.Equal(ErrorCode.None, await AppendAsync(target, producerId: -1));
+        return target;
+    }
+
+    private static async Task<ErrorCode> AppendAsync(Target target, long producerId)
+    {
         using var batch = new RecordBatchBuilder();
+        if (producerId >= 0)
+        {
+            (batch.ProducerId, batch.ProducerEpoch, batch.BaseSequence) = (producerId, 0, 0);
+        }
         batch.Append(TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds(), "k"u8, "v"u8);
         using RecordData data = batch.Build();
-        Assert.Equal(ErrorCode.None, (await target.Partition.Append(new(data, RequiredAcks.All))).Error);
-        return target;
+        return (await target.Partition.Append(new(data, RequiredAcks.All) { TopicId = target.Id })).Error;
     }
 
     private static async Task<string> DescribeAsync(Target target)

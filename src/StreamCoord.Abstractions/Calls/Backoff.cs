@@ -1,4 +1,4 @@
-namespace StreamCoord.Client.Calls;
+namespace StreamCoord;
 
 /// <summary>Exponential backoff with an upper limit. Not safe for concurrent use; keep it in a local variable.</summary>
 internal sealed class Backoff(int firstMs, int maxMs)

@@ -1,0 +1,44 @@
+namespace StreamCoord;
+
+/// <summary>
+/// A late duplicate of a change of configuration would undo later changes, such as the end of a short retention. So the changes are
+/// validated first, and applied only to the version that they were validated against. Stateless.
+/// </summary>
+internal static class ConfigVersion
+{
+    private const string Key = "streamcoord.topic-config";
+
+    /// <summary>In a grain: false if the caller has validated its changes against another version.</summary>
+    public static bool IsMeant(Zxid present) => RequestContext.Get(Key) is not long meant || meant is 0 || meant == present.Value;
+
+    /// <param name="alter">The call. Its argument is true if it must only validate.</param>
+    /// <param name="read">Returns a response's error, and the version that a validation has found. An older silo reports zero.</param>
+    /// <param name="ask">Makes each call, and may retry it. By default, a call is made once.</param>
+    public static async Task<T> AlterAsync<T>(
+        Func<bool, Task<T>> alter,
+        Func<T, (ErrorCode Error, Zxid Version)> read,
+        Func<Func<Task<T>>, Task<T>>? ask
+    )
+    {
+        ask ??= call => call();
+        // A round is repeated only if another change has succeeded.
+        while (true)
+        {
+            T reply = await ask(() => CallAsync(Zxid.Zero, validateOnly: true)).ConfigureAwait(false);
+            if (read(reply) is (ErrorCode.None, var version))
+            {
+                reply = await ask(() => CallAsync(version, validateOnly: false)).ConfigureAwait(false);
+            }
+            if (read(reply).Error != ErrorCode.InvalidUpdateVersion)
+            {
+                return reply;
+            }
+        }
+
+        async Task<T> CallAsync(Zxid version, bool validateOnly)
+        {
+            RequestContext.Set(Key, version.Value);
+            return await alter(validateOnly).ConfigureAwait(false);
+        }
+    }
+}

@@ -1,0 +1,209 @@
+using System.Text.Json;
+using Microsoft.Extensions.DependencyInjection;
+using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.SchemaStore;
+using StreamCoord.Grains.Shares;
+using StreamCoord.Grains.Startup;
+using StreamCoord.Grains.Tests.Groups;
+using StreamCoord.Grains.Tests.ZNodes;
+using StreamCoord.Groups;
+using StreamCoord.Partitions;
+using StreamCoord.Records;
+using StreamCoord.Schemas;
+using StreamCoord.Schemas.Registry;
+using StreamCoord.Schemas.Writing;
+using StreamCoord.Shares;
+using StreamCoord.TestSupport;
+using StreamCoord.Topics;
+
+namespace StreamCoord.Grains.Tests.LateCalls;
+
+/// <summary>Delivers the calls that change a group or a subject twice, and after the name has passed to another one.</summary>
+public sealed class LateChangeTests
+{
+    private static readonly TopicPartition Partition = new("t", 0);
+
+    /// <summary>Each case prepares a call as its caller does, and returns a function that delivers it.</summary>
+    private static readonly Dictionary<string, Func<IConsumerGroupGrain, Task<Func<Task>>>> OfGroups = new()
+    {
+        [nameof(IConsumerGroupGrain.Delete)] = group => HoldAsync<GroupReply>(ask => GroupChanges.SendAsync(group.Delete, ask)),
+        [nameof(IConsumerGroupGrain.DeleteOffsets)] = group =>
+            HoldAsync<OffsetsReply>(ask => GroupChanges.SendAsync(() => group.DeleteOffsets([Partition]), ask)),
+        [nameof(IConsumerGroupGrain.CommitOffsets)] = group =>
+            HoldAsync<OffsetsReply>(ask =>
+                GroupChanges.SendAsync(
+                    () => group.CommitOffsets(new(CommitOffsetsRequest.NoGeneration, "", null, -1, At(0)) { IsReset = true }),
+                    ask
+                )
+            ),
+    };
+
+    private static readonly Dictionary<string, Func<IShareGroupGrain, Task<Func<Task>>>> OfShareGroups = new()
+    {
+        [nameof(IShareGroupGrain.Delete)] = group => HoldAsync<GroupReply>(ask => GroupChanges.SendAsync(group.Delete, ask)),
+        [nameof(IShareGroupGrain.Forget)] = group => HoldAsync<GroupReply>(ask => GroupChanges.SendAsync(() => group.Forget("t"), ask)),
+        [nameof(IShareGroupGrain.Reset)] = group => HoldAsync<OffsetsReply>(ask => GroupChanges.SendAsync(() => group.Reset(At(0)), ask)),
+    };
+
+    public static IEnumerable<string> Methods =>
+        [
+            .. OfGroups.Keys.Select(method => $"{nameof(IConsumerGroupGrain)}.{method}"),
+            .. OfShareGroups.Keys.Select(method => $"{nameof(IShareGroupGrain)}.{method}"),
+            $"{nameof(IGroupConfigGrain)}.{nameof(IGroupConfigGrain.Alter)}",
+            $"{nameof(ISchemaWriterGrain)}.{nameof(ISchemaWriterGrain.Write)}",
+        ];
+
+    [Fact]
+    public async Task AChangeOfAGroup_ActsOnce_AndSparesTheNextGroupAndItsMembers()
+    {
+        await using TreeSilo silo = await GroupSilo.StartAsync();
+        await silo.CreateTopicAsync("t");
+        foreach ((string method, Func<IConsumerGroupGrain, Task<Func<Task>>> prepare) in OfGroups)
+        {
+            var client = new GroupClient(silo.Grains, method);
+            await client.CommitAsync(1);
+            Func<Task> deliver = await prepare(client.Group);
+            await deliver();
+            Assert.InRange(await client.FetchAsync(), -1, 0);
+            await client.CommitAsync(2);
+            await AssertHarmlessAsync(2);
+
+            deliver = await prepare(client.Group);
+            Assert.Equal(ErrorCode.None, (await client.Group.Delete()).Error);
+            await client.CommitAsync(3);
+            await AssertHarmlessAsync(3);
+
+            deliver = await prepare(client.Group);
+            JoinGroupReply member = await client.FormAsync();
+            await client.CommitAsync(4, member);
+            await client.Group.Leave([new(member.MemberId, null)]);
+            await AssertHarmlessAsync(4);
+
+            async Task AssertHarmlessAsync(long offset)
+            {
+                await deliver();
+                Assert.Equal((method, offset), (method, await client.FetchAsync()));
+            }
+        }
+    }
+
+    [Fact]
+    public async Task AChangeOfAShareGroup_ActsOnce_AndSparesTheNextGroup()
+    {
+        await using TreeSilo silo = await GroupSilo.StartAsync(builder => builder.AddShares());
+        await silo.CreateTopicAsync("t");
+        using var batch = new RecordBatchBuilder();
+        for (int count = 0; count < 3; count++)
+        {
+            batch.Append(TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds(), "k"u8, "v"u8);
+        }
+        using RecordData data = batch.Build();
+        await silo.Grains.GetGrain<IPartitionGrain>(Partition.ToString()).Append(new(data, RequiredAcks.All));
+        foreach ((string method, Func<IShareGroupGrain, Task<Func<Task>>> prepare) in OfShareGroups)
+        {
+            IShareGroupGrain group = silo.Grains.GetGrain<IShareGroupGrain>(method);
+            await Poll.UntilAsync(async () => (await group.Reset(At(1))).Error == ErrorCode.None);
+            Func<Task> deliver = await prepare(group);
+            await deliver();
+            Assert.InRange(await FindStartAsync(), -1, 0);
+            await group.Reset(At(2));
+            await deliver();
+            Assert.Equal((method, 2), (method, await FindStartAsync()));
+
+            deliver = await prepare(group);
+            Assert.Equal(ErrorCode.None, (await group.Delete()).Error);
+            await group.Reset(At(3));
+            await deliver();
+            Assert.Equal((method, 3), (method, await FindStartAsync()));
+
+            async Task<long> FindStartAsync() =>
+                (await silo.Grains.GetGrain<ILedShareGroupGrain>(KeyOf(silo, method)).ListStarts()).Topics!.Values.SingleOrDefault()?[0]
+                ?? -1;
+        }
+    }
+
+    [Fact]
+    public async Task ConcurrentResets_AllSucceed()
+    {
+        await using TreeSilo silo = await GroupSilo.StartAsync();
+        await silo.CreateTopicAsync("t");
+        IConsumerGroupGrain group = new GroupClient(silo.Grains, "g").Group;
+
+        OffsetsReply[] replies = await Task.WhenAll(
+            Enumerable
+                .Range(0, 20)
+                .Select(offset => group.CommitOffsets(new(CommitOffsetsRequest.NoGeneration, "", null, -1, At(offset)) { IsReset = true }))
+        );
+
+        Assert.All(replies, reply => Assert.Equal(ErrorCode.None, reply.Error));
+    }
+
+    [Fact]
+    public async Task ALateAlteration_DoesNotUndoALaterOne()
+    {
+        await using TreeSilo silo = await GroupSilo.StartAsync();
+        IGroupConfigGrain group = silo.Grains.GetGrain<IGroupConfigGrain>("g");
+        ConfigChange[] shorten = [new(ShareConfigs.RetentionWaits, "false")];
+        Func<Task> deliver = await HoldAsync<GroupConfigReply>(ask => GroupChanges.AlterAsync(group, shorten, ask));
+        await deliver();
+        Assert.Single((await group.Describe()).Configs);
+        await group.Alter([new(ShareConfigs.RetentionWaits, null)], validateOnly: false);
+
+        await deliver();
+
+        Assert.Empty((await group.Describe()).Configs);
+    }
+
+    [Fact]
+    public async Task ALateCommand_NeitherDeletesTheNextSubject_NorRevivesADeletedOne()
+    {
+        await using TreeSilo silo = await GroupSilo.StartAsync(builder =>
+            new SchemaStoreFeature().AddServices(builder.Services, new BrokerSetup())
+        );
+        ISchemaRegistry registry = silo.Services.GetRequiredService<ISchemaRegistry>();
+        ISchemaWriterGrain writer = silo.Grains.GetGrain<ISchemaWriterGrain>(KeyOf(silo, ""));
+        (Command register, Command delete) = (new Register("s", new() { Schema = "\"int\"" }), new Delete("s", null, IsPermanent: false));
+        await registry.WriteAsync(register);
+        (Func<Task> lateRegister, Func<Task> lateDelete) = (await PrepareAsync(register), await PrepareAsync(delete));
+
+        await registry.WriteAsync(delete);
+        RegistryState deleted = await registry.SyncAsync();
+        await lateRegister();
+        Assert.Same(deleted, await registry.SyncAsync());
+
+        await registry.WriteAsync(register);
+        RegistryState created = await registry.SyncAsync();
+        await lateDelete();
+        Assert.Same(created, await registry.SyncAsync());
+
+        await (await PrepareAsync(delete))();
+        Assert.NotSame(created, await registry.SyncAsync());
+
+        Task<Func<Task>> PrepareAsync(Command command) =>
+            HoldAsync<(int Error, string Text)>(ask =>
+                ChangeTickets.SendAsync(
+                    () => writer.Write(JsonSerializer.Serialize(command, RegistryJson.Default.Command)),
+                    reply => reply.Error == (int)RegistryError.NoTicket,
+                    ask
+                )
+            );
+    }
+
+    private static OffsetToCommit[] At(long offset) => [new(Partition, new Offset(offset), LeaderEpoch.Unknown, null)];
+
+    private static string KeyOf(TreeSilo silo, string name) => NodeKey.Of(silo.Services.GetRequiredService<IClusterNodes>().Self, name);
+
+    // The first call prepares the change. The second makes it, and times out on its way.
+    private static async Task<Func<Task>> HoldAsync<T>(Func<Func<Func<Task<T>>, Task<T>>, Task<T>> send)
+    {
+        List<Func<Task<T>>> calls = [];
+        await Assert.ThrowsAsync<TimeoutException>(() =>
+            send(call =>
+            {
+                calls.Add(call);
+                return calls.Count == 1 ? call() : throw new TimeoutException();
+            })
+        );
+        return calls[1];
+    }
+}
