@@ -18,6 +18,9 @@ public sealed class AppSimulationTests
         "hosted records",
         "hosted jobs",
         "administered topics",
+        "administered groups",
+        "exceeded quotas",
+        "revisions",
     ];
 
     [Fact]

@@ -1,4 +1,5 @@
 using StreamCoord.Client;
+using StreamCoord.Partitions;
 using StreamCoord.Simulator.Kafka;
 using StreamCoord.Topics;
 
@@ -10,6 +11,8 @@ namespace StreamCoord.Simulator.Apps;
 /// </summary>
 internal sealed class TopicAdministrator(Cluster cluster) : AppWorkload(cluster, "administered", pauseMs: 100)
 {
+    private readonly HashSet<TopicId> _used = [];
+
     public override IEnumerable<(string Name, int Count)> Activity => [("administered topics", RoundCount)];
 
     public override bool CreatesTopics => true;
@@ -25,7 +28,7 @@ internal sealed class TopicAdministrator(Cluster cluster) : AppWorkload(cluster,
     private async Task UseAsync(App app)
     {
         (TopicAdmin topics, var partition) = (app.Client.Topics, new TopicPartition(Name, 0));
-        if (await topics.FindAsync(Name) is not { } created)
+        if (await topics.FindAsync(Name) is not { } created || !_used.Add(created.TopicId))
         {
             return;
         }
@@ -45,6 +48,8 @@ internal sealed class TopicAdministrator(Cluster cluster) : AppWorkload(cluster,
         }
         Client.Require(topic?.TopicId == created.TopicId, "A late call has deleted the topic.");
         Client.Require(topic?.Configs.ContainsKey(TopicConfigs.RetentionMs) != true, "A late call has set the retention again.");
-        Client.Require((await topics.DescribeAsync(partition)).LogStartOffset <= kept.Offset, "A late call has deleted a newer record.");
+        PartitionDescription log = await topics.DescribeAsync(partition);
+        Client.Require(log.LogStartOffset <= kept.Offset, "A late call has deleted a newer record.");
+        Client.Require(log.LogEndOffset.Value == 1, "A late call has appended a record of an earlier topic.");
     }
 }

@@ -108,11 +108,7 @@ internal sealed class KafkaClient(Cluster cluster, string name)
         switch (route)
         {
             case Route.Leader(var topic, var partition):
-                var metadata = await TryAskAsync<MetadataResponse>(
-                    Route.AnyBroker,
-                    new MetadataRequest { Topics = [new() { Name = topic }] },
-                    12
-                );
+                var metadata = await TryAskAsync<MetadataResponse>(Route.AnyBroker, Requests.Describe(topic), 12);
                 return metadata?.Topics[0].Partitions.FirstOrDefault(each => each.PartitionIndex == partition)?.LeaderId ?? -1;
             case Route.Coordinator(var key, var type):
                 var request = new FindCoordinatorRequest { Key = key, KeyType = type };

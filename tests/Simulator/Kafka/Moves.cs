@@ -56,7 +56,7 @@ internal static class Moves
 
     private static async Task<MetadataResponse.MetadataResponsePartition?> TryDescribeAsync(this KafkaClient client, Route.Leader partition)
     {
-        var request = new MetadataRequest { Topics = [new() { Name = partition.Topic }], AllowAutoTopicCreation = false };
+        MetadataRequest request = Requests.Describe(partition.Topic);
         var metadata = await client.TryAskAsync<MetadataResponse>(Route.AnyBroker, request, 12);
         return metadata?.Topics[0].Partitions.FirstOrDefault(each => each.PartitionIndex == partition.Partition);
     }

@@ -46,6 +46,15 @@ internal static class Requests
         );
     }
 
+    /// <summary>Has a topic created as a producer does, by asking for it.</summary>
+    public static Task AutoCreateTopicAsync(this KafkaClient client, string topic) =>
+        client.AskAsync<MetadataResponse>(Route.AnyBroker, Describe(topic, mayCreate: true), 12, response =>
+            Retrying(response.Topics[0].ErrorCode, ErrorCode.InvalidReplicationFactor, ErrorCode.InvalidConfig)
+        );
+
+    public static MetadataRequest Describe(string topic, bool mayCreate = false) =>
+        new() { Topics = [new() { Name = topic }], AllowAutoTopicCreation = mayCreate };
+
     /// <summary>In a cluster with a tier, mostly returns the settings that move a topic's records there within seconds.</summary>
     public static (string Name, string Value)[] DrawTiering(this KafkaClient client) =>
         client.Cluster.Setup.Feature == FeatureKind.Tier && client.World.Chance(70)
@@ -54,14 +63,14 @@ internal static class Requests
 
     public static async Task<MetadataResponse.MetadataResponseTopic> DescribeAsync(this KafkaClient client, string topic)
     {
-        var request = new MetadataRequest { Topics = [new() { Name = topic }] };
+        MetadataRequest request = Describe(topic);
         return (await client.AskAsync<MetadataResponse>(Route.AnyBroker, request, 12, each => each.Topics[0].ErrorCode)).Response.Topics[0];
     }
 
-    public static async Task<ProducerSession> InitProducerAsync(this KafkaClient client, string? transactionalId)
+    public static async Task<ProducerSession> InitProducerAsync(this KafkaClient client, string? transactionalId, Route? route = null)
     {
         var request = new InitProducerIdRequest { TransactionalId = transactionalId, TransactionTimeoutMs = 10_000 };
-        Route route = transactionalId is null ? Route.AnyBroker : Route.Transaction(transactionalId);
+        route ??= transactionalId is null ? Route.AnyBroker : Route.Transaction(transactionalId);
         (InitProducerIdResponse response, _) = await client.AskAsync<InitProducerIdResponse>(route, request, 5, each => each.ErrorCode);
         return new ProducerSession(transactionalId, response.ProducerId, response.ProducerEpoch);
     }

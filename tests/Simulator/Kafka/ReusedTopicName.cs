@@ -13,8 +13,12 @@ internal sealed class ReusedTopicName(KafkaClient client, string name, params (s
     {
         while (true)
         {
-            await client.CreateTopicAsync(name, partitionCount: 1, configs);
-            var request = new MetadataRequest { Topics = [new() { Name = name }] };
+            await (
+                configs is [] && client.World.Chance(50)
+                    ? client.AutoCreateTopicAsync(name)
+                    : client.CreateTopicAsync(name, partitionCount: 1, configs)
+            );
+            MetadataRequest request = Requests.Describe(name);
             if (await client.TryAskAsync<MetadataResponse>(Route.AnyBroker, request, 12) is { Topics: [{ ErrorCode: 0 } topic] })
             {
                 Id = topic.TopicId;

@@ -54,8 +54,16 @@ internal sealed class BrokerSilo : SimulatedSilo
             .AddClocks(process)
             .AddSingleton<Readiness>()
             .AddPartitions(Machine.DataDirectory, collectsWhenIdle: false)
-            .AddZNodes(Machine.DataDirectory, new ZNodeOptions { CheckpointBytes = 8 * 1024 })
-            .AddKafkaGateway(new(), new KafkaListener(machine.Node, View.DnsHostName, KafkaPort, Rack: null), new(1, 3, AutoCreate: false))
+            .AddZNodes(
+                Machine.DataDirectory,
+                new ZNodeOptions
+                {
+                    CheckpointBytes = 8 * 1024,
+                    ContainerCheckMs = 3_000,
+                    EnforceQuota = true,
+                }
+            )
+            .AddKafkaGateway(new(), new KafkaListener(machine.Node, View.DnsHostName, KafkaPort, Rack: null), new(1, 3, AutoCreate: true))
             .AddSingleton<KafkaConnectionHandler>()
             .AddSingleton(_ => new UserDirectory(new Dictionary<string, string>(), Get<ISecurityStore>(), secret: [0]));
         if (cluster.Setup.HasZooKeeper)
@@ -170,7 +178,6 @@ internal sealed class BrokerSilo : SimulatedSilo
             new TopicOptions
             {
                 DefaultReplicationFactor = 3,
-                AutoCreate = false,
                 Defaults = new Dictionary<string, string> { [TopicConfigs.UndoMs] = "0" },
             },
             new GroupOptions { OffsetsPartitions = CoordinatorPartitions },

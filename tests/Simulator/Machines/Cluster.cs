@@ -31,7 +31,7 @@ internal sealed class Cluster
         Machines = [.. Enumerable.Range(1, setup.NodeCount).Select(number => new Machine(this, number))];
         AllMachines = setup.HasDatabase ? [new Machine(this, Machine.DatabaseNumber), .. Machines] : Machines;
         var topic = new TopicId(world.NewGuid());
-        Tree = new PartitionCheck(this, "the tree", NewRow(TreePartition.TopicId, 0, [.. Machines], inSyncCount: 3));
+        Tree = new PartitionCheck(this, "the tree", NewRow(TreePartition.TopicId, 0, DrawRoles(Machines), inSyncCount: 3));
         Topic =
         [
             .. Enumerable
@@ -160,19 +160,25 @@ internal sealed class Cluster
             new InSyncSet([.. replicas.Take(inSyncCount).Select(machine => machine.Replica)], Version: 0)
         );
 
+    // The first ones get a role. With whole silos, the clients and the balancer do not depend on which those are.
+    private Machine[] DrawRoles(IEnumerable<Machine> machines)
+    {
+        Machine[] order = [.. machines];
+        World.Random.Shuffle(Setup is { HasBrokers: true, Restored: null } ? order : []);
+        return order;
+    }
+
     private void CreateStore()
     {
+        Machine[] voters = Setup.HasDatabase ? [AllMachines[0]] : DrawRoles(Machines)[..Setup.VoterCount];
         Member[] members =
         [
-            .. AllMachines.Select(
-                (machine, index) =>
-                    new Member(
-                        machine.Number,
-                        World.NewGuid(),
-                        StoreMember.AddressOf(machine),
-                        index < Setup.VoterCount ? MemberRole.Voter : MemberRole.Observer
-                    )
-            ),
+            .. AllMachines.Select(machine => new Member(
+                machine.Number,
+                World.NewGuid(),
+                StoreMember.AddressOf(machine),
+                voters.Contains(machine) ? MemberRole.Voter : MemberRole.Observer
+            )),
         ];
         var content = Save.Of(members, StoreState.Empty.Apply(Partitions.Select(partition => LeadershipRows.Put(partition.Row))));
         foreach ((Machine machine, Member member) in AllMachines.Zip(members))

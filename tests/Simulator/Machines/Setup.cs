@@ -31,7 +31,7 @@ internal sealed record Setup
 
     public required bool HasWriteAheadLog { get; init; }
 
-    /// <summary>The one node whose disk may be lost, rot or roll back; 0 for none.</summary>
+    /// <summary>The one node whose disk may be lost. Without whole silos, it may also rot or roll back. 0 for none.</summary>
     public required int FragileNode { get; init; }
 
     public required FeatureKind Feature { get; init; }
@@ -129,14 +129,17 @@ internal sealed record Setup
         };
     }
 
-    // Only the checks of single partitions know when a disk may be lost.
     public static Setup DrawWithBrokers(World world)
     {
         Setup setup = Draw(world);
+        int fragileNode = world.Chance(40) ? world.Random.Next(1, setup.NodeCount + 1) : 0;
         return setup with
         {
             HasBrokers = true,
-            FragileNode = 0,
+            FragileNode = fragileNode,
+            // With fewer, the lost disk may have had the only copy of a record.
+            InSyncMin = fragileNode == 0 ? setup.InSyncMin : 2,
+            HasZooKeeper = world.Chance(20),
             RestartWaitMs = Math.Min(setup.RestartWaitMs, 10_000),
             ReplicationFactor = 3,
             Flushes = true,

@@ -21,7 +21,8 @@ internal sealed class BrokerSchedule : ISchedule
     public BrokerSchedule(World world, Focus focus)
     {
         (_world, _focus) = (world, focus);
-        Cluster = new Cluster(world, Setup.DrawWithBrokers(world) with { HasZooKeeper = focus is Focus.ZooKeeper or Focus.Apps });
+        Setup setup = Setup.DrawWithBrokers(world);
+        Cluster = new Cluster(world, setup with { HasZooKeeper = setup.HasZooKeeper || focus is Focus.ZooKeeper or Focus.Apps });
         (_faults, _coordinators, _problems) = (new RandomFaults(Cluster), new CoordinatorCheck(Cluster), new ProblemCheck(Cluster));
         (_clients, _auditors) = WorkloadMix.Draw(Cluster, focus);
         _operator =
@@ -41,6 +42,7 @@ internal sealed class BrokerSchedule : ISchedule
             ("duplicate activations", Cluster.Directory.DuplicateCount),
             ("reloaded coordinators", _coordinators.Count),
             ("uploads", Cluster.Bucket.UploadCount),
+            ("lost disks", _faults.LostDiskCount),
             ("long faults", _longFaults.Count),
             ("healed clusters", _longFaults.HealedCount),
             ("explained outages", _longFaults.ExplainedCount),
@@ -49,6 +51,8 @@ internal sealed class BrokerSchedule : ISchedule
     public async Task RunAsync()
     {
         _world.Note($"{Cluster.Setup}");
+        // The silo that is ready first becomes the controller.
+        await Task.WhenAll(Cluster.AllMachines.Select(StartSoonAsync));
         _faults.End();
         Array.ForEach(_clients, client => _world.Spawn(client.RunAsync));
         await (_world.Chance(85) ? _world.AwaitProgressAsync(_clients) : Task.CompletedTask);
@@ -82,5 +86,11 @@ internal sealed class BrokerSchedule : ISchedule
         await _coordinators.RunAsync();
         await (Cluster.Setup.HasBackups ? new Restore(Cluster, _clients).RunAsync() : Task.CompletedTask);
         IsOver = true;
+    }
+
+    private async Task StartSoonAsync(Machine machine)
+    {
+        await _world.DelayAsync(_world.Between(0, _world.Pick(1, 1_500)));
+        machine.Start();
     }
 }

@@ -19,6 +19,8 @@ internal sealed class RandomFaults(Cluster cluster)
 
     public int RollBackCount { get; private set; }
 
+    public int LostDiskCount { get; private set; }
+
     public int RotCount { get; private set; }
 
     private Machine AnyMachine =>
@@ -32,7 +34,7 @@ internal sealed class RandomFaults(Cluster cluster)
     {
         // With whole silos, an operator makes these changes through the gateway.
         Action[] changes = cluster.Setup.HasBrokers ? [] : [Reassign, MoveLeader, cluster.ChangeCommitRule];
-        Action[] losses = cluster.Setup.HasBrokers ? [StopBucket] : [LoseDisk, RollBack, RollBack, RollBack, Rot];
+        Action[] losses = cluster.Setup.HasBrokers ? [StopBucket, LoseDisk] : [LoseDisk, RollBack, RollBack, RollBack, Rot];
         Action[] kinds =
         [
             Crash,
@@ -53,7 +55,10 @@ internal sealed class RandomFaults(Cluster cluster)
         Action[] chosen = [.. kinds.Where(_ => _world.Chance(45)).DefaultIfEmpty(Crash)];
         (_isOn, cluster.Network.FaultPercent, cluster.NoticePercent) = (true, _world.Pick(0, 0.3, 2), _world.Pick(3, 15, 60));
         _world.Every(_world.Pick(1_000, 2_000, 4_000), () => (_isOn && Alone.IsCompleted ? _world.Pick(chosen) : null)?.Invoke());
-        _world.Every(2_000, CopyDisk);
+        if (!cluster.Setup.HasBrokers)
+        {
+            _world.Every(2_000, CopyDisk);
+        }
     }
 
     /// <summary>Ends every fault, and starts the machines that are not away.</summary>
@@ -236,6 +241,7 @@ internal sealed class RandomFaults(Cluster cluster)
         if (FindSpare() is { } machine)
         {
             machine.ReplaceDisk();
+            LostDiskCount++;
             Later(machine.Start);
         }
     }

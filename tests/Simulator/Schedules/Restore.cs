@@ -1,5 +1,6 @@
 using StreamCoord.Grains.Backups;
 using StreamCoord.Log.Storage;
+using StreamCoord.Simulator.Features;
 using StreamCoord.Simulator.Kafka;
 using StreamCoord.Simulator.Workloads;
 using StreamCoord.Simulator.ZooKeeper;
@@ -16,11 +17,21 @@ internal sealed class Restore(Cluster original, Workload[] clients)
     {
         await _world.UntilAsync(() => original.Bucket.Archives is [] ? "no backup is stored." : null);
         ZooKeeperSession? running = original.Setup.HasZooKeeper ? await OpenSessionAsync() : null;
-        original.ShutDown();
-        // A deletion may be in flight.
-        await _world.DelayAsync(100);
+        // Without a tier, the backup needs nothing else in the bucket, and the cluster may run on.
+        RunningProducer? producer = original.Setup.Feature == FeatureKind.Tier ? null : new();
+        if (producer is null)
+        {
+            original.ShutDown();
+            // A deletion may be in flight.
+            await _world.DelayAsync(100);
+        }
         var disk = new SimulatedDisk();
-        BackupManifest manifest = await UnpackAsync(_world.Pick(original.Bucket.Archives).Name, disk);
+        BackupManifest manifest = await UnpackAsync(
+            (producer is null ? _world.Pick(original.Bucket.Archives) : original.Bucket.Archives[^1]).Name,
+            disk
+        );
+        await RunAsync(new KafkaClient(original, "a running producer"), client => producer?.StartAsync(client) ?? Task.CompletedTask);
+        original.ShutDown();
         Cluster restored = original.CreateSuccessor(
             original.Setup with
             {
@@ -51,11 +62,20 @@ internal sealed class Restore(Cluster original, Workload[] clients)
         double beganMs = (manifest.TakenAt - SimulatedProcess.Origin).TotalMilliseconds / SimulatedProcess.RateMax;
         foreach (Workload workload in clients)
         {
-            var client = new KafkaClient(restored, $"{workload.Client} after the restore");
-            Task check = workload.CheckRestoredAsync(client, beganMs);
-            await _world.UntilAsync(() => check.IsCompleted ? null : $"{client} cannot finish. Last: {client.LastAttempt}");
-            await check;
+            await RunAsync(new KafkaClient(restored, $"{workload.Client} after the restore"), client =>
+                workload.CheckRestoredAsync(client, beganMs)
+            );
         }
+        await RunAsync(new KafkaClient(restored, "a producer after the restore"), client =>
+            producer?.CheckAsync(client) ?? Task.CompletedTask
+        );
+    }
+
+    private async Task RunAsync(KafkaClient client, Func<KafkaClient, Task> step)
+    {
+        Task running = step(client);
+        await _world.UntilAsync(() => running.IsCompleted ? null : $"{client} cannot finish. Last: {client.LastAttempt}");
+        await running;
     }
 
     // Returns a session that every backup has.

@@ -116,7 +116,11 @@ internal sealed class UndoneTopic(Cluster cluster) : Workload(cluster, "undone",
         StoredTopic? topic = null;
         while (topic is null)
         {
-            await Client.CreateTopicAsync(Topic, partitionCount: 1, configs);
+            await (
+                configs is [] && World.Chance(50)
+                    ? Client.AutoCreateTopicAsync(Topic)
+                    : Client.CreateTopicAsync(Topic, partitionCount: 1, configs)
+            );
             topic = await ReadAsync(Topic);
         }
         await Client.ProduceAsync(new(Topic, 0), topic.TopicId.Value, value);

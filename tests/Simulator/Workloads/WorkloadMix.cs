@@ -20,18 +20,21 @@ internal sealed record WorkloadMix(Workload[] Clients, Workload[] Auditors)
 
     public static WorkloadMix Draw(Cluster cluster, Focus focus)
     {
-        if (focus is Focus.Kafka or Focus.Undo)
-        {
-            return new(focus == Focus.Undo ? [new UndoneTopic(cluster)] : DrawKafka(cluster), []);
-        }
-        World world = cluster.World;
+        (World world, Setup setup) = (cluster.World, cluster.Setup);
         List<SessionHistory> histories = [];
-        Workload[] zooKeeper = focus == Focus.ZooKeeper || world.Chance(BesidePercent) ? DrawZooKeeper(cluster, histories) : [];
-        Workload[] apps = !cluster.Setup.HasFewGroups && (focus == Focus.Apps || world.Chance(BesidePercent)) ? DrawApps(cluster) : [];
+        Workload[] zooKeeper = Has(Focus.ZooKeeper, setup.HasZooKeeper) ? DrawZooKeeper(cluster, histories) : [];
+        Workload[] others =
+        [
+            .. !setup.HasFewGroups && Has(Focus.Apps, setup.HasZooKeeper) ? DrawApps(cluster) : [],
+            .. Has(Focus.Undo, !setup.HasFewGroups) ? new Workload[] { new UndoneTopic(cluster) } : [],
+        ];
+        bool hasKafka = Has(Focus.Kafka, !setup.HasFewGroups || others is []) || (zooKeeper, others) is ([], []);
         return new(
-            [.. zooKeeper, .. apps, .. world.Chance(BesidePercent) || (zooKeeper, apps) is ([], []) ? DrawKafka(cluster) : []],
+            [.. zooKeeper, .. others, .. hasKafka ? DrawKafka(cluster) : []],
             zooKeeper is [] ? [] : [new TreeAuditor(cluster, histories)]
         );
+
+        bool Has(Focus kind, bool mayRunBeside) => kind == focus || (mayRunBeside && world.Chance(BesidePercent));
     }
 
     private static Workload[] DrawKafka(Cluster cluster)
@@ -75,6 +78,8 @@ internal sealed record WorkloadMix(Workload[] Clients, Workload[] Auditors)
             [new HostedHandlers(cluster, isQueue: false)],
             [new HostedHandlers(cluster, isQueue: true)],
             [new TopicAdministrator(cluster)],
+            [new GroupAdministrator(cluster)],
+            [new PrivateTree(cluster)],
         ];
         return [.. all.Where(_ => cluster.World.Chance(35)).DefaultIfEmpty(all[0]).SelectMany(each => each)];
     }
