@@ -47,7 +47,7 @@ internal abstract class CoordinatorPartitions<TTerm>(
     /// <summary>Returns the partitions that this silo leads and that have ever been written to.</summary>
     public async Task<IReadOnlyList<CoordinatorPartition<TTerm>>> FindUsedAsync() => (await FindLedAsync()).Used;
 
-    /// <summary>Returns the indexes of the partitions that this silo leads, and those of them that have ever been written to.</summary>
+    /// <summary>Returns the indexes of the partitions that this silo leads, and those of them that may have been written to.</summary>
     public async Task<(IReadOnlyList<int> Led, IReadOnlyList<CoordinatorPartition<TTerm>> Used)> FindLedAsync()
     {
         CoordinatorPartition<TTerm>[] all = EnsureAll();
@@ -59,7 +59,8 @@ internal abstract class CoordinatorPartitions<TTerm>(
             if (await replicas.FindAsync(topic.TopicId, partition) is { MayLead: true } replica)
             {
                 led.Add(partition);
-                if (await replica.HasRecordsAsync())
+                // The row can name this node although its disk was replaced, or another has taken over. Its empty log then proves nothing.
+                if (await replica.HasRecordsAsync() || (replica.Row.LeaderNode is not null && replica.FindTerm()?.HoldsLease != true))
                 {
                     used.Add(all[partition]);
                 }
