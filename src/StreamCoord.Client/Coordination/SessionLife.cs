@@ -63,6 +63,9 @@ internal sealed class SessionLife : IAsyncDisposable
     /// <summary>The clock.</summary>
     public TimeProvider Time => _calls.Time;
 
+    /// <inheritdoc cref="GrainCalls.NewId"/>
+    public Func<Guid> NewId => _calls.NewId;
+
     /// <summary>Opens the session. If a response is lost, the session created by that attempt is left to expire.</summary>
     /// <exception cref="ZNodeException">The cluster rejected the request or did not respond in time.</exception>
     public async Task OpenAsync(int timeoutMs, CancellationToken cancellationToken)

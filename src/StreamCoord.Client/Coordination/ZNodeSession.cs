@@ -44,6 +44,9 @@ public sealed class ZNodeSession : IAsyncDisposable
 
     internal TimeProvider Time => _life.Time;
 
+    /// <inheritdoc cref="GrainCalls.NewId"/>
+    internal Func<Guid> NewId => _life.NewId;
+
     internal static async Task<ZNodeSession> OpenAsync(
         ZNodeConnections connections,
         ZNodeSessionOptions options,

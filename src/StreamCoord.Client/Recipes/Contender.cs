@@ -17,7 +17,7 @@ internal sealed class Contender(ZNodeSession session, string path, string kind, 
 {
     private const int CounterDigits = 10;
 
-    private readonly string _prefix = $"{Guid.NewGuid():N}{kind}";
+    private readonly string _prefix = $"{session.NewId():N}{kind}";
     private string? _own;
 
     /// <inheritdoc/>

@@ -62,7 +62,7 @@ internal sealed class BrokerSchedule : ISchedule
         {
             _faults.Start();
         }
-        Cluster.Network.LateCallPercent = _world.Pick(0, 0, 5);
+        Cluster.Network.LateCallPercent = _world.Pick(0, 4, 12);
         Array.ForEach(_clients, client => (client.MayMove, client.MayFail) = (_operator is Operator, true));
         await _world.DelayAsync(FaultyMs);
         Array.ForEach(_clients, client => (client.MayMove, client.MayFail) = (false, false));

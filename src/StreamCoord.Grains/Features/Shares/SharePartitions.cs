@@ -24,6 +24,8 @@ internal sealed class SharePartitions(
     private const int BytesMax = 4 * 1024 * 1024;
     private const int WaitAfterErrorMs = 250;
 
+    private int _turn;
+
     public async ValueTask<SharedTopic?> FindTopicAsync(string name)
     {
         if (topics.Current.Find(name) is { } known)
@@ -119,7 +121,9 @@ internal sealed class SharePartitions(
     {
         List<TakenRecords> replies = [];
         bool hasOpened = false;
-        foreach (SharePartitionId partition in partitions.Shuffle())
+        // Each request has another order, so that no partition starves. A simulation can repeat it, unlike a shuffle.
+        int turn = Interlocked.Increment(ref _turn);
+        foreach (SharePartitionId partition in partitions.OrderBy(each => HashCode.Combine(turn, each.Partition, each.TopicId)))
         {
             TakenRecords taken = await TakeFromAsync(groupId, partition, left);
             int count = taken.Count;
