@@ -24,21 +24,22 @@ internal static class ConfigVersion
         // A round is repeated only if another change has succeeded.
         while (true)
         {
-            T reply = await ask(() => CallAsync(Zxid.Zero, validateOnly: true)).ConfigureAwait(false);
+            T reply = await ask(() => CallAsync(Zxid.Zero, () => alter(true))).ConfigureAwait(false);
             if (read(reply) is (ErrorCode.None, var version))
             {
-                reply = await ask(() => CallAsync(version, validateOnly: false)).ConfigureAwait(false);
+                reply = await ask(() => CallAsync(version, () => alter(false))).ConfigureAwait(false);
             }
             if (read(reply).Error != ErrorCode.InvalidUpdateVersion)
             {
                 return reply;
             }
         }
+    }
 
-        async Task<T> CallAsync(Zxid version, bool validateOnly)
-        {
-            RequestContext.Set(Key, version.Value);
-            return await alter(validateOnly).ConfigureAwait(false);
-        }
+    /// <summary>Makes a call that names a version. Zero names none, also if the current call has named one.</summary>
+    public static async Task<T> CallAsync<T>(Zxid version, Func<Task<T>> call)
+    {
+        RequestContext.Set(Key, version.Value);
+        return await call().ConfigureAwait(false);
     }
 }

@@ -7,7 +7,7 @@ namespace StreamCoord;
 /// <param name="PauseMsMax">Each pause is twice as long as the one before, up to this. By default, all are the same.</param>
 internal readonly record struct Retry(TimeProvider Time, TimeSpan Deadline, int PauseMs, int PauseMsMax = 0)
 {
-    /// <summary>True in the client, which must not wait for its app's synchronization context. A grain must stay on its scheduler.</summary>
+    /// <summary>True in the client, which must not wait for its app's synchronization context. Grains keep their scheduler.</summary>
     public bool LeavesContext { get; init; }
 
     /// <summary>

@@ -43,7 +43,9 @@ internal sealed class TopicHandle(IGrainFactory grains, string name, TopicId id)
     {
         ITopicGrain topic = grains.GetGrain<ITopicGrain>(name);
         TopicId? meant = null;
-        return validateOnly ? AlterAsync(isDry: true) : ConfigVersion.AlterAsync(AlterAsync, Read, ask);
+        return validateOnly
+            ? ConfigVersion.CallAsync(Zxid.Zero, () => AlterAsync(isDry: true))
+            : ConfigVersion.AlterAsync(AlterAsync, Read, ask);
 
         Task<TopicReply> AlterAsync(bool isDry) => CallAsync(meant, () => topic.AlterConfigs(changes, isDry));
 
@@ -91,7 +93,7 @@ internal sealed class TopicHandle(IGrainFactory grains, string name, TopicId id)
     }
 
     /// <summary>Makes a call of another interface of the topic's grain.</summary>
-    public Task<T> CallAsync<T>(Func<Task<T>> call) => CallAsync(IsByName ? null : id, call);
+    public Task<T> CallAsync<T>(Func<Task<T>> call) => CallAsync(IsByName ? null : id, () => ConfigVersion.CallAsync(Zxid.Zero, call));
 
     /// <summary>Makes a call that names a topic's id, or none.</summary>
     /// <remarks>Async, so that the context does not reach the caller's later calls.</remarks>

@@ -152,6 +152,7 @@ internal sealed class BatchSender(TopicPartition partition, TopicId topicId, Sen
         ConditionHandling conditions = batch.ConditionalCalls.Count > 0 ? ConditionHandling.Required : ConditionHandling.IfIndexed;
         while (true)
         {
+            TopicId meant = _topicId;
             (BatchOutcome outcome, bool isUncertain, bool mayPass) = await TryAppendAsync(
                     data,
                     conditions,
@@ -175,11 +176,17 @@ internal sealed class BatchSender(TopicPartition partition, TopicId topicId, Sen
                     Refusal = refusal with { Batch = Again(refused, isUncertain: true).Bytes },
                 };
             }
+            // An attempt for a former topic of this name does not count, however late the batch is.
             if (
                 !mayPass
                 || identity.ProducerId < 0
-                || IsLate(batch)
-                || !await TryWaitAsync(backoff ??= new Backoff(FirstBackoffMs, BackoffMsMax), given.Token).ConfigureAwait(false)
+                || (
+                    meant == _topicId
+                    && (
+                        IsLate(batch)
+                        || !await TryWaitAsync(backoff ??= new Backoff(FirstBackoffMs, BackoffMsMax), given.Token).ConfigureAwait(false)
+                    )
+                )
             )
             {
                 return BatchOutcome.Failed(failure with { MayBeWritten = mayBeWritten });

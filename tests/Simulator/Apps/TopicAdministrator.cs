@@ -37,7 +37,7 @@ internal sealed class TopicAdministrator(Cluster cluster) : AppWorkload(cluster,
         await topics.AlterConfigsAsync(Name, [new(TopicConfigs.RetentionMs, null)]);
         await topics.DeleteRecordsAsync(partition, Offset.None);
         DeliveryReport kept = await producer.ProduceAsync(Name, OutgoingRecord.Of(null, NewValue()));
-        await app.DelayAsync(World.Between(0, World.Pick(100, 5_000)));
+        await app.DelayAsync(World.Between(0, World.Pick(1, 100, 5_000)));
 
         // While its grain is active twice, a description can be out of date.
         TopicDescription? topic = await topics.FindAsync(Name);

@@ -4,7 +4,7 @@ using StreamCoord.Topics;
 
 namespace StreamCoord.Grains.Tests.LateCalls;
 
-/// <summary>Any call can arrive twice, or after its target was created again. So each method of the server's grains needs a decision.</summary>
+/// <summary>Any call can arrive twice, or after its target was created again. So each grain method of the server needs a guard.</summary>
 public sealed class GrainMethodTests
 {
     private static readonly string[] ReadVerbs =
@@ -21,7 +21,7 @@ public sealed class GrainMethodTests
         "Verify",
     ];
 
-    /// <summary>The methods that no test here delivers late, by what makes them harmless. A name without a method covers an interface.</summary>
+    /// <summary>The methods that no test here delivers late, by their guard. A name without a method covers an interface.</summary>
     private static readonly Dictionary<string, string> Guarded = new()
     {
         ["It names a member and its generation or epoch."] =

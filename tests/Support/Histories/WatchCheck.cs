@@ -10,6 +10,9 @@ internal sealed class WatchCheck
 {
     private readonly TreeFacts _facts;
     private readonly List<Watch> _watches = [];
+
+    // As in ZooKeeper, each restored watch gets an event of its own. These were ended by another's, so theirs is still to come.
+    private readonly List<Watch> _owed = [];
     private readonly HashSet<Change> _notified = [];
     private readonly List<string> _failures = [];
     private Notification? _last;
@@ -56,11 +59,18 @@ internal sealed class WatchCheck
 
     private void Take(SessionHistory session, Notification notification)
     {
-        if (!_watches.Exists(watch => watch.Covers(notification.Path, notification.Type)))
+        if (_owed.Find(IsFired) is { } restored)
+        {
+            _owed.Remove(restored);
+            return;
+        }
+        if (!_watches.Exists(IsFired))
         {
             _failures.Add($"{session} has no watch for {notification}.");
         }
-        _watches.RemoveAll(watch => !watch.IsPersistent && watch.Covers(notification.Path, notification.Type));
+        List<Watch> ended = _watches.FindAll(watch => !watch.IsPersistent && IsFired(watch));
+        _owed.AddRange(ended.Where(watch => watch.Connection != notification.Connection).Skip(1));
+        _watches.RemoveAll(ended.Contains);
         if (notification.Zxid is { } zxid)
         {
             bool isRepeated = !_notified.Add(new Change(notification.Path, notification.Type, zxid));
@@ -70,10 +80,13 @@ internal sealed class WatchCheck
             }
             _last = notification;
         }
+
+        bool IsFired(Watch watch) => watch.Covers(notification.Path, notification.Type);
     }
 
     private void Take(Reply reply)
     {
+        _owed.Clear();
         foreach (Watch watch in _watches)
         {
             if (watch.Connection != reply.Connection && watch.Kind is not (Kind.Data or Kind.Children))
