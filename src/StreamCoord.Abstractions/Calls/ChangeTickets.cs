@@ -6,38 +6,51 @@ namespace StreamCoord;
 /// The receiver holds the tickets, and revokes those of a name when its target changes. Thread-safe.
 /// </summary>
 /// <remarks>
-/// Both calls use the method of the change, so they need the same rights. The ticket travels in the request context. An older silo ignores
-/// that, and carries out the first call.
+/// Both calls use the method of the change, so they need the same rights. The ticket travels in the request context. An older silo carries
+/// out the first call, and passes the context on to the calls that it makes. That is why each kind of target has a key of its own.
 /// </remarks>
-internal sealed class ChangeTickets
+/// <param name="kind">The kind of the targets.</param>
+internal sealed class ChangeTickets(string kind)
 {
+    public const string OfGroups = "streamcoord.group-ticket";
+    public const string OfMirrors = "streamcoord.mirror-ticket";
+    public const string OfSubjects = "streamcoord.subject-ticket";
+
     /// <summary>The response to a registration, and to a ticket that is no longer valid. Nothing was changed.</summary>
     public const ErrorCode Refusal = ErrorCode.InvalidUpdateVersion;
 
     public const string RefusalMessage = "Another change came first, so nothing was changed. Try again.";
 
-    private const string TicketKey = "streamcoord.ticket";
     private const string IsNewKey = "streamcoord.ticket-is-new";
-    private const int CountMax = 4_096;
+    private const int ValidMax = 4_096;
+    private const int UsedMax = 64;
 
-    // Oldest first, and its own lock. A caller whose ticket was dropped registers another.
+    // Both have the oldest first, and are guarded by a lock on _valid. A caller whose ticket was dropped registers another.
     private readonly List<(string Name, Guid Ticket)> _valid = [];
+    private readonly List<(Guid Ticket, Task Reply)> _used = [];
 
     /// <summary>Whether the current call registers or uses a ticket.</summary>
-    public static bool IsCarried => RequestContext.Get(TicketKey) is not null;
+    public bool IsCarried => RequestContext.Get(kind) is not null;
 
     /// <summary>Makes a change with a ticket. A grain that forwards a call passes on the ticket of its caller.</summary>
+    /// <param name="kind">The kind of the target.</param>
     /// <param name="change">The call.</param>
     /// <param name="isRefusal">Whether a response is the <see cref="Refusal"/>.</param>
     /// <param name="ask">Makes each call, and may retry it or limit its time. By default, a call is made once.</param>
-    public static async Task<T> SendAsync<T>(Func<Task<T>> change, Func<T, bool> isRefusal, Func<Func<Task<T>>, Task<T>>? ask = null)
+    /// <exception cref="OperationRefusedException">See <see cref="RequireFirstAttempt"/>.</exception>
+    public static async Task<T> SendAsync<T>(
+        string kind,
+        Func<Task<T>> change,
+        Func<T, bool> isRefusal,
+        Func<Func<Task<T>>, Task<T>>? ask = null
+    )
     {
-        if (IsCarried)
+        if (RequestContext.Get(kind) is not null)
         {
             return await change().ConfigureAwait(false);
         }
         ask ??= call => call();
-        while (true)
+        for (int attempts = 0; ; attempts = 0)
         {
             // Each attempt registers a ticket of its own, so that a late attempt cannot revive one that was sent with the change.
             Guid ticket = default;
@@ -47,14 +60,52 @@ internal sealed class ChangeTickets
             {
                 return reply;
             }
-        }
+            RequireFirstAttempt(attempts);
 
-        async Task<T> CallAsync(Guid ticket, bool isNew)
-        {
-            RequestContext.Set(TicketKey, ticket);
-            RequestContext.Set(IsNewKey, isNew);
-            return await change().ConfigureAwait(false);
+            async Task<T> CallAsync(Guid sent, bool isNew)
+            {
+                attempts += isNew ? 0 : 1;
+                RequestContext.Set(kind, sent);
+                RequestContext.Set(IsNewKey, isNew);
+                return await change().ConfigureAwait(false);
+            }
         }
+    }
+
+    /// <summary>A refused change starts again, unless an earlier attempt may have made it. It would then undo a later one.</summary>
+    /// <exception cref="OperationRefusedException">The outcome is unknown.</exception>
+    public static void RequireFirstAttempt(int attempts) =>
+        OperationRefusedException.ThrowIfFailed(
+            attempts > 1 ? ErrorCode.RequestTimedOut : ErrorCode.None,
+            "The change got no response, and may have been made. Repeating it could undo a later change, so read the present state first."
+        );
+
+    /// <summary>Makes a change if <see cref="TryPass"/> allows it. A retry gets the response to the first attempt.</summary>
+    /// <param name="name">The name of the target.</param>
+    /// <param name="change">Makes the change.</param>
+    /// <param name="errorOf">Returns a response's error.</param>
+    /// <param name="refuse">Builds the response for an error.</param>
+    public async Task<T> RunAsync<T>(string name, Func<Task<T>> change, Func<T, ErrorCode> errorOf, Func<ErrorCode, string, T> refuse)
+    {
+        var ticket = RequestContext.Get(kind) as Guid?;
+        if (FindReply(ticket) is Task<T> first && await first is var known && !errorOf(known).IsRetriable())
+        {
+            return known;
+        }
+        if (!TryPass(name))
+        {
+            return refuse(Refusal, RefusalMessage);
+        }
+        Task<T> reply = change();
+        if (ticket is { } used)
+        {
+            lock (_valid)
+            {
+                _used.RemoveRange(0, _used.Count / UsedMax);
+                _used.Add((used, reply));
+            }
+        }
+        return await reply;
     }
 
     /// <summary>Returns true if the current call may make its change now. So may a call without a ticket.</summary>
@@ -62,14 +113,14 @@ internal sealed class ChangeTickets
     /// <param name="revokes">False for a change that other changes may follow unseen.</param>
     public bool TryPass(string name, bool revokes = true)
     {
-        (object? carried, bool isNew) = (RequestContext.Get(TicketKey), RequestContext.Get(IsNewKey) is true);
+        (object? carried, bool isNew) = (RequestContext.Get(kind), RequestContext.Get(IsNewKey) is true);
         // The calls that the change makes need tickets of their own.
-        RequestContext.Remove(TicketKey);
+        RequestContext.Remove(kind);
         lock (_valid)
         {
             if (carried is Guid registered && isNew)
             {
-                _valid.RemoveRange(0, _valid.Count / CountMax);
+                _valid.RemoveRange(0, _valid.Count / ValidMax);
                 _valid.Add((name, registered));
                 return false;
             }
@@ -87,6 +138,14 @@ internal sealed class ChangeTickets
         lock (_valid)
         {
             _valid.RemoveAll(each => each.Name == name);
+        }
+    }
+
+    private Task? FindReply(Guid? ticket)
+    {
+        lock (_valid)
+        {
+            return _used.Find(each => each.Ticket == ticket).Reply;
         }
     }
 }

@@ -8,12 +8,17 @@ internal static class ConfigVersion
 {
     private const string Key = "streamcoord.topic-config";
 
-    /// <summary>In a grain: false if the caller has validated its changes against another version.</summary>
-    public static bool IsMeant(Zxid present) => RequestContext.Get(Key) is not long meant || meant is 0 || meant == present.Value;
+    /// <summary>In a grain: the version that the caller has validated its changes against, if any.</summary>
+    public static Zxid? Meant => RequestContext.Get(Key) is long meant and not 0 ? new Zxid(meant) : null;
+
+    /// <summary>In a grain: true if changes leave a configuration as it is. They need no version, so a retry of them succeeds.</summary>
+    public static bool AreSame(IReadOnlyDictionary<string, string> present, IReadOnlyDictionary<string, string> changed) =>
+        present.Count == changed.Count && !changed.Except(present).Any();
 
     /// <param name="alter">The call. Its argument is true if it must only validate.</param>
     /// <param name="read">Returns a response's error, and the version that a validation has found. An older silo reports zero.</param>
     /// <param name="ask">Makes each call, and may retry it. By default, a call is made once.</param>
+    /// <exception cref="OperationRefusedException">See <see cref="ChangeTickets.RequireFirstAttempt"/>.</exception>
     public static async Task<T> AlterAsync<T>(
         Func<bool, Task<T>> alter,
         Func<T, (ErrorCode Error, Zxid Version)> read,
@@ -24,15 +29,22 @@ internal static class ConfigVersion
         // A round is repeated only if another change has succeeded.
         while (true)
         {
+            int attempts = 0;
             T reply = await ask(() => CallAsync(Zxid.Zero, () => alter(true))).ConfigureAwait(false);
             if (read(reply) is (ErrorCode.None, var version))
             {
-                reply = await ask(() => CallAsync(version, () => alter(false))).ConfigureAwait(false);
+                reply = await ask(() =>
+                    {
+                        attempts++;
+                        return CallAsync(version, () => alter(false));
+                    })
+                    .ConfigureAwait(false);
             }
             if (read(reply).Error != ErrorCode.InvalidUpdateVersion)
             {
                 return reply;
             }
+            ChangeTickets.RequireFirstAttempt(attempts);
         }
     }
 

@@ -7,13 +7,13 @@ internal static class GroupChanges
 {
     /// <inheritdoc cref="ChangeTickets.SendAsync"/>
     public static Task<GroupReply> SendAsync(Func<Task<GroupReply>> change, Func<Func<Task<GroupReply>>, Task<GroupReply>>? ask = null) =>
-        ChangeTickets.SendAsync(change, reply => reply.Error == ChangeTickets.Refusal, ask);
+        ChangeTickets.SendAsync(ChangeTickets.OfGroups, change, reply => reply.Error == ChangeTickets.Refusal, ask);
 
     /// <inheritdoc cref="ChangeTickets.SendAsync"/>
     public static Task<OffsetsReply> SendAsync(
         Func<Task<OffsetsReply>> change,
         Func<Func<Task<OffsetsReply>>, Task<OffsetsReply>>? ask = null
-    ) => ChangeTickets.SendAsync(change, reply => reply.Error == ChangeTickets.Refusal, ask);
+    ) => ChangeTickets.SendAsync(ChangeTickets.OfGroups, change, reply => reply.Error == ChangeTickets.Refusal, ask);
 
     /// <summary>Alters a group's configuration, as <see cref="ConfigVersion"/> describes.</summary>
     public static Task<GroupConfigReply> AlterAsync(

@@ -80,7 +80,7 @@ internal sealed class TopicHandle(IGrainFactory grains, string name, TopicId id)
     public async Task<DeleteRecordsReply> DeleteRecordsAsync(int partition, Offset before)
     {
         IPartitionGrain leader = grains.GetGrain<IPartitionGrain>(new TopicPartition(name, partition).ToString());
-        if (before == Offset.None)
+        if (before == Offset.None && !IsByName)
         {
             PartitionDescription log = await leader.Describe().ConfigureAwait(false);
             if (log.Error != ErrorCode.None)

@@ -101,10 +101,9 @@ public sealed class GroupAdmin
     /// <exception cref="StreamCoordException">A name or value is invalid.</exception>
     public async Task AlterConfigsAsync(string groupId, IReadOnlyList<ConfigChange> changes, CancellationToken cancellationToken = default)
     {
-        GroupConfigReply reply = await GroupChanges
-            .AlterAsync(_calls.Grains.GetGrain<IGroupConfigGrain>(groupId), changes, call =>
-                _calls.AskAsync(_ => call(), found => found.Error, cancellationToken)
-            )
+        IGroupConfigGrain group = _calls.Grains.GetGrain<IGroupConfigGrain>(groupId);
+        GroupConfigReply reply = await _calls
+            .ChangeAsync<GroupConfigReply>(ask => GroupChanges.AlterAsync(group, changes, ask), found => found.Error, cancellationToken)
             .ConfigureAwait(false);
         GrainCalls.Require(reply.Error, reply.Message);
     }
@@ -113,30 +112,29 @@ public sealed class GroupAdmin
     /// <exception cref="StreamCoordException">The group has members.</exception>
     public async Task<bool> DeleteAsync(string groupId, CancellationToken cancellationToken = default)
     {
-        int attempts = 0;
+        int retries = 0;
         IConsumerGroupGrain group = _calls.Grains.GetGrain<IConsumerGroupGrain>(groupId);
-        GroupReply reply = await GroupChanges
-            .SendAsync(
-                () =>
-                {
-                    attempts++;
-                    return group.Delete();
-                },
-                call =>
-                {
-                    // Only retries count.
-                    attempts--;
-                    return _calls.AskAsync(_ => call(), found => found.Error, cancellationToken);
-                }
-            )
+        GroupReply reply = await _calls
+            .ChangeAsync<GroupReply>(DeleteWithTicketAsync, found => found.Error, cancellationToken)
             .ConfigureAwait(false);
         if (reply.Error == ErrorCode.GroupIdNotFound)
         {
-            // Assume that an earlier attempt deleted it and the response was lost.
-            return attempts > 0;
+            // An older silo does not recognize a retry. Assume that an earlier attempt deleted the group and the response was lost.
+            return retries > 0;
         }
         GrainCalls.Require(reply.Error, reply.Message);
         return true;
+
+        Task<GroupReply> DeleteWithTicketAsync(Func<Func<Task<GroupReply>>, Task<GroupReply>> ask) =>
+            GroupChanges.SendAsync(group.Delete, call =>
+            {
+                retries = -1;
+                return ask(() =>
+                {
+                    retries++;
+                    return call();
+                });
+            });
     }
 
     private async Task ChangeOffsetsAsync(
@@ -146,8 +144,8 @@ public sealed class GroupAdmin
     )
     {
         IConsumerGroupGrain group = _calls.Grains.GetGrain<IConsumerGroupGrain>(groupId);
-        OffsetsReply reply = await GroupChanges
-            .SendAsync(() => call(group), attempt => _calls.AskAsync(_ => attempt(), found => found.Error, cancellationToken))
+        OffsetsReply reply = await _calls
+            .ChangeAsync<OffsetsReply>(ask => GroupChanges.SendAsync(() => call(group), ask), found => found.Error, cancellationToken)
             .ConfigureAwait(false);
         GrainCalls.Require(reply.Error, reply.Message);
         foreach (PartitionOutcome outcome in reply.Partitions)

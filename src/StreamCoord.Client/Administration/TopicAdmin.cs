@@ -77,8 +77,12 @@ public sealed class TopicAdmin
         CancellationToken cancellationToken = default
     ) =>
         Require(
-            await TopicHandle
-                .AlterConfigsAsync(_calls.Grains, name, changes, validateOnly: false, call => AskAsync(call, cancellationToken))
+            await _calls
+                .ChangeAsync<TopicReply>(
+                    ask => TopicHandle.AlterConfigsAsync(_calls.Grains, name, changes, validateOnly: false, ask),
+                    reply => reply.Error,
+                    cancellationToken
+                )
                 .ConfigureAwait(false)
         );
 
@@ -180,7 +184,9 @@ public sealed class TopicAdmin
         TopicHandle topic = await OpenAsync(partition.Topic, cancellationToken).ConfigureAwait(false);
         // Found once, so that a retry spares the records that were written meanwhile.
         Offset end =
-            before == Offset.None ? (await DescribeAsync(partition, cancellationToken).ConfigureAwait(false)).HighWatermark : before;
+            before == Offset.None && !topic.IsByName
+                ? (await DescribeAsync(partition, cancellationToken).ConfigureAwait(false)).HighWatermark
+                : before;
         DeleteRecordsReply reply = await ChangeAsync(
                 topic,
                 () => topic.DeleteRecordsAsync(partition.Partition, end),
@@ -218,10 +224,7 @@ public sealed class TopicAdmin
         topic.IsByName ? _calls.AskOnceAsync(_ => call(), stop) : _calls.AskAsync(_ => call(), errorOf, stop);
 
     private Task<TopicReply> DescribeTopicAsync(string name, CancellationToken stop) =>
-        AskAsync(_calls.Grains.GetGrain<ITopicGrain>(name).Describe, stop);
-
-    private Task<TopicReply> AskAsync(Func<Task<TopicReply>> call, CancellationToken stop) =>
-        _calls.AskAsync(_ => call(), reply => reply.Error, stop);
+        _calls.AskAsync(grains => grains.GetGrain<ITopicGrain>(name).Describe(), reply => reply.Error, stop);
 
     private static TopicDescription Require(TopicReply reply)
     {

@@ -79,6 +79,24 @@ internal sealed class GrainCalls(
         }
     }
 
+    /// <summary>Makes a change that takes several calls, such as one with a ticket. Each call is retried.</summary>
+    /// <exception cref="StreamCoordException">No silo responded in time, or a retry could have undone a later change.</exception>
+    public async Task<T> ChangeAsync<T>(
+        Func<Func<Func<Task<T>>, Task<T>>, Task<T>> change,
+        Func<T, ErrorCode> errorOf,
+        CancellationToken stop
+    )
+    {
+        try
+        {
+            return await change(call => AskAsync(_ => call(), errorOf, stop)).ConfigureAwait(false);
+        }
+        catch (OperationRefusedException unknown)
+        {
+            throw new StreamCoordException(unknown.Error, unknown.Detail!, unknown);
+        }
+    }
+
     /// <summary>Makes a non-idempotent call once, without retries.</summary>
     /// <exception cref="StreamCoordException">No silo responded. The request may still have been executed.</exception>
     public async Task<T> AskOnceAsync<T>(Func<IGrainFactory, Task<T>> call, CancellationToken cancellationToken)

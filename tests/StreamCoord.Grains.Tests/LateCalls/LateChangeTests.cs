@@ -123,6 +123,72 @@ public sealed class LateChangeTests
     }
 
     [Fact]
+    public async Task ARetryAfterALostResponse_GetsThatResponse_AndSparesTheNextGroup()
+    {
+        await using TreeSilo silo = await GroupSilo.StartAsync();
+        await silo.CreateTopicAsync("t");
+        var client = new GroupClient(silo.Grains, "g");
+        await client.CommitAsync(1);
+
+        GroupReply reply = await GroupChanges.SendAsync(client.Group.Delete, LoseResponse<GroupReply>(() => client.CommitAsync(7)));
+
+        Assert.Equal((ErrorCode.None, 7), (reply.Error, await client.FetchAsync()));
+    }
+
+    [Fact]
+    public async Task ARetriedAlteration_Succeeds_OrReportsThatAnotherHasFollowed()
+    {
+        await using TreeSilo silo = await GroupSilo.StartAsync();
+        await silo.CreateTopicAsync("t");
+        IGroupConfigGrain group = silo.Grains.GetGrain<IGroupConfigGrain>("g");
+        await AssertAsync(ShareConfigs.DeliveryLimit, async (changes, meanwhile) =>
+            (await GroupChanges.AlterAsync(group, changes, LoseResponse<GroupConfigReply>(meanwhile))).Configs
+        );
+        await AssertAsync(TopicConfigs.RetentionMs, async (changes, meanwhile) =>
+            (await TopicHandle.AlterConfigsAsync(silo.Grains, "t", changes, validateOnly: false, LoseResponse<TopicReply>(meanwhile)))
+                .Topic!
+                .Configs
+        );
+
+        static async Task AssertAsync(string name, Func<ConfigChange[], Func<Task>, Task<IReadOnlyDictionary<string, string>>> alter)
+        {
+            Assert.Equal("3", (await alter([new(name, "3")], () => Task.CompletedTask))[name]);
+            var unknown = await Assert.ThrowsAsync<OperationRefusedException>(() =>
+                alter([new(name, "4")], () => alter([new(name, "5")], () => Task.CompletedTask))
+            );
+            Assert.Equal(ErrorCode.RequestTimedOut, unknown.Error);
+            Assert.Equal("5", (await alter([], () => Task.CompletedTask))[name]);
+        }
+    }
+
+    [Fact]
+    public async Task AGroupsFirstAlteration_IsNotRefusedForAnotherGroups()
+    {
+        await using TreeSilo silo = await GroupSilo.StartAsync();
+        IGroupConfigGrain group = silo.Grains.GetGrain<IGroupConfigGrain>("g");
+        ConfigChange[] changes = [new(ShareConfigs.DeliveryLimit, "3")];
+        Func<Task> deliver = await HoldAsync<GroupConfigReply>(ask => GroupChanges.AlterAsync(group, changes, ask));
+        await silo.Grains.GetGrain<IGroupConfigGrain>("other").Alter(changes, validateOnly: false);
+
+        await deliver();
+
+        Assert.Single((await group.Describe()).Configs);
+    }
+
+    /// <summary>An older silo that runs a mirror's command passes that command's context on to the mirror's groups.</summary>
+    [Fact]
+    public async Task ATicketForAMirror_DoesNotConcernAGroup()
+    {
+        await using TreeSilo silo = await GroupSilo.StartAsync();
+        await silo.CreateTopicAsync("t");
+        var client = new GroupClient(silo.Grains, "g");
+
+        OffsetsReply reply = await ChangeTickets.SendAsync(ChangeTickets.OfMirrors, () => client.CommitAsync(7), isRefusal: _ => false);
+
+        Assert.Equal((ErrorCode.None, 7), (reply.Error, await client.FetchAsync()));
+    }
+
+    [Fact]
     public async Task ConcurrentResets_AllSucceed()
     {
         await using TreeSilo silo = await GroupSilo.StartAsync();
@@ -182,6 +248,7 @@ public sealed class LateChangeTests
         Task<Func<Task>> PrepareAsync(Command command) =>
             HoldAsync<(int Error, string Text)>(ask =>
                 ChangeTickets.SendAsync(
+                    ChangeTickets.OfSubjects,
                     () => writer.Write(JsonSerializer.Serialize(command, RegistryJson.Default.Command)),
                     reply => reply.Error == (int)RegistryError.NoTicket,
                     ask
@@ -192,6 +259,21 @@ public sealed class LateChangeTests
     private static OffsetToCommit[] At(long offset) => [new(Partition, new Offset(offset), LeaderEpoch.Unknown, null)];
 
     private static string KeyOf(TreeSilo silo, string name) => NodeKey.Of(silo.Services.GetRequiredService<IClusterNodes>().Self, name);
+
+    // The second call makes the change. Its response is lost, and it is retried after something else has happened.
+    private static Func<Func<Task<T>>, Task<T>> LoseResponse<T>(Func<Task> meanwhile)
+    {
+        int count = 0;
+        return async call =>
+        {
+            if (++count == 2)
+            {
+                await call();
+                await meanwhile();
+            }
+            return await call();
+        };
+    }
 
     // The first call prepares the change. The second makes it, and times out on its way.
     private static async Task<Func<Task>> HoldAsync<T>(Func<Func<Func<Task<T>>, Task<T>>, Task<T>> send)

@@ -98,9 +98,14 @@ internal sealed partial class ConfigFolder : IDisposable
         return read.Config.IsOpaque ? throw new OpaqueConfigException(PathOf(name)) : (read.Config.Basis, read.Version);
     }
 
-    /// <summary>Returns a value that differs after each change of a configuration, even if it was missing and is missing again.</summary>
-    public async Task<Zxid> FindLastChangeAsync(string name) =>
-        (await FindZNodeAsync(PathOf(name)))?.Stat.Mzxid ?? (await FindZNodeAsync(_root))?.Stat.Pzxid ?? new Zxid(1);
+    /// <summary>Returns false if a configuration has not changed after a zxid. One that is missing may have come and gone.</summary>
+    public async Task<bool> MayHaveChangedAsync(string name, Zxid after)
+    {
+        await _tree.SyncAsync();
+        return await FindZNodeAsync(PathOf(name)) is { } found
+            ? found.Stat.Mzxid > after
+            : (await FindZNodeAsync(_root))?.Stat.Pzxid > after && await _tree.MayHaveChangedAsync(PathOf(name), after);
+    }
 
     /// <summary>Reads the effective configuration, without the cache.</summary>
     public async Task<IReadOnlyDictionary<string, string>> ReadInForceAsync(string name) => (await ReadZNodesAsync(name)).Config.InForce;

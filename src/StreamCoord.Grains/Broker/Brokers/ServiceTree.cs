@@ -23,6 +23,19 @@ internal sealed class ServiceTree(ICoordination tree, ZNodeOptions options)
             : throw new TreeRefusedException($"{Resolve(path)} could not be read: {reply.Error}: {reply.Message}");
     }
 
+    /// <summary>Returns false if the tree's log shows that a path has had no event after a zxid.</summary>
+    public async Task<bool> MayHaveChangedAsync(string path, Zxid after)
+    {
+        try
+        {
+            return await tree.ReadHistoryAsync(ZNodeCaller.Service, Resolve(path), WatchKinds.Persistent, after, default).AnyAsync();
+        }
+        catch (HistoryGoneException)
+        {
+            return true;
+        }
+    }
+
     /// <inheritdoc cref="ICoordination.SyncAsync"/>
     public Task<Zxid> SyncAsync() => tree.SyncAsync();
 

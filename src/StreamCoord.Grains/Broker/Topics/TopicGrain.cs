@@ -323,13 +323,13 @@ internal sealed partial class TopicGrain(
             {
                 return Unknown();
             }
-            if (!ConfigVersion.IsMeant(_stored.Written.Zxid))
-            {
-                return TopicReply.Refused(ErrorCode.InvalidUpdateVersion, $"The configuration of topic '{Name}' has changed. Try again.");
-            }
             if (TopicRules.TryChange(_stored.Configs, changes, out Dictionary<string, string> configs) is { } refusal)
             {
                 return refusal;
+            }
+            if (ConfigVersion.Meant is { } meant && meant != _stored.Written.Zxid && !ConfigVersion.AreSame(_stored.Configs, configs))
+            {
+                return TopicReply.Refused(ErrorCode.InvalidUpdateVersion, $"The configuration of topic '{Name}' has changed. Try again.");
             }
             configs = Protection.Pin(configs, settings.Current.Complete(configs));
             TopicDescription present = Refresh(topic) with { Configs = _stored.Configs };

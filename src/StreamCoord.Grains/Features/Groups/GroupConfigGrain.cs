@@ -34,15 +34,19 @@ internal sealed partial class GroupConfigGrain(
         {
             for (int attempt = 1; attempt <= AttemptsMax; attempt++)
             {
+                Zxid read = store.AppliedZxid;
                 (IReadOnlyDictionary<string, string> present, ZNodeVersion version) = await store.ReadAsync(GroupId);
-                Zxid lastChange = await store.FindLastChangeAsync(GroupId);
-                if (!ConfigVersion.IsMeant(lastChange))
-                {
-                    return GroupConfigReply.Refused(ErrorCode.InvalidUpdateVersion, ChangeTickets.RefusalMessage);
-                }
                 if (TryChange(present, changes, out Dictionary<string, string> changed) is { } refusal)
                 {
                     return refusal;
+                }
+                if (
+                    ConfigVersion.Meant is { } meant
+                    && !ConfigVersion.AreSame(present, changed)
+                    && await store.MayHaveChangedAsync(GroupId, meant)
+                )
+                {
+                    return GroupConfigReply.Refused(ErrorCode.InvalidUpdateVersion, ChangeTickets.RefusalMessage);
                 }
                 if (capabilities.FindObstacle(capabilities.Own.OfGroup(changed.Except(present))) is { } obstacle)
                 {
@@ -68,7 +72,7 @@ internal sealed partial class GroupConfigGrain(
                             RecordedEvent.Lines(changed)
                         );
                     }
-                    return new GroupConfigReply(ErrorCode.None, null, changed) { ConfigZxid = validateOnly ? lastChange : Zxid.Zero };
+                    return new GroupConfigReply(ErrorCode.None, null, changed) { ConfigZxid = validateOnly ? read : Zxid.Zero };
                 }
             }
             return GroupConfigReply.Refused(

@@ -28,6 +28,9 @@ internal sealed class GroupConfigStore(GroupConfigs definitions, TreeFollowing p
     /// <summary>The supported settings.</summary>
     public GroupConfigs Definitions => definitions;
 
+    /// <inheritdoc cref="ICoordination.AppliedZxid"/>
+    public Zxid AppliedZxid => parts.Tree.AppliedZxid;
+
     /// <summary>Raised after a group's cached configuration is refreshed.</summary>
     public event Action<string> Changed
     {
@@ -95,8 +98,9 @@ internal sealed class GroupConfigStore(GroupConfigs definitions, TreeFollowing p
     public Task<(IReadOnlyDictionary<string, string> Configs, ZNodeVersion Version)> ReadAsync(string groupId) =>
         _folder.ReadAsync(GroupConfigPaths.NameOf(groupId));
 
-    /// <inheritdoc cref="ConfigFolder.FindLastChangeAsync"/>
-    public Task<Zxid> FindLastChangeAsync(string groupId) => _folder.FindLastChangeAsync(GroupConfigPaths.NameOf(groupId));
+    /// <inheritdoc cref="ConfigFolder.MayHaveChangedAsync"/>
+    public Task<bool> MayHaveChangedAsync(string groupId, Zxid after) =>
+        _folder.MayHaveChangedAsync(GroupConfigPaths.NameOf(groupId), after);
 
     /// <summary>Writes a group's overrides. Returns false and changes nothing if the version does not match.</summary>
     public Task<bool> TryWriteAsync(string groupId, IReadOnlyDictionary<string, string> configs, ZNodeVersion version) =>

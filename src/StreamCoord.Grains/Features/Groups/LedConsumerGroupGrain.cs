@@ -187,14 +187,17 @@ internal sealed class LedConsumerGroupGrain(
         );
 
     public Task<OffsetsReply> DeleteOffsets(IReadOnlyList<TopicPartition> partitions) =>
-        RunAsync(live => UseTicket(live).DeleteOffsetsAsync(partitions), OffsetsReply.Refused);
+        RunAsync(
+            live => live.Tickets.RunAsync(GroupId, () => live.DeleteOffsetsAsync(partitions), reply => reply.Error, OffsetsReply.Refused),
+            OffsetsReply.Refused
+        );
 
     public Task<GroupDescription> Describe() =>
         RunAsync(live => Task.FromResult(live.Describe()), (error, message) => GroupDescription.Refused(error, message, GroupId));
 
     public Task<GroupReply> Delete() =>
         RunAsync(
-            live => UseTicket(live).DeleteAsync(),
+            live => live.Tickets.RunAsync(GroupId, live.DeleteAsync, reply => reply.Error, (error, message) => new(error, message)),
             (error, message) => new GroupReply(error, message),
             () => GrainFactory.GetGrain<IShareGroupGrain>(GroupId).Delete()
         );
@@ -244,8 +247,13 @@ internal sealed class LedConsumerGroupGrain(
                     {
                         return await CommitAsync(request, commit);
                     }
-                    bool isAdministrative = request.IsReset || ChangeTickets.IsCarried;
-                    return await commit(Admit(isAdministrative ? UseTicket(live) : live, isNewMember: false), topicIds);
+                    return await (
+                        request.IsReset || live.Tickets.IsCarried
+                            ? live.Tickets.RunAsync(GroupId, CommitNowAsync, reply => reply.Error, OffsetsReply.Refused)
+                            : CommitNowAsync()
+                    );
+
+                    Task<OffsetsReply> CommitNowAsync() => commit(Admit(live, isNewMember: false), topicIds);
                 },
                 OffsetsReply.Refused
             );
@@ -269,11 +277,6 @@ internal sealed class LedConsumerGroupGrain(
         }
         return live;
     }
-
-    private LiveGroup UseTicket(LiveGroup live) =>
-        live.Tickets.TryPass(GroupId)
-            ? live
-            : throw new CoordinatorUnavailableException(ChangeTickets.Refusal, ChangeTickets.RefusalMessage);
 
     private bool IsNew(LiveGroup live) => !live.HasMembers && partitions.Of(GroupId).Loaded?.Has(GroupId) == false;
 

@@ -39,7 +39,7 @@ internal sealed class OffsetsTerm(CoordinatorLog log, ConcurrentDictionary<strin
     public TransactionAdmission Transactions { get; } = new();
 
     /// <summary>The tickets of administrative changes, by group id. A new group and a new member revoke them too.</summary>
-    public ChangeTickets Tickets { get; } = new();
+    public ChangeTickets Tickets { get; } = new(ChangeTickets.OfGroups);
 
     /// <inheritdoc cref="PartitionReplica.Doubts"/>
     public DoubtedTransactions Doubts => log.Doubts;

@@ -54,7 +54,11 @@ internal sealed class MirrorAdministration(MirrorServices services, MirrorCheck 
         MirrorReply reply =
             command.Action == MirrorAction.Describe
                 ? await SendAsync(name, command)
-                : await ChangeTickets.SendAsync(() => SendAsync(name, command), found => found.Error == ChangeTickets.Refusal);
+                : await ChangeTickets.SendAsync(
+                    ChangeTickets.OfMirrors,
+                    () => SendAsync(name, command),
+                    found => found.Error == ChangeTickets.Refusal
+                );
         Commanded?.Invoke();
         return StatusOf(reply);
     }

@@ -96,6 +96,7 @@ internal sealed class SchemaRegistry(
         }
         string json = JsonSerializer.Serialize(command, RegistryJson.Default.Command);
         (int error, string text) = await ChangeTickets.SendAsync(
+            ChangeTickets.OfSubjects,
             () => grains.GetGrain<ISchemaWriterGrain>(NodeKey.Of(node, "")).Write(json),
             reply => reply.Error == (int)RegistryError.NoTicket,
             CallAsync

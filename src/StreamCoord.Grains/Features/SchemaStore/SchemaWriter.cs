@@ -24,7 +24,7 @@ internal sealed class SchemaWriter(SchemaTopic topic, SchemaLedger ledger, Schem
 
     // Its own lock, which also guards _isRunning.
     private readonly Queue<Waiting> _waiting = new();
-    private readonly ChangeTickets _tickets = new();
+    private readonly ChangeTickets _tickets = new(ChangeTickets.OfSubjects);
     private bool _isRunning;
 
     // Used only by the running loop. Null after an append of unknown outcome.

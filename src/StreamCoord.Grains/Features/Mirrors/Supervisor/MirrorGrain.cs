@@ -18,7 +18,7 @@ internal sealed class MirrorGrain(MirrorServices services, MirrorCheck check, Me
 
     // Opening and closing _live take turns.
     private readonly Turns _opening = new();
-    private readonly ChangeTickets _tickets = new();
+    private readonly ChangeTickets _tickets = new(ChangeTickets.OfMirrors);
     private LiveMirror? _live;
 
     private string Name => this.GetPrimaryKeyString();

@@ -299,14 +299,26 @@ internal sealed class LedShareGroupGrain(
             )
         );
 
+    private Task<GroupReply> AdministerAsync(string action, Func<ShareGroup, SharePartitionId[]> change, bool creates = false)
+    {
+        return GuardAsync(
+            async () =>
+                await (await EnterAsync(creates: false)).Tickets.RunAsync(
+                    GroupId,
+                    () => ApplyAsync(action, change, creates),
+                    reply => reply.Error,
+                    Refuse
+                ),
+            Refuse
+        );
+
+        static GroupReply Refuse(ErrorCode error, string message) => new(error, message);
+    }
+
     // A leader that misses the news is fenced at its next write.
-    private async Task<GroupReply> AdministerAsync(string action, Func<ShareGroup, SharePartitionId[]> change, bool creates = false)
+    private async Task<GroupReply> ApplyAsync(string action, Func<ShareGroup, SharePartitionId[]> change, bool creates)
     {
         SharePartitionId[] changed = [];
-        if (await GuardAsync(UseTicketAsync, (error, message) => new(error, message)) is { Error: not ErrorCode.None } refusal)
-        {
-            return refusal;
-        }
         GroupReply reply = await ChangeAsync(
             group =>
                 changed =
@@ -322,11 +334,6 @@ internal sealed class LedShareGroupGrain(
         await AskLeadersAsync(changed, reloads: true);
         return reply;
     }
-
-    private async Task<GroupReply> UseTicketAsync() =>
-        (await EnterAsync(creates: false)).Tickets.TryPass(GroupId)
-            ? GroupReply.Done
-            : new(ChangeTickets.Refusal, ChangeTickets.RefusalMessage);
 
     private Task<GroupReply> ChangeAsync(Action<ShareGroup> change, bool creates = false) =>
         RunAsync(
