@@ -1,4 +1,5 @@
 using System.Data.Common;
+using StreamCoord.Grains.QuorumStore;
 using StreamCoord.Simulator.Checks;
 using StreamCoord.TestSupport.Disk;
 
@@ -13,6 +14,7 @@ internal sealed class RandomFaults(Cluster cluster)
     private readonly World _world = cluster.World;
     private readonly List<(SimulatedDisk Files, ReplicaId Replica, CommitMark[] Ends)> _copies = [];
     private bool _isOn;
+    private bool _hasBeenWhole;
 
     /// <summary>Incomplete while one fault must stay the only one.</summary>
     public Task Alone { get; private set; } = Task.CompletedTask;
@@ -238,7 +240,13 @@ internal sealed class RandomFaults(Cluster cluster)
 
     private void LoseDisk()
     {
-        if (FindSpare() is { } machine)
+        // The first silo of a new cluster has the only copy of the internal topics, until the others have caught up.
+        _hasBeenWhole |=
+            !cluster.Setup.HasBrokers
+            || cluster
+                .StoreMembers.Select(store => LeadershipRows.All(store.Member!.Committed.State).ToArray())
+                .Any(rows => rows.Length > 1 && rows.All(row => row.InSync.Members.Count > 1));
+        if (_hasBeenWhole && FindSpare() is { } machine)
         {
             machine.ReplaceDisk();
             LostDiskCount++;

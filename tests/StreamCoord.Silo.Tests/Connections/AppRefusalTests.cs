@@ -31,6 +31,12 @@ public sealed class AppRefusalTests
             "User:bob the operation Delete on topic 'orders'",
             (await Assert.ThrowsAsync<StreamCoordException>(() => client.Topics.DeleteAsync("orders", Stop))).Message
         );
+        Assert.Contains(
+            "User:bob the operation Delete on topic 'orders'",
+            (
+                await Assert.ThrowsAsync<StreamCoordException>(() => client.Topics.DeleteRecordsAsync(new("orders", 0), Offset.None, Stop))
+            ).Message
+        );
 
         (await silo.Http.DeleteAsync("/v1/users/bob", Stop)).EnsureSuccessStatusCode();
         StreamCoordException refusal = await Poll.ForAsync(ProduceAsync, each => each.Code == ErrorCode.SaslAuthenticationFailed);

@@ -1,4 +1,5 @@
 using StreamCoord.Grains.Leadership;
+using StreamCoord.Replication;
 
 namespace StreamCoord.Grains.Replicas;
 
@@ -37,10 +38,14 @@ internal sealed class LeadershipPoller(
         using var timer = new PeriodicTimer(ConfirmInterval, context.Clock.Time);
         try
         {
+            IReadOnlySet<ReplicaId> known = context.Nodes.Alive;
             for (int tick = 1; await timer.WaitForNextTickAsync(stopping); tick++)
             {
-                if (tick % IntervalsPerRead == 0 || IsConfirming)
+                // A new silo adds itself to the internal topics. Until their leaders know, they acknowledge records without it.
+                IReadOnlySet<ReplicaId> alive = context.Nodes.Alive;
+                if (tick % IntervalsPerRead == 0 || IsConfirming || !alive.SetEquals(known))
                 {
+                    known = alive;
                     await TryReadOnceAsync();
                 }
             }
