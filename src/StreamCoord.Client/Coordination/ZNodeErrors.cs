@@ -1,4 +1,3 @@
-using StreamCoord.Client.Calls;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Client.Coordination;

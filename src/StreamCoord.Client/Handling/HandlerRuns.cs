@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using StreamCoord.Client.Calls;
 using StreamCoord.Client.Serialization;
 using StreamCoord.Processing;
 

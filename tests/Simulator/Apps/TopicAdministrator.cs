@@ -1,5 +1,4 @@
 using StreamCoord.Client;
-using StreamCoord.Partitions;
 using StreamCoord.Simulator.Kafka;
 using StreamCoord.Topics;
 

@@ -1,5 +1,4 @@
 using StreamCoord.Grains.Tests.Groups;
-using StreamCoord.Grains.Tests.Topics;
 using StreamCoord.Grains.Tests.ZNodes;
 using StreamCoord.Partitions;
 using StreamCoord.Records;

@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using StreamCoord.Client.Calls;
 using StreamCoord.Client.Handling;
 using StreamCoord.Partitions;
 
