@@ -6,8 +6,8 @@ using StreamCoord.ZNodes;
 namespace StreamCoord.Simulator.Apps;
 
 /// <summary>
-/// Keeps a secret behind an ACL, and short-lived znodes under a quota. A session must keep its login across reconnects, and nobody else may
-/// read the secret or its history.
+/// Writes a znode with an ACL, and creates TTL znodes under a quota. Checks that a session stays authenticated after a reconnect, and that
+/// anonymous clients cannot read the znode or its history.
 /// </summary>
 internal sealed class PrivateTree(Cluster cluster) : AppWorkload(cluster, "private", pauseMs: 300)
 {
