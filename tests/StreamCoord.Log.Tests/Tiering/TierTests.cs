@@ -34,6 +34,26 @@ public sealed class TierTests
         Assert.Equal(ErrorCode.OffsetOutOfRange, (await node.Log.ReadAsync(Offset.Zero, 1)).Error);
     }
 
+    /// <summary>A directory lists a file under a temporary name while it is written, and after a crash.</summary>
+    [Fact]
+    public async Task AnUnfinishedUpload_IsUnexplained_OnlyIfItStaysWithoutADecision()
+    {
+        await using var cluster = new TieredCluster(NothingLocal);
+        TieredNode node = await StartAsync(cluster, [1]);
+        string key = cluster.Shared.Objects.Keys.Single();
+        string partial = $"{key}.partial";
+        cluster.Shared.Objects[partial] = [1];
+        Assert.Equal([partial], (await node.TakeInventoryAsync()).Unexplained.Keys);
+
+        int steps = 0;
+        node.Link.AtStep = () => Task.FromResult(++steps == 2 && cluster.Shared.Objects.TryRemove(partial, out _));
+        Assert.Empty((await node.TakeInventoryAsync()).Unexplained);
+
+        cluster.Shared.Objects[partial] = [1];
+        await node.Link.RecordAsync(new() { SinceMs = cluster.NowMs, Keys = [key] });
+        Assert.Empty((await node.TakeInventoryAsync()).Unexplained);
+    }
+
     [Fact]
     public async Task WhileTheBucketIsDown_OnlyTheTotalRetentionDeletes()
     {

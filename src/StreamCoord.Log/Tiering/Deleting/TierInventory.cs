@@ -33,11 +33,18 @@ public sealed class TierInventory(Tier tier, IReadOnlyCollection<TierPartition> 
         {
             Unexplained[key] = sizeBytes;
         }
-        // Read last, because a key moves from a manifest to a decision.
+        // Read after the manifests, because a key moves from a manifest to a decision.
+        HashSet<string> decided = [];
         foreach (TierDeletion deletion in Unexplained.Count == 0 ? [] : (await tier.Catalog.ListDeletionsAsync()).Values)
         {
-            (await DeletedKeys.ListAsync(tier, owner, deletion, stop)).ForEach(key => Unexplained.Remove(key));
+            decided.UnionWith(await DeletedKeys.ListAsync(tier, owner, deletion, stop));
         }
+        // A store may list an unfinished upload under its key with a suffix.
+        foreach (string key in Unexplained.Keys.Where(key => decided.Overlaps([key, Path.ChangeExtension(key, null)])).ToList())
+        {
+            Unexplained.Remove(key);
+        }
+        await DropVanishedAsync(stop);
     }
 
     /// <summary>Fills only <see cref="Missing"/>, which takes fewer requests.</summary>
@@ -62,6 +69,20 @@ public sealed class TierInventory(Tier tier, IReadOnlyCollection<TierPartition> 
                     IsByCommand = true,
                 }
             );
+        }
+    }
+
+    // Since the first listing, an upload may have finished under another name, or a sweep may have carried out a decision.
+    private async Task DropVanishedAsync(CancellationToken stop)
+    {
+        HashSet<string> vanished = [.. Unexplained.Keys];
+        foreach (string folder in Unexplained.Keys.Select(key => key[..(key.LastIndexOf('/') + 1)]).Distinct())
+        {
+            vanished.ExceptWith(await tier.Store.ListFolderAsync(folder, stop).Select(listed => listed.Key).ToListAsync(stop));
+        }
+        foreach (string key in vanished)
+        {
+            Unexplained.Remove(key);
         }
     }
 
