@@ -2,7 +2,9 @@ namespace StreamCoord;
 
 /// <summary>The one way to repeat a call until a deadline. Immutable.</summary>
 /// <param name="Time">The clock.</param>
-/// <param name="Deadline">An attempt that begins later than this after the first one is the last.</param>
+/// <param name="Deadline">
+/// An attempt that begins later than this after the first one is the last. By default, so is one that times out by then.
+/// </param>
 /// <param name="PauseMs">The pause after the first attempt.</param>
 /// <param name="PauseMsMax">Each pause is twice as long as the one before, up to this. By default, all are the same.</param>
 internal readonly record struct Retry(TimeProvider Time, TimeSpan Deadline, int PauseMs, int PauseMsMax = 0)
@@ -38,7 +40,7 @@ internal readonly record struct Retry(TimeProvider Time, TimeSpan Deadline, int 
                     return reply;
                 }
             }
-            catch (Exception failure) when (!isLast && (mayPass?.Invoke(failure) ?? failure.IsUnavailable()))
+            catch (Exception failure) when (!isLast && (mayPass?.Invoke(failure) ?? MayPass(failure, start)))
             {
                 // The last attempt reports its own failure.
             }
@@ -46,4 +48,8 @@ internal readonly record struct Retry(TimeProvider Time, TimeSpan Deadline, int 
             await backoff.WaitAsync(Time, stop).ConfigureAwait(!LeavesContext);
         }
     }
+
+    // Another attempt would make the caller wait for a hung silo twice.
+    private bool MayPass(Exception failure, long start) =>
+        failure.IsUnavailable() && (failure is not TimeoutException || Time.GetElapsedTime(start) < Deadline);
 }
