@@ -1,17 +1,21 @@
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.Events;
+using StreamCoord.Grains.Mirrors;
 using StreamCoord.Grains.SchemaStore;
 using StreamCoord.Grains.Shares;
 using StreamCoord.Grains.Startup;
 using StreamCoord.Grains.Tests.Groups;
 using StreamCoord.Grains.Tests.ZNodes;
 using StreamCoord.Groups;
+using StreamCoord.Mirrors;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
 using StreamCoord.Schemas;
 using StreamCoord.Schemas.Registry;
 using StreamCoord.Schemas.Writing;
+using StreamCoord.Security;
 using StreamCoord.Shares;
 using StreamCoord.TestSupport;
 using StreamCoord.Topics;
@@ -51,6 +55,7 @@ public sealed class LateChangeTests
             .. OfShareGroups.Keys.Select(method => $"{nameof(IShareGroupGrain)}.{method}"),
             $"{nameof(IGroupConfigGrain)}.{nameof(IGroupConfigGrain.Alter)}",
             $"{nameof(ISchemaWriterGrain)}.{nameof(ISchemaWriterGrain.Write)}",
+            $"{nameof(IMirrorGrain)}.{nameof(IMirrorGrain.Run)}",
         ];
 
     [Fact]
@@ -254,6 +259,64 @@ public sealed class LateChangeTests
                     ask
                 )
             );
+    }
+
+    [Fact]
+    public async Task ASetting_IsRepeated_OnlyIfItWasNotWritten()
+    {
+        string? failing = null;
+        await using TreeSilo silo = await GroupSilo.StartAsync(builder =>
+            new SchemaStoreFeature().AddServices(builder.AddIncomingGrainCallFilter(LoseResponseAsync).Services, new BrokerSetup())
+        );
+        ISchemaRegistry registry = silo.Services.GetRequiredService<ISchemaRegistry>();
+        await registry.WriteAsync(new SetMode("s", Modes.ReadOnly, Force: false));
+
+        failing = nameof(IPartitionGrain.Append);
+        await Assert.ThrowsAsync<RegistryException>(() => registry.WriteAsync(new SetMode("s", Modes.ReadWrite, Force: false)));
+
+        // The writer needs a new term after that.
+        failing = nameof(IPartitionGrain.BeginTerm);
+        await registry.WriteAsync(new SetMode("s", Modes.ReadOnly, Force: false));
+        Assert.Null(failing);
+
+        async Task LoseResponseAsync(IIncomingGrainCallContext call)
+        {
+            await call.Invoke();
+            if (call.MethodName == failing && $"{call.TargetId}".Contains(new SchemaOptions().Topic, StringComparison.Ordinal))
+            {
+                failing = null;
+                throw new SiloUnavailableException();
+            }
+        }
+    }
+
+    [Fact]
+    public async Task ACommandForAMirror_IsRefused_AfterAnother()
+    {
+        await using TreeSilo silo = await GroupSilo.StartAsync(builder =>
+        {
+            new SchemaStoreFeature().AddServices(builder.AddShares().AddEvents().Services, new BrokerSetup());
+            new MirrorsFeature().AddServices(
+                builder.Services,
+                new BrokerSetup(new KerberosInitiatorFactory((_, _) => throw new NotSupportedException()))
+            );
+        });
+        IMirrorGrain mirror = silo.Grains.GetGrain<IMirrorGrain>("m");
+        (Func<Task<MirrorReply>> late, Func<Task<MirrorReply>> first) = (await PrepareAsync(), await PrepareAsync());
+
+        Assert.Equal(ErrorCode.ResourceNotFound, (await first()).Error);
+        Assert.Equal((ChangeTickets.Refusal, ChangeTickets.Refusal), ((await first()).Error, (await late()).Error));
+
+        async Task<Func<Task<MirrorReply>>> PrepareAsync() =>
+            (Func<Task<MirrorReply>>)
+                await HoldAsync<MirrorReply>(ask =>
+                    ChangeTickets.SendAsync(
+                        ChangeTickets.OfMirrors,
+                        () => mirror.Run(new(MirrorAction.Delete)),
+                        reply => reply.Error == ChangeTickets.Refusal,
+                        ask
+                    )
+                );
     }
 
     private static OffsetToCommit[] At(long offset) => [new(Partition, new Offset(offset), LeaderEpoch.Unknown, null)];

@@ -80,19 +80,26 @@ internal sealed class SchemaWriter(SchemaTopic topic, SchemaLedger ledger, Schem
                     }
                 }
             }
-            catch (Exception failure) when (failure.IsUnavailable())
-            {
-                var refusal = new RegistryException(
-                    RegistryError.StoreFailed,
-                    $"The registry's znodes are unavailable: {failure.Message} Retry later."
-                );
-                Array.ForEach(all, waiting => waiting.Done.TrySetException(refusal));
-            }
 #pragma warning disable CA1031 // Every failure goes to the callers.
             catch (Exception failure)
 #pragma warning restore CA1031
             {
-                Array.ForEach(all, waiting => waiting.Done.TrySetException(failure));
+                Exception refusal = failure.IsUnavailable()
+                    ? new RegistryException(
+                        RegistryError.StoreFailed,
+                        $"The registry's znodes are unavailable: {failure.Message} Retry later."
+                    )
+                    : failure;
+                // What is still queued was not written. Its error says so, because only a registration is repeated otherwise.
+                foreach (
+                    Waiting unwritten in commands.Where(each =>
+                        each.Command is not Register && refusal is RegistryException { Status: >= 500 }
+                    )
+                )
+                {
+                    unwritten.Done.TrySetException(new RegistryException(RegistryError.NoLeader, refusal.Message));
+                }
+                Array.ForEach(all, waiting => waiting.Done.TrySetException(refusal));
             }
         }
     }
