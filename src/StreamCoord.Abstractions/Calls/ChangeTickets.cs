@@ -12,16 +12,17 @@ namespace StreamCoord;
 /// <param name="kind">The kind of the targets.</param>
 internal sealed class ChangeTickets(string kind)
 {
+    public const string OfCommits = "streamcoord.commit-ticket";
     public const string OfGroups = "streamcoord.group-ticket";
     public const string OfMirrors = "streamcoord.mirror-ticket";
     public const string OfSubjects = "streamcoord.subject-ticket";
+    public const string IsNewKey = "streamcoord.ticket-is-new";
 
     /// <summary>The response to a registration, and to a ticket that is no longer valid. Nothing was changed.</summary>
     public const ErrorCode Refusal = ErrorCode.InvalidUpdateVersion;
 
     public const string RefusalMessage = "Another change came first, so nothing was changed. Try again.";
 
-    private const string IsNewKey = "streamcoord.ticket-is-new";
     private const int ValidMax = 4_096;
     private const int UsedMax = 64;
 
