@@ -10,6 +10,7 @@
 #   tests/simulate.sh --leases             whole silos, one of which is cut off while clients hold locks
 #   tests/simulate.sh --znodes             whole silos, and ZooKeeper clients with sessions, watches and locks
 #   tests/simulate.sh --apps               whole silos, and programs with the C# client
+#   tests/simulate.sh --echoes             whole silos, whose grain calls arrive again after their responses
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 

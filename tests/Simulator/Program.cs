@@ -13,7 +13,8 @@ var undo = new Option<bool>("--undo") { Description = "Run whole silos, and a cl
 var leases = new Option<bool>("--leases") { Description = "Run whole silos, and cut one off while clients hold locks." };
 var znodes = new Option<bool>("--znodes") { Description = "Run whole silos, and ZooKeeper clients with sessions, watches and locks." };
 var apps = new Option<bool>("--apps") { Description = "Run whole silos, and programs with the C# client." };
-Option<bool>[] kinds = [keys, brokers, undo, leases, znodes, apps];
+var echoes = new Option<bool>("--echoes") { Description = "Run whole silos, and deliver grain calls again after their responses." };
+Option<bool>[] kinds = [keys, brokers, undo, leases, znodes, apps, echoes];
 var command = new RootCommand("Runs StreamCoord's production code on simulated machines. A seed repeats a schedule exactly.")
 {
     seed,
@@ -26,12 +27,13 @@ var command = new RootCommand("Runs StreamCoord's production code on simulated m
     leases,
     znodes,
     apps,
+    echoes,
 };
 command.Validators.Add(given =>
 {
     if (kinds.Count(given.GetValue) > 1)
     {
-        given.AddError("Give only one of --keys, --brokers, --undo, --leases, --znodes and --apps.");
+        given.AddError("Give only one of --keys, --brokers, --undo, --leases, --znodes, --apps and --echoes.");
     }
 });
 command.SetAction(given =>

@@ -47,6 +47,7 @@ internal sealed class Simulation(int firstSeed, int count, int failuresMax, bool
                 "--undo" => new BrokerSchedule(world, Focus.Undo),
                 "--znodes" => new BrokerSchedule(world, Focus.ZooKeeper),
                 "--apps" => new BrokerSchedule(world, Focus.Apps),
+                "--echoes" => new BrokerSchedule(world, Focus.Echoes),
                 "--leases" => new LeaseSchedule(world),
                 _ => new Schedule(world, kind == "--keys"),
             };

@@ -46,6 +46,7 @@ internal sealed class PrivateTree(Cluster cluster) : AppWorkload(cluster, "priva
         if (World.Chance(15))
         {
             await Client.TryCallAsync((ITreeInspector inspector) => CheckHistoryAsync(inspector));
+            await Client.TryCallAsync((ITreeInspector inspector) => CheckViewsAsync(inspector));
         }
         ZNodeReply? stranger = await Client.TryCallAsync(
             async (ICoordination tree) =>
@@ -111,6 +112,25 @@ internal sealed class PrivateTree(Cluster cluster) : AppWorkload(cluster, "priva
             async (ICoordination tree) => (await tree.RequestAsync(ZNodeCaller.Service, new CountDescendantsOperation(Root))).Count
         );
         Client.Require(below is null or < CountMax, $"{Root} has {below} descendants, which its quota forbids.");
+    }
+
+    private async Task<bool> CheckViewsAsync(ITreeInspector inspector)
+    {
+        ZNodeCaller stranger = ZNodeCaller.Anonymous;
+        Client.Require(inspector.FindStat(stranger, Secret) is null, "A stranger sees the Stat of the secret.");
+        Client.Require(
+            await inspector.FindRevisionAsync(stranger, Secret, _versions.Keys.LastOrDefault(), default) is null,
+            "A stranger finds a revision."
+        );
+        // The silo's copy may lag, but the secret is never deleted.
+        bool exists = inspector.FindStat(ZNodeCaller.Service, Secret) is not null;
+        IReadOnlyList<string> found = await inspector.SearchAsync(stranger, "/", "SECRET", countMax: 10, default);
+        Client.Require(!exists || (found is [Secret] && inspector.MaySee(stranger, Secret)), "A search misses the path of the secret.");
+        Client.Require(
+            !(await inspector.ListSessionsAsync()).Any(session => session.EphemeralPaths.Contains(Secret)),
+            "The secret is listed as ephemeral."
+        );
+        return true;
     }
 
     // The history may have gaps, but must say so.

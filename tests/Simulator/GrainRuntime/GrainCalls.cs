@@ -66,10 +66,16 @@ internal sealed class GrainCalls(SimulatedSilo silo) : IGrainReferenceRuntime, I
             request.GetDefaultResponseTimeout() ?? TimeSpan.FromMilliseconds(Cluster.CallTimeoutMs),
             Timeout.InfiniteTimeSpan
         );
-        SimulatedSilo to = Send(new GrainCall(target, request, Respond));
+        var call = new GrainCall(target, request, Respond);
+        GrainCall? echo = silo.Cluster.Echoes.Copy(call);
+        SimulatedSilo to = Send(call);
         _pending.Add((to, reply));
         Response result = await reply.Task.ConfigureAwait(false);
         _pending.Remove((to, reply));
+        foreach (double delayMs in echo is null ? [] : silo.Cluster.Echoes.DrawDelaysMs())
+        {
+            silo.Process.After(delayMs, () => SendEcho(echo!));
+        }
         return result;
 
         void Respond(SimulatedSilo from, Response response)
@@ -88,6 +94,12 @@ internal sealed class GrainCalls(SimulatedSilo silo) : IGrainReferenceRuntime, I
     }
 
     public static Response Unavailable(string reason) => Response.FromException(new SiloUnavailableException(reason));
+
+    private void SendEcho(GrainCall echo)
+    {
+        silo.Cluster.World.Trace($"echo of {echo.Request.GetMethodName()} to {echo.Target}");
+        Send(echo with { Request = GrainClasses.Transmit(echo.Request) });
+    }
 
     // Returns the silo that will respond.
     private SimulatedSilo Send(GrainCall call)

@@ -71,6 +71,8 @@ internal sealed class Cluster
 
     public GrainDirectory Directory => field ??= new GrainDirectory(this);
 
+    public Echoes Echoes => field ??= new Echoes(World);
+
     public Setup Setup { get; }
 
     public Network Network { get; }

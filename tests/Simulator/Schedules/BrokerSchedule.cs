@@ -22,7 +22,13 @@ internal sealed class BrokerSchedule : ISchedule
     {
         (_world, _focus) = (world, focus);
         Setup setup = Setup.DrawWithBrokers(world);
-        Cluster = new Cluster(world, setup with { HasZooKeeper = setup.HasZooKeeper || focus is Focus.ZooKeeper or Focus.Apps });
+        Cluster = new Cluster(
+            world,
+            setup with
+            {
+                HasZooKeeper = setup.HasZooKeeper || focus is Focus.ZooKeeper or Focus.Apps or Focus.Echoes,
+            }
+        );
         (_faults, _coordinators, _problems) = (new RandomFaults(Cluster), new CoordinatorCheck(Cluster), new ProblemCheck(Cluster));
         (_clients, _auditors) = WorkloadMix.Draw(Cluster, focus);
         _operator =
@@ -46,6 +52,7 @@ internal sealed class BrokerSchedule : ISchedule
             ("long faults", _longFaults.Count),
             ("healed clusters", _longFaults.HealedCount),
             ("explained outages", _longFaults.ExplainedCount),
+            .. Cluster.Echoes.Activity,
         ];
 
     public async Task RunAsync()
@@ -63,10 +70,15 @@ internal sealed class BrokerSchedule : ISchedule
             _faults.Start();
         }
         Cluster.Network.LateCallPercent = _world.Pick(0, 4, 12);
+        if (_focus == Focus.Echoes)
+        {
+            Cluster.Echoes.Start();
+        }
         Array.ForEach(_clients, client => (client.MayMove, client.MayFail) = (_operator is Operator, true));
         await _world.DelayAsync(FaultyMs);
         Array.ForEach(_clients, client => (client.MayMove, client.MayFail) = (false, false));
         Cluster.Network.LateCallPercent = 0;
+        Cluster.Echoes.End();
         _world.Note("all faults end");
         _faults.End();
         await Task.WhenAll(_world.EndAsync(_operator), _world.AwaitProgressAsync(_clients));

@@ -11,6 +11,9 @@ internal enum Focus
     Undo,
     ZooKeeper,
     Apps,
+
+    /// <summary>Any of them, while grain calls arrive again.</summary>
+    Echoes,
 }
 
 /// <summary>The clients of one schedule, and those that check after the others have ended.</summary>
@@ -30,21 +33,24 @@ internal sealed record WorkloadMix(Workload[] Clients, Workload[] Auditors)
         ];
         bool hasKafka = Has(Focus.Kafka, !setup.HasFewGroups || others is []) || (zooKeeper, others) is ([], []);
         return new(
-            [.. zooKeeper, .. others, .. hasKafka ? DrawKafka(cluster) : []],
+            [.. zooKeeper, .. others, .. hasKafka ? DrawKafka(cluster, focus) : []],
             zooKeeper is [] ? [] : [new TreeAuditor(cluster, histories)]
         );
 
-        bool Has(Focus kind, bool mayRunBeside) => kind == focus || (mayRunBeside && world.Chance(BesidePercent));
+        bool Has(Focus kind, bool mayRunBeside) =>
+            kind == focus || (mayRunBeside && world.Chance(focus == Focus.Echoes ? 2 * BesidePercent : BesidePercent));
     }
 
-    private static Workload[] DrawKafka(Cluster cluster)
+    private static Workload[] DrawKafka(Cluster cluster, Focus focus)
     {
+        // Kafka's protocol gives a coordinator no way to recognize a late request of these two.
+        int unfencedPercent = focus == Focus.Echoes ? 0 : 25;
         (Workload Workload, int Percent)[] all =
         [
-            (new TransactionalProducer(cluster, "old-flow", raisesEpochs: false), 25),
+            (new TransactionalProducer(cluster, "old-flow", raisesEpochs: false), unfencedPercent),
             (new TransactionalProducer(cluster, "new-flow", raisesEpochs: true), 25),
             (new IdempotentProducer(cluster), 25),
-            (new OffsetCommitter(cluster), 25),
+            (new OffsetCommitter(cluster), unfencedPercent),
             (new RecreatedTopic(cluster), 20),
             (new CompactedTopic(cluster), 20),
             (new ClassicGroup(cluster), 15),
@@ -58,7 +64,12 @@ internal sealed record WorkloadMix(Workload[] Clients, Workload[] Auditors)
         // All clients have one address, so the others would share the leak's refusals.
         return cluster.Setup.HasFewGroups
             ? [new GroupLeak(cluster)]
-            : [.. all.Where(each => cluster.World.Chance(each.Percent)).DefaultIfEmpty(all[0]).Select(each => each.Workload)];
+            :
+            [
+                .. all.Where(each => cluster.World.Chance(each.Percent))
+                    .DefaultIfEmpty(all[unfencedPercent > 0 ? 0 : 1])
+                    .Select(each => each.Workload),
+            ];
     }
 
     private static Workload[] DrawZooKeeper(Cluster cluster, List<SessionHistory> histories) =>

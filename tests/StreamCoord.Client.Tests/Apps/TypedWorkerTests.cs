@@ -41,6 +41,7 @@ public sealed class TypedWorkerTests(OutsideFixture outside)
             ErrorCode.InvalidRequest,
             (await outside.Grains.GetGrain<IDeadLetterGrain>(parcels.Name).List(new(parcels.Name, 0), 0)).Error
         );
+        Assert.Equal(ErrorCode.InvalidRequest, (await PurgeInAnEarlierTopicAsync(parcels.Name, dead[0].Record)).Error);
         Assert.Equal(1, (await letters.PurgeAsync(letter => letter.DeliveryCount == 1, Stop)).Count);
         Assert.True(await letters.RedriveAsync(cancellationToken: Stop) is (1, 0, []));
         await Poll.UntilAsync(() => seen.Count == 3);
@@ -58,6 +59,13 @@ public sealed class TypedWorkerTests(OutsideFixture outside)
 
         await handled.Task.WaitAsync(ConsumerReads.Limit, Stop);
         Assert.EndsWith("cannot be fetched; retrying: refused", Assert.Single(app.Warnings));
+    }
+
+    // As a late call does, it names the id of another topic than the present one.
+    private async Task<LetterChangeReply> PurgeInAnEarlierTopicAsync(string group, ConsumedRecord letter)
+    {
+        RequestContext.Set("streamcoord.deleted-topic", Guid.NewGuid());
+        return await outside.Grains.GetGrain<IDeadLetterGrain>(group).Purge(letter.Partition, [letter.Offset.Value]);
     }
 
     private Task<TestApp> StartAsync(string name, ISerde<Parcel> serde, ParcelHandler.Work work) =>

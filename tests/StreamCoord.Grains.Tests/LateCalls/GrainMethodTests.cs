@@ -1,5 +1,6 @@
 using System.Reflection;
 using StreamCoord.Grains.Hosting;
+using StreamCoord.TestSupport.Simulation;
 using StreamCoord.Topics;
 
 namespace StreamCoord.Grains.Tests.LateCalls;
@@ -7,51 +8,26 @@ namespace StreamCoord.Grains.Tests.LateCalls;
 /// <summary>Any call can arrive twice, or after its target was created again. So each grain method of the server needs a guard.</summary>
 public sealed class GrainMethodTests
 {
-    private static readonly string[] ReadVerbs =
-    [
-        "Describe",
-        "Fetch",
-        "Find",
-        "Get",
-        "List",
-        "Locate",
-        "Measure",
-        "Plan",
-        "Read",
-        "Verify",
-    ];
-
-    /// <summary>The methods that no test here delivers late, by their guard. A name without a method covers an interface.</summary>
+    /// <summary>The methods that get no echo and have no case here, by their guard. A name without a method covers an interface.</summary>
     private static readonly Dictionary<string, string> Guarded = new()
     {
-        ["It names a member and its generation or epoch."] =
-            "IConsumerGroupGrain.Join IConsumerGroupGrain.Sync IConsumerGroupGrain.Heartbeat IConsumerGroupGrain.Leave "
-            + "IConsumerGroupGrain.ConsumerHeartbeat ILedConsumerGroupGrain.StreamsHeartbeat IStreamsGroupGrain.Heartbeat "
-            + "IShareGroupGrain.Heartbeat",
-        ["It takes or answers jobs under a lock, which names the member and expires."] =
-            "IQueueGrain ISharePartitionGrain.Take ISharePartitionGrain.Wait ISharePartitionGrain.Acknowledge ISharePartitionGrain.Release",
-        ["A producer's epoch, a coordinator's epoch or a term fences it."] =
-            "ITransactionGrain IConsumerGroupGrain.CommitTransactionOffsets IPartitionGrain.WriteMarker INodeDeletionsGrain.WriteMarker "
-            + "INodeDeletionsGrain.WriteDeferredMarker IReplicaService ITreeLeaseGrain IMirrorTaskGrain",
-        ["It names the writer of a share partition, which the next one replaces."] =
-            "ILedShareGroupGrain.Open ILedShareGroupGrain.Write ILedShareGroupGrain.AddCompletion",
-        ["It names a session or a connection, and the sequencer fences an earlier sender."] = "IZNodeTreeGrain IZNodeClientGrain",
-        ["It names the id of a topic, a deletion, a backup or a copy."] =
-            "IConsumerGroupGrain.ForgetTopic ILedConsumerGroupGrain.ReturnOffsets IDeadLetterGrain ISharePartitionGrain.Change "
-            + "ILedRestoreGrain IBackupNodeGrain INodeTierReplicasGrain INodeDeletionsGrain.Announce ITopicKeeperGrain.Undelete "
+        ["It releases the jobs of a member that has left."] = "IQueueGrain.Release",
+        ["Its sender begins a new epoch if the response is missing."] =
+            "IPartitionGrain.WriteMarker INodeDeletionsGrain.WriteMarker INodeDeletionsGrain.WriteDeferredMarker",
+        ["A leader's epoch or a term fences it."] = "IReplicaService IMirrorTaskGrain",
+        ["It belongs to a connection, which its sender ends if the response is missing."] = "IZNodeClientGrain",
+        ["It names the id of a topic, a backup or a copy."] =
+            "IDeadLetterGrain ISharePartitionGrain.Change ILedRestoreGrain IBackupNodeGrain.KeepMaintenanceAway INodeTierReplicasGrain "
             + "ITreeCopyGrain.Copy",
-        ["It has a ticket."] = "IMirrorGrain",
-        ["It only raises a counter."] = "IProducerIdGrain IPartitionGrain.BeginTerm ITreeCopyGrain.RaiseEpoch",
-        ["It acts on the present state, as the silo does by itself."] =
-            "IConsumerGroupGrain.Maintain ILedConsumerGroupGrain.YieldToShares ITopicKeeperGrain.Publish IReplicaConfigsGrain "
-            + "INodeTablesGrain.Commit",
-        ["It changes only what a silo caches, reports or logs."] =
-            "IZNodeGrain INodeFiguresGrain.EndStep INodeLoggingGrain.Alter ILedConsumerGroupGrain.ReportStreamsFailure "
-            + "IStreamsGroupGrain.ReportFailure IZNodeObserver IConnectionsObserver",
+        ["It only raises a counter."] = "ITreeCopyGrain.RaiseEpoch",
+        ["It acts on the present state, as the silo does by itself."] = "INodeTablesGrain.Commit",
+        ["It changes only what a silo reports or logs."] =
+            "INodeLoggingGrain.Alter ILedConsumerGroupGrain.ReportStreamsFailure IStreamsGroupGrain.ReportFailure IZNodeObserver "
+            + "IConnectionsObserver",
     };
 
     [Fact]
-    public void EveryMethod_IsARead_ACase_OrGuarded()
+    public void EveryMethod_IsARead_ACase_Echoed_OrGuarded()
     {
         MethodInfo[] changes =
         [
@@ -59,15 +35,13 @@ public sealed class GrainMethodTests
                 .SelectMany(type => type.Assembly.GetTypes())
                 .Where(type => type.IsInterface && type.IsAssignableTo(typeof(IAddressable)))
                 .SelectMany(grain => grain.GetMethods())
-                .Where(method =>
-                    !ReadVerbs.Any(verb => method.Name.StartsWith(verb, StringComparison.Ordinal))
-                    || method.Name.EndsWith("Create", StringComparison.Ordinal)
-                ),
+                .Where(GrainMethods.MayChange),
         ];
         string[] decided =
         [
             .. LateTopicCallTests.Methods,
             .. LateChangeTests.Methods,
+            .. GrainMethods.Echoed,
             .. Guarded.Values.SelectMany(names => names.Split(' ')),
         ];
 
@@ -75,5 +49,5 @@ public sealed class GrainMethodTests
         Assert.Empty(decided.Except(changes.SelectMany(NamesOf)));
     }
 
-    private static string[] NamesOf(MethodInfo method) => [$"{method.DeclaringType!.Name}.{method.Name}", method.DeclaringType.Name];
+    private static string[] NamesOf(MethodInfo method) => [GrainMethods.NameOf(method), method.DeclaringType!.Name];
 }

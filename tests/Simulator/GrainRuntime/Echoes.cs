@@ -1,0 +1,51 @@
+using System.Reflection;
+using StreamCoord.TestSupport.Simulation;
+using StreamCoord.ZNodes;
+
+namespace StreamCoord.Simulator.GrainRuntime;
+
+/// <summary>
+/// Chooses grain calls that arrive twice more after their response: soon, and when their target may have been created again. A caller's
+/// retries can cause the same, but far more rarely.
+/// </summary>
+internal sealed class Echoes(World world)
+{
+    // Without a limit, the frequent methods would take most of a schedule's time.
+    private const int PerMethodAndSecond = 4;
+
+    private readonly SortedDictionary<string, int> _counts = new(StringComparer.Ordinal);
+    private double? _sinceMs;
+
+    public IEnumerable<(string Name, int Count)> Activity => _counts.Select(each => ($"echoes of {each.Key}", each.Value));
+
+    public void Start() => _sinceMs = world.NowMs;
+
+    public void End() => _sinceMs = null;
+
+    /// <summary>Returns a copy of a call that is about to be sent, or null if it gets no echo.</summary>
+    public GrainCall? Copy(GrainCall call)
+    {
+        if (_sinceMs is not { } sinceMs || !MayArriveAgain(call))
+        {
+            return null;
+        }
+        string name = GrainMethods.NameOf(call.Request.GetMethod());
+        int count = _counts.GetValueOrDefault(name);
+        if (count > PerMethodAndSecond * (1 + ((world.NowMs - sinceMs) / 1_000)))
+        {
+            return null;
+        }
+        _counts[name] = count + 1;
+        return call with { Request = GrainClasses.Transmit(call.Request), Respond = (_, _) => { } };
+    }
+
+    public double[] DrawDelaysMs() => [world.Between(0, world.Pick(5, 300)), world.Between(0, world.Pick(1_000, 4_000, 15_000))];
+
+    // The callers of the others act when a response is missing: they end the connection, fence the marker, or register another ticket.
+    private static bool MayArriveAgain(GrainCall call) =>
+        call.Request.GetMethod() is MethodInfo method
+        && GrainMethods.MayChange(method)
+        && method.DeclaringType != typeof(IZNodeClientGrain)
+        && !method.Name.EndsWith("Marker", StringComparison.Ordinal)
+        && !call.Context.Any(entry => entry is { Key: ChangeTickets.IsNewKey, Value: true });
+}
