@@ -84,10 +84,20 @@ internal sealed class GroupOffsets(string groupId, GrainCalls calls, IsolationLe
         var backoff = new Backoff(10, 200);
         for (int attempt = 1; ; attempt++)
         {
-            OffsetsReply reply = await SendAsync(Member, offsets, cancellationToken).ConfigureAwait(false);
-            if (reply.Error is ErrorCode.StaleMemberEpoch or ChangeTickets.Refusal && attempt < StaleAttemptsMax)
+            ConsumerGroupMetadata member = Member;
+            OffsetsReply reply = await calls
+                .AskAsync(
+                    grains =>
+                        grains
+                            .GetGrain<IConsumerGroupGrain>(groupId)
+                            .CommitOffsets(new CommitOffsetsRequest(member.GenerationId, member.MemberId, member.InstanceId, -1, offsets)),
+                    reply => reply.Error,
+                    cancellationToken
+                )
+                .ConfigureAwait(false);
+            if (reply.Error == ErrorCode.StaleMemberEpoch && attempt < StaleAttemptsMax)
             {
-                // The in-flight heartbeat will return the new epoch. These offsets are still the consumer's newest.
+                // The in-flight heartbeat will return the new epoch.
                 await backoff.WaitAsync(calls.Time, cancellationToken).ConfigureAwait(false);
                 continue;
             }
@@ -98,27 +108,6 @@ internal sealed class GroupOffsets(string groupId, GrainCalls calls, IsolationLe
                 GrainCalls.Require(outcome.Error, $"Group '{groupId}' rejected the offset commit for {outcome.Partition}.");
             }
             return;
-        }
-    }
-
-    // Without a ticket, an attempt that got no response could arrive after its retry and the next commit, and move the offsets back.
-    private async Task<OffsetsReply> SendAsync(ConsumerGroupMetadata member, IReadOnlyList<OffsetToCommit> offsets, CancellationToken stop)
-    {
-        var request = new CommitOffsetsRequest(member.GenerationId, member.MemberId, member.InstanceId, -1, offsets);
-        try
-        {
-            return await ChangeTickets
-                .SendAsync(
-                    ChangeTickets.OfCommits,
-                    () => calls.Grains.GetGrain<IConsumerGroupGrain>(groupId).CommitOffsets(request),
-                    reply => reply.Error == ChangeTickets.Refusal,
-                    call => calls.AskAsync(_ => call(), reply => reply.Error, stop)
-                )
-                .ConfigureAwait(false);
-        }
-        catch (OperationRefusedException unknown) when (unknown.Error == ErrorCode.RequestTimedOut)
-        {
-            return OffsetsReply.Refused(ChangeTickets.Refusal, "Its coordinator has changed too often. Try again.");
         }
     }
 }

@@ -8,6 +8,10 @@ namespace StreamCoord.Schemas.Registry;
 /// </summary>
 internal sealed class RegistryState
 {
+    // A command is repeated for ten seconds at most, and settings are rare.
+    private const int RetryIdsMax = 1_024;
+
+    private ImmutableList<Guid> _retryIds = [];
     private SharedMap<IdKey, ImmutableList<SchemaVersion>> _byId = new();
     private SharedMap<GuidKey, ImmutableList<SchemaVersion>> _byGuid = new();
 
@@ -52,6 +56,11 @@ internal sealed class RegistryState
         SubjectNames.IsScope(scope)
             ? Subjects.Where(pair => SubjectNames.ScopesOf(pair.Key).Contains(scope)).SelectMany(pair => pair.Value)
             : VersionsOf(scope);
+
+    /// <summary>Whether a recent record was written for the command with this id.</summary>
+    public bool HasWritten(Guid retryId) => _retryIds.Contains(retryId);
+
+    public void NoteWritten(Guid retryId) => _retryIds = _retryIds.RemoveRange(0, _retryIds.Count / RetryIdsMax).Add(retryId);
 
     public RegistryState Copy()
     {

@@ -12,6 +12,9 @@ namespace StreamCoord.Schemas.Writing;
 [JsonDerivedType(typeof(DeleteMode), "delete-mode")]
 internal abstract record Command(string Subject)
 {
+    /// <summary>Identifies a setting that may be repeated. The writer writes it once, so that it cannot undo a later one.</summary>
+    public Guid? RetryId { get; init; }
+
     /// <summary>Adds the records that carry the command out. Pure.</summary>
     /// <exception cref="RegistryException">The command is refused.</exception>
     /// <exception cref="Formats.SchemaException">Its schema is invalid.</exception>

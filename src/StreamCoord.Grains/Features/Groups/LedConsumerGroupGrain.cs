@@ -247,10 +247,6 @@ internal sealed class LedConsumerGroupGrain(
                     {
                         return await CommitAsync(request, commit);
                     }
-                    if (live.CommitTickets.IsCarried && !live.CommitTickets.TryPass(GroupId, revokes: false))
-                    {
-                        return OffsetsReply.Refused(ChangeTickets.Refusal, ChangeTickets.RefusalMessage);
-                    }
                     return await (
                         request.IsReset || live.Tickets.IsCarried
                             ? live.Tickets.RunAsync(GroupId, CommitNowAsync, reply => reply.Error, OffsetsReply.Refused)

@@ -126,9 +126,6 @@ internal sealed partial class LiveGroup
     /// <inheritdoc cref="OffsetsTerm.Tickets"/>
     public ChangeTickets Tickets => _term.Tickets;
 
-    /// <inheritdoc cref="OffsetsTerm.CommitTickets"/>
-    public ChangeTickets CommitTickets => _term.CommitTickets;
-
     public bool HasMembers => _group.HasMembers;
 
     /// <inheritdoc cref="ClassicGroup.Has"/>

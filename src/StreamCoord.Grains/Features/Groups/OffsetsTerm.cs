@@ -41,9 +41,6 @@ internal sealed class OffsetsTerm(CoordinatorLog log, ConcurrentDictionary<strin
     /// <summary>The tickets of administrative changes, by group id. A new group and a new member revoke them too.</summary>
     public ChangeTickets Tickets { get; } = new(ChangeTickets.OfGroups);
 
-    /// <summary>The tickets of the C# client's commits. Each is valid once, so an attempt cannot follow its retry.</summary>
-    public ChangeTickets CommitTickets { get; } = new(ChangeTickets.OfCommits);
-
     /// <inheritdoc cref="PartitionReplica.Doubts"/>
     public DoubtedTransactions Doubts => log.Doubts;
 

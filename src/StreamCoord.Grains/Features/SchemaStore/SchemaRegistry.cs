@@ -44,20 +44,16 @@ internal sealed class SchemaRegistry(
 
     public async Task<Outcome> WriteAsync(Command command)
     {
-        bool isSent = false;
-        Outcome outcome = await RetryAsync(
-            async () =>
-            {
-                isSent = false;
-                NodeId node = await CallAsync(FindWriterAsync);
-                isSent = true;
-                return await SendAsync(node, command);
-            },
-            // After an unknown outcome, "delete the latest version" would delete another one, and a setting could undo a later one.
-            mayRepeat: error => !isSent || command is Register || error == RegistryError.NoLeader
-        );
+        // Repeating "delete the latest version" after an unknown outcome would delete another one.
+        if (command is Register or SetMode or SetConfig { Fields: not null })
+        {
+            command = command is Register ? command : command with { RetryId = Guid.NewGuid() };
+            return await RetryAsync(async () => await SendAsync(await CallAsync(FindWriterAsync), command));
+        }
+        NodeId node = await RetryAsync(() => CallAsync(FindWriterAsync));
+        Outcome outcome = await SendAsync(node, command);
         // Reads by id do not sync, and must not find what this silo has just deleted.
-        await (command is Register or SetMode or SetConfig { Fields: not null } ? Task.CompletedTask : TrySyncAsync());
+        await TrySyncAsync();
         return outcome;
     }
 
@@ -112,10 +108,9 @@ internal sealed class SchemaRegistry(
     }
 
     // The topic's leader may be changing. An attempt that has timed out has used up the deadline.
-    private Task<T> RetryAsync<T>(Func<Task<T>> call, Func<RegistryError, bool>? mayRepeat = null) =>
+    private Task<T> RetryAsync<T>(Func<Task<T>> call) =>
         new Retry(time, Timeout, PauseMs: 100).IdempotentAsync(call, mayPass: failure =>
-            failure is RegistryException { Status: >= 500, InnerException: not TimeoutException } refusal
-            && mayRepeat?.Invoke(refusal.Error) != false
+            failure is RegistryException { Status: >= 500, InnerException: not TimeoutException }
             && !replicas.HandingOver.IsCancellationRequested
         );
 

@@ -19,6 +19,9 @@ internal sealed partial class SchemaTopic(IGrainFactory grains, ITopicNames name
     /// </summary>
     public const string WriterHeader = "streamcoord.writer";
 
+    /// <summary>An optional second header, with the id of the command that the record was written for.</summary>
+    public const string RetryHeader = "streamcoord.retry";
+
     // Guards the two tasks. One read runs at a time, and all callers that arrive meanwhile share the next.
     private readonly Lock _lock = new();
     private Task _reading = Task.CompletedTask;
@@ -110,6 +113,10 @@ internal sealed partial class SchemaTopic(IGrainFactory grains, ITopicNames name
         RecordHeaders headers = record.Headers;
         state.HasOtherWriter = !headers.MoveNext() || !headers.Current.Value.Span.SequenceEqual(MarkOf(topicId, record.Offset.Value));
         state.HasOwnRecords |= !state.HasOtherWriter;
+        if (!state.HasOtherWriter && headers.MoveNext() && headers.Current.Value.Span is { Length: 16 } retryId)
+        {
+            state.NoteWritten(new Guid(retryId));
+        }
         RegistryRecord? parsed = null;
         try
         {

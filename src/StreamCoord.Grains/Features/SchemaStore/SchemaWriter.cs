@@ -80,26 +80,19 @@ internal sealed class SchemaWriter(SchemaTopic topic, SchemaLedger ledger, Schem
                     }
                 }
             }
+            catch (Exception failure) when (failure.IsUnavailable())
+            {
+                var refusal = new RegistryException(
+                    RegistryError.StoreFailed,
+                    $"The registry's znodes are unavailable: {failure.Message} Retry later."
+                );
+                Array.ForEach(all, waiting => waiting.Done.TrySetException(refusal));
+            }
 #pragma warning disable CA1031 // Every failure goes to the callers.
             catch (Exception failure)
 #pragma warning restore CA1031
             {
-                Exception refusal = failure.IsUnavailable()
-                    ? new RegistryException(
-                        RegistryError.StoreFailed,
-                        $"The registry's znodes are unavailable: {failure.Message} Retry later."
-                    )
-                    : failure;
-                // What is still queued was not written. Its error says so, because only a registration is repeated otherwise.
-                foreach (
-                    Waiting unwritten in commands.Where(each =>
-                        each.Command is not Register && refusal is RegistryException { Status: >= 500 }
-                    )
-                )
-                {
-                    unwritten.Done.TrySetException(new RegistryException(RegistryError.NoLeader, refusal.Message));
-                }
-                Array.ForEach(all, waiting => waiting.Done.TrySetException(refusal));
+                Array.ForEach(all, waiting => waiting.Done.TrySetException(failure));
             }
         }
     }
@@ -197,16 +190,15 @@ internal sealed class SchemaWriter(SchemaTopic topic, SchemaLedger ledger, Schem
                 }
                 foreach ((byte[] key, byte[]? value) in records)
                 {
+                    var mark = new RecordHeader(
+                        SchemaTopic.WriterHeader,
+                        SchemaTopic.MarkOf(at.TopicId!.Value, at.Next.Value + batch.RecordCount)
+                    );
                     batch.Append(
                         nowMs,
                         key,
                         value,
-                        [
-                            new RecordHeader(
-                                SchemaTopic.WriterHeader,
-                                SchemaTopic.MarkOf(at.TopicId!.Value, at.Next.Value + batch.RecordCount)
-                            ),
-                        ]
+                        waiting.Command.RetryId is { } id ? [mark, new RecordHeader(SchemaTopic.RetryHeader, id.ToByteArray())] : [mark]
                     );
                 }
                 state = next;
@@ -234,6 +226,10 @@ internal sealed class SchemaWriter(SchemaTopic topic, SchemaLedger ledger, Schem
     {
         List<RegistryRecord> records = [];
         Outcome outcome = command.Decide(state, parser, records);
+        if (command.RetryId is { } repeated && state.HasWritten(repeated))
+        {
+            return (outcome, state, []);
+        }
         if (records.Count > 0 && state.HasOtherWriter && !(command is SetMode mode && mode.TakesOver()))
         {
             throw OtherWriter($"another registry wrote the last record of '{parser.Options.Topic}'");
@@ -241,6 +237,10 @@ internal sealed class SchemaWriter(SchemaTopic topic, SchemaLedger ledger, Schem
         RegistryState next = state.Copy();
         next.HasOtherWriter &= records.Count == 0;
         next.HasOwnRecords |= records.Count > 0;
+        if (command.RetryId is { } id)
+        {
+            next.NoteWritten(id);
+        }
         records.ForEach(record => next.Apply(record, nowMs));
         List<(byte[] Key, byte[]? Value)> encoded = [];
         foreach (RegistryRecord record in records)
