@@ -12,7 +12,6 @@ namespace StreamCoord;
 /// <param name="kind">The kind of the targets.</param>
 internal sealed class ChangeTickets(string kind)
 {
-    public const string OfCommits = "streamcoord.commit-ticket";
     public const string OfGroups = "streamcoord.group-ticket";
     public const string OfMirrors = "streamcoord.mirror-ticket";
     public const string OfSubjects = "streamcoord.subject-ticket";

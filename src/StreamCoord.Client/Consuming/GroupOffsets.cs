@@ -12,6 +12,10 @@ internal sealed class GroupOffsets(string groupId, GrainCalls calls, IsolationLe
     // Serializes commits.
     private readonly SemaphoreSlim _gate = new(1, 1);
 
+    // See CommitOrder. Both are guarded by _gate.
+    private Guid? _sender;
+    private long _lastNumber;
+
     // Replaced by the heartbeat loop. Accessed with Volatile.
     private ConsumerGroupMetadata _member = new(groupId);
 
@@ -84,20 +88,10 @@ internal sealed class GroupOffsets(string groupId, GrainCalls calls, IsolationLe
         var backoff = new Backoff(10, 200);
         for (int attempt = 1; ; attempt++)
         {
-            ConsumerGroupMetadata member = Member;
-            OffsetsReply reply = await calls
-                .AskAsync(
-                    grains =>
-                        grains
-                            .GetGrain<IConsumerGroupGrain>(groupId)
-                            .CommitOffsets(new CommitOffsetsRequest(member.GenerationId, member.MemberId, member.InstanceId, -1, offsets)),
-                    reply => reply.Error,
-                    cancellationToken
-                )
-                .ConfigureAwait(false);
-            if (reply.Error == ErrorCode.StaleMemberEpoch && attempt < StaleAttemptsMax)
+            OffsetsReply reply = await SendAsync(Member, offsets, cancellationToken).ConfigureAwait(false);
+            if (reply.Error is ErrorCode.StaleMemberEpoch or ChangeTickets.Refusal && attempt < StaleAttemptsMax)
             {
-                // The in-flight heartbeat will return the new epoch.
+                // The in-flight heartbeat will return the new epoch, or the next attempt registers with the new coordinator.
                 await backoff.WaitAsync(calls.Time, cancellationToken).ConfigureAwait(false);
                 continue;
             }
@@ -109,5 +103,34 @@ internal sealed class GroupOffsets(string groupId, GrainCalls calls, IsolationLe
             }
             return;
         }
+    }
+
+    private async Task<OffsetsReply> SendAsync(ConsumerGroupMetadata member, IReadOnlyList<OffsetToCommit> offsets, CancellationToken stop)
+    {
+        var request = new CommitOffsetsRequest(member.GenerationId, member.MemberId, member.InstanceId, -1, offsets);
+        Guid sender = _sender ?? default;
+        if (_sender is null)
+        {
+            OffsetsReply registered = await AskAsync(() => (sender = calls.NewId(), CommitOrder.Registration)).ConfigureAwait(false);
+            if (registered.Error != ChangeTickets.Refusal)
+            {
+                return registered;
+            }
+            _sender = sender;
+        }
+        OffsetsReply reply = await AskAsync(() => (sender, ++_lastNumber)).ConfigureAwait(false);
+        _sender = reply.Error == ChangeTickets.Refusal ? null : sender;
+        return reply;
+
+        Task<OffsetsReply> AskAsync(Func<(Guid Sender, long Number)> next) =>
+            calls.AskAsync(
+                grains =>
+                {
+                    (Guid id, long number) = next();
+                    return CommitOrder.CallAsync(id, number, () => grains.GetGrain<IConsumerGroupGrain>(groupId).CommitOffsets(request));
+                },
+                found => found.Error,
+                stop
+            );
     }
 }

@@ -55,6 +55,7 @@ internal sealed class GroupAdministrator(Cluster cluster) : AppWorkload(cluster,
                 CommitsItself = false,
             }
         );
+        await consumer.CommitAsync([offsets[0] with { Offset = Offset.Zero }]);
         await consumer.CommitAsync(offsets);
     }
 }

@@ -1,5 +1,7 @@
 using System.Reflection;
+using StreamCoord.Groups;
 using StreamCoord.TestSupport.Simulation;
+using StreamCoord.Transactions;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Simulator.GrainRuntime;
@@ -41,11 +43,15 @@ internal sealed class Echoes(World world)
 
     public double[] DrawDelaysMs() => [world.Between(0, world.Pick(5, 300)), world.Between(0, world.Pick(1_000, 4_000, 15_000))];
 
-    // The callers of the others act when a response is missing: they end the connection, fence the marker, or register another ticket.
+    // The callers of the others act when a response is missing: they end the connection, fence the marker, or register under a new id.
     private static bool MayArriveAgain(GrainCall call) =>
         call.Request.GetMethod() is MethodInfo method
         && GrainMethods.MayChange(method)
         && method.DeclaringType != typeof(IZNodeClientGrain)
         && !method.Name.EndsWith("Marker", StringComparison.Ordinal)
-        && !call.Context.Any(entry => entry is { Key: ChangeTickets.IsNewKey, Value: true });
+        && !call.Context.Any(entry =>
+            entry is { Key: ChangeTickets.IsNewKey, Value: true } or { Key: CommitOrder.NumberKey, Value: CommitOrder.Registration }
+        )
+        // Each echo would fence the producer, as in Kafka, so that it would hardly ever commit.
+        && method.Name != nameof(ITransactionGrain.InitProducer);
 }

@@ -19,6 +19,7 @@ public sealed class GrainMethodTests
         ["It names the id of a topic, a backup or a copy."] =
             "IDeadLetterGrain ISharePartitionGrain.Change ILedRestoreGrain IBackupNodeGrain.KeepMaintenanceAway INodeTierReplicasGrain "
             + "ITreeCopyGrain.Copy",
+        ["It fences the producer, whose next request fails with that error."] = "ITransactionGrain.InitProducer",
         ["It only raises a counter."] = "ITreeCopyGrain.RaiseEpoch",
         ["It acts on the present state, as the silo does by itself."] = "INodeTablesGrain.Commit",
         ["It changes only what a silo reports or logs."] =

@@ -262,32 +262,59 @@ public sealed class LateChangeTests
     }
 
     [Fact]
-    public async Task ASetting_IsRepeated_OnlyIfItWasNotWritten()
+    public async Task ARepeatedSetting_DoesNotUndoALaterOne()
     {
-        string? failing = null;
+        Action? atAppend = null;
         await using TreeSilo silo = await GroupSilo.StartAsync(builder =>
             new SchemaStoreFeature().AddServices(builder.AddIncomingGrainCallFilter(LoseResponseAsync).Services, new BrokerSetup())
         );
         ISchemaRegistry registry = silo.Services.GetRequiredService<ISchemaRegistry>();
-        await registry.WriteAsync(new SetMode("s", Modes.ReadOnly, Force: false));
+        await registry.WriteAsync(new SetMode("s", Modes.ReadWrite, Force: false));
+        Task? later = null;
+        atAppend = () =>
+            later = silo.Services.GetRequiredService<SchemaWriter>().WriteAsync(new SetMode("s", Modes.ReadWrite, Force: false));
 
-        failing = nameof(IPartitionGrain.Append);
-        await Assert.ThrowsAsync<RegistryException>(() => registry.WriteAsync(new SetMode("s", Modes.ReadWrite, Force: false)));
+        Outcome first = await registry.WriteAsync(new SetMode("s", Modes.ReadOnly, Force: false));
+        await later!;
 
-        // The writer needs a new term after that.
-        failing = nameof(IPartitionGrain.BeginTerm);
-        await registry.WriteAsync(new SetMode("s", Modes.ReadOnly, Force: false));
-        Assert.Null(failing);
+        Assert.Equal((Modes.ReadOnly, Modes.ReadWrite), (first.Mode, (await registry.SyncAsync()).ModeOf("s")));
 
         async Task LoseResponseAsync(IIncomingGrainCallContext call)
         {
             await call.Invoke();
-            if (call.MethodName == failing && $"{call.TargetId}".Contains(new SchemaOptions().Topic, StringComparison.Ordinal))
+            bool isRegistry = $"{call.TargetId}".Contains(new SchemaOptions().Topic, StringComparison.Ordinal);
+            if (isRegistry && call.MethodName == nameof(IPartitionGrain.Append) && Interlocked.Exchange(ref atAppend, null) is { } run)
             {
-                failing = null;
+                run();
                 throw new SiloUnavailableException();
             }
         }
+    }
+
+    [Fact]
+    public async Task ACommit_IsRefused_AfterALaterOneOfItsSender_AndFromAnUnknownSender()
+    {
+        await using TreeSilo silo = await GroupSilo.StartAsync();
+        await silo.CreateTopicAsync("t");
+        (var client, var sender) = (new GroupClient(silo.Grains, "g"), Guid.NewGuid());
+
+        ErrorCode[] errors =
+        [
+            await CommitAsync(1),
+            await CommitAsync(CommitOrder.Registration),
+            await CommitAsync(2),
+            await CommitAsync(1),
+        ];
+
+        Assert.Equal([ChangeTickets.Refusal, ChangeTickets.Refusal, ErrorCode.None, ChangeTickets.Refusal], errors);
+        Assert.Equal(2, await client.FetchAsync());
+
+        async Task<ErrorCode> CommitAsync(long number) =>
+            (
+                await CommitOrder.CallAsync(sender, number, () =>
+                    client.Group.CommitOffsets(new(CommitOffsetsRequest.NoGeneration, "", null, -1, At(number)))
+                )
+            ).Error;
     }
 
     [Fact]

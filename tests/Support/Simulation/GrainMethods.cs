@@ -31,7 +31,7 @@ internal static class GrainMethods
             + "IProducerIdGrain.Next IQueueGrain.Acknowledge IQueueGrain.Take IReplicaConfigsGrain.Refresh IShareGroupGrain.Heartbeat "
             + "ISharePartitionGrain.Acknowledge ISharePartitionGrain.Release ISharePartitionGrain.Take ISharePartitionGrain.Wait "
             + "IStreamsGroupGrain.Heartbeat ITopicKeeperGrain.Publish ITopicKeeperGrain.Undelete ITransactionGrain.End "
-            + "ITransactionGrain.Enter ITransactionGrain.InitProducer ITransactionGrain.LeaveToTree ITransactionGrain.Maintain "
+            + "ITransactionGrain.Enter ITransactionGrain.LeaveToTree ITransactionGrain.Maintain "
             + "ITreeLeaseGrain.Report IZNodeGrain.Activate IZNodeGrain.Pin IZNodeGrain.Unpin IZNodeTreeGrain.ResumeSession "
             + "IZNodeTreeGrain.Submit IZNodeTreeGrain.Sync IZNodeTreeGrain.Touch"
         ).Split(' ');

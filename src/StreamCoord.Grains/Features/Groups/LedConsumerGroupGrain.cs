@@ -247,6 +247,10 @@ internal sealed class LedConsumerGroupGrain(
                     {
                         return await CommitAsync(request, commit);
                     }
+                    if (!live.Commits.TryPass())
+                    {
+                        return OffsetsReply.Refused(ChangeTickets.Refusal, "Its coordinator has changed. Try again.");
+                    }
                     return await (
                         request.IsReset || live.Tickets.IsCarried
                             ? live.Tickets.RunAsync(GroupId, CommitNowAsync, reply => reply.Error, OffsetsReply.Refused)

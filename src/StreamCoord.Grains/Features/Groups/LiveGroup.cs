@@ -126,6 +126,9 @@ internal sealed partial class LiveGroup
     /// <inheritdoc cref="OffsetsTerm.Tickets"/>
     public ChangeTickets Tickets => _term.Tickets;
 
+    /// <inheritdoc cref="OffsetsTerm.Commits"/>
+    public CommitOrder Commits => _term.Commits;
+
     public bool HasMembers => _group.HasMembers;
 
     /// <inheritdoc cref="ClassicGroup.Has"/>

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using StreamCoord.Grains.Coordinators;
 using StreamCoord.Grains.Replicas;
+using StreamCoord.Groups;
 using StreamCoord.Groups.Shares;
 using StreamCoord.Log.Producers;
 using StreamCoord.Partitions;
@@ -40,6 +41,9 @@ internal sealed class OffsetsTerm(CoordinatorLog log, ConcurrentDictionary<strin
 
     /// <summary>The tickets of administrative changes, by group id. A new group and a new member revoke them too.</summary>
     public ChangeTickets Tickets { get; } = new(ChangeTickets.OfGroups);
+
+    /// <summary>The order of the commits that C# consumers send.</summary>
+    public CommitOrder Commits { get; } = new();
 
     /// <inheritdoc cref="PartitionReplica.Doubts"/>
     public DoubtedTransactions Doubts => log.Doubts;
