@@ -70,6 +70,10 @@ public sealed record TopicReply(
     [Id(4)]
     internal Zxid ConfigZxid { get; init; }
 
+    /// <summary>When a described topic was created, or returned by an undo. Zero in other replies and from older silos.</summary>
+    [Id(5)]
+    internal Zxid CreatedZxid { get; init; }
+
     /// <summary>Creates an error response. Nothing was changed.</summary>
     public static TopicReply Refused(ErrorCode error, string message) => new(error, message, null);
 

@@ -15,9 +15,13 @@ internal sealed class TopicHandle(IGrainFactory grains, string name, TopicId id)
 {
     // Older silos check this key for deletions.
     private const string IdKey = "streamcoord.deleted-topic";
+    private const string CreatedKey = "streamcoord.topic-created";
 
     public TopicHandle(IGrainFactory grains, TopicDescription topic)
         : this(grains, topic.Name, topic.TopicId) { }
+
+    /// <summary>An undo returns a topic with its id. A deletion names this too, so that a late one spares the returned topic.</summary>
+    public Zxid Created { get; init; }
 
     /// <summary>Names no id, for a caller that may not describe the topic and so cannot learn it. It must not retry.</summary>
     public bool IsByName { get; init; }
@@ -26,6 +30,9 @@ internal sealed class TopicHandle(IGrainFactory grains, string name, TopicId id)
 
     /// <summary>In a grain: false if the caller has named another topic than this one.</summary>
     public static bool IsMeant(TopicId present) => RequestContext.Get(IdKey) is not Guid meant || meant == present.Value;
+
+    /// <summary>In a grain: false if a deletion was meant for the topic before it returned.</summary>
+    public static bool IsMeant(Zxid created) => RequestContext.Get(CreatedKey) is not (long meant and not 0) || meant == created.Value;
 
     /// <summary>Alters the configuration of the topic that has this name now, as <see cref="ConfigVersion"/> describes.</summary>
     /// <param name="grains">The grain factory.</param>
@@ -57,7 +64,12 @@ internal sealed class TopicHandle(IGrainFactory grains, string name, TopicId id)
     }
 
     /// <inheritdoc cref="ITopicGrain.Delete"/>
-    public Task<TopicReply> DeleteAsync() => CallAsync(Topic.Delete);
+    public Task<TopicReply> DeleteAsync() =>
+        CallAsync(() =>
+        {
+            RequestContext.Set(CreatedKey, Created.Value);
+            return Topic.Delete();
+        });
 
     /// <inheritdoc cref="ITopicGrain.SetPartitionCount"/>
     public Task<TopicReply> SetPartitionCountAsync(

@@ -210,7 +210,8 @@ public sealed class TopicAdmin
     {
         try
         {
-            return new(_calls.Grains, Require(await DescribeTopicAsync(name, stop).ConfigureAwait(false)));
+            TopicReply found = await DescribeTopicAsync(name, stop).ConfigureAwait(false);
+            return new(_calls.Grains, Require(found)) { Created = found.CreatedZxid };
         }
         catch (StreamCoordException failure) when (failure.Code == ErrorCode.TopicAuthorizationFailed)
         {

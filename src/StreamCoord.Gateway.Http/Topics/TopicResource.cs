@@ -102,12 +102,13 @@ internal sealed class TopicResource(IGrainFactory grains, ClusterIdentity cluste
 
     private async Task<TopicHandle> TakeMutationsAsync(HttpContext context, string name, Func<int, int> countOf)
     {
-        TopicDescription topic = await TopicLookup.DescribeAsync(grains, name);
+        TopicReply found = await grains.GetGrain<ITopicGrain>(name).Describe();
+        TopicDescription topic = TopicLookup.Unwrap(found);
         if (quotas.HasQuotas && countOf(topic.Partitions.Count) is > 0 and var count)
         {
             quotas.TakeMutations(context, count);
         }
-        return new TopicHandle(grains, topic);
+        return new TopicHandle(grains, topic) { Created = found.CreatedZxid };
     }
 
     private Task<TopicDescription> DescribeAsync(HttpContext context)

@@ -81,7 +81,7 @@ internal sealed class DeleteTopicsHandler(IGrainFactory grains) : ApiHandler<Del
             : topicId is not null && topicId != topic.TopicId
                 ? TopicReply.Refused(ErrorCode.UnknownTopicId, "There is no topic with this id.")
             : !context.Throttle.TryMutate(topic.Partitions.Count, context.Version >= FirstStrictVersion) ? Mutations.Exceeded
-            : await new TopicHandle(grains, topic).DeleteAsync();
+            : await new TopicHandle(grains, topic) { Created = found.CreatedZxid }.DeleteAsync();
         return new TopicAnswer
         {
             Name = name,

@@ -83,6 +83,18 @@ public sealed class LateTopicCallTests
     }
 
     [Fact]
+    public async Task ADeletion_SparesATopicThatHasReturnedWithItsId()
+    {
+        await using TreeSilo silo = await GroupSilo.StartAsync();
+        TopicReply found = await (await CreateAsync(silo)).Topic.Describe();
+
+        TopicReply late = await new TopicHandle(silo.Grains, found.Topic!) { Created = new(found.CreatedZxid.Value - 1) }.DeleteAsync();
+        TopicReply meant = await new TopicHandle(silo.Grains, found.Topic!) { Created = found.CreatedZxid }.DeleteAsync();
+
+        Assert.Equal((ErrorCode.UnknownTopicOrPartition, ErrorCode.None), (late.Error, meant.Error));
+    }
+
+    [Fact]
     public async Task ConcurrentAlterations_AllTakeEffect()
     {
         await using TreeSilo silo = await GroupSilo.StartAsync();

@@ -187,7 +187,11 @@ internal sealed partial class TopicGrain(
         });
 
     public Task<TopicReply> Delete() =>
-        ChangeMeantAsync(async topic => await CheckRulesAsync(new TopicChange.Delete(topic)) ?? await DeleteAsync(topic));
+        ChangeMeantAsync(async topic =>
+            _stored is null || TopicHandle.IsMeant(_stored.Czxid)
+                ? await CheckRulesAsync(new TopicChange.Delete(topic)) ?? await DeleteAsync(topic)
+                : Unknown()
+        );
 
     public Task<TopicReply> FollowConfig(Zxid written)
     {
@@ -613,6 +617,7 @@ internal sealed partial class TopicGrain(
             ? reply with
             {
                 EffectiveConfigs = _stored is null ? topic.Configs : settings.Current.Complete(topic.Configs),
+                CreatedZxid = _stored?.Czxid ?? Zxid.Zero,
             }
             : reply;
 
