@@ -52,6 +52,10 @@ internal sealed class Echoes(World world)
         && !call.Context.Any(entry =>
             entry is { Key: ChangeTickets.IsNewKey, Value: true } or { Key: CommitOrder.NumberKey, Value: CommitOrder.Registration }
         )
-        // Each echo would fence the producer, as in Kafka, so that it would hardly ever commit.
-        && method.Name != nameof(ITransactionGrain.InitProducer);
+        && !IsUnfencedInKafka(method);
+
+    // A late InitProducerId fences its producer, and a late heartbeat gives up the partitions that its member has got since.
+    private static bool IsUnfencedInKafka(MethodInfo method) =>
+        method.DeclaringType == typeof(IStreamsGroupGrain)
+        || method.Name is nameof(ITransactionGrain.InitProducer) or nameof(IConsumerGroupGrain.ConsumerHeartbeat) or "StreamsHeartbeat";
 }

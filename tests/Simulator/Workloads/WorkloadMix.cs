@@ -21,6 +21,9 @@ internal sealed record WorkloadMix(Workload[] Clients, Workload[] Auditors)
 {
     private const int BesidePercent = 25;
 
+    // Echoes matter most to the clients that delete things and create them again.
+    private const int EchoedPercent = 70;
+
     public static WorkloadMix Draw(Cluster cluster, Focus focus)
     {
         (World world, Setup setup) = (cluster.World, cluster.Setup);
@@ -28,7 +31,7 @@ internal sealed record WorkloadMix(Workload[] Clients, Workload[] Auditors)
         Workload[] zooKeeper = Has(Focus.ZooKeeper, setup.HasZooKeeper) ? DrawZooKeeper(cluster, histories) : [];
         Workload[] others =
         [
-            .. !setup.HasFewGroups && Has(Focus.Apps, setup.HasZooKeeper) ? DrawApps(cluster) : [],
+            .. !setup.HasFewGroups && Has(Focus.Apps, setup.HasZooKeeper) ? DrawApps(cluster, focus) : [],
             .. Has(Focus.Undo, !setup.HasFewGroups) ? new Workload[] { new UndoneTopic(cluster) } : [],
         ];
         bool hasKafka = Has(Focus.Kafka, !setup.HasFewGroups || others is []) || (zooKeeper, others) is ([], []);
@@ -38,7 +41,8 @@ internal sealed record WorkloadMix(Workload[] Clients, Workload[] Auditors)
         );
 
         bool Has(Focus kind, bool mayRunBeside) =>
-            kind == focus || (mayRunBeside && world.Chance(focus == Focus.Echoes ? 2 * BesidePercent : BesidePercent));
+            kind == focus
+            || (mayRunBeside && world.Chance(focus == Focus.Echoes && kind != Focus.ZooKeeper ? EchoedPercent : BesidePercent));
     }
 
     private static Workload[] DrawKafka(Cluster cluster, Focus focus)
@@ -78,7 +82,7 @@ internal sealed record WorkloadMix(Workload[] Clients, Workload[] Auditors)
             .. Enumerable.Range(1, cluster.World.Pick(0, 2, 3)).Select(number => new LockUser(cluster, $"locker-{number}", histories)),
         ];
 
-    private static Workload[] DrawApps(Cluster cluster)
+    private static Workload[] DrawApps(Cluster cluster, Focus focus)
     {
         var fenced = new FencedWriter.History();
         Workload[][] all =
@@ -92,6 +96,13 @@ internal sealed record WorkloadMix(Workload[] Clients, Workload[] Auditors)
             [new GroupAdministrator(cluster)],
             [new PrivateTree(cluster)],
         ];
-        return [.. all.Where(_ => cluster.World.Chance(35)).DefaultIfEmpty(all[0]).SelectMany(each => each)];
+        return
+        [
+            .. all.Where(each =>
+                    cluster.World.Chance(focus == Focus.Echoes && each is [TopicAdministrator or GroupAdministrator] ? EchoedPercent : 35)
+                )
+                .DefaultIfEmpty(all[0])
+                .SelectMany(each => each),
+        ];
     }
 }

@@ -23,17 +23,16 @@ internal static class GrainMethods
     public static string[] Echoed { get; } =
         (
             "IBackupNodeGrain.End IBackupNodeGrain.Hold IBackupNodeGrain.Release IConsumerGroupGrain.CommitOffsets "
-            + "IConsumerGroupGrain.CommitTransactionOffsets IConsumerGroupGrain.ConsumerHeartbeat IConsumerGroupGrain.ForgetTopic "
-            + "IConsumerGroupGrain.Heartbeat IConsumerGroupGrain.Join IConsumerGroupGrain.Leave IConsumerGroupGrain.Maintain "
-            + "IConsumerGroupGrain.Sync ILedConsumerGroupGrain.ReturnOffsets ILedConsumerGroupGrain.StreamsHeartbeat "
-            + "ILedConsumerGroupGrain.YieldToShares ILedShareGroupGrain.AddCompletion ILedShareGroupGrain.Open "
-            + "ILedShareGroupGrain.Write INodeDeletionsGrain.Announce INodeFiguresGrain.EndStep IPartitionGrain.BeginTerm "
-            + "IProducerIdGrain.Next IQueueGrain.Acknowledge IQueueGrain.Take IReplicaConfigsGrain.Refresh IShareGroupGrain.Heartbeat "
-            + "ISharePartitionGrain.Acknowledge ISharePartitionGrain.Release ISharePartitionGrain.Take ISharePartitionGrain.Wait "
-            + "IStreamsGroupGrain.Heartbeat ITopicKeeperGrain.Publish ITopicKeeperGrain.Undelete ITransactionGrain.End "
-            + "ITransactionGrain.Enter ITransactionGrain.LeaveToTree ITransactionGrain.Maintain "
-            + "ITreeLeaseGrain.Report IZNodeGrain.Activate IZNodeGrain.Pin IZNodeGrain.Unpin IZNodeTreeGrain.ResumeSession "
-            + "IZNodeTreeGrain.Submit IZNodeTreeGrain.Sync IZNodeTreeGrain.Touch"
+            + "IConsumerGroupGrain.CommitTransactionOffsets IConsumerGroupGrain.ForgetTopic IConsumerGroupGrain.Heartbeat "
+            + "IConsumerGroupGrain.Join IConsumerGroupGrain.Leave IConsumerGroupGrain.Maintain IConsumerGroupGrain.Sync "
+            + "ILedConsumerGroupGrain.ReturnOffsets ILedConsumerGroupGrain.YieldToShares ILedShareGroupGrain.AddCompletion "
+            + "ILedShareGroupGrain.Open ILedShareGroupGrain.Write INodeDeletionsGrain.Announce INodeFiguresGrain.EndStep "
+            + "IPartitionGrain.BeginTerm IProducerIdGrain.Next IQueueGrain.Acknowledge IQueueGrain.Take IReplicaConfigsGrain.Refresh "
+            + "IShareGroupGrain.Heartbeat ISharePartitionGrain.Acknowledge ISharePartitionGrain.Release ISharePartitionGrain.Take "
+            + "ISharePartitionGrain.Wait ITopicKeeperGrain.Publish ITopicKeeperGrain.Undelete ITransactionGrain.End "
+            + "ITransactionGrain.Enter ITransactionGrain.LeaveToTree ITransactionGrain.Maintain ITreeLeaseGrain.Report "
+            + "IZNodeGrain.Activate IZNodeGrain.Pin IZNodeGrain.Unpin IZNodeTreeGrain.ResumeSession IZNodeTreeGrain.Submit "
+            + "IZNodeTreeGrain.Sync IZNodeTreeGrain.Touch"
         ).Split(' ');
 
     public static string NameOf(MethodInfo method) => $"{method.DeclaringType!.Name}.{method.Name}";
