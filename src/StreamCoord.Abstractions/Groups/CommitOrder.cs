@@ -18,7 +18,7 @@ internal sealed class CommitOrder
     // Its own lock. A sender that is forgotten registers again.
     private readonly Dictionary<Guid, long> _lastNumbers = [];
 
-    /// <summary>Makes one attempt. The response to a registration, and to an unknown sender, is <see cref="ChangeTickets.Refusal"/>.</summary>
+    /// <summary>Makes one attempt. A registration and an unknown sender get the <see cref="ChangeTickets.Refusal"/>.</summary>
     public static async Task<OffsetsReply> CallAsync(Guid sender, long number, Func<Task<OffsetsReply>> commit)
     {
         RequestContext.Set(SenderKey, sender);
