@@ -360,11 +360,18 @@ public sealed class WalTests : IDisposable
         await _process.BusyAsync();
         ILogFile[] files = [.. Enumerable.Range(0, 8).Select(i => Open($"/data/{i}.log", "a"))];
         (int flushes, long readBytes) = (Simulated.FlushCount, Simulated.ReadBytes);
+        var flushing = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         // The first flush lasts until every file's byte is in a block.
-        Simulated.OnFlush = () => Assert.True(SpinWait.SpinUntil(() => Simulated.ReadBytes == readBytes + 8, RealTime.Limit(seconds: 60)));
+        Simulated.OnFlush = () =>
+        {
+            flushing.TrySetResult();
+            Assert.True(SpinWait.SpinUntil(() => Simulated.ReadBytes == readBytes + 8, RealTime.Limit(seconds: 60)));
+        };
         using var threads = new IoThreadPool("test-append", files.Length);
 
-        await Task.WhenAll(files.Select(file => threads.RunAsync(() => Append(file, "b"))));
+        Task first = threads.RunAsync(() => Append(files[0], "b"));
+        await Task.WhenAny(flushing.Task, first);
+        await Task.WhenAll(files[1..].Select(file => threads.RunAsync(() => Append(file, "b"))).Append(first));
 
         Assert.Equal(2, Simulated.FlushCount - flushes);
     }
