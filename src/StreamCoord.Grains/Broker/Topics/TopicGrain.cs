@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Orleans.Concurrency;
 using StreamCoord.Events;
 using StreamCoord.Grains.Brokers;
+using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Storage;
@@ -89,7 +90,15 @@ internal sealed partial class TopicGrain(
         {
             return;
         }
-        await start.Done;
+        try
+        {
+            await start.Done;
+        }
+        catch (MissingCapabilityException refusal)
+        {
+            // This silo is about to stop, and the caller's retry reaches another.
+            throw new SiloUnavailableException(refusal.Message);
+        }
         if (places.LiveNodes.Count > 1)
         {
             // The activation before this one may have written through another silo.
