@@ -1,4 +1,5 @@
 using StreamCoord.Grains.Brokers;
+using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Topics;
 
@@ -10,7 +11,15 @@ internal sealed class TopicCatalogueGrain(ServiceTree tree, MetadataStart start)
 {
     public async Task<IReadOnlyList<string>> List()
     {
-        await start.Done;
+        try
+        {
+            await start.Done;
+        }
+        catch (MissingCapabilityException refusal)
+        {
+            // This silo is about to stop, and the caller's retry reaches another.
+            throw new SiloUnavailableException(refusal.Message);
+        }
         return await tree.ListAsync(TopicPaths.Topics);
     }
 }

@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using Orleans.Concurrency;
 using StreamCoord.Events;
 using StreamCoord.Grains.Brokers;
+using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Mirrors;
 using StreamCoord.Protocol.Kafka.Client;
@@ -71,7 +72,7 @@ internal sealed class MirrorGrain(MirrorServices services, MirrorCheck check, Me
                 move?.DescribeTimeout() ?? "The source did not respond in time. Check its address."
             );
         }
-        catch (Exception failure) when (failure.IsUnavailable() || failure is OperationCanceledException)
+        catch (Exception failure) when (failure.IsUnavailable() || failure is OperationCanceledException or MissingCapabilityException)
         {
             return new MirrorReply(ErrorCode.RequestTimedOut, $"Mirror '{Name}' was interrupted: {failure.Message} Repeat the request.");
         }
