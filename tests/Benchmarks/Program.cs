@@ -4,6 +4,7 @@ using StreamCoord.Benchmarks;
 using StreamCoord.Benchmarks.Client;
 using StreamCoord.Benchmarks.Cluster;
 using StreamCoord.Benchmarks.Comparing;
+using StreamCoord.Benchmarks.Disk;
 using StreamCoord.Benchmarks.Grains;
 using StreamCoord.Benchmarks.Groups;
 using StreamCoord.Benchmarks.Growth;
@@ -110,6 +111,8 @@ static async Task<int> RunAsync(string[] args)
             return await ClusterComparison.RunAsync(args[1..]);
         case "steady":
             return await SteadyComparison.RunAsync(args[1..]);
+        case "disk":
+            return await DiskComparison.RunAsync(args[1..]);
         case "bare-replicas" when args is [_, string text, string directory, string count] && ushort.TryParse(text, out ushort port):
             BareReplicas.Run(port, directory, int.Parse(count, CultureInfo.InvariantCulture));
             return 0;
@@ -183,6 +186,7 @@ static async Task<int> RunAsync(string[] args)
                 compare-zookeeper OPTIONS   the same over the ZooKeeper protocol
                 compare-cluster OPTIONS  builds, Kafka, ZooKeeper and the machine's limit, with three replicas; see its --help
                 steady OPTIONS           the same servers at fixed rates: CPU time, and latency from producer to consumer; see its --help
+                disk OPTIONS             records and znodes beside bulk work, on a volume of Disk/clouddisk.sh; see its --help
                 compaction SILO          produce latency while 1 GB is compacted
                 undo SILO                the undo of a deleted topic of 10 GB
                 objects SILO             typed records against JSON by hand

@@ -9,7 +9,7 @@ using Partition = StreamCoord.Protocol.Kafka.Messages.MetadataResponse.MetadataR
 
 namespace StreamCoord.Benchmarks.Cluster;
 
-/// <summary>Three silos on one machine and disk, with a quorum or PostgreSQL. Owns their processes. Not thread-safe.</summary>
+/// <summary>Three silos on one machine, with a quorum or PostgreSQL. Owns their processes. Not thread-safe.</summary>
 internal sealed partial class BenchmarkCluster(string assembly) : IBrokerCluster, IAsyncDisposable
 {
     public const int NodeCount = 3;
@@ -28,6 +28,9 @@ internal sealed partial class BenchmarkCluster(string assembly) : IBrokerCluster
 
     /// <summary>The options that differ between nodes.</summary>
     public Func<int, string[]> OptionsOf { get; init; } = _ => [];
+
+    /// <summary>The nodes' data directories, or null for temporary ones.</summary>
+    public string[]? DataDirectories { get; init; }
 
     public int[] ProcessIds => [.. _silos.OfType<SiloProcess>().Select(silo => silo.Id)];
 
@@ -58,7 +61,7 @@ internal sealed partial class BenchmarkCluster(string assembly) : IBrokerCluster
 
     public async Task StartAsync(int node)
     {
-        string data = _directory.Combine($"data{node}");
+        string data = DataDirectories?[node - 1] ?? _directory.Combine($"data{node}");
         bool isUnlisted = node > NodeCount && _store.Contains("Cluster:Nodes", StringComparison.Ordinal);
         string[] endpoint = isUnlisted ? [$"--StreamCoord:Cluster:Endpoint={QuorumAddresses.Choose(1)}"] : [];
         if (int.TryParse(Environment.GetEnvironmentVariable("STREAMCOORD_SILO_PORTS_FROM"), out int firstPort))

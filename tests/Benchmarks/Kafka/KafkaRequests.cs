@@ -33,8 +33,14 @@ internal static class KafkaRequests
         return response.AuthBytes;
     }
 
-    /// <summary>Creates a topic with the server's default configuration, unless it exists.</summary>
-    public static void EnsureTopic(this KafkaLink link, string name, int partitions = 1, short replicas = 1)
+    /// <summary>Creates a topic, unless it exists.</summary>
+    public static void EnsureTopic(
+        this KafkaLink link,
+        string name,
+        int partitions = 1,
+        short replicas = 1,
+        params (string Name, string Value)[] configs
+    )
     {
         var request = new CreateTopicsRequest
         {
@@ -46,6 +52,14 @@ internal static class KafkaRequests
                     Name = name,
                     NumPartitions = partitions,
                     ReplicationFactor = replicas,
+                    Configs =
+                    [
+                        .. configs.Select(config => new CreateTopicsRequest.CreatableTopicConfig
+                        {
+                            Name = config.Name,
+                            Value = config.Value,
+                        }),
+                    ],
                 },
             ],
         };
@@ -113,8 +127,8 @@ internal static class KafkaRequests
         }
     }
 
-    /// <summary>Requests up to 1 MiB of partition 0.</summary>
-    public static void SendFetch(this KafkaLink link, string topic, long offset)
+    /// <summary>Requests up to 1 MiB of a partition.</summary>
+    public static void SendFetch(this KafkaLink link, string topic, long offset, int partition = 0)
     {
         var request = new FetchRequest
         {
@@ -122,7 +136,22 @@ internal static class KafkaRequests
             MaxWaitMs = 10_000,
             MinBytes = 1,
             MaxBytes = FetchBytes,
-            Topics = [new() { Topic = topic, Partitions = [new() { FetchOffset = offset, PartitionMaxBytes = FetchBytes }] }],
+            Topics =
+            [
+                new()
+                {
+                    Topic = topic,
+                    Partitions =
+                    [
+                        new()
+                        {
+                            Partition = partition,
+                            FetchOffset = offset,
+                            PartitionMaxBytes = FetchBytes,
+                        },
+                    ],
+                },
+            ],
         };
         link.Send(KafkaLink.Frame(request, FetchVersion));
     }

@@ -4,7 +4,7 @@ using StreamCoord.Records;
 
 namespace StreamCoord.Benchmarks.Kafka;
 
-/// <summary>A produce request with acks=all that is serialized once and sent many times. Immutable.</summary>
+/// <summary>A produce request that is serialized once and sent many times. Immutable.</summary>
 internal sealed class ProduceFrame
 {
     public const short Version = 7;
@@ -12,7 +12,7 @@ internal sealed class ProduceFrame
     private const int RecordOverheadBytes = 12;
 
     /// <summary>Sends the same batch to each partition; by default, to partition 0.</summary>
-    public ProduceFrame(string topic, ReadOnlyMemory<byte> batch, int[]? partitions = null)
+    public ProduceFrame(string topic, ReadOnlyMemory<byte> batch, int[]? partitions = null, short acks = -1)
     {
         partitions ??= [0];
         var topicData = new ProduceRequest.TopicProduceData
@@ -23,7 +23,7 @@ internal sealed class ProduceFrame
         Bytes = KafkaLink.Frame(
             new ProduceRequest
             {
-                Acks = -1,
+                Acks = acks,
                 TimeoutMs = 30_000,
                 TopicData = [topicData],
             },

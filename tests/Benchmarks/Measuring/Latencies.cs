@@ -13,6 +13,9 @@ internal sealed class Latencies
 
     public void Add(Latencies other) => _milliseconds.AddRange(other._milliseconds);
 
+    /// <summary>The maximum of each of several equal parts, in order. Call it before <see cref="PercentileMs"/>, which sorts.</summary>
+    public double[] LongestMs(int parts) => [.. _milliseconds.Chunk(Count / parts).Select(part => part.Max())];
+
     public double PercentileMs(int percent)
     {
         _milliseconds.Sort();

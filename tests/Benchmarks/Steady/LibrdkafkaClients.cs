@@ -63,6 +63,13 @@ internal sealed class LibrdkafkaClients : ISteadyClients
 
     public (double P50Ms, double P99Ms) Run(int rate, int count)
     {
+        Latencies all = Measure(rate, count);
+        return (all.PercentileMs(50), all.PercentileMs(99));
+    }
+
+    /// <summary>Like <see cref="Run"/>, but returns the latency of each record.</summary>
+    public Latencies Measure(int rate, int count)
+    {
         _latencies = Array.ConvertAll(_readers, _ => new Latencies());
         _missing.Reset(count * _readers.Length);
         foreach ((int index, long due) in SteadyLoad.Pace(rate, count).Index())
@@ -72,7 +79,7 @@ internal sealed class LibrdkafkaClients : ISteadyClients
         ThrowUnless(_missing.Wait(Patience));
         var all = new Latencies();
         Array.ForEach(_latencies, all.Add);
-        return (all.PercentileMs(50), all.PercentileMs(99));
+        return all;
     }
 
     public void Dispose()
