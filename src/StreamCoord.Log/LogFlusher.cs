@@ -1,4 +1,5 @@
 using StreamCoord.Log.Appending;
+using StreamCoord.Log.Scheduling;
 using StreamCoord.Threads;
 
 namespace StreamCoord.Log;
@@ -82,6 +83,18 @@ internal sealed class LogFlusher
     }
 
     /// <summary>
+    /// Keeps the silo's unflushed bytes within their bound, after a write that needs no flush. Returns true if the writer must flush
+    /// anyway, which slows its producers. Requires the log's lock.
+    /// </summary>
+    public bool LimitUnflushed()
+    {
+        // Other work would hold up a thread that bulk work must leave free. The log's next write is bulk work.
+        bool mustFlush = _owner.Demand.MustFlush && DiskWork.Current == DiskClass.Bulk;
+        _ = !mustFlush && _owner.Demand.ShouldFlush && TryStart();
+        return mustFlush;
+    }
+
+    /// <summary>
     /// Lets a waiting background flush take the log's lock first. A busy writer would otherwise delay its acknowledgements.
     /// </summary>
     public void YieldToFlush() => _turnstile.EnterScope().Dispose();
@@ -133,7 +146,7 @@ internal sealed class LogFlusher
         {
             return;
         }
-        await _context.Io.Appends.RunAsync(() =>
+        await _context.Io.Appends.RunAsync(_owner.Demand.Flush, () =>
         {
             using (_owner.Writer.Enter())
             {
@@ -165,7 +178,7 @@ internal sealed class LogFlusher
     {
         try
         {
-            _ = _context.Io.Appends.RunAsync(Flush);
+            _ = _context.Io.Appends.RunAsync(_owner.Demand.Flush, Flush);
         }
         catch (ObjectDisposedException)
         {
@@ -177,8 +190,8 @@ internal sealed class LogFlusher
     {
         using (_owner.Writer.Enter())
         {
-            // A waiting reader must not stall a writer that overlaps its flushes.
-            bool prefersBackground = _isFlushing || !_owner.Config.WaitsForFlush;
+            // A waiting reader must not stall a writer that overlaps its flushes, and a large flush must not keep the lock.
+            bool prefersBackground = _isFlushing || _owner.Demand.Flush.Class == DiskClass.Bulk || !_owner.Config.WaitsForFlush;
             if (_owner.Current is { } log && !(prefersBackground && TryStart()))
             {
                 Finish(log, log.Flush);
@@ -191,7 +204,7 @@ internal sealed class LogFlusher
     {
         try
         {
-            _ = _isFlushing ? Task.CompletedTask : _context.Io.Flushes.RunAsync(FlushInBackground);
+            _ = _isFlushing ? Task.CompletedTask : _context.Io.Flushes.RunAsync(_owner.Demand.Flush, FlushInBackground);
             return _isFlushing = _isRequested = true;
         }
         catch (ObjectDisposedException)

@@ -4,6 +4,7 @@ using StreamCoord.Figures;
 using StreamCoord.Log.Appending;
 using StreamCoord.Log.Following;
 using StreamCoord.Log.Maintenance;
+using StreamCoord.Log.Scheduling;
 using StreamCoord.Log.Scrubbing;
 using StreamCoord.Log.Space;
 using StreamCoord.Log.Storage;
@@ -61,10 +62,11 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
         var space = new DiskSpace(disk, dataDirectory, options, logger);
         var stalls = new DiskStalls(dataDirectory, options.StallTimeoutMs, logger);
         Failures = new DiskFailures(dataDirectory, time);
-        disk = new WatchedDisk(disk, space, stalls, Failures);
+        // In this order, the wait for a step never counts as a stall.
+        disk = new ScheduledDisk(new WatchedDisk(disk, space, stalls, Failures), io.Scheduler);
         _wal = new WriteAheadLog(disk, dataDirectory, options, io.Flushes, time, logger);
         _context = new LogContext(
-            new WriteAheadDisk(disk, dataDirectory, _wal),
+            new WriteAheadDisk(disk, dataDirectory, _wal, io.Scheduler),
             io,
             options,
             time,
@@ -80,6 +82,7 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
         };
         _context.Metrics.Observe(space, stalls);
         _context.Metrics.Observe(_context.Keys, () => _logs.Values.Sum(log => log.KeyLagOffsets));
+        _context.Metrics.Observe(io.Scheduler);
         stalls.Changed += WakeReaders;
         Gate = new AppendGate(time);
         _idle = TimeSpan.FromMilliseconds(options.IdleCloseMs);
@@ -97,6 +100,9 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
 
     /// <summary>Whether the disk still completes writes.</summary>
     public DiskStalls Stalls => _context.Stalls;
+
+    /// <summary>Shares the disk between the classes of work.</summary>
+    public DiskScheduler Scheduler => _context.Io.Scheduler;
 
     /// <summary>Whether the disk fails writes.</summary>
     public DiskFailures Failures { get; }

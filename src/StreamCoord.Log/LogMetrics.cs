@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using StreamCoord.Log.Scheduling;
 using StreamCoord.Log.Space;
 
 namespace StreamCoord.Log;
@@ -114,6 +115,40 @@ public sealed class LogMetrics : IDisposable
             () => space.Level >= DiskLevel.Full ? 1 : 0,
             "{disk}",
             "1 while produce requests are refused because the disk is full."
+        );
+    }
+
+    internal void Observe(DiskScheduler scheduler)
+    {
+        _meter.CreateObservableCounter(
+            "streamcoord.log.disk_moved",
+            () => scheduler.Moved.Measure(),
+            "By",
+            "Bytes flushed, or read from the disk."
+        );
+        _meter.CreateObservableCounter(
+            "streamcoord.log.disk_tasks",
+            () => scheduler.Started.Measure(),
+            "{task}",
+            "Writes, flushes and reads that needed a disk thread."
+        );
+        _meter.CreateObservableCounter(
+            "streamcoord.log.disk_wait",
+            () => scheduler.Waited.Measure(TimeSpan.TicksPerSecond),
+            "s",
+            "Their wait for a thread and for their turn."
+        );
+        _meter.CreateObservableGauge(
+            "streamcoord.log.disk_unflushed",
+            () => scheduler.UnflushedBytes,
+            "By",
+            "Bytes that files have yet to flush."
+        );
+        _meter.CreateObservableGauge<long>(
+            "streamcoord.log.disk_bandwidth",
+            () => scheduler.BytesPerSecond is { } rate ? [new Measurement<long>(rate)] : Array.Empty<Measurement<long>>(),
+            "By",
+            "What the disk moved per second when it was last at its limit."
         );
     }
 

@@ -6,6 +6,7 @@ using StreamCoord.Log.Keys;
 using StreamCoord.Log.Maintenance;
 using StreamCoord.Log.Producers;
 using StreamCoord.Log.Reading;
+using StreamCoord.Log.Scheduling;
 using StreamCoord.Log.Segments;
 using StreamCoord.Log.Space;
 using StreamCoord.Log.Storage;
@@ -92,6 +93,7 @@ public sealed partial class PartitionLog
     {
         (_context, Directory, _config) = (context, directory, config);
         Health = new LogHealth(context.Time);
+        Demand = new LogDemand(context.Io.Scheduler, this);
         _flusher = new LogFlusher(context, this);
         Signal.Wanted = _flusher.Want;
         _follower = new LogFollower(context, this, _flusher);
@@ -237,6 +239,9 @@ public sealed partial class PartitionLog
 
     /// <summary>The watch on the log's disk.</summary>
     public DiskStalls Stalls => _context.Stalls;
+
+    /// <summary>Shares the log's disk between the classes of work.</summary>
+    public DiskScheduler Scheduler => _context.Io.Scheduler;
 
     /// <summary>How full the log's disk is.</summary>
     public DiskSpace Space => _context.Space;
@@ -400,7 +405,7 @@ public sealed partial class PartitionLog
     public Task<ReplicaRead> ReadForReplicaAsync(Offset from, int maxBytes) =>
         _queries.TryReadTailForReplica(from, maxBytes) is { } newest
             ? Task.FromResult(newest)
-            : _context.Io.Reads.RunAsync(() => _queries.ReadForReplica(from, maxBytes));
+            : _context.Io.Reads.RunAsync(Demand.Read(from), () => _queries.ReadForReplica(from, maxBytes));
 
     /// <summary>
     /// Appends a client's batches contiguously, either all or none. The log owns the memory until the task completes and writes the offsets
@@ -725,8 +730,9 @@ public sealed partial class PartitionLog
 
     internal bool IsRemote(Offset offset) => offset < LocalStartOffset && offset >= StartOffset;
 
-    /// <summary>Runs a read on an I/O thread, and keeps the log open meanwhile.</summary>
-    internal Task<T> QueryAsync<T>(Func<OpenLog, T> query) => _context.Io.Reads.RunAsync(() => KeepOpen(() => query(EnsureOpen())));
+    /// <summary>Runs a read as bulk work, and keeps the log open meanwhile.</summary>
+    internal Task<T> QueryAsync<T>(Func<OpenLog, T> query) =>
+        _context.Io.Reads.RunAsync(DiskClaim.Bulk, () => KeepOpen(() => query(EnsureOpen())));
 
     internal Task<OffsetReply> FindLocalOffsetAsync(long timestampMs, IsolationLevel isolation) =>
         _context.Io.Reads.RunAsync(() => _queries.FindOffset(timestampMs, isolation));
@@ -734,6 +740,8 @@ public sealed partial class PartitionLog
     internal LogTerm Term { get; } = new();
 
     internal LogHealth Health { get; }
+
+    internal LogDemand Demand { get; }
 
     internal LogActivity? Activity { get; init; }
 
@@ -752,7 +760,8 @@ public sealed partial class PartitionLog
     /// <summary>True if a write of this size should take part in <see cref="WriteRounds"/>. Any thread.</summary>
     internal bool FitsRound(long sizeBytes) =>
         sizeBytes <= (CommitLimit == LogPositions.NoLimit ? WriteAheadDisk.AppendBytesMax : WriteRounds.ReplicatedWriteBytesMax)
-        && Current is { SharesFlushes: true };
+        && Current is { SharesFlushes: true }
+        && !Demand.MustFlush;
 
     /// <summary>Closes the files unless the log is in use. Never waits for the lock, so the caller may hold another log's.</summary>
     internal void CloseUnlessBusy() => Writer.RunIfFree(() => CloseIfIdle(TimeSpan.Zero));
@@ -832,6 +841,7 @@ public sealed partial class PartitionLog
     /// <summary>Publishes the log's offsets and acknowledges the committed appends.</summary>
     internal void Publish(OpenLog log)
     {
+        Demand.NoteUnflushed(log.UnflushedBytes);
         bool isMoved = Positions.Show(log, Config.WaitsForFlush);
         Activity?.Touch();
         SettleCommitted();
@@ -1025,6 +1035,7 @@ public sealed partial class PartitionLog
         {
             return Task.FromResult(refusal!);
         }
+        Demand.NoteWriter(append.Sender, append.SizeBytes);
         // Uncommitted appends also hold memory while they wait for other nodes, so they are limited too.
         if (Term.Uncommitted.SizeBytes > _context.Options.QueuedBytesMax || !_queue.TryEnqueue(append))
         {

@@ -1,3 +1,4 @@
+using StreamCoord.Log.Scheduling;
 using StreamCoord.Log.Storage;
 using StreamCoord.Partitions;
 
@@ -72,6 +73,8 @@ internal sealed class AppendQueue(
         }
     }
 
+    public DiskClaim Claim => Shared?.ClaimFor(Volatile.Read(ref _queuedBytes), _needsFlush) ?? DiskClaim.Live;
+
     public bool IsUrgent => false;
 
     public long WrittenBytes => _lastGroupBytes;
@@ -140,7 +143,7 @@ internal sealed class AppendQueue(
                 return;
             }
             answered.ResumeOnPool();
-        } while ((!threads.IsContended && rounds is null) || !TryPost(rounds));
+        } while ((!threads.IsContended && rounds is null && Claim.Class == DiskWork.Current) || !TryPost(rounds));
     }
 
     public bool Write()

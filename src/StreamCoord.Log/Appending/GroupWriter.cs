@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using StreamCoord.Log.Scheduling;
 using StreamCoord.Log.Storage;
 using StreamCoord.Partitions;
 using StreamCoord.Threads;
@@ -17,6 +18,9 @@ internal sealed partial class GroupWriter(LogContext context, PartitionLog owner
 
     /// <summary>The rounds in which a group can be written; null if it is too large or the log does not share its flushes.</summary>
     public WriteRounds? RoundsFor(long sizeBytes) => owner.Config.WaitsForFlush && owner.FitsRound(sizeBytes) ? context.Io.Rounds : null;
+
+    /// <summary>The claim of the next group. Its flush also covers what earlier groups have left.</summary>
+    public DiskClaim ClaimFor(long sizeBytes, bool needsFlush) => owner.Demand.Write(sizeBytes, needsFlush && owner.Config.WaitsForFlush);
 
     /// <summary>Writes a group; true when it waited for a flush.</summary>
     public bool Write(IReadOnlyList<PendingAppend> group) => Write(group, isInRound: false);
@@ -105,6 +109,7 @@ internal sealed partial class GroupWriter(LogContext context, PartitionLog owner
         long records = config.Mirror is null ? log.EndOffset - before : group.CountRecords();
         context.Metrics.Appended(sizeBytes, records, group.Count);
         owner.Activity?.Appended(records, sizeBytes);
+        owner.Demand.NoteWritten(sizeBytes);
         Publish(log);
         bool isFlushDue = config.WaitsForFlush
             ? group.Any(append => append.Acks == RequiredAcks.All && !append.IsAnswered)
@@ -118,7 +123,7 @@ internal sealed partial class GroupWriter(LogContext context, PartitionLog owner
             return false;
         }
         bool isOverlapped = isFlushDue && config.WaitsForFlush && flusher.TryOverlap(log, group[0].QueuedTimestamp);
-        bool flushesHere = isFlushDue && !isOverlapped;
+        bool flushesHere = isFlushDue ? !isOverlapped : flusher.LimitUnflushed();
         if (flushesHere)
         {
             AnsweredAppends.HandOver();

@@ -7,7 +7,8 @@ internal sealed class LogFollower(LogContext context, PartitionLog owner, LogFlu
     /// <summary>See <see cref="PartitionLog.FollowAsync"/>.</summary>
     public Task FollowAsync(FollowedChange change)
     {
-        var work = new PendingFollow(this, change);
+        var work = new PendingFollow(this, change) { Claim = owner.Demand.Write(change.Batches.Length, change.MustFlush) };
+        owner.Demand.NoteWriter(client: null, change.Batches.Length);
         bool isPlainAppend = change.BeginAt == Offset.None && change.CutTo == Offset.None;
         bool isInRound = change.MustFlush && isPlainAppend && owner.FitsRound(change.Batches.Length);
         bool isAccepted = isInRound
@@ -36,6 +37,11 @@ internal sealed class LogFollower(LogContext context, PartitionLog owner, LogFlu
             Append(log, batches);
             if (!change.MustFlush)
             {
+                if (flusher.LimitUnflushed())
+                {
+                    owner.GuardDisk(log.FlushedOffset, log.Flush);
+                    owner.Publish(log);
+                }
                 flusher.Arm(log);
             }
             return log.EndOffset;
@@ -137,6 +143,7 @@ internal sealed class LogFollower(LogContext context, PartitionLog owner, LogFlu
             log.AllowGapsBelow(gapEnd);
         }
         owner.GuardDisk(log.EndOffset, () => log.Appender.AppendFollowed(batches, owner.Config));
+        owner.Demand.NoteWritten(batches.Bytes.Length);
         owner.Term.Observe(batches.Headers[^1].LeaderEpoch);
         owner.Publish(log);
     }

@@ -1,3 +1,4 @@
+using StreamCoord.Log.Scheduling;
 using StreamCoord.Log.Storage;
 
 namespace StreamCoord.Log.Following;
@@ -18,6 +19,8 @@ internal sealed class PendingFollow(LogFollower follower, FollowedChange change)
 
     /// <summary>Producers send their next appends only after this write is durable.</summary>
     public bool IsUrgent => true;
+
+    public required DiskClaim Claim { get; init; }
 
     public long WrittenBytes => change.Batches.Length;
 

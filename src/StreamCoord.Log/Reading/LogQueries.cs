@@ -19,7 +19,11 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
         : ReadFromDiskAsync(from, maxBytes, isolation, batchBytesMax, mode);
 
     private Task<FetchReply> ReadFromDiskAsync(Offset from, int maxBytes, IsolationLevel isolation, int batchBytesMax, ReadMode mode) =>
-        context.Io.Reads.RunAsync(() => Read(from, maxBytes, isolation, batchBytesMax, mode), resumesInline: mode != ReadMode.Pooled);
+        context.Io.Reads.RunAsync(
+            owner.Demand.Read(from),
+            () => Read(from, maxBytes, isolation, batchBytesMax, mode),
+            resumesInline: mode != ReadMode.Pooled
+        );
 
     private FetchReply Read(Offset from, int maxBytes, IsolationLevel isolation, int batchBytesMax, ReadMode mode)
     {
@@ -36,6 +40,7 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
                 };
             }
             ReadOutcome outcome = LogReader.Read(log, from, range.Readable, maxBytes, owner.Config, batchBytesMax);
+            owner.Demand.NoteReader(outcome.Data.Bytes.Length);
             if (outcome.IsStale)
             {
                 continue;
@@ -143,6 +148,7 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
         {
             OpenLog log = owner.EnsureOpen();
             ReadOutcome outcome = LogReader.Read(log, from, owner.EndOffset, maxBytes, owner.Config);
+            owner.Demand.NoteReader(outcome.Data.Bytes.Length);
             // Uncommitted records can be truncated and overwritten during the read.
             if (outcome.IsStale || (outcome.Damage is not null && owner.EnsureOpen() != log))
             {

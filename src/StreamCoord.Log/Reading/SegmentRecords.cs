@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using StreamCoord.Log.Scheduling;
 using StreamCoord.Log.Segments;
 using StreamCoord.Partitions;
 
@@ -30,7 +31,7 @@ internal sealed class SegmentRecords(PartitionLog owner, int truncations, Segmen
         int position = range.Position + at;
         if (
             !segment.TryReadCached(buffer.Span, position)
-            && await context.Io.Reads.RunAsync(() => segment.Log.Read(buffer.Span, position)) < buffer.Length
+            && await context.Io.Reads.RunAsync(DiskClaim.Bulk, () => segment.Log.Read(buffer.Span, position)) < buffer.Length
         )
         {
             throw new IOException($"{segment.LogPath} was deleted while it was sent.");

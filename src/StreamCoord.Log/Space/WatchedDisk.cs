@@ -76,8 +76,10 @@ internal sealed class WatchedDisk(ILogDisk disk, DiskSpace space, DiskStalls sta
 
     private static bool IsRepeatable(IOException failure, DiskSpace space) => DiskErrors.IsFull(failure) && space.TryMakeRoom();
 
-    private sealed class WatchedFile(ILogFile file, DiskSpace space, DiskStalls stalls, DiskFailures failures) : ILogFile
+    private sealed class WatchedFile(ILogFile file, DiskSpace space, DiskStalls stalls, DiskFailures failures) : ILogFile, IFilePages
     {
+        public IFilePages? Pages => file.Pages is null ? null : this;
+
         public long LengthBytes => file.LengthBytes;
 
         public long? ModifiedMs => file.ModifiedMs;
@@ -141,6 +143,24 @@ internal sealed class WatchedDisk(ILogDisk disk, DiskSpace space, DiskStalls sta
         {
             using DiskStalls.Write running = stalls.Begin();
             file.SetLength(lengthBytes);
+        }
+
+        public bool IsCached(long position, int sizeBytes) => file.Pages!.IsCached(position, sizeBytes);
+
+        public void AllowReadAhead(bool isAllowed) => file.Pages!.AllowReadAhead(isAllowed);
+
+        public void WriteOut(long position, int sizeBytes)
+        {
+            using DiskStalls.Write running = stalls.Begin();
+            try
+            {
+                file.Pages!.WriteOut(position, sizeBytes);
+            }
+            catch (IOException failure)
+            {
+                failures.Note(failure);
+                throw;
+            }
         }
 
         public void Flush()

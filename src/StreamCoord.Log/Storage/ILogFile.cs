@@ -14,6 +14,9 @@ public interface ILogFile : IDisposable
     /// <summary>True if <see cref="TryShareFlush"/> is likely to succeed after a small write. Any thread; does not block.</summary>
     bool SharesFlushes => false;
 
+    /// <summary>Null if the system gives no control over the page cache.</summary>
+    IFilePages? Pages => null;
+
     /// <summary>Reads up to the length of <paramref name="buffer"/>; fewer bytes only at the end of the file.</summary>
     int Read(Span<byte> buffer, long position);
 

@@ -1,8 +1,9 @@
+using StreamCoord.Log.Scheduling;
 using StreamCoord.Threads;
 
 namespace StreamCoord.Log.Storage;
 
-/// <summary>A FIFO work queue with dedicated threads. Thread-safe.</summary>
+/// <summary>A <see cref="WorkQueue"/> with dedicated threads. Thread-safe.</summary>
 /// <remarks>
 /// Idle threads sleep immediately, because spinning would cost more than it saves. The thread that slept last is woken first, because its
 /// caches are warm.
@@ -10,7 +11,7 @@ namespace StreamCoord.Log.Storage;
 internal sealed class IoThreadPool : IoThreads
 {
     // The pending work. Its monitor guards the queue, _idle and _isClosed.
-    private readonly Queue<IIoWork> _queue = new();
+    private readonly WorkQueue _queue;
 
     // The signals of the sleeping threads. Popping one reserves its thread. Set it outside the lock, which the thread needs next.
     private readonly Stack<AutoResetEvent> _idle = new();
@@ -21,6 +22,7 @@ internal sealed class IoThreadPool : IoThreads
 
     public IoThreadPool(string name, int threadCount)
     {
+        _queue = new WorkQueue(threadCount);
         _threads = new Thread[threadCount];
         for (int i = 0; i < threadCount; i++)
         {
@@ -28,6 +30,9 @@ internal sealed class IoThreadPool : IoThreads
             _threads[i].Start();
         }
     }
+
+    /// <summary>True if all its work is bulk work, whatever that claims.</summary>
+    public bool IsBulk { get; init; }
 
     public override int ThreadCount => _threads.Length;
 
@@ -53,17 +58,19 @@ internal sealed class IoThreadPool : IoThreads
         }
     }
 
+    private static TimeSpan Now => TimeProvider.System.GetElapsedTime(0);
+
     public override bool TryPost(IIoWork work)
     {
-        AutoResetEvent? idle;
+        AutoResetEvent? idle = null;
         lock (_queue)
         {
             if (_isClosed)
             {
                 return false;
             }
-            _queue.Enqueue(work);
-            _idle.TryPop(out idle);
+            _queue.Add(work, IsBulk ? DiskClaim.Bulk : work.Claim, Now);
+            _ = _queue.HasRunnable && _idle.TryPop(out idle);
         }
         idle?.Set();
         return true;
@@ -71,7 +78,7 @@ internal sealed class IoThreadPool : IoThreads
 
     public override DeferredWork? TryDefer(IIoWork work)
     {
-        if (!SpareThreads.IsOffered)
+        if (!SpareThreads.IsOffered || work.Claim.Class == DiskClass.Bulk)
         {
             return null;
         }
@@ -110,14 +117,16 @@ internal sealed class IoThreadPool : IoThreads
     private void Work()
     {
         using var signal = new AutoResetEvent(initialState: false);
-        while (Take(signal) is { } work)
+        for (QueuedWork? taken = Take(signal, ended: null); taken is { } next; taken = Take(signal, next))
         {
-            Run(work);
+            Run(next.Work, next.Class, Now - next.QueuedAt);
         }
     }
 
-    private void Run(IIoWork work)
+    private void Run(IIoWork work, DiskClass kind, TimeSpan waited)
     {
+        Started?.Invoke(kind, waited);
+        using DiskWork.Scope scope = DiskWork.As(kind);
         try
         {
             work.Run();
@@ -135,9 +144,9 @@ internal sealed class IoThreadPool : IoThreads
         {
             if (work is not null)
             {
-                _queue.Enqueue(work);
+                _queue.Add(work, work.Claim, Now);
             }
-            if (_queue.Count == 0 && !_isClosed)
+            if (!_queue.HasRunnable && !_isClosed)
             {
                 _idle.Push(reserved);
                 return;
@@ -146,13 +155,20 @@ internal sealed class IoThreadPool : IoThreads
         reserved.Set();
     }
 
-    private IIoWork? Take(AutoResetEvent signal)
+    private QueuedWork? Take(AutoResetEvent signal, QueuedWork? ended)
     {
         do
         {
             lock (_queue)
             {
-                if (_queue.TryDequeue(out IIoWork? work) || _isClosed)
+                if (ended is { } last)
+                {
+                    _queue.End(last);
+                    ended = null;
+                }
+                // Bulk work that is left after Dispose waits for a thread that is still running.
+                QueuedWork? work = _queue.TryTake();
+                if (work is not null || _isClosed)
                 {
                     return work;
                 }
@@ -187,12 +203,17 @@ internal sealed class IoThreadPool : IoThreads
             }
         }
 
-        /// <summary>Runs the work on the calling thread, unless the pool has it.</summary>
+        /// <summary>Runs the work on the calling thread, unless the pool has it or it has grown into bulk work.</summary>
         public void RunHere()
         {
-            if (!Interlocked.Exchange(ref _isTaken, true))
+            DiskClass kind = work.Claim.Class;
+            if (kind == DiskClass.Bulk)
             {
-                pool.Run(work);
+                PostNow();
+            }
+            else if (!Interlocked.Exchange(ref _isTaken, true))
+            {
+                pool.Run(work, kind, TimeSpan.Zero);
                 pool.Release(reserved, work: null);
             }
         }

@@ -1,3 +1,4 @@
+using StreamCoord.Log.Scheduling;
 using StreamCoord.Threads;
 
 namespace StreamCoord.Log.Storage;
@@ -5,6 +6,9 @@ namespace StreamCoord.Log.Storage;
 /// <summary>A work item for an I/O thread, which may block.</summary>
 internal interface IIoWork
 {
+    /// <summary>Is read when the work is queued. Must take no lock.</summary>
+    DiskClaim Claim => DiskClaim.Live;
+
     /// <summary>Runs the work. Must not throw: report failures to the requester instead.</summary>
     void Run();
 
@@ -17,6 +21,9 @@ internal abstract class IoThreads : IDisposable
 {
     /// <summary>Receives an exception that posted work did not handle. If null, it ends the process. Set before the first work.</summary>
     public Action<Exception>? Failed { get; set; }
+
+    /// <summary>Receives how long each work item has waited for its thread. Set before the first work.</summary>
+    public Action<DiskClass, TimeSpan>? Started { get; set; }
 
     public abstract int ThreadCount { get; }
 
@@ -34,7 +41,7 @@ internal abstract class IoThreads : IDisposable
 
     /// <summary>
     /// Schedules work on the calling thread, in place of an idle thread of this pool. Returns null unless there is one and the caller is
-    /// one of the <see cref="SpareThreads"/>.
+    /// one of the <see cref="SpareThreads"/>. Bulk work would keep that thread for too long.
     /// </summary>
     public virtual IoThreadPool.DeferredWork? TryDefer(IIoWork work) => null;
 
@@ -42,16 +49,21 @@ internal abstract class IoThreads : IDisposable
     public virtual void Yield() => Thread.Yield();
 
     /// <summary>Queues a function. Its caller resumes elsewhere, unless it asks for this thread and will not block.</summary>
-    public Task<T> RunAsync<T>(Func<T> function, bool resumesInline = false)
+    public Task<T> RunAsync<T>(Func<T> function, bool resumesInline = false) => RunAsync(DiskClaim.Live, function, resumesInline);
+
+    /// <summary>Queues a function with a claim.</summary>
+    public Task<T> RunAsync<T>(DiskClaim claim, Func<T> function, bool resumesInline = false)
     {
-        var work = new FunctionWork<T>(function, resumesInline);
+        var work = new FunctionWork<T>(claim, function, resumesInline);
         Post(work);
         return work.Task;
     }
 
-    /// <summary>As <see cref="RunAsync{T}"/> for a function without a result.</summary>
-    public Task RunAsync(Action action) =>
-        RunAsync(() =>
+    /// <summary>Queues a function without a result.</summary>
+    public Task RunAsync(Action action) => RunAsync(DiskClaim.Live, action);
+
+    /// <summary>Queues a function without a result, with a claim.</summary>
+    public Task RunAsync(DiskClaim claim, Action action) => RunAsync(claim, () =>
         {
             action();
             return true;
@@ -60,11 +72,13 @@ internal abstract class IoThreads : IDisposable
     /// <summary>Rejects new work, and finishes what is queued.</summary>
     public abstract void Dispose();
 
-    private sealed class FunctionWork<T>(Func<T> function, bool resumesInline) : IIoWork
+    private sealed class FunctionWork<T>(DiskClaim claim, Func<T> function, bool resumesInline) : IIoWork
     {
         private readonly TaskCompletionSource<T> _completion = new(
             resumesInline ? TaskCreationOptions.None : TaskCreationOptions.RunContinuationsAsynchronously
         );
+
+        public DiskClaim Claim => claim;
 
         public Task<T> Task => _completion.Task;
 

@@ -1,3 +1,5 @@
+using StreamCoord.Log.Scheduling;
+
 namespace StreamCoord.Log.Storage;
 
 /// <summary>
@@ -7,6 +9,9 @@ namespace StreamCoord.Log.Storage;
 /// <remarks>Owns its threads. Safe for concurrent use. Disposing it finishes the work that is queued.</remarks>
 public sealed class LogIo : IDisposable
 {
+    private const string MaintenanceName = "log-maintenance";
+    private const string KeysName = "log-keys";
+
     /// <summary>Starts the threads.</summary>
     /// <param name="appendThreads">The threads that write and flush partitions; 1 or more.</param>
     /// <param name="readThreads">The maximum number of concurrent reads; 1 or more.</param>
@@ -19,9 +24,13 @@ public sealed class LogIo : IDisposable
         Rounds = new WriteRounds(Appends, time);
         Flushes = start("log-flush", appendThreads);
         Reads = start("log-read", readThreads);
-        Maintenance = start("log-maintenance", 1);
-        Keys = start("log-keys", 1);
+        Maintenance = start(MaintenanceName, 1);
+        Keys = start(KeysName, 1);
+        Scheduler = new DiskScheduler(time);
+        Appends.Started = Flushes.Started = Reads.Started = Scheduler.NoteStarted;
     }
+
+    internal DiskScheduler Scheduler { get; }
 
     internal IoThreads Appends { get; }
 
@@ -36,7 +45,8 @@ public sealed class LogIo : IDisposable
     /// <summary>Builds and merges key indexes, which must not wait for a compaction.</summary>
     internal IoThreads Keys { get; }
 
-    internal static IoThreads StartPool(string name, int threadCount) => new IoThreadPool(name, threadCount);
+    internal static IoThreads StartPool(string name, int threadCount) =>
+        new IoThreadPool(name, threadCount) { IsBulk = name is MaintenanceName or KeysName };
 
     /// <inheritdoc/>
     public void Dispose()

@@ -234,8 +234,10 @@ public sealed class PhysicalDisk : ILogDisk
         return new PhysicalFile(this, handle);
     }
 
-    private sealed class PhysicalFile(PhysicalDisk disk, SafeFileHandle handle) : ILogFile
+    private sealed class PhysicalFile(PhysicalDisk disk, SafeFileHandle handle) : ILogFile, IFilePages
     {
+        public IFilePages? Pages => disk.UsesLinuxCalls && Environment.Is64BitProcess ? this : null;
+
         public long LengthBytes => RandomAccess.GetLength(handle);
 
         public long? ModifiedMs => new DateTimeOffset(File.GetLastWriteTimeUtc(handle)).ToUnixTimeMilliseconds();
@@ -272,6 +274,12 @@ public sealed class PhysicalDisk : ILogDisk
             && Environment.Is64BitProcess
             && Environment.SystemPageSize == 4096
             && Posix.IsCached(handle, position, sizeBytes);
+
+        public bool IsCached(long position, int sizeBytes) => Posix.IsCached(handle, position, sizeBytes);
+
+        public void AllowReadAhead(bool isAllowed) => Posix.AllowReadAhead(handle, isAllowed);
+
+        public void WriteOut(long position, int sizeBytes) => Posix.WriteOut(handle, position, sizeBytes);
 
         public int SendTo(SafeSocketHandle socket, long position, int sizeBytes) => Posix.Send(handle, socket, position, sizeBytes);
 

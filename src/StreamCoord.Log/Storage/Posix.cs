@@ -13,6 +13,9 @@ internal static partial class Posix
     private const int WouldBlockError = 11;
     private const int NoAccess = 0;
     private const int SharedMapping = 1;
+    private const int NormalAdvice = 0;
+    private const int RandomAdvice = 1;
+    private const int WriteAndWaitFlags = 7;
     private const int DontNeedAdvice = 4;
     private const int MacFullFlush = 51;
     private const int InvalidArgumentError = 22;
@@ -50,6 +53,23 @@ internal static partial class Posix
             ThrowUnlessInterrupted("fdatasync");
         }
     }
+
+    /// <summary>Calls sync_file_range, unless the kernel or a sandbox lacks it. Only on 64-bit Linux.</summary>
+    public static void WriteOut(SafeFileHandle handle, long position, int sizeBytes)
+    {
+        // A size of 0 would mean the rest of the file. Without flags, the call does nothing, and so consumes no error of a write.
+        if (sizeBytes == 0 || SyncRange(handle, position, sizeBytes, flags: 0) != 0)
+        {
+            return;
+        }
+        while (SyncRange(handle, position, sizeBytes, WriteAndWaitFlags) != 0)
+        {
+            ThrowUnlessInterrupted("sync_file_range");
+        }
+    }
+
+    public static void AllowReadAhead(SafeFileHandle handle, bool isAllowed) =>
+        _ = Advise(handle, 0, 0, isAllowed ? NormalAdvice : RandomAdvice);
 
     /// <summary>Asks the kernel to drop a file's flushed pages from the page cache: all, or those before a position.</summary>
     public static void Evict(SafeFileHandle handle, long endPosition = 0) => _ = Advise(handle, 0, (nint)endPosition, DontNeedAdvice);
@@ -167,6 +187,9 @@ internal static partial class Posix
 
     [LibraryImport("libc", EntryPoint = "fdatasync", SetLastError = true)]
     private static partial int Fdatasync(SafeFileHandle handle);
+
+    [LibraryImport("libc", EntryPoint = "sync_file_range", SetLastError = true)]
+    private static partial int SyncRange(SafeFileHandle handle, long position, long sizeBytes, int flags);
 
     [LibraryImport("libc", EntryPoint = "posix_fadvise")]
     private static partial int Advise(SafeFileHandle handle, nint position, nint lengthBytes, int advice);

@@ -1,3 +1,4 @@
+using StreamCoord.Log.Scheduling;
 using StreamCoord.Threads;
 
 namespace StreamCoord.Log.Storage;
@@ -47,7 +48,10 @@ internal sealed class WriteRounds(IoThreads threads, TimeProvider time) : IIoWor
     public static readonly TimeSpan StallTime = TimeSpan.FromMilliseconds(2);
 
     // The work that no round has taken. Its monitor guards the queue and all fields.
-    private readonly Queue<IRoundWork> _waiting = new();
+    private readonly WorkQueue _waiting = new(threadCount: 1);
+
+    // How much of it is urgent.
+    private int _urgentCount;
 
     // True while a round is posted, deferred or takes work. Always true if _waiting is not empty.
     private bool _isTaking;
@@ -63,6 +67,8 @@ internal sealed class WriteRounds(IoThreads threads, TimeProvider time) : IIoWor
 
     // What the next round waits for.
     private readonly ReturningCallers _returning = new(time);
+
+    public DiskClaim Claim => DiskClaim.Shared;
 
     /// <summary>Counts a producer's append that is queued for a round. Call it before <see cref="TryPost"/> starts the round.</summary>
     public void NoteAppend()
@@ -86,7 +92,8 @@ internal sealed class WriteRounds(IoThreads threads, TimeProvider time) : IIoWor
             _isTaking = _isTaking || (_deferred = threads.TryDefer(this)) is not null || threads.TryPost(this);
             if (_isTaking)
             {
-                _waiting.Enqueue(work);
+                _waiting.Add(work, ClaimOf(work), time.GetElapsedTime(0));
+                _urgentCount += work.IsUrgent ? 1 : 0;
                 EndDeferralIfDue();
             }
             return _isTaking;
@@ -98,7 +105,7 @@ internal sealed class WriteRounds(IoThreads threads, TimeProvider time) : IIoWor
     {
         lock (_waiting)
         {
-            return _returning.ShouldWait(_arrivedCount) && _waiting.Count < WritesMax && !_waiting.Any(work => work.IsUrgent);
+            return _returning.ShouldWait(_arrivedCount) && _waiting.Count < WritesMax && _urgentCount == 0;
         }
     }
 
@@ -109,13 +116,20 @@ internal sealed class WriteRounds(IoThreads threads, TimeProvider time) : IIoWor
         long started = time.GetTimestamp();
         List<IRoundWork> written = WriteAll();
         using FollowUps.Scope scope = FollowUps.Collect();
-        written.ForEach(work => work.Flush());
+        foreach (IRoundWork work in written)
+        {
+            using DiskWork.Scope kind = DiskWork.As(ClaimOf(work).Class);
+            work.Flush();
+        }
         lock (_waiting)
         {
             _returning.Expect(appendCount == 0 ? 0 : appendCount + _arrivedCount, time.GetElapsedTime(started));
         }
         written.ForEach(work => work.Complete());
     }
+
+    // The rest of its round waits for it, so it is never bulk work.
+    private static DiskClaim ClaimOf(IRoundWork work) => work.Claim.Class == DiskClass.Control ? DiskClaim.Control : DiskClaim.Live;
 
     // The pushes for all these writes leave together, and before the flush.
     private List<IRoundWork> WriteAll()
@@ -167,12 +181,16 @@ internal sealed class WriteRounds(IoThreads threads, TimeProvider time) : IIoWor
             // While the threads stop, this round takes all that is left.
             bool takes = _isTaking && !(isFull && threads.TryPost(this));
             _tookAt = takes ? time.GetTimestamp() : null;
-            return takes ? _waiting.Dequeue() : null;
+            var work = (IRoundWork?)(takes ? _waiting.TryTake()?.Work : null);
+            _urgentCount -= work is { IsUrgent: true } ? 1 : 0;
+            return work;
         }
     }
 
     private sealed class OwnFlush(IRoundWork work) : IIoWork
     {
+        public DiskClaim Claim => work.Claim;
+
         public void Run()
         {
             work.Flush();

@@ -1,3 +1,4 @@
+using StreamCoord.Log.Scheduling;
 using StreamCoord.Log.Storage;
 
 namespace StreamCoord.Log.WriteAhead;
@@ -87,6 +88,8 @@ internal sealed class WalWriter(WalFile file, byte[][] buffers, Action<IOExcepti
     private bool Write(WalBlock block)
     {
         (bool isDurable, IOException? failure) = (false, null);
+        // Other logs wait for the block too.
+        using DiskWork.Scope scope = DiskWork.As(DiskWork.Current == DiskClass.Bulk ? DiskClass.Live : DiskWork.Current);
         try
         {
             file.Append(block);

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using StreamCoord.Log.Scheduling;
 using StreamCoord.Log.Segments;
 using StreamCoord.Log.Storage;
 using StreamCoord.Partitions;
@@ -9,7 +10,7 @@ namespace StreamCoord.Log.WriteAhead;
 /// A disk whose segments flush small appends through the <see cref="WriteAheadLog"/>. It keeps every guarantee of <see cref="ILogDisk"/>,
 /// provided that the files are next opened through this class too, so logs need not know about it.
 /// </summary>
-internal sealed class WriteAheadDisk(ILogDisk disk, string directory, WriteAheadLog wal) : ILogDisk
+internal sealed class WriteAheadDisk(ILogDisk disk, string directory, WriteAheadLog wal, DiskScheduler scheduler) : ILogDisk
 {
     /// <summary>For larger appends, writing the bytes twice costs more than the faster flush saves.</summary>
     public const int AppendBytesMax = 128 * 1024;
@@ -34,7 +35,8 @@ internal sealed class WriteAheadDisk(ILogDisk disk, string directory, WriteAhead
         }
     }
 
-    public ILogFile Open(string path) => IsSegment(path) ? new SegmentFile(Recovered.Open(path), NameOf(path), wal) : Recovered.Open(path);
+    public ILogFile Open(string path) =>
+        IsSegment(path) ? new SegmentFile(Recovered.Open(path), NameOf(path), wal, scheduler) : Recovered.Open(path);
 
     public ILogFile OpenRead(string path) => Recovered.OpenRead(path);
 
@@ -80,7 +82,7 @@ internal sealed class WriteAheadDisk(ILogDisk disk, string directory, WriteAhead
     }
 
     /// <summary>A file that is only appended to, unless it is truncated first. One flush at a time may run alongside a write.</summary>
-    private sealed class SegmentFile(ILogFile file, string name, WriteAheadLog wal) : ILogFile
+    private sealed class SegmentFile(ILogFile file, string name, WriteAheadLog wal, DiskScheduler scheduler) : ILogFile
     {
         private const long Unknown = -1;
 
@@ -97,7 +99,10 @@ internal sealed class WriteAheadDisk(ILogDisk disk, string directory, WriteAhead
         // The entry that TryShareFlush added and the next Flush waits for. It starts at _durableTo.
         private WalCommit? _shared;
 
-        public bool SharesFlushes => wal.IsOpen;
+        // The bytes that were made durable.
+        private RecentRate _rate;
+
+        public bool SharesFlushes => wal.IsOpen && !scheduler.MustWriteOnce(_rate);
 
         public long LengthBytes => file.LengthBytes;
 
@@ -154,6 +159,7 @@ internal sealed class WriteAheadDisk(ILogDisk disk, string directory, WriteAhead
             {
                 _flushedTo = end;
             }
+            _rate.Add(_durableTo == Unknown ? 0 : end - _durableTo, scheduler.Now);
             (_durableTo, _lastFlushed) = (end, wal.Timestamp);
         }
 
@@ -166,7 +172,11 @@ internal sealed class WriteAheadDisk(ILogDisk disk, string directory, WriteAhead
             || (unflushedBytes >= BackgroundFlushBytesMin && unflushedBytes * wal.Segments.Count >= UnflushedBytesMax);
 
         private WalCommit? TryAdd(long from, long end) =>
-            from != Unknown && end > from && end - from <= AppendBytesMax && end - _flushedTo <= UnflushedBytesMax
+            from != Unknown
+            && end > from
+            && end - from <= AppendBytesMax
+            && end - _flushedTo <= UnflushedBytesMax
+            && !scheduler.MustWriteOnce(_rate)
                 ? wal.TryAdd(name, file, from, (int)(end - from), _lastFlushed)
                 : null;
     }

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
+using StreamCoord.Log.Scheduling;
 using StreamCoord.Log.Storage;
 using StreamCoord.Log.WriteAhead;
 using StreamCoord.TestSupport;
@@ -38,7 +39,7 @@ internal sealed class WalHarness : IDisposable, ILogger
             _time,
             this
         );
-        Disk = new WriteAheadDisk(simulated, Root, Wal);
+        Disk = new WriteAheadDisk(simulated, Root, Wal, new DiskScheduler(_time));
     }
 
     public SimulatedDisk Simulated { get; }

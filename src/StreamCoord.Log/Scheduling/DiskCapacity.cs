@@ -1,0 +1,73 @@
+namespace StreamCoord.Log.Scheduling;
+
+/// <summary>
+/// Estimates a disk's bandwidth: it is at least what the disk has moved, and about that much while bulk work was held back. No I/O; not
+/// thread-safe, except that any thread may read the boolean properties and <see cref="BytesPerSecond"/>.
+/// </summary>
+internal sealed class DiskCapacity(TimeSpan start)
+{
+    private const long FastBytesPerSecond = 300_000_000;
+
+    // An interval is long enough to outlast the burst that a volume allows after a pause.
+    private const long IntervalBytes = 64 * 1024 * 1024;
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    /// <summary>A volume's limits can be raised while it is in use.</summary>
+    private static readonly TimeSpan Memory = TimeSpan.FromMinutes(10);
+
+    /// <summary>A shorter pause does not end a spell of saturation.</summary>
+    private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(5);
+
+    // The current interval: its start, the bytes that the device moved, those appended to segments, and how long work was held back.
+    private TimeSpan _start = start;
+    private long _movedBytes;
+    private long _appendedBytes;
+    private TimeSpan _held;
+
+    private TimeSpan _advancedTo = start;
+    private (TimeSpan From, TimeSpan To)? _lastSpell;
+    private long _bytesPerSecond;
+
+    /// <summary>Only a lower bound, unless <see cref="IsMeasured"/>.</summary>
+    public long BytesPerSecond => Volatile.Read(ref _bytesPerSecond);
+
+    /// <summary>True if the disk was saturated in the last minutes.</summary>
+    public bool IsMeasured { get; private set; }
+
+    /// <summary>True if the kernel's own large requests, such as its read-ahead, take too little time to matter.</summary>
+    public bool IsFast => BytesPerSecond >= FastBytesPerSecond;
+
+    /// <summary>True if the disk could not write the current appends twice.</summary>
+    public bool IsShortOfBandwidth { get; private set; }
+
+    /// <summary>For how long the disk has been saturated; zero if it is not.</summary>
+    public TimeSpan SaturatedFor => _lastSpell is { } spell && _advancedTo - spell.To < PauseMax ? spell.To - spell.From : TimeSpan.Zero;
+
+    public void Add(long movedBytes, long appendedBytes) =>
+        (_movedBytes, _appendedBytes) = (_movedBytes + movedBytes, _appendedBytes + appendedBytes);
+
+    /// <summary>Lets time pass, during all of which bulk work was held back, or was not.</summary>
+    public void Advance(TimeSpan now, bool wasHeld)
+    {
+        (_held, _advancedTo) = (_held + (wasHeld ? now - _advancedTo : TimeSpan.Zero), now);
+        TimeSpan elapsed = now - _start;
+        if (elapsed >= Interval || (_movedBytes >= IntervalBytes && elapsed > TimeSpan.Zero))
+        {
+            EndInterval(elapsed);
+            (_start, _movedBytes, _appendedBytes, _held) = (now, 0, 0, TimeSpan.Zero);
+        }
+    }
+
+    private void EndInterval(TimeSpan elapsed)
+    {
+        long rate = (long)(_movedBytes / elapsed.TotalSeconds);
+        bool isSaturated = _held > 0.7 * elapsed;
+        if (isSaturated)
+        {
+            _lastSpell = (SaturatedFor > TimeSpan.Zero ? _lastSpell!.Value.From : _start, _advancedTo);
+        }
+        Volatile.Write(ref _bytesPerSecond, Math.Max(rate, isSaturated ? ((3 * _bytesPerSecond) + rate) / 4 : _bytesPerSecond));
+        IsMeasured = _advancedTo - _lastSpell?.To < Memory;
+        IsShortOfBandwidth = IsMeasured && 2 * _appendedBytes / elapsed.TotalSeconds > 0.85 * _bytesPerSecond;
+    }
+}

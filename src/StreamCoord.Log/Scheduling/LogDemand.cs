@@ -1,0 +1,57 @@
+namespace StreamCoord.Log.Scheduling;
+
+/// <summary>Decides the class of one log's disk work, and whether it must flush early. Thread-safe, except where a member says so.</summary>
+internal sealed class LogDemand(DiskScheduler scheduler, PartitionLog owner)
+{
+    // Both are written under the log's lock.
+    private RecentRate _rate;
+    private volatile int _unflushedBytes;
+
+    /// <summary>The claim of work that needs little of the disk.</summary>
+    public DiskClaim Prompt => owner.RequiresEpoch ? DiskClaim.Control : DiskClaim.Live;
+
+    /// <summary>The claim of a flush of all that is unflushed.</summary>
+    public DiskClaim Flush => Write(_unflushedBytes, flushes: true);
+
+    /// <summary>True if the silo is nearing its bound of unflushed bytes, and this log has many of them.</summary>
+    public bool ShouldFlush => HasMuch && scheduler.UnflushedBytes > scheduler.UnflushedBytesMax / 2;
+
+    /// <summary>True if this log's writer must wait for a flush, because the silo has passed that bound.</summary>
+    public bool MustFlush => HasMuch && scheduler.UnflushedBytes > scheduler.UnflushedBytesMax;
+
+    private bool HasMuch => _unflushedBytes > DiskScheduler.LiveFlushBytesMax;
+
+    /// <summary>A small write is bulk work too, if it has to wait for a large flush.</summary>
+    public DiskClaim Write(long sizeBytes, bool flushes) =>
+        !owner.RequiresEpoch && (sizeBytes > DiskScheduler.LiveBytesMax || (flushes && HasMuch) || MustFlush)
+            ? DiskClaim.BulkAt(_rate.At(scheduler.Now))
+            : Prompt;
+
+    /// <summary>A read is bulk work if it starts before the last few writes, and no commit waits for it.</summary>
+    public DiskClaim Read(Offset from) =>
+        !owner.RequiresEpoch
+        && from < owner.HighWatermark
+        && (owner.Current?.Segments is not [.., var active] || active.FindTail(from) is null)
+            ? DiskClaim.Bulk
+            : Prompt;
+
+    /// <summary>Requires the log's lock.</summary>
+    public void NoteWritten(long sizeBytes) => _rate.Add(sizeBytes, scheduler.Now);
+
+    /// <summary>Requires the log's lock.</summary>
+    public void NoteUnflushed(int sizeBytes) => _unflushedBytes = sizeBytes;
+
+    /// <summary>Counts a write for its client, or else for this partition.</summary>
+    public void NoteWriter(string? client, long sizeBytes) => NoteUser(client is null ? "writes to" : "writes of", client, sizeBytes);
+
+    /// <summary>Counts a read that could not be served from the page cache at once.</summary>
+    public void NoteReader(long sizeBytes) => NoteUser("reads of", client: null, sizeBytes);
+
+    private void NoteUser(string verb, string? client, long sizeBytes)
+    {
+        if (scheduler.IsSaturated)
+        {
+            scheduler.NoteUser(verb, client ?? owner.FindName?.Invoke() ?? owner.Directory, sizeBytes);
+        }
+    }
+}

@@ -1,0 +1,63 @@
+using System.Runtime.InteropServices;
+using StreamCoord.Log.Segments;
+using StreamCoord.Log.Storage;
+using StreamCoord.Partitions;
+
+namespace StreamCoord.Log.Scheduling;
+
+/// <summary>A disk whose writable files are <see cref="ScheduledFile"/>s.</summary>
+internal sealed class ScheduledDisk(ILogDisk disk, DiskScheduler scheduler) : ILogDisk
+{
+    // By path, because a checkpoint flushes a segment through a handle of its own. Guarded by its own monitor.
+    private readonly Dictionary<string, UnflushedRange> _unflushed = [];
+
+    public bool IsNearFileLimit => disk.IsNearFileLimit;
+
+    public ILogFile Open(string path)
+    {
+        ILogFile file = disk.Open(path);
+        // The kernel writes an index long before we flush it, so its bytes would count as unflushed for too long.
+        if (path.EndsWith(SegmentFileName.IndexSuffix, StringComparison.Ordinal))
+        {
+            return file;
+        }
+        UnflushedRange range;
+        lock (_unflushed)
+        {
+            range = CollectionsMarshal.GetValueRefOrAddDefault(_unflushed, path, out _) ??= new UnflushedRange(scheduler);
+            range.HandleCount++;
+        }
+        bool isSegment = path.EndsWith(SegmentFileName.LogSuffix, StringComparison.Ordinal);
+        return new ScheduledFile(file, isSegment, scheduler, range, () => Release(path, range));
+    }
+
+    public ILogFile OpenRead(string path) => disk.OpenRead(path);
+
+    public bool Exists(string path) => disk.Exists(path);
+
+    public void Rename(string path, string newPath) => disk.Rename(path, newPath);
+
+    public void Delete(string path) => disk.Delete(path);
+
+    public void CreateDirectory(string path) => disk.CreateDirectory(path);
+
+    public void DeleteDirectory(string path) => disk.DeleteDirectory(path);
+
+    public void FlushDirectory(string path) => disk.FlushDirectory(path);
+
+    public IReadOnlyList<DiskEntry> List(string path) => disk.List(path);
+
+    public VolumeSize MeasureVolume(string path) => disk.MeasureVolume(path);
+
+    private void Release(string path, UnflushedRange range)
+    {
+        lock (_unflushed)
+        {
+            if (--range.HandleCount == 0)
+            {
+                range.Take();
+                _unflushed.Remove(path);
+            }
+        }
+    }
+}

@@ -1,0 +1,227 @@
+using System.Buffers;
+using System.Net.Sockets;
+using StreamCoord.Log.Storage;
+using StreamCoord.Memory;
+
+namespace StreamCoord.Log.Scheduling;
+
+/// <summary>
+/// A file whose large flushes, and a segment whose bulk reads, reach the device in the steps of a <see cref="DiskScheduler"/>. Without
+/// <see cref="ILogFile.Pages"/>, its flushes are only counted.
+/// </summary>
+internal sealed class ScheduledFile(ILogFile file, bool isSegment, DiskScheduler scheduler, UnflushedRange unflushed, Action closed)
+    : ILogFile
+{
+    private const int UnitBytes = BulkWindow.UnitBytes;
+
+    // Smaller requests are not worth a step. They are headers and state files, often under a log's lock.
+    private const int ReadBytesMin = 8 * 1024;
+    private const int FlushBytesMin = 32 * 1024;
+
+    private readonly IFilePages? _pages = file.Pages;
+
+    // What the kernel was last told. A race only repeats a call, or delays it.
+    private bool _readsAhead = true;
+
+    // The end of the last write. Only a hint; any thread.
+    private long _writtenTo;
+
+    // Set atomically by the first Dispose.
+    private bool _isClosed;
+
+    public long LengthBytes => file.LengthBytes;
+
+    public long? ModifiedMs => file.ModifiedMs;
+
+    public int Read(Span<byte> buffer, long position)
+    {
+        ChooseReadAhead();
+        if (!IsOnDevice(position, buffer.Length))
+        {
+            return file.Read(buffer, position);
+        }
+        if (DiskWork.Current != DiskClass.Bulk)
+        {
+            int readBytes = file.Read(buffer, position);
+            scheduler.NoteMoved(readBytes);
+            return readBytes;
+        }
+        if (buffer.Length >= UnitBytes || _readsAhead)
+        {
+            return ReadInSteps(buffer, position);
+        }
+        // Without the kernel's read-ahead, small fetches would use up the volume's IOPS.
+        using IMemoryOwner<byte> unit = ByteArrays.RentOwned(UnitBytes);
+        ReadInSteps(unit.Memory.Span[..UnitBytes], position);
+        return file.Read(buffer, position);
+    }
+
+    public bool TryReadCached(Span<byte> buffer, long position)
+    {
+        ChooseReadAhead();
+        // A read that must not block still asks the device for the missing pages. The newest ones are not worth the check.
+        bool isNew = _writtenTo - position is > 0 and <= DiskScheduler.LiveFlushBytesMax;
+        return (_readsAhead || isNew || !IsOnDevice(position, buffer.Length)) && file.TryReadCached(buffer, position);
+    }
+
+    public void Evict(long endPosition) => file.Evict(endPosition);
+
+    public bool CanSend(long position, int sizeBytes) => file.CanSend(position, sizeBytes);
+
+    public int SendTo(SafeSocketHandle socket, long position, int sizeBytes) => file.SendTo(socket, position, sizeBytes);
+
+    public void Write(ReadOnlySpan<byte> bytes, long position)
+    {
+        bool isSplit = MustSplit(bytes.Length);
+        int at = 0;
+        do
+        {
+            int sizeBytes = isSplit ? Math.Min(bytes.Length - at, RestOfUnit(position + at)) : bytes.Length;
+            file.Write(bytes.Slice(at, sizeBytes), position + at);
+            NoteWritten(position + at, sizeBytes);
+            at += sizeBytes;
+        } while (at < bytes.Length);
+    }
+
+    public void Write(IReadOnlyList<ReadOnlyMemory<byte>> buffers, long position)
+    {
+        long sizeBytes = 0;
+        for (int i = 0; i < buffers.Count; i++)
+        {
+            sizeBytes += buffers[i].Length;
+        }
+        if (MustSplit(sizeBytes))
+        {
+            WriteInUnits(buffers, position, position + sizeBytes);
+            return;
+        }
+        file.Write(buffers, position);
+        NoteWritten(position, sizeBytes);
+    }
+
+    public void SetLength(long lengthBytes)
+    {
+        file.SetLength(lengthBytes);
+        unflushed.Take();
+    }
+
+    public void Flush()
+    {
+        long bytesMax = DiskWork.Current switch
+        {
+            DiskClass.Bulk => FlushBytesMin,
+            DiskClass.Live => DiskScheduler.LiveFlushBytesMax,
+            _ => long.MaxValue,
+        };
+        if (_pages is not null && unflushed.SizeBytes > bytesMax)
+        {
+            WriteOutInSteps(_pages);
+        }
+        long restBytes = unflushed.Take().SizeBytes;
+        file.Flush();
+        scheduler.NoteMoved(restBytes);
+    }
+
+    public void Dispose()
+    {
+        file.Dispose();
+        if (!Interlocked.Exchange(ref _isClosed, true))
+        {
+            closed();
+        }
+    }
+
+    private static int RestOfUnit(long position) => UnitBytes - (int)(position % UnitBytes);
+
+    // The kernel writes a folio as a whole, and makes it as large as the write that fills it.
+    private bool MustSplit(long sizeBytes) => sizeBytes > 2 * UnitBytes && _pages is not null && !scheduler.IsFast;
+
+    private bool IsOnDevice(long position, int sizeBytes) =>
+        isSegment && sizeBytes >= ReadBytesMin && _pages?.IsCached(position, sizeBytes) == false;
+
+    // The kernel's read-ahead would fill the device's queue outside any step. Once begun, it follows a reader to the end of the file.
+    private void ChooseReadAhead()
+    {
+        if (isSegment && _pages is not null && _readsAhead != scheduler.IsFast)
+        {
+            _pages.AllowReadAhead(_readsAhead = scheduler.IsFast);
+        }
+    }
+
+    private void NoteWritten(long position, long sizeBytes)
+    {
+        _writtenTo = position + sizeBytes;
+        unflushed.Add(position, sizeBytes);
+        if (isSegment)
+        {
+            scheduler.NoteAppended(sizeBytes);
+        }
+    }
+
+    private void WriteInUnits(IReadOnlyList<ReadOnlyMemory<byte>> buffers, long position, long end)
+    {
+        List<ReadOnlyMemory<byte>> unit = [];
+        long at = position;
+        foreach (ReadOnlyMemory<byte> buffer in buffers)
+        {
+            for (ReadOnlyMemory<byte> rest = buffer; !rest.IsEmpty; )
+            {
+                int sizeBytes = Math.Min(rest.Length, RestOfUnit(at));
+                unit.Add(rest[..sizeBytes]);
+                (rest, at) = (rest[sizeBytes..], at + sizeBytes);
+                if (at % UnitBytes == 0 || at == end)
+                {
+                    file.Write(unit, position);
+                    NoteWritten(position, at - position);
+                    position = at;
+                    unit.Clear();
+                }
+            }
+        }
+    }
+
+    private int ReadInSteps(Span<byte> buffer, long position)
+    {
+        int at = 0;
+        for (bool hasMore = true; hasMore && at < buffer.Length; )
+        {
+            DiskScheduler.Step step = scheduler.Begin(buffer.Length - at);
+            int movedBytes = 0;
+            try
+            {
+                // Another reader of the same records may have loaded them meanwhile.
+                bool isOnDevice = IsOnDevice(position + at, step.SizeBytes);
+                int readBytes = file.Read(buffer.Slice(at, step.SizeBytes), position + at);
+                (at, hasMore, movedBytes) = (at + readBytes, readBytes == step.SizeBytes, isOnDevice ? readBytes : 0);
+            }
+            finally
+            {
+                scheduler.End(step, movedBytes);
+            }
+        }
+        return at;
+    }
+
+    // The flush that follows also takes all that was written meanwhile, so on a slow disk this follows the writer for a while.
+    private void WriteOutInSteps(IFilePages pages)
+    {
+        long owedBytes = unflushed.SizeBytes;
+        long extraBytes = scheduler.IsFast ? 0 : 2 * scheduler.UnflushedBytesMax;
+        while (
+            unflushed.SizeBytes is var leftBytes && leftBytes > (owedBytes > 0 ? FlushBytesMin : UnitBytes) && owedBytes + extraBytes > 0
+        )
+        {
+            DiskScheduler.Step step = scheduler.Begin(leftBytes);
+            (long position, long sizeBytes) = unflushed.Take(step.SizeBytes);
+            try
+            {
+                pages.WriteOut(position, (int)sizeBytes);
+            }
+            finally
+            {
+                scheduler.End(step, sizeBytes);
+            }
+            owedBytes -= sizeBytes;
+        }
+    }
+}
