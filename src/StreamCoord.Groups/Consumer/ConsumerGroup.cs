@@ -40,6 +40,7 @@ public sealed class ConsumerGroup : IGroup
         foreach ((string memberId, MemberSubscription subscription) in _members.State.Subscriptions)
         {
             _members.Timers.Renew(memberId, nowMs + (subscription.Classic?.SessionTimeoutMs ?? times.SessionTimeoutMs));
+            _members.Reminders.AddLoaded(memberId);
             AwaitRevocation(memberId, subscription, nowMs);
         }
     }
@@ -247,10 +248,12 @@ public sealed class ConsumerGroup : IGroup
     private ConsumerHeartbeatReply Beat(ConsumerHeartbeatRequest request, TopicImage image, ConsumerGroupTimes times, long nowMs)
     {
         string memberId = request.MemberId;
+        bool isKnown = _members.Find(memberId) is not null;
         MemberProgress before = Admit(request);
         _members.Subscribe(memberId, (_members.Find(memberId) ?? new MemberSubscription()).With(request), image);
         _members.MakeTarget(image);
-        MemberProgress after = _members.Step(memberId, before, request.Owned is null ? null : PartitionSet.From(request.Owned));
+        PartitionSet? owned = request.Owned is null ? null : PartitionSet.From(request.Owned);
+        MemberProgress after = _members.Step(memberId, before, owned);
         _members.Timers.Renew(memberId, nowMs + times.SessionTimeoutMs);
         bool isOther = after != _members.State.ProgressOf(memberId);
         if (isOther)
@@ -263,9 +266,9 @@ public sealed class ConsumerGroup : IGroup
         }
         bool isFull =
             request is { RebalanceTimeoutMs: not -1, Owned: not null } && (request.TopicNames ?? (object?)request.TopicPattern) is not null;
+        bool isDue = _members.Reminders.IsDue(memberId, isKnown && !after.Assigned.Equals(before.Assigned), after.Assigned.Equals(owned));
         // Also resend the assignment after a lost response, which shows as an older epoch or a full request.
-        bool tells =
-            request.Epoch == GroupEpoch.Joining || isFull || !after.Assigned.Equals(before.Assigned) || request.Epoch != before.Epoch;
+        bool tells = request.Epoch == GroupEpoch.Joining || isFull || isDue || request.Epoch != before.Epoch;
         return new ConsumerHeartbeatReply
         {
             MemberId = memberId,

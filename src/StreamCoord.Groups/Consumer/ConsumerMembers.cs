@@ -25,6 +25,8 @@ internal sealed class ConsumerMembers
 
     public MemberTimers Timers { get; } = new();
 
+    public AssignmentReminders Reminders { get; } = new();
+
     public RebalanceReasons Reasons { get; } = new();
 
     public int Count => State.Subscriptions.Count;
@@ -167,6 +169,7 @@ internal sealed class ConsumerMembers
         Emit(new TargetChange(memberId, null));
         Emit(new SubscriptionChange(memberId, null));
         Timers.Remove(memberId);
+        Reminders.Remove(memberId);
     }
 
     /// <summary>Bumps the group epoch.</summary>

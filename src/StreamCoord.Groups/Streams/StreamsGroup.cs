@@ -54,6 +54,7 @@ internal sealed class StreamsGroup(string groupId, StreamsGroupOptions options) 
         foreach (string memberId in Stored.Members.Keys)
         {
             _members.Timers.Renew(memberId, nowMs + settings.SessionTimeoutMs);
+            _members.Reminders.AddLoaded(memberId);
             AwaitRevocation(memberId, nowMs);
         }
     }
@@ -106,11 +107,12 @@ internal sealed class StreamsGroup(string groupId, StreamsGroupOptions options) 
             Leave(request);
             return new StreamsHeartbeatReply { Epoch = request.Epoch };
         }
+        bool isKnown = Stored.Members.ContainsKey(request.MemberId);
         if (request.Epoch == GroupEpoch.Joining)
         {
             Admit(request, image, settings, nowMs);
         }
-        return Beat(request, image, settings, nowMs);
+        return Beat(request, isKnown, image, settings, nowMs);
     }
 
     /// <summary>Removes the members whose session or revocation timeout has expired.</summary>
@@ -302,7 +304,13 @@ internal sealed class StreamsGroup(string groupId, StreamsGroupOptions options) 
         }
     }
 
-    private StreamsHeartbeatReply Beat(StreamsHeartbeatRequest request, TopicImage image, StreamsGroupSettings settings, long nowMs)
+    private StreamsHeartbeatReply Beat(
+        StreamsHeartbeatRequest request,
+        bool isKnown,
+        TopicImage image,
+        StreamsGroupSettings settings,
+        long nowMs
+    )
     {
         string memberId = request.MemberId;
         _members.Observe(image);
@@ -323,12 +331,11 @@ internal sealed class StreamsGroup(string groupId, StreamsGroupOptions options) 
             AwaitRevocation(memberId, nowMs);
         }
         TaskProgress after = Stored.ProgressOf(memberId);
+        bool isReported = request.Owned is not null && after.Assigned.SetEquals(request.Owned);
+        bool isDue = _members.Reminders.IsDue(memberId, isKnown && !after.Assigned.SetEquals(before.Assigned), isReported);
         // Also send the tasks after a lost response, which shows as an older epoch or as a report of other tasks.
         bool knowsTasks =
-            request.Epoch != GroupEpoch.Joining
-            && request.Epoch == before.Epoch
-            && after.Assigned.SetEquals(before.Assigned)
-            && (request.Owned is null || after.Assigned.SetEquals(request.Owned));
+            request.Epoch != GroupEpoch.Joining && request.Epoch == before.Epoch && !isDue && (request.Owned is null || isReported);
         EndpointMap endpoints = _members.Endpoints;
         return new StreamsHeartbeatReply
         {

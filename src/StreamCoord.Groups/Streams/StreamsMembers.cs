@@ -28,6 +28,8 @@ internal sealed class StreamsMembers
 
     public MemberTimers Timers { get; } = new();
 
+    public AssignmentReminders Reminders { get; } = new();
+
     public RebalanceReasons Reasons { get; } = new();
 
     /// <summary>The topology on the topics of the last <see cref="Observe"/>.</summary>
@@ -123,6 +125,7 @@ internal sealed class StreamsMembers
         Emit(new StreamsGroupChange.Target(memberId, null));
         Emit(new StreamsGroupChange.Member(memberId, null));
         Timers.Remove(memberId);
+        Reminders.Remove(memberId);
     }
 
     public void Emit(StreamsGroupChange change)

@@ -57,6 +57,32 @@ public sealed class HeartbeatTests
         Assert.Equal(ErrorCode.FencedMemberEpoch, group.Beat("a", new GroupEpoch(3), kept).Error);
     }
 
+    [Theory]
+    [InlineData(true, false)]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    public void PartitionsThatALateHeartbeatGot_AreSentAgain_UntilTheMemberReportsThem(bool isJoin, bool restarts)
+    {
+        ConsumerHarness group = New(4);
+        PartitionSet all = ConsumerHarness.Given(group.Join("a", "t"));
+        GroupEpoch epoch = group.Join("b", "t").Epoch;
+        PartitionSet kept = ConsumerHarness.Given(group.Beat("a", new GroupEpoch(1), all));
+        group.Beat("a", new GroupEpoch(1), kept);
+
+        for (int late = 0; late < 2; late++)
+        {
+            Assert.Equal(epoch, (isJoin ? group.Join("b", "t") : group.Beat("b", epoch)).Epoch);
+        }
+        if (restarts)
+        {
+            group.Restart();
+        }
+
+        Assert.Equal(all.Except(kept), ConsumerHarness.Given(group.Beat("b", epoch)));
+        group.Beat("b", epoch, all.Except(kept));
+        Assert.Null(group.Beat("b", epoch).Assignment);
+    }
+
     [Fact]
     public void JoinThatIsRepeated_IsHarmless()
     {
@@ -171,6 +197,8 @@ public sealed class HeartbeatTests
         (PartitionSet ofA, PartitionSet ofB) = (group.Assigned("a"), group.Assigned("b"));
         group.Restart();
         Assert.Equal(GroupState.Stable, group.Group.State);
+        Assert.Equal(ofA, ConsumerHarness.Given(group.Beat("a", new GroupEpoch(2))));
+        Assert.Empty(group.LastChanges);
         Assert.Null(group.Beat("a", new GroupEpoch(2)).Assignment);
         Assert.Empty(group.LastChanges);
         Assert.Equal((2, ofA, ofB), (group.Group.Epoch.Value, group.Assigned("a"), group.Assigned("b")));
