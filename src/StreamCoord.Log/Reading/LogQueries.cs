@@ -7,13 +7,28 @@ using StreamCoord.Replication;
 namespace StreamCoord.Log.Reading;
 
 /// <summary>
-/// Serves fetches and offset lookups by timestamp. Stateless; runs on I/O threads, concurrently with the writer. Only replica reads return
+/// Serves fetches and offset lookups by timestamp. Thread-safe; runs on I/O threads, concurrently with the writer. Only replica reads return
 /// records at or above the high watermark.
 /// </summary>
 internal sealed class LogQueries(LogContext context, PartitionLog owner)
 {
+    // Null until a backlog is read from the disk. Set once, atomically.
+    private ReadAhead? _ahead;
+
     /// <summary>See <see cref="PartitionLog.ReadAsync"/>.</summary>
     public Task<FetchReply> ReadAsync(Offset from, int maxBytes, IsolationLevel isolation, int batchBytesMax, ReadMode mode) =>
+        mode == ReadMode.InlineOrFiles && _ahead?.Find(from) is { } loading
+            ? ReadAfterAsync(loading, from, maxBytes, isolation, batchBytesMax)
+            : ReadNowAsync(from, maxBytes, isolation, batchBytesMax, mode);
+
+    private async Task<FetchReply> ReadAfterAsync(Task loading, Offset from, int maxBytes, IsolationLevel isolation, int batchBytesMax)
+    {
+        await loading.ConfigureAwait(false);
+        return TryLocate(from, maxBytes, isolation)
+            ?? await ReadNowAsync(from, maxBytes, isolation, batchBytesMax, ReadMode.InlineOrFiles).ConfigureAwait(false);
+    }
+
+    private Task<FetchReply> ReadNowAsync(Offset from, int maxBytes, IsolationLevel isolation, int batchBytesMax, ReadMode mode) =>
         TryReadCached(from, maxBytes, isolation, mode) is { } cached ? Task.FromResult(cached)
         : owner.HasTier || owner.IsRemote(from) ? ReadAnyTierAsync(from, maxBytes, isolation, batchBytesMax, mode)
         : ReadFromDiskAsync(from, maxBytes, isolation, batchBytesMax, mode);
@@ -54,6 +69,8 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
             }
             if (TrySwapForFile(outcome.Data, from, isolation, mode) is { } located)
             {
+                ReadAhead ahead = _ahead ?? Interlocked.CompareExchange(ref _ahead, new ReadAhead(context, owner), null) ?? _ahead;
+                ahead.Follow(from, outcome.Next, maxBytes, wasSlow: true);
                 return located;
             }
             FetchReply reply = Reply(log, outcome, range);
@@ -106,7 +123,7 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
         if (
             mode != ReadMode.InlineOrFiles
             || read.Bytes.Length < BatchLocator.RangeBytesMin
-            || TryLocate(from, read.Bytes.Length, isolation) is not { } located
+            || TryLocate(from, read.Bytes.Length, isolation, ahead: null) is not { } located
         )
         {
             return null;
@@ -116,7 +133,14 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
     }
 
     /// <summary>See <see cref="PartitionLog.TryLocate"/>.</summary>
-    public FetchReply? TryLocate(Offset from, int maxBytes, IsolationLevel isolation)
+    public FetchReply? TryLocate(Offset from, int maxBytes, IsolationLevel isolation) =>
+        // A search would miss the cache, and so make the segment forget what is being checked.
+        _ahead?.Find(from)
+            is { IsCompleted: false }
+            ? null
+            : TryLocate(from, maxBytes, isolation, _ahead);
+
+    private FetchReply? TryLocate(Offset from, int maxBytes, IsolationLevel isolation, ReadAhead? ahead)
     {
         // Read first, so that a truncation during the search invalidates the result.
         int truncations = owner.Truncations;
@@ -135,6 +159,7 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
         {
             var records = new SegmentRecords(owner, truncations, segment, batches, context);
             FetchReply reply = Reply(new RecordData(records, records.SizeBytes), range, aborted, FindBacklog(log, batches.End, range));
+            ahead?.Follow(from, batches.End, maxBytes, wasSlow: false);
             return IfStillLocal(log, from, reply);
         }
         segment.Release();
