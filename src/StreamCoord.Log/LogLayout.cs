@@ -13,7 +13,7 @@ public static class LogLayout
     /// <summary>The subdirectory of the data directory that contains all logs.</summary>
     public const string Root = "logs";
 
-    /// <summary>The write-ahead log in the data directory.</summary>
+    /// <summary>The first file of the write-ahead log in the data directory.</summary>
     public const string WalFileName = "wal";
 
     /// <summary>The file in the data directory that holds its format version, as a line of text.</summary>
@@ -22,8 +22,11 @@ public static class LogLayout
     /// <summary>The format version of a data directory whose records are all in segments.</summary>
     public const int FormatVersion = 1;
 
-    /// <summary>The format version while the data directory has a write-ahead log, which must be replayed.</summary>
+    /// <summary>The format version while the data directory has a write-ahead log in one file, which must be replayed.</summary>
     public const int FormatVersionWithWal = 2;
+
+    /// <summary>The format version while it has a write-ahead log in two files.</summary>
+    public const int FormatVersionWithWalPair = 3;
 
     /// <summary>The name of the state file, whose content <see cref="StateOf(Offset, Offset)"/> returns.</summary>
     public const string StateFileName = LogState.FileName;
@@ -31,6 +34,15 @@ public static class LogLayout
     /// <summary>A partition's directory, relative to the data directory, with forward slashes.</summary>
     public static string DirectoryOf(TopicId topicId, int partition) =>
         string.Create(CultureInfo.InvariantCulture, $"{Root}/{topicId}/{partition}");
+
+    /// <summary>The files of the write-ahead log that a data directory with this format version must have.</summary>
+    public static IReadOnlyList<string> WalFileNamesOf(int version) =>
+        version switch
+        {
+            FormatVersionWithWal => [WalFileName],
+            FormatVersionWithWalPair => [WalFileName, "wal-2"],
+            _ => [],
+        };
 
     /// <summary>Returns the content of <see cref="FormatFileName"/>.</summary>
     public static byte[] FormatFileOf(int version) => Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{version}\n"));

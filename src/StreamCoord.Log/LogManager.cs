@@ -63,7 +63,7 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
         var stalls = new DiskStalls(dataDirectory, options.StallTimeoutMs, logger);
         Failures = new DiskFailures(dataDirectory, time);
         // In this order, the wait for a step never counts as a stall.
-        disk = new ScheduledDisk(new WatchedDisk(disk, space, stalls, Failures), io.Scheduler);
+        disk = io.Scheduler.Schedule(new WatchedDisk(disk, space, stalls, Failures));
         _wal = new WriteAheadLog(disk, dataDirectory, options, io.Flushes, time, logger);
         _context = new LogContext(
             new WriteAheadDisk(disk, dataDirectory, _wal, io.Scheduler),

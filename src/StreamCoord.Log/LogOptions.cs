@@ -31,11 +31,11 @@ public sealed class LogOptions
     public int QueuedBytesMax { get; set; } = 64 * 1024 * 1024;
 
     /// <summary>Maximum bytes of the write-ahead log, which speeds up frequent small flushes; 0 to always flush the segments.</summary>
-    /// <value>128 MiB. It starts at 16 MiB, and grows to 1 MiB for each busy partition.</value>
+    /// <value>128 MiB. It starts at 16 MiB, and grows to 2 MiB for each busy partition.</value>
     [Option("Log:WalBytes", min: Sizes.MiB, max: 256 * Sizes.MiB, Zero = "off")]
     public int WalBytes { get; set; } = 128 * 1024 * 1024;
 
-    /// <summary>The size at which the write-ahead log starts: thousands of flushes per checkpoint.</summary>
+    /// <summary>The size at which the two files of the write-ahead log start, together: thousands of flushes per checkpoint.</summary>
     internal int WalFirstBytes { get; init; } = 16 * 1024 * 1024;
 
     /// <summary>This many small flushes in ten seconds start the write-ahead log. It stops below a tenth of that.</summary>

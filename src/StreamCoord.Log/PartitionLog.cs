@@ -407,6 +407,9 @@ public sealed partial class PartitionLog
             ? Task.FromResult(newest)
             : _context.Io.Reads.RunAsync(Demand.Read(from), () => _queries.ReadForReplica(from, maxBytes));
 
+    /// <summary>True if the records from an offset on are probably too many for live work. Does not block.</summary>
+    public bool IsBulkFrom(Offset from) => Demand.IsBulkFrom(from);
+
     /// <summary>
     /// Appends a client's batches contiguously, either all or none. The log owns the memory until the task completes and writes the offsets
     /// and epoch into it. If <paramref name="onlyEpoch"/> is set and is not the current epoch, fails with
@@ -670,7 +673,7 @@ public sealed partial class PartitionLog
         });
 
     /// <summary>Permanently deletes the log. It cannot be used afterwards.</summary>
-    public Task RemoveAsync() => _context.Io.Appends.RunAsync(Remove);
+    public Task RemoveAsync() => _context.Io.Appends.RunAsync(DiskClaim.Bulk, Remove);
 
     /// <summary>True once this process has found anchors in the segments, or begun to add them. Maintenance thread only.</summary>
     internal bool IsAnchored { get; set; }

@@ -59,14 +59,14 @@ public sealed class CrashTests(ITestOutputHelper output)
                 Assert.SkipUnless(probe.TryReadCached([0], 0), "This file system gets no write-ahead log.");
             }
             // The format version changes just before the log takes its first record.
-            for (int inLog = 0; inLog < 10; inLog += await File.ReadAllTextAsync(format, Cancelled) == "2\n" ? 1 : 0)
+            for (int inLog = 0; inLog < 10; inLog += await File.ReadAllTextAsync(format, Cancelled) == "3\n" ? 1 : 0)
             {
                 Assert.InRange(acknowledged.Count, 0, 20_000);
                 string line = $"record-{acknowledged.Count}";
                 acknowledged.Add((await ImportAsync(silo.Http, [line]))!.Value.First, line);
             }
             await silo.KillAsync();
-        } while (!IsInWriteAheadLog(directory.Combine("wal"), Newest()));
+        } while (!Directory.GetFiles(directory.Path, "wal*").Any(path => IsInWriteAheadLog(path, Newest())));
         string segment = Directory
             .GetFiles(directory.Combine("logs"), "*.log", SearchOption.AllDirectories)
             .Single(path => File.ReadAllBytes(path).AsSpan().IndexOf(Newest()) >= 0);
@@ -76,7 +76,7 @@ public sealed class CrashTests(ITestOutputHelper output)
 
         await CheckAsync(next, acknowledged, [.. acknowledged.Values]);
         Assert.Equal(0, await next.StopAsync());
-        Assert.Equal(("1\n", false), (await File.ReadAllTextAsync(format, Cancelled), File.Exists(directory.Combine("wal"))));
+        Assert.Equal(("1\n", 0), (await File.ReadAllTextAsync(format, Cancelled), Directory.GetFiles(directory.Path, "wal*").Length));
 
         byte[] Newest() => Encoding.UTF8.GetBytes(acknowledged[acknowledged.Count - 1]);
     }

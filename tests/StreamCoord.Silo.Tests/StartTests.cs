@@ -242,7 +242,8 @@ public sealed class StartTests : IDisposable
     }
 
     [Theory]
-    [InlineData("format-version", "3\n", "format version 3")]
+    [InlineData("format-version", "4\n", "format version 4")]
+    [InlineData("format-version", "3\n", "'wal' is missing")]
     [InlineData("format-version", "2\n", "'wal' is missing")]
     [InlineData("format-version", "", "damaged")]
     [InlineData("identity.json", "{}", "damaged")]

@@ -1,7 +1,7 @@
 namespace StreamCoord.Log.Scheduling;
 
 /// <summary>
-/// Estimates a disk's bandwidth: it is at least what the disk has moved, and about that much while bulk work was held back. No I/O; not
+/// Estimates a disk's bandwidth: it is at least what the disk has moved, and about that much while it was saturated. No I/O; not
 /// thread-safe, except that any thread may read the boolean properties and <see cref="BytesPerSecond"/>.
 /// </summary>
 internal sealed class DiskCapacity(TimeSpan start)
@@ -23,6 +23,10 @@ internal sealed class DiskCapacity(TimeSpan start)
     private long _movedBytes;
     private long _appendedBytes;
     private TimeSpan _held;
+
+    // How long the write-ahead log has waited for bandwidth in that interval, and the time of its fastest block ever.
+    private TimeSpan _blocked;
+    private TimeSpan _fastestBlock = TimeSpan.FromSeconds(1);
 
     private TimeSpan _advancedTo = start;
     private (TimeSpan From, TimeSpan To)? _lastSpell;
@@ -46,6 +50,17 @@ internal sealed class DiskCapacity(TimeSpan start)
     public void Add(long movedBytes, long appendedBytes) =>
         (_movedBytes, _appendedBytes) = (_movedBytes + movedBytes, _appendedBytes + appendedBytes);
 
+    /// <summary>
+    /// Live records alone can saturate the disk. A block of the write-ahead log changes no metadata, so if a large one takes much longer
+    /// than the fastest, it has waited for bandwidth.
+    /// </summary>
+    public void NoteBlock(long sizeBytes, TimeSpan took)
+    {
+        _fastestBlock = took < _fastestBlock ? took : _fastestBlock;
+        _blocked +=
+            sizeBytes >= BulkWindow.UnitBytes / 4 && took > (2 * _fastestBlock) + TimeSpan.FromMilliseconds(1) ? took : TimeSpan.Zero;
+    }
+
     /// <summary>Lets time pass, during all of which bulk work was held back, or was not.</summary>
     public void Advance(TimeSpan now, bool wasHeld)
     {
@@ -54,14 +69,14 @@ internal sealed class DiskCapacity(TimeSpan start)
         if (elapsed >= Interval || (_movedBytes >= IntervalBytes && elapsed > TimeSpan.Zero))
         {
             EndInterval(elapsed);
-            (_start, _movedBytes, _appendedBytes, _held) = (now, 0, 0, TimeSpan.Zero);
+            (_start, _movedBytes, _appendedBytes, _held, _blocked) = (now, 0, 0, TimeSpan.Zero, TimeSpan.Zero);
         }
     }
 
     private void EndInterval(TimeSpan elapsed)
     {
         long rate = (long)(_movedBytes / elapsed.TotalSeconds);
-        bool isSaturated = _held > 0.7 * elapsed;
+        bool isSaturated = _held > 0.7 * elapsed || _blocked > 0.6 * elapsed;
         if (isSaturated)
         {
             _lastSpell = (SaturatedFor > TimeSpan.Zero ? _lastSpell!.Value.From : _start, _advancedTo);

@@ -1,4 +1,5 @@
 using System.Globalization;
+using StreamCoord.Log.Storage;
 
 namespace StreamCoord.Log.Scheduling;
 
@@ -127,6 +128,9 @@ public sealed class DiskScheduler
     // Requires the lock.
     private bool IsHolding => _waiting.Count > 0 || _shortCount > 0;
 
+    /// <summary>Returns a view of the disk whose files use this scheduler.</summary>
+    public ILogDisk Schedule(ILogDisk disk) => new ScheduledDisk(disk, this);
+
     /// <summary>True if a segment with this rate must not spend bandwidth on the write-ahead log.</summary>
     internal bool MustWriteOnce(in RecentRate rate) => _capacity.IsShortOfBandwidth && rate.At(Now) > _capacity.BytesPerSecond / 64.0;
 
@@ -182,14 +186,18 @@ public sealed class DiskScheduler
         }
     }
 
-    /// <summary>Counts bytes that the device has moved outside a step.</summary>
-    internal void NoteMoved(long sizeBytes)
+    /// <summary>Counts bytes that the device has moved outside a step, with the time if they are a block of the write-ahead log.</summary>
+    internal void NoteMoved(long sizeBytes, TimeSpan? blockTook = null)
     {
         Moved.Add(DiskWork.Current, sizeBytes);
         lock (_gate)
         {
             Advance();
             _capacity.Add(sizeBytes, appendedBytes: 0);
+            if (blockTook is { } took)
+            {
+                _capacity.NoteBlock(sizeBytes, took);
+            }
         }
     }
 

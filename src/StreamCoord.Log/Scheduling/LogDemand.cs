@@ -27,13 +27,18 @@ internal sealed class LogDemand(DiskScheduler scheduler, PartitionLog owner)
             ? DiskClaim.BulkAt(_rate.At(scheduler.Now))
             : Prompt;
 
-    /// <summary>A read is bulk work if it starts before the last few writes, and no commit waits for it.</summary>
-    public DiskClaim Read(Offset from) =>
-        !owner.RequiresEpoch
-        && from < owner.HighWatermark
-        && (owner.Current?.Segments is not [.., var active] || active.FindTail(from) is null)
-            ? DiskClaim.Bulk
-            : Prompt;
+    /// <summary>A read is bulk work if it starts well before the log's end, unless a commit waits for it.</summary>
+    public DiskClaim Read(Offset from) => !owner.RequiresEpoch && from < owner.HighWatermark && IsBulkFrom(from) ? DiskClaim.Bulk : Prompt;
+
+    /// <summary>Without a recent write at that offset, it assumes that all records of the active segment have the same size.</summary>
+    public bool IsBulkFrom(Offset from) =>
+        owner.Current?.Segments is not [.., var active]
+        || from < active.BaseOffset
+        || (
+            active.FindTail(from) is { } tail
+                ? active.SizeBytes - tail.Position
+                : (double)active.SizeBytes * (active.NextOffset - from) / Math.Max(active.NextOffset - active.BaseOffset, 1)
+        ) > DiskScheduler.LiveBytesMax;
 
     /// <summary>Requires the log's lock.</summary>
     public void NoteWritten(long sizeBytes) => _rate.Add(sizeBytes, scheduler.Now);

@@ -27,8 +27,11 @@ internal sealed class ScheduledDisk(ILogDisk disk, DiskScheduler scheduler) : IL
             range = CollectionsMarshal.GetValueRefOrAddDefault(_unflushed, path, out _) ??= new UnflushedRange(scheduler);
             range.HandleCount++;
         }
-        bool isSegment = path.EndsWith(SegmentFileName.LogSuffix, StringComparison.Ordinal);
-        return new ScheduledFile(file, isSegment, scheduler, range, () => Release(path, range));
+        FileKind kind =
+            path.EndsWith(SegmentFileName.LogSuffix, StringComparison.Ordinal) ? FileKind.Segment
+            : Path.GetFileName(path).StartsWith(LogLayout.WalFileName, StringComparison.Ordinal) ? FileKind.WriteAhead
+            : FileKind.Other;
+        return new ScheduledFile(file, kind, scheduler, range, () => Release(path, range));
     }
 
     public ILogFile OpenRead(string path) => disk.OpenRead(path);

@@ -5,11 +5,18 @@ using StreamCoord.Memory;
 
 namespace StreamCoord.Log.Scheduling;
 
+internal enum FileKind
+{
+    Other,
+    Segment,
+    WriteAhead,
+}
+
 /// <summary>
 /// A file whose large flushes, and a segment whose bulk reads, reach the device in the steps of a <see cref="DiskScheduler"/>. Without
 /// <see cref="ILogFile.Pages"/>, its flushes are only counted.
 /// </summary>
-internal sealed class ScheduledFile(ILogFile file, bool isSegment, DiskScheduler scheduler, UnflushedRange unflushed, Action closed)
+internal sealed class ScheduledFile(ILogFile file, FileKind kind, DiskScheduler scheduler, UnflushedRange unflushed, Action closed)
     : ILogFile
 {
     private const int UnitBytes = BulkWindow.UnitBytes;
@@ -118,8 +125,9 @@ internal sealed class ScheduledFile(ILogFile file, bool isSegment, DiskScheduler
             WriteOutInSteps(_pages);
         }
         long restBytes = unflushed.Take().SizeBytes;
+        TimeSpan started = scheduler.Now;
         file.Flush();
-        scheduler.NoteMoved(restBytes);
+        scheduler.NoteMoved(restBytes, kind == FileKind.WriteAhead && restBytes > 0 ? scheduler.Now - started : null);
     }
 
     public void Dispose()
@@ -137,12 +145,12 @@ internal sealed class ScheduledFile(ILogFile file, bool isSegment, DiskScheduler
     private bool MustSplit(long sizeBytes) => sizeBytes > 2 * UnitBytes && _pages is not null && !scheduler.IsFast;
 
     private bool IsOnDevice(long position, int sizeBytes) =>
-        isSegment && sizeBytes >= ReadBytesMin && _pages?.IsCached(position, sizeBytes) == false;
+        kind == FileKind.Segment && sizeBytes >= ReadBytesMin && _pages?.IsCached(position, sizeBytes) == false;
 
     // The kernel's read-ahead would fill the device's queue outside any step. Once begun, it follows a reader to the end of the file.
     private void ChooseReadAhead()
     {
-        if (isSegment && _pages is not null && _readsAhead != scheduler.IsFast)
+        if (kind == FileKind.Segment && _pages is not null && _readsAhead != scheduler.IsFast)
         {
             _pages.AllowReadAhead(_readsAhead = scheduler.IsFast);
         }
@@ -152,7 +160,7 @@ internal sealed class ScheduledFile(ILogFile file, bool isSegment, DiskScheduler
     {
         _writtenTo = position + sizeBytes;
         unflushed.Add(position, sizeBytes);
-        if (isSegment)
+        if (kind == FileKind.Segment)
         {
             scheduler.NoteAppended(sizeBytes);
         }

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Collections.Concurrent;
+using StreamCoord.Log.Scheduling;
 using StreamCoord.Log.Storage;
 using StreamCoord.Memory;
 
@@ -19,6 +20,8 @@ internal sealed class CoveredSegments(ILogDisk disk, string directory, IoThreads
     /// </summary>
     public const int QuietCountMax = 512;
 
+    private const int BothHalves = 0b11;
+
     private readonly ConcurrentDictionary<string, Covered> _covered = new();
 
     // The segments whose flush failed without their writers, which must learn of it because it also lost bytes that have no entry.
@@ -31,31 +34,32 @@ internal sealed class CoveredSegments(ILogDisk disk, string directory, IoThreads
     /// Writes a log's entries to their segments and flushes those. Skips entries whose segment is missing or too short, which only external
     /// changes or a damaged log can cause. Returns the number of entries applied and skipped.
     /// </summary>
-    public (int Applied, int Skipped) Replay(WalFile log)
+    public (int Applied, int Skipped) Replay(IReadOnlyList<WalFile> files)
     {
-        ILookup<string, WalEntry> entries = log.Read();
+        ILookup<string, (WalFile, WalEntry)> entries = ReadEntries(files);
         int applied = 0;
         ForEachExisting(entries.Select(group => group.Key), name =>
         {
             using ILogFile segment = disk.Open(PathOf(name));
-            Interlocked.Add(ref applied, Rewrite(segment, log, entries[name]));
+            Interlocked.Add(ref applied, Rewrite(segment, entries[name]));
             RecoveryFlush.Run(segment, segment.Flush);
         });
         return (applied, entries.Sum(group => group.Count()) - applied);
     }
 
     /// <summary>Registers a segment before its entry can reach the disk, unless there are too many. One caller at a time.</summary>
-    public bool TryAdd(string name, bool isBusy)
+    public bool TryAdd(string name, bool isBusy, int half)
     {
-        if (_covered.ContainsKey(name))
+        if (_covered.TryGetValue(name, out Covered? covered))
         {
+            covered.Halves |= 1 << half;
             return true;
         }
         if (Count >= (isBusy ? CountMax : QuietCountMax))
         {
             return false;
         }
-        _covered[name] = new Covered();
+        _covered[name] = new Covered { Halves = 1 << half };
         Count++;
         return true;
     }
@@ -74,7 +78,7 @@ internal sealed class CoveredSegments(ILogDisk disk, string directory, IoThreads
         {
             lock (covered.Flushing)
             {
-                (bool needsRewrite, covered.NeedsRewrite) = (covered.NeedsRewrite, true);
+                (int needsRewrite, covered.NeedsRewrite) = (covered.NeedsRewrite, BothHalves);
                 segment.Flush();
                 covered.NeedsRewrite = needsRewrite;
             }
@@ -94,11 +98,26 @@ internal sealed class CoveredSegments(ILogDisk disk, string directory, IoThreads
         }
     }
 
-    /// <summary>Makes every entry of the log durable in its segment. Nothing may be added meanwhile.</summary>
-    public void FlushAll(WalFile log)
+    /// <summary>
+    /// Makes every entry of a retired half durable in its segment. One segment at a time leaves the disk to the appends, so several are
+    /// flushed at once only when <paramref name="findHaste"/> returns the class in which to do that.
+    /// </summary>
+    public void FlushAll(WalHalf half, Func<DiskClass?> findHaste)
     {
-        Lazy<ILookup<string, WalEntry>> entries = new(log.Read);
-        ForEachExisting(_covered.Keys, name => FlushWithoutWriter(name, segment => Rewrite(segment, log, entries.Value[name])));
+        int bit = 1 << half.Index;
+        Lazy<ILookup<string, (WalFile, WalEntry)>> entries = new(() => ReadEntries([half.File]));
+        Queue<string> left = new(_covered.Where(pair => (pair.Value.Halves & bit) != 0).Select(pair => pair.Key));
+        while (findHaste() is null && left.TryDequeue(out string? name))
+        {
+            ForEachExisting([name], Flush);
+        }
+        ForEachExisting(left, Flush);
+
+        void Flush(string name)
+        {
+            using DiskWork.Scope scope = DiskWork.As(findHaste() ?? DiskClass.Bulk);
+            FlushWithoutWriter(name, bit, segment => Rewrite(segment, entries.Value[name]));
+        }
     }
 
     /// <summary>Flushes a segment while entries are added. Must not run during a checkpoint, after which the file may be gone.</summary>
@@ -106,24 +125,34 @@ internal sealed class CoveredSegments(ILogDisk disk, string directory, IoThreads
     {
         if (_covered.ContainsKey(name) && disk.Exists(PathOf(name)))
         {
-            FlushWithoutWriter(name, rewrite: null);
+            FlushWithoutWriter(name, halves: 0, rewrite: null);
         }
     }
 
-    /// <summary>Forgets all segments, once the log is durably empty.</summary>
-    public void Clear()
+    /// <summary>Forgets the entries of a half, once it is durably empty.</summary>
+    public void Clear(int half)
     {
-        _covered.Clear();
-        Count = 0;
+        foreach ((string name, Covered covered) in _covered)
+        {
+            covered.Halves &= ~(1 << half);
+            Count -= covered.Halves == 0 && _covered.TryRemove(name, out _) ? 1 : 0;
+        }
     }
 
+    // A covered segment only grows, so the positions order its entries, whichever file is the older.
+    private static ILookup<string, (WalFile, WalEntry)> ReadEntries(IEnumerable<WalFile> files) =>
+        files
+            .SelectMany(file => file.Read(), (file, found) => (File: file, found.Name, found.Entry))
+            .OrderBy(each => each.Entry.Position)
+            .ToLookup(each => each.Name, each => (each.File, each.Entry));
+
     // Returns the number of entries written. Adjacent ones are written together.
-    private static int Rewrite(ILogFile segment, WalFile log, IEnumerable<WalEntry> entries)
+    private static int Rewrite(ILogFile segment, IEnumerable<(WalFile File, WalEntry Entry)> entries)
     {
         using IMemoryOwner<byte> memory = ByteArrays.RentOwned(WalBlock.SizeBytesMax);
         Span<byte> buffer = memory.Memory.Span;
         (long lengthBytes, long start, int filled, int count) = (segment.LengthBytes, 0, 0, 0);
-        foreach (WalEntry entry in entries.Where(entry => entry.Position <= lengthBytes))
+        foreach ((WalFile log, WalEntry entry) in entries.Where(each => each.Entry.Position <= lengthBytes))
         {
             if (entry.Position != start + filled || entry.SizeBytes > buffer.Length - filled)
             {
@@ -138,7 +167,7 @@ internal sealed class CoveredSegments(ILogDisk disk, string directory, IoThreads
         return count;
     }
 
-    private void FlushWithoutWriter(string name, Action<ILogFile>? rewrite)
+    private void FlushWithoutWriter(string name, int halves, Action<ILogFile>? rewrite)
     {
         Covered covered = _covered[name];
         lock (covered.Flushing)
@@ -146,16 +175,16 @@ internal sealed class CoveredSegments(ILogDisk disk, string directory, IoThreads
             using ILogFile segment = disk.Open(PathOf(name));
             try
             {
-                if (covered.NeedsRewrite)
+                if ((covered.NeedsRewrite & halves) != 0)
                 {
                     rewrite?.Invoke(segment);
                 }
                 segment.Flush();
-                covered.NeedsRewrite &= rewrite is null;
+                covered.NeedsRewrite &= ~halves;
             }
             catch (IOException failure)
             {
-                (covered.NeedsRewrite, _unreported[name]) = (true, failure);
+                (covered.NeedsRewrite, _unreported[name]) = (BothHalves, failure);
                 throw;
             }
         }
@@ -171,6 +200,10 @@ internal sealed class CoveredSegments(ILogDisk disk, string directory, IoThreads
         /// <summary>Guards <see cref="NeedsRewrite"/>. Held during a flush, so that a checkpoint cannot miss another's failure.</summary>
         public Lock Flushing { get; } = new();
 
-        public bool NeedsRewrite { get; set; }
+        /// <summary>A bit for each half of the log whose entries a failed flush may have lost.</summary>
+        public int NeedsRewrite { get; set; }
+
+        /// <summary>A bit for each half that may have entries. Changed like <see cref="Count"/>.</summary>
+        public int Halves { get; set; }
     }
 }

@@ -1,17 +1,12 @@
-using System.Globalization;
 using System.Security.Cryptography;
 using StreamCoord.Log.Storage;
 
 namespace StreamCoord.Log.WriteAhead;
 
 /// <summary>
-/// The file of the write-ahead log: blocks that start on page boundaries. The first two are empty and name the generation; blocks of
+/// A file of the write-ahead log: blocks that start on page boundaries. The first two are empty and name the generation; blocks of
 /// other generations are obsolete. Owns its handle. Not thread-safe.
 /// </summary>
-/// <remarks>
-/// The file counts only while the directory has <see cref="LogLayout.FormatVersionWithWal"/>, which older releases refuse. They therefore
-/// never miss its entries, and never change a segment that it would later overwrite.
-/// </remarks>
 internal sealed class WalFile : IDisposable
 {
     // Each block starts a new page, so a torn write cannot damage an earlier block.
@@ -26,7 +21,7 @@ internal sealed class WalFile : IDisposable
     // Where the next block goes.
     private long _position;
 
-    private WalFile(ILogFile file, string path, long lengthBytes) => (_file, _path, LengthBytes) = (file, path, lengthBytes);
+    public WalFile(ILogFile file, string path, long lengthBytes) => (_file, _path, LengthBytes) = (file, path, lengthBytes);
 
     public long LengthBytes { get; private set; }
 
@@ -38,63 +33,12 @@ internal sealed class WalFile : IDisposable
 
     public static int Pad(int sizeBytes) => (sizeBytes + PageBytes - 1) / PageBytes * PageBytes;
 
-    /// <summary>Creates an empty log; durable on return. After a failure, the caller must call <see cref="Delete"/>.</summary>
-    public static WalFile Create(ILogDisk disk, string directory, int lengthBytes)
-    {
-        // An earlier log is empty, but still counts if its deletion failed.
-        Delete(disk, directory);
-        string path = Path.Combine(directory, LogLayout.WalFileName);
-        var created = new WalFile(disk.Open(path), path, lengthBytes: 0);
-        try
-        {
-            created.GrowTo(lengthBytes);
-            created.Reset();
-            disk.FlushDirectory(directory);
-            WriteFormatVersion(disk, directory, LogLayout.FormatVersionWithWal);
-            return created;
-        }
-        catch
-        {
-            created.Dispose();
-            throw;
-        }
-    }
-
-    /// <summary>Opens the log that an earlier process left, for <see cref="Read"/>. Returns null if there is none.</summary>
-    public static WalFile? TryOpen(ILogDisk disk, string directory)
-    {
-        if (!IsInUse(disk, directory))
-        {
-            return null;
-        }
-        string path = Path.Combine(directory, LogLayout.WalFileName);
-        ILogFile file = disk.OpenRead(path);
-        return new WalFile(file, path, file.LengthBytes);
-    }
-
-    /// <summary>Durably restores the directory's format version, and deletes the log if it exists.</summary>
-    public static void Delete(ILogDisk disk, string directory)
-    {
-        string path = Path.Combine(directory, LogLayout.WalFileName);
-        if (!disk.Exists(path))
-        {
-            return;
-        }
-        if (IsInUse(disk, directory))
-        {
-            WriteFormatVersion(disk, directory, LogLayout.FormatVersion);
-        }
-        // An earlier attempt may have failed before its new version was durable.
-        disk.FlushDirectory(directory);
-        disk.Delete(path);
-    }
-
     /// <summary>Adds space at the end; durable on return. After a failure, the next call must be <see cref="Reset"/>.</summary>
-    public void GrowTo(long lengthBytes)
+    public void GrowTo(long lengthBytes, Func<bool>? isInterrupted = null)
     {
         // Real zeros, not reserved space: overwriting them changes no metadata, which is what makes the flush fast.
         byte[] zeros = new byte[16 * PageBytes];
-        while (LengthBytes + PageBytes <= lengthBytes)
+        while (LengthBytes + PageBytes <= lengthBytes && isInterrupted?.Invoke() != true)
         {
             long end = Math.Min(LengthBytes + LargeFiles.StepBytes, lengthBytes / PageBytes * PageBytes);
             for (long at = LengthBytes; at < end; at += zeros.Length)
@@ -125,9 +69,6 @@ internal sealed class WalFile : IDisposable
         _position += Pad(block.SizeBytes);
     }
 
-    /// <summary>Returns the valid entries, oldest first, by the segment's path relative to the data directory.</summary>
-    public ILookup<string, WalEntry> Read() => ReadEntries().ToLookup(found => found.Name, found => found.Entry);
-
     /// <summary>Copies the bytes of an entry to the start of a buffer. Several threads may call it at once.</summary>
     public void Copy(WalEntry entry, Span<byte> buffer)
     {
@@ -139,7 +80,8 @@ internal sealed class WalFile : IDisposable
 
     public void Dispose() => _file.Dispose();
 
-    private IEnumerable<(string Name, WalEntry Entry)> ReadEntries()
+    /// <summary>Returns the valid entries, oldest first, with the segment's path relative to the data directory.</summary>
+    public IEnumerable<(string Name, WalEntry Entry)> Read()
     {
         byte[] buffer = new byte[WalBlock.SizeBytesMax];
         if ((TryReadBlock(buffer, 0, generation: null) ?? TryReadBlock(buffer, PageBytes, generation: null)) is not { } first)
@@ -161,14 +103,6 @@ internal sealed class WalFile : IDisposable
             }
         }
     }
-
-    private static void WriteFormatVersion(ILogDisk disk, string directory, int version) =>
-        CheckedFile.Write(disk, Path.Combine(directory, LogLayout.FormatFileName), LogLayout.FormatFileOf(version));
-
-    private static bool IsInUse(ILogDisk disk, string directory) =>
-        CheckedFile.ReadAll(disk, Path.Combine(directory, LogLayout.FormatFileName)) is { } text
-        && int.TryParse(text, CultureInfo.InvariantCulture, out int version)
-        && version == LogLayout.FormatVersionWithWal;
 
     private Block? TryReadBlock(byte[] buffer, long position, long? generation) =>
         _file.Read(buffer.AsSpan(0, WalBlock.HeaderSizeBytes), position) == WalBlock.HeaderSizeBytes

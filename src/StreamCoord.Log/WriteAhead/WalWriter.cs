@@ -38,6 +38,9 @@ internal sealed class WalWriter(WalFile file, byte[][] buffers, Action<IOExcepti
     // True once entries are refused. Those already accepted are still written.
     private bool _isClosed;
 
+    /// <summary>Any thread may read it without the lock.</summary>
+    public bool IsHalfFull => 2 * Volatile.Read(ref _freeBytes) < file.LengthBytes;
+
     /// <summary>Copies a cached range of a segment into the next block. Returns null if the caller must flush the segment.</summary>
     public WalCommit? TryAdd(string name, ILogFile segment, long position, int sizeBytes)
     {

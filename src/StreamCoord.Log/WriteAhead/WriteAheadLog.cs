@@ -1,11 +1,12 @@
 using Microsoft.Extensions.Logging;
+using StreamCoord.Log.Scheduling;
 using StreamCoord.Log.Storage;
 
 namespace StreamCoord.Log.WriteAhead;
 
 /// <summary>
-/// Makes small appends of all partitions durable in one preallocated file, which is faster than flushing their segments (ADR 0029). The
-/// file exists only while flushes are frequent. A checkpoint flushes the segments and empties it.
+/// Makes small appends of all partitions durable in a preallocated file, which is faster than flushing their segments (ADR 0029). There
+/// are two, which exist only while flushes are frequent. While one takes entries, a checkpoint flushes the other's segments and empties it.
 /// </summary>
 /// <remarks>
 /// Thread-safe; its methods block. Whenever the log is unavailable, callers flush their segments themselves, so its failures lose nothing.
@@ -30,22 +31,24 @@ internal sealed partial class WriteAheadLog : IDisposable
     private readonly ILogger _logger;
     private readonly ITimer _timer;
 
-    // Serializes recovery and checkpoints, and guards _file, _buffers and _isDisposed. Held during disk I/O. Taken before _gate.
+    // Serializes recovery and checkpoints, and guards the files and _isDisposed. Held during disk I/O. Taken before _gate.
     private readonly Lock _checkpointing = new();
 
-    // Guards _writer, _flushCount and _countedSince. Never held during disk I/O.
+    // Guards _current, the halves, _flushCount and _countedSince. Never held during disk I/O. May be taken under a writer's lock.
     private readonly Lock _gate = new();
 
-    // The file and its block buffers, or null while there is no file.
-    private WalFile? _file;
-    private byte[][]? _buffers;
+    // Empty while there are no files. Replaced under _checkpointing, and only while all are retired.
+    private volatile WalHalf[] _halves = [];
     private bool _isDisposed;
 
     // Set under _checkpointing once the log of the previous process is replayed and deleted.
     private volatile bool _isRecovered;
 
-    // The writer of the current generation. Null without a file, and from the start of a checkpoint until one succeeds.
-    private WalWriter? _writer;
+    // The half that takes entries. Null without files, and while both are retired.
+    private volatile WalHalf? _current;
+
+    // The callers that wait for a checkpoint. Interlocked.
+    private int _waitingCount;
 
     // True while a background flush of a segment is queued or running. Set atomically.
     private bool _isFlushingSegment;
@@ -72,7 +75,7 @@ internal sealed partial class WriteAheadLog : IDisposable
     public CoveredSegments Segments { get; }
 
     /// <summary>True while the log takes entries. Does not block.</summary>
-    public bool IsOpen => Volatile.Read(ref _writer) is not null;
+    public bool IsOpen => _current is not null;
 
     /// <summary>The monotonic clock, for <see cref="TryAdd"/>.</summary>
     public long Timestamp => _time.GetTimestamp();
@@ -88,8 +91,8 @@ internal sealed partial class WriteAheadLog : IDisposable
         {
             if (!_isRecovered)
             {
-                Replay();
-                WalFile.Delete(_disk, _directory);
+                WalFiles.ReadLeft(_disk, _directory, Replay);
+                WalFiles.Delete(_disk, _directory);
                 _isRecovered = true;
             }
         }
@@ -104,22 +107,30 @@ internal sealed partial class WriteAheadLog : IDisposable
     public WalCommit? TryAdd(string name, ILogFile segment, long position, int sizeBytes, long lastFlushed)
     {
         bool isBusy = _time.GetElapsedTime(lastFlushed) < BusyInterval;
-        WalWriter? writer;
-        lock (_gate)
+        // An entry that fills one half goes to the other.
+        WalWriter? tried = null;
+        for (int attempts = 0; attempts < 2; attempts++)
         {
-            _flushCount++;
-            writer = _writer;
-            if (writer is null)
+            lock (_gate)
             {
-                StartIfBusy(segment, position);
-                return null;
+                _flushCount += tried is null ? 1 : 0;
+                if (_current is not { } half)
+                {
+                    StartIfBusy(segment, position);
+                    return null;
+                }
+                if (half.Writer == tried || !Segments.TryAdd(name, isBusy, half.Index))
+                {
+                    return null;
+                }
+                tried = half.Writer!;
             }
-            if (!Segments.TryAdd(name, isBusy))
+            if (tried.TryAdd(name, segment, position, sizeBytes) is { } added)
             {
-                return null;
+                return added;
             }
         }
-        return writer.TryAdd(name, segment, position, sizeBytes);
+        return null;
     }
 
     /// <summary>Starts flushing a covered segment. Returns false while another is being flushed. Does not block.</summary>
@@ -155,13 +166,7 @@ internal sealed partial class WriteAheadLog : IDisposable
         {
             if (Segments.Contains(name, isDirectory))
             {
-                lock (_checkpointing)
-                {
-                    if (Segments.Contains(name, isDirectory))
-                    {
-                        Checkpoint();
-                    }
-                }
+                CheckpointWithout(name, isDirectory);
             }
             Segments.ThrowIfFailed(name);
         }
@@ -171,9 +176,10 @@ internal sealed partial class WriteAheadLog : IDisposable
         }
     }
 
-    /// <summary>Flushes the segments and deletes the file. If that fails, the file stays for the next process.</summary>
+    /// <summary>Flushes the segments and deletes the files. If that fails, they stay for the next process.</summary>
     public void Dispose()
     {
+        Interlocked.Increment(ref _waitingCount);
         Run(() =>
         {
             _isDisposed = true;
@@ -183,22 +189,17 @@ internal sealed partial class WriteAheadLog : IDisposable
             }
             finally
             {
-                _file?.Dispose();
+                Array.ForEach(_halves, half => half.File.Dispose());
                 _timer.Dispose();
             }
         });
     }
 
-    private void Replay()
+    private void Replay(IReadOnlyList<WalFile> left)
     {
-        using WalFile? left = WalFile.TryOpen(_disk, _directory);
-        if (left is null)
-        {
-            return;
-        }
         (int applied, int skipped) = Segments.Replay(left);
         LogReplayed(_logger, _directory, applied, skipped);
-        if (left.IsDamaged)
+        if (left.Any(file => file.IsDamaged))
         {
             LogDamaged(_logger, _directory);
         }
@@ -229,22 +230,21 @@ internal sealed partial class WriteAheadLog : IDisposable
     private void Start()
     {
         int lengthBytes = Math.Min(_options.WalFirstBytes, _options.WalBytes);
-        if (_file is not null || !HasRoomFor(lengthBytes))
+        if (_halves.Length > 0 || !HasRoomFor(lengthBytes))
         {
             return;
         }
         _timer.Change(Period, Period);
         try
         {
-            _file = WalFile.Create(_disk, _directory, lengthBytes);
+            _halves = [.. WalFiles.Create(_disk, _directory, lengthBytes / 2).Select((file, index) => new WalHalf(index, file))];
         }
         catch (IOException)
         {
             Stop();
             throw;
         }
-        _buffers = [new byte[WalBlock.SizeBytesMax], new byte[WalBlock.SizeBytesMax]];
-        StartWriter(_file);
+        Array.ForEach(_halves, Open);
     }
 
     // The last free space is left to the records.
@@ -252,7 +252,7 @@ internal sealed partial class WriteAheadLog : IDisposable
 
     private void EndPeriod()
     {
-        if (RestartCount() < _options.WalFlushesMin / 10 || _file is null)
+        if (RestartCount() < _options.WalFlushesMin / 10 || _halves.Length == 0)
         {
             Stop();
         }
@@ -262,69 +262,111 @@ internal sealed partial class WriteAheadLog : IDisposable
         }
     }
 
-    private void Checkpoint()
+    private void CheckpointWithout(string name, bool isDirectory)
     {
-        if (_file is { } file)
+        Interlocked.Increment(ref _waitingCount);
+        try
         {
-            Empty(file);
-            StartWriter(file);
+            lock (_checkpointing)
+            {
+                while (Segments.Contains(name, isDirectory))
+                {
+                    Invariant.Holds(_halves.Length > 0);
+                    Checkpoint();
+                }
+            }
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _waitingCount);
         }
     }
 
-    private void CheckpointAndGrow()
+    // Removes all entries that exist now. The other half is emptied first, so that it can take over.
+    private void Checkpoint()
     {
-        if (_file is { } file)
+        ReopenRetired();
+        if (_current is { } half)
         {
-            long wantedBytes = Math.Min(Segments.Count * BytesPerSegment, _options.WalBytes);
-            Empty(file);
-            if (wantedBytes > file.LengthBytes && HasRoomFor(wantedBytes))
+            Retire(half);
+        }
+        ReopenRetired();
+    }
+
+    private void ReopenRetired()
+    {
+        WalHalf[] retired;
+        lock (_gate)
+        {
+            retired = Array.FindAll(_halves, half => half.IsRetired);
+        }
+        foreach (WalHalf half in retired)
+        {
+            long wantedBytes = Math.Min(Segments.Count * BytesPerSegment, _options.WalBytes / 2);
+            Empty(half);
+            if (half.IsFull && wantedBytes > half.File.LengthBytes && HasRoomFor(wantedBytes))
             {
-                file.GrowTo(wantedBytes);
+                half.File.GrowTo(wantedBytes, isInterrupted: () => Volatile.Read(ref _waitingCount) > 0);
             }
-            StartWriter(file);
+            Open(half);
         }
     }
 
     // Emptying comes first, so that nothing depends on the deletion. The timer retries that.
     private void Stop()
     {
-        if (_file is { } file)
-        {
-            Empty(file);
-            file.Dispose();
-            (_file, _buffers) = (null, null);
-        }
+        Array.ForEach(_halves, half => Retire(half));
+        Array.ForEach(_halves, Empty);
+        Array.ForEach(_halves, half => half.File.Dispose());
+        _halves = [];
         if (_isRecovered)
         {
-            WalFile.Delete(_disk, _directory);
+            WalFiles.Delete(_disk, _directory);
         }
         _timer.Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
-    private void Empty(WalFile file)
+    private void Retire(WalHalf half, bool isFull = false)
     {
-        WalWriter? writer;
         lock (_gate)
         {
-            (writer, _writer) = (_writer, null);
+            (half.IsRetired, half.IsFull) = (true, half.IsFull || isFull);
+            _current = _current == half ? Array.Find(_halves, other => !other.IsRetired) : _current;
         }
-        writer?.Close();
-        Segments.FlushAll(file);
-        file.Reset();
-        Segments.Clear();
     }
 
-    private void StartWriter(WalFile file)
+    private void Empty(WalHalf retired)
+    {
+        retired.Writer?.Close();
+        Segments.FlushAll(retired, FindHaste);
+        retired.File.Reset();
+        lock (_gate)
+        {
+            Segments.Clear(retired.Index);
+        }
+    }
+
+    // A checkpoint takes its time, unless a caller waits for it or the other half is filling up.
+    private DiskClass? FindHaste() =>
+        Volatile.Read(ref _waitingCount) > 0 ? DiskClass.Live
+        : _current?.Writer?.IsHalfFull != false ? DiskClass.Bulk
+        : null;
+
+    private void Open(WalHalf half)
     {
         lock (_gate)
         {
-            _writer = new WalWriter(file, _buffers!, OnWriterEnded);
+            half.Open(failure => OnWriterEnded(half, failure));
+            _current ??= half;
         }
     }
 
     // After a failure, the timer retries, so a failing disk is not kept busy.
-    private void OnWriterEnded(IOException? failure) =>
-        InBackground(failure is null ? CheckpointAndGrow : () => LogFailed(_logger, failure, _directory));
+    private void OnWriterEnded(WalHalf half, IOException? failure)
+    {
+        Retire(half, isFull: failure is null);
+        InBackground(failure is null ? ReopenRetired : () => LogFailed(_logger, failure, _directory));
+    }
 
     private void InBackground(Action action)
     {
@@ -340,6 +382,7 @@ internal sealed partial class WriteAheadLog : IDisposable
 
     private void Run(Action action)
     {
+        using DiskWork.Scope scope = DiskWork.As(DiskClass.Bulk);
         lock (_checkpointing)
         {
             try

@@ -22,6 +22,7 @@ internal sealed class WalHarness : IDisposable, ILogger
     private readonly IoThreadPool _threads = new("test-wal", 1);
     private readonly FakeTimeProvider _time = new();
 
+    // The sizes are those of each file.
     public WalHarness(SimulatedDisk simulated, int sizeBytes = FirstBytes, int? grownBytes = null)
     {
         Simulated = simulated;
@@ -31,8 +32,8 @@ internal sealed class WalHarness : IDisposable, ILogger
             Root,
             new LogOptions
             {
-                WalBytes = grownBytes ?? sizeBytes,
-                WalFirstBytes = sizeBytes,
+                WalBytes = 2 * (grownBytes ?? sizeBytes),
+                WalFirstBytes = 2 * sizeBytes,
                 WalFlushesMin = FlushesMin,
             },
             _threads,

@@ -1,4 +1,5 @@
 using System.Text;
+using StreamCoord.Log.Scheduling;
 using StreamCoord.Log.Storage;
 using StreamCoord.Log.WriteAhead;
 using StreamCoord.TestSupport;
@@ -27,7 +28,7 @@ public sealed class WalTests : IDisposable
         await _process.BusyAsync();
         await _process.EndPeriodAsync();
         Append(file, "c");
-        Assert.Equal((true, "2\n"), (Simulated.Exists(WalHarness.WalPath), _process.FormatVersion));
+        Assert.Equal((true, "3\n"), (Simulated.Exists(WalHarness.WalPath), _process.FormatVersion));
 
         await _process.EndPeriodAsync();
         Assert.Equal((false, "1\n"), (Simulated.Exists(WalHarness.WalPath), _process.FormatVersion));
@@ -199,7 +200,7 @@ public sealed class WalTests : IDisposable
         AppendMany(file, dueBytes - WriteAheadDisk.AppendBytesMax);
         for (int i = 1; process.Wal.Segments.Count < segmentCount; i++)
         {
-            Assert.True(process.Wal.Segments.TryAdd($"other-{i}.log", isBusy: true));
+            Assert.True(process.Wal.Segments.TryAdd($"other-{i}.log", isBusy: true, half: 0));
         }
         Append(file, "c");
         await process.SettleAsync();
@@ -261,7 +262,7 @@ public sealed class WalTests : IDisposable
         await _process.BusyAsync();
         for (int i = 1; i < countMax; i++)
         {
-            Assert.True(_process.Wal.Segments.TryAdd($"other{i}.log", areBusy));
+            Assert.True(_process.Wal.Segments.TryAdd($"other{i}.log", areBusy, half: 0));
         }
         ILogFile[] files = [Open("/data/last.log", "a"), Open("/data/excess.log", "a")];
         await _process.AdvanceAsync(areBusy ? WriteAheadLog.BusyInterval / 2 : WriteAheadLog.BusyInterval);
@@ -271,7 +272,7 @@ public sealed class WalTests : IDisposable
         SimulatedDisk crashed = LoseUnflushed();
         Assert.Equal(("a", "ab"), (Text(crashed.Read("/data/last.log")), Text(crashed.Read("/data/excess.log"))));
         await _process.EndPeriodAsync();
-        Assert.True(_process.Wal.Segments.TryAdd("next.log", isBusy: false));
+        Assert.True(_process.Wal.Segments.TryAdd("next.log", isBusy: false, half: 0));
     }
 
     [Theory]
@@ -318,20 +319,20 @@ public sealed class WalTests : IDisposable
     }
 
     [Fact]
-    public void ACheckpoint_FlushesSeveralSegmentsAtOnce()
+    public void AnUrgentCheckpoint_FlushesSeveralSegmentsAtOnce()
     {
         using var threads = new IoThreadPool("test-checkpoint", 2);
         using var together = new Barrier(2);
-        using var log = WalFile.Create(Simulated, WalHarness.Root, WalHarness.FirstBytes);
+        using WalFile log = WalFiles.Create(Simulated, WalHarness.Root, WalHarness.FirstBytes)[0];
         var segments = new CoveredSegments(Simulated, WalHarness.Root, threads);
         foreach (string name in new[] { "0.log", "1.log" })
         {
             Simulated.Overwrite($"{WalHarness.Root}/{name}", [1]);
-            Assert.True(segments.TryAdd(name, isBusy: false));
+            Assert.True(segments.TryAdd(name, isBusy: false, half: 0));
         }
         Simulated.OnFlush = () => Assert.True(together.SignalAndWait(RealTime.Limit(seconds: 60)), "The other flush did not start.");
 
-        segments.FlushAll(log);
+        segments.FlushAll(new WalHalf(0, log), () => DiskClass.Live);
 
         Assert.Equal(1, together.CurrentPhaseNumber);
     }

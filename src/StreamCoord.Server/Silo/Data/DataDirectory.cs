@@ -20,7 +20,7 @@ internal sealed class DataDirectory : IDisposable
     public const string DatabaseName = "streamcoord.db";
 
     /// <summary>The newest directory format that this build supports.</summary>
-    private const int FormatVersionMax = LogLayout.FormatVersionWithWal;
+    private const int FormatVersionMax = LogLayout.FormatVersionWithWalPair;
 
     /// <summary>The free space needed for the embedded database, the first records of a log and a checkpoint.</summary>
     private const long FirstRoomBytes = 4 * 1_048_576;
@@ -190,11 +190,11 @@ internal sealed class DataDirectory : IDisposable
                     + "or restore a backup from before the upgrade into an empty directory."
             );
         }
-        if (version == LogLayout.FormatVersionWithWal && !File.Exists(System.IO.Path.Combine(path, LogLayout.WalFileName)))
+        if (LogLayout.WalFileNamesOf(version).FirstOrDefault(name => !File.Exists(System.IO.Path.Combine(path, name))) is { } missing)
         {
             throw new StartRefusedException(
-                $"The data directory '{path}' has format version {version}, but its write-ahead log '{LogLayout.WalFileName}' is missing. "
-                    + $"Restore that file. To start without the records that only it holds, write {LogLayout.FormatVersion} to '{file}'."
+                $"The data directory '{path}' has format version {version}, but its write-ahead log '{missing}' is missing. "
+                    + $"Restore that file. To start without the records that only the log holds, write {LogLayout.FormatVersion} to '{file}'."
             );
         }
     }
