@@ -1,4 +1,5 @@
 using StreamCoord.Grains.Replicas;
+using StreamCoord.Log.Scheduling;
 
 namespace StreamCoord.Grains.Tests.Replicas;
 
@@ -47,14 +48,14 @@ public sealed class MajorityReplicaTests
     {
         await using ReplicaTrio trio = await ReplicaTrio.StartWithMajorityAsync();
         (TrioNode leader, TrioNode slow) = (trio.Nodes[0], trio.Nodes[1]);
-        await leader.Context.PushMemory.Of(slow.Id.Node).TakeAsync(PushMemory.BytesPerNodeMax);
+        await leader.Context.PushMemory.Of(slow.Id.Node, DiskClass.Live).TakeAsync(PushMemory.BytesPerNodeMax);
 
         Assert.Equal(ErrorCode.None, (await leader.AppendAsync("by two")).Error);
         Assert.Equal(Offset.Zero, slow.Replica.Log.EndOffset);
-        leader.Context.PushMemory.Of(slow.Id.Node).Return(PushMemory.BytesPerNodeMax);
+        leader.Context.PushMemory.Of(slow.Id.Node, DiskClass.Live).Return(PushMemory.BytesPerNodeMax);
 
         await trio.UntilAsync(() => slow.Replica.Log.EndOffset == new Offset(1), tick: true);
         // Everything is returned, or this would never be granted.
-        await leader.Context.PushMemory.Of(slow.Id.Node).TakeAsync(PushMemory.BytesPerNodeMax);
+        await leader.Context.PushMemory.Of(slow.Id.Node, DiskClass.Live).TakeAsync(PushMemory.BytesPerNodeMax);
     }
 }

@@ -36,6 +36,10 @@ internal sealed class SiloProblems(
     private static readonly ProblemKind Tree = new("tree-unavailable", SubjectKinds.Broker, "Znodes and topics cannot be changed.", true);
     private static readonly ProblemKind Disk = new("disk", SubjectKinds.Broker, "That disk needs attention.");
     private static readonly ProblemKind Filling = new("disk-filling", SubjectKinds.Broker, "A full disk refuses producers.");
+    private static readonly ProblemKind Busy = new("disk-busy", SubjectKinds.Broker, "Heavy producers and backlogs are slowed.")
+    {
+        HasNames = true,
+    };
     private static readonly ProblemKind Waiting = new("replica-waits", SubjectKinds.Broker, "Those partitions are not whole.", true);
     private static readonly ProblemKind Voter = new("voter-down", SubjectKinds.Cluster, "The quorum survives one failure less.");
 
@@ -46,6 +50,7 @@ internal sealed class SiloProblems(
             .. Outage.OfEach("", [quorum?.BlamesDisk == true ? null : outage.Describe()], Status),
             .. Tree.OfEach(nodes.Self, [heartbeats.IsOutage ? NoSequencer : null], Status),
             .. Disk.OfEach(nodes.Self, disk.Warnings, Status),
+            .. Busy.OfEach(nodes.Self, [disk.Saturation], Status),
             .. Waiting.OfEach(nodes.Self, replicas?.Describe() ?? [], Status),
             .. Voter.OfEach("", quorum?.Problems ?? [], Status),
         ];

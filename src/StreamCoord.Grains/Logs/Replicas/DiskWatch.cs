@@ -55,6 +55,9 @@ internal sealed class DiskWatch(LogManager logs, ILogDisk disk, ReplicaContext c
     /// <summary>Describes this silo's disk if its writes fail; otherwise null.</summary>
     public string? Failure => logs.Failures.Problem is { } problem ? $"Node {context.Self}: {problem}" : null;
 
+    /// <summary>Describes this silo's disk if it has long been at its limit; otherwise null.</summary>
+    public string? Saturation => logs.Scheduler.Problem is { } problem && Stall is null ? $"Node {context.Self}: {problem}" : null;
+
     private string? Obstacle => Refusal ?? Failure;
 
     /// <summary>True if a node's disk is full or fails writes, as far as this silo knows.</summary>

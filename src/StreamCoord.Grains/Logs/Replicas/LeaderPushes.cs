@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
+using System.Runtime.InteropServices;
 using StreamCoord.Log;
+using StreamCoord.Log.Scheduling;
 using StreamCoord.Memory;
 using StreamCoord.Partitions;
 using StreamCoord.Replication;
@@ -17,6 +19,9 @@ internal sealed class LeaderPushes(PartitionReplica replica, ReplicaContext cont
 
     // The nodes with a running send loop; at most one loop per node.
     private readonly ConcurrentDictionary<NodeId, bool> _running = new();
+
+    // Guarded by its own monitor.
+    private readonly Dictionary<NodeId, PushLane> _lanes = [];
 
     // Guarded by the replica's lock.
     private CommitTimer _commitTimer;
@@ -74,7 +79,8 @@ internal sealed class LeaderPushes(PartitionReplica replica, ReplicaContext cont
     /// <summary>Called once for each push that was sent.</summary>
     public void Ended(OutgoingPush push, PushReply? reply)
     {
-        context.PushMemory.Of(push.Plan.Node).Return(push.SizeBytes);
+        context.PushMemory.Of(push.Plan.Node, push.Class).Return(push.SizeBytes);
+        LaneOf(push.Plan.Node).End();
         if (reply is null)
         {
             // A failed push is never disposed, so its batches would stay in memory.
@@ -83,7 +89,8 @@ internal sealed class LeaderPushes(PartitionReplica replica, ReplicaContext cont
     }
 
     /// <summary>Requires the replica's lock. See <see cref="CommitTimer.TakeIsLeaderSlow"/>.</summary>
-    public bool TakeIsLeaderSlow() => _commitTimer.TakeIsLeaderSlow();
+    /// <remarks>A disk that is merely busy would have to write the same bytes as a follower.</remarks>
+    public bool TakeIsLeaderSlow() => _commitTimer.TakeIsLeaderSlow() && !replica.Log.Scheduler.IsMerelyBusy;
 
     private void NotifyReaders()
     {
@@ -157,6 +164,14 @@ internal sealed class LeaderPushes(PartitionReplica replica, ReplicaContext cont
         );
     }
 
+    private PushLane LaneOf(NodeId node)
+    {
+        lock (_lanes)
+        {
+            return CollectionsMarshal.GetValueRefOrAddDefault(_lanes, node, out _) ??= new PushLane();
+        }
+    }
+
     private bool IsCatchingUp(NodeId node)
     {
         bool isCatchingUp = false;
@@ -167,7 +182,9 @@ internal sealed class LeaderPushes(PartitionReplica replica, ReplicaContext cont
     /// <summary>Sends a push. Returns the bytes to charge to the catch-up limit, which is 0 for an in-sync receiver.</summary>
     private async Task<int> MakeAsync(LeaderReplica term, PushPlan plan)
     {
-        ByteBudget memory = context.PushMemory.Of(plan.Node);
+        PushLane lane = LaneOf(plan.Node);
+        DiskClass kind = lane.Begin(replica.IsInternal, isLarge: plan.HasBatches && replica.Log.IsBulkFrom(plan.From));
+        ByteBudget memory = context.PushMemory.Of(plan.Node, kind);
         ReplicaRead read = plan.HasBatches ? await TryReadAsync(term, plan, memory) : new ReplicaRead(RecordData.Empty, []);
         bool isReadable = read.Error == ErrorCode.None && (read.Batches.Count > 0 || !plan.HasBatches || plan.IsReset);
         bool skipsTier = plan.IsReset && plan.From > replica.Log.StartOffset;
@@ -184,7 +201,10 @@ internal sealed class LeaderPushes(PartitionReplica replica, ReplicaContext cont
             if (isReadable)
             {
                 Push push = term.Send(plan, read.Batches, context.Clock.NowMs);
-                outgoing = new OutgoingPush(replica, term, plan, skipsTier ? push with { Producers = producers } : push, read.Data);
+                outgoing = new OutgoingPush(replica, term, plan, skipsTier ? push with { Producers = producers } : push, read.Data)
+                {
+                    Class = kind,
+                };
                 owedBytes = term.IsCatchingUp(plan.Node) ? outgoing.SizeBytes : 0;
             }
             else
@@ -199,6 +219,7 @@ internal sealed class LeaderPushes(PartitionReplica replica, ReplicaContext cont
         }
         else
         {
+            lane.End();
             memory.Return(read.Data.Bytes.Length);
             read.Data.Dispose();
         }

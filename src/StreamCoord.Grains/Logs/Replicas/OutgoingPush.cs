@@ -1,3 +1,4 @@
+using StreamCoord.Log.Scheduling;
 using StreamCoord.Partitions;
 using StreamCoord.Replication;
 
@@ -13,6 +14,9 @@ internal sealed record OutgoingPush(PartitionReplica Replica, LeaderReplica Term
 {
     /// <summary>The size of the batches.</summary>
     public int SizeBytes { get; } = Data.Bytes.Length;
+
+    /// <summary>Its queue, and the part of <see cref="PushMemory"/> that it holds.</summary>
+    public DiskClass Class { get; init; }
 
     /// <summary>Builds the message for the follower.</summary>
     public ReplicaPush ToMessage() => new(Replica.TopicId, Replica.Partition, Push, Data);

@@ -1,12 +1,13 @@
 using StreamCoord.Grains.Cluster;
+using StreamCoord.Log.Scheduling;
 using StreamCoord.Replication;
 using StreamCoord.Threads;
 
 namespace StreamCoord.Grains.Replicas;
 
 /// <summary>
-/// Batches the pushes of all partitions to one node, and keeps their order. Pushes queue up while calls are in flight, so a thousand
-/// heartbeats need one call. Thread-safe.
+/// Batches the pushes of all partitions to one node. Pushes queue up while calls are in flight, so a thousand heartbeats need one
+/// call. Bulk pushes have calls of their own, which the others overtake. Otherwise all keep their order. Thread-safe.
 /// </summary>
 internal sealed class PeerBatcher(NodeId node, IClusterNodes nodes, PushRoute route) : IThreadPoolWorkItem
 {
@@ -20,8 +21,9 @@ internal sealed class PeerBatcher(NodeId node, IClusterNodes nodes, PushRoute ro
 
     // Guards all fields.
     private readonly Lock _lock = new();
-    private readonly Queue<OutgoingPush> _waiting = new();
-    private int _inFlight;
+    private readonly Line _prompt = new();
+    private readonly Line _bulk = new();
+    private long _lastNumber;
 
     // True while Execute is queued or running. Only it starts calls, so they start in order.
     private bool _isSending;
@@ -29,37 +31,40 @@ internal sealed class PeerBatcher(NodeId node, IClusterNodes nodes, PushRoute ro
     public PushRoute Route => route;
 
     // Requires the lock.
-    private bool IsCallDue => _waiting.Count > 0 && _inFlight < CallsInFlightMax * route.Window;
+    private Line? DueLine =>
+        HasNext(_prompt) && HasRoom(_prompt) ? _prompt
+        : HasNext(_bulk) && HasRoom(_bulk) ? _bulk
+        : null;
 
     /// <summary>Queues a push.</summary>
     public void Send(OutgoingPush push)
     {
         lock (_lock)
         {
-            _waiting.Enqueue(push);
+            (push.Class == DiskClass.Bulk ? _bulk : _prompt).Waiting.Enqueue((push, ++_lastNumber));
             ScheduleIfDue();
         }
     }
 
     void IThreadPoolWorkItem.Execute()
     {
-        while (Take() is { } pushes)
+        while (Take() is var (line, pushes))
         {
-            _ = CallAsync(pushes);
+            _ = CallAsync(line, pushes);
         }
     }
 
     // Requires the lock.
     private void ScheduleIfDue()
     {
-        if (!_isSending && IsCallDue)
+        if (!_isSending && DueLine is not null)
         {
             _isSending = true;
             FollowUps.Add(this);
         }
     }
 
-    private async Task CallAsync(List<OutgoingPush> pushes)
+    private async Task CallAsync(Line line, List<OutgoingPush> pushes)
     {
         IReadOnlyList<PushReply?>? replies;
         try
@@ -74,7 +79,7 @@ internal sealed class PeerBatcher(NodeId node, IClusterNodes nodes, PushRoute ro
         }
         lock (_lock)
         {
-            _inFlight--;
+            line.InFlight--;
             ScheduleIfDue();
         }
         for (int i = 0; i < pushes.Count; i++)
@@ -88,28 +93,42 @@ internal sealed class PeerBatcher(NodeId node, IClusterNodes nodes, PushRoute ro
         }
     }
 
-    private List<OutgoingPush>? Take()
+    private (Line, List<OutgoingPush>)? Take()
     {
         lock (_lock)
         {
-            if (!IsCallDue)
+            if (DueLine is not { } line)
             {
                 _isSending = false;
                 return null;
             }
-            _inFlight++;
+            line.InFlight++;
             List<OutgoingPush> taken = [];
             long sizeBytes = 0;
             while (
                 taken.Count < PushesPerCallMax
-                && _waiting.TryPeek(out OutgoingPush? next)
+                && HasNext(line)
+                && line.Waiting.Peek().Push is var next
                 && (taken.Count == 0 || sizeBytes + next.SizeBytes <= BytesPerCallMax)
             )
             {
-                taken.Add(_waiting.Dequeue());
+                taken.Add(line.Waiting.Dequeue().Push);
                 sizeBytes += next.SizeBytes;
             }
-            return taken;
+            return (line, taken);
         }
+    }
+
+    private bool HasRoom(Line line) => line.InFlight < CallsInFlightMax * route.Window;
+
+    // A bulk push never overtakes an earlier push, which may be of the same partition.
+    private bool HasNext(Line line) =>
+        line.Waiting.Count > 0 && (_prompt.Waiting.Count == 0 || line.Waiting.Peek().Number <= _prompt.Waiting.Peek().Number);
+
+    private sealed class Line
+    {
+        public Queue<(OutgoingPush Push, long Number)> Waiting { get; } = new();
+
+        public int InFlight { get; set; }
     }
 }

@@ -2,11 +2,12 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Leadership;
+using StreamCoord.Log.Scheduling;
 using StreamCoord.Partitions;
 
 namespace StreamCoord.Grains.Replicas;
 
-/// <summary>Sends messages to other silos, with a push batcher and an announcement batcher for each. One per silo; thread-safe.</summary>
+/// <summary>Sends messages to other silos, with batchers of pushes and of announcements for each. One per silo; thread-safe.</summary>
 internal sealed partial class Peers(
     Func<SiloAddress, IReplicaService> serviceOf,
     IClusterNodes nodes,
@@ -17,14 +18,15 @@ internal sealed partial class Peers(
     IPushConnections? connections = null
 ) : IPeers, IDisposable
 {
-    private readonly ConcurrentDictionary<NodeId, PeerBatcher> _lanes = new();
+    // Internal topics have a connection of their own, so that they wait behind no other bytes.
+    private readonly ConcurrentDictionary<(NodeId Node, bool IsControl), PeerBatcher> _lanes = new();
     private readonly ConcurrentDictionary<NodeId, NewsBatcher> _news = new();
 
     private IEnumerable<NodeId> Others => nodes.Alive.Select(replica => replica.Node).Where(node => node != identity.NodeId);
 
     /// <inheritdoc/>
     public void Send(NodeId node, OutgoingPush push) =>
-        _lanes.GetOrAdd(node, static (added, self) => self.CreateLane(added), this).Send(push);
+        _lanes.GetOrAdd((node, push.Class == DiskClass.Control), static (added, self) => self.CreateLane(added.Node), this).Send(push);
 
     /// <inheritdoc/>
     public Task<bool> RenewAsync(NodeId node, Guid grant) => Find(node)?.Renew(grant) ?? Task.FromResult(false);

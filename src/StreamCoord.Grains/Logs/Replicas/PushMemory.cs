@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using StreamCoord.Log.Scheduling;
 using StreamCoord.Memory;
 
 namespace StreamCoord.Grains.Replicas;
@@ -9,10 +10,10 @@ namespace StreamCoord.Grains.Replicas;
 /// </summary>
 internal sealed class PushMemory
 {
-    /// <summary>Enough for 1 GB/s at a round trip of 30 ms.</summary>
+    /// <summary>For each class, so that none waits for the memory of another. Enough for 1 GB/s at a round trip of 30 ms.</summary>
     public const int BytesPerNodeMax = 32 * 1024 * 1024;
 
-    private readonly ConcurrentDictionary<NodeId, ByteBudget> _budgets = new();
+    private readonly ConcurrentDictionary<(NodeId, DiskClass), ByteBudget> _budgets = new();
 
-    public ByteBudget Of(NodeId node) => _budgets.GetOrAdd(node, static _ => new ByteBudget(BytesPerNodeMax));
+    public ByteBudget Of(NodeId node, DiskClass kind) => _budgets.GetOrAdd((node, kind), static _ => new ByteBudget(BytesPerNodeMax));
 }

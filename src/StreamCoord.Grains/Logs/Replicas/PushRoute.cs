@@ -67,9 +67,9 @@ internal sealed partial class PushRoute(
             var link = new PushLink(await connector.ConnectAsync(silo, key).ConfigureAwait(false), time);
             _open = new OpenLink(silo, link);
             LogLinked(logger, silo);
-            metrics.LinksChanged(1);
+            metrics.Linked(silo);
             await link.RunAsync().ConfigureAwait(false);
-            metrics.LinksChanged(-1);
+            metrics.Unlinked(silo);
         }
 #pragma warning disable CA1031 // The pushes continue through Orleans.
         catch (Exception failure)

@@ -26,7 +26,9 @@ internal sealed class ReplicaMetrics : IDisposable
     private long _inSyncExpands;
     private long _sentBytes;
     private long _receivedBytes;
-    private long _links;
+
+    // The silo of each open connection for pushes. Guarded by its own monitor.
+    private readonly List<SiloAddress> _links = [];
 
     public ReplicaMetrics()
     {
@@ -68,9 +70,9 @@ internal sealed class ReplicaMetrics : IDisposable
         );
         Meter.CreateObservableGauge(
             "streamcoord.replication.links",
-            () => Interlocked.Read(ref _links),
+            CountLinkedSilos,
             "{connection}",
-            "Connections for pushes to other silos."
+            "Silos to which this one has a connection for pushes."
         );
     }
 
@@ -175,7 +177,29 @@ internal sealed class ReplicaMetrics : IDisposable
 
     public void Sent(long sizeBytes) => Interlocked.Add(ref _sentBytes, sizeBytes);
 
-    public void LinksChanged(int change) => Interlocked.Add(ref _links, change);
+    public void Linked(SiloAddress silo)
+    {
+        lock (_links)
+        {
+            _links.Add(silo);
+        }
+    }
+
+    public void Unlinked(SiloAddress silo)
+    {
+        lock (_links)
+        {
+            _links.Remove(silo);
+        }
+    }
+
+    private long CountLinkedSilos()
+    {
+        lock (_links)
+        {
+            return _links.Distinct().Count();
+        }
+    }
 
     public void Received(long sizeBytes) => Interlocked.Add(ref _receivedBytes, sizeBytes);
 

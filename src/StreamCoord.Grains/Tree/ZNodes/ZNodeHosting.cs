@@ -4,6 +4,8 @@ using Microsoft.Extensions.Hosting;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.ZNodes.Copies;
 using StreamCoord.Grains.ZNodes.Streams;
+using StreamCoord.Log;
+using StreamCoord.Log.Storage;
 using StreamCoord.Security;
 using StreamCoord.ZNodes;
 using StreamCoord.ZNodes.Copies;
@@ -33,7 +35,10 @@ public static class ZNodeHosting
         services.AddSingleton(preload ?? TreePreload.None);
         services.AddSingleton<TreeLog>();
         services.AddSingleton(provider => new RecordLookup(provider.GetRequiredService<TreeLog>().ReadAsync));
-        services.AddSingleton<CheckpointFiles>();
+        services.AddSingleton(provider => new CheckpointFiles(
+            provider.GetRequiredService<LogManager>().Scheduler.Schedule(provider.GetRequiredService<ILogDisk>()),
+            provider.GetRequiredService<ZNodePlace>()
+        ));
         services.AddSingleton<TreeCheckpoints>();
         services.AddSingleton<TreeMetrics>();
         services.AddSingleton<TreeFeed>();
