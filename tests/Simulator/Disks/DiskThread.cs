@@ -1,3 +1,4 @@
+using StreamCoord.Log.Scheduling;
 using StreamCoord.Log.Storage;
 
 namespace StreamCoord.Simulator.Disks;
@@ -7,25 +8,28 @@ namespace StreamCoord.Simulator.Disks;
 /// for all of a log's pools.
 /// </summary>
 /// <remarks>
-/// Most items run within one event. Some run as coroutines, so that time passes in their flushes; all do while the disk hangs.
+/// Most items run within one event. Some run as coroutines, so that time passes in their flushes; all do while the disk hangs or
+/// has a budget.
 /// </remarks>
 internal sealed class DiskThread(SimulatedProcess process, Drive drive) : IoThreads
 {
     private const int SuspendingPercent = 15;
 
-    // The first item is scheduled or running.
-    private readonly Queue<IIoWork> _queue = [];
+    private readonly WorkQueue _queue = new(threadCount: 1);
+
+    // The items that are queued or running.
+    private int _count;
 
     public override int ThreadCount => 1;
 
-    public override bool IsContended => _queue.Count > 1;
+    public override bool IsContended => _count > 1;
 
-    public override bool HasIdleThread => _queue.Count == 0;
+    public override bool HasIdleThread => _count == 0;
 
     public override bool TryPost(IIoWork work)
     {
-        _queue.Enqueue(work);
-        if (_queue.Count == 1)
+        _queue.Add(work, work.Claim, TimeSpan.FromMicroseconds(process.World.NowUs));
+        if (++_count == 1)
         {
             ScheduleNext();
         }
@@ -39,7 +43,7 @@ internal sealed class DiskThread(SimulatedProcess process, Drive drive) : IoThre
 
     private void ScheduleNext() => process.After(process.World.Between(0.01, 0.3), () =>
         {
-            if (drive.Hangs || process.World.Chance(SuspendingPercent))
+            if (drive.Hangs || drive.Budget is not null || process.World.Chance(SuspendingPercent))
             {
                 Coroutine.Start(RunNext);
             }
@@ -51,9 +55,13 @@ internal sealed class DiskThread(SimulatedProcess process, Drive drive) : IoThre
 
     private void RunNext()
     {
-        _queue.Peek().Run();
-        _queue.Dequeue();
-        if (_queue.Count > 0)
+        QueuedWork next = _queue.TryTake()!.Value;
+        using (DiskWork.As(next.Class))
+        {
+            next.Work.Run();
+        }
+        _queue.End(next);
+        if (--_count > 0)
         {
             ScheduleNext();
         }

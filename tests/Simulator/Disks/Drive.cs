@@ -9,6 +9,10 @@ internal sealed class Drive(World world)
 
     private readonly List<Action> _hanging = [];
 
+    // The bytes written since the last flush, and when the budget has paid for all earlier flushes.
+    private long _unpaidBytes;
+    private double _paidAtMs;
+
     public SimulatedDisk Files { get; private set; } = new() { CapacityBytes = CapacityBytes };
 
     /// <summary>True while no change returns.</summary>
@@ -19,6 +23,19 @@ internal sealed class Drive(World world)
 
     /// <summary>Called before each change.</summary>
     public Action? BeforeChange { get; set; }
+
+    /// <summary>What a volume at its limit has left for this machine, per second; null if nothing waits for a budget.</summary>
+    public (int Flushes, int Bytes)? Budget { get; set; }
+
+    public void NoteWritten(long sizeBytes) => _unpaidBytes += sizeBytes;
+
+    /// <summary>Charges a flush to the budget. Returns how long it waits, in one queue with those of other threads.</summary>
+    public double ChargeFlushMs()
+    {
+        double costMs = Budget is var (flushes, bytes) ? 1_000 * Math.Max(1.0 / flushes, (double)_unpaidBytes / bytes) : 0;
+        (_paidAtMs, _unpaidBytes) = (Math.Max(_paidAtMs, world.NowMs) + costMs, 0);
+        return _paidAtMs - world.NowMs;
+    }
 
     public void Hang() => Hangs = true;
 
@@ -37,6 +54,7 @@ internal sealed class Drive(World world)
     public void Repair()
     {
         (Hangs, IsReadOnly, BeforeChange, Files.CapacityBytes, Files.FlushFailures) = (false, false, null, CapacityBytes, 0);
+        Budget = null;
         Release();
     }
 

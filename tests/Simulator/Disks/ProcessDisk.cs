@@ -31,16 +31,18 @@ internal sealed class ProcessDisk(SimulatedProcess process, Drive drive) : ILogD
 
     public VolumeSize MeasureVolume(string path) => Files.MeasureVolume(path);
 
-    private TestSupport.Disk.SimulatedDisk Change(bool isFlush = false)
+    private TestSupport.Disk.SimulatedDisk Change(bool isFlush = false, long sizeBytes = 0)
     {
         if (process.IsAlive)
         {
             drive.BeforeChange?.Invoke();
         }
+        drive.NoteWritten(sizeBytes);
+        double queuedMs = isFlush ? drive.ChargeFlushMs() : 0;
         if (isFlush && Coroutine.CanSuspend && process.IsAlive)
         {
             World world = process.World;
-            Coroutine.Suspend(resume => world.After(world.Chance(95) ? world.Between(0.1, 5) : world.Between(5, 200), resume));
+            Coroutine.Suspend(resume => world.After(queuedMs + (world.Chance(95) ? world.Between(0.1, 5) : world.Between(5, 200)), resume));
         }
         while (Coroutine.CanSuspend && process.IsAlive && (drive.Hangs || process.IsPaused))
         {
@@ -61,13 +63,13 @@ internal sealed class ProcessDisk(SimulatedProcess process, Drive drive) : ILogD
 
         public void Write(ReadOnlySpan<byte> bytes, long position)
         {
-            disk.Change();
+            disk.Change(sizeBytes: bytes.Length);
             file.Write(bytes, position);
         }
 
         public void Write(IReadOnlyList<ReadOnlyMemory<byte>> buffers, long position)
         {
-            disk.Change();
+            disk.Change(sizeBytes: buffers.Sum(buffer => buffer.Length));
             file.Write(buffers, position);
         }
 

@@ -47,6 +47,7 @@ internal sealed class RandomFaults(Cluster cluster)
             CutOneWay,
             Isolate,
             HangDisk,
+            LimitDisk,
             FillDisk,
             FailFlush,
             MakeReadOnly,
@@ -174,6 +175,9 @@ internal sealed class RandomFaults(Cluster cluster)
     }
 
     private void HangDisk() => HarmDisk("hangs", machine => machine.Drive.Hang());
+
+    private void LimitDisk() =>
+        HarmDisk("is at its limit", machine => machine.Drive.Budget = (_world.Pick(30, 300), _world.Pick(100_000, 1_000_000)));
 
     private void FillDisk() => HarmDisk("is full", machine => machine.Drive.Fill(freeBytes: _world.Random.Next(_world.Pick(300, 20_000))));
 
