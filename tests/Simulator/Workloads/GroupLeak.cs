@@ -3,7 +3,7 @@ using StreamCoord.Simulator.Kafka;
 namespace StreamCoord.Simulator.Workloads;
 
 /// <summary>Keeps creating groups. A refused one must leave nothing behind, and an admitted one must never be refused later.</summary>
-internal sealed class GroupLeak(Cluster cluster) : Workload(cluster, "leak", pauseMs: 100)
+internal sealed class GroupLeak(Cluster cluster, bool hasEchoes) : Workload(cluster, "leak", pauseMs: 100)
 {
     private const long Committed = 7;
 
@@ -29,7 +29,8 @@ internal sealed class GroupLeak(Cluster cluster) : Workload(cluster, "leak", pau
         else if (Client.FailureCount == failureCount)
         {
             _refusedCount++;
-            Client.Require(await Client.FetchOffsetAsync(group, Name) == -1, $"Group {group} was refused, but has an offset.");
+            // An echo is another attempt, like a retry. A coordinator with room may admit it.
+            Client.Require(await Client.FetchOffsetAsync(group, Name) == -1 || hasEchoes, $"Group {group} was refused, but has an offset.");
         }
         string earlier = World.Pick(_admitted.ToArray());
         Client.Require(await Client.FetchOffsetAsync(earlier, Name) == Committed, $"Group {earlier} has lost its offset.");

@@ -67,7 +67,7 @@ internal sealed record WorkloadMix(Workload[] Clients, Workload[] Auditors)
         ];
         // All clients have one address, so the others would share the leak's refusals.
         return cluster.Setup.HasFewGroups
-            ? [new GroupLeak(cluster)]
+            ? [new GroupLeak(cluster, hasEchoes: focus == Focus.Echoes)]
             :
             [
                 .. all.Where(each => cluster.World.Chance(each.Percent))
