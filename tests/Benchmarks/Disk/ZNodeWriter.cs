@@ -8,7 +8,7 @@ using StreamCoord.Protocol.ZooKeeper.Messages;
 
 namespace StreamCoord.Benchmarks.Disk;
 
-/// <summary>Sets a znode every 20 ms. A stall is charged to every write that it delays.</summary>
+/// <summary>Sets a znode every 20 ms. Writes that become due during another are sent together, and their wait counts.</summary>
 internal static class ZNodeWriter
 {
     private const int Rate = 50;
@@ -21,8 +21,14 @@ internal static class ZNodeWriter
     {
         (var latencies, int disconnections) = (new Latencies(), 0);
         ZooKeeperLink? link = null;
-        foreach (long due in SteadyLoad.Pace(Rate, Rate * seconds))
+        List<long> waiting = [];
+        foreach ((int index, long due) in SteadyLoad.Pace(Rate, Rate * seconds).Index())
         {
+            waiting.Add(due);
+            if (Stopwatch.GetElapsedTime(due).TotalSeconds * Rate >= 1 && index < (Rate * seconds) - 1)
+            {
+                continue;
+            }
             try
             {
                 if (link is null)
@@ -31,14 +37,16 @@ internal static class ZNodeWriter
                     link.Socket.ReceiveTimeout = SilenceMsMax;
                     link.AwaitSession();
                 }
-                link.Ask(OpCode.SetData, new SetDataRequest("/", new byte[100], -1));
+                waiting.ForEach(_ => link.Begin(OpCode.SetData, new SetDataRequest("/", new byte[100], -1)));
+                waiting.ForEach(_ => link.Await());
             }
             catch (Exception failure) when (failure is SocketException or IOException or InvalidOperationException)
             {
                 link?.Dispose();
                 (link, disconnections) = (null, disconnections + 1);
             }
-            latencies.Add(Stopwatch.GetElapsedTime(due));
+            waiting.ForEach(each => latencies.Add(Stopwatch.GetElapsedTime(each)));
+            waiting.Clear();
         }
         link?.Dispose();
         return (latencies, disconnections);
