@@ -1,3 +1,4 @@
+using StreamCoord.Log.Scheduling;
 using StreamCoord.Partitions;
 using StreamCoord.TestSupport;
 using StreamCoord.TestSupport.Disk;
@@ -10,6 +11,9 @@ namespace StreamCoord.Log.Tests;
 public sealed class BackgroundFlushTests
 {
     private const string Never = "9223372036854775807";
+
+    // Work with this claim runs after all that is queued.
+    private static readonly DiskClaim Last = DiskClaim.BulkAt(double.MaxValue);
 
     [Fact]
     public async Task Append_Continues_WhileTheDiskFlushes()
@@ -80,9 +84,9 @@ public sealed class BackgroundFlushTests
         Task<AppendReply> first = harness.AppendAsync(Large(harness));
         await started.Task;
         Task<AppendReply> second = harness.AppendAsync(Large(harness));
-        await harness.Io.Appends.RunAsync(() => { });
+        await harness.Io.Appends.RunAsync(Last, () => { });
         // A contended writer queues itself again, after the first marker.
-        await harness.Io.Appends.RunAsync(() => { });
+        await harness.Io.Appends.RunAsync(Last, () => { });
         (long, long, bool) during = (harness.Log.EndOffset.Value, harness.Log.HighWatermark.Value, first.IsCompleted || second.IsCompleted);
         released.Set();
 
@@ -99,7 +103,7 @@ public sealed class BackgroundFlushTests
         await using LogHarness harness = await LogHarness.StartAsync();
         Task holding = harness.Io.Flushes.RunAsync(released.Wait);
         Task<AppendReply> waiting = harness.AppendAsync(Large(harness));
-        await harness.Io.Appends.RunAsync(() => harness.Simulated.ChangesLeft = 0);
+        await harness.Io.Appends.RunAsync(Last, () => harness.Simulated.ChangesLeft = 0);
 
         AppendReply failed = await harness.AppendAsync(Large(harness));
         released.Set();
@@ -241,14 +245,14 @@ public sealed class BackgroundFlushTests
     private static async Task<HeldFlush> HoldAsync(LogHarness harness)
     {
         // The timer is armed just after the append's reply, so wait for the append thread.
-        await harness.Io.Appends.RunAsync(() => { });
+        await harness.Io.Appends.RunAsync(Last, () => { });
         var held = new HeldFlush(harness);
         harness.Time.Advance(TimeSpan.FromMilliseconds(LogConfig.Default.FlushMs));
         await held.Begun.WaitAsync(TestContext.Current.CancellationToken);
         return held;
     }
 
-    private static Task DoneAsync(LogHarness harness) => harness.Io.Flushes.RunAsync(() => { });
+    private static Task DoneAsync(LogHarness harness) => harness.Io.Flushes.RunAsync(Last, () => { });
 
     private static async Task<List<(long Offset, TestRecord Record)>> ReadAfterCrashAsync(LogHarness harness)
     {

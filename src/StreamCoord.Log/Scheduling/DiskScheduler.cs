@@ -113,18 +113,6 @@ public sealed class DiskScheduler
     /// <summary>Half a second of the disk's time.</summary>
     internal long UnflushedBytesMax => Math.Max(UnflushedBytesMin, _capacity.BytesPerSecond / 2);
 
-    /// <summary>The threads that wait in <see cref="Begin"/>.</summary>
-    internal int WaitingCount
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _waiting.Count;
-            }
-        }
-    }
-
     // Requires the lock.
     private bool IsHolding => _waiting.Count > 0 || _shortCount > 0;
 

@@ -147,8 +147,9 @@ internal sealed class WriteAheadDisk(ILogDisk disk, string directory, WriteAhead
         {
             long end = Volatile.Read(ref _end);
             (WalCommit? shared, _shared) = (_shared, null);
-            long durableTo = shared?.Wait() == true ? shared.Value.End : _durableTo;
-            bool isInLog = (shared is not null && durableTo == end) || TryAdd(durableTo, end)?.Wait() == true;
+            bool isInLog = shared is { } added
+                ? added.Wait() && (added.End == end || TryAdd(added.End, end)?.Wait() == true)
+                : TryAdd(_durableTo, end)?.Wait() == true;
             if (!isInLog)
             {
                 wal.Segments.Flush(name, file);

@@ -52,6 +52,20 @@ public sealed class StreamsGroupTests
     }
 
     [Fact]
+    public void TasksThatALateHeartbeatGot_AreSentAgain_UntilTheMemberReportsThem()
+    {
+        StreamsHeartbeatReply a = _app.Send(Joining("a"));
+        StreamsHeartbeatReply b = _app.Send(Joining("b"));
+        _app.Beat("a", a.Epoch, _app.Beat("a", a.Epoch).Tasks);
+
+        StreamsHeartbeatReply late = _app.Beat("b", b.Epoch);
+
+        Assert.Equal((b.Epoch, "0_1 1_1"), (late.Epoch, Show(_app.Beat("b", b.Epoch).Tasks)));
+        Assert.Null(_app.Beat("b", b.Epoch, late.Tasks).Tasks);
+        Assert.Null(_app.Beat("b", b.Epoch).Tasks);
+    }
+
+    [Fact]
     public void AMemberThatKeepsARevokedTask_IsRemoved_AsIsASilentOne()
     {
         StreamsHeartbeatReply a = _app.Send(Joining("a"));

@@ -93,6 +93,72 @@ public sealed class WalTests : IDisposable
     }
 
     [Fact]
+    public async Task ALogInOneFile_IsReplayed_WithoutALeftOverSecond()
+    {
+        await CoverAsync("b", "c");
+        using var next = new WalHarness(LoseUnflushed());
+        next.Simulated.Overwrite($"{WalHarness.Root}/{LogLayout.FormatFileName}", [.. "2\n"u8]);
+        next.Simulated.Overwrite($"{WalHarness.WalPath}-2", [1]);
+
+        Assert.Equal("abc", Text(next.Read(Segment)));
+
+        Assert.Equal([LogEvents.WalReplayed], next.Events);
+        Assert.Equal(("1\n", false), (next.FormatVersion, next.Simulated.Exists($"{WalHarness.WalPath}-2")));
+    }
+
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(1, false)]
+    [InlineData(0, true)]
+    [InlineData(1, true)]
+    public async Task DuringACheckpoint_TheOtherFileTakesAppends_AndLosesNoneIfThatFails(int earlierCheckpoints, bool fails)
+    {
+        await _process.BusyAsync();
+        await _process.AdvanceAsync(earlierCheckpoints * WriteAheadLog.Period);
+        await _process.BusyAsync();
+        using ILogFile file = Open(Segment, "a");
+        Append(file, "b");
+        SimulatedDisk? during = null;
+        Simulated.OnFlush = () =>
+        {
+            Simulated.OnFlush = null;
+            Append(file, "c");
+            during = LoseUnflushed();
+            Simulated.FlushFailures = fails ? 1 : 0;
+        };
+
+        await _process.EndPeriodAsync();
+        _process.Wal.Dispose();
+
+        using var next = new WalHarness(during!);
+        Assert.Equal("a", Text(next.Simulated.Read(Segment)));
+        Assert.Equal("abc", Text(next.Read(Segment)));
+        Assert.Equal("abc", Text(LoseUnflushed().Read(Segment)));
+    }
+
+    [Fact]
+    public async Task ATruncation_RemovesTheEntriesOfBothFiles()
+    {
+        await _process.BusyAsync();
+        using ILogFile file = Open(Segment, "a");
+        using var resumed = new ManualResetEventSlim();
+        _process.Stall(until: resumed);
+        for (int i = 0; i < WalHarness.BlocksMax + 2; i++)
+        {
+            Append(file, "b");
+        }
+        int flushedBytes = FlushedBytes(_process);
+
+        file.SetLength(1);
+        Append(file, new string('c', 20));
+        using var next = new WalHarness(LoseUnflushed());
+        resumed.Set();
+        await _process.SettleAsync();
+
+        Assert.Equal((1, $"a{new string('c', 20)}"), (flushedBytes, Text(next.Read(Segment))));
+    }
+
+    [Fact]
     public async Task ALogOfANewerRelease_IsRefusedAndKept()
     {
         await CoverAsync("b");
@@ -302,7 +368,8 @@ public sealed class WalTests : IDisposable
         await process.BusyAsync();
         using ILogFile other = process.OpenSegment("/data/other.log");
         using ILogFile file = process.OpenSegment(Segment);
-        for (int i = 0; i <= WalHarness.BlocksMax; i++)
+        // Fills both files.
+        for (int i = 0; i <= WalHarness.BlocksMax + 1; i++)
         {
             Array.ForEach([other, file], each => Append(each, "a"));
             await process.SettleAsync();
@@ -314,7 +381,7 @@ public sealed class WalTests : IDisposable
 
         using var next = new WalHarness(process.Simulated.Crash(new NoSurvivors()));
 
-        Assert.InRange(next.Simulated.Read(Segment).Length, 1, WalHarness.BlocksMax + 1);
+        Assert.InRange(next.Simulated.Read(Segment).Length, 1, WalHarness.BlocksMax + 2);
         Assert.Equal(process.Read(Segment), next.Read(Segment));
     }
 

@@ -22,7 +22,7 @@ public sealed class WriteRoundsTests : IAsyncLifetime
             {
                 AppendThreads = 1,
                 ReadThreads = 1,
-                WalBytes = 1024 * 1024,
+                WalBytes = 2 * 1024 * 1024,
                 WalFlushesMin = 1,
             }
         );

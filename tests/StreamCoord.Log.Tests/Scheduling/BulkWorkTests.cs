@@ -1,0 +1,167 @@
+using StreamCoord.Log.Scheduling;
+using StreamCoord.Log.Storage;
+using StreamCoord.Partitions;
+using StreamCoord.TestSupport;
+
+namespace StreamCoord.Log.Tests.Scheduling;
+
+/// <summary>Tests what the bulk work of whole logs does to their disk, and to each other.</summary>
+public sealed class BulkWorkTests
+{
+    private const int LargeBytes = 900_000;
+    private const int StepBytesMax = 4 * BulkWindow.UnitBytes;
+    private const string Never = "9223372036854775807";
+
+    private readonly PagedDisk _disk = new();
+
+    [Fact]
+    public async Task LargeAppends_AndTheirBacklog_ReachTheDeviceInSteps()
+    {
+        await using LogHarness harness = await LogHarness.StartAsync(_disk);
+        TestRecord[] records = [.. Enumerable.Range(0, 4).Select(i => harness.Record(new string((char)('a' + i), LargeBytes)))];
+        foreach (TestRecord record in records)
+        {
+            await harness.AppendAsync(record);
+        }
+        _disk.Files.IsCached = false;
+
+        Assert.Equal(records, (await harness.ReadAllAsync(maxBytes: 1_000_000)).Select(read => read.Record));
+
+        Assert.All([_disk.WriteOuts, _disk.UncachedReads], requests =>
+        {
+            Assert.InRange(requests.Sum(), 3 * LargeBytes, 5 * LargeBytes);
+            Assert.InRange(requests.Max(), BulkWindow.UnitBytes, StepBytesMax);
+        });
+        Assert.False(_disk.ReadsAhead);
+    }
+
+    [Theory]
+    [InlineData(200_000)]
+    [InlineData(LargeBytes)]
+    public async Task AFailedStep_IsAFailedFlush(int valueBytes)
+    {
+        await using LogHarness harness = await LogHarness.StartAsync(_disk);
+        await harness.AppendAsync(harness.Record("kept"));
+        _disk.OnWriteOut = () => (_disk.Files.FlushFailures, _disk.OnWriteOut) = (1, null);
+
+        AppendReply reply = await harness.AppendAsync(harness.Record(new string('v', valueBytes)));
+        await harness.LeadAsync();
+
+        Assert.Equal((ErrorCode.KafkaStorageError, 1), (reply.Error, harness.Log.EndOffset.Value));
+        Assert.Equal(ErrorCode.None, (await harness.AppendAsync(harness.Record(new string('v', valueBytes)))).Error);
+    }
+
+    [Fact]
+    public async Task ASmallAppend_IsFlushed_WhileMoreLargeOnesThanThreadsWaitForTheDisk()
+    {
+        using var released = new ManualResetEventSlim();
+        await using LogHarness harness = await LogHarness.StartAsync(_disk, options: new LogOptions { AppendThreads = 4 });
+        PartitionLog[] heavy = [.. Enumerable.Range(1, 8).Select(harness.LogOf)];
+        await Task.WhenAll(heavy.Select(log => log.BeginEpochAsync(new LeaderEpoch(1))));
+        int stuckCount = 0;
+        _disk.OnWriteOut = () =>
+        {
+            Interlocked.Increment(ref stuckCount);
+            released.Wait(RealTime.Limit(seconds: 60));
+        };
+        Task<AppendReply>[] large = Array.ConvertAll(heavy, log =>
+            log.AppendAsync(TestRecord.Batch(harness.Record(new string('v', 400_000))), RequiredAcks.All)
+        );
+        // Only one fits in the window. The others follow because it hangs, so that a stall is noticed.
+        await Poll.UntilAsync(() => Volatile.Read(ref stuckCount) >= 3);
+
+        AppendReply small = await harness.AppendAsync(harness.Record("live"));
+        bool isAnyDone = large.Any(append => append.IsCompleted);
+        released.Set();
+
+        Assert.Equal((ErrorCode.None, false), (small.Error, isAnyDone));
+        Assert.All(await Task.WhenAll(large), reply => Assert.Equal(ErrorCode.None, reply.Error));
+    }
+
+    [Fact]
+    public async Task AnImportThatWaitsForNoFlush_LeavesABoundedAmountUnflushed()
+    {
+        using var released = new ManualResetEventSlim();
+        await using LogHarness harness = await LogHarness.StartAsync(_disk, configs: ("flush.messages", Never));
+        Task behind = harness.Io.Flushes.RunAsync(() => released.Wait(RealTime.Limit(seconds: 60)));
+        TestRecord record = harness.Record(new string('v', LargeBytes));
+        long unflushedMax = 0;
+
+        for (int i = 0; i < 45; i++)
+        {
+            await harness.Log.AppendAsync(TestRecord.Batch(record), RequiredAcks.Leader);
+            unflushedMax = Math.Max(unflushedMax, (harness.Log.EndOffset - harness.Log.FlushedOffset) * LargeBytes);
+        }
+        released.Set();
+        await behind;
+        await harness.Log.CloseAsync();
+
+        Assert.InRange(unflushedMax, DiskScheduler.UnflushedBytesMin / 2, DiskScheduler.UnflushedBytesMin + LargeBytes);
+        Assert.Equal(0, harness.Manager.Scheduler.UnflushedBytes);
+    }
+
+    [Fact]
+    public async Task TheNextFetchOfABacklog_IsCheckedAhead_UnlessItIsDamaged()
+    {
+        await using LogHarness harness = await LogHarness.StartAsync();
+        for (int i = 0; i < 4; i++)
+        {
+            await harness.AppendAsync(harness.Record(new string('v', LargeBytes)));
+        }
+        await harness.Log.CloseAsync();
+        harness.Simulated.FlipBit(harness.Simulated.Find(".log").Single(), position: 5 * LargeBytes / 2, bit: 0);
+
+        (await FetchAsync(0)).Data.Dispose();
+        using RecordData? second = await LocateAsync(1);
+        using RecordData? third = await LocateAsync(2);
+
+        Assert.Equal((true, false), (second is not null, third is not null));
+        Assert.Equal(ErrorCode.CorruptMessage, (await FetchAsync(2)).Error);
+
+        Task<FetchReply> FetchAsync(long offset) =>
+            harness.Log.FetchAsync(new Offset(offset), 1_000_000, IsolationLevel.ReadUncommitted, int.MaxValue, ReadMode.InlineOrFiles);
+
+        async Task<RecordData?> LocateAsync(long offset)
+        {
+            await harness.Io.Reads.RunAsync(DiskClaim.Bulk, () => { });
+            return harness.Log.TryLocate(new Offset(offset), 1_000_000, IsolationLevel.ReadUncommitted)?.Data;
+        }
+    }
+
+    [Fact]
+    public void WritesAndReadsOfAnySize_KeepTheirBytes_OnARealDisk()
+    {
+        var random = new Random(TestSeed.Next());
+        using var directory = new TemporaryDirectory();
+        using ILogFile file = new DiskScheduler(TimeProvider.System).Schedule(new PhysicalDisk()).Open(directory.Combine("0.log"));
+        using DiskWork.Scope scope = DiskWork.As(DiskClass.Bulk);
+        List<byte> written = [];
+        for (int i = 0; i < 12; i++)
+        {
+            byte[][] buffers =
+            [
+                .. Enumerable.Range(0, 1 + (i % 2 * 20)).Select(_ => new byte[random.Next(1 << random.Next(i % 2 == 0 ? 19 : 0, 20))]),
+            ];
+            Array.ForEach(buffers, random.NextBytes);
+            if (buffers is [var only])
+            {
+                file.Write(only, written.Count);
+            }
+            else
+            {
+                file.Write([.. buffers.Select(buffer => (ReadOnlyMemory<byte>)buffer)], written.Count);
+            }
+            Array.ForEach(buffers, written.AddRange);
+            file.Flush();
+        }
+        file.Evict(written.Count);
+
+        List<byte> read = [];
+        while (new byte[1 + random.Next(1 << random.Next(12, 21))] is var buffer && file.Read(buffer, read.Count) is > 0 and var count)
+        {
+            read.AddRange(buffer.AsSpan(0, count));
+        }
+
+        Assert.True(written.SequenceEqual(read));
+    }
+}

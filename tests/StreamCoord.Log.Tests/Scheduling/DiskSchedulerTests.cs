@@ -1,0 +1,152 @@
+using Microsoft.Extensions.Time.Testing;
+using StreamCoord.Log.Scheduling;
+using StreamCoord.Log.Storage;
+using StreamCoord.TestSupport;
+
+namespace StreamCoord.Log.Tests.Scheduling;
+
+/// <summary>Runs the scheduler against models of devices, on a fake clock.</summary>
+public sealed class DiskSchedulerTests
+{
+    private readonly FakeTimeProvider _time = new();
+    private readonly DiskScheduler _scheduler;
+
+    public DiskSchedulerTests() => _scheduler = new DiskScheduler(_time);
+
+    [Theory]
+    [InlineData(125, 1, 5)]
+    [InlineData(30, 1, 18)]
+    [InlineData(200, 8, 30)]
+    [InlineData(3_000, 0.1, 13)]
+    public void TheWindow_UsesAnyDevice_AndKeepsItsQueueShort(int megabytesPerSecond, double latencyMs, double queueMsMax)
+    {
+        Saturate(megabytesPerSecond, latencyMs, seconds: 10);
+
+        List<int> steps = Saturate(megabytesPerSecond, latencyMs, seconds: 10);
+
+        Assert.InRange(steps.Max() / 1e3 / megabytesPerSecond, 0, queueMsMax);
+        Assert.InRange(steps.Sum(step => step / 1e6) / 10 / megabytesPerSecond, 0.9, 1.01);
+        Assert.InRange(_scheduler.BytesPerSecond!.Value / 1e6 / megabytesPerSecond, 0.9, 1.01);
+    }
+
+    [Fact]
+    public void AVolumeThatLosesItsBurst_IsLearnedAgain()
+    {
+        Saturate(1_000, latencyMs: 1, seconds: 5);
+        Assert.True(_scheduler.IsFast);
+
+        Saturate(125, latencyMs: 1, seconds: 10);
+
+        Assert.False(_scheduler.IsFast);
+        Assert.InRange(Saturate(125, latencyMs: 1, seconds: 1).Max(), 1, 4 * BulkWindow.UnitBytes);
+    }
+
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(100, false)]
+    public void ABusyDisk_IsToldFromASlowOne(double latencyMs, bool isMerelyBusy)
+    {
+        Assert.False(_scheduler.IsMerelyBusy);
+
+        Saturate(125, latencyMs, seconds: 10);
+
+        Assert.Equal(isMerelyBusy, _scheduler.IsMerelyBusy);
+    }
+
+    [Fact]
+    public void AMinuteAtTheLimit_IsAProblem_ThatNamesTheHeaviestOfManyUsers()
+    {
+        Assert.Null(_scheduler.BytesPerSecond);
+        Saturate(125, latencyMs: 1, seconds: 55);
+        Assert.Null(_scheduler.Problem);
+        Saturate(125, latencyMs: 1, seconds: 10);
+
+        _scheduler.NoteUser("writes of", "importer", 200_000_000);
+        for (int i = 0; i < 10 * DiskUsers.CountMax; i++)
+        {
+            _scheduler.NoteUser("writes of", $"app-{i}", 1_000);
+        }
+
+        Assert.Matches(@"limit of about 1[12]\d.* MB/s .* the writes of importer, with 100 MB/s", _scheduler.Problem);
+        _time.Advance(TimeSpan.FromSeconds(10));
+        Assert.Null(_scheduler.Problem);
+    }
+
+    [Theory]
+    [InlineData(20, 7, false)]
+    [InlineData(80, 7, true)]
+    [InlineData(80, 0.1, false)]
+    public void AHeavySegment_IsWrittenOnce_WhileBandwidthIsShort(int allMegabytes, double ownMegabytes, bool isWrittenOnce)
+    {
+        Saturate(125, latencyMs: 1, seconds: 5);
+        RecentRate rate = default;
+
+        for (int second = 0; second < 5; second++)
+        {
+            _scheduler.NoteAppended(allMegabytes * 1_000_000);
+            _time.Advance(TimeSpan.FromSeconds(1));
+            _scheduler.NoteMoved(allMegabytes * 1_000_000);
+            rate.Add((long)(ownMegabytes * 1e6), _scheduler.Now);
+        }
+
+        Assert.Equal(isWrittenOnce, _scheduler.MustWriteOnce(rate));
+    }
+
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(4, false)]
+    public void SlowBlocksOfTheWriteAheadLog_ShowTheLimit_UnlessSmallOnesAreAsSlow(int smallMs, bool isAtLimit)
+    {
+        _scheduler.NoteMoved(4_096, TimeSpan.FromMilliseconds(smallMs));
+
+        for (int i = 0; i < 500; i++)
+        {
+            _time.Advance(TimeSpan.FromMilliseconds(4));
+            _scheduler.NoteMoved(500_000, TimeSpan.FromMilliseconds(4));
+        }
+
+        Assert.Equal(isAtLimit, _scheduler.BytesPerSecond is > 120_000_000 and < 130_000_000);
+    }
+
+    [Fact]
+    public void UrgentWork_GoesFirst_ButNothingWaitsForever()
+    {
+        var queue = new WorkQueue(threadCount: 1);
+        queue.Add(new Named("heavy"), DiskClaim.BulkAt(1e9), TimeSpan.Zero);
+        queue.Add(new Named("light"), DiskClaim.BulkAt(0), TimeSpan.Zero);
+        queue.Add(new Named("first"), DiskClaim.Live, TimeSpan.Zero);
+        queue.Add(new Named("second"), DiskClaim.Live, TimeSpan.Zero);
+        queue.Add(new Named("lock"), DiskClaim.Control, TimeSpan.FromMilliseconds(100));
+        queue.Add(new Named("later lock"), DiskClaim.Control, TimeSpan.FromSeconds(1));
+
+        List<string> order = [];
+        while (queue.TryTake() is { } next)
+        {
+            order.Add(((Named)next.Work).Name);
+            queue.End(next);
+        }
+
+        Assert.Equal(["lock", "first", "second", "light", "heavy", "later lock"], order);
+    }
+
+    // One stream of bulk work, whose thread is sometimes late. Returns the sizes of its steps.
+    private List<int> Saturate(int megabytesPerSecond, double latencyMs, int seconds)
+    {
+        var random = new Random(TestSeed.Next());
+        List<int> steps = [];
+        for (TimeSpan end = _scheduler.Now + TimeSpan.FromSeconds(seconds); _scheduler.Now < end; )
+        {
+            DiskScheduler.Step step = _scheduler.Begin(int.MaxValue);
+            double lateMs = random.Next(100) == 0 ? 3 : 0;
+            _time.Advance(TimeSpan.FromMilliseconds(Math.Max(latencyMs, step.SizeBytes / 1e3 / megabytesPerSecond) + lateMs));
+            _scheduler.End(step, step.SizeBytes);
+            steps.Add(step.SizeBytes);
+        }
+        return steps;
+    }
+
+    private sealed record Named(string Name) : IIoWork
+    {
+        public void Run() { }
+    }
+}
